@@ -9,84 +9,83 @@
 #define STATUS_TABLE(X)                                                                                              \
     X(OK, "ok")                                                                                                      \
     /* bytes and encodings */                                                                                        \
-    X(TRUNCATED, "the bytes end before the value does")                                                              \
-    X(TRAILING_BYTES, "there are bytes left after the value")                                                        \
-    X(NOT_CANONICAL, "not the one canonical encoding of the value")                                                  \
-    X(BAD_TYPE, "a value of another type was expected here")                                                         \
+    X(TRUNCATED, "the data is truncated")                                                                            \
+    X(TRAILING_BYTES, "unexpected bytes after the end of the value")                                                 \
+    X(NOT_CANONICAL, "the encoding is not canonical")                                                                \
+    X(BAD_TYPE, "the value has the wrong type")                                                                      \
     X(BAD_VALUE, "the value is outside its allowed range")                                                           \
-    X(BAD_FORMAT, "the text does not have the required form")                                                        \
+    X(BAD_FORMAT, "the text is not in the expected format")                                                          \
     X(OVERFLOW, "the number is too large")                                                                           \
     X(NO_SPACE, "the buffer is too small")                                                                           \
     X(TOO_DEEP, "nested too deeply")                                                                                 \
     X(TOO_LARGE, "larger than the limit")                                                                            \
-    X(TOO_MANY, "more of them than the limit")                                                                       \
-    X(VERSION, "made by an unknown version of the format")                                                           \
+    X(TOO_MANY, "more entries than the limit allows")                                                                \
+    X(VERSION, "unknown format version")                                                                             \
     /* authenticity */                                                                                               \
     X(BAD_SIGNATURE, "the signature does not verify")                                                                \
     X(BAD_KEY, "not a usable Ed25519 public key")                                                                    \
     X(BAD_HASH, "the bytes do not match their hash")                                                                 \
     X(BAD_PROOF, "the Merkle proof does not lead to the root")                                                       \
-    X(WRONG_CHAIN, "belongs to another chain")                                                                       \
+    X(WRONG_CHAIN, "belongs to another group")                                                                       \
     X(WRONG_EPOCH, "belongs to another epoch")                                                                       \
     X(UNKNOWN_MEMBER, "no such member")                                                                              \
     X(BELOW_THRESHOLD, "not enough signatures for the threshold")                                                    \
     X(BELOW_WEIGHT, "the signers do not carry enough weight for the threshold")                                      \
     /* lanes, cuts, agreement */                                                                                     \
-    X(NOT_LINKED, "does not link to what it must extend")                                                            \
-    X(MISSING, "refers to something that is not held yet")                                                           \
-    X(CLOCK_BACKWARDS, "the wall clock does not increase")                                                           \
-    X(CLOCK_AHEAD, "the wall clock is too far ahead")                                                                \
+    X(NOT_LINKED, "does not link to its predecessor")                                                                \
+    X(MISSING, "refers to something that has not arrived yet")                                                       \
+    X(CLOCK_BACKWARDS, "the timestamp is not later than the previous one")                                           \
+    X(CLOCK_AHEAD, "the timestamp is too far in the future")                                                         \
     X(DEPS_BACKWARDS, "the causal frontier goes backwards")                                                          \
     X(INCONSISTENT_CUT, "the cut includes a batch without one that it depends on")                                   \
     X(FORKED, "the lane has forked")                                                                                 \
-    X(LANE_CLOSED,                                                                                                   \
-      "this member forgot what it signed in its lane: nothing more is written there until it begins again")          \
-    X(KEY_USED, "the key was a member's before: it could sign a place of a lane a second time")                      \
+    X(LANE_CLOSED, "this member lost track of what it signed, so it takes no writes until its lane is reopened")     \
+    X(KEY_USED, "this key has been used in the group before: make a new one")                                        \
     X(STALE, "older than what is already decided")                                                                   \
-    X(DUPLICATE, "already held")                                                                                     \
-    X(CONFLICT, "conflicts with what is already held")                                                               \
+    X(DUPLICATE, "already received")                                                                                 \
+    X(CONFLICT, "conflicts with what is already recorded")                                                           \
     X(NOT_PROOF, "the two statements do not prove any misbehaviour")                                                 \
     /* belief */                                                                                                     \
     X(UNKNOWN_QUESTION, "no such question")                                                                          \
     X(QUESTION_CLOSED, "the question is already closed")                                                             \
-    X(QUESTION_EXISTS, "the question exists already")                                                                \
-    X(WRONG_HYPOTHESES, "the number of log-likelihoods does not match the number of hypotheses")                     \
-    X(TOO_FINE, "carries more precision than 1e-9 nat")                                                              \
-    X(OVER_ITEM_LIMIT, "a log-likelihood ratio beyond the limit of 50 nats an item")                                 \
-    X(OVER_TOTAL_LIMIT, "the member's total for this question would pass its limit")                                 \
+    X(QUESTION_EXISTS, "the question already exists")                                                                \
+    X(WRONG_HYPOTHESES, "expected one log-likelihood for each hypothesis")                                           \
+    X(TOO_FINE, "too many decimal places: the smallest step is 1e-9")                                                \
+    X(OVER_ITEM_LIMIT, "the log-likelihood ratio exceeds the limit of 50 nats per item")                             \
+    X(OVER_TOTAL_LIMIT, "the member's total for this question would exceed its limit")                               \
     X(NOT_A_NUMBER, "not a number")                                                                                  \
-    X(DUPLICATE_OBSERVATION, "this member already told this observation")                                            \
-    X(UNKNOWN_OBSERVATION, "this member told no such observation")                                                   \
+    X(DUPLICATE_OBSERVATION, "this member has already reported this observation")                                    \
+    X(UNKNOWN_OBSERVATION, "this member has not reported that observation")                                          \
     X(SEALED, "the observation is already sealed")                                                                   \
     X(UNKNOWN_FAMILY, "no such family of questions")                                                                 \
     X(FAMILY_CLOSED, "the family of questions is already closed")                                                    \
     X(WRONG_FAMILY, "does not fit the family: its questions are panels with the same number of hypotheses")          \
-    X(TOO_EARLY, "the question takes evidence still: a commitment opens only after the verdict")                     \
-    X(WRONG_OPENING, "the opening does not match the commitment of the question")                                    \
-    X(OPENED, "the commitment of the question is already opened")                                                    \
-    X(EXPIRED, "too late: what this refers to is not waited for any more")                                           \
-    X(NOT_ALLOWED, "this member may not do that")                                                                    \
-    X(STATE_FULL, "the state has no room left for this")                                                             \
-    X(NOT_FINAL, "not certified at the threshold in force yet")                                                      \
-    X(WRONG_OUTCOME, "the verdict is another one than expected")                                                     \
+    X(TOO_EARLY, "the question is still open: it can only be revealed after the verdict")                            \
+    X(WRONG_OPENING, "what was revealed does not match the question's commitment")                                   \
+    X(OPENED, "the question has already been revealed")                                                              \
+    X(EXPIRED, "too late: the time allowed for this has passed")                                                     \
+    X(NOT_ALLOWED, "this member is not allowed to do that")                                                          \
+    X(STATE_FULL, "the group's state has reached its size limit")                                                    \
+    X(NOT_FINAL, "not certified at the current threshold yet")                                                       \
+    X(WRONG_OUTCOME, "the verdict is not the expected one")                                                          \
     /* the world */                                                                                                  \
-    X(BUSY, "too much is waiting already, try again later")                                                          \
-    X(HANDING_OVER, "the epoch before is still being handed over: say it again in a moment")                         \
-    X(TOO_OFTEN, "more requests than one client may make in this time")                                              \
+    X(BUSY, "the member is busy: try again later")                                                                   \
+    X(HANDING_OVER, "a membership change is in progress: try again in a moment")                                     \
+    X(TOO_OFTEN, "too many requests from this client: slow down")                                                    \
     X(NOT_FOUND, "not found")                                                                                        \
-    X(UNAUTHORIZED, "no token, or the wrong one")                                                                    \
+    X(UNAUTHORIZED, "the token is missing or wrong")                                                                 \
     X(IO, "reading or writing failed")                                                                               \
-    X(DISK_FULL, "no room on the disk")                                                                              \
-    X(CORRUPT, "the ledger's bytes do not match their hashes")                                                       \
+    X(DISK_FULL, "the disk is full")                                                                                 \
+    X(CORRUPT, "the ledger is damaged: its data does not match its hashes")                                          \
     X(LOCKED, "in use by another process")                                                                           \
-    X(UNAVAILABLE, "cannot be reached now")                                                                          \
-    X(USAGE, "not called as its help says")                                                                          \
-    X(DIVERGED, "an honest majority has another state: this member stopped")                                         \
-    X(NEWER_RULES, "goes by rules that this release does not know: a newer one does")                                \
-    X(OLDER_RELEASE, "a member is not known to run a release that knows these rules")                                \
-    X(OLDER_RULES, "the group's rules don't have this yet: its members can raise them")                              \
-    X(WANTS_NUMBER, "the question asks for a number, and something else was told")                                   \
-    X(WANTS_HYPOTHESES, "a number was told, but the question has hypotheses")
+    X(UNAVAILABLE, "currently unavailable")                                                                          \
+    X(USAGE, "usage error")                                                                                          \
+    X(DIVERGED, "this member stopped because its state differs from the majority's")                                 \
+    X(NEWER_RULES, "uses rules that this release does not support: upgrade Credimus")                                \
+    X(OLDER_RELEASE, "not every member is known to run a release that supports these rules")                         \
+    X(OLDER_RULES, "this needs newer rules than the group uses: its members can vote to raise them")                 \
+    X(WANTS_NUMBER, "this question takes a number, not evidence for a hypothesis")                                   \
+    X(WANTS_HYPOTHESES, "this question takes evidence for a hypothesis, not a number")
 
 enum status {
 #define STATUS_ENUM(code, text) STATUS_##code,

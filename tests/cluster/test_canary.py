@@ -100,7 +100,7 @@ def reveal(cluster, questions):
     for picture, question in enumerate(questions[:CANARIES]):
         assert f"a canary, the true answer is {truth_of(picture)}" in cluster.run("reveal", m0, question)
     assert "an ordinary question" in cluster.run("reveal", m0, questions[CANARIES])
-    refused(cluster, "already opened", "reveal", m0, questions[0])
+    refused(cluster, "already been revealed", "reveal", m0, questions[0])
     cluster.settle()
     for member in cluster.members:
         assert [member.show(q)["opening"] for q in questions[:4]] == ["canary", "canary", "ordinary", "not opened"]

@@ -140,7 +140,7 @@ def stand_still(cluster, question, told, tell):
     cluster.wait_until(lambda: m.status()["disk"] == "room", "it finds the room")
     cluster.settle()
     assert m.process is process and process.poll() is None
-    assert cluster.said("no room on the disk") and cluster.said("room on the disk again")
+    assert cluster.said("the disk is full") and cluster.said("room on the disk again")
     shown = m.show(question)["items"]
     assert len(told) <= shown <= len(told) + unknown, f"{shown} items, {len(told)} were acknowledged, {unknown} may be there"
     told.extend(["unacknowledged"] * (shown - len(told)))
@@ -175,7 +175,7 @@ def start_without_a_ledger(cluster):
     open(cluster.log, "w").close()
     m.start()
     cluster.wait_until(lambda: m.process.poll() is not None, "it does not start")
-    assert m.process.returncode == 1 and cluster.said("no room on the disk"), m.process.returncode
+    assert m.process.returncode == 1 and cluster.said("the disk is full"), m.process.returncode
     cluster.make_room()
     for path in glob.glob(os.path.join(m.directory, "ledger.db*")):
         os.remove(path)

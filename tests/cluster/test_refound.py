@@ -126,7 +126,7 @@ def refusals(cluster, old, new):
     refused("in use", new, there)
     refused("File exists", old, successor)
     refused("--genesis FILE is missing", backup, there, expect=2)
-    refused("another chain", backup, there, "--genesis", os.path.join(successor, "genesis.json"))
+    refused("another group", backup, there, "--genesis", os.path.join(successor, "genesis.json"))
     refused("checking the copy", bad, there, "--genesis", cluster.genesis)
     refused("at least four", old, there, "--without", "m1")
     refused("is no member", old, there, "--without", "nobody")
@@ -176,7 +176,7 @@ def again(cluster, shell):
         mv $m $m.second; mkdir -m 700 $m; cp -p $m.second/config.json $m.second/key $m.second/token third/genesis.json third/founding $m
     done""")
     start(cluster)
-    wait_for_log(last, "another chain")
+    wait_for_log(last, "another group")
     question = first.ask(title="And without the fourth?", hypotheses=["yes", "no"], mode="pool", cap=10000, decide_at=40000)
     cluster.wait_until(lambda: first.show(question)["height"] > said["after"]["height"], "three of four go on")
 

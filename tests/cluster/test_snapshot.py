@@ -82,9 +82,9 @@ def bad_files(cluster, path, directory):
         assert "REFUSED" in cluster.run("snapshot", "verify", bad, "--genesis", cluster.genesis, expect=1)
     other = os.path.join(cluster.directory, "other")
     cluster.run("testnet", "new", other, "--members", "4", "--base-port", "30000")
-    cluster.refused(os.path.join(other, "m3"), "another chain", "snapshot", "restore", path, os.path.join(other, "m3"))
+    cluster.refused(os.path.join(other, "m3"), "another group", "snapshot", "restore", path, os.path.join(other, "m3"))
     said = cluster.run("snapshot", "verify", path, "--genesis", os.path.join(other, "genesis.json"), expect=1)
-    assert "another chain" in said, said
+    assert "another group" in said, said
 
 
 def restore(cluster, path):

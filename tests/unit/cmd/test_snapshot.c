@@ -359,9 +359,9 @@ static void cut_or_longer_then_refused(void **state) {
         expect_refused_everywhere("no whole snapshot file");
     }
     write_file("bad.snap", slice_of(longer, good.bytes - 1));
-    expect_refused_everywhere("the bytes end before the value does");
+    expect_refused_everywhere("the data is truncated");
     write_file("bad.snap", slice_of(longer, good.bytes + 1));
-    expect_refused_everywhere("there are bytes left");
+    expect_refused_everywhere("unexpected bytes after");
     expect(verify("none.snap"), COMMAND_REFUSED, "cannot be read");
     expect(verify("."), COMMAND_REFUSED, "not a regular file");
     delete_member("m");

@@ -84,7 +84,7 @@ static void tell_with_content_then_its_hash(void **state) {
 static void tell_with_numbers_against_the_rules_then_refused(void **state) {
     (void)state;
     refuse(form_take_tell, TELL "\"llr\":0.0000000000001}", STATUS_TOO_FINE,
-           "llr: carries more precision than 1e-9 nat");
+           "llr: too many decimal places: the smallest step is 1e-9");
     refuse(form_take_tell, TELL "\"loglik\":[0,1e-10]}", STATUS_TOO_FINE, "loglik");
     refuse(form_take_tell, TELL "\"llr\":50.000000001}", STATUS_OVER_ITEM_LIMIT, "50 nats");
     refuse(form_take_tell, TELL "\"loglik\":[-25,25.1]}", STATUS_OVER_ITEM_LIMIT, "50 nats");

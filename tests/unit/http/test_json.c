@@ -172,7 +172,7 @@ static void refusal_then_it_names_the_field(void **state) {
     assert_string_equal(refusal.detail, "evil?[31m: there is no such field");
     uint8_t other[] = "{\"n\": null}";
     assert_int_equal(read_sample(other, sizeof other - 1, &sample, &refusal), STATUS_BAD_TYPE);
-    assert_string_equal(refusal.detail, "n: a value of another type was expected here");
+    assert_string_equal(refusal.detail, "n: the value has the wrong type");
 }
 
 /* --- jansson as the oracle --- */

@@ -141,8 +141,9 @@ static void refused_and_told_again_then_no_note_is_left(void **state) {
     struct teller *teller = begin(MODE_POOL);
     struct vain_item item = {.seq = 9, .why = STATUS_STATE_FULL, .observation_bytes = 1, .observation = "a"};
     vain_add(&teller->vain, &teller->question, &item);
-    expect(teller, ", \"notes\": [" NOTE("refused", "\"a\"", "\"STATE_FULL\"",
-                                         "did not count; the state has no room left for this") "], \"in_vain\": 1");
+    expect(teller,
+           ", \"notes\": [" NOTE("refused", "\"a\"", "\"STATE_FULL\"",
+                                 "did not count; the group's state has reached its size limit") "], \"in_vain\": 1");
     tell(teller, SELF, "a");
     expect(teller, ", \"notes\": [], \"in_vain\": 0");
     end(teller);

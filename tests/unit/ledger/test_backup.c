@@ -255,7 +255,7 @@ static void trigger_table_or_version_of_somebody_else_then_refused(void **state)
     file_sql(bench->path, "DROP TRIGGER forget; CREATE TABLE mine (a)");
     assert_refused(bench, STATUS_BAD_FORMAT, "tables");
     file_sql(bench->path, "DROP TABLE mine; PRAGMA user_version = 4711");
-    assert_refused(bench, STATUS_VERSION, "unknown version");
+    assert_refused(bench, STATUS_VERSION, "unknown format version");
     char text[64];
     (void)snprintf(text, sizeof text, "PRAGMA user_version = %d", SCHEMA_VERSION);
     file_sql(bench->path, text);

@@ -193,7 +193,7 @@ static void disk_full_then_the_same_step_is_taken_when_there_is_room(void **stat
     fill_disk(true);
     for (int i = 0; i < 3; i++) {
         assert_int_equal(ledger_commit(bench->ledger), STATUS_DISK_FULL);
-        assert_non_null(strstr(ledger_error_text(bench->ledger), "no room on the disk"));
+        assert_non_null(strstr(ledger_error_text(bench->ledger), "the disk is full"));
         /* The replica is ahead by this step, and finds all of it. */
         assert_int_equal(ledger_height(bench->ledger), 2);
         assert_int_equal(read_batch(bench, &second), STATUS_OK);
