@@ -6,7 +6,8 @@ rooms = [
   'lane', 'agreement', 'belief', 'calibration', 'standing', 'partition', 'verifier',
   'machine', 'library',
   'replica',
-  'ledger', 'transport', 'http', 'sim', 'lab', 'exchange', 'abci',
+  'exchange', 'api',
+  'ledger', 'transport', 'http', 'sim', 'lab', 'abci',
   'node',
   'cmd',
 ]

@@ -3,7 +3,6 @@
  * Invariant: the SHA-256 that goes along with a belief is that of a certificate of this very belief: the belief is read
  * before and after the certificate, and must be final and unchanged. */
 #include <errno.h>
-#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -18,8 +17,8 @@
 #include "cmd/progress.h"
 #include "cmd/screen.h"
 #include "crypto/sha256.h"
-#include "exchange/subject.h"
-#include "exchange/words.h"
+#include "exchange/indicator.h"
+#include "exchange/moment.h"
 
 enum {
     OPTION_FORMAT,
@@ -31,15 +30,7 @@ enum {
     OPTION_UNDECIDED
 };
 
-enum {
-    PAGE = 1000,
-    TRIES = 3,
-    PATH_BYTES = 4096,
-    PATTERN_BYTES = 65536,
-    UUID_TEXT_BYTES = 37,
-    TIME_TEXT_BYTES = 32,
-    HEX_BYTES = 65
-};
+enum { PAGE = 1000, TRIES = 3, PATH_BYTES = 4096, HEX_BYTES = 65 };
 
 static const struct option_spec options[] = {
     {"format", "stix|csv|json", "default json", 0},
@@ -60,7 +51,8 @@ struct export {
     json_t *beliefs; /* as the API gives them, with "certificate_sha256" */
     const char *chain;
     json_t *status;
-    char time[TIME_TEXT_BYTES];
+    uint64_t time_us;
+    char time[MOMENT_TEXT_BYTES];
     FILE *out;
     struct progress progress;
     uint32_t passed; /* questions that are not in the output */
@@ -242,137 +234,50 @@ static int write_csv(struct export *export) {
 
 /* STIX 2.1. */
 
-/* An identifier made from what it names, marked as one of the kind that is drawn at random (RFC 9562, 5.4). */
-static void uuid_of(const char *what, const char *chain, const char *question, const char *time,
-                    char ret_uuid[UUID_TEXT_BYTES]) {
-    const char *parts[] = {"credimus/stix/1", what, chain, question, time};
-    struct sha256 sha256;
-    struct hash hash;
-    char hex[HEX_BYTES];
-    sha256_begin(&sha256);
-    for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) sha256_add(&sha256, parts[i], strlen(parts[i]) + 1);
-    sha256_end(&sha256, &hash);
-    hash.bytes[6] = (uint8_t)((hash.bytes[6] & 0x0f) | 0x40);
-    hash.bytes[8] = (uint8_t)((hash.bytes[8] & 0x3f) | 0x80);
-    bytes_to_hex(hash.bytes, HASH_BYTES, hex);
-    (void)snprintf(ret_uuid, UUID_TEXT_BYTES, "%.8s-%.4s-%.4s-%.4s-%.12s", hex, hex + 8, hex + 12, hex + 16,
-                   hex + 20);
-}
-
-static json_t *stix_id(const struct export *export, const char *type, const char *question, const char *time) {
-    char uuid[UUID_TEXT_BYTES];
-    uuid_of(type, export->chain, question, time, uuid);
-    return json_sprintf("%s--%s", type, uuid);
-}
-
-/* The pattern of the option, or of the subject that the title names; titles of older imports have an id in front. False: there is none. */
-static bool pattern_of(const struct export *export, const json_t *belief, char ret_pattern[PATTERN_BYTES]) {
-    char pattern[SUBJECT_PATTERN_BYTES];
-    struct subject subject;
-    const char *title = reply_text(belief, "title", "");
-    const char *given = option_text(export->invocation, OPTION_PATTERN, NULL);
-    const char *rest = strchr(title, ' ');
-    if (given != NULL) return snprintf(ret_pattern, PATTERN_BYTES, "%s", given) < PATTERN_BYTES;
-    subject_of(slice_of_text(title), &subject);
-    if (subject.kind == SUBJECT_TEXT && rest != NULL) subject_of(slice_of_text(rest + 1), &subject);
-    if (subject_pattern(&subject, pattern) == 0) return false;
-    (void)snprintf(ret_pattern, PATTERN_BYTES, "%s", pattern);
-    return true;
-}
-
-/* The index of the hypothesis that an indicator stands for; the count of them when there is none. Whoever reads an indicator takes it for a
- * threat, whatever its type says. So unless it is asked for by name, it is one that is called a threat; in a question whose title is a pattern, which is
- * asked for indicators, also the first that is not called harmless. */
-static size_t hypothesis_of(const struct export *export, const json_t *belief) {
+static struct indicator_verdict export_verdict(const struct export *export, const json_t *belief) {
     const json_t *names = json_object_get(belief, "hypotheses");
-    const char *wanted = option_text(export->invocation, OPTION_HYPOTHESIS, NULL);
-    bool has_pattern =
-        strchr(reply_text(belief, "title", ""), '[') != NULL || option_given(export->invocation, OPTION_PATTERN);
-    size_t count = json_array_size(names);
-    size_t threat = count;
-    size_t other = count;
-    for (size_t h = count; h-- > 0;) {
-        const char *name = json_string_value(json_array_get(names, h));
-        if (wanted != NULL && strcmp(name, wanted) == 0) return h;
-        if (words_name_threat(slice_of_text(name))) threat = h;
-        if (!words_say_benign(slice_of_text(name)) && has_pattern) other = h;
+    struct indicator_verdict verdict = {
+        .chain = export->chain,
+        .question = reply_text(belief, "question", ""),
+        .title = slice_of_text(reply_text(belief, "title", "")),
+        .subject = slice_of_text(reply_text(belief, "subject", "")),
+        .is_decided = strcmp(reply_text(belief, "status", ""), "decided") == 0,
+        .flip_margin = (uint32_t)reply_whole(belief, "flip_margin"),
+        .contributors = (uint32_t)reply_whole(belief, "contributors"),
+        .height = (uint64_t)reply_whole(belief, "height"),
+        .certificate_sha256 = reply_text(belief, "certificate_sha256", NULL),
+    };
+    for (uint32_t h = 0; h < HYPOTHESES_MAX && json_is_string(json_array_get(names, h)); h++) {
+        verdict.hypotheses[verdict.hypotheses_count++] = slice_of_text(json_string_value(json_array_get(names, h)));
+        verdict.posterior[h] = json_number_value(json_array_get(json_object_get(belief, "posterior"), h));
     }
-    if (wanted != NULL) return count;
-    return threat < count ? threat : other;
+    return verdict;
 }
 
-/* Why a question makes no indicator; NULL when it does. */
-static const char *objection(const struct export *export, const json_t *belief, size_t h, double share) {
-    if (reply_text(belief, "certificate_sha256", NULL) == NULL) return "it has no certificate yet";
-    char pattern[PATTERN_BYTES];
-    if (h >= json_array_size(json_object_get(belief, "hypotheses")))
-        return "none of its hypotheses is called malicious, or as you say (--hypothesis)";
-    if (!(share > 0.5)) return "the group does not believe it";
-    if (!option_given(export->invocation, OPTION_UNDECIDED) &&
-        strcmp(reply_text(belief, "status", ""), "decided") != 0)
-        return "it is not decided (--undecided)";
-    if (!pattern_of(export, belief, pattern))
-        return "its title names nothing that STIX has a pattern for (--pattern)";
-    return NULL;
-}
-
-static json_t *references_of(const struct export *export, const json_t *belief) {
-    const char *id = reply_text(belief, "question", "");
-    const char *title = reply_text(belief, "title", "");
+/* Appends the belief's indicator and returns NULL, or returns why it has none. */
+static const char *export_indicator(const struct export *export, const json_t *belief, json_t *objects) {
+    static const char *const objections[] = {
+        [INDICATOR_NO_HYPOTHESIS] = "no hypothesis names a threat or matches --hypothesis",
+        [INDICATOR_NO_PATTERN] = "STIX has no pattern for its subject (give one with --pattern)",
+        [INDICATOR_NOT_BELIEVED] = "the group does not believe it",
+        [INDICATOR_UNDECIDED] = "it is not decided (include it with --undecided)",
+    };
+    char id[INDICATOR_ID_BYTES];
     const char *prefix = option_text(export->invocation, OPTION_URL, NULL);
-    json_t *list = json_array();
-    json_t *certificate = json_pack("{s:s, s:s, s:s, s:{s:s}}", "source_name", "credimus", "description",
-                                    "Certificate of this belief; check it with: credimus verify", "external_id", id,
-                                    "hashes", "SHA-256", reply_text(belief, "certificate_sha256", ""));
-    CHECK(certificate != NULL);
-    if (prefix != NULL) CHECK(json_object_set_new(certificate, "url", json_sprintf("%s/%s.cert", prefix, id)) == 0);
-    CHECK(json_array_append_new(list, certificate) == 0);
-    if (strncmp(title, "indicator--", 11) == 0) {
-        json_t *original = json_pack("{s:s, s:s%}", "source_name", "stix", "external_id", title, strcspn(title, " "));
-        CHECK(original != NULL && json_array_append_new(list, original) == 0);
-    }
-    return list;
-}
-
-/* Its word in STIX (10.9); NULL: there is none. */
-static const char *type_of(const char *hypothesis) {
-    if (words_say_benign(slice_of_text(hypothesis))) return "benign";
-    return words_say_malicious(slice_of_text(hypothesis)) ? "malicious-activity" : NULL;
-}
-
-static json_t *indicator_of(const struct export *export, const json_t *belief, size_t h, double share) {
-    char pattern[PATTERN_BYTES];
-    const json_t *name = json_array_get(json_object_get(belief, "hypotheses"), h);
-    const char *type = type_of(json_string_value(name));
-    CHECK(pattern_of(export, belief, pattern));
-    json_t *indicator = json_pack(
-        "{s:s, s:s, s:o, s:o, s:s, s:s, s:s, s:s, s:s, s:s, s:i, s:o}", "type", "indicator", "spec_version", "2.1",
-        "id", stix_id(export, "indicator", reply_text(belief, "question", ""), export->time), "created_by_ref",
-        stix_id(export, "identity", "", ""), "created", export->time, "modified", export->time, "name",
-        reply_text(belief, "title", ""), "pattern", pattern, "pattern_type", "stix", "valid_from", export->time,
-        "confidence", (int)floor(share * 100), "external_references", references_of(export, belief));
-    CHECK(indicator != NULL);
-    if (type != NULL) CHECK(json_object_set_new(indicator, "indicator_types", json_pack("[s]", type)) == 0);
-    bool is_decided = strcmp(reply_text(belief, "status", ""), "decided") == 0;
-    json_t *description = json_sprintf("%s, with probability %.6f, %s. %lld of the members would have to lie to "
-                                       "change the decision; %lld contributed. "
-                                       "Height %lld of chain %s.",
-                                       json_string_value(name), share, is_decided ? "decided" : "not decided",
-                                       reply_whole(belief, "flip_margin"), reply_whole(belief, "contributors"),
-                                       reply_whole(belief, "height"), export->chain);
-    CHECK(json_object_set_new(indicator, "description", description) == 0);
-    return indicator;
-}
-
-/* The group. Nothing records when it began, and an object of one id must always say the same. */
-static json_t *identity_of(const struct export *export) {
-    static const char beginning[] = "2026-01-01T00:00:00.000Z";
-    json_t *identity =
-        json_pack("{s:s, s:s, s:o, s:s, s:s, s:o, s:s}", "type", "identity", "spec_version", "2.1", "id",
-                  stix_id(export, "identity", "", ""), "created", beginning, "modified", beginning, "name",
-                  json_sprintf("Credimus group %.16s", export->chain), "identity_class", "group");
-    CHECK(identity != NULL);
-    return identity;
+    struct indicator_options chosen = {.hypothesis = option_text(export->invocation, OPTION_HYPOTHESIS, NULL),
+                                       .pattern = option_text(export->invocation, OPTION_PATTERN, NULL),
+                                       .takes_undecided = option_given(export->invocation, OPTION_UNDECIDED)};
+    struct indicator_version version = {.id = id, .created_us = export->time_us, .modified_us = export->time_us};
+    struct indicator_verdict verdict = export_verdict(export, belief);
+    if (verdict.certificate_sha256 == NULL) return "it has no certificate yet";
+    enum indicator_objection objection = indicator_judge(&verdict, &chosen);
+    if (objection != INDICATOR_FITS) return objections[objection];
+    json_t *url = prefix != NULL ? json_sprintf("%s/%s.cert", prefix, verdict.question) : NULL;
+    verdict.certificate_url = json_string_value(url);
+    indicator_id("indicator", export->chain, verdict.question, export->time, id);
+    CHECK(json_array_append_new(objects, indicator_of(&verdict, &chosen, &version)) == 0);
+    json_decref(url);
+    return NULL;
 }
 
 static void pass_over(struct export *export, const json_t *belief, const char *why) {
@@ -386,21 +291,15 @@ static void pass_over(struct export *export, const json_t *belief, const char *w
 static int write_stix(struct export *export) {
     size_t i;
     json_t *belief;
-    json_t *objects = json_array();
-    CHECK(json_array_append_new(objects, identity_of(export)) == 0);
+    char id[INDICATOR_ID_BYTES];
+    json_t *objects = json_pack("[o]", indicator_identity(export->chain));
     json_array_foreach(export->beliefs, i, belief) {
-        size_t h = hypothesis_of(export, belief);
-        double share = json_number_value(json_array_get(json_object_get(belief, "posterior"), h));
-        const char *why = objection(export, belief, h, share);
-        if (why != NULL) {
-            pass_over(export, belief, why);
-        } else {
-            CHECK(json_array_append_new(objects, indicator_of(export, belief, h, share)) == 0);
-        }
+        const char *why = export_indicator(export, belief, objects);
+        if (why != NULL) pass_over(export, belief, why);
     }
     size_t count = json_array_size(objects);
-    json_t *bundle = json_pack("{s:s, s:o, s:o}", "type", "bundle", "id", stix_id(export, "bundle", "", export->time),
-                               "objects", objects);
+    indicator_id("bundle", export->chain, "", export->time, id);
+    json_t *bundle = json_pack("{s:s, s:s, s:o}", "type", "bundle", "id", id, "objects", objects);
     CHECK(bundle != NULL);
     (void)json_dumpf(bundle, export->out, JSON_INDENT(2));
     (void)fputc('\n', export->out);
@@ -413,11 +312,9 @@ static int write_stix(struct export *export) {
 
 static void read_clock(struct export *export) {
     struct timespec now;
-    struct tm utc;
-    char text[24];
-    CHECK(clock_gettime(CLOCK_REALTIME, &now) == 0 && gmtime_r(&now.tv_sec, &utc) != NULL);
-    CHECK(strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%S", &utc) > 0);
-    (void)snprintf(export->time, sizeof export->time, "%s.%03uZ", text, (unsigned)(now.tv_nsec / 1000000) % 1000);
+    CHECK(clock_gettime(CLOCK_REALTIME, &now) == 0);
+    export->time_us = (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
+    moment_to_rfc3339(export->time_us, export->time);
 }
 
 static int deliver(struct export *export, int (*write)(struct export *export)) {

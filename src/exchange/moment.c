@@ -3,7 +3,9 @@
 
 #include <stdbool.h>
 #include <stdio.h>
+#include <time.h>
 
+#include "base/check.h"
 #include "base/decimal.h"
 
 enum { MICROSECONDS = 1000000 };
@@ -255,4 +257,12 @@ enum status moment_from_text(struct slice text, uint64_t *ret_us) {
     if (utc_us < 0) return STATUS_BAD_VALUE;
     *ret_us = (uint64_t)utc_us;
     return STATUS_OK;
+}
+
+void moment_to_rfc3339(uint64_t time_us, char ret_text[MOMENT_TEXT_BYTES]) {
+    time_t seconds = (time_t)(time_us / 1000000);
+    struct tm utc;
+    CHECK(gmtime_r(&seconds, &utc) != NULL);
+    size_t bytes = strftime(ret_text, MOMENT_TEXT_BYTES, "%Y-%m-%dT%H:%M:%S", &utc);
+    (void)snprintf(ret_text + bytes, MOMENT_TEXT_BYTES - bytes, ".%03uZ", (unsigned)(time_us / 1000 % 1000));
 }

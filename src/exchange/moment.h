@@ -16,4 +16,8 @@ enum status moment_from_epoch(struct slice text, uint64_t *ret_us) MUST_USE;
  * "1/2/2026", which is two different days; STATUS_BAD_FORMAT. */
 enum status moment_from_text(struct slice text, uint64_t *ret_us) MUST_USE;
 
+enum { MOMENT_TEXT_BYTES = 32 };
+/* "2026-03-01T12:00:00.000Z": cut to milliseconds, as STIX writes its times. */
+void moment_to_rfc3339(uint64_t time_us, char ret_text[MOMENT_TEXT_BYTES]);
+
 #endif
