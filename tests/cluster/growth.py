@@ -1,10 +1,11 @@
 """What the tests of long histories share: members that tell until there are so many blocks, and pruning."""
+
 import http.client
 import signal
 import threading
 import time
 
-from cluster import Refused
+from cluster import Cluster, Member, Refused
 from roster import wait_for_log
 
 INTERVAL = 1024  # blocks between two snapshots
@@ -13,44 +14,55 @@ INTERVAL = 1024  # blocks between two snapshots
 class Load(threading.Thread):
     """Keeps a member telling until it is told to stop: every few milliseconds another block."""
 
-    def __init__(self, member, question):
+    def __init__(self, member: Member, question: str) -> None:
         super().__init__(daemon=True)
         self.member, self.question, self.ending = member, question, False
         self.start()
 
-    def run(self):
+    def run(self) -> None:
         connection, i = self.member.connection(), 0
         while not self.ending:
             i += 1
             try:
-                self.member.post("/v1/evidence?ack=local", {"question": self.question, "observation": f"m{self.member.number} {time.time_ns()}", "llr": "0.01"},
-                                 connection=connection)
+                self.member.post(
+                    "/v1/evidence?ack=local",
+                    {
+                        "question": self.question,
+                        "observation": f"m{self.member.number} {time.time_ns()}",
+                        "llr": "0.01",
+                    },
+                    connection=connection,
+                )
             except (OSError, Refused, http.client.HTTPException):
                 connection = self.member.connection()
             time.sleep(0.002)
 
-    def end(self):
+    def end(self) -> None:
         self.ending = True
         self.join(60)
         assert not self.is_alive()
 
 
-def until_height(cluster, members, question, height):
+def until_height(cluster: Cluster, members: list[Member], question: str, height: int) -> None:
     loads = [Load(member, question) for member in members]
     cluster.wait_until(lambda: members[0].status()["height"] > height, f"height {height}", seconds=300)
     for load in loads:
         load.end()
 
 
-def same_root(cluster, members):
+def same_root(cluster: Cluster, members: list[Member]) -> None:
     """Certified: three of four are enough."""
-    def same():
+
+    def same() -> bool:
         seen = [m.status() for m in members]
-        return all(s["final_height"] == s["height"] for s in seen) and len({(s["height"], s["root"]) for s in seen}) == 1
+        return (
+            all(s["final_height"] == s["height"] for s in seen) and len({(s["height"], s["root"]) for s in seen}) == 1
+        )
+
     cluster.wait_until(same, "one root")
 
 
-def prunes(cluster, members):
+def prunes(cluster: Cluster, members: list[Member]) -> None:
     """Told while it runs; the fourth keeps everything."""
     for member in members:
         member.configure(retain=INTERVAL)

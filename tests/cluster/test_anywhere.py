@@ -1,22 +1,33 @@
-"""The command line from anywhere: a member by its URL, by the environment, by whatever its directory is called; questions by what people remember of them;
-output that can't be written is an error everywhere."""
+"""The command line from anywhere: a member by its URL, by the environment, by whatever its directory is called;
+questions by what people remember of them; output that can't be written is an error everywhere."""
+
 import json
 import os
 import subprocess
 
-from cluster import Cluster
+from cluster import Cluster, Member
 
-TITLES = ["Is 203.0.113.7 hostile?", "Is 203.0.113.8 hostile?", "indicator--2d8f4c56-7c20-4f70-8b20-5e7c913d4f32 [domain-name:value = 'login-harbor.example']"]
+TITLES = [
+    "Is 203.0.113.7 hostile?",
+    "Is 203.0.113.8 hostile?",
+    "indicator--2d8f4c56-7c20-4f70-8b20-5e7c913d4f32 [domain-name:value = 'login-harbor.example']",
+]
 
 
-def ask(cluster, title, *where):
-    return cluster.run("ask", *where, "--title", title, "--hypotheses", "hostile,harmless", "--evidence", "own", "--ack", "final").strip()
+def ask(cluster: Cluster, title: str, *where: str) -> str:
+    return cluster.run(
+        "ask", *where, "--title", title, "--hypotheses", "hostile,harmless", "--evidence", "own", "--ack", "final"
+    ).strip()
 
 
-def by_url(cluster, one, other):
+def by_url(cluster: Cluster, one: Member, other: Member) -> list[str]:
     """Who has a URL and, to write, a token needs no directory."""
     url, token = f"http://{one.config['api']}", ["--token", os.path.join(one.directory, "token")]
-    ids = [ask(cluster, TITLES[0], one.directory), ask(cluster, TITLES[1], other.directory), ask(cluster, TITLES[2], "--url", url, *token)]
+    ids = [
+        ask(cluster, TITLES[0], one.directory),
+        ask(cluster, TITLES[1], other.directory),
+        ask(cluster, TITLES[2], "--url", url, *token),
+    ]
     said = cluster.run("ask", "--url", url, "--title", "x", "--hypotheses", "a,b", "--evidence", "own", expect=2)
     assert "--token FILE" in said, said
     cluster.run("tell", "--url", url, *token, "login-harbor", "--observation", "a scan", "--llr", "2", "--ack", "final")
@@ -33,10 +44,12 @@ def by_url(cluster, one, other):
     return ids
 
 
-def by_memory(cluster, member, ids):
+def by_memory(cluster: Cluster, member: Member, ids: list[str]) -> None:
     """Any beginning of an id that is one question's, its title, or a part of that."""
-    def found(text):
+
+    def found(text: str) -> str:
         return json.loads(cluster.run("show", member.directory, text, "--json"))["question"]
+
     for i, title in enumerate(TITLES):
         assert found(title) == found(title.upper()) == found(ids[i][:12]) == found(ids[i].upper()) == ids[i]
     assert found("113.8") == ids[1] and found("login") == ids[2]
@@ -45,32 +58,55 @@ def by_memory(cluster, member, ids):
     assert "no question's id begins" in cluster.run("show", member.directory, "\u202enothing", expect=1)
 
 
-def filtered(cluster, member, ids):
-    def listed(*options):
+def filtered(cluster: Cluster, member: Member, ids: list[str]) -> None:
+    def listed(*options: str) -> list[str]:
         text = cluster.run("show", member.directory, "--ids", *options)
-        assert [q["question"] for q in json.loads(cluster.run("show", member.directory, "--json", *options))] == [x.split("\t")[0] for x in text.splitlines()]
+        assert [q["question"] for q in json.loads(cluster.run("show", member.directory, "--json", *options))] == [
+            x.split("\t")[0] for x in text.splitlines()
+        ]
         return [line.split("\t")[0] for line in text.splitlines()]
+
     assert listed() == listed("--open") == ids and listed("--decided") == listed("--undecided") == []
-    assert listed("--mine") == [ids[0], ids[2]] and listed("--text", "HOSTILE") == ids[:2] and listed("--text", "hostile", "--mine") == ids[:1]
+    assert (
+        listed("--mine") == [ids[0], ids[2]]
+        and listed("--text", "HOSTILE") == ids[:2]
+        and listed("--text", "hostile", "--mine") == ids[:1]
+    )
     assert listed("--limit", "2") == ids[1:] and listed("--limit", "1", "--text", "203.") == [ids[1]]
     assert "No question is like that" in cluster.run("show", member.directory, "--decided")
     assert "login-harbor.example']" in cluster.run("show", member.directory)
 
 
-def by_environment(cluster, member, ids):
-    def run(*arguments, **variables):
-        done = subprocess.run([cluster.binary, *arguments], capture_output=True, text=True, env={**os.environ, **variables}, timeout=60, check=False)
+def by_environment(cluster: Cluster, member: Member, ids: list[str]) -> None:
+    def run(*arguments: str, **variables: str) -> str:
+        done = subprocess.run(
+            [cluster.binary, *arguments],
+            capture_output=True,
+            text=True,
+            env={**os.environ, **variables},
+            timeout=60,
+            check=False,
+        )
         assert done.returncode == 0, (arguments, done.stderr)
         return done.stdout
+
     for usual in (member.directory, f"http://{member.config['api']}"):
         assert json.loads(run("show", ids[0], "--json", CREDIMUS_MEMBER=usual))["question"] == ids[0]
         assert len(json.loads(run("show", "--json", CREDIMUS_MEMBER=usual))) == len(ids)
     assert '"member": 2' in run("status", cluster.members[2].directory, "--json", CREDIMUS_MEMBER=member.directory)
-    run("tell", ids[0], "--observation", "b", "--llr", "1", CREDIMUS_MEMBER=f"http://{member.config['api']}",
-        CREDIMUS_TOKEN_FILE=os.path.join(member.directory, "token"))
+    run(
+        "tell",
+        ids[0],
+        "--observation",
+        "b",
+        "--llr",
+        "1",
+        CREDIMUS_MEMBER=f"http://{member.config['api']}",
+        CREDIMUS_TOKEN_FILE=os.path.join(member.directory, "token"),
+    )
 
 
-def renamed(cluster):
+def renamed(cluster: Cluster) -> None:
     """Members of one machine are found by what stands in their directories."""
     moved = cluster.members[1].directory + "-moved"
     os.rename(cluster.members[1].directory, moved)
@@ -80,19 +116,36 @@ def renamed(cluster):
     os.rename(moved, cluster.members[1].directory)
 
 
-def unwritable(cluster, member, ids):
-    """Whoever says more than can be written ends with an error and the reason, whether a pipe was closed or a disk is full."""
+def unwritable(cluster: Cluster, member: Member, ids: list[str]) -> None:
+    """Whoever says more than can be written ends with an error and the reason, whether a pipe was closed or a disk is
+    full."""
     verdict = os.path.join(cluster.directory, "verdict.cert")
-    for arguments in (["--version"], ["help"], ["quorum", "8"], ["completion", "bash"], ["show", member.directory], ["show", member.directory, "--json"],
-                      ["show", member.directory, ids[0]], ["status", member.directory], ["status", member.directory, "--cluster"],
-                      ["members", member.directory], ["export", member.directory], ["config", "show", member.directory],
-                      ["verify", verdict, "--genesis", cluster.genesis], ["show", "--help"]):
+    for arguments in (
+        ["--version"],
+        ["help"],
+        ["quorum", "8"],
+        ["completion", "bash"],
+        ["show", member.directory],
+        ["show", member.directory, "--json"],
+        ["show", member.directory, ids[0]],
+        ["status", member.directory],
+        ["status", member.directory, "--cluster"],
+        ["members", member.directory],
+        ["export", member.directory],
+        ["config", "show", member.directory],
+        ["verify", verdict, "--genesis", cluster.genesis],
+        ["show", "--help"],
+    ):
         with open("/dev/full", "wb") as full:
-            done = subprocess.run([cluster.binary, *arguments], stdout=full, stderr=subprocess.PIPE, text=True, timeout=60, check=False)
+            done = subprocess.run(
+                [cluster.binary, *arguments], stdout=full, stderr=subprocess.PIPE, text=True, timeout=60, check=False
+            )
         assert done.returncode == 1 and "can't be written: No space left on device" in done.stderr, (arguments, done)
         reader, writer = os.pipe()
         os.close(reader)
-        done = subprocess.run([cluster.binary, *arguments], stdout=writer, stderr=subprocess.PIPE, text=True, timeout=60, check=False)
+        done = subprocess.run(
+            [cluster.binary, *arguments], stdout=writer, stderr=subprocess.PIPE, text=True, timeout=60, check=False
+        )
         os.close(writer)
         assert done.returncode == 1 and "can't be written: Broken pipe" in done.stderr, (arguments, done)
     # What is no file is written to, and stays what it is.
@@ -101,18 +154,26 @@ def unwritable(cluster, member, ids):
     assert "credimus" in cluster.run("certificate", member.directory, ids[0], "-o", "/dev/stdout")
 
 
-def steering(cluster, member):
+def steering(cluster: Cluster, member: Member) -> None:
     """A title can't be blank, nor turn the line around in which it is shown."""
     for title in ("", " ", "\u00a0\u3000", "\u200b\u2060"):
-        said = cluster.run("ask", member.directory, "--title", title, "--hypotheses", "a,b", "--evidence", "own", expect=1)
+        said = cluster.run(
+            "ask", member.directory, "--title", title, "--hypotheses", "a,b", "--evidence", "own", expect=1
+        )
         assert "title" in said, said
-    assert "blank" in cluster.run("ask", member.directory, "--title", "x", "--hypotheses", "a,\u2003", "--evidence", "own", expect=1)
+    assert "blank" in cluster.run(
+        "ask", member.directory, "--title", "x", "--hypotheses", "a,\u2003", "--evidence", "own", expect=1
+    )
     ask(cluster, "Is \u202eelpmaxe.nigol\u202c safe?", member.directory)
-    for shown in (cluster.run("show", member.directory), cluster.run("show", member.directory, "Is \u202e"), cluster.run("log", "--help")):
+    for shown in (
+        cluster.run("show", member.directory),
+        cluster.run("show", member.directory, "Is \u202e"),
+        cluster.run("log", "--help"),
+    ):
         assert "\u202e" not in shown, shown
 
 
-def main():
+def main() -> None:
     with Cluster(4) as cluster:
         ids = by_url(cluster, cluster.members[0], cluster.members[1])
         cluster.settle()

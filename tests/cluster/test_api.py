@@ -1,5 +1,4 @@
 """The API of a running member, as a client sees it: repetition across a restart, events, crowds of idle and deaf clients, metrics that promtool accepts."""
-import http.client
 import json
 import resource
 import shutil

@@ -1,6 +1,8 @@
-"""Behind a proxy nothing is open by accident: real nginx, Caddy and HAProxy before a member, as the package's samples have them and as people set them up in a
-minute. Strangers who come that way read nothing without a token, whatever they say the host is; with one they read and write as anybody else. People of
-this machine need none, and what the setting says counts with a reload."""
+"""Behind a proxy nothing is open by accident: real nginx, Caddy and HAProxy before a member, as the package's samples
+have them and as people set them up in a minute. Strangers who come that way read nothing without a token, whatever they
+say the host is; with one they read and write as anybody else. People of this machine need none, and what the setting
+says counts with a reload."""
+
 import http.client
 import json
 import os
@@ -9,13 +11,14 @@ import shutil
 import signal
 import socket
 import subprocess
+from collections.abc import Callable
 
-from cluster import SKIPPED, Cluster, free_base_port
+from cluster import SKIPPED, Cluster, Member, free_base_port
 
 SAMPLES = pathlib.Path(__file__).resolve().parents[2] / "packaging" / "proxy"
 BARE_NGINX = "server {{ listen 127.0.0.1:{port}; location / {{ proxy_pass http://{api}; }} }}\n"
 # Keeps connections, and says nothing of whom it speaks for.
-SILENT_NGINX = BARE_NGINX.replace("proxy_pass", "proxy_http_version 1.1; proxy_set_header Connection \"\"; proxy_pass")
+SILENT_NGINX = BARE_NGINX.replace("proxy_pass", 'proxy_http_version 1.1; proxy_set_header Connection ""; proxy_pass')
 HAPROXY = """global
     {user}
 defaults
@@ -29,16 +32,18 @@ listen member
 """
 
 
-def nginx(folder, site):
+def nginx(folder: pathlib.Path, site: str) -> list[str]:
     """Its workers are of the system's user for such things, where there is one and we may choose."""
     user = "user www-data;" if os.geteuid() == 0 else ""
-    (folder / "nginx.conf").write_text(f"{user} daemon off; pid {folder}/pid; error_log {folder}/log; events {{}} http {{ access_log off; "
-                                       f"client_body_temp_path {folder}/body; proxy_temp_path {folder}/proxy; fastcgi_temp_path {folder}/f; "
-                                       f"uwsgi_temp_path {folder}/u; scgi_temp_path {folder}/s; {site} }}\n")
+    (folder / "nginx.conf").write_text(
+        f"{user} daemon off; pid {folder}/pid; error_log {folder}/log; events {{}} http {{ access_log off; "
+        f"client_body_temp_path {folder}/body; proxy_temp_path {folder}/proxy; fastcgi_temp_path {folder}/f; "
+        f"uwsgi_temp_path {folder}/u; scgi_temp_path {folder}/s; {site} }}\n"
+    )
     return ["nginx", "-p", str(folder), "-c", str(folder / "nginx.conf")]
 
 
-def nginx_sample(folder, port, api):
+def nginx_sample(folder: pathlib.Path, port: int, api: str) -> list[str]:
     site = (SAMPLES / "nginx.conf").read_text()
     for old, new in (("listen 443 ssl", f"listen 127.0.0.1:{port}"), ("http://127.0.0.1:8100", f"http://{api}")):
         assert old in site, old
@@ -46,30 +51,38 @@ def nginx_sample(folder, port, api):
     return nginx(folder, "\n".join(line for line in site.splitlines() if "ssl_certificate" not in line))
 
 
-def caddy_sample(folder, port, api):
+def caddy_sample(folder: pathlib.Path, port: int, api: str) -> list[str]:
     site = (SAMPLES / "Caddyfile").read_text()
-    for old, new in (("credimus.example {", f"http://127.0.0.1:{port}, http://localhost:{port}, http://credimus.example:{port} {{"), ("127.0.0.1:8100", api)):
+    for old, new in (
+        ("credimus.example {", f"http://127.0.0.1:{port}, http://localhost:{port}, http://credimus.example:{port} {{"),
+        ("127.0.0.1:8100", api),
+    ):
         assert old in site, old
         site = site.replace(old, new)
     (folder / "Caddyfile").write_text("{\nadmin off\n}\n" + site)
     return ["caddy", "run", "--adapter", "caddyfile", "--config", str(folder / "Caddyfile")]
 
 
-def haproxy(folder, port, api):
-    (folder / "haproxy.cfg").write_text(HAPROXY.format(port=port, api=api, user="user haproxy" if os.geteuid() == 0 else ""))
+def haproxy(folder: pathlib.Path, port: int, api: str) -> list[str]:
+    (folder / "haproxy.cfg").write_text(
+        HAPROXY.format(port=port, api=api, user="user haproxy" if os.geteuid() == 0 else "")
+    )
     return ["haproxy", "-db", "-f", str(folder / "haproxy.cfg")]
 
 
 SETUPS = {
     "nginx, the sample": ("nginx", nginx_sample),
     "nginx, one line": ("nginx", lambda folder, port, api: nginx(folder, BARE_NGINX.format(port=port, api=api))),
-    "nginx that says nothing": ("nginx", lambda folder, port, api: nginx(folder, SILENT_NGINX.format(port=port, api=api))),
+    "nginx that says nothing": (
+        "nginx",
+        lambda folder, port, api: nginx(folder, SILENT_NGINX.format(port=port, api=api)),
+    ),
     "Caddy, the sample": ("caddy", caddy_sample),
     "HAProxy": ("haproxy", haproxy),
 }
 
 
-def ask(port, path, token=None, host=None):
+def ask(port: int, path: str, token: str | None = None, host: str | None = None) -> tuple[int, str]:
     connection = http.client.HTTPConnection("127.0.0.1", port, timeout=30)
     headers = {"Authorization": f"Bearer {token}"} if token else {}
     if host:
@@ -81,7 +94,7 @@ def ask(port, path, token=None, host=None):
     return answer.status, body
 
 
-def check(cluster, member, port, tokens):
+def check(cluster: Cluster, member: Member, port: int, tokens: dict[str, str]) -> None:
     for host in (None, "localhost", f"127.0.0.1:{port}", member.config["api"]):
         for path in ("/v1/questions", "/v1/status", "/v1/events", "/v1/genesis"):
             code, body = ask(port, path, host=host)
@@ -90,22 +103,40 @@ def check(cluster, member, port, tokens):
     assert ask(port, "/")[0] == 200  # the page itself has nothing in it
     url = f"http://127.0.0.1:{port}"
     token = os.path.join(member.directory, "token")
-    question = cluster.run("ask", "--url", url, "--token", token, "--title", f"Through {port}?", "--hypotheses", "a,b", "--evidence", "own").strip()
-    assert json.loads(cluster.run("show", "--url", url, "--token", token, question, "--json"))["title"] == f"Through {port}?"
+    question = cluster.run(
+        "ask", "--url", url, "--token", token, "--title", f"Through {port}?", "--hypotheses", "a,b", "--evidence", "own"
+    ).strip()
+    assert (
+        json.loads(cluster.run("show", "--url", url, "--token", token, question, "--json"))["title"]
+        == f"Through {port}?"
+    )
     assert "token" in cluster.run("show", "--url", url, expect=1)
 
 
-def behind(cluster, member, folder, make, tokens):
+def behind(
+    cluster: Cluster,
+    member: Member,
+    folder: pathlib.Path,
+    make: Callable[[pathlib.Path, int, str], list[str]],
+    tokens: dict[str, str],
+) -> None:
     folder.mkdir()
     if os.geteuid() == 0:
         os.chmod(folder, 0o755)
     port = free_base_port(2)
-    process = subprocess.Popen(make(folder, port, member.config["api"]), stdin=subprocess.DEVNULL, stdout=open(folder / "out", "wb"), stderr=subprocess.STDOUT,
-                               env={**os.environ, "HOME": str(folder)})
+    process = subprocess.Popen(
+        make(folder, port, member.config["api"]),
+        stdin=subprocess.DEVNULL,
+        stdout=open(folder / "out", "wb"),
+        stderr=subprocess.STDOUT,
+        env={**os.environ, "HOME": str(folder)},
+    )
     try:
-        def listens():
+
+        def listens() -> bool:
             with socket.create_connection(("127.0.0.1", port), 1):
                 return True
+
         cluster.wait_until(listens, f"the proxy listens: {(folder / 'out').read_text()}", 30)
         check(cluster, member, port, tokens)
     finally:
@@ -113,23 +144,36 @@ def behind(cluster, member, folder, make, tokens):
         process.wait(30)
 
 
-def by_setting(cluster, member):
+def by_setting(cluster: Cluster, member: Member) -> None:
     """Of this machine itself."""
     port = int(member.config["api"].rsplit(":", 1)[1])
     assert ask(port, "/v1/status")[0] == 200
     for readers, code in (("nobody", 401), ("machine", 200), ("people", 200)):
         member.configure(reads_without_token=readers)
         member.process.send_signal(signal.SIGHUP)
-        cluster.wait_until(lambda: ask(port, "/v1/status")[0] == code, f"{readers}: {code}")
+        cluster.wait_until(lambda code=code: ask(port, "/v1/status")[0] == code, f"{readers}: {code}")
     if os.geteuid() == 0 and shutil.which("setpriv"):
         # A service of this machine, which could be a proxy that says nothing.
-        fetch = ["setpriv", "--reuid=33", "--clear-groups", "curl", "-s", "-o", "/dev/null", "-w", "%{http_code}", f"http://127.0.0.1:{port}"]
+        fetch = [
+            "setpriv",
+            "--reuid=33",
+            "--clear-groups",
+            "curl",
+            "-s",
+            "-o",
+            "/dev/null",
+            "-w",
+            "%{http_code}",
+            f"http://127.0.0.1:{port}",
+        ]
         for path, code in (("/v1/status", "401"), ("/metrics", "200"), ("/healthz", "200")):
-            got = subprocess.run([*fetch[:-1], fetch[-1] + path], capture_output=True, text=True, check=True, timeout=60).stdout
+            got = subprocess.run(
+                [*fetch[:-1], fetch[-1] + path], capture_output=True, text=True, check=True, timeout=60
+            ).stdout
             assert got == code, (path, got)
 
 
-def main():
+def main() -> None:
     tried = []
     with Cluster(4) as cluster:
         member = cluster.members[0]

@@ -1,11 +1,13 @@
-"""Evidence that can't count any more is answered by the reason, whether it is refused at once or only when it is executed, and the
-question goes on saying so: on the command line, in the API, and after a restart."""
+"""Evidence that can't count any more is answered by the reason, whether it is refused at once or only when it is
+executed, and the question goes on saying so: on the command line, in the API, and after a restart."""
+
 import json
+from collections.abc import Callable
 
-from cluster import Cluster, Refused
+from cluster import Cluster, Member, Refused
 
 
-def refusal_of(call):
+def refusal_of(call: Callable[[], object]) -> dict:
     try:
         call()
     except Refused as refused:
@@ -13,22 +15,22 @@ def refusal_of(call):
     raise AssertionError("it was taken")
 
 
-def kill(members):
+def kill(members: list[Member]) -> None:
     for member in members:
         member.kill()
 
 
-def start(cluster, members):
+def start(cluster: Cluster, members: list[Member]) -> None:
     for member in members:
         member.start()
     cluster.wait_until(lambda: all(cluster.answers(member) for member in members), "the members answer")
 
 
-def tell(member, question, observation, ack="committed"):
+def tell(member: Member, question: str, observation: str, ack: str = "committed") -> dict:
     return member.post(f"/v1/evidence?ack={ack}", {"question": question, "observation": observation, "llr": "9"})
 
 
-def told_alone(cluster, question):
+def told_alone(cluster: Cluster, question: str) -> None:
     """The last member tells while nobody else is there; the others decide while it is away, and it comes back."""
     *others, alone = cluster.members
     kill(others)
@@ -44,26 +46,31 @@ def told_alone(cluster, question):
     cluster.settle()
 
 
-def check_notes(cluster, member, question):
+def check_notes(cluster: Cluster, member: Member, question: str) -> None:
     shown = member.show(question)
     assert shown["in_vain"] == 6, shown
     assert [note["observation"] for note in shown["notes"]] == [f"alone {number}" for number in (5, 4, 3, 2)], shown
     assert all(note["kind"] == "refused" and note["error"] == "QUESTION_CLOSED" for note in shown["notes"]), shown
     said = cluster.run("show", member.directory, question)
-    assert "This member's \"alone 5\": did not count; too late: the question is already closed, it was decided." in said, said
+    assert (
+        'This member\'s "alone 5": did not count; too late: the question is already closed, it was decided.' in said
+    ), said
     assert "2 more that this member told did not count." in said, said
 
 
-def check_late(cluster, member, question):
+def check_late(cluster: Cluster, member: Member, question: str) -> None:
     """The same words once more are no repetition of something that was taken."""
     for observation in ("alone 5", "another"):
         answer = refusal_of(lambda observation=observation: tell(member, question, observation))
-        assert (answer["error"], answer["detail"]) == ("QUESTION_CLOSED", "too late: the question is already closed, it was decided"), answer
+        assert (answer["error"], answer["detail"]) == (
+            "QUESTION_CLOSED",
+            "too late: the question is already closed, it was decided",
+        ), answer
     said = cluster.run("tell", member.directory, question, "--observation", "another", "--llr", "1", expect=1)
     assert "credimus tell: too late: the question is already closed, it was decided" in said, said
 
 
-def check_panel(cluster):
+def check_panel(cluster: Cluster) -> None:
     """Reports that wait are told apart from none, and from those that came to nothing."""
     first, second, third, _ = cluster.members
     question = first.ask(title="did it fire?", hypotheses=["yes", "no"], mode="panel", window=3)
@@ -80,7 +87,7 @@ def check_panel(cluster):
     assert again["duplicate"] and again["warning"].startswith("it did not count"), again
 
 
-def main():
+def main() -> None:
     with Cluster(4) as cluster:
         question = cluster.members[0].ask(title="who was there?", hypotheses=["we", "they"], mode="pool")
         alone = cluster.members[-1]

@@ -1,6 +1,8 @@
-"""A member whose libsodium judges signatures otherwise than the known cases does not start, says why, and leaves its directory alone.
+"""A member whose libsodium judges signatures otherwise than the known cases does not start, says why, and leaves its
+directory alone.
 
 usage: test_library.py LIBRARY (to preload)"""
+
 import os
 import subprocess
 import sys
@@ -11,11 +13,11 @@ from cluster import Cluster, listing
 class Idle(Cluster):
     """Nobody is started."""
 
-    def __enter__(self):
+    def __enter__(self) -> "Idle":
         return self
 
 
-def main():
+def main() -> None:
     with Idle(4) as cluster:
         member = cluster.members[0]
         before = listing(member.directory)

@@ -1,25 +1,33 @@
-"""Why members don't find each other, as `config check --peers` says it on the host where somebody asks: a firewall, a member that doesn't run, a wrong address, another
-key, a group that was founded twice, a clock. Members on hosts of their own, one fault each."""
+"""Why members don't find each other, as `config check --peers` says it on the host where somebody asks: a firewall, a
+member that doesn't run, a wrong address, another key, a group that was founded twice, a clock. Members on hosts of
+their own, one fault each."""
+
 import json
 import os
 import subprocess
 
 import network
 from clocks import Clocks, library
+from cluster import Member
 
 MEMBERS, ASKS = 5, 4
 HOUR = 3600
 
 
-def checked(cluster, member, expect):
+def checked(cluster: network.NetCluster, member: Member, expect: int) -> dict[str, str]:
     """What it says of each other member, by name; empty: all is well."""
-    done = subprocess.run(network.inside(member.number, cluster.binary, "config", "check", member.directory, "--peers", "--json"), capture_output=True, text=True,
-                          timeout=60, check=False)
+    done = subprocess.run(
+        network.inside(member.number, cluster.binary, "config", "check", member.directory, "--peers", "--json"),
+        capture_output=True,
+        text=True,
+        timeout=60,
+        check=False,
+    )
     assert done.returncode == expect, (done.returncode, done.stdout, done.stderr)
     return {peer["name"]: peer["detail"] for peer in json.loads(done.stdout)["peers"]}
 
 
-def found_again(cluster, member):
+def found_again(cluster: network.NetCluster, member: Member) -> None:
     """Somebody made the group a second time, and this member joined that one."""
     member.kill()
     path = os.path.join(member.directory, "genesis.json")
@@ -35,12 +43,12 @@ def found_again(cluster, member):
     cluster.wait_until(lambda: cluster.answers(member), "it runs in its own group")
 
 
-def expect_words(said, words):
+def expect_words(said: dict[str, str], words: dict[str, str]) -> None:
     for name, part in words.items():
         assert (part in said[name]) if part else said[name] == "", (name, part, said)
 
 
-def while_it_is_stopped(cluster, clocks):
+def while_it_is_stopped(cluster: network.NetCluster, clocks: Clocks | None) -> None:
     asks, others = cluster.members[ASKS], cluster.members[:ASKS]
     asks.kill()
     expect_words(checked(cluster, asks, 0), {m: "" for m in ("m0", "m1", "m2", "m3")})
@@ -48,7 +56,10 @@ def while_it_is_stopped(cluster, clocks):
         clocks.set(others[1], HOUR)
     cluster.network.shape(cluster.network.DROP, [(2, ASKS), (ASKS, 2)])
     found_again(cluster, others[3])
-    expect_words(checked(cluster, asks, 1), {"m0": "", "m1": "3600 s ahead" if clocks else "", "m2": "a firewall", "m3": "another genesis"})
+    expect_words(
+        checked(cluster, asks, 1),
+        {"m0": "", "m1": "3600 s ahead" if clocks else "", "m2": "a firewall", "m3": "another genesis"},
+    )
     if clocks is not None:
         clocks.set(others[1], 0)
     cluster.network.heal()
@@ -57,19 +68,27 @@ def while_it_is_stopped(cluster, clocks):
     expect_words(checked(cluster, asks, 1), {"m0": "", "m1": "", "m2": "another key", "m3": "nobody listens"})
     os.rename(os.path.join(asks.directory, "key"), os.path.join(asks.directory, "lost"))
     cluster.run("key", "new", os.path.join(asks.directory, "key"))
-    expect_words(checked(cluster, asks, 1), {"m0": "doesn't take this member's key", "m1": "doesn't take this member's key"})
+    expect_words(
+        checked(cluster, asks, 1), {"m0": "doesn't take this member's key", "m1": "doesn't take this member's key"}
+    )
 
 
-def while_it_runs(cluster):
+def while_it_runs(cluster: network.NetCluster) -> None:
     """By what the member itself knows, and in its status as well."""
     member = cluster.members[0]
     cluster.wait_until(lambda: "nobody listens" in checked(cluster, member, 1)["m4"], "it says that m4 is not there")
     expect_words(checked(cluster, member, 1), {"m1": "", "m2": ""})
-    status = subprocess.run(network.inside(0, cluster.binary, "status", member.directory), capture_output=True, text=True, timeout=60, check=True).stdout
+    status = subprocess.run(
+        network.inside(0, cluster.binary, "status", member.directory),
+        capture_output=True,
+        text=True,
+        timeout=60,
+        check=True,
+    ).stdout
     assert "m4: its host answers, but nobody listens at 10.77.0.5:7100" in status, status
 
 
-def main():
+def main() -> None:
     network.enter()
     preload = library()
     clocks = Clocks(preload) if preload else None
@@ -78,10 +97,16 @@ def main():
         clocks.prepare(cluster)
     cluster.damages = True
     with cluster:
-        cluster.wait_until(lambda: all(peer["link"] for m in cluster.members for peer in m.status()["peers"]), "all are linked")
+        cluster.wait_until(
+            lambda: all(peer["link"] for m in cluster.members for peer in m.status()["peers"]), "all are linked"
+        )
         while_it_is_stopped(cluster, clocks)
         while_it_runs(cluster)
-    print("firewall, address, key, genesis, clock" if clocks else "firewall, address, key, genesis; no libfaketime for the clock")
+    print(
+        "firewall, address, key, genesis, clock"
+        if clocks
+        else "firewall, address, key, genesis; no libfaketime for the clock"
+    )
 
 
 main()

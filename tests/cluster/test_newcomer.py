@@ -1,18 +1,19 @@
-"""Members that lack more than the others still have, and members without a ledger, take a snapshot from the others by themselves; nobody carries a
-file. What such a member had before stays beside the new ledger."""
+"""Members that lack more than the others still have, and members without a ledger, take a snapshot from the others by
+themselves; nobody carries a file. What such a member had before stays beside the new ledger."""
+
 import os
 import shutil
 import signal
 import time
 
-from cluster import Cluster
+from cluster import Cluster, Member
 from growth import INTERVAL, prunes, same_root, until_height
 from roster import log_of
 
 POOL = {"hypotheses": ["yes", "no"], "mode": "pool", "cap": 1000}
 
 
-def until_pruned(cluster, question):
+def until_pruned(cluster: Cluster, question: str) -> None:
     """On a busy machine they may miss each other for a while, and prune nothing before the next certificate."""
     height = 2 * INTERVAL + 10
     while not all("pruned the blocks" in log_of(member) for member in cluster.members):
@@ -20,7 +21,7 @@ def until_pruned(cluster, question):
         height += INTERVAL
 
 
-def comes_back(cluster, member):
+def comes_back(cluster: Cluster, member: Member) -> None:
     """Until it has begun again, and is one of the others."""
     begun, said = time.monotonic(), log_of(member).count("beginning again with it")
     member.start()
@@ -31,13 +32,13 @@ def comes_back(cluster, member):
     print(f"m{member.number} had caught up after {time.monotonic() - begun:.1f} s")
 
 
-def remove_ledger(member):
+def remove_ledger(member: Member) -> None:
     for name in os.listdir(member.directory):
         if name.startswith("ledger.db"):
             os.remove(os.path.join(member.directory, name))
 
 
-def main():
+def main() -> None:
     with Cluster(4) as cluster:
         cluster.damages = True
         asker, late = cluster.members[0], cluster.members[3]
@@ -60,7 +61,9 @@ def main():
         late.kill(signal.SIGKILL)
         remove_ledger(late)
         comes_back(cluster, late)
-        cluster.wait_until(lambda: not os.path.exists(os.path.join(late.directory, "lane-closed")), "its lane has begun again")
+        cluster.wait_until(
+            lambda: not os.path.exists(os.path.join(late.directory, "lane-closed")), "its lane has begun again"
+        )
         until_height(cluster, cluster.members, question, asker.status()["height"] + 50)
         same_root(cluster, cluster.members)
         for member in cluster.members:

@@ -1,14 +1,15 @@
 """What a group is short of, and the way out, as `credimus status` and `/readyz` say it: members, then memory."""
+
 import glob
 import json
 import os
 import urllib.error
 import urllib.request
 
-from cluster import Cluster
+from cluster import Cluster, Member
 
 
-def readiness(member):
+def readiness(member: Member) -> tuple[int, list[str]]:
     """Its code and its causes, of which the names of members are no part."""
     try:
         with urllib.request.urlopen("http://" + member.config["api"] + "/readyz", timeout=60) as reply:
@@ -20,7 +21,7 @@ def readiness(member):
     return code, [cause["cause"] for cause in said["causes"]]
 
 
-def main():
+def main() -> None:
     with Cluster(4) as cluster:
         first, *others = cluster.members
         cluster.wait_until(lambda: all(readiness(m) == (200, []) for m in cluster.members), "all is well")
@@ -30,7 +31,9 @@ def main():
         cluster.wait_until(lambda: readiness(first) == (200, ["no_quorum"]), "too few members are heard")
         for arguments, expect in (([], 0), (["--cluster"], 1)):
             said = cluster.run("status", first.directory, *arguments, expect=expect)
-            assert "TOO FEW MEMBERS\n    m0: 2 of 4 members are heard, and 3 have to agree; not heard: m2, m3\n" in said, said
+            assert (
+                "TOO FEW MEMBERS\n    m0: 2 of 4 members are heard, and 3 have to agree; not heard: m2, m3\n" in said
+            ), said
         # Both lose their ledgers: one may.
         for member in others[1:]:
             for path in glob.glob(os.path.join(member.directory, "ledger.db*")):
@@ -38,9 +41,13 @@ def main():
             member.start()
         cluster.wait_until(lambda: cluster.answers(others[1]) and cluster.answers(others[2]), "they answer")
         cluster.wait_until(lambda: readiness(first) == (200, ["memory_lost"]), "more forgot than may")
-        cluster.wait_until(lambda: readiness(others[2])[0] == 503 and "memory_lost" in readiness(others[2])[1], "they know it, too")
+        cluster.wait_until(
+            lambda: readiness(others[2])[0] == 503 and "memory_lost" in readiness(others[2])[1], "they know it, too"
+        )
         said = cluster.run("status", first.directory, "--cluster")
-        assert "TOO MANY FORGOT AT ONCE\n    m0: 2 members forgot" in said and "others that forgot: m2, m3\n" in said, said
+        assert "TOO MANY FORGOT AT ONCE\n    m0: 2 members forgot" in said and "others that forgot: m2, m3\n" in said, (
+            said
+        )
         print("members and memory are named, with the way out")
 
 

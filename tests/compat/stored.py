@@ -1,6 +1,8 @@
 """A group of four as a released version left it, run by today's program: what the tests of compatibility share.
 
-An archive has the members' directories under v1/net, and beside them a backup, certificates, and what the version said of itself."""
+An archive has the members' directories under v1/net, and beside them a backup, certificates, and what the version said
+of itself."""
+
 import contextlib
 import json
 import os
@@ -12,7 +14,7 @@ import tempfile
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "cluster"))
-from cluster import Cluster, Member, free_base_port  # pylint: disable=wrong-import-position
+from cluster import Cluster, Member, free_base_port
 
 MEMBERS = 4
 # What is never written again. Of a certificate the newest is kept alone, and marks and candidates come and go.
@@ -20,7 +22,7 @@ KEPT = ("body", "content", "height", "leaf", "node", "epoch")
 
 
 class Stored(Cluster):
-    def __init__(self, archive):  # pylint: disable=super-init-not-called
+    def __init__(self, archive: str) -> None:
         self.binary = os.environ.get("CREDIMUS") or os.path.join(os.getcwd(), "build", "credimus")
         self.failed = self.damages = False
         self.directory = tempfile.mkdtemp(prefix="credimus-compat-")
@@ -33,30 +35,32 @@ class Stored(Cluster):
         self.members = [Member(self, number) for number in range(MEMBERS)]
         self.move_ports(free_base_port(MEMBERS))
 
-    def move_ports(self, base):
+    def move_ports(self, base: int) -> None:
         """The ports that they had may be taken here."""
         peers = [f"127.0.0.1:{base + number}" for number in range(MEMBERS)]
         for member in self.members:
             member.configure(listen=peers[member.number], api=f"127.0.0.1:{base + 1000 + member.number}", peers=peers)
 
-    def file(self, name):
+    def file(self, name: str) -> str:
         return os.path.join(self.said, name)
 
-    def json(self, name):
+    def json(self, name: str) -> dict:
         with open(self.file(name), encoding="utf-8") as file:
             return json.load(file)
 
 
-def rows(path):
+def rows(path: str) -> dict[str, set[tuple]]:
     """What a ledger keeps for good."""
     with contextlib.closing(sqlite3.connect(f"file:{path}?mode=ro", uri=True)) as database:
         return {table: set(database.execute(f"SELECT * FROM {table}")) for table in KEPT}
 
 
-def lacks(now, before, path=""):
+def lacks(now: object, before: object, path: str = "") -> list[str]:
     """Where something that was said before is not said now; more may be said."""
     if isinstance(before, dict) and isinstance(now, dict):
-        return [found for key, value in before.items() for found in lacks(now.get(key, "nothing"), value, f"{path}.{key}")]
+        return [
+            found for key, value in before.items() for found in lacks(now.get(key, "nothing"), value, f"{path}.{key}")
+        ]
     if isinstance(before, list) and isinstance(now, list) and len(now) == len(before):
         return [found for i, value in enumerate(before) for found in lacks(now[i], value, f"{path}[{i}]")]
     return [] if now == before else [f"{path}: {before} became {now}"]

@@ -1,23 +1,41 @@
-"""What a released version stored is opened by today's program: it says the same, goes on, moves to newer rules, and nothing of it changes.
+"""What a released version stored is opened by today's program: it says the same, goes on, moves to newer rules, and
+nothing of it changes.
 
 usage: test_stored.py ARCHIVE
 """
+
 import os
 import signal
 import sys
 
 from stored import Stored, lacks, rows
+
+# isort: split
+from cluster import Member
 from roster import in_epoch, log_of, settled
 
 # Of what `status` says: what is stored, and not how the process happened to stand.
-STATUS = ("member", "name", "chain", "epoch", "heads", "places", "height", "root", "kept_from", "questions", "threshold", "base_threshold")
+STATUS = (
+    "member",
+    "name",
+    "chain",
+    "epoch",
+    "heads",
+    "places",
+    "height",
+    "root",
+    "kept_from",
+    "questions",
+    "threshold",
+    "base_threshold",
+)
 
 
-def ledger(member):
+def ledger(member: Member) -> str:
     return os.path.join(member.directory, "ledger.db")
 
 
-def check_files(cluster):
+def check_files(cluster: Stored) -> None:
     for member in cluster.members:
         cluster.run("log", "--check", member.directory)
     for name in sorted(os.listdir(cluster.said)):
@@ -25,24 +43,34 @@ def check_files(cluster):
             cluster.run("verify", cluster.file(name), "--genesis", cluster.genesis)
 
 
-def says_the_same(cluster):
+def says_the_same(cluster: Stored) -> None:
     """Right after the start; the first evidence changes some of it."""
     first = cluster.members[0]
-    wrong = lacks([first.show(question["question"]) for question in cluster.json("show.json")], cluster.json("show.json"), "show")
+    wrong = lacks(
+        [first.show(question["question"]) for question in cluster.json("show.json")], cluster.json("show.json"), "show"
+    )
     before = cluster.json("status.json")
     for member in cluster.members:
-        wrong += lacks(member.status(), {name: before[name] for name in STATUS if name not in ("member", "name")}, f"status of m{member.number}")
+        wrong += lacks(
+            member.status(),
+            {name: before[name] for name in STATUS if name not in ("member", "name")},
+            f"status of m{member.number}",
+        )
     names = ("name", "key", "weight", "reputation", "suspicion", "detectors", "proof")
     known = [{name: member[name] for name in names} for member in cluster.json("members.json")["members"]]
     wrong += lacks(first.get("/v1/members")["members"], known, "members")
     assert not wrong, "\n".join(wrong)
 
 
-def goes_on(cluster, question, name):
+def goes_on(cluster: Stored, question: str, name: str) -> None:
     """Everybody tells something, and it is certified."""
     for member in cluster.members:
-        member.post("/v1/evidence?ack=final", {"question": question, "observation": f"{name} {member.number}", "llr": "0.25"})
-    asked = cluster.members[1].ask(title=f"Asked {name}?", hypotheses=["yes", "no"], mode="pool", decide_at=3, min_margin=1)
+        member.post(
+            "/v1/evidence?ack=final", {"question": question, "observation": f"{name} {member.number}", "llr": "0.25"}
+        )
+    asked = cluster.members[1].ask(
+        title=f"Asked {name}?", hypotheses=["yes", "no"], mode="pool", decide_at=3, min_margin=1
+    )
     cluster.members[2].post("/v1/evidence?ack=committed", {"question": asked, "observation": "o", "llr": "9"})
     settled(cluster, cluster.members)
     path = os.path.join(cluster.directory, f"{name}.cert")
@@ -50,7 +78,7 @@ def goes_on(cluster, question, name):
     cluster.run("verify", path, "--genesis", cluster.genesis)
 
 
-def restores_the_backup(cluster, member):
+def restores_the_backup(cluster: Stored, member: Member) -> None:
     """In the place of a ledger that has gone on since: the member asks the others what it signed, and has it back."""
     member.kill(signal.SIGTERM)
     for name in os.listdir(member.directory):
@@ -63,14 +91,14 @@ def restores_the_backup(cluster, member):
     cluster.wait_until(lambda: member.status()["height"] == cluster.members[0].status()["height"], "it has caught up")
 
 
-def moves_to_newer_rules(cluster, proposers, epoch):
+def moves_to_newer_rules(cluster: Stored, proposers: list[Member], epoch: int) -> None:
     newest = str(proposers[0].status()["rules_known"])
     for member in proposers:
         cluster.run("member", "propose", member.directory, "rules", newest, "--ack", "local")
     in_epoch(cluster, cluster.members, epoch + 1)
 
 
-def main():
+def main() -> None:
     cluster = Stored(sys.argv[1])
     check_files(cluster)
     before = [rows(ledger(member)) for member in cluster.members]
@@ -82,18 +110,23 @@ def main():
         restores_the_backup(cluster, back)
         # By the first rules its lane stays closed; by the newer ones it begins again.
         assert back.status()["lane_closed"] or back.status()["rules"] > 1
-        moves_to_newer_rules(cluster, [m for m in cluster.members if m is not back], cluster.json("status.json")["epoch"])
+        moves_to_newer_rules(
+            cluster, [m for m in cluster.members if m is not back], cluster.json("status.json")["epoch"]
+        )
         cluster.wait_until(lambda: not back.status()["lane_closed"], "its lane has begun again")
         goes_on(cluster, question, "by-the-new-rules")
         for member in cluster.members:
             assert "proof of misbehaviour" not in log_of(member), f"m{member.number} accuses somebody"
             member.kill(signal.SIGTERM)
         check_files(cluster)
-        for member, kept in zip(cluster.members, before):
+        for member, kept in zip(cluster.members, before, strict=True):
             now = rows(ledger(member))
             for table, stored in kept.items():
                 assert stored <= now[table], f"m{member.number}: the table {table} has changed"
-        print("stored by a released version: the same is said of it, the group goes on, by newer rules too, and nothing of it has changed")
+        print(
+            "stored by a released version: the same is said of it, the group goes on, "
+            "by newer rules too, and nothing of it has changed"
+        )
 
 
 main()

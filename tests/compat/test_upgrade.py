@@ -1,7 +1,8 @@
-"""A group of a released version is upgraded one member at a time, under load: old and new members stand together, nobody is convicted or cut
-off, every lane moves, and the group goes on by newer rules once all are new.
+"""A group of a released version is upgraded one member at a time, under load: old and new members stand together,
+nobody is convicted or cut off, every lane moves, and the group goes on by newer rules once all are new.
 
 CREDIMUS_OLD names the released program (docs/TESTING.md says how to make it); without it there is nothing to test."""
+
 import os
 import signal
 import sys
@@ -10,31 +11,35 @@ import time
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "cluster"))
-from cluster import SKIPPED, Cluster, Refused  # pylint: disable=wrong-import-position
-from roster import in_epoch, log_of, settled  # pylint: disable=wrong-import-position
+from cluster import SKIPPED, Cluster, Member, Refused
+from roster import in_epoch, log_of, settled
 
 OLD, NEW = os.environ.get("CREDIMUS_OLD", ""), os.environ.get("CREDIMUS", "build/credimus")
 
 
 class Mixed(Cluster):
-    def __init__(self, members):
+    def __init__(self, members: int) -> None:
         self.new = set()
         super().__init__(members, binary=NEW, rules=1)
 
-    def command(self, member, *options):
+    def command(self, member: Member, *options: str) -> list[str]:
         return [NEW if member.number in self.new else OLD, "start", member.directory, *options]
 
 
 class Load(threading.Thread):
     """Tells one observation after the other, and waits until each is ordered."""
 
-    def __init__(self, member, question):
+    def __init__(self, member: Member, question: str) -> None:
         super().__init__(daemon=True)
         self.member, self.question, self.ordered, self.has_ended = member, question, 0, False
 
-    def run(self):
+    def run(self) -> None:
         while not self.has_ended:
-            observation = {"question": self.question, "observation": f"m{self.member.number} {self.ordered}", "llr": "0.25"}
+            observation = {
+                "question": self.question,
+                "observation": f"m{self.member.number} {self.ordered}",
+                "llr": "0.25",
+            }
             try:
                 self.member.post("/v1/evidence?ack=committed", observation)
                 self.ordered += 1
@@ -42,12 +47,17 @@ class Load(threading.Thread):
                 time.sleep(0.05)  # it is being replaced
 
 
-def lanes_move(loads, members):
+def lanes_move(loads: list[Load], members: list[Member]) -> None:
     before = [load.ordered for load in loads]
-    Cluster.wait_until(lambda: all(load.ordered > count + 5 for load, count in zip(loads, before) if load.member in members), "every lane moves")
+    Cluster.wait_until(
+        lambda: all(
+            load.ordered > count + 5 for load, count in zip(loads, before, strict=False) if load.member in members
+        ),
+        "every lane moves",
+    )
 
 
-def replace(cluster, member, loads, number):
+def replace(cluster: Mixed, member: Member, loads: list[Load], number: int) -> None:
     """Every second one is killed; the others stop in good order."""
     member.kill(signal.SIGKILL if number % 2 else signal.SIGTERM)
     lanes_move(loads, [other for other in cluster.members if other is not member])
@@ -57,15 +67,19 @@ def replace(cluster, member, loads, number):
     for other in cluster.members:
         status = other.status()
         assert status["misbehaviour"] == [] and status["counters"]["frames_refused"] == 0, status
-    cluster.wait_until(lambda: all(peer["link"] for other in cluster.members for peer in other.status()["peers"]), "all are linked")
+    cluster.wait_until(
+        lambda: all(peer["link"] for other in cluster.members for peer in other.status()["peers"]), "all are linked"
+    )
 
 
-def main():
+def main() -> None:
     if not os.access(OLD, os.X_OK):
         print("skipped: CREDIMUS_OLD names no released program")
         sys.exit(SKIPPED)
     with Mixed(4) as cluster:
-        question = cluster.members[0].ask(title="Who is new?", hypotheses=["a", "b"], mode="pool", cap=1000, decide_at=10000)
+        question = cluster.members[0].ask(
+            title="Who is new?", hypotheses=["a", "b"], mode="pool", cap=1000, decide_at=10000
+        )
         cluster.wait_until(lambda: all(m.show(question) for m in cluster.members), "every member knows the question")
         loads = [Load(member, question) for member in cluster.members]
         for load in loads:

@@ -42,7 +42,9 @@ def write(folder: pathlib.Path) -> None:
     for kind, value in VALUES.items():
         event.add_attribute(kind, value, to_ids=kind != "link")
     sighting = MISPSighting()
-    sighting.from_dict(value=VALUES["domain"], date_sighting=1790925600, type="0", uuid="4fa16e78-9e42-4192-8d42-709eb35f6154")
+    sighting.from_dict(
+        value=VALUES["domain"], date_sighting=1790925600, type="0", uuid="4fa16e78-9e42-4192-8d42-709eb35f6154"
+    )
     event.attributes[0].Sighting = [sighting]
     (folder / "event.json").write_text(json.dumps({"Event": json.loads(event.to_json())}))
     for converter, name in ((MISPtoSTIX21Parser, "stix21.json"), (MISPtoSTIX20Parser, "stix20.json")):
@@ -50,7 +52,9 @@ def write(folder: pathlib.Path) -> None:
         parser.parse_misp_event(json.loads(event.to_json()))
         (folder / name).write_text(str(parser.bundle.serialize()))
     since = datetime.datetime(2026, 10, 1)
-    benign = stix2.v21.Indicator(pattern="[domain-name:value = 'cdn.example']", pattern_type="stix", indicator_types=["benign"], valid_from=since)
+    benign = stix2.v21.Indicator(
+        pattern="[domain-name:value = 'cdn.example']", pattern_type="stix", indicator_types=["benign"], valid_from=since
+    )
     (folder / "benign.json").write_text(stix2.v21.Bundle(benign).serialize())
 
 
@@ -62,7 +66,9 @@ def judge(file: pathlib.Path) -> None:
     parser.load_stix_bundle(bundle)
     parser.parse_stix_bundle()
     event = parser.misp_event
-    values = [attribute.value for attribute in event.attributes] + [value.value for thing in event.objects for value in thing.attributes]
+    values = [attribute.value for attribute in event.attributes] + [
+        value.value for thing in event.objects for value in thing.attributes
+    ]
     patterns = [thing.pattern for thing in bundle.objects if thing.type == "indicator"]
     print(json.dumps({"valid": results.is_valid, "patterns": patterns, "values": [str(value) for value in values]}))
 

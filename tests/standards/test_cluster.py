@@ -4,8 +4,6 @@ checkpoint as a signed note, receipts of a verdict and of batches, batch headers
 usage: test_cluster.py BUILD_FOLDER SOURCE_FOLDER
 """
 import base64
-import http.client
-import json
 import pathlib
 import sys
 

@@ -1,5 +1,5 @@
-"""Files that PyMISP, misp-stix and stix2 write mean the same thing here, and what is exported means to them what it meant: with their programs where pip can
-install them, else it is skipped.
+"""Files that PyMISP, misp-stix and stix2 write mean the same thing here, and what is exported means to them what it
+meant: with their programs where pip can install them, else it is skipped.
 
 usage: test_sharing.py BUILD_FOLDER SOURCE_FOLDER
 """
@@ -13,7 +13,7 @@ import tempfile
 sys.dont_write_bytecode = True
 SOURCE = pathlib.Path(sys.argv[2])
 sys.path.insert(0, str(SOURCE / "tests" / "cluster"))
-from cluster import SKIPPED, Cluster  # pylint: disable=wrong-import-position
+from cluster import SKIPPED, Cluster
 
 PACKAGES = ["stix2>=3", "stix2-validator>=3.2", "misp-stix", "pymisp"]
 SHARING = str(SOURCE / "tests" / "standards" / "sharing.py")
@@ -41,8 +41,15 @@ def install(build: pathlib.Path) -> str:
     done = folder / "installed"
     try:
         if not done.exists():
-            subprocess.run([sys.executable, "-m", "venv", str(folder)], check=True, capture_output=True, timeout=SECONDS_MAX)
-            subprocess.run([str(python), "-m", "pip", "install", "--quiet", *PACKAGES], check=True, capture_output=True, timeout=SECONDS_MAX)
+            subprocess.run(
+                [sys.executable, "-m", "venv", str(folder)], check=True, capture_output=True, timeout=SECONDS_MAX
+            )
+            subprocess.run(
+                [str(python), "-m", "pip", "install", "--quiet", *PACKAGES],
+                check=True,
+                capture_output=True,
+                timeout=SECONDS_MAX,
+            )
             done.touch()
     except (OSError, subprocess.SubprocessError) as why:
         print(f"skipped: pip can't install {' '.join(PACKAGES)} here: {why}")
@@ -62,7 +69,7 @@ def main() -> None:
         folder = pathlib.Path(name)
         run(python, SHARING, "write", name)
         members = [member.directory for member in cluster.members]
-        for member, file in zip(members, ("event.json", "stix21.json", "stix20.json")):
+        for member, file in zip(members, ("event.json", "stix21.json", "stix20.json"), strict=False):
             run(cluster.binary, "import", member, str(folder / file), "--ask", "--ack", "final")
         beliefs = {belief["title"]: belief for belief in cluster.members[0].get("/v1/questions?limit=100")["questions"]}
         assert set(beliefs) == SUBJECTS, set(beliefs) ^ SUBJECTS
