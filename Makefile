@@ -82,6 +82,7 @@ lint: ## everything that can be said without running: both compilers, format, cl
 	$(ENSURE) lint
 	@scripts/lint-text
 	@scripts/lint-scripts
+	@scripts/lint-python $(BUILD)-lint
 	@$(C_FILES) | xargs -r clang-format --dry-run -Werror
 	@$(MAKE) --no-print-directory DEPS=no gcc clang
 	@scripts/lint-floors $(BUILD)-gcc
@@ -161,7 +162,7 @@ install: all ## install under PREFIX (first build) and DESTDIR
 
 clean: ## remove every build folder
 	@rm -rf $(BUILD) $(BUILD)-gcc $(BUILD)-clang $(BUILD)-asan $(BUILD)-tsan $(BUILD)-valgrind $(BUILD)-fuzz \
-	    $(BUILD)-canaries $(BUILD)-deb
+	    $(BUILD)-canaries $(BUILD)-deb $(BUILD)-lint
 
 help: ## this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
