@@ -1,10 +1,10 @@
 /* Fuzz target: what clients send, as each of the forms and lists that the API takes. The first byte chooses. A draft
  * that is taken is a valid item whose encoding is read back the same, and its content is the one that it names; a
  * refusal says why in printable words, and answering it is well-formed as well. */
+#include "api/form.h"
 #include "codec/utf8.h"
 #include "crypto/sha256.h"
 #include "fuzz_wire.h"
-#include "http/form.h"
 
 static void check_refusal(const struct refusal *refusal, enum status status) {
     struct text text = {0};

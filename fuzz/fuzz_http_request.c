@@ -1,10 +1,10 @@
 /* Fuzz target: what a request says before its body, as text: the path with its escapes, cursors, event ids, types of
  * events, names of problems. The first byte chooses a method. A cursor that is taken is written back the same; a path
  * becomes an instance that a URI may have; nothing is read behind the end. */
+#include "api/cursor.h"
+#include "api/events.h"
+#include "api/form.h"
 #include "fuzz_wire.h"
-#include "http/cursor.h"
-#include "http/events.h"
-#include "http/form.h"
 #include "http/receipts.h"
 #include "http/router.h"
 

@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "api/form.h"
 #include "base/check.h"
 #include "base/decimal.h"
 #include "cmd/command.h"
@@ -19,7 +20,6 @@
 #include "cmd/upload.h"
 #include "codec/encoding.h"
 #include "exchange/sniff.h"
-#include "http/form.h"
 #include "http/http.h"
 #include "node/keys.h"
 

@@ -5,8 +5,8 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+#include "api/render.h"
 #include "base/num.h"
-#include "http/render.h"
 
 /* Evidence is ordered within a second as a rule, and within some when a leader is away. */
 #define WAITING_LONG_US UINT64_C(10000000)

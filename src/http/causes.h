@@ -23,8 +23,8 @@
 #ifndef HTTP_CAUSES_H
 #define HTTP_CAUSES_H
 
+#include "api/text.h"
 #include "http/http.h"
-#include "http/text.h"
 
 /* What causes are judged by. */
 struct situation {

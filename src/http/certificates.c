@@ -2,7 +2,7 @@
  * certified lately. */
 #include <inttypes.h>
 
-#include "http/render.h"
+#include "api/render.h"
 #include "http/state.h"
 
 static void answer_file(struct request *request, struct slice file) {

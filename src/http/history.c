@@ -6,9 +6,9 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "api/purpose.h"
+#include "api/render.h"
 #include "base/check.h"
-#include "http/purpose.h"
-#include "http/render.h"
 #include "http/state.h"
 
 /* What one request looks at: about twenty milliseconds of reading. */

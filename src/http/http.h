@@ -14,7 +14,7 @@
  *     POST /v1/close                as evidence
  *     POST /v1/questions/ID/reveal  opens what the question hides; no body; ?ack= default committed
  *     POST /v1/families/NAME/close  closes a family and calibrates it; no body; ?ack= default committed
- *     POST /v1/proposals            another member, key or threshold (http/proposal.h); ?ack= default committed
+ *     POST /v1/proposals            another member, key or threshold (api/proposal.h); ?ack= default committed
  *     GET  /v1/questions            ?cursor=&limit=
  *     GET  /v1/questions/ID         ?read=local|committed|final, default committed
  *     GET  /v1/questions/ID/evidence   ?cursor=&limit= by member, in the order of its lane
@@ -33,7 +33,7 @@
  *     GET  /v1/status
  *     GET  /v1/proofs               ?cursor=&limit= misbehaviour: the signed statements that prove it
  *     GET  /v1/proofs/ID            one of them as a file
- *     GET  /v1/events               ?types=&question= server-sent events (http/events.h)
+ *     GET  /v1/events               ?types=&question= server-sent events (api/events.h)
  *     GET  /v1/problems/NAME        what a kind of refusal means
  *     GET  /metrics /healthz /readyz
  *

@@ -3,8 +3,8 @@
 
 #include <inttypes.h>
 
+#include "api/render.h"
 #include "base/num.h"
-#include "http/render.h"
 
 struct metric {
     const char *name;

@@ -3,8 +3,8 @@
 #ifndef HTTP_METRICS_H
 #define HTTP_METRICS_H
 
+#include "api/text.h"
 #include "http/http.h"
-#include "http/text.h"
 #include "replica/replica.h"
 
 /* What the server counts of itself. */

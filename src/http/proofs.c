@@ -2,13 +2,11 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "api/render.h"
 #include "base/check.h"
 #include "codec/base64.h"
-#include "http/render.h"
 #include "http/state.h"
 #include "wire/proof.h"
-
-const char *render_proof_kind(enum proof_kind kind) { return kind == PROOF_FORK ? "fork" : "votes"; }
 
 static void put_base64(struct text *text, struct slice bytes) {
     size_t encoded = base64_encoded_bytes(bytes.bytes);

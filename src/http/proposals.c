@@ -1,8 +1,8 @@
 /* Changes of the members (docs/protocol.md 8): who proposes what in this epoch, and the handovers of those that ended. */
 #include <inttypes.h>
 
-#include "http/proposal.h"
-#include "http/render.h"
+#include "api/proposal.h"
+#include "api/render.h"
 #include "http/state.h"
 
 enum status proposals_draft(struct request *request, struct draft *draft, struct refusal *ret_refusal) {

@@ -5,7 +5,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "http/render.h"
+#include "api/render.h"
 #include "http/state.h"
 
 /* What one request looks at: some ten milliseconds. */

@@ -2,8 +2,8 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "api/render.h"
 #include "base/num.h"
-#include "http/render.h"
 #include "http/state.h"
 
 /* Whoever forgot what it signed takes part again after a moment: it is ready then, so that members can be replaced one after the other. Under
@@ -58,15 +58,6 @@ static void handle_ready(struct request *request) {
     causes_put(&text, &situation, false);
     text_put_text(&text, "}\n");
     answer_problem(request, &refusal, &text);
-}
-
-static void handle_status(struct request *request) {
-    struct text text = {0};
-    struct http_kept kept = http_kept(request->http);
-    struct situation situation;
-    http_look(request->http, &situation);
-    render_status(&text, http_replica(request->http), &situation, &kept, &request->http->backend);
-    answer_json(request, MHD_HTTP_OK, &text);
 }
 
 static void handle_metrics(struct request *request) {
@@ -230,7 +221,7 @@ void reads_handle(struct request *request) {
         [ROUTE_CERTIFICATE] = certificates_handle_question,
         [ROUTE_FAMILY_CERTIFICATE] = certificates_handle_family,
         [ROUTE_CERTIFICATES] = certificates_handle_list,
-        [ROUTE_STATUS] = handle_status,
+        [ROUTE_STATUS] = status_handle,
         [ROUTE_PROOFS] = proofs_handle_list,
         [ROUTE_PROOF] = proofs_handle_one,
         [ROUTE_METRICS] = handle_metrics,

@@ -1,4 +1,4 @@
-/* Recalling (http/told.h): what stands in the own lane from before this start is read back in the background, oldest
+/* Recalling (api/told.h): what stands in the own lane from before this start is read back in the background, oldest
  * first, so that a client that repeats itself across a restart is answered as before it. */
 #include <stdlib.h>
 

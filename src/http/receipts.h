@@ -9,8 +9,8 @@
 #ifndef HTTP_RECEIPTS_H
 #define HTTP_RECEIPTS_H
 
+#include "api/refusal.h"
 #include "http/http.h"
-#include "http/refusal.h"
 
 /* What the path behind /v1/receipts/ asks for. */
 struct receipts_wanted {

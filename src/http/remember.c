@@ -1,4 +1,4 @@
-/* Remembering what was told in vain (http/vain.h): items of the own lane that execution refused. They are only noted while a block is
+/* Remembering what was told in vain (api/vain.h): items of the own lane that execution refused. They are only noted while a block is
  * executed, and looked up when it is done, each batch once.
  *
  * Invariant: what is remembered is handed to the member in the step that executes the block, so both are durable together. */

@@ -4,7 +4,7 @@
 
 #include <stdbool.h>
 
-#include "http/refusal.h"
+#include "api/refusal.h"
 
 enum route_name {
     ROUTE_ASK,

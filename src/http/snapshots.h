@@ -4,8 +4,8 @@
 #ifndef HTTP_SNAPSHOTS_H
 #define HTTP_SNAPSHOTS_H
 
+#include "api/refusal.h"
 #include "base/bytes.h"
-#include "http/refusal.h"
 
 /* What the path behind /v1/snapshot/ asks for. */
 struct snapshots_wanted {

@@ -4,21 +4,21 @@
 
 #include <microhttpd.h>
 
+#include "api/cursor.h"
+#include "api/events.h"
+#include "api/form.h"
+#include "api/notes.h"
+#include "api/told.h"
 #include "http/causes.h"
-#include "http/cursor.h"
-#include "http/events.h"
-#include "http/form.h"
 #include "http/guard.h"
 #include "http/http.h"
 #include "http/metrics.h"
-#include "http/notes.h"
 #include "http/page.h"
 #include "http/questions.h"
 #include "http/ready.h"
 #include "http/receipts.h"
 #include "http/router.h"
 #include "http/snapshots.h"
-#include "http/told.h"
 
 /* What an acknowledgement means, each including the ones before (docs/protocol.md 2). */
 enum ack { ACK_NONE, ACK_LOCAL, ACK_AVAILABLE, ACK_COMMITTED, ACK_FINAL };
@@ -258,6 +258,7 @@ void certificates_answer_failed(struct request *request, enum status status);
 void certificates_note(struct http *http);
 void history_handle_evidence(struct request *request);
 void history_handle_lanes(struct request *request);
+void status_handle(struct request *request);
 void problems_handle(struct request *request);
 void page_handle(struct request *request);
 void page_handle_file(struct request *request);

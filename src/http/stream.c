@@ -1,4 +1,4 @@
-/* Streams: clients that listen to the events of the ring (http/events.h), at GET /v1/events.
+/* Streams: clients that listen to the events of the ring (api/events.h), at GET /v1/events.
  *
  * A stream has no queue of its own: it knows the number of the event it gets next. One whose next event is overwritten
  * before it read it is ended, and one that a connection's buffers stop does not take any time. It is suspended while

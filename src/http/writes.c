@@ -4,10 +4,10 @@
  * Invariant: nothing is acknowledged that is not durable in the own lane. */
 #include <inttypes.h>
 
+#include "api/late.h"
+#include "api/proposal.h"
 #include "base/check.h"
 #include "crypto/secret.h"
-#include "http/late.h"
-#include "http/proposal.h"
 #include "http/state.h"
 
 static const form_take forms[ROUTES] = {

@@ -1,5 +1,5 @@
 /* Streams of events over real sockets: what they say, where they go on, and that no reader holds up the member. */
-#include "http/events.h"
+#include "api/events.h"
 #include "http/http.h"
 
 #include <setjmp.h>

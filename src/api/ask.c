@@ -1,0 +1,317 @@
+/* Questions as JSON (docs/belief.md 1): what is left out has the defaults of belief/question.h. */
+#include "api/form.h"
+
+#include "api/number.h"
+#include "base/decimal.h"
+#include "base/num.h"
+#include "belief/question.h"
+#include "codec/utf8.h"
+
+struct ask_form {
+    struct item_ask *ask;
+    uint32_t prior_count;
+    struct slice canary;  /* the text of the true hypothesis */
+    struct slice subject; /* as it was written */
+    struct slice cap;     /* these two count nats, or what the number does, which may be said behind them */
+    struct slice tolerance;
+    bool is_standing;
+};
+
+static struct item_ask *ask_of(void *form) { return ((struct ask_form *)form)->ask; }
+
+static enum status take_text(struct json *json, size_t bytes_max, struct slice *ret_text) {
+    TRY(json_take_string(json, ret_text));
+    return ret_text->bytes <= bytes_max ? STATUS_OK : STATUS_TOO_LARGE;
+}
+
+static enum status take_title(struct json *json, void *form) {
+    return take_text(json, TITLE_BYTES_MAX, &ask_of(form)->title);
+}
+
+static enum status take_hypotheses(struct json *json, void *form) {
+    struct item_ask *ask = ask_of(form);
+    bool is_first = true;
+    bool more;
+    ask->hypotheses_count = 0;
+    TRY(json_open_array(json));
+    for (;;) {
+        TRY(json_next_element(json, &is_first, &more));
+        if (!more) break;
+        if (ask->hypotheses_count == HYPOTHESES_MAX) return STATUS_TOO_MANY;
+        TRY(take_text(json, HYPOTHESIS_BYTES_MAX, &ask->hypotheses[ask->hypotheses_count]));
+        ask->hypotheses_count++;
+    }
+    return ask->hypotheses_count >= HYPOTHESES_MIN ? STATUS_OK : STATUS_WRONG_HYPOTHESES;
+}
+
+static enum status take_mode(struct json *json, void *form) {
+    struct slice text;
+    TRY(json_take_string(json, &text));
+    for (uint32_t mode = 0; mode <= MODE_NUMBER; mode++) {
+        if (!slice_equal(text, slice_of_text(question_mode_name((enum question_mode)mode)))) continue;
+        ask_of(form)->mode = (enum question_mode)mode;
+        ask_of(form)->about.is_number = mode == MODE_NUMBER;
+        return STATUS_OK;
+    }
+    return STATUS_BAD_VALUE;
+}
+
+static enum status take_prior(struct json *json, void *form) {
+    return number_take_prior(json, HYPOTHESES_MAX, ask_of(form)->prior, &((struct ask_form *)form)->prior_count);
+}
+
+static enum status take_prior_quanta(struct json *json, void *form) {
+    return number_take_many(json, 0, HYPOTHESES_MAX, ask_of(form)->prior, &((struct ask_form *)form)->prior_count);
+}
+
+static enum status take_cap(struct json *json, void *form) {
+    return json_take_number(json, &((struct ask_form *)form)->cap);
+}
+
+static enum status take_tolerance(struct json *json, void *form) {
+    return json_take_number(json, &((struct ask_form *)form)->tolerance);
+}
+
+static enum status take_unit(struct json *json, void *form) {
+    return take_text(json, UNIT_BYTES_MAX, &ask_of(form)->about.unit);
+}
+
+static enum status take_decimals(struct json *json, void *form) {
+    int64_t decimals;
+    enum status status = number_take(json, 0, 0, DECIMALS_MAX, &decimals);
+    if (status != STATUS_OK) return status == STATUS_TOO_FINE ? STATUS_BAD_VALUE : status;
+    ask_of(form)->about.decimals = (uint32_t)decimals;
+    return STATUS_OK;
+}
+
+/* Any text that people write; how it is spelt is looked at later. */
+static enum status take_subject(struct json *json, void *form) {
+    return take_text(json, 8 * SUBJECT_BYTES_MAX, &((struct ask_form *)form)->subject);
+}
+
+static enum status take_standing(struct json *json, void *form) {
+    return json_take_bool(json, &((struct ask_form *)form)->is_standing);
+}
+
+static enum status take_rho(struct json *json, void *form) {
+    int64_t thousandths;
+    enum status status = number_take(json, 3, 0, 1000, &thousandths);
+    if (status != STATUS_OK) return status == STATUS_TOO_FINE ? STATUS_BAD_VALUE : status;
+    ask_of(form)->rho_thousandths = (uint32_t)thousandths;
+    return STATUS_OK;
+}
+
+static enum status take_decide_at(struct json *json, void *form) {
+    return number_take(json, 9, 1, PARAMETER_LIMIT_QUANTA, &ask_of(form)->decide_at);
+}
+
+static enum status take_min_margin(struct json *json, void *form) {
+    int64_t members;
+    enum status status = number_take(json, 0, 0, MEMBERS_MAX, &members);
+    if (status != STATUS_OK) return status == STATUS_TOO_FINE ? STATUS_BAD_VALUE : status;
+    ask_of(form)->min_margin = (uint32_t)members;
+    return STATUS_OK;
+}
+
+static enum status take_seconds(struct json *json, int64_t low, uint64_t *ret_us) {
+    int64_t us;
+    enum status status = number_take(json, 6, low, (int64_t)QUESTION_DURATION_MAX_US, &us);
+    if (status != STATUS_OK) return status == STATUS_TOO_FINE ? STATUS_BAD_VALUE : status;
+    *ret_us = (uint64_t)us;
+    return STATUS_OK;
+}
+
+static enum status take_window(struct json *json, void *form) {
+    return take_seconds(json, 1, &ask_of(form)->window_us);
+}
+
+static enum status take_deadline(struct json *json, void *form) {
+    return take_seconds(json, 0, &ask_of(form)->deadline_us);
+}
+
+static enum status take_lifetime(struct json *json, void *form) {
+    return take_seconds(json, 1, &ask_of(form)->about.lifetime_us);
+}
+
+static enum status take_canary(struct json *json, void *form) {
+    return take_text(json, HYPOTHESIS_BYTES_MAX, &((struct ask_form *)form)->canary);
+}
+
+/* An empty name would be the same as none. */
+static enum status take_family(struct json *json, void *form) {
+    struct slice *family = &ask_of(form)->family;
+    TRY(take_text(json, FAMILY_BYTES_MAX, family));
+    return family->bytes > 0 ? STATUS_OK : STATUS_BAD_VALUE;
+}
+
+enum {
+    TITLE,
+    HYPOTHESES,
+    MODE,
+    PRIOR,
+    PRIOR_QUANTA,
+    CAP,
+    RHO,
+    DECIDE_AT,
+    MIN_MARGIN,
+    WINDOW,
+    DEADLINE,
+    CANARY,
+    FAMILY,
+    SUBJECT,
+    STANDING,
+    LIFETIME,
+    UNIT,
+    DECIMALS,
+    TOLERANCE,
+    ASK_FIELDS
+};
+
+static const struct json_field ask_fields[ASK_FIELDS] = {
+    [TITLE] = {"title", take_title, true},
+    [HYPOTHESES] = {"hypotheses", take_hypotheses, false},
+    [MODE] = {"mode", take_mode, true},
+    [PRIOR] = {"prior", take_prior, false},
+    [PRIOR_QUANTA] = {"prior_quanta", take_prior_quanta, false},
+    [CAP] = {"cap", take_cap, false},
+    [RHO] = {"rho", take_rho, false},
+    [DECIDE_AT] = {"decide_at", take_decide_at, false},
+    [MIN_MARGIN] = {"min_margin", take_min_margin, false},
+    [WINDOW] = {"window", take_window, false},
+    [DEADLINE] = {"deadline", take_deadline, false},
+    [CANARY] = {"canary", take_canary, false},
+    [FAMILY] = {"family", take_family, false},
+    [SUBJECT] = {"subject", take_subject, false},
+    [STANDING] = {"standing", take_standing, false},
+    [LIFETIME] = {"lifetime", take_lifetime, false},
+    [UNIT] = {"unit", take_unit, false},
+    [DECIMALS] = {"decimals", take_decimals, false},
+    [TOLERANCE] = {"tolerance", take_tolerance, false},
+};
+
+static bool has(uint32_t present, int field) { return (present >> field & 1) != 0; }
+
+/* Which hypothesis a canary names. */
+static enum status find_canary(const struct item_ask *ask, struct slice canary, uint32_t *ret_opening,
+                               struct refusal *ret_refusal) {
+    for (uint32_t i = 0; i < ask->hypotheses_count; i++) {
+        if (!slice_equal(ask->hypotheses[i], canary)) continue;
+        *ret_opening = i;
+        return STATUS_OK;
+    }
+    return refusal_say(ret_refusal, STATUS_BAD_VALUE,
+                       "canary: the true answer must be one of the hypotheses, letter by letter");
+}
+
+/* Earlier releases took such questions, so the group does, and nobody can tell one from the other: no new ones are asked. */
+static bool has_blank(const struct item_ask *ask) {
+    for (uint32_t i = 0; i < ask->hypotheses_count; i++)
+        if (utf8_blank(ask->hypotheses[i])) return true;
+    return utf8_blank(ask->title) || (ask->family.bytes > 0 && utf8_blank(ask->family));
+}
+
+static enum status check_ask(const struct draft *draft, uint32_t present, uint32_t prior_count,
+                             struct refusal *ret_refusal) {
+    bool has_both = has(present, PRIOR) && has(present, PRIOR_QUANTA);
+    bool has_prior = has(present, PRIOR) || has(present, PRIOR_QUANTA);
+    if (has_both)
+        return refusal_say(ret_refusal, STATUS_DUPLICATE, "only one of prior and prior_quanta may be there");
+    if (has_prior && prior_count != draft->item.ask.hypotheses_count)
+        return refusal_say(ret_refusal, STATUS_WRONG_HYPOTHESES, "prior: one number for each hypothesis is needed");
+    enum status status = item_valid(&draft->item);
+    if (status == STATUS_OK && has_blank(&draft->item.ask))
+        return refusal_say(ret_refusal, STATUS_BAD_FORMAT,
+                           "title, hypotheses and family: one of them is blank, so nobody could see what it says");
+    if (status == STATUS_OK) return STATUS_OK;
+    if (status == STATUS_DUPLICATE) return refusal_say(ret_refusal, status, "hypotheses: two of them are the same");
+    if (status == STATUS_BAD_FORMAT)
+        return refusal_say(
+            ret_refusal, status,
+            "title, hypotheses and family: 1 to %d, %d and %d bytes of text without control characters",
+            TITLE_BYTES_MAX, HYPOTHESIS_BYTES_MAX, FAMILY_BYTES_MAX);
+    return refusal_of(ret_refusal, status, NULL);
+}
+
+/* What belongs to the other kind of question, and what each has to have. */
+static enum status check_kind(bool is_number, uint32_t present, struct refusal *ret_refusal) {
+    static const int of_labels[] = {HYPOTHESES, PRIOR, PRIOR_QUANTA, RHO, DECIDE_AT, CANARY, FAMILY},
+                     of_numbers[] = {UNIT, DECIMALS, TOLERANCE};
+    const int *strange = is_number ? of_labels : of_numbers;
+    size_t count = is_number ? sizeof of_labels / sizeof *strange : sizeof of_numbers / sizeof *strange;
+    int needed = is_number ? TOLERANCE : HYPOTHESES;
+    for (size_t i = 0; i < count; i++)
+        if (has(present, strange[i]))
+            return refusal_say(ret_refusal, STATUS_BAD_VALUE, "%s: a question whose answer is %s has none",
+                               ask_fields[strange[i]].name, is_number ? "a number" : "one of its hypotheses");
+    if (has(present, needed)) return STATUS_OK;
+    return refusal_say(ret_refusal, STATUS_MISSING, "%s: the field is missing", ask_fields[needed].name);
+}
+
+enum { NATS_SCALE = 9 };
+
+static enum status settle_amount(struct slice text, uint32_t scale, const char *name, int64_t *ret_value,
+                                 struct refusal *ret_refusal) {
+    enum status status = decimal_parse(text, scale, ret_value);
+    if (status == STATUS_OK && (*ret_value < 1 || *ret_value > PARAMETER_LIMIT_QUANTA)) status = STATUS_BAD_VALUE;
+    if (status == STATUS_TOO_FINE && scale < NATS_SCALE)
+        return refusal_say(ret_refusal, status, "%s: it has more decimals than the number", name);
+    return status == STATUS_OK ? STATUS_OK : refusal_of(ret_refusal, status, name);
+}
+
+/* A number is decided when it can't be moved by more than the tolerance, and that far is also what one word counts. */
+static enum status settle_number(const struct ask_form *form, struct refusal *ret_refusal) {
+    struct item_ask *ask = form->ask;
+    TRY(settle_amount(form->tolerance, ask->about.decimals, "tolerance", &ask->decide_at, ret_refusal));
+    ask->cap = ask->decide_at;
+    return STATUS_OK;
+}
+
+static enum status settle_standing(const struct ask_form *form, uint32_t present, struct refusal *ret_refusal) {
+    struct item_ask *ask = form->ask;
+    if (has(present, LIFETIME) && has(present, STANDING) && !form->is_standing)
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE, "lifetime: evidence ages in standing questions only");
+    if (form->is_standing && !has(present, LIFETIME)) ask->about.lifetime_us = QUESTION_DURATION_MAX_US;
+    if (ask->about.lifetime_us > 0 && has(present, FAMILY))
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE,
+                           "family: it learns from questions that end, and this one stays open");
+    if (ask->about.lifetime_us > 0 && !has(present, WINDOW))
+        ask->window_us = num_min_u64(ask->window_us, ask->about.lifetime_us);
+    return STATUS_OK;
+}
+
+static enum status settle_subject(struct draft *draft, const struct ask_form *form, struct refusal *ret_refusal) {
+    struct slice *subject = &draft->item.ask.about.subject;
+    *subject = form->subject;
+    if (draft->spell != NULL) *subject = slice_of(draft->subject, draft->spell(form->subject, draft->subject));
+    if (subject->bytes > 0 && subject->bytes <= SUBJECT_BYTES_MAX) return STATUS_OK;
+    return refusal_say(ret_refusal, STATUS_BAD_VALUE, "subject: a text of 1 to %d bytes is needed",
+                       SUBJECT_BYTES_MAX);
+}
+
+static int64_t default_cap(const struct item_ask *ask, uint32_t rules) {
+    return ask->mode == MODE_POOL && rules >= 2 ? question_pool_cap(ask->decide_at) : QUESTION_CAP_DEFAULT;
+}
+
+enum status form_take_ask(struct json *json, struct draft *draft, struct refusal *ret_refusal) {
+    struct item_ask *ask = &draft->item.ask;
+    struct ask_form form = {.ask = ask};
+    uint32_t present;
+    draft->content = slice_of(NULL, 0);
+    draft->opening = OPENING_ORDINARY;
+    draft->item.kind = ITEM_ASK;
+    *ask = (struct item_ask){.decide_at = QUESTION_DECIDE_AT_DEFAULT, .window_us = QUESTION_WINDOW_DEFAULT_US};
+    TRY(json_take_object(json, ask_fields, ASK_FIELDS, &form, &present, ret_refusal));
+    TRY(check_kind(ask->about.is_number, present, ret_refusal));
+    if (ask->about.is_number)
+        TRY(settle_number(&form, ret_refusal));
+    else
+        ask->cap = default_cap(ask, draft->rules);
+    if (has(present, CAP))
+        TRY(settle_amount(form.cap, ask->about.is_number ? ask->about.decimals : NATS_SCALE, "cap", &ask->cap,
+                          ret_refusal));
+    TRY(settle_standing(&form, present, ret_refusal));
+    if (has(present, SUBJECT)) TRY(settle_subject(draft, &form, ret_refusal));
+    TRY(check_ask(draft, present, form.prior_count, ret_refusal));
+    if (!has(present, CANARY)) return STATUS_OK;
+    return find_canary(ask, form.canary, &draft->opening, ret_refusal);
+}

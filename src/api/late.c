@@ -1,0 +1,65 @@
+/* Sentences about evidence that does not count (api/late.h). */
+#include "api/late.h"
+
+#include <inttypes.h>
+
+uint32_t late_quorum(const struct machine *machine) {
+    return quorum_size(machine_heads(machine), machine_roster(machine)->threshold);
+}
+
+static bool is_family_closed(const struct machine *machine, const struct record_belief *belief) {
+    struct machine_family family;
+    uint32_t index;
+    return belief->family.bytes > 0 && machine_find_family(machine, belief->family, &index) == STATUS_OK &&
+           machine_family_at(machine, index, &family) == STATUS_OK && family.leaf > 0;
+}
+
+/* Behind "the question is already closed", which scripts look for. */
+static const char *why_closed(const struct machine *machine, const struct record_belief *belief) {
+    if (record_belief_is_open(belief)) return "its deadline has passed";
+    if (belief->about.lifetime_us > 0) return "it stood until it was ended";
+    if (belief->status == QUESTION_DECIDED) return "it was decided";
+    if (is_family_closed(machine, belief)) return "with its family";
+    return "undecided";
+}
+
+enum status late_explain(const struct machine *machine, const struct question_id *id, bool is_retract,
+                         enum status why, struct refusal *ret_refusal) {
+    struct record_belief belief;
+    uint64_t index;
+    bool is_known = machine_find_question(machine, id, &index) == STATUS_OK &&
+                    machine_belief_at(machine, index, &belief) == STATUS_OK;
+    if (why == STATUS_QUESTION_CLOSED && is_known)
+        return refusal_say(ret_refusal, why, "too late: the question is already closed, %s%s",
+                           why_closed(machine, &belief),
+                           is_retract && belief.status == QUESTION_DECIDED ? "; what counted then stays" : "");
+    /* Where nobody has contributed no observation was ever sealed. */
+    if (why == STATUS_SEALED && is_known && belief.contributors == 0)
+        return refusal_say(ret_refusal, why,
+                           "too late: the observation is void, because fewer than %" PRIu32
+                           " members had reported on it when its time was up",
+                           late_quorum(machine));
+    if (why == STATUS_SEALED)
+        return refusal_say(
+            ret_refusal, why,
+            "too late: all have reported on this observation, or its time is up, and it stays as it is");
+    if (why == STATUS_UNKNOWN_MEMBER)
+        return refusal_say(ret_refusal, why, "this member did not stand in the roster when it was executed");
+    return refusal_of(ret_refusal, why, NULL);
+}
+
+bool late_is_weightless(const struct machine *machine, uint32_t member, struct refusal *ret_refusal) {
+    static const char *const deeds[STANDING_PROOFS] = {
+        [STANDING_PROOF_FORK] = "signed two batches for one place of its lane",
+        [STANDING_PROOF_VOTE] = "signed votes that contradict each other",
+        [STANDING_PROOF_ANSWER] = "answered a challenge wrongly",
+        [STANDING_PROOF_REVEAL] = "revealed something else than it had committed to",
+    };
+    struct standing_member standing;
+    if (!roster_has(machine_roster(machine), member) || machine_weight(machine, member) > 0) return false;
+    machine_standing(machine, member, &standing);
+    const char *deed = standing.proven ? deeds[standing.proof] : NULL;
+    (void)refusal_say(ret_refusal, STATUS_NOT_ALLOWED, "the word of this member has no weight%s%s",
+                      deed != NULL ? ": it is proven that it " : "", deed != NULL ? deed : "");
+    return true;
+}

@@ -1,0 +1,154 @@
+/* Notes beside a question (api/notes.h). */
+#include "api/notes.h"
+
+#include <inttypes.h>
+
+#include "api/late.h"
+#include "api/render.h"
+
+/* Observations that a question names at most. */
+enum { NOTES_NAMED = 4 };
+
+struct list {
+    struct text *text;
+    unsigned count;
+};
+
+static void put_note(struct list *list, const char *kind, struct slice observation, const char *error,
+                     const char *sentence) {
+    struct text *text = list->text;
+    text_format(text, "%s{\"kind\": \"%s\", \"observation\": ", list->count++ > 0 ? ", " : "", kind);
+    if (observation.bytes > 0) {
+        text_put_string(text, observation);
+    } else {
+        text_put_text(text, "null");
+    }
+    render_word(text, "error", error);
+    text_put_text(text, ", \"text\": ");
+    text_put_string(text, slice_of_text(sentence));
+    text_put_text(text, "}");
+}
+
+/* What the state says of evidence that is there while nobody has contributed. */
+static void put_uncounted(struct list *list, const struct machine *machine, const struct record_belief *belief) {
+    struct refusal sentence;
+    uint32_t heads = machine_heads(machine), quorum = late_quorum(machine);
+    if (belief->contributors > 0 || belief->items == 0) return;
+    if (belief->mode == MODE_POOL) {
+        (void)refusal_say(&sentence, STATUS_NOT_ALLOWED, "none of it counts: those who told it have no weight");
+    } else if (record_belief_is_open(belief)) {
+        (void)refusal_say(&sentence, STATUS_SEALED,
+                          "none of it counts so far: an observation counts once %" PRIu32 " of %" PRIu32
+                          " members have reported on it, and is void if fewer have when its time is up",
+                          quorum, heads);
+    } else {
+        (void)refusal_say(&sentence, STATUS_SEALED,
+                          "none of it counted: there was no observation on which %" PRIu32 " of %" PRIu32
+                          " members had reported",
+                          quorum, heads);
+    }
+    put_note(list, "uncounted", slice_of(NULL, 0), NULL, sentence.detail);
+}
+
+/* Whether something that the member told about it stands, and can still be taken back. */
+static enum status standing_of(const struct machine *machine, const struct question_id *id, uint32_t member,
+                               struct slice observation) {
+    struct item retract = {.kind = ITEM_RETRACT, .retract = {*id, observation}};
+    return machine_check_item(machine, member, &retract, slice_of(NULL, 0));
+}
+
+static uint32_t count_reports(const struct machine *machine, const struct question_id *id, struct slice observation) {
+    uint32_t reports = 0;
+    for (uint32_t m = 0; m < machine_members(machine); m++)
+        reports += machine_weight(machine, m) > 0 && standing_of(machine, id, m, observation) == STATUS_OK;
+    return reports;
+}
+
+static void put_waiting(struct list *list, const struct machine *machine, const struct record_belief *belief,
+                        struct slice observation) {
+    struct refusal sentence;
+    uint32_t reports = count_reports(machine, &belief->question, observation), quorum = late_quorum(machine);
+    if (reports < quorum) {
+        (void)refusal_say(&sentence, STATUS_SEALED,
+                          "%" PRIu32 " of %" PRIu32 " members have reported, it takes %" PRIu32, reports,
+                          machine_heads(machine), quorum);
+    } else {
+        (void)refusal_say(&sentence, STATUS_SEALED,
+                          "%" PRIu32 " of %" PRIu32
+                          " members have reported: it counts when the others have, or when its time is up",
+                          reports, machine_heads(machine));
+    }
+    put_note(list, "waiting", observation, NULL, sentence.detail);
+}
+
+static bool is_in_vain(const struct vain_question *vain, struct slice observation) {
+    for (uint32_t i = 0; vain != NULL && i < vain->named; i++) {
+        const struct vain_item *item = &vain->newest[i];
+        if (!item->is_retract && slice_equal(slice_of(item->observation, item->observation_bytes), observation))
+            return true;
+    }
+    return false;
+}
+
+/* The newest observations that this member told of, while the question is open and nothing of it counts. */
+static void put_own(struct list *list, const struct notes *notes, const struct record_belief *belief,
+                    const struct vain_question *vain) {
+    const struct machine *machine = notes->machine;
+    struct slice observation;
+    struct refusal why;
+    uint64_t at = 0;
+    bool is_weightless = late_is_weightless(machine, notes->self, &why);
+    if (!record_belief_is_open(belief)) return;
+    if (!is_weightless && (belief->contributors > 0 || belief->mode == MODE_POOL)) return;
+    for (unsigned i = 0; i < NOTES_NAMED && recent_next(notes->recent, &belief->question, &at, &observation); i++) {
+        enum status standing = standing_of(machine, &belief->question, notes->self, observation);
+        if (standing == STATUS_OK && is_weightless) {
+            put_note(list, "weightless", observation, status_name(why.status), why.detail);
+        } else if (standing == STATUS_OK) {
+            put_waiting(list, machine, belief, observation);
+        } else if (standing == STATUS_SEALED && !is_weightless && !is_in_vain(vain, observation)) {
+            (void)refusal_say(&why, standing,
+                              "void, because fewer than %" PRIu32 " members had reported when its time was up",
+                              late_quorum(machine));
+            put_note(list, "void", observation, status_name(standing), why.detail);
+        }
+    }
+}
+
+/* What was refused for want of room, say, may have been told again since. */
+static bool is_told_again(const struct notes *notes, const struct record_belief *belief,
+                          const struct vain_item *item) {
+    struct slice observation = slice_of(item->observation, item->observation_bytes);
+    return !item->is_retract && record_belief_is_open(belief) &&
+           standing_of(notes->machine, &belief->question, notes->self, observation) == STATUS_OK;
+}
+
+/* Returns how many there are in all. */
+static uint64_t put_vain(struct list *list, const struct notes *notes, const struct record_belief *belief,
+                         const struct vain_question *vain) {
+    uint64_t count = vain->count;
+    for (uint32_t i = 0; i < vain->named; i++) {
+        const struct vain_item *item = &vain->newest[i];
+        struct refusal why, sentence;
+        if (is_told_again(notes, belief, item)) {
+            count--;
+            continue;
+        }
+        (void)late_explain(notes->machine, &belief->question, item->is_retract, item->why, &why);
+        (void)refusal_say(&sentence, item->why, "%s %s", item->is_retract ? "was not taken back;" : "did not count;",
+                          why.detail);
+        put_note(list, "refused", slice_of(item->observation, item->observation_bytes), status_name(item->why),
+                 sentence.detail);
+    }
+    return count;
+}
+
+void notes_put(struct text *text, const struct notes *notes, const struct record_belief *belief) {
+    const struct vain_question *vain = vain_find(notes->vain, &belief->question);
+    struct list list = {text, 0};
+    text_put_text(text, ", \"notes\": [");
+    put_uncounted(&list, notes->machine, belief);
+    put_own(&list, notes, belief, vain);
+    uint64_t in_vain = vain != NULL ? put_vain(&list, notes, belief, vain) : 0;
+    text_format(text, "], \"in_vain\": %" PRIu64, in_vain);
+}

@@ -1,0 +1,231 @@
+/* JSON of beliefs and of members. */
+#include "api/render.h"
+
+#include <inttypes.h>
+#include <math.h>
+#include <stdlib.h>
+
+#include "api/purpose.h"
+#include "base/check.h"
+#include "base/num.h"
+#include "codec/base64.h"
+#include "wire/proof.h"
+
+enum finality render_finality(const struct record_belief *belief, bool is_local, uint64_t certified_height) {
+    if (is_local) return FINALITY_LOCAL;
+    if (certified_height >= belief->height) return FINALITY_FINAL;
+    return belief->status == QUESTION_OPEN ? FINALITY_COMMITTED : FINALITY_PROVISIONAL;
+}
+
+void render_posterior(const struct record_belief *belief, double *ret_posterior) {
+    double sum = 0;
+    for (uint32_t i = 0; i < belief->hypotheses_count; i++) {
+        /* The leading hypothesis has 0 and none is above it: nothing overflows, and the sum is at least 1. */
+        ret_posterior[i] = exp((double)belief->log_odds[i] / (double)QUANTA_PER_NAT);
+        sum += ret_posterior[i];
+    }
+    for (uint32_t i = 0; i < belief->hypotheses_count; i++) ret_posterior[i] /= sum;
+}
+
+static void put_hypotheses(struct text *text, const struct record_belief *belief) {
+    text_put_text(text, ", \"hypotheses\": [");
+    for (uint32_t i = 0; i < belief->hypotheses_count; i++) {
+        if (i > 0) text_put_text(text, ", ");
+        text_put_string(text, belief->hypotheses[i]);
+    }
+    text_put_text(text, "]");
+}
+
+static void put_numbers(struct text *text, const struct record_belief *belief) {
+    double posterior[HYPOTHESES_MAX];
+    render_posterior(belief, posterior);
+    text_put_text(text, ", \"posterior\": [");
+    for (uint32_t i = 0; i < belief->hypotheses_count; i++) {
+        if (i > 0) text_put_text(text, ", ");
+        text_put_double(text, posterior[i]);
+    }
+    text_put_text(text, "], \"log_odds_quanta\": [");
+    for (uint32_t i = 0; i < belief->hypotheses_count; i++) {
+        text_format(text, "%s%" PRId64, i > 0 ? ", " : "", belief->log_odds[i]);
+    }
+    text_put_text(text, "]");
+}
+
+static void put_end(struct text *text, const char *name, int64_t value) {
+    if (value == INT64_MIN || value == INT64_MAX) {
+        text_format(text, ", \"%s\": null", name);
+    } else {
+        text_format(text, ", \"%s\": %" PRId64, name, value);
+    }
+}
+
+static void put_interval(struct text *text, const char *name, const struct record_interval *interval) {
+    text_format(text, "\"%s\": {\"members\": %" PRIu32, name, interval->members);
+    put_end(text, "low", interval->low);
+    put_end(text, "high", interval->high);
+    text_put_text(text, "}");
+}
+
+void render_outcome(struct text *text, const struct record_belief *belief) {
+    static const char *const statuses[] = {"open", "decided", "undecided"};
+    text_format(text, ", \"status\": \"%s\", \"outcome\": ", statuses[belief->status]);
+    purpose_put_outcome(text, belief);
+}
+
+void render_opening(struct text *text, const struct record_belief *belief) {
+    bool is_canary = belief->opening < belief->hypotheses_count;
+    const char *opening = belief->opening == OPENING_NONE ? "not opened" : is_canary ? "canary" : "ordinary";
+    text_format(text, ", \"opening\": \"%s\", \"canary\": ", opening);
+    if (is_canary) {
+        text_put_string(text, belief->hypotheses[belief->opening]);
+    } else {
+        text_put_text(text, "null");
+    }
+}
+
+static void put_family(struct text *text, const struct record_belief *belief) {
+    text_put_text(text, ", \"family\": ");
+    if (belief->family.bytes > 0) {
+        text_put_string(text, belief->family);
+    } else {
+        text_put_text(text, "null");
+    }
+}
+
+static void put_calibrated(struct text *text, const struct machine *machine, const struct record_belief *belief) {
+    enum { ONE_Q12 = 4096 };
+    struct record_calibrated result;
+    uint64_t index;
+    uint32_t version;
+    text_put_text(text, ", \"calibrated\": ");
+    if (machine == NULL || belief->family.bytes == 0 ||
+        machine_find_question(machine, &belief->question, &index) != STATUS_OK ||
+        !machine_calibrated(machine, index, &result, &version)) {
+        text_put_text(text, "null");
+        return;
+    }
+    CHECK(result.label < belief->hypotheses_count);
+    text_put_text(text, "{\"label\": ");
+    text_put_string(text, belief->hypotheses[result.label]);
+    text_put_text(text, ", \"probability\": ");
+    text_put_double(text, (double)result.posterior[result.label] / ONE_Q12);
+    text_format(text, ", \"decided\": %s, \"version\": %" PRIu32 "}", result.decided ? "true" : "false", version);
+}
+
+void render_belief(struct text *text, const struct notes *notes, const struct record_belief *belief,
+                   enum finality finality) {
+    static const char *const finalities[] = {"local", "committed", "provisional", "final"};
+    text_put_text(text, "{\"question\": ");
+    text_put_hex(text, belief->question.bytes, QUESTION_ID_BYTES);
+    text_put_text(text, ", \"title\": ");
+    text_put_string(text, belief->title);
+    text_format(text, ", \"mode\": \"%s\"", question_mode_name(belief->mode));
+    put_hypotheses(text, belief);
+    render_outcome(text, belief);
+    put_family(text, belief);
+    put_calibrated(text, notes != NULL ? notes->machine : NULL, belief);
+    render_opening(text, belief);
+    text_format(text, ", \"finality\": \"%s\"", finalities[finality]);
+    put_numbers(text, belief);
+    text_format(text, ", \"flip_margin\": %" PRIu32 ", \"intervals\": {", belief->flip_margin);
+    put_interval(text, "live", &belief->live);
+    text_put_text(text, ", ");
+    put_interval(text, "safe", &belief->safe);
+    text_format(text, "}, \"contributors\": %" PRIu32 ", \"items\": %" PRIu64, belief->contributors, belief->items);
+    text_format(text, ", \"height\": %" PRIu64 ", \"threshold\": \"%" PRIu32 "/%" PRIu32 "\"", belief->height,
+                belief->threshold.numerator, belief->threshold.denominator);
+    purpose_put(text, belief);
+    if (notes != NULL) {
+        purpose_put_readings(text, notes->machine, belief, finality == FINALITY_LOCAL);
+        notes_put(text, notes, belief);
+    }
+    text_put_text(text, "}");
+}
+
+void render_next(struct text *text, const struct cursor *next, bool is_more) {
+    if (is_more) {
+        cursor_put(text, next);
+    } else {
+        text_put_text(text, "null");
+    }
+}
+
+/* Members. */
+
+const struct roster *render_roster(const struct machine *machine) {
+    const struct roster *next = machine_next_roster(machine);
+    return next != NULL ? next : machine_roster(machine);
+}
+
+void render_name(struct text *text, const struct roster *roster, uint32_t member) {
+    if (roster_has(roster, member)) {
+        text_put_string(text, slice_of_text(roster->names[member]));
+    } else {
+        text_format(text, "\"place %" PRIu32 "\"", member);
+    }
+}
+
+void render_open_member(struct text *text, const struct roster *roster, uint32_t member) {
+    text_format(text, "{\"member\": %" PRIu32 ", \"name\": ", member);
+    render_name(text, roster, member);
+}
+
+void render_rules_known(struct text *text, uint32_t newest) {
+    if (newest == 0) {
+        text_put_text(text, ", \"rules_known\": null");
+    } else {
+        text_format(text, ", \"rules_known\": %" PRIu32, newest);
+    }
+}
+
+/* A client tells from it whether what it told is ordered; so what waits for the own lane counts, at the place where it will be. */
+uint64_t render_told_seq(struct replica *replica, uint32_t member) {
+    struct replica_status status;
+    struct replica_lane lane;
+    replica_status(replica, &status);
+    replica_lane(replica, member, &lane);
+    return member == status.self ? num_max_u64(lane.tip.seq, replica_kept(replica).seq) : lane.tip.seq;
+}
+
+uint32_t render_proofs(uint32_t signed_proofs, const struct standing_member *standing) {
+    bool is_in_log = standing->proof == STANDING_PROOF_ANSWER || standing->proof == STANDING_PROOF_REVEAL;
+    return signed_proofs + is_in_log;
+}
+
+void render_threshold(struct text *text, const char *name, struct threshold threshold) {
+    text_format(text, ", \"%s\": \"%" PRIu32 "/%" PRIu32 "\"", name, threshold.numerator, threshold.denominator);
+}
+
+void render_set(struct text *text, const char *name, const struct roster *roster, const struct member_set *set) {
+    bool is_first = true;
+    text_format(text, ", \"%s\": [", name);
+    for (uint32_t m = member_set_next(set, 0); m < roster->members; m = member_set_next(set, m + 1)) {
+        if (!is_first) text_put_text(text, ", ");
+        is_first = false;
+        render_open_member(text, roster, m);
+        text_put_text(text, "}");
+    }
+    text_put_text(text, "]");
+}
+
+void render_share_of_signers(struct text *text, struct replica *replica, const struct notes *notes,
+                             const struct record_belief *belief, uint64_t certified_height) {
+    const struct roster *roster = replica_roster(replica);
+    struct replica_share share;
+    struct member_set missing = {0};
+    replica_share(replica, belief->height, &share);
+    for (uint32_t m = 0; m < roster->members; m++)
+        if (roster_has(roster, m) && !member_set_has(&share.signers, m)) member_set_add(&missing, m);
+    render_threshold(text, "threshold", share.threshold);
+    text_format(text, ", \"certified_height\": %" PRIu64 ", \"signed\": {\"height\": %" PRIu64, certified_height,
+                share.height);
+    text_format(text, ", \"heads\": %" PRIu32 ", \"needed\": %" PRIu32 ", \"members\": %" PRIu32 ", \"weight\": ",
+                member_set_count(&share.signers), share.needed, roster_heads(roster));
+    text_put_double(text, share.weight_total == 0 ? 0 : (double)share.weight / (double)share.weight_total);
+    text_put_text(text, "}");
+    render_set(text, "missing", roster, &missing);
+    text_put_text(text, ", \"provisional\": ");
+    render_belief(text, notes, belief, render_finality(belief, false, certified_height));
+}
+
+const char *render_proof_kind(enum proof_kind kind) { return kind == PROOF_FORK ? "fork" : "votes"; }

@@ -1,0 +1,150 @@
+/* What was told in vain (api/vain.h). */
+#include "api/vain.h"
+
+#include <string.h>
+
+#include "api/refusal.h"
+#include "base/check.h"
+#include "codec/cbor.h"
+
+_Static_assert(VAIN_BYTES >= 64 + VAIN_NAMED * (OBSERVATION_BYTES_MAX + 80), "a question always fits");
+
+static uint32_t number_of(const struct vain *vain, const struct question_id *id) {
+    uint32_t number = 0;
+    while (number < vain->taken && !question_id_equal(&vain->ids[number], id)) number++;
+    return number;
+}
+
+static void note_change(struct vain *vain, uint32_t number) {
+    vain->changed[number / 64] |= UINT64_C(1) << (number % 64);
+}
+
+static uint64_t newest_seq(const struct vain_question *question) {
+    return question->named > 0 ? question->newest[0].seq : 0;
+}
+
+/* A new one, or the one that was added to longest ago. */
+static uint32_t make_place(struct vain *vain, const struct question_id *id) {
+    uint32_t place = 0;
+    if (vain->taken < VAIN_QUESTIONS) {
+        place = vain->taken++;
+    } else {
+        for (uint32_t i = 1; i < VAIN_QUESTIONS; i++)
+            if (newest_seq(&vain->questions[i]) < newest_seq(&vain->questions[place])) place = i;
+    }
+    vain->ids[place] = *id;
+    vain->questions[place] = (struct vain_question){0};
+    return place;
+}
+
+static bool is_behind(const struct vain_item *item, const struct vain_item *other) {
+    return item->seq > other->seq || (item->seq == other->seq && item->index > other->index);
+}
+
+void vain_add(struct vain *vain, const struct question_id *id, const struct vain_item *item) {
+    uint32_t number = number_of(vain, id);
+    if (number == vain->taken) number = make_place(vain, id);
+    struct vain_question *question = &vain->questions[number];
+    if (question->named > 0 && !is_behind(item, &question->newest[0])) return;
+    if (question->named < VAIN_NAMED) question->named++;
+    memmove(question->newest + 1, question->newest, (question->named - 1) * sizeof *item);
+    question->newest[0] = *item;
+    question->count++;
+    note_change(vain, number);
+}
+
+const struct vain_question *vain_find(const struct vain *vain, const struct question_id *id) {
+    uint32_t number = number_of(vain, id);
+    return number < vain->taken && vain->questions[number].count > 0 ? &vain->questions[number] : NULL;
+}
+
+const struct vain_item *vain_at(const struct vain *vain, uint64_t seq, uint32_t index, struct question_id *ret_id) {
+    for (uint32_t number = 0; number < vain->taken; number++) {
+        const struct vain_question *question = &vain->questions[number];
+        for (uint32_t i = 0; i < question->named; i++) {
+            if (question->newest[i].seq != seq || question->newest[i].index != index) continue;
+            *ret_id = vain->ids[number];
+            return &question->newest[i];
+        }
+    }
+    return NULL;
+}
+
+uint32_t vain_changed(struct vain *vain) {
+    for (uint32_t i = 0; i < VAIN_QUESTIONS / 64; i++) {
+        if (vain->changed[i] == 0) continue;
+        uint32_t bit = (uint32_t)__builtin_ctzll(vain->changed[i]);
+        vain->changed[i] &= vain->changed[i] - 1;
+        return 64 * i + bit;
+    }
+    return VAIN_QUESTIONS;
+}
+
+static void put_item(const struct vain_item *item, struct writer *writer) {
+    cbor_put_array(writer, 6);
+    cbor_put_uint(writer, item->seq);
+    cbor_put_uint(writer, item->index);
+    cbor_put_uint(writer, item->height);
+    cbor_put_uint(writer, item->is_retract);
+    cbor_put_text(writer, slice_of_text(status_name(item->why)));
+    cbor_put_text(writer, slice_of(item->observation, item->observation_bytes));
+}
+
+void vain_put(const struct vain *vain, uint32_t number, struct writer *writer) {
+    CHECK(number < vain->taken);
+    const struct vain_question *question = &vain->questions[number];
+    cbor_put_array(writer, 3);
+    cbor_put_bytes(writer, slice_of(vain->ids[number].bytes, QUESTION_ID_BYTES));
+    cbor_put_uint(writer, question->count);
+    cbor_put_array(writer, question->named);
+    for (uint32_t i = 0; i < question->named; i++) put_item(&question->newest[i], writer);
+}
+
+static enum status take_item(struct reader *reader, struct vain_item *ret_item) {
+    struct slice why, observation;
+    uint64_t index, is_retract;
+    TRY(cbor_take_array_exactly(reader, 6));
+    TRY(cbor_take_uint(reader, &ret_item->seq));
+    TRY(cbor_take_uint_max(reader, UINT32_MAX, &index));
+    TRY(cbor_take_uint(reader, &ret_item->height));
+    TRY(cbor_take_uint_max(reader, 1, &is_retract));
+    TRY(cbor_take_text(reader, &why));
+    TRY(cbor_take_text(reader, &observation));
+    if (refusal_find(why, &ret_item->why) != STATUS_OK) return STATUS_BAD_VALUE;
+    if (observation.bytes == 0 || observation.bytes > OBSERVATION_BYTES_MAX) return STATUS_BAD_VALUE;
+    ret_item->index = (uint32_t)index;
+    ret_item->is_retract = is_retract == 1;
+    ret_item->observation_bytes = (uint32_t)observation.bytes;
+    memcpy(ret_item->observation, observation.data, observation.bytes);
+    return STATUS_OK;
+}
+
+static enum status take_question(struct reader *reader, struct question_id *ret_id,
+                                 struct vain_question *ret_question) {
+    uint64_t named;
+    TRY(cbor_take_array_exactly(reader, 3));
+    TRY(cbor_take_bytes_exactly(reader, ret_id->bytes, QUESTION_ID_BYTES));
+    TRY(cbor_take_uint(reader, &ret_question->count));
+    TRY(cbor_take_array(reader, &named));
+    if (named > VAIN_NAMED || named > ret_question->count) return STATUS_BAD_VALUE;
+    for (uint32_t i = 0; i < named; i++) {
+        TRY(take_item(reader, &ret_question->newest[i]));
+        if (i > 0 && !is_behind(&ret_question->newest[i - 1], &ret_question->newest[i])) return STATUS_BAD_VALUE;
+    }
+    ret_question->named = (uint32_t)named;
+    return reader_end(reader);
+}
+
+enum status vain_take(struct vain *vain, uint32_t number, struct slice bytes) {
+    struct vain_question question = {0};
+    struct question_id id;
+    struct reader reader = reader_of(bytes);
+    if (number >= VAIN_QUESTIONS) return STATUS_BAD_VALUE;
+    TRY(take_question(&reader, &id, &question));
+    uint32_t other = number_of(vain, &id);
+    if (other < vain->taken && vain->questions[other].count > 0) return STATUS_DUPLICATE;
+    vain->ids[number] = id;
+    vain->questions[number] = question;
+    if (vain->taken <= number) vain->taken = number + 1;
+    return STATUS_OK;
+}
