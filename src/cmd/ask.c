@@ -31,26 +31,30 @@ enum {
 };
 
 static const struct option_spec options[] = {
-    {"title", "TEXT", "what is asked", 0},
+    {"title", "TEXT", "the question", 0},
     {"hypotheses", "A,B,...", "2 to 64 answers, exactly one of which is true", 0},
-    {"prior", "P,...", "their probabilities before any evidence (default: all the same)", 0},
-    {"evidence", "same|own", "do members look at the same thing, or has each evidence of its own?", 0},
-    {"mode", "panel|pool", "the same choice by other names: panel for same, pool for own", 0},
-    {"cap", "NATS", "how much one member's word counts (default 2; own: half of --decide-at)", 0},
-    {"rho", "SHARE", "own: how much of it is the same after all, 0 to 1 (default 0)", 0},
-    {"decide-at", "NATS", "the lead that decides (default 4.595: 99 to 1)", 0},
-    {"min-margin", "M", "liars that a decision must bear (default: more than a third; own: a sixth)", 0},
-    {"window", "TIME", "same: how long an observation stays open (default 1h)", 0},
-    {"deadline", "TIME", "when the question is closed, decided or not (default: never)", 0},
-    {"canary", "HYPOTHESIS", "you know this one is true; kept secret until `credimus reveal`", 0},
-    {"family", "NAME", "one of many alike; when the family closes, members' skill is learnt from it", 0},
-    {"about", "THING", "a domain, an address, a file's hash ...: whoever asks about it asks this question", 0},
-    {"standing", NULL, "it stays open, and its verdict follows the evidence", 0},
-    {"lifetime", "TIME", "standing: how long evidence counts, like 30d, 12h, 90m (default: for ever)", 0},
-    {"tolerance", "AMOUNT", "the answer is a number, and this much more or less is the same", 0},
-    {"unit", "UNIT", "of the number", 0},
-    {"decimals", "N", "of the number (default: as many as the tolerance has)", 0},
-    {"ack", "local|available|committed|final", "how safe it has to be before the answer (default committed)", 0},
+    {"prior", "P,...", "their probabilities before any evidence (default: equal)", 0},
+    {"evidence", "same|own", "whether members judge the same thing or each bring their own evidence", 0},
+    {"mode", "panel|pool", "another way to say --evidence: panel is same, pool is own", 0},
+    {"cap", "NATS",
+     "the most that one member's evidence can count (default 2; with own evidence, half of --decide-at)", 0},
+    {"rho", "SHARE", "with own evidence: how much the members' sources overlap, 0 to 1 (default 0)", 0},
+    {"decide-at", "NATS", "the lead needed for a decision (default 4.595, or 99 to 1)", 0},
+    {"min-margin", "M",
+     "the margin needed for a decision (default: more than a third of the members; with own evidence, a sixth)", 0},
+    {"window", "TIME", "with the same evidence: how long an observation stays open (default 1h)", 0},
+    {"deadline", "TIME", "close the question after this long, decided or not, like 2h (default: never)", 0},
+    {"canary", "HYPOTHESIS", "test the members: the answer you know to be true, kept secret until `credimus reveal`",
+     0},
+    {"family", "NAME", "add it to a set of similar questions, from which each member's skill is learnt", 0},
+    {"about", "THING",
+     "its subject, such as a domain, address or file hash; everyone asking about it shares one question", 0},
+    {"standing", NULL, "keep the question open, so that its verdict follows the evidence", 0},
+    {"lifetime", "TIME", "with --standing: how long evidence counts, like 30d, 12h, 90m (default: forever)", 0},
+    {"tolerance", "AMOUNT", "ask for a number; answers within this distance count as agreeing", 0},
+    {"unit", "UNIT", "the number's unit", 0},
+    {"decimals", "N", "the number's decimal places (default: the same as the tolerance)", 0},
+    {"ack", "local|available|committed|final", "the acknowledgement to wait for (default committed)", 0},
     {0},
 };
 
@@ -115,9 +119,11 @@ static int print_asked(const struct invocation *invocation, const struct reply *
     } else {
         (void)printf("%s\n", reply_text(reply->json, "question", "?"));
         if (json_is_true(json_object_get(reply->json, "exists"))) {
-            (void)fprintf(stderr, "credimus ask: this very question was asked before; nothing changed\n");
+            (void)fprintf(stderr, "credimus ask: this question has already been asked; nothing changed\n");
         }
-        if (!enough) (void)fprintf(stderr, "credimus ask: it is not %s yet, but it is kept and on its way\n", ack);
+        if (!enough)
+            (void)fprintf(stderr,
+                          "credimus ask: the question is saved but not %s yet; there is no need to ask again\n", ack);
     }
     return enough ? COMMAND_DONE : COMMAND_REFUSED;
 }
@@ -146,7 +152,7 @@ static int check_number(const struct invocation *invocation) {
                                        OPTION_RHO,        OPTION_CANARY, OPTION_FAMILY,   OPTION_DECIDE_AT};
     for (size_t i = 0; i < sizeof strange / sizeof strange[0]; i++)
         if (option_given(invocation, strange[i]))
-            return command_misuse(invocation, "a question whose answer is a number (--tolerance) has no --%s",
+            return command_misuse(invocation, "--%s can't be used with --tolerance, which asks for a number",
                                   options[strange[i]].name);
     return COMMAND_DONE;
 }
@@ -157,38 +163,52 @@ static int check_evidence(const struct invocation *invocation) {
     const char *word;
     if (option_given(invocation, OPTION_TOLERANCE)) return check_number(invocation);
     if (option_given(invocation, OPTION_EVIDENCE) && option_given(invocation, OPTION_MODE))
-        return command_misuse(invocation, "give either --evidence or --mode");
+        return command_misuse(invocation, "use either --evidence or --mode, not both");
     if (option_given(invocation, OPTION_MODE)) return option_word(invocation, OPTION_MODE, modes, NULL, &word);
     if (option_given(invocation, OPTION_EVIDENCE))
         return option_word(invocation, OPTION_EVIDENCE, kinds, NULL, &word);
-    return command_misuse(
-        invocation, "do members look at the same thing, or has each evidence of its own? Say --evidence same or "
-                    "--evidence own");
+    return command_misuse(invocation, "missing option: --evidence same (all members judge the same thing) or "
+                                      "--evidence own (each brings its own evidence)");
+}
+
+/* The member would refuse these too, but it only knows about seconds. */
+static int ask_check_durations(const struct invocation *invocation) {
+    static const uint32_t durations[] = {OPTION_WINDOW, OPTION_DEADLINE, OPTION_LIFETIME};
+    for (size_t i = 0; i < sizeof durations / sizeof durations[0]; i++) {
+        uint64_t duration_us;
+        const char *text = option_text(invocation, durations[i], "0");
+        enum status status = options_duration(text, &duration_us);
+        if (status != STATUS_OK)
+            return command_refuse(invocation, status_name(status), OPTIONS_DURATION_REFUSAL,
+                                  options[durations[i]].name, text);
+    }
+    return COMMAND_DONE;
 }
 
 static int run(const struct invocation *invocation) {
     const char *ack;
-    if (!option_given(invocation, OPTION_TITLE)) return command_misuse(invocation, "--title is missing");
+    if (!option_given(invocation, OPTION_TITLE)) return command_misuse(invocation, "missing option: --title TEXT");
     if (!option_given(invocation, OPTION_HYPOTHESES) && !option_given(invocation, OPTION_TOLERANCE))
-        return command_misuse(invocation, "--hypotheses is missing, or --tolerance for a number");
+        return command_misuse(invocation,
+                              "missing option: --hypotheses A,B (or --tolerance AMOUNT to ask for a number)");
     int code = check_evidence(invocation);
     if (code == COMMAND_DONE) code = option_word(invocation, OPTION_ACK, evidence_acks, "committed", &ack);
+    if (code == COMMAND_DONE) code = ask_check_durations(invocation);
     return code == COMMAND_DONE ? post(invocation, ack) : code;
 }
 
 const struct command command_ask = {
     .name = "ask",
     .arguments = "MEMBER_DIR",
-    .help = "Ask the group a question; prints its id",
+    .help = "Ask the group a question and print its id",
     .more =
-        "The same content has the same id; asking it again changes nothing.\n"
-        "Members who look at the same thing, say one picture, tell it under one --observation, and it counts once.\n"
-        "Where each has evidence of its own, it adds up; if they read much the same reports, say --rho 0.2.\n"
-        "Where the answer is a number members tell it with --value; the group's is one that liars can't move far.\n"
-        "Until it is revealed nobody but you can tell a canary from any other question; give each a title of its "
-        "own.\n"
-        "A family belongs to who asks its first question; all of them are --evidence same, with one number of "
-        "hypotheses.",
+        "The id depends only on the question's content, so asking twice changes nothing.\n"
+        "With --evidence same, members who judge one thing (a picture, say) report it under the same --observation, "
+        "and it counts once. With --evidence own their evidence adds up; if their sources overlap, add --rho 0.2.\n"
+        "With --tolerance, members report a --value, and liars can't move the group's number far.\n"
+        "A canary looks like any other question until you reveal it; give each one a different title.\n"
+        "A family belongs to the member that asks its first question. All its questions need --evidence same and the "
+        "same number of hypotheses.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,

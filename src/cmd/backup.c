@@ -14,7 +14,7 @@
 static void print(const struct invocation *invocation, const struct ledger_copied *copied) {
     if (!invocation->json) {
         (void)printf("%s: height %" PRIu64 ", %" PRIu64 " bytes; %" PRIu64 " batches, %" PRIu64 " leaves, %" PRIu64
-                     " contents, all checked. The key is not in it\n",
+                     " contents, all checked. The key is not included\n",
                      invocation->arguments[1], copied->height, copied->bytes, copied->checked.batches,
                      copied->checked.leaves, copied->checked.contents);
         return;
@@ -36,11 +36,12 @@ static int run_on(const struct invocation *invocation, struct node_config *confi
     enum status status = node_config_load_public(invocation->arguments[0], config, &detail);
     if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
     if (stat(config->ledger_path, &found) != 0)
-        return command_refuse(invocation, status_name(STATUS_NOT_FOUND), "%s: there is no ledger",
+        return command_refuse(invocation, status_name(STATUS_NOT_FOUND),
+                              "%s: there is no ledger yet; it is created when the member first starts",
                               config->ledger_path);
     if (lstat(invocation->arguments[1], &found) == 0)
         return command_refuse(invocation, status_name(STATUS_CONFLICT),
-                              "%s: there is a file already, and it stays as it is", invocation->arguments[1]);
+                              "%s already exists; move it away or choose another name", invocation->arguments[1]);
     struct copying copying = {.invocation = invocation,
                               .what = config->ledger_path,
                               .copy = {.source = config->ledger_path,
@@ -63,13 +64,11 @@ static int run(const struct invocation *invocation) {
 const struct command command_backup = {
     .name = "backup",
     .arguments = "MEMBER_DIR FILE",
-    .help = "Copy a member's ledger into one file, while it runs or not",
-    .more = "The copy is one state of the ledger, checked row by row as by `credimus log --check`, mode 0600. The "
-            "member goes\n"
-            "on meanwhile; it puts off folding its log, so ledger.db-wal grows until the copy is made. FILE gets its "
-            "name when\n"
-            "it is whole, and never replaces another. The key and the tokens are not in it: keep a copy of the key "
-            "elsewhere.",
+    .help = "Back up a member's ledger to one file, even while it runs",
+    .more = "The backup is a consistent copy, checked row by row as in `credimus log --check` and saved with mode "
+            "0600. The member keeps running; ledger.db-wal grows until the copy is finished. FILE appears only when "
+            "it is complete, and an existing file is never overwritten.\n"
+            "The key and tokens are not included: back up the key separately.",
     .arguments_min = 2,
     .arguments_max = 2,
     .json = true,

@@ -83,8 +83,8 @@ enum status card_next(struct slice *text, struct card *ret_card, struct config_d
         return STATUS_OK;
     }
     config_detail_set(ret_detail,
-                      "\"%.*s\" is damaged: a part is missing or was changed on its way. Copy it again, or let its "
-                      "owner print it again (credimus member card DIR)",
+                      "\"%.*s\" is damaged: part of it is missing or was changed. Copy it again, or ask its owner to "
+                      "reprint it (credimus member card DIR)",
                       (int)(word.bytes < CARD_BYTES ? word.bytes : CARD_BYTES), (const char *)word.data);
     return STATUS_BAD_FORMAT;
 }
@@ -93,6 +93,6 @@ bool card_is_meant(const char *text) { return strstr(text, prefix) != NULL; }
 
 enum status card_read(const char *text, struct card *ret_card, struct config_detail *ret_detail) {
     struct slice rest = slice_of_text(text);
-    config_detail_set(ret_detail, "\"%.64s\" is no member's line: that begins with %s", text, prefix);
+    config_detail_set(ret_detail, "\"%.64s\" is not a member's line; those begin with %s", text, prefix);
     return card_next(&rest, ret_card, ret_detail);
 }

@@ -18,41 +18,44 @@ static const struct {
     const char *way_out;
     const char *members; /* what the members are whom it names; NULL: it names none */
 } table[] = {
-    {"diverged", "STOPPED FOR ANOTHER STATE",
-     "Keep its directory as it is. Compare the versions of the members, then check its memory and its disk.", NULL},
+    {"diverged", "STOPPED: STATE DIVERGED",
+     "Leave its directory untouched. Compare the members' versions, then check this host's memory and disk.", NULL},
     {"outdated", "NEEDS A NEWER RELEASE",
-     "Upgrade credimus here and start it again: it goes on from its ledger, which is kept as it is.", NULL},
+     "Upgrade credimus on this host and restart the member. It will resume from its ledger.", NULL},
     {"rules_ahead", "WILL NEED A NEWER RELEASE",
-     "Upgrade credimus here before the others agree on these rules; until then it goes on as it is.", NULL},
-    {"disk_full", "DISK FULL", "Make room, and it goes on by itself. Never delete its ledger or the files beside it.",
+     "Upgrade credimus on this host before the others adopt these rules. It keeps working until then.", NULL},
+    {"disk_full", "DISK FULL", "Free some space and it will resume. Never delete the ledger or the files next to it.",
      NULL},
-    {"disk_low", "DISK NEARLY FULL", "Make room, and it takes evidence again.", NULL},
-    {"key_copied", "ITS KEY SIGNS ELSEWHERE, TOO",
-     "Find the other process that has a copy of its directory, and stop one of the two. If there is none of yours, "
-     "the "
-     "key is stolen: replace it (credimus key next).",
+    {"disk_low", "DISK NEARLY FULL", "Free some space and it will accept evidence again.", NULL},
+    {"key_copied", "KEY IN USE ELSEWHERE",
+     "Look for a second process running from a copy of its directory, and stop one of them. If you have none, the "
+     "key has been stolen: replace it (credimus key next).",
      NULL},
     {"memory_lost", "TOO MANY FORGOT AT ONCE",
-     "Nobody can know any more what they signed, so this group can't go on. Its evidence can, in a successor: "
-     "credimus refound (docs/backup.md). Keep every ledger that is left.",
+     "There is no way to tell what they signed, so this group can't continue. Move its evidence to a new group with "
+     "credimus refound (docs/backup.md). Keep every remaining ledger.",
      "others that forgot"},
     {"recovering", "FORGOT WHAT IT SIGNED",
-     "It goes on by itself once enough have answered: start those who are missing.", "no answer from"},
+     "Start the missing members. It will resume once enough of them have answered.", "no answer from"},
     {"no_quorum", "TOO FEW MEMBERS",
-     "Start the others, or mend the network between them. What was acknowledged is safe.", "not heard"},
-    {"votes_later", "DOES NOT VOTE YET",
-     "It needs nothing but time; by rules 1 evidence told to other members brings the view nearer.", NULL},
-    {"lane_forked", "TWO BATCHES OF ONE PLACE",
-     "Find out whether its key runs twice: credimus proof list. It needs another key: credimus key next.", NULL},
+     "Start the other members, or repair the network between them. Everything acknowledged is safe.",
+     "not heard from"},
+    {"votes_later", "NOT VOTING YET",
+     "Just wait. Under rules 1, sending evidence to the other members shortens the wait.", NULL},
+    {"lane_forked", "SIGNED CONFLICTING BATCHES",
+     "Check whether two processes are using its key (credimus proof list), then replace the key (credimus key next).",
+     NULL},
     {"lane_closed", "LANE CLOSED",
-     "It takes some seconds. By rules 1 it lasts: move the group to newer ones: credimus member propose DIR rules 2.",
+     "It reopens in a few seconds. Under rules 1 it stays closed until the group moves to newer rules: credimus "
+     "member propose DIR rules 2.",
      NULL},
-    {"clock_ahead", "CLOCK AHEAD", "Set it by NTP. What waits is told again then, and ordered.", NULL},
-    {"lane_waiting", "EVIDENCE IS NOT TAKEN", "Compare its clock with the others', and set all of them by NTP.",
+    {"clock_ahead", "CLOCK AHEAD", "Synchronise the clock with NTP. Pending evidence is then resent automatically.",
      NULL},
-    {"not_ordered", "EVIDENCE IS NOT ORDERED", "Look at the causes of the other members: too few of them vote.",
-     NULL},
-    {"behind", "CATCHES UP", "It needs nothing but time.", NULL},
+    {"lane_waiting", "EVIDENCE IS NOT ACCEPTED",
+     "Compare its clock with the other members', and synchronise them all with NTP.", NULL},
+    {"not_ordered", "EVIDENCE IS NOT ORDERED",
+     "Too few members are voting. Run credimus status on the others to see why.", NULL},
+    {"behind", "CATCHING UP", "Just wait.", NULL},
 };
 enum { CAUSES = sizeof table / sizeof table[0] };
 

@@ -11,8 +11,8 @@
 enum { OPTION_OUTPUT, OPTION_FAMILY };
 
 static const struct option_spec options[] = {
-    {"output", "FILE", "where to write it; an older one is replaced", 'o'},
-    {"family", "NAME", "of this family's calibration instead of a question", 0},
+    {"output", "FILE", "the file to write; an existing one is replaced", 'o'},
+    {"family", "NAME", "certify this family's calibration instead of a question", 0},
     {0},
 };
 
@@ -55,7 +55,7 @@ static int run(const struct invocation *invocation) {
     const char *output = option_text(invocation, OPTION_OUTPUT, NULL);
     const char *name = option_text(invocation, OPTION_FAMILY, NULL);
     int code = COMMAND_DONE;
-    if (output == NULL) return command_misuse(invocation, "-o FILE is missing");
+    if (output == NULL) return command_misuse(invocation, "missing option: -o FILE");
     if ((name != NULL) == (invocation->arguments_count > 1))
         return command_misuse(invocation, "give either a question or --family NAME");
     if (name != NULL) {
@@ -72,7 +72,7 @@ static int run(const struct invocation *invocation) {
 const struct command command_certificate = {
     .name = "certificate",
     .arguments = "MEMBER_DIR [QUESTION]",
-    .help = "Write the certificate of a question, or of a family, to a file",
+    .help = "Save the certificate of a question or family to a file",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 2,

@@ -107,9 +107,8 @@ int client_open(const struct invocation *invocation, const char *directory, bool
     if (options_is_url(directory)) {
         const char *token = token_file(invocation);
         if (writes && token == NULL)
-            return command_misuse(invocation,
-                                  "this takes a token: --token FILE, with what stands in the member's file "
-                                  "token or token-write");
+            return command_misuse(invocation, "this command needs a token: add --token FILE, a copy of the file "
+                                              "token or token-write from the member's directory");
         return client_open_url(invocation, directory, token, ret_client);
     }
     load_config *load = writes ? node_config_load_client : load_for_reads;
@@ -143,7 +142,8 @@ int client_open_url(const struct invocation *invocation, const char *url, const 
     int code = COMMAND_DONE;
     client->is_url = true;
     if (take_url(url, client) != STATUS_OK)
-        code = command_misuse(invocation, "%s is not the address of an API: http://HOST:PORT", url);
+        code = command_misuse(invocation,
+                              "%s is not a valid API address; use http://HOST:PORT or https://HOST[/PATH]", url);
     enum status status = STATUS_OK;
     if (code == COMMAND_DONE && token != NULL) status = token_load(token, client->config.token, &detail);
     if (status != STATUS_OK) code = command_refuse(invocation, status_name(status), "%s", detail.text);
@@ -221,16 +221,17 @@ static void explain(const struct client *client, CURLcode code, struct config_de
     bool is_founder = genesis_has(&config->genesis, config->member);
     const char *name = is_founder ? config->genesis.member_names[config->member] : "this member";
     if (config->directory[0] == '\0') {
-        config_detail_set(ret_detail, "talking to %s failed: %s; is a member's API there?", client->base,
-                          curl_easy_strerror(code));
+        config_detail_set(ret_detail, "no answer from %s (%s); check the address and that the member is running",
+                          client->base, curl_easy_strerror(code));
     } else if (code == CURLE_COULDNT_CONNECT) {
         config_detail_set(ret_detail, "%s does not answer at %s; is it running? (credimus start %s)", name,
                           config->api, config->directory);
     } else if (code == CURLE_OPERATION_TIMEDOUT) {
-        config_detail_set(ret_detail, "%s did not answer at %s in time; what was sent may or may not have been taken",
+        config_detail_set(ret_detail, "%s did not answer at %s in time; the request may or may not have gone through",
                           name, config->api);
     } else {
-        config_detail_set(ret_detail, "talking to %s at %s failed: %s", name, config->api, curl_easy_strerror(code));
+        config_detail_set(ret_detail, "the request to %s at %s failed: %s", name, config->api,
+                          curl_easy_strerror(code));
     }
 }
 
@@ -269,7 +270,7 @@ void reply_free(struct reply *reply) {
 const char *reply_error(const struct reply *reply) { return reply_text(reply->json, "error", "UNAVAILABLE"); }
 
 const char *reply_detail(const struct reply *reply) {
-    return reply_text(reply->json, "detail", "the answer is not one of a credimus member; is the address right?");
+    return reply_text(reply->json, "detail", "the reply did not come from a Credimus member; check the address");
 }
 
 int client_demand(struct client *client, const char *path, struct slice body, const char *content_type,
@@ -317,7 +318,10 @@ int question_parse(const struct invocation *invocation, const char *text, char r
         return COMMAND_DONE;
     }
     if (invocation->command->remote) return find_question(invocation, text, ret_question);
-    return command_misuse(invocation, "\"%s\" is not a question: its id has 32 hex digits, as `ask` prints it", text);
+    return command_misuse(invocation,
+                          "\"%s\" is not a question id; this command needs all 32 hex digits, as printed by "
+                          "`credimus ask` or `credimus log`",
+                          text);
 }
 
 void path_escape(const char *text, char *ret_path) {
@@ -338,7 +342,8 @@ void path_escape(const char *text, char *ret_path) {
 int family_parse(const struct invocation *invocation, const char *text, char ret_path[FAMILY_PATH_BYTES]) {
     size_t bytes = strlen(text);
     if (bytes == 0 || bytes > FAMILY_BYTES_MAX) {
-        return command_misuse(invocation, "the name of a family has 1 to %d bytes, not %zu", FAMILY_BYTES_MAX, bytes);
+        return command_misuse(invocation, "a family name must be 1 to %d bytes long, not %zu", FAMILY_BYTES_MAX,
+                              bytes);
     }
     path_escape(text, ret_path);
     return COMMAND_DONE;

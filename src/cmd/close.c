@@ -6,7 +6,7 @@
 enum { OPTION_ACK };
 
 static const struct option_spec options[] = {
-    {"ack", "local|available|committed|final", "how safe it has to be before the answer (default committed)", 0},
+    {"ack", "local|available|committed|final", "the acknowledgement to wait for (default committed)", 0},
     {0},
 };
 
@@ -17,8 +17,9 @@ static int run(const struct invocation *invocation) {
 const struct command command_close = {
     .name = "close",
     .arguments = "MEMBER_DIR QUESTION",
-    .help = "End a question that this member asked, decided or not",
-    .more = "What it hides can be revealed then (credimus reveal). A whole family: credimus family NAME --close.",
+    .help = "Close a question that this member asked, decided or not",
+    .more = "You can then reveal whether it was a canary (credimus reveal). To close a whole family: credimus family "
+            "MEMBER_DIR NAME --close.",
     .options = options,
     .arguments_min = 2,
     .arguments_max = 2,

@@ -240,7 +240,7 @@ static void zsh_commands(void) {
                      (*at)->name);
         (void)printf("        _arguments -s");
         for (uint32_t i = 0; option_at(*at, i) != NULL; i++) zsh_option(option_at(*at, i));
-        (void)printf(" \\\n            '(-h --help)'{-h,--help}'[help of this command]'");
+        (void)printf(" \\\n            '(-h --help)'{-h,--help}'[show help for this command]'");
         if (takes_question(*at))
             (void)printf(" \\\n            '1: :_files' '*: :_credimus_questions'");
         else
@@ -266,7 +266,7 @@ static void print_zsh(void) {
                  "    if ((CURRENT == 2)); then\n"
                  "        list=(\n");
     zsh_first_words();
-    (void)printf("            'help:help of a command'\n"
+    (void)printf("            'help:show help for a command'\n"
                  "        )\n"
                  "        _describe command list\n"
                  "        return\n"
@@ -297,14 +297,14 @@ static int run(const struct invocation *invocation) {
         shells[i].print();
         return COMMAND_DONE;
     }
-    return command_misuse(invocation, "\"%s\" is no shell that is known here: bash or zsh", invocation->arguments[0]);
+    return command_misuse(invocation, "unsupported shell \"%s\"; use bash or zsh", invocation->arguments[0]);
 }
 
 const struct command command_completion = {
     .name = "completion",
     .arguments = "bash|zsh",
-    .help = "Print what a shell needs to complete credimus command lines",
-    .more = "For this session: source <(credimus completion bash). A package installs it for all.",
+    .help = "Print the completion script for a shell",
+    .more = "To use it in this session: source <(credimus completion bash). The package installs it for all users.",
     .arguments_min = 1,
     .arguments_max = 1,
     .run = run,

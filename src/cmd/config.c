@@ -27,7 +27,7 @@ enum { VALUE_BYTES = 2 * CONFIG_ADDRESS_BYTES };
 enum { OPTION_PEERS };
 
 static const struct option_spec check_options[] = {
-    {"peers", NULL, "see whether it finds the other members, too, and why not", 0},
+    {"peers", NULL, "also test the connection to each of the other members", 0},
     {0},
 };
 
@@ -77,7 +77,7 @@ static bool check_config(struct check *check) {
     if (has_genesis) {
         add_finding(check, CONFIG_FILE, status, detail.text);
     } else {
-        add_finding(check, CONFIG_FILE, STATUS_MISSING, "not checked: it takes a good " GENESIS_FILE);
+        add_finding(check, CONFIG_FILE, STATUS_MISSING, "not checked: needs a valid " GENESIS_FILE);
     }
     return status == STATUS_OK;
 }
@@ -121,7 +121,7 @@ static void check_directory(struct check *check) {
     enum status status = STATUS_OK;
     if (stat(directory, &about) != 0 || access(directory, R_OK | W_OK | X_OK) != 0) {
         status = STATUS_IO;
-        config_detail_set(&detail, "%s cannot be written by this user (%s): a member keeps its ledger there",
+        config_detail_set(&detail, "%s cannot be written by this user (%s), but the member keeps its ledger there",
                           directory, strerror(errno));
     } else if (!S_ISDIR(about.st_mode)) {
         status = STATUS_IO;
@@ -174,7 +174,7 @@ static int print_checked(struct check *check) {
         (void)printf("%s would start at place %u of %u (%s)\n", check->invocation->arguments[0], config->member,
                      config->genesis.members, name_of(config));
         if (!option_given(check->invocation, OPTION_PEERS))
-            (void)printf("whether it finds the other members: credimus config check %s --peers\n",
+            (void)printf("to test its connections to the other members: credimus config check %s --peers\n",
                          check->invocation->arguments[0]);
     }
     return check->errors == 0 ? COMMAND_DONE : COMMAND_REFUSED;
@@ -304,7 +304,7 @@ static void show_secret(struct shown *shown, const char *name, bool needs_restar
 }
 
 static int print_shown(struct shown *shown) {
-    if (!shown->invocation->json) (void)printf("%-19s %-34s %-20s %s\n", "NAME", "VALUE", "FROM", "CHANGES BY");
+    if (!shown->invocation->json) (void)printf("%-19s %-34s %-20s %s\n", "NAME", "VALUE", "FROM", "APPLIED BY");
     show_keys(shown);
     show_genesis(shown);
     show_secret(shown, KEY_FILE, true);
@@ -336,11 +336,11 @@ static int run_show(const struct invocation *invocation) {
 const struct command command_config_check = {
     .name = "config check",
     .arguments = "MEMBER_DIR",
-    .help = "Check the files of a member's directory, without starting it",
-    .more =
-        "Every file is judged, and what is wrong is named with its line and what to do; then the exit\n"
-        "status is 1. The ledger is not opened; `credimus log --check` does that. With --peers it also says of each\n"
-        "other member why there is no link (firewall, address, key, another genesis), or whose clock is wrong.",
+    .help = "Check a member's files without starting it",
+    .more = "Each problem is reported with its file, line and fix, and makes the exit status 1. The ledger is not "
+            "opened; use `credimus log --check` for that.\n"
+            "--peers also explains why another member can't be reached (firewall, address, key, different genesis) "
+            "and reports clocks that disagree.",
     .options = check_options,
     .arguments_min = 1,
     .arguments_max = 1,
@@ -351,10 +351,9 @@ const struct command command_config_check = {
 const struct command command_config_show = {
     .name = "config show",
     .arguments = "MEMBER_DIR",
-    .help = "Show the values that a member would run with, and where each comes from",
-    .more =
-        "The last column says what makes a change count: SIGHUP to the running member, or a restart. Secrets are\n"
-        "never shown.",
+    .help = "Show a member's settings and where each comes from",
+    .more = "The last column says how to apply a change: send SIGHUP to the running member, or restart it. Secrets "
+            "are never shown.",
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,

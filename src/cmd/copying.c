@@ -56,8 +56,8 @@ int copying_refuse_leftovers(const struct invocation *invocation, const char *le
         (void)snprintf(path, sizeof path, "%s%s", ledger_path, SUFFIXES[i]);
         if (lstat(path, &found) == 0)
             return command_refuse(invocation, status_name(STATUS_CONFLICT),
-                                  "%s is there already, and a ledger is never replaced; move it and what begins like "
-                                  "it away first",
+                                  "%s already exists, and a ledger is never replaced; first move it away, along with "
+                                  "any -wal and -shm files",
                                   path);
     }
     return COMMAND_DONE;

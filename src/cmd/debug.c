@@ -31,8 +31,8 @@
 enum { OPTION_OUTPUT, OPTION_LOG };
 
 static const struct option_spec options[] = {
-    {"output", "FILE", "where to (default credimus-debug-TIME.tar here); never overwritten", 'o'},
-    {"log", "FILE", "a file that the member's log goes to: its last MiB is put in", 0},
+    {"output", "FILE", "the file to write (default credimus-debug-TIME.tar); never overwritten", 'o'},
+    {"log", "FILE", "include the last MiB of this log file", 0},
     {0},
 };
 
@@ -200,7 +200,7 @@ static void add_config(struct bundle *bundle) {
     enum status status = node_config_load_public(bundle->directory, &bundle->config, &detail);
     bundle->has_config = status == STATUS_OK;
     add(bundle, "config-check.txt",
-        slice_of_text(bundle->has_config ? "config.json and genesis.json are good\n" : detail.text));
+        slice_of_text(bundle->has_config ? "config.json and genesis.json are valid\n" : detail.text));
 }
 
 /* A member that does not answer is a finding, not a failure. */
@@ -255,7 +255,7 @@ static void add_ledger(struct bundle *bundle) {
                       bundle->directory);
     } else {
         const char *why = status == STATUS_NOT_FOUND ? "there is no ledger yet" : status_text(status);
-        (void)fprintf(page.out, "not checked: %s\n", bundle->has_config ? why : "no good configuration");
+        (void)fprintf(page.out, "not checked: %s\n", bundle->has_config ? why : "no valid configuration");
     }
     page_add(bundle, "ledger-check.txt", &page);
 }
@@ -309,7 +309,7 @@ static int write_bundle(struct bundle *bundle) {
         (void)putchar('\n');
         json_decref(json);
     } else {
-        (void)printf("%s: %zu bytes; secrets found and overwritten: %" PRIu64 "\n", output, bundle->tar.bytes,
+        (void)printf("%s: %zu bytes; secrets found and redacted: %" PRIu64 "\n", output, bundle->tar.bytes,
                      bundle->redacted);
     }
     return COMMAND_DONE;
@@ -357,11 +357,11 @@ static int run(const struct invocation *invocation) {
 const struct command command_debug_bundle = {
     .name = "debug bundle",
     .arguments = "MEMBER_DIR",
-    .help = "Collect what helps to find a fault, without secrets, in a tar file",
-    .more =
-        "Versions, the listing of the directory, configuration, and of a running member its status, members and\n"
-        "metrics; of a stopped one the check of its ledger. Neither the key nor a token is in it; names of members\n"
-        "and addresses are. The log of a service: journalctl -u credimus@NAME > FILE, then --log FILE.",
+    .help = "Collect diagnostics in a tar file, without secrets",
+    .more = "The bundle holds versions, a directory listing and the configuration, plus the status, members and "
+            "metrics of a running member or a ledger check of a stopped one. It includes member names and addresses, "
+            "but no keys or tokens.\n"
+            "To include a service's log: journalctl -u credimus@NAME > FILE, then --log FILE.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,

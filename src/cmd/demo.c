@@ -23,9 +23,9 @@ enum { OPTION_WEB, OPTION_KEEP, OPTION_BASE_PORT };
 enum { ROOM_BYTES = 64, PORT_LAST = 60000, FTW_DESCRIPTORS = 8, SERVE_MS = 1000, SIGNALLED = 128 };
 
 static const struct option_spec options[] = {
-    {"web", NULL, "the members stay and show it on their page, until Ctrl-C", 0},
-    {"keep", "DIR", "make the group there, and leave it there (default: a temporary one)", 0},
-    {"base-port", "P", "uses P to P + 8 and P + 1000 to P + 1008 (default: the first that are free)", 0},
+    {"web", NULL, "keep the members running until Ctrl-C, so you can open their web page", 0},
+    {"keep", "DIR", "create the group in this directory and keep it (default: a temporary one)", 0},
+    {"base-port", "P", "use ports P to P + 8 and P + 1000 to P + 1008 (default: the first free range)", 0},
     {0},
 };
 
@@ -59,7 +59,7 @@ static int choose_ports(struct demo *demo) {
     while (!is_given && base < PORT_LAST && !are_free((unsigned)base)) base += DEMO_PROCESSES;
     if (base >= PORT_LAST || !are_free((unsigned)base)) {
         return command_refuse(invocation, status_name(STATUS_UNAVAILABLE),
-                              "the ports from %u on 127.0.0.1 are not all free; name others with --base-port",
+                              "some of the ports from %u on 127.0.0.1 are in use; choose others with --base-port",
                               (unsigned)base);
     }
     demo->base_port = (uint16_t)base;
@@ -75,12 +75,12 @@ static int make_directory(struct demo *demo) {
     int bytes = kept != NULL ? snprintf(demo->directory, sizeof demo->directory, "%s", kept)
                              : snprintf(demo->directory, sizeof demo->directory, "%s/credimus-demo.XXXXXX", place);
     if (bytes < 1 || bytes > CONFIG_PATH_BYTES - ROOM_BYTES) {
-        return command_misuse(demo->invocation, "the path of the directory is empty or too long");
+        return command_misuse(demo->invocation, "the directory path is empty or too long");
     }
     if (kept == NULL ? mkdtemp(demo->directory) != NULL : mkdir(kept, 0700) == 0) return COMMAND_DONE;
     return command_refuse(demo->invocation, status_name(errno == EEXIST ? STATUS_CONFLICT : STATUS_IO),
                           "%s cannot be created: %s%s", demo->directory, strerror(errno),
-                          errno == EEXIST ? "; name one that is not there yet" : "");
+                          errno == EEXIST ? "; choose a directory that does not exist yet" : "");
 }
 
 static int remove_one(const char *path, const struct stat *about, int kind, struct FTW *where) {
@@ -117,8 +117,8 @@ static int serve(struct demo *demo) {
     char address[64];
     unsigned port = demo->base_port + TESTNET_API_PORT_OFFSET + 1u;
     (void)snprintf(address, sizeof address, "http://127.0.0.1:%u/", port);
-    (void)printf("\nThe page of m1: %s  (the other members': ports %u to %u). Ctrl-C stops them all.\n", address,
-                 port - 1, port + DEMO_MEMBERS - 2);
+    (void)printf("\nm1's web page: %s  (all members: ports %u to %u). Ctrl-C stops them all.\n", address, port - 1,
+                 port + DEMO_MEMBERS - 2);
     (void)fflush(stdout);
     open_page(demo, address);
     int code = COMMAND_DONE;
@@ -140,11 +140,12 @@ static bool can_do_colour(void) {
 }
 
 static void explain_end(const struct demo *demo) {
-    const char *what = demo->signal != 0 ? "interrupted" : "the story did not come out as it should";
+    const char *what = demo->signal != 0 ? "interrupted" : "the demo did not go as expected";
     if (demo->is_kept) {
         (void)fprintf(stderr, "credimus demo: %s; the members and their logs are in %s\n", what, demo->directory);
     } else {
-        (void)fprintf(stderr, "credimus demo: %s; nothing is left (--keep DIR keeps the members' logs)\n", what);
+        (void)fprintf(stderr, "credimus demo: %s; nothing is left behind (--keep DIR keeps the members' logs)\n",
+                      what);
     }
 }
 
@@ -183,10 +184,10 @@ static int run(const struct invocation *invocation) {
 const struct command command_demo = {
     .name = "demo",
     .arguments = "",
-    .help = "Show the whole story on this machine: eight members, two liars, a cut, a certificate",
-    .more = "The members are processes of their own, on 127.0.0.1 and in a temporary directory; when it ends, or is "
-            "interrupted, nothing is left of them.\n"
-            "Exit status 0: everything came out as it was told.",
+    .help = "Run a demo on this machine: eight members, two liars, a partition, a certificate",
+    .more = "Each member is a separate process on 127.0.0.1, in a temporary directory. Everything is cleaned up when "
+            "the demo ends or is interrupted.\n"
+            "Exit status 0 means that every step went as described.",
     .options = options,
     .run = run,
 };

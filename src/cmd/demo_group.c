@@ -106,7 +106,7 @@ int demo_start(struct demo *demo, uint32_t place) {
     char directory[CONFIG_PATH_BYTES];
     demo_directory(demo, place, directory);
     if (processes_start(&demo->processes, place, directory)) return COMMAND_DONE;
-    return demo_fail(demo, "another process cannot be started: %s", strerror(errno));
+    return demo_fail(demo, "cannot start a process: %s", strerror(errno));
 }
 
 /* --- the API --- */
@@ -185,9 +185,8 @@ static int report_end(const struct demo *demo, uint32_t place, int how) {
     demo_directory(demo, place, directory);
     processes_print_log_end(directory);
     bool is_killed = WIFSIGNALED(how);
-    return demo_fail(demo, "%s ended in the middle of the story, %s %d",
-                     place == DEMO_COPY ? "the copy of m0" : directory, is_killed ? "by signal" : "with status",
-                     is_killed ? WTERMSIG(how) : WEXITSTATUS(how));
+    return demo_fail(demo, "%s ended unexpectedly, %s %d", place == DEMO_COPY ? "the copy of m0" : directory,
+                     is_killed ? "by signal" : "with status", is_killed ? WTERMSIG(how) : WEXITSTATUS(how));
 }
 
 static time_t now_seconds(void) {
@@ -212,7 +211,7 @@ int demo_wait(struct demo *demo, const char *what, bool (*holds)(struct demo *de
     while (code == COMMAND_DONE && !holds(demo)) {
         code = demo_attend(demo, LOOK_MS);
         if (code == COMMAND_DONE && now_seconds() >= end) {
-            code = demo_fail(demo, "waited %d s in vain until %s", WAIT_SECONDS, what);
+            code = demo_fail(demo, "gave up after %d s of waiting until %s", WAIT_SECONDS, what);
         }
     }
     return code;
@@ -256,7 +255,7 @@ int demo_run(struct demo *demo, int expected, const char *const words[DEMO_ARGUM
     int how = 0;
     pid_t parent = getpid();
     print_command_line(demo, words);
-    if (pipe2(ends, O_CLOEXEC) != 0) return demo_fail(demo, "there can be no pipe: %s", strerror(errno));
+    if (pipe2(ends, O_CLOEXEC) != 0) return demo_fail(demo, "cannot create a pipe: %s", strerror(errno));
     pid_t process = fork();
     if (process == 0) {
         become_command(demo, ends[1], parent, words);
@@ -265,13 +264,13 @@ int demo_run(struct demo *demo, int expected, const char *const words[DEMO_ARGUM
     (void)close(ends[1]);
     if (process < 0) {
         (void)close(ends[0]);
-        return demo_fail(demo, "another process cannot be started: %s", strerror(errno));
+        return demo_fail(demo, "cannot start a process: %s", strerror(errno));
     }
     print_indented(ends[0]);
     while (waitpid(process, &how, 0) < 0 && errno == EINTR) {
     }
     if (WIFEXITED(how) && WEXITSTATUS(how) == expected) return demo_attend(demo, 0);
-    return demo_fail(demo, "`credimus %s` ended with status %d, not %d", words[0],
+    return demo_fail(demo, "`credimus %s` exited with status %d instead of %d", words[0],
                      WIFEXITED(how) ? WEXITSTATUS(how) : -1, expected);
 }
 
@@ -282,14 +281,7 @@ void demo_say(const char *format, ...) {
     (void)vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
     screen_clean(text);
-    (void)putchar('\n');
-    size_t column = 0;
-    for (char *rest = text, *word; (word = strsep(&rest, " ")) != NULL;) {
-        size_t columns = screen_columns(word);
-        bool breaks = column == 0 || column + 1 + columns > COLUMNS;
-        (void)printf("%s%s%s", column > 0 && breaks ? "\n" : "", breaks ? "  " : " ", word);
-        column = (breaks ? INDENT : column + 1) + columns;
-    }
-    (void)putchar('\n');
+    (void)printf("\n%*s", INDENT, "");
+    screen_print_wrapped(stdout, text, INDENT, COLUMNS);
     (void)fflush(stdout);
 }

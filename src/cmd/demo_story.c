@@ -244,8 +244,8 @@ static bool cut_is_agreed(struct demo *demo) {
 static int group_forms(struct demo *demo) {
     int code = COMMAND_DONE;
     for (uint32_t i = 0; i < DEMO_MEMBERS && code == COMMAND_DONE; i++) code = demo_start(demo, i);
-    if (code == COMMAND_DONE) code = demo_wait(demo, "all members run", all_are_ready);
-    if (code == COMMAND_DONE) code = demo_wait(demo, "all members are linked", all_are_one);
+    if (code == COMMAND_DONE) code = demo_wait(demo, "all members are running", all_are_ready);
+    if (code == COMMAND_DONE) code = demo_wait(demo, "all members are connected", all_are_one);
     if (code != COMMAND_DONE) return code;
     uint32_t n = demo->genesis.members;
     struct threshold t = demo->genesis.threshold;
@@ -253,9 +253,8 @@ static int group_forms(struct demo *demo) {
         "%u processes, m0 to m%u, each with its own key and ledger in %s. All they share is one genesis file: the "
         "members' keys and the threshold %u/%u. Nobody is in charge.",
         n, n - 1, demo->directory, t.numerator, t.denominator);
-    demo_say("A decision takes %u of %u signatures. Any two such quorums share at least %u members, so up to %u "
-             "liars can't "
-             "make two histories, and up to %u members may be gone and the others still decide.",
+    demo_say("A decision needs %u of %u signatures. Any two quorums share at least %u members, so even %u liars "
+             "can't create two histories, and the group keeps deciding with up to %u members down.",
              quorum_size(n, t), n, quorum_available(n, t), quorum_safe(n, t), quorum_live(n, t));
     return COMMAND_DONE;
 }
@@ -265,16 +264,14 @@ static int explain_belief(struct demo *demo, double sum) {
     bool is_true = strcmp(reply_text(answer, "outcome", ""), "malicious") == 0;
     long long margin = reply_whole(answer, "flip_margin");
     json_decref(answer);
-    if (!is_true) return demo_fail(demo, "the group was to find the page malicious, and did not");
-    if (margin < BORNE) return demo_fail(demo, "the answer was to bear %d more liars, not %lld", BORNE, margin);
-    demo_say("Simply added up, the same words come to %+.1f: \"%s\". Here each member's word counts only up to a cap "
-             "around "
-             "the middle of all, so shouting does not help.",
+    if (!is_true) return demo_fail(demo, "the group should have found the page malicious, but did not");
+    if (margin < BORNE) return demo_fail(demo, "expected a margin of %d, got %lld", BORNE, margin);
+    demo_say("A plain sum of these reports gives %+.1f: \"%s\". Credimus caps how far each report can pull the "
+             "answer from the middle, so shouting does not help.",
              sum, sum > 0 ? "malicious" : "benign");
-    demo_say(
-        "%lld of %u members would have to lie to change this, besides those who do already: nobody can look into "
-        "heads, so the answer says how much lying it bears.",
-        margin, demo->genesis.members);
+    demo_say("%lld of %u members would have to lie to change this, on top of any who already do. Nobody can know who "
+             "is honest, so every answer says how much lying it can withstand.",
+             margin, demo->genesis.members);
     return COMMAND_DONE;
 }
 
@@ -282,9 +279,8 @@ static int liars_lie(struct demo *demo) {
     double sum;
     int code = ask(demo, FIRST_TITLE, "panel", "malicious", "benign");
     if (code != COMMAND_DONE) return code;
-    demo_say("m%d asks: %s Each tells how much likelier what it saw is if the answer is yes, in nats (1 nat is a "
-             "factor e). "
-             "m0 and m1 tell the opposite, as strongly as the format allows.",
+    demo_say("m%d asks: %s Each member reports how strongly its evidence favours yes, in nats (1 nat multiplies the "
+             "odds by e). m0 and m1 claim the opposite, as strongly as the format allows.",
              ASKER, FIRST_TITLE);
     code = tell_all(demo, "the page as it was found", 0, DEMO_MEMBERS, seen_by_all);
     if (code == COMMAND_DONE) code = demo_wait(demo, "the first verdict is final everywhere", is_final_for_all);
@@ -310,19 +306,18 @@ static int member_forks(struct demo *demo) {
     double before = weight_of_guilty(demo, READER);
     int code = ask(demo, SECOND_TITLE, "pool", "yes", "no");
     if (code != COMMAND_DONE) return code;
-    demo_say("m0 starts a second process with the same key and a copy of its ledger. Asked \"%s\", the one says yes "
-             "and the other no, each under m0's signature and at the same place of m0's lane.",
+    demo_say("m0 starts a second process with the same key and a copy of its ledger. Asked \"%s\", one says yes and "
+             "the other no. Both sign as m0, at the same position in m0's lane (its own chain of reports).",
              SECOND_TITLE);
     code = demo_copy_ledger(demo);
     if (code == COMMAND_DONE) code = demo_start(demo, DEMO_COPY);
-    if (code == COMMAND_DONE) code = demo_wait(demo, "the copy of m0 runs", copy_is_ready);
-    if (code == COMMAND_DONE) code = demo_wait(demo, "all have the proof against m0", both_have_spoken);
+    if (code == COMMAND_DONE) code = demo_wait(demo, "the copy of m0 is running", copy_is_ready);
+    if (code == COMMAND_DONE) code = demo_wait(demo, "every member has the proof against m0", both_have_spoken);
     if (code == COMMAND_DONE) code = demo_wait(demo, "m0's lane is sealed everywhere", is_sealed_for_all);
     if (code == COMMAND_DONE) code = save_proof(demo);
     if (code != COMMAND_DONE) return code;
-    demo_say("Two signatures that no honest member makes both of: that is no suspicion, it is a proof, and a block "
-             "carries it. "
-             "m0's lane is sealed, and its weight went from %g to %g, for every member at the same height.",
+    demo_say("No honest member would sign both, so the two signatures are proof, and the proof goes into the log. "
+             "Every member seals m0's lane and drops its weight from %g to %g, at the same height.",
              before, weight_of_guilty(demo, READER));
     processes_stop(&demo->processes, DEMO_COPY);
     return demo_wait(demo, "all members are one group again", all_are_one);
@@ -331,7 +326,7 @@ static int member_forks(struct demo *demo) {
 static int signal_cut(struct demo *demo, int number) {
     for (uint32_t i = 0; i < DEMO_MEMBERS; i++) {
         if (is_cut(i) && kill(demo->processes.ids[i], number) != 0) {
-            return demo_fail(demo, "m%u can't get signal %d: %s", i, number, strerror(errno));
+            return demo_fail(demo, "m%u can't be sent signal %d: %s", i, number, strerror(errno));
         }
     }
     return COMMAND_DONE;
@@ -340,13 +335,11 @@ static int signal_cut(struct demo *demo, int number) {
 static int explain_cut(struct demo *demo) {
     json_t *status = status_of(demo, READER);
     size_t missing = json_array_size(json_object_get(status, "unreachable"));
-    demo_say(
-        "The others have noticed: level %s, %zu of %u missing. They agree on that in the log, so certificates now "
-        "need "
-        "%s of the members instead of %s. Order still takes %u signatures, and goes on: a third question, which five "
-        "answer as they see it, and m1 lies again.",
-        reply_text(status, "level", "?"), missing, demo->genesis.members, reply_text(status, "threshold", "?"),
-        reply_text(status, "base_threshold", "?"), quorum_size(demo->genesis.members, demo->genesis.threshold));
+    demo_say("The others have noticed: level %s, %zu of %u missing. They record this in the log, so certificates now "
+             "need %s of the members instead of %s. Ordering still needs only %u signatures, so work continues. Five "
+             "members answer a third question honestly, and m1 lies again.",
+             reply_text(status, "level", "?"), missing, demo->genesis.members, reply_text(status, "threshold", "?"),
+             reply_text(status, "base_threshold", "?"), quorum_size(demo->genesis.members, demo->genesis.threshold));
     json_decref(status);
     return COMMAND_DONE;
 }
@@ -361,28 +354,28 @@ static int explain_provisional(struct demo *demo) {
     long long heads = reply_whole(shares, "heads");
     long long needed = reply_whole(shares, "needed");
     json_decref(answer);
-    if (!is_refused || !is_provisional) return demo_fail(demo, "the verdict was to be provisional in the cut");
+    if (!is_refused || !is_provisional)
+        return demo_fail(demo, "the verdict should have been provisional during the partition");
     int code = demo_run(demo, COMMAND_REFUSED,
                         (const char *const[DEMO_ARGUMENTS_MAX]){"show", "m3", demo->question, "--read", "final"});
     if (code != COMMAND_DONE) return code;
-    demo_say("Who can live with a provisional answer has it; who asks for a final one is told that %lld of %lld have "
-             "signed "
-             "and who is missing. On the other side are too few for any order: there can't be a second history.",
+    demo_say("If a provisional answer will do, you have it. If you ask for a final one, you learn that %lld of %lld "
+             "have signed, and who is missing. The other side is too small to decide anything, so there can't be a "
+             "second history.",
              heads, needed);
     return COMMAND_DONE;
 }
 
 static int quarter_is_cut_off(struct demo *demo) {
-    demo_say("m%d and m%d fall silent, one liar and one honest member: their processes are stopped, which for the "
-             "others is as "
-             "good as a cut cable.",
+    demo_say("m%d and m%d fall silent, one liar and one honest member. Their processes are paused, which looks like "
+             "a cut cable to the others.",
              CUT_FIRST, CUT_SECOND);
     int code = signal_cut(demo, SIGSTOP);
     if (code == COMMAND_DONE) code = demo_wait(demo, "the others agree that two are missing", cut_is_agreed);
     if (code == COMMAND_DONE) code = explain_cut(demo);
     if (code == COMMAND_DONE) code = ask(demo, THIRD_TITLE, "pool", "yes", "no");
     if (code == COMMAND_DONE) code = tell_all(demo, "own logs", CUT_FIRST + 1, CUT_SECOND, seen_in_the_cut);
-    if (code == COMMAND_DONE) code = demo_wait(demo, "the cut group has decided", is_decided);
+    if (code == COMMAND_DONE) code = demo_wait(demo, "the remaining members have decided", is_decided);
     return code == COMMAND_DONE ? explain_provisional(demo) : code;
 }
 
@@ -396,19 +389,18 @@ static int cut_heals(struct demo *demo) {
     int code = signal_cut(demo, SIGCONT);
     double began = seconds();
     if (code == COMMAND_DONE)
-        code = demo_wait(demo, "the verdict is final everywhere after the heal", is_final_for_all);
+        code = demo_wait(demo, "the verdict is final everywhere after the partition", is_final_for_all);
     double took = seconds() - began;
-    if (code == COMMAND_DONE) code = demo_wait(demo, "all members have one root after the heal", all_are_one);
+    if (code == COMMAND_DONE)
+        code = demo_wait(demo, "all members have the same root after the partition", all_are_one);
     if (code != COMMAND_DONE) return code;
     json_t *status = status_of(demo, READER);
-    demo_say(
-        "m%d and m%d are back. %.1f s later the verdict is final at all %u members, without any new evidence: they "
-        "took the blocks, computed the same state and signed it.",
-        CUT_FIRST, CUT_SECOND, took, demo->genesis.members);
-    demo_say(
-        "All stand at height %lld with the root %.16s: one history. m0 counts there as a head, for it computes as "
-        "the others do, but what it tells weighs nothing.",
-        reply_whole(status, "height"), reply_text(status, "root", "?"));
+    demo_say("m%d and m%d are back. %.1f s later the verdict is final at all %u members, without any new evidence: "
+             "they fetched the blocks they missed, computed the same state and signed it.",
+             CUT_FIRST, CUT_SECOND, took, demo->genesis.members);
+    demo_say("All members are at height %lld with root %.16s: one history. m0's signature still counts, because it "
+             "computes the same state as the others, but its evidence has no weight.",
+             reply_whole(status, "height"), reply_text(status, "root", "?"));
     json_decref(status);
     return COMMAND_DONE;
 }
@@ -446,14 +438,14 @@ static int judge_certificates(struct demo *demo, const char *before, const char 
         demo, 0,
         (const char *const[DEMO_ARGUMENTS_MAX]){"verify", CERTIFICATE, "--genesis", GENESIS_FILE, "--expect", "yes"});
     if (code != COMMAND_DONE) return code;
-    demo_say("Signatures over one root, and hashes that lead from it to this verdict: whoever trusts the genesis "
-             "file needs to "
-             "trust nobody else. Now one byte of a copy is changed: %s becomes %s in the title.",
+    demo_say("A certificate holds signatures over one root, and the hashes that link that root to the verdict. If "
+             "you trust the genesis file, you need to trust nobody else. Now we change one byte in a copy: %s "
+             "becomes %s in the title.",
              before, after);
     code = demo_run(demo, COMMAND_REFUSED,
                     (const char *const[DEMO_ARGUMENTS_MAX]){"verify", FORGED, "--genesis", GENESIS_FILE});
     if (code != COMMAND_DONE) return code;
-    demo_say("The members signed a root, and no path of hashes leads from it to the changed record.");
+    demo_say("The changed verdict no longer hashes to the root that the members signed.");
     return COMMAND_DONE;
 }
 
@@ -470,10 +462,10 @@ static int certificate_is_judged(struct demo *demo) {
     bool is_forged = code == COMMAND_DONE && forge(&reply, before, after);
     if (is_forged) code = write_file(demo, FORGED, slice_of(reply.text, reply.bytes));
     reply_free(&reply);
-    if (code == COMMAND_DONE && !is_forged) code = demo_fail(demo, "the certificate does not have the verdict in it");
+    if (code == COMMAND_DONE && !is_forged) code = demo_fail(demo, "the certificate does not contain the verdict");
     if (code != COMMAND_DONE) return code;
-    demo_say("m%d gave the certificate of the verdict, %zu bytes. To judge it takes the genesis file alone, and no "
-             "member.",
+    demo_say("m%d hands out a certificate for the verdict, %zu bytes long. Checking it needs only the genesis file, "
+             "not a running member.",
              READER, bytes);
     return judge_certificates(demo, before, after);
 }
@@ -519,7 +511,7 @@ static int explain_number(struct demo *demo) {
                  told, average, value, reply_whole(range, "members"), reply_text(range, "low", "?"),
                  reply_text(range, "high", "?"));
     json_decref(answer);
-    return is_near ? COMMAND_DONE : demo_fail(demo, "the group was to find about 21.5 degrees, and did not");
+    return is_near ? COMMAND_DONE : demo_fail(demo, "the group should have found about 21.5 degrees, but did not");
 }
 
 static int number_is_told(struct demo *demo) {
@@ -540,21 +532,20 @@ static void print_commands(const struct demo *demo) {
     (void)printf("    %s proof verify %s/%s --genesis %s/%s\n", us, directory, PROOF, directory, GENESIS_FILE);
     if (!demo->is_web) {
         (void)printf("    %s log %s/m1 --check\n", us, directory);
-        (void)printf("    %s testnet up %s      # all members again; the page of m1: http://127.0.0.1:%u/\n", us,
+        (void)printf("    %s testnet up %s      # restart the members; m1's page: http://127.0.0.1:%u/\n", us,
                      directory, demo->base_port + TESTNET_API_PORT_OFFSET + 1u);
     }
     (void)printf("    %s show %s/m1\n    %s members %s/m1\n", us, directory, us, directory);
     (void)printf("    %s status %s/m1 --cluster\n", us, directory);
-    if (demo->is_web) (void)printf("    kill -STOP $(cat %s/m7/pid)      # -CONT lets it go on\n", directory);
+    if (demo->is_web) (void)printf("    kill -STOP $(cat %s/m7/pid)      # -CONT resumes it\n", directory);
 }
 
 static int what_next(struct demo *demo) {
     if (demo->is_kept || demo->is_web) {
         print_commands(demo);
     } else {
-        demo_say(
-            "Nothing of this is left. `credimus demo --keep DIR` leaves the directory, `credimus demo --web` the "
-            "members running, with a page to look at.");
+        demo_say("The demo has cleaned up after itself. Use `credimus demo --keep DIR` to keep the directory, or "
+                 "`credimus demo --web` to leave the members running and open their web page.");
     }
     return COMMAND_DONE;
 }
@@ -565,10 +556,10 @@ static const struct {
 } chapters[] = {
     {"Eight members form a group", group_forms},
     {"Two of them lie", liars_lie},
-    {"One of them says two things", member_forks},
+    {"One of them contradicts itself", member_forks},
     {"A quarter is cut off", quarter_is_cut_off},
-    {"The cut heals", cut_heals},
-    {"A certificate, and one byte of it", certificate_is_judged},
+    {"The partition heals", cut_heals},
+    {"A certificate, and a forgery", certificate_is_judged},
     {"A number, and a wild lie", number_is_told},
     {"What to try next", what_next},
 };

@@ -48,7 +48,7 @@ static void print_ask(FILE *out, uint32_t member, const struct item_ask *ask, st
         print_text(out, ask->hypotheses[i]);
     }
     if (ask->family.bytes == 0) return;
-    (void)fputs("  (of the family ", out);
+    (void)fputs("  (in family ", out);
     print_text(out, ask->family);
     (void)fputs(")", out);
 }
@@ -59,7 +59,8 @@ static void print_tell(FILE *out, const struct item_tell *tell) {
     id_text(&tell->question, hex);
     (void)fprintf(out, "tell %s ", hex);
     print_text(out, tell->observation);
-    if (tell->is_value) (void)fprintf(out, "  value %lld, in its last decimal", (long long)tell->loglik[0]);
+    if (tell->is_value)
+        (void)fprintf(out, "  value %lld, in units of its last decimal place", (long long)tell->loglik[0]);
     for (uint32_t i = 0; i < tell->loglik_count && !tell->is_value; i++) {
         describe_quanta(tell->loglik[i], number);
         (void)fprintf(out, "%s%s", i > 0 ? ", " : "  ", number);
@@ -125,7 +126,7 @@ void describe_print_item(FILE *out, uint32_t member, const struct item *item, st
     case ITEM_CLOSE: print_about(out, "close", &item->close.question, slice_of("", 0)); break;
     case ITEM_ANSWER: print_answer(out, item); break;
     case ITEM_RECONFIGURE: print_reconfigure(out, &item->reconfigure); break;
-    case ITEM_LEVEL: (void)fprintf(out, "stands at level %s", level_name(item->level)); break;
+    case ITEM_LEVEL: (void)fprintf(out, "reports partition level %s", level_name(item->level)); break;
     case ITEM_REVEAL: print_reveal(out, item); break;
     case ITEM_CLOSE_FAMILY:
         (void)fputs("close family ", out);
@@ -385,7 +386,7 @@ static bool print_renewal(FILE *out, const struct roster *roster, struct slice l
     struct renewal renewal;
     uint64_t last, next;
     if (record_renewal_read(leaf, &renewal, &last, &next) != STATUS_OK) return false;
-    (void)fprintf(out, "the lane of %s begins again: its last batch was %llu, the next one is %llu\n",
+    (void)fprintf(out, "%s's lane reopens: its last batch was %llu, the next one is %llu\n",
                   name_of(roster, renewal.member), (unsigned long long)last, (unsigned long long)next + 1);
     return true;
 }

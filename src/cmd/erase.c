@@ -17,7 +17,7 @@
 enum { OPTION_MEMBER };
 
 static const struct option_spec options[] = {
-    {"member", "NAME", "only what this member told; else what anybody told", 0},
+    {"member", "NAME", "erase only this member's report (default: every member's)", 0},
     {0},
 };
 
@@ -35,8 +35,8 @@ static int find_member(struct erasing *erasing) {
         if (strcmp(erasing->config.genesis.member_names[i], name) == 0) erasing->erasure.member = i;
     }
     if (erasing->erasure.member != MEMBERS_MAX) return COMMAND_DONE;
-    return command_refuse(erasing->invocation, status_name(STATUS_UNKNOWN_MEMBER), "no member is called \"%s\"",
-                          name);
+    return command_refuse(erasing->invocation, status_name(STATUS_UNKNOWN_MEMBER),
+                          "no member is called \"%s\"; `credimus member list` shows their names", name);
 }
 
 static int read_arguments(struct erasing *erasing) {
@@ -57,8 +57,7 @@ static int refuse_open(const struct erasing *erasing, enum status status, const 
     const char *path = erasing->config.ledger_path;
     if (status == STATUS_LOCKED)
         return command_refuse(erasing->invocation, status_name(status),
-                              "%s is in use: stop the member, erase, and start it again; it catches up by itself",
-                              path);
+                              "%s is in use: stop the member, erase, then restart it; it will catch up", path);
     return command_refuse(erasing->invocation, status_name(status), "%s: %s", path,
                           *detail != '\0' ? detail : status_text(status));
 }
@@ -68,22 +67,24 @@ static void print_erased(const struct ledger_erased *erased) {
         (void)printf("erased: %" PRIu64 " content%s of %" PRIu64 " bytes, from this ledger and its log\n",
                      erased->contents, erased->contents == 1 ? "" : "s", erased->bytes);
     } else {
-        (void)printf("already erased: nothing of it was in this ledger any more; the file was written anew\n");
+        (void)printf("already erased: this ledger no longer held the content; the file was rewritten anyway\n");
     }
     if (erased->elsewhere > 0)
-        (void)printf("the same bytes stand under %" PRIu64 " other tells, and stay there\n", erased->elsewhere);
-    (void)printf("other members, backups and whoever read it may have it still\n");
+        (void)printf("the same content is attached to %" PRIu64 " other reports, and was not erased there\n",
+                     erased->elsewhere);
+    (void)printf("other members, backups and anyone who read it may still have a copy\n");
 }
 
 static int print(const struct erasing *erasing, const struct ledger_erased *erased) {
     const struct invocation *invocation = erasing->invocation;
     if (!erased->question_known)
-        return command_refuse(invocation, status_name(STATUS_UNKNOWN_QUESTION), "%s knows no question %s",
+        return command_refuse(invocation, status_name(STATUS_UNKNOWN_QUESTION),
+                              "%s has no question %s; `credimus log` lists what the ledger holds",
                               erasing->config.ledger_path, invocation->arguments[1]);
     if (erased->tells == 0) {
         const char *name = option_text(invocation, OPTION_MEMBER, NULL);
         return command_refuse(invocation, status_name(STATUS_NOT_FOUND), "%s%s \"%s\" about this question",
-                              name != NULL ? name : "nobody", name != NULL ? " did not tell" : " told",
+                              name != NULL ? name : "nobody", name != NULL ? " did not report" : " reported",
                               invocation->arguments[2]);
     }
     if (erased->contents + erased->before == 0)
@@ -106,20 +107,20 @@ static int erase(struct erasing *erasing) {
     struct ledger_erased erased;
     /* Opening would make a new one. */
     if (access(erasing->config.ledger_path, F_OK) != 0)
-        return refuse_open(erasing, STATUS_NOT_FOUND, "there is no ledger");
+        return refuse_open(erasing, STATUS_NOT_FOUND, "there is no ledger yet, so there is nothing to erase");
     enum status status = ledger_open(erasing->config.ledger_path, &erasing->config.chain, erasing->config.member,
                                      &ledger, detail, sizeof detail);
     if (status != STATUS_OK) return refuse_open(erasing, status, detail);
     status = ledger_erase(ledger, &erasing->erasure, &erased);
     const char *said = ledger_error_text(ledger);
-    int code =
-        status == STATUS_OK ? print(erasing, &erased)
-        : status == STATUS_LOCKED && *said == '\0'
-            ? command_refuse(erasing->invocation, status_name(status),
-                             "a backup of %s is being made; erase when it is done", erasing->config.ledger_path)
-            : command_refuse(erasing->invocation, status_name(status),
-                             "%s: %s; the bytes may still be there, call this again", erasing->config.ledger_path,
-                             *said != '\0' ? said : status_text(status));
+    int code = status == STATUS_OK ? print(erasing, &erased)
+               : status == STATUS_LOCKED && *said == '\0'
+                   ? command_refuse(erasing->invocation, status_name(status),
+                                    "a backup of %s is in progress; try again when it has finished",
+                                    erasing->config.ledger_path)
+                   : command_refuse(erasing->invocation, status_name(status),
+                                    "%s: %s; the content may still be there, so run this command again",
+                                    erasing->config.ledger_path, *said != '\0' ? said : status_text(status));
     ledger_close(ledger);
     return code;
 }
@@ -141,11 +142,10 @@ static int run(const struct invocation *invocation) {
 const struct command command_erase = {
     .name = "erase",
     .arguments = "MEMBER_DIR QUESTION OBSERVATION",
-    .help = "Erase the content of an observation from the ledger of a stopped member",
-    .more =
-        "Only the bytes go: proofs, signatures and certificates are over their hash and still verify. The ledger is\n"
-        "written anew, which takes time and, for a while, three times its room. Other members and backups keep what\n"
-        "they have: erase there too, and make new backups in place of old ones.",
+    .help = "Erase an observation's content from a stopped member's ledger",
+    .more = "Only the content is removed. Proofs, signatures and certificates cover its hash, so they still verify. "
+            "The ledger is rewritten, which takes a while and temporarily needs three times its size on disk.\n"
+            "Other members and backups keep their copies: erase it there too, and replace old backups.",
     .options = options,
     .arguments_min = 3,
     .arguments_max = 3,

@@ -15,7 +15,7 @@ enum { OPTION_CLOSE };
 enum { PAGE = 1000, TITLE_COLUMNS = 44, LABEL_COLUMNS = 20, NAME_COLUMNS = 20, FAMILY_COLUMNS = 32 };
 
 static const struct option_spec options[] = {
-    {"close", NULL, "close the family first; only who asked its first question can", 0},
+    {"close", NULL, "close the family first; only the member that started it can do this", 0},
     {0},
 };
 
@@ -25,17 +25,17 @@ static void print_rival(const json_t *family) {
     const json_t *margin = json_object_get(family, "margin");
     if (json_is_number(margin)) {
         (void)printf(
-            "  The best other story of who is right is %.2f behind; less than 1 leaves questions undecided.\n",
+            "  The next best explanation of who is right trails by %.2f; below 1, questions stay undecided.\n",
             json_number_value(margin));
     } else {
-        (void)printf("  No other story of who is right fits the answers.\n");
+        (void)printf("  No other explanation of who is right fits the answers.\n");
     }
 }
 
 /* Version 1 promised nothing of the kind. */
 static void print_meaning(const json_t *family) {
     if (reply_whole(family, "version") < 2) return;
-    (void)printf("  Decided labels are right about 95 times of 100; SURE says how often one like it is right.\n");
+    (void)printf("  Decided labels are right about 95 times in 100; SURE says how often similar labels are right.\n");
 }
 
 static void print_head(const json_t *family) {
@@ -44,17 +44,17 @@ static void print_head(const json_t *family) {
     (void)printf("  %lld questions with %lld labels, asked by %s, %s\n", reply_whole(family, "total"),
                  reply_whole(family, "labels"),
                  screen_cleaned(reply_text(family, "owner_name", "?"), text, sizeof text),
-                 is_closed(family) ? "closed" : "open: nothing is learnt before it closes");
+                 is_closed(family) ? "closed" : "open: nothing is learnt until it closes");
     if (!is_closed(family)) return;
     (void)printf("  %lld answers, %lld questions decided, %lld canaries revealed in time\n",
                  reply_whole(family, "answers"), reply_whole(family, "decided"), reply_whole(family, "canaries"));
     print_meaning(family);
     print_rival(family);
     if (json_is_true(json_object_get(family, "leak")))
-        (void)printf("  LEAK: members behave on canaries as nowhere else; the canaries were not used.\n");
+        (void)printf("  LEAK: members behave differently on canaries, so the canaries were not used.\n");
     if (json_is_true(json_object_get(family, "alarm")))
         (void)printf(
-            "  ALARM: far too sure on canaries; only questions with a three-quarters majority are decided.\n");
+            "  ALARM: overconfident on canaries; only questions with a three-quarters majority are decided.\n");
     (void)printf("  %s at height %lld, leaf %lld of the log\n", reply_text(family, "finality", "?"),
                  reply_whole(family, "height"), reply_whole(family, "leaf"));
 }
@@ -108,7 +108,7 @@ static void print_group(const json_t *members, const json_t *member) {
     long long group = reply_whole(member, "group");
     if (!has_company(members, reply_whole(member, "member"), group)) return;
     const char *first = reply_text(json_array_get(members, (size_t)group), "name", "?");
-    (void)printf("  agrees too well, group of %s%s", screen_cleaned(first, text, sizeof text),
+    (void)printf("  suspiciously similar, group of %s%s", screen_cleaned(first, text, sizeof text),
                  json_is_true(json_object_get(member, "discounted")) ? ", counted as one voice" : "");
 }
 
@@ -205,7 +205,7 @@ static int show_all(const struct invocation *invocation, struct client *client) 
     if (invocation->json) {
         print_json(families);
     } else if (json_array_size(families) == 0) {
-        (void)printf("No family was begun yet (credimus ask --family NAME).\n");
+        (void)printf("No families yet. Start one with: credimus ask --family NAME\n");
     } else {
         (void)printf("%-*s  %-*s  %9s  %6s  %7s  %s\n", FAMILY_COLUMNS, "FAMILY", NAME_COLUMNS, "ASKED BY",
                      "QUESTIONS", "LABELS", "DECIDED", "STANDING");
@@ -224,7 +224,7 @@ static int close_family(const struct invocation *invocation, struct client *clie
     if (code != COMMAND_DONE) return code;
     if (!evidence_ack_reached(reply_text(reply.json, "ack", "local"), "committed"))
         code = command_refuse(invocation, status_name(STATUS_BUSY),
-                              "the closing is kept and on its way, but not ordered yet; look again in a moment");
+                              "the request to close is saved but not committed yet; check again in a moment");
     reply_free(&reply);
     return code;
 }
@@ -249,9 +249,9 @@ static int run(const struct invocation *invocation) {
 const struct command command_family = {
     .name = "family",
     .arguments = "MEMBER_DIR [NAME]",
-    .help = "Show, or close, a family of questions: labels, how sure they are, members' skill",
-    .more = "Without a name: all of them. When a family closes, its open questions close with it, and every member\n"
-            "computes the same labels from all answers. Reveal the canaries among its questions before that.",
+    .help = "Show or close a family of questions, with its labels and members' skill",
+    .more = "Without NAME, lists all families. Closing a family closes its open questions, and every member then "
+            "computes the same labels from the answers. Reveal its canaries before you close it.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 2,

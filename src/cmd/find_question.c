@@ -59,7 +59,7 @@ static int refuse_several(const struct invocation *invocation, const struct sear
         (void)snprintf(list + bytes, sizeof list - bytes, "%s%s", i > 0 ? "; " : "", search->named[fit][i]);
     }
     return command_refuse(
-        invocation, status_name(STATUS_CONFLICT), "\"%.80s\" fits %llu questions, give more of the id: %s%s",
+        invocation, status_name(STATUS_CONFLICT), "\"%.80s\" matches %llu questions; pick one by its id: %s%s",
         search->text, (unsigned long long)search->counts[fit], list, search->counts[fit] > NAMED_MAX ? "; ..." : "");
 }
 
@@ -68,7 +68,7 @@ int find_question(const struct invocation *invocation, const char *text, char re
     struct client *client;
     size_t bytes = strlen(text);
     if (bytes == 0 || bytes > TITLE_BYTES_MAX)
-        return command_misuse(invocation, "name the question by its id, the beginning of that, or its title");
+        return command_misuse(invocation, "give the question's id, the start of its id, its title or its subject");
     int code = client_open(invocation, invocation->arguments[0], false, &client);
     if (code != COMMAND_DONE) return code;
     search = (struct search){.text = text};
@@ -82,6 +82,6 @@ int find_question(const struct invocation *invocation, const char *text, char re
         return COMMAND_DONE;
     }
     return command_refuse(invocation, status_name(STATUS_UNKNOWN_QUESTION),
-                          "no question's id begins with \"%.80s\", and no title has it; list them: credimus show %s",
+                          "no question matches \"%.80s\" by id, title or subject; list them with: credimus show %s",
                           text, invocation->arguments[0]);
 }

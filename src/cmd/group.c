@@ -37,8 +37,8 @@ static int tell(const struct invocation *invocation, const struct group_file *gr
 enum { OPTION_NAME, OPTION_THRESHOLD, OPTION_VACANT };
 
 static const struct option_spec new_options[] = {
-    {"name", "NAME", "what the group is called (default: as the file)", 0},
-    {"threshold", "FRACTION", "of the members that have to agree: above 2/3 and at most 1 (default 3/4)", 0},
+    {"name", "NAME", "the group's name (default: the file's name)", 0},
+    {"threshold", "FRACTION", "the share of members that must agree: above 2/3 and at most 1 (default 3/4)", 0},
     {"vacant", "N", "places for members that join later (default: as many as there are members)", 0},
     {0},
 };
@@ -67,7 +67,7 @@ static int add_card(struct founding *founding, const struct card *card) {
                                   group->genesis.member_names[i], card->name, has_key ? "key" : "address");
     }
     if (founding->count == MEMBERS_MAX)
-        return command_refuse(invocation, status_name(STATUS_TOO_MANY), "a group has at most %d members",
+        return command_refuse(invocation, status_name(STATUS_TOO_MANY), "a group can have at most %d members",
                               MEMBERS_MAX);
     (void)snprintf(group->genesis.member_names[founding->count], MEMBER_NAME_BYTES_MAX + 1, "%s", card->name);
     (void)snprintf(group->addresses[founding->count], CONFIG_ADDRESS_BYTES, "%s", card->address);
@@ -94,10 +94,11 @@ static int add_pasted(struct founding *founding) {
     char *text = malloc(PASTE_BYTES_MAX);
     CHECK(text != NULL);
     size_t bytes = fread(text, 1, PASTE_BYTES_MAX, stdin);
-    int code = bytes < PASTE_BYTES_MAX
-                   ? add_cards(founding, slice_of(text, bytes))
-                   : command_refuse(founding->invocation, status_name(STATUS_TOO_LARGE),
-                                    "that is more than %d bytes: give the members' lines alone", PASTE_BYTES_MAX);
+    int code =
+        bytes < PASTE_BYTES_MAX
+            ? add_cards(founding, slice_of(text, bytes))
+            : command_refuse(founding->invocation, status_name(STATUS_TOO_LARGE),
+                             "the input is longer than %d bytes; paste only the members' lines", PASTE_BYTES_MAX);
     free(text);
     return code;
 }
@@ -108,11 +109,10 @@ static int add_all(struct founding *founding) {
     for (uint32_t i = 1; i < invocation->arguments_count; i++) {
         const char *text = invocation->arguments[i];
         if (!card_is_meant(text))
-            return command_misuse(
-                invocation,
-                "\"%.40s\" is no member's line; `credimus member new` prints one, and it begins with "
-                "credimus-member:",
-                text);
+            return command_misuse(invocation,
+                                  "\"%.40s\" is not a member's line; `credimus member new` prints one, and it begins "
+                                  "with credimus-member:",
+                                  text);
         int code = add_cards(founding, slice_of_text(text));
         if (code != COMMAND_DONE) return code;
     }
@@ -130,10 +130,9 @@ static int name_group(struct founding *founding) {
         bytes = strlen(name);
     }
     if (!note_name_valid(slice_of(name, bytes)))
-        return command_misuse(invocation,
-                              "\"%.*s\" can't be the name of a group: 1 to %d bytes without spaces and '+'; choose "
-                              "another: --name NAME",
-                              (int)num_min_size(bytes, 80), name, MEMBER_NAME_BYTES_MAX);
+        return command_misuse(
+            invocation, "\"%.*s\" is not a valid group name: use 1 to %d bytes with no spaces or '+' (--name NAME)",
+            (int)num_min_size(bytes, 80), name, MEMBER_NAME_BYTES_MAX);
     (void)snprintf(founding->group.genesis.name, MEMBER_NAME_BYTES_MAX + 1, "%.*s", (int)bytes, name);
     return COMMAND_DONE;
 }
@@ -176,19 +175,17 @@ static int found(struct founding *founding) {
     /* Before anybody pastes anything. */
     if (stat(invocation->arguments[0], &about) == 0)
         return command_refuse(invocation, status_name(STATUS_CONFLICT),
-                              "%s is there already and is not overwritten; name another file",
-                              invocation->arguments[0]);
+                              "%s already exists; move it away or choose another name", invocation->arguments[0]);
     code = add_all(founding);
     if (code != COMMAND_DONE) return code;
     if (founding->count == 0)
-        return command_refuse(
-            invocation, status_name(STATUS_NOT_FOUND),
-            "there is no member's line in that; `credimus member new` prints one, and it begins with "
-            "credimus-member:");
+        return command_refuse(invocation, status_name(STATUS_NOT_FOUND),
+                              "no member's line found in the input; `credimus member new` prints one, and it begins "
+                              "with credimus-member:");
     if (founding->count < MEMBERS_MIN)
         return command_refuse(invocation, status_name(STATUS_BAD_VALUE),
-                              "a group takes at least %d members, and there %s %u", MEMBERS_MIN,
-                              founding->count == 1 ? "is a line of only" : "are lines of", founding->count);
+                              "a group needs at least %d members, but only %u %s given", MEMBERS_MIN, founding->count,
+                              founding->count == 1 ? "line was" : "lines were");
     uint32_t room = MEMBERS_MAX - founding->count;
     code = option_number(invocation, OPTION_VACANT, 0, room, num_min_size(founding->count, room), &vacant);
     return code == COMMAND_DONE ? write_group(founding, (uint32_t)vacant) : code;
@@ -214,7 +211,7 @@ static int run_show(const struct invocation *invocation) {
     const char *where = invocation->arguments[0];
     bool is_directory = stat(where, &about) == 0 && S_ISDIR(about.st_mode);
     if (is_directory && config_path(where, GENESIS_FILE, path, sizeof path) != STATUS_OK)
-        return command_misuse(invocation, "the path of the directory is too long");
+        return command_misuse(invocation, "the directory path is too long");
     enum status status = group_file_load(is_directory ? path : where, &group, &detail);
     if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
     int code = tell(invocation, group, NULL, NULL);
@@ -272,7 +269,7 @@ static int save(struct saving *saving) {
     if (code != COMMAND_DONE) return code;
     enum status status = group_file_write(invocation->arguments[1], group, &detail);
     if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
-    return tell(invocation, group, "send %s to whoever joins; there: credimus member join DIR FILE\n",
+    return tell(invocation, group, "send %s to the new member, who runs: credimus member join DIR FILE\n",
                 invocation->arguments[1]);
 }
 
@@ -292,10 +289,9 @@ const struct command command_group_new = {
     .name = "group new",
     .arguments = "FILE [CARD...]",
     .help = "Found a group from the lines that its members sent you",
-    .more =
-        "CARD is the line that `credimus member new` printed for a member; a group takes at least 4. Without any\n"
-        "they are read from standard input: paste the chat, whatever else it says.\n"
-        "Every member joins with the FILE. There is nothing secret in it.",
+    .more = "Each CARD is a line printed by `credimus member new`; you need at least 4. With no CARD, the lines are "
+            "read from standard input: paste the whole chat, and everything else in it is ignored.\n"
+            "Send FILE to every member. It contains no secrets.",
     .options = new_options,
     .arguments_min = 1,
     .arguments_max = COMMAND_ARGUMENTS_MAX,
@@ -307,7 +303,7 @@ const struct command command_group_show = {
     .name = "group show",
     .arguments = "FILE",
     .help = "Show who founded a group, and its fingerprint",
-    .more = "FILE is what `credimus group new` made, a genesis.json, or the directory of a member.",
+    .more = "FILE can be the output of `credimus group new`, a genesis.json or a member's directory.",
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
@@ -317,8 +313,8 @@ const struct command command_group_show = {
 const struct command command_group_save = {
     .name = "group save",
     .arguments = "MEMBER_DIR FILE",
-    .help = "Write the file with which somebody joins a group that runs already",
-    .more = "It has the genesis, who the members are by now with the proof of that, and where they are.",
+    .help = "Save the file that a new member needs to join a running group",
+    .more = "The file holds the genesis, the current members with proof of each change, and their addresses.",
     .arguments_min = 2,
     .arguments_max = 2,
     .json = true,

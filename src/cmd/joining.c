@@ -35,7 +35,7 @@ static int fail(const struct invocation *invocation, enum status status, const s
 /* The path of a file of the member's directory. */
 static int path_of(const struct invocation *invocation, const char *name, char ret_path[CONFIG_PATH_BYTES]) {
     if (config_path(invocation->arguments[0], name, ret_path, CONFIG_PATH_BYTES) == STATUS_OK) return COMMAND_DONE;
-    return command_misuse(invocation, "the path of the directory is too long");
+    return command_misuse(invocation, "the directory path is too long");
 }
 
 /* --- member new --- */
@@ -44,9 +44,10 @@ enum { OPTION_ADDRESS, OPTION_NAME, OPTION_LISTEN, OPTION_API };
 
 static const struct option_spec new_options[] = {
     {"address", "HOST[:PORT]", "where the other members reach this one (default port 7100)", 0},
-    {"name", "NAME", "what the others call it (default: as the directory)", 0},
-    {"listen", "HOST:PORT", "where it listens for them (default: everywhere on the port of --address)", 0},
-    {"api", "HOST:PORT", "where it answers its own users (default 127.0.0.1, port + 1000)", 0},
+    {"name", "NAME", "the member's name (default: the directory's name)", 0},
+    {"listen", "HOST:PORT", "where to listen for other members (default: all interfaces, on the port of --address)",
+     0},
+    {"api", "HOST:PORT", "where to serve the API and web page (default 127.0.0.1, port + 1000)", 0},
     {0},
 };
 
@@ -65,9 +66,7 @@ static int take_name(const struct invocation *invocation, char ret_name[MEMBER_N
     bool is_dots = given == NULL && name.data[0] == '.';
     if (is_dots || !note_name_valid(name))
         return command_misuse(
-            invocation,
-            "\"%.*s\" can't be the name of a member: 1 to %d bytes without spaces and '+'; choose one: "
-            "--name NAME",
+            invocation, "\"%.*s\" is not a valid member name: use 1 to %d bytes with no spaces or '+' (--name NAME)",
             (int)num_min_size(name.bytes, 80), (const char *)name.data, MEMBER_NAME_BYTES_MAX);
     (void)snprintf(ret_name, MEMBER_NAME_BYTES_MAX + 1, "%.*s", (int)name.bytes, (const char *)name.data);
     return COMMAND_DONE;
@@ -89,9 +88,9 @@ static int take_address(const struct invocation *invocation, char ret_address[CO
                         uint16_t *ret_port) {
     const char *text = option_text(invocation, OPTION_ADDRESS, NULL);
     if (text == NULL)
-        return command_misuse(invocation,
-                              "missing option: --address HOST, the name or address of this host by which the "
-                              "other members reach it");
+        return command_misuse(
+            invocation,
+            "missing option: --address HOST, the name or address at which other members can reach this host");
     if (complete_address(text, ret_address, ret_port) == STATUS_OK) return COMMAND_DONE;
     return command_misuse(invocation, "\"%.80s\" is not an address like alpha.example or 192.0.2.1:7100", text);
 }
@@ -129,12 +128,12 @@ static int make_directory(const struct invocation *invocation) {
     int code = path_of(invocation, KEY_FILE, path);
     if (code != COMMAND_DONE) return code;
     if (mkdir(directory, 0700) != 0 && errno != EEXIST)
-        return command_refuse(invocation, status_name(STATUS_IO), "%s can't be made: %s", directory, strerror(errno));
+        return command_refuse(invocation, status_name(STATUS_IO), "%s cannot be created: %s", directory,
+                              strerror(errno));
     if (access(path, F_OK) != 0) return COMMAND_DONE;
     return command_refuse(
         invocation, status_name(STATUS_CONFLICT),
-        "there is a member in %s already, and its key stays as it is; its line again: credimus member "
-        "card %s",
+        "%s already holds a member, which was left unchanged; to print its line again: credimus member card %s",
         directory, directory);
 }
 
@@ -169,8 +168,8 @@ static int make_newcomer(const struct invocation *invocation, struct newcomer *n
     if (status != STATUS_OK) return fail(invocation, status, &detail);
     if (!invocation->json)
         (void)fprintf(stderr,
-                      "%s is made. Send this line to whoever founds the group, or to a member of the one that you "
-                      "join. It is no secret; the directory is.\n",
+                      "Created %s; keep this directory private. Send the line below, which is not secret, to the "
+                      "group's founder or to an existing member.\n",
                       invocation->arguments[0]);
     return print_card(invocation, &newcomer->card);
 }
@@ -191,7 +190,8 @@ static enum status take_text(const json_t *json, const char *name, const char *p
         (void)snprintf(ret_text, capacity, "%s", text);
         return STATUS_OK;
     }
-    config_detail_set(ret_detail, "%s has no good \"%s\"; begin in a new directory: credimus member new", path, name);
+    config_detail_set(ret_detail, "%s has no valid \"%s\"; start over in a new directory: credimus member new", path,
+                      name);
     return STATUS_BAD_FORMAT;
 }
 
@@ -224,16 +224,15 @@ static int load_newcomer(const struct invocation *invocation, struct newcomer *n
     crypto_wipe(secret, sizeof secret);
     if (status == STATUS_NOT_FOUND)
         return command_refuse(invocation, status_name(status),
-                              "there is no member in %s; make one: credimus member new %s --address HOST",
+                              "there is no member in %s; create one: credimus member new %s --address HOST",
                               invocation->arguments[0], invocation->arguments[0]);
     if (status == STATUS_OK) code = path_of(invocation, JOINING_FILE, path);
     if (status == STATUS_OK && code == COMMAND_DONE) status = read_newcomer(path, newcomer, &detail);
     if (status == STATUS_NOT_FOUND)
-        return command_refuse(
-            invocation, status_name(status),
-            "%s was not made by `credimus member new`, so it doesn't say at which address the others "
-            "reach it",
-            invocation->arguments[0]);
+        return command_refuse(invocation, status_name(status),
+                              "%s was not created by `credimus member new`, so its public address is unknown; "
+                              "`credimus key show` prints its key",
+                              invocation->arguments[0]);
     return status == STATUS_OK ? code : fail(invocation, status, &detail);
 }
 
@@ -261,12 +260,11 @@ static int find_place(struct joining *joining) {
         return COMMAND_DONE;
     }
     card_put(&joining->newcomer.card, card);
-    return command_refuse(
-        joining->invocation, status_name(STATUS_UNKNOWN_MEMBER),
-        "this group has no member with the key of %s. If it is being founded, it was made without the "
-        "line of %s, or with an older one: make it again. If it runs, its members take you in (credimus "
-        "member propose DIR add CARD) and then send you a new file (credimus group save). The line: %s",
-        joining->invocation->arguments[0], joining->newcomer.card.name, card);
+    return command_refuse(joining->invocation, status_name(STATUS_UNKNOWN_MEMBER),
+                          "the key in %s is not in this group. For a new group, ask the founder to recreate the file "
+                          "with the current line of %s. For a running group, ask its members to add you (credimus "
+                          "member propose DIR add CARD) and send you a new file (credimus group save). Your line: %s",
+                          joining->invocation->arguments[0], joining->newcomer.card.name, card);
 }
 
 /* Until there is a config.json they belong to an attempt that failed. */
@@ -307,10 +305,10 @@ static int tell(const struct joining *joining) {
         json_decref(json);
         return COMMAND_DONE;
     }
-    (void)printf("%s has joined. ", joining->newcomer.card.name);
+    (void)printf("%s has joined ", joining->newcomer.card.name);
     group_about_print(stdout, joining->group);
     group_about_print_fingerprint(stdout, joining->group);
-    (void)printf("if it is the same, start the member: credimus start %s\n", invocation->arguments[0]);
+    (void)printf("if the fingerprints match, start the member: credimus start %s\n", invocation->arguments[0]);
     return COMMAND_DONE;
 }
 
@@ -324,8 +322,7 @@ static int join(struct joining *joining) {
     if (access(path, F_OK) == 0)
         return command_refuse(
             invocation, status_name(STATUS_CONFLICT),
-            "%s has joined a group already (credimus group show %s); a member of another one takes a "
-            "directory of its own",
+            "%s has already joined a group (credimus group show %s); use a separate directory for each group",
             invocation->arguments[0], invocation->arguments[0]);
     enum status status = group_file_load(invocation->arguments[1], &joining->group, &detail);
     if (status != STATUS_OK) return fail(invocation, status, &detail);
@@ -348,10 +345,10 @@ static int run_join(const struct invocation *invocation) {
 const struct command command_member_new = {
     .name = "member new",
     .arguments = "DIR",
-    .help = "Make a new member, and print the line that the others need of it",
+    .help = "Create a member and print the line to share with the others",
     .more =
-        "DIR gets a key and a token, which stay there. The line says who the member is and where it listens; it is\n"
-        "no secret. Whoever founds the group takes the lines of all members: credimus group new.",
+        "Creates a key and a token in DIR, which you should keep private. The printed line holds the member's name, "
+        "address and public key, and is not secret. The founder passes everyone's lines to `credimus group new`.",
     .options = new_options,
     .arguments_min = 1,
     .arguments_max = 1,
@@ -362,7 +359,7 @@ const struct command command_member_new = {
 const struct command command_member_card = {
     .name = "member card",
     .arguments = "MEMBER_DIR",
-    .help = "Print the line of `member new` again",
+    .help = "Print a member's line again",
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
@@ -372,10 +369,10 @@ const struct command command_member_card = {
 const struct command command_member_join = {
     .name = "member join",
     .arguments = "MEMBER_DIR FILE",
-    .help = "Join a group with the file that founds it",
-    .more =
-        "Writes the directory's configuration. Compare the fingerprint that it prints with the other members, by\n"
-        "phone or in person, before you start: whoever carried the file could have made another group of it.",
+    .help = "Join a group, using the file from its founder or a member",
+    .more = "Writes the member's configuration and prints the group's fingerprint. Before you start, compare the "
+            "fingerprint with the other members by phone or in person: the file could have been altered on its way "
+            "to you.",
     .arguments_min = 2,
     .arguments_max = 2,
     .json = true,

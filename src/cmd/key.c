@@ -56,8 +56,8 @@ static int run_show(const struct invocation *invocation) {
 const struct command command_key_new = {
     .name = "key new",
     .arguments = "FILE",
-    .help = "Make a new key (mode 0600) and print its public half",
-    .more = "A key is never overwritten. The file is the member: whoever reads it can sign for it.",
+    .help = "Create a private key (mode 0600) and print its public key",
+    .more = "An existing key is never overwritten. Anyone who can read the file can sign as the member.",
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
@@ -67,11 +67,10 @@ const struct command command_key_new = {
 const struct command command_key_next = {
     .name = "key next",
     .arguments = "MEMBER_DIR",
-    .help = "Make the key that is to replace a member's (key.next), print its public half",
-    .more = "The member loads it when it starts or gets SIGHUP. When the group has agreed on it, the member signs "
-            "with it\n"
-            "at once and swaps the files: key becomes key.old, key.next becomes key. Nothing is overwritten before.\n"
-            "key.old is destroyed once every other member has followed.",
+    .help = "Create a member's replacement key (key.next) and print its public key",
+    .more = "The member loads the key at startup or on SIGHUP. Once the group approves it, the member starts signing "
+            "with it and renames the files: key becomes key.old, and key.next becomes key. key.old is destroyed when "
+            "every other member has caught up.",
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
@@ -81,7 +80,7 @@ const struct command command_key_next = {
 const struct command command_key_show = {
     .name = "key show",
     .arguments = "FILE",
-    .help = "Print the public half of a key, as it stands in a genesis",
+    .help = "Print a key's public half, as it appears in a genesis",
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,

@@ -38,24 +38,24 @@ enum {
 enum { PANELS_DEFAULT = 300, PANELS_QUICK = 60, PANELS_MAX = 10000000, SEEDS_DEFAULT = 3, SEEDS_MAX = 100000 };
 
 static const struct option_spec options[] = {
-    {"attack", "NAME,...", "which lies (default all); \"list\" says what there is", 0},
+    {"attack", "NAME,...", "the attacks to run (default all); \"list\" shows them", 0},
     {"fraction", "N,...", "percent of members that lie (default 0,10,25,32,40,49)", 0},
     {"members", "N,...", "4 to 256 (default 16)", 0},
     {"hypotheses", "K,...", "2 to 64 (default 2)", 0},
     {"mode", "MODE", "panel, pool or both (default both)", 0},
     {"evidence", "KIND", "gaussian or labels (default gaussian)", 0},
-    {"panels", "N", "observations of a run (default 300)", 0},
+    {"panels", "N", "observations per run (default 300)", 0},
     {"seeds", "N", "runs of each kind (default 3; with --labels 10)", 0},
     {"seed", "S", "the first seed (default 1)", 0},
-    {"quick", NULL, "one seed, three fractions, 60 observations; of --check the short form", 0},
+    {"quick", NULL, "one seed, three fractions, 60 observations; also shortens --check", 0},
     {"csv", "FILE", "write all figures as CSV", 0},
     {"html", "FILE", "write a page with plots", 0},
-    {"check", NULL, "measure what must hold instead, and fail when a bound is broken", 0},
-    {"labels", "FILE", "real answers instead: CSV with task,worker,label", 0},
-    {"truth", "FILE", "and what is true: CSV with task,label", 0},
-    {"adversaries", "N", "percent of the people to replace by coherent liars (default 0)", 0},
+    {"check", NULL, "check the documented bounds instead, and fail if one is broken", 0},
+    {"labels", "FILE", "use real answers instead: CSV with task,worker,label", 0},
+    {"truth", "FILE", "the true labels: CSV with task,label", 0},
+    {"adversaries", "N", "percent of workers to replace with colluding liars (default 0)", 0},
     {"canaries", "N", "percent of the tasks that are canaries (default 0)", 0},
-    {"precision", NULL, "measure what very many tiny lies come to instead; with --quick in seconds", 0},
+    {"precision", NULL, "measure the combined effect of many tiny lies instead; takes seconds with --quick", 0},
     {0},
 };
 
@@ -63,8 +63,8 @@ static const struct option_spec options[] = {
 
 static int refuse_fraction(const struct invocation *invocation, const char *name) {
     return command_misuse(invocation,
-                          "--%s is at most %d: where half lie or more, their answer and the truth fit the log "
-                          "equally well, and nothing computed from it can tell which is which",
+                          "--%s is at most %d: if half or more lie, their answer fits the log as well as the truth "
+                          "does, and no method can tell them apart",
                           name, LAB_PERCENT_MAX);
 }
 
@@ -99,7 +99,7 @@ static int add_attack(const struct invocation *invocation, const char *name, siz
     if (bytes < sizeof word) memcpy(word, name, bytes);
     const struct attack *attack = attack_find(word);
     if (attack == NULL || plan->attacks_count == SWEEP_CHOICES_MAX)
-        return command_misuse(invocation, "there is no attack \"%.*s\"; --attack list names them", (int)bytes, name);
+        return command_misuse(invocation, "unknown attack \"%.*s\"; --attack list shows them", (int)bytes, name);
     plan->attacks[plan->attacks_count++] = attack;
     return COMMAND_DONE;
 }
@@ -219,7 +219,7 @@ static int run_precision(const struct invocation *invocation) {
     struct progress progress = progress_begin("rows", precision_rows());
     uint32_t broken = precision_run(stdout, !option_given(invocation, OPTION_QUICK), on_bound, &progress);
     progress_end(&progress);
-    if (broken > 0) printf("%u rows are outside of their bounds\n", broken);
+    if (broken > 0) printf("%u rows are outside their bounds\n", broken);
     return broken == 0 ? COMMAND_DONE : COMMAND_REFUSED;
 }
 
@@ -271,7 +271,7 @@ static int judge(const struct invocation *invocation, const struct crowd *crowd,
         enum status status = crowd_run(crowd, &setting, scores);
         if (status != STATUS_OK) {
             progress_end(&progress);
-            return command_refuse(invocation, status_name(status), "more answers than a calibration takes: %s",
+            return command_refuse(invocation, status_name(status), "too many answers to calibrate: %s",
                                   status_text(status));
         }
         for (uint32_t m = 0; m < CROWD_METHODS; m++) add_score(&scores[m], &sums[m]);
@@ -288,7 +288,7 @@ static int run_labels(const struct invocation *invocation) {
     struct labels labels;
     if (!option_given(invocation, OPTION_LABELS) || !option_given(invocation, OPTION_TRUTH))
         return command_misuse(invocation,
-                              "--labels and --truth belong together; --adversaries and --canaries need them");
+                              "--labels and --truth must be used together; --adversaries and --canaries need them");
     int code = option_number(invocation, OPTION_SEEDS, 1, SEEDS_MAX, 10, &seeds);
     if (code == COMMAND_DONE) code = option_number(invocation, OPTION_SEED, 0, UINT32_MAX, 1, &setting.seed);
     if (code == COMMAND_DONE) code = option_number(invocation, OPTION_ADVERSARIES, 0, 100, 0, &adversaries);
@@ -300,11 +300,11 @@ static int run_labels(const struct invocation *invocation) {
     setting.percent = (uint32_t)adversaries;
     setting.canaries = (uint32_t)canaries;
     const struct crowd *crowd = &labels.crowd;
-    printf("%" PRIu64 " answers of %u people to %u tasks, %u labels\n", labels.answers, crowd->people, crowd->tasks,
+    printf("%" PRIu64 " answers from %u people to %u tasks, %u labels\n", labels.answers, crowd->people, crowd->tasks,
            crowd->labels);
-    printf("%u people replaced by liars with one story, %u tasks canaries, %" PRIu64 " seeds\n",
+    printf("%u people replaced with colluding liars, %u canary tasks, %" PRIu64 " seeds\n",
            crowd->people * setting.percent / 100, (uint32_t)((uint64_t)crowd->tasks * canaries / 100), seeds);
-    printf(crowd_fits_family(crowd) ? "judged as a family of the machine\n"
+    printf(crowd_fits_family(crowd) ? "judged as a family, as a real group would\n"
                                     : "judged by the calibration alone: too large for a family\n");
     code = judge(invocation, crowd, setting, seeds);
     labels_free(&labels);
@@ -323,12 +323,11 @@ static int run(const struct invocation *invocation) {
 const struct command command_lab = {
     .name = "lab",
     .arguments = "",
-    .help = "Let liars loose on the belief, and measure",
-    .more = "Evidence is drawn from a seed, some members lie in the way that an attack says, knowing all that honest "
-            "members "
-            "will say; the real machine decides, suspects and weighs. Beside it the same reports go through a plain "
-            "sum, a "
-            "median, a trimmed mean and the location without weights. With --labels real answers are judged instead.",
+    .help = "Measure how far simulated liars can move a belief",
+    .more =
+        "Evidence is generated from a seed. Some members lie according to an attack, knowing in advance what the "
+        "honest ones will say, and the real state machine decides. For comparison, the same reports go through a "
+        "plain sum, a median, a trimmed mean and an unweighted robust location. --labels uses real answers instead.",
     .options = options,
     .arguments_min = 0,
     .arguments_max = 0,

@@ -12,8 +12,7 @@
 static int refuse(const struct last_state *state, const char *what, uint64_t height, enum status status) {
     return command_refuse(state->invocation, status_name(status),
                           "REFUSED %s: height %" PRIu64
-                          " can't be taken over: %s. Take the ledger, a backup or a snapshot of "
-                          "another member",
+                          " can't be carried over: %s. Use another member's ledger, backup or snapshot",
                           what, height, status_text(status));
 }
 
@@ -130,11 +129,11 @@ int last_state_of_ledger(struct last_state *state, const char *what, struct ledg
     state->newest = ledger_height(ledger);
     if (state->newest == 0)
         return command_refuse(state->invocation, status_name(STATUS_NOT_FOUND),
-                              "REFUSED %s: there is no block in it, so there is nothing to take over", what);
+                              "REFUSED %s: it contains no blocks, so there is nothing to carry over", what);
     if (certified.height == 0 && !uncertified)
         return command_refuse(state->invocation, status_name(STATUS_BELOW_THRESHOLD),
-                              "REFUSED %s: no state in it is certified. With --uncertified its newest one is taken "
-                              "all the same, on the word of this ledger alone",
+                              "REFUSED %s: it contains no certified state. Add --uncertified to use its newest state "
+                              "anyway, trusting this ledger alone",
                               what);
     uint64_t until = uncertified ? state->newest : certified.height;
     if (member >= state->genesis->members || until > state->newest) return refuse(state, what, until, STATUS_CORRUPT);

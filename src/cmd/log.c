@@ -23,7 +23,7 @@ enum { OPTION_MEMBER, OPTION_HEIGHT, OPTION_CHECK };
 static const struct option_spec options[] = {
     {"member", "I", "only this member's batches, with their items", 0},
     {"height", "H", "only this height, with its items", 0},
-    {"check", NULL, "check every row by the hash or signature it carries", 0},
+    {"check", NULL, "check every row against its hash or signature", 0},
     {0},
 };
 
@@ -227,8 +227,7 @@ static int show_heights(struct walk *walk) {
     if (walk->height != 0 && walk->height < first) {
         return command_refuse(walk->invocation, status_name(STATUS_NOT_FOUND),
                               "%s begins after height %" PRIu64
-                              ": what came before was pruned, or is in the snapshot "
-                              "that it began with",
+                              ": earlier heights were pruned, or precede the snapshot it started from",
                               walk->config.ledger_path, first - 1);
     }
     roster_of(&walk->config.genesis, &walk->roster);
@@ -243,9 +242,10 @@ static int show_heights(struct walk *walk) {
 
 static int explain_open(const struct walk *walk, enum status status, const char *detail) {
     if (status == STATUS_LOCKED) {
-        return command_refuse(walk->invocation, status_name(status),
-                              "%s is in use: the member is running; stop it first, or ask it (credimus show, status)",
-                              walk->config.ledger_path);
+        return command_refuse(
+            walk->invocation, status_name(status),
+            "%s is in use: the member is running; stop it first, or use credimus show or credimus status",
+            walk->config.ledger_path);
     }
     return command_refuse(walk->invocation, status_name(status), "%s: %s", walk->config.ledger_path,
                           *detail != '\0' ? detail : status_text(status));
@@ -255,7 +255,7 @@ static int read_ledger(struct walk *walk) {
     char detail[512] = "";
     /* Opening would make a new one. */
     if (access(walk->config.ledger_path, F_OK) != 0) {
-        return explain_open(walk, STATUS_NOT_FOUND, "there is no ledger yet; the member never ran");
+        return explain_open(walk, STATUS_NOT_FOUND, "there is no ledger yet; the member has never been started");
     }
     enum status status = ledger_open(walk->config.ledger_path, &walk->config.chain, walk->config.member,
                                      &walk->ledger, detail, sizeof detail);
@@ -282,8 +282,8 @@ static int check_ledger(struct walk *walk) {
     if (status == STATUS_CORRUPT) {
         return command_refuse(walk->invocation, status_name(status),
                               "%s: %" PRIu64
-                              " rows do not match their hashes or signatures; start the member, and it mends "
-                              "them; if it refuses the file, move that away: it then begins anew",
+                              " rows do not match their hashes or signatures. Start the member to repair them; if it "
+                              "rejects the file, move it away and the member will rebuild it from the others",
                               walk->config.ledger_path, checked.findings);
     }
     if (status != STATUS_OK) return explain_open(walk, status, "");
@@ -321,9 +321,9 @@ static int run(const struct invocation *invocation) {
 const struct command command_log = {
     .name = "log",
     .arguments = "MEMBER_DIR",
-    .help = "Show, or check, what is in the ledger of a stopped member",
-    .more = "Heights, their batches, verdicts, suspicions, calibrations, epochs and lanes that begin again; with\n"
-            "--member or --height the items of the batches too. With --json one object a line.",
+    .help = "Show or check the ledger of a stopped member",
+    .more = "Lists heights with their batches, verdicts, suspicions, calibrations, epochs and reopened lanes. "
+            "--member and --height also list the items in each batch. --json prints one object per line.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,

@@ -82,7 +82,7 @@ static int finish(int status) {
     bool is_written = fflush(stdout) == 0 && ferror(stdout) == 0;
     if (is_written) return status;
     (void)fprintf(stderr, "credimus: the output can't be written: %s\n",
-                  errno != 0 ? strerror(errno) : "it ended before everything was there");
+                  errno != 0 ? strerror(errno) : "part of it was lost");
     return status == COMMAND_DONE ? COMMAND_REFUSED : status;
 }
 

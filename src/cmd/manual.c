@@ -157,7 +157,7 @@ static void put_synopsis(FILE *out, const struct command *command) {
 }
 
 static void put_options(FILE *out, const struct command *command) {
-    static const struct option_spec help = {"help", NULL, "a short form of this page", 'h'};
+    static const struct option_spec help = {"help", NULL, "show a short version of this page", 'h'};
     (void)fprintf(out, ".Pp\nThe options are as follows:\n.Bl -tag -width Ds\n");
     for (const struct option_spec *at = command->options; at != NULL && at->name != NULL; at++) {
         put_option_line(out, ".It", at);
@@ -220,9 +220,10 @@ static void write_command(const char *sources, const char *folder, const struct 
     }
     put_options(out, command);
     put_fragment(out, sources, name, false);
-    (void)fprintf(out, ".Sh EXIT STATUS\n0 done, 1 refused or false, 2 not called like this");
-    (void)fprintf(out, strstr(command->more != NULL ? command->more : "", "xit status") != NULL ? "; more above.\n"
-                                                                                                : ".\n");
+    (void)fprintf(out, ".Sh EXIT STATUS\n0 success, 1 refused or check failed, 2 usage error");
+    (void)fprintf(out, strstr(command->more != NULL ? command->more : "", "xit status") != NULL
+                           ? "; see above for details.\n"
+                           : ".\n");
     put_fragment(out, sources, name, true);
     (void)fprintf(out, ".Sh SEE ALSO\n.Xr credimus 1 ,\n.Xr credimus 5\n");
     close_page(out, name);

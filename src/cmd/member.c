@@ -62,7 +62,7 @@ static void print_proposal(const json_t *proposal, long long needed) {
     const json_t *proposers = json_object_get(proposal, "proposers");
     (void)printf("  ");
     print_change(proposal);
-    (void)printf("\n    %zu of %lld needed so far, by ", json_array_size(proposers), needed);
+    (void)printf("\n    %zu of the %lld votes needed, from ", json_array_size(proposers), needed);
     print_names(proposers);
     (void)putchar('\n');
 }
@@ -86,7 +86,7 @@ static void print_member(const json_t *member) {
 static void print_members(const json_t *answer) {
     char text[TEXT_BYTES];
     const json_t *members = json_object_get(answer, "members");
-    (void)printf("epoch %lld: %lld members, %lld of %lld places vacant; %lld agree at the threshold %s\n",
+    (void)printf("epoch %lld: %lld members, %lld of %lld places vacant; %lld must agree at the threshold %s\n",
                  reply_whole(answer, "epoch"), reply_whole(answer, "heads"), reply_whole(answer, "vacant"),
                  reply_whole(answer, "places"), reply_whole(answer, "quorum"),
                  screen_cleaned(reply_text(answer, "threshold", "?"), text, sizeof text));
@@ -129,8 +129,8 @@ static int run_list(const struct invocation *invocation) {
 enum { OPTION_PLACE, OPTION_ACK };
 
 static const struct option_spec propose_options[] = {
-    {"place", "N", "add: at this vacant place; else at the first one", 0},
-    {"ack", "local|available|committed|final", "how safe it has to be before the answer (default committed)", 0},
+    {"place", "N", "with add: the vacant place to fill (default: the first)", 0},
+    {"ack", "local|available|committed|final", "the acknowledgement to wait for (default committed)", 0},
     {0},
 };
 
@@ -157,7 +157,7 @@ static const struct verb *find_verb(const char *name) {
 static int draft_rules(const struct invocation *invocation, json_t *ret_request) {
     uint64_t rules;
     if (options_number(invocation->arguments[2], RULES_FIRST + 1, UINT32_MAX, &rules) != STATUS_OK)
-        return command_misuse(invocation, "rules have a number, from %d on, not \"%.40s\"", RULES_FIRST + 1,
+        return command_misuse(invocation, "rules takes a number, %d or higher, not \"%.40s\"", RULES_FIRST + 1,
                               invocation->arguments[2]);
     CHECK(json_object_set_new(ret_request, "rules", json_integer((json_int_t)rules)) == 0);
     return COMMAND_DONE;
@@ -181,14 +181,15 @@ static int draft(const struct invocation *invocation, json_t *ret_request) {
     const struct verb *verb = find_verb(invocation->arguments[1]);
     uint64_t place;
     if (verb == NULL)
-        return command_misuse(invocation, "\"%.40s\" is none of add, remove, replace-key, threshold and rules",
+        return command_misuse(invocation,
+                              "unknown change \"%.40s\"; use add, remove, replace-key, threshold or rules",
                               invocation->arguments[1]);
     uint32_t wanted = verb->fields[1] != NULL ? 2 : 1;
     bool is_card = wanted == 2 && invocation->arguments_count == 3 && card_is_meant(invocation->arguments[2]);
     if (!is_card && invocation->arguments_count != 2 + wanted)
-        return command_misuse(invocation, "this needs: MEMBER_DIR %s", verb->usage);
+        return command_misuse(invocation, "expected: MEMBER_DIR %s", verb->usage);
     if (option_given(invocation, OPTION_PLACE) && strcmp(verb->name, "add") != 0)
-        return command_misuse(invocation, "--place is for add: whoever is there already has a place");
+        return command_misuse(invocation, "--place can only be used with add");
     int code = option_number(invocation, OPTION_PLACE, 0, MEMBERS_MAX - 1, 0, &place);
     if (code != COMMAND_DONE) return code;
     evidence_set_text(ret_request, "change", verb->change);
@@ -224,12 +225,12 @@ static void print_outcome(const json_t *answer, const json_t *own, long long epo
         return;
     }
     if (own == NULL) {
-        (void)printf("taken, and not executed yet: credimus member list shows what becomes of it\n");
+        (void)printf("submitted but not committed yet; follow it with: credimus member list\n");
         return;
     }
     (void)printf("proposed: ");
     print_change(own);
-    (void)printf("\n%zu of %lld needed so far; run the same on %lld more of ",
+    (void)printf("\n%zu of the %lld votes needed; run the same command on %lld more of ",
                  json_array_size(json_object_get(own, "proposers")), reply_whole(answer, "needed"),
                  reply_whole(own, "missing"));
     print_names(json_object_get(own, "others"));
@@ -292,7 +293,7 @@ static int run_propose(const struct invocation *invocation) {
 const struct command command_member_list = {
     .name = "member list",
     .arguments = "MEMBER_DIR",
-    .help = "Show who the members are in this epoch, and who proposes to change that",
+    .help = "Show the current members and any proposed changes",
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
@@ -303,13 +304,12 @@ const struct command command_member_list = {
 const struct command command_member_propose = {
     .name = "member propose",
     .arguments = "MEMBER_DIR VERB WHAT [KEY]",
-    .help = "Propose to add or remove a member, or another key, threshold or rules",
-    .more = "`add CARD`, `remove NAME`, `replace-key CARD`, `threshold FRACTION` or `rules NUMBER`. CARD is the line "
-            "that\n"
-            "`credimus member new` prints; NAME KEY will do as well.\n"
-            "The change is made once so many members have proposed the same as the threshold asks for; then another\n"
-            "epoch begins. Until then a member's newest proposal counts. A key that was ever used is refused,\n"
-            "and so are newer rules while a member is not known to run a release that has them.",
+    .help = "Propose adding or removing a member, or changing a key, the threshold or the rules",
+    .more = "The change is one of `add CARD`, `remove NAME`, `replace-key CARD`, `threshold FRACTION` or `rules "
+            "NUMBER`. CARD is the line printed by `credimus member new`; NAME KEY also works.\n"
+            "It takes effect, and a new epoch begins, once a quorum has proposed the same change. Only each member's "
+            "latest proposal counts. Keys can't be reused, and newer rules are refused until every member is known "
+            "to support them.",
     .options = propose_options,
     .arguments_min = 3,
     .arguments_max = 4,

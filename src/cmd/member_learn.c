@@ -15,8 +15,8 @@
 enum { OPTION_URL, OPTION_TOKEN };
 
 static const struct option_spec options[] = {
-    {"url", "URL", "the API of a member that was not away, like http://192.0.2.1:8100", 0},
-    {"token", "FILE", "what to show there, one line as in a member's file token-read", 0},
+    {"url", "URL", "the API of a member that is up to date, like http://192.0.2.1:8100", 0},
+    {"token", "FILE", "a file holding a token for that member, such as its token-read", 0},
     {0},
 };
 
@@ -46,14 +46,13 @@ static void print(const struct learning *learning, bool is_new) {
         (void)putchar('\n');
         json_decref(json);
     } else if (epoch == 0) {
-        (void)printf("the members are those of the genesis: no epoch has ended at %s\n", learning->url);
+        (void)printf("the members have not changed since the genesis, according to %s\n", learning->url);
     } else if (!is_new) {
-        (void)printf("%s leads to epoch %" PRIu64 ", and this directory knew of that: nothing has changed\n",
+        (void)printf("%s is in epoch %" PRIu64 ", which this member already knew: nothing has changed\n",
                      learning->url, epoch);
     } else {
-        (void)printf("%s/%s: the members of epoch %" PRIu64
-                     ", %u of them, proven from the genesis on. Start this member, or "
-                     "reload it where it runs (SIGHUP)\n",
+        (void)printf("%s/%s: saved epoch %" PRIu64 " with its %u members, verified back to the genesis. Start this "
+                     "member, or send it SIGHUP if it is running\n",
                      learning->config.directory, HANDOVERS_FILE, epoch, roster_heads(&learning->succession.roster));
     }
 }
@@ -61,8 +60,7 @@ static void print(const struct learning *learning, bool is_new) {
 static int keep(struct learning *learning) {
     char path[CONFIG_PATH_BYTES];
     if (config_path(learning->config.directory, HANDOVERS_FILE, path, sizeof path) != STATUS_OK)
-        return command_refuse(learning->invocation, status_name(STATUS_TOO_LARGE),
-                              "the path of the directory is too long");
+        return command_refuse(learning->invocation, status_name(STATUS_TOO_LARGE), "the directory path is too long");
     bool is_new = learning->succession.roster.epoch > epoch_known(learning);
     int code = is_new ? output_write(learning->invocation, path, writer_slice(&learning->file)) : COMMAND_DONE;
     if (code == COMMAND_DONE) print(learning, is_new);
@@ -92,7 +90,8 @@ static int learn(struct learning *learning) {
 
 static int run(const struct invocation *invocation) {
     const char *url = option_text(invocation, OPTION_URL, NULL);
-    if (url == NULL) return command_misuse(invocation, "--url URL is missing");
+    if (url == NULL)
+        return command_misuse(invocation, "missing option: --url URL, the API of a member that is up to date");
     struct learning *learning = calloc(1, sizeof *learning);
     CHECK(learning != NULL);
     learning->invocation = invocation;
@@ -105,12 +104,10 @@ static int run(const struct invocation *invocation) {
 const struct command command_member_learn = {
     .name = "member learn",
     .arguments = "MEMBER_DIR",
-    .help = "Learn who the members are by now, after a time away",
-    .more =
-        "For a member that finds nobody whose key it knows, because all of them changed theirs while it was away or\n"
-        "since the ledger that it begins with. Asks a member that was not away, and follows what the members of "
-        "each\n"
-        "epoch have signed about the next, from the directory's genesis.json on.",
+    .help = "Catch up on membership changes after a long absence",
+    .more = "Use this when a member can't connect because all the others changed their keys while it was away, or "
+            "since its backup was made. It fetches the signed membership changes from another member and verifies "
+            "them against genesis.json.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,

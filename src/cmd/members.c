@@ -29,7 +29,7 @@ static void print_detectors(json_t *member, bool *is_first) {
         char text[64];
         if (json_number_value(ratio) < RATIO_SHOWN) continue;
         begin_remark(is_first);
-        (void)printf("%s at %.0f %% of its alarm", screen_cleaned(name, text, sizeof text),
+        (void)printf("%s at %.0f %% of its alarm level", screen_cleaned(name, text, sizeof text),
                      100 * json_number_value(ratio));
     }
 }
@@ -75,7 +75,7 @@ static void print_table(const json_t *answer) {
     (void)printf("%-*s  %6s  %10s  %9s  %14s  %s\n", NAME_COLUMNS, "MEMBER", "WEIGHT", "REPUTATION", "SUSPICION",
                  "REVEALED", "WHY");
     for (size_t i = 0; i < json_array_size(members); i++) print_member(json_array_get(members, i));
-    (void)printf("\nAt height %lld. REVEALED: of the member's own questions that have their verdict.\n",
+    (void)printf("\nAt height %lld. REVEALED counts the member's own questions that have a verdict.\n",
                  reply_whole(answer, "height"));
     rules_print(answer, members);
 }
@@ -102,7 +102,7 @@ static int run(const struct invocation *invocation) {
 const struct command command_members = {
     .name = "members",
     .arguments = "MEMBER_DIR",
-    .help = "Show what each member's word is worth: reputation, suspicion and why, proofs",
+    .help = "Show each member's weight, reputation, suspicion and proofs of misbehaviour",
     .more = "Weight is reputation times one minus suspicion, and 0 after a proof. Reputation comes from honesty\n"
             "challenges and revealed canaries; suspicion from detectors that every member computes from the log.",
     .arguments_min = 1,

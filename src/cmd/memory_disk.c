@@ -83,7 +83,7 @@ static enum status flip_batch(void *context, struct slice header, struct slice b
 static enum status flip_waiting(void *context, uint64_t number, const struct hash *hash, struct slice item,
                                 struct slice content) {
     struct flip *flip = context;
-    struct slice changed = flipped(flip, item, "an item that waits");
+    struct slice changed = flipped(flip, item, "a pending item");
     enum status status = replica_restore_waiting(flip->replica, number, hash, changed, content);
     give(changed);
     return status;
@@ -108,7 +108,7 @@ static enum status flip_certificate(void *context, struct slice certificate) {
 static enum status flip_vote(void *context, const struct vote *vote) {
     struct flip *flip = context;
     struct vote changed = *vote;
-    struct slice signature = flipped(flip, slice_of(vote->signature, SIGNATURE_BYTES), "an own vote");
+    struct slice signature = flipped(flip, slice_of(vote->signature, SIGNATURE_BYTES), "this member's vote");
     memcpy(changed.signature, signature.data, SIGNATURE_BYTES);
     give(signature);
     return replica_restore_vote(flip->replica, &changed);

@@ -40,9 +40,9 @@ static void print_range(const json_t *belief, const char *name) {
     if (members == 0) return;
     (void)printf("  Whatever any %lld member%s, ", members, members == 1 ? " says" : "s say");
     if (least == NULL || most == NULL)
-        (void)printf("it could be anywhere: they are half of those who told it.\n");
+        (void)printf("it could be anything: that is half of those who reported.\n");
     else
-        (void)printf("it stays from %s to %s.\n", amount(belief, least, low), amount(belief, most, high));
+        (void)printf("it stays between %s and %s.\n", amount(belief, least, low), amount(belief, most, high));
 }
 
 /* Two names for one number of members would say the same thing twice. */
@@ -67,7 +67,7 @@ static void print_far(const json_t *belief) {
     for (size_t i = 0; i < json_array_size(readings); i++) {
         const json_t *reading = json_array_get(readings, i);
         if (fabs(decimal_of(reading, "value") - value) <= tolerance || far++ >= FAR_NAMED) continue;
-        (void)printf("%s%s told %s", far == 1 ? "  Far off: " : ", ",
+        (void)printf("%s%s reported %s", far == 1 ? "  Outliers: " : ", ",
                      screen_cleaned(reply_text(reading, "name", "?"), name, sizeof name),
                      amount(belief, reply_text(reading, "value", "?"), text));
     }
@@ -112,13 +112,13 @@ void number_view_print_life(const json_t *belief) {
     const json_t *lifetime = json_object_get(standing, "lifetime");
     if (!json_is_object(standing)) return;
     if (json_is_true(json_object_get(standing, "closed"))) {
-        (void)printf("  It was open until now, and takes no more evidence.\n");
+        (void)printf("  It has been closed and takes no more evidence.\n");
         return;
     }
     (void)printf("  It stays open");
     if (reply_whole(standing, "since_height") > 0) {
         config_time_put((uint64_t)reply_whole(standing, "since_us"), time);
-        (void)printf(", and has stood so since %s", time);
+        (void)printf("; unchanged since %s", time);
     }
     if (json_is_number(lifetime)) {
         (void)printf("; evidence counts for ");

@@ -8,6 +8,9 @@
 #include <sys/stat.h>
 
 #include "base/check.h"
+#include "base/decimal.h"
+#include "base/num.h"
+#include "cmd/screen.h"
 
 enum {
     VALUE_HELP = COMMAND_OPTIONS_MAX,
@@ -15,15 +18,17 @@ enum {
     VALUE_URL,
     VALUE_TOKEN,
     LONG_OPTIONS_MAX = COMMAND_OPTIONS_MAX + 5,
-    HELP_COLUMN = 26
+    HELP_COLUMN = 26,
+    HELP_COMMAND_COLUMN = 17,
+    HELP_WIDTH_MAX = 110,
 };
 
 const struct option_spec *options_shared(const struct command *command, uint32_t number) {
     static const struct option_spec remote[] = {
-        {"url", "URL", "ask the member at this address, like http://192.0.2.1:8100, instead of MEMBER_DIR", 0},
-        {"token", "FILE", "with a URL: the file with the token to show there", 0},
+        {"url", "URL", "use the member at this address, like http://192.0.2.1:8100, instead of MEMBER_DIR", 0},
+        {"token", "FILE", "with a URL: a file holding the API token", 0},
     };
-    static const struct option_spec json = {"json", NULL, "results and refusals as JSON on standard output", 0};
+    static const struct option_spec json = {"json", NULL, "print results and errors as JSON on standard output", 0};
     uint32_t before = command->remote ? 2 : 0;
     if (number < before) return &remote[number];
     return number == before && command->json ? &json : NULL;
@@ -137,7 +142,7 @@ static void name_missing(const struct command *command, uint32_t count, char ret
     for (uint32_t i = 0; i < count && strchr(at, ' ') != NULL; i++) at = strchr(at, ' ') + 1;
     bool is_member = command->remote && count == 0;
     (void)snprintf(ret_error, OPTIONS_ERROR_BYTES, "missing argument: %.*s%s", (int)strcspn(at, " "), at,
-                   is_member ? ", the directory of a member or its URL (or set " OPTIONS_MEMBER_VARIABLE ")" : "");
+                   is_member ? ", a member's directory or URL (or set " OPTIONS_MEMBER_VARIABLE ")" : "");
 }
 
 static enum status take_arguments(struct invocation *invocation, int count, char **arguments,
@@ -156,7 +161,7 @@ static enum status take_arguments(struct invocation *invocation, int count, char
         return STATUS_USAGE;
     }
     if (count + (int)taken > (int)command->arguments_max) {
-        (void)snprintf(ret_error, OPTIONS_ERROR_BYTES, "\"%s\" is one argument too many",
+        (void)snprintf(ret_error, OPTIONS_ERROR_BYTES, "unexpected argument \"%s\"",
                        arguments[command->arguments_max - taken]);
         return STATUS_USAGE;
     }
@@ -182,13 +187,28 @@ enum status options_parse(const struct command *command, int count, char **argum
     return take_arguments(ret_invocation, count + 1 - optind, all + optind, ret_error);
 }
 
+static size_t options_help_width(void) {
+    size_t width = screen_width();
+    return width == 0 ? HELP_WIDTH_MAX : num_min_size(width, HELP_WIDTH_MAX);
+}
+
+/* A row of two columns; a left side that is too wide gets a line to itself. */
+static void options_print_row(FILE *out, const char *left, int columns, const char *right) {
+    if (strlen(left) > (size_t)columns) {
+        (void)fprintf(out, "  %s\n", left);
+        left = "";
+    }
+    (void)fprintf(out, "  %-*s ", columns, left);
+    screen_print_wrapped(out, right, (size_t)columns + 3, options_help_width());
+}
+
 static void print_option(FILE *out, const char *name, const char *value, char letter, const char *help) {
     char left[64];
     char short_form[8] = "";
     if (letter != 0) (void)snprintf(short_form, sizeof short_form, "-%c, ", letter);
     (void)snprintf(left, sizeof left, "%s--%s%s%s", short_form, name, value != NULL ? " " : "",
                    value != NULL ? value : "");
-    (void)fprintf(out, "  %-*s %s\n", HELP_COLUMN, left, help);
+    options_print_row(out, left, HELP_COLUMN, help);
 }
 
 void options_print_help(FILE *out, const struct command *command) {
@@ -196,7 +216,7 @@ void options_print_help(FILE *out, const struct command *command) {
     (void)fprintf(out, "usage: credimus %s%s%s%s\n\n%s.\n", command->name, *command->arguments != '\0' ? " " : "",
                   command->arguments, count > 0 || options_shared(command, 0) != NULL ? " [options]" : "",
                   command->help);
-    if (command->more != NULL) (void)fprintf(out, "%s\n", command->more);
+    if (command->more != NULL) screen_print_wrapped(out, command->more, 0, options_help_width());
     (void)fprintf(out, "\noptions:\n");
     for (uint32_t i = 0; i < count; i++) {
         const struct option_spec *spec = &command->options[i];
@@ -206,18 +226,19 @@ void options_print_help(FILE *out, const struct command *command) {
         const struct option_spec *spec = options_shared(command, i);
         print_option(out, spec->name, spec->value, spec->letter, spec->help);
     }
-    print_option(out, "help", NULL, 'h', "this text");
-    (void)fprintf(out, "\nexit status: 0 done, 1 refused or false, 2 not called like this\n");
+    print_option(out, "help", NULL, 'h', "show this help");
+    (void)fprintf(out, "\nexit status: 0 success, 1 refused or check failed, 2 usage error\n");
 }
 
 void options_print_commands(FILE *out) {
-    (void)fprintf(out, "usage: credimus COMMAND [arguments] [options]\n\n"
-                       "Shared beliefs from signed evidence that liars cannot move far, and how many liars it would "
-                       "take.\n\ncommands:\n");
+    (void)fprintf(out,
+                  "usage: credimus COMMAND [arguments] [options]\n\n"
+                  "Pool signed evidence, agree on one answer, and see how many liars it would take to change it.\n\n"
+                  "commands:\n");
     for (const struct command *const *at = commands; *at != NULL; at++) {
-        (void)fprintf(out, "  %-14s %s\n", (*at)->name, (*at)->help);
+        options_print_row(out, (*at)->name, HELP_COMMAND_COLUMN, (*at)->help);
     }
-    (void)fprintf(out, "\n`credimus COMMAND --help` tells more of each.\n");
+    (void)fprintf(out, "\nRun `credimus COMMAND --help` for details.\n");
 }
 
 const char *option_text(const struct invocation *invocation, uint32_t option, const char *otherwise) {
@@ -234,6 +255,20 @@ enum status options_number(const char *text, uint64_t low, uint64_t high, uint64
     }
     if (number < low || number > high) return STATUS_BAD_VALUE;
     *ret_number = number;
+    return STATUS_OK;
+}
+
+enum status options_duration(const char *text, uint64_t *ret_us) {
+    static const char units[] = "smhdw";
+    static const int64_t seconds[] = {1, 60, 3600, 86400, 604800};
+    enum { MICROSECOND_PLACES = 6 };
+    size_t bytes = strlen(text);
+    const char *unit = bytes > 1 ? strchr(units, text[bytes - 1]) : NULL;
+    int64_t value;
+    TRY(decimal_parse(slice_of(text, unit != NULL ? bytes - 1 : bytes), MICROSECOND_PLACES, &value));
+    if (value < 0) return STATUS_BAD_VALUE;
+    if (unit != NULL && !num_mul_i64(value, seconds[unit - units], &value)) return STATUS_OVERFLOW;
+    *ret_us = (uint64_t)value;
     return STATUS_OK;
 }
 

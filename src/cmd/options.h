@@ -39,6 +39,10 @@ static inline bool option_given(const struct invocation *invocation, uint32_t op
 
 /* A whole number within [low, high]: plain digits. STATUS_BAD_FORMAT, STATUS_BAD_VALUE. */
 enum status options_number(const char *text, uint64_t low, uint64_t high, uint64_t *ret_number) MUST_USE;
+/* A length of time: seconds, or a decimal with s, m, h, d or w. The statuses of decimal_parse; STATUS_BAD_VALUE when it is
+ * negative. The refusal takes the option's name and the text. */
+enum status options_duration(const char *text, uint64_t *ret_us) MUST_USE;
+#define OPTIONS_DURATION_REFUSAL "--%s takes seconds, or a number with s, m, h, d or w (like 2h), not \"%s\""
 /* The option as a number, or `otherwise`. COMMAND_DONE, or COMMAND_USAGE after saying what is wrong. */
 int option_number(const struct invocation *invocation, uint32_t option, uint64_t low, uint64_t high,
                   uint64_t otherwise, uint64_t *ret_number);

@@ -30,7 +30,7 @@ int output_write(const struct invocation *invocation, const char *path, struct s
     char temporary[CONFIG_PATH_BYTES];
     struct config_detail detail;
     if (snprintf(temporary, sizeof temporary, "%s.%ld.tmp", path, (long)getpid()) >= (int)sizeof temporary) {
-        return command_misuse(invocation, "the path of the output is too long");
+        return command_misuse(invocation, "the output path is too long");
     }
     enum status status = file_create(temporary, 0644, bytes, &detail);
     if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
@@ -48,13 +48,13 @@ int output_name(const struct invocation *invocation, const char *temporary, cons
     if (is_named && file_sync_name(path) == STATUS_OK) return COMMAND_DONE;
     if (!is_named && error == EEXIST)
         return command_refuse(invocation, status_name(STATUS_CONFLICT),
-                              "%s: there is a file already, and it stays as it is; move it away or name another",
-                              path);
+                              "%s already exists; move it away or choose another name", path);
     if (is_named) {
         error = errno;
         (void)unlink(path);
     }
-    return command_refuse(invocation, status_name(STATUS_IO), "%s cannot be named: %s; nothing is left of it", path,
+    return command_refuse(invocation, status_name(STATUS_IO),
+                          "%s cannot be saved under that name: %s; the partial file was removed", path,
                           strerror(error));
 }
 
@@ -62,7 +62,7 @@ int output_keep(const struct invocation *invocation, const char *path, struct sl
     char temporary[CONFIG_PATH_BYTES];
     struct config_detail detail;
     if (snprintf(temporary, sizeof temporary, "%s.%ld.part", path, (long)getpid()) >= (int)sizeof temporary)
-        return command_misuse(invocation, "the path of the output is too long");
+        return command_misuse(invocation, "the output path is too long");
     enum status status = file_create(temporary, 0600, bytes, &detail);
     if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
     return output_name(invocation, temporary, path);

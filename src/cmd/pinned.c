@@ -14,8 +14,8 @@ int pinned_read(const struct invocation *invocation, const char *path, const str
     status = roster_file_read(slice_of(text, bytes), genesis, ret_roster);
     if (status == STATUS_OK) return COMMAND_DONE;
     return command_refuse(invocation, status_name(status),
-                          "%s is no roster of the group of this genesis: %s; get one with: credimus roster save",
-                          path, status_text(status));
+                          "%s is not a roster of this group: %s; get one with: credimus roster save", path,
+                          status_text(status));
 }
 
 int pinned_load(const struct invocation *invocation, uint32_t option, const struct genesis *genesis,
@@ -30,5 +30,5 @@ int pinned_load(const struct invocation *invocation, uint32_t option, const stru
 
 const char *pinned_hint(const struct pinned *pinned, enum status status) {
     bool may_be_older = pinned->trusted != NULL && status == STATUS_WRONG_EPOCH;
-    return may_be_older ? "; if it is older than the roster, any member can make a new one" : "";
+    return may_be_older ? "; if it is older than the roster, any member can issue a new one" : "";
 }

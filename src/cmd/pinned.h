@@ -7,7 +7,7 @@
 #include "wire/roster_file.h"
 
 #define PINNED_OPTION                                                                                                \
-    { "roster", "FILE", "members of a later epoch, trusted instead of the genesis' (credimus roster save)", 0 }
+    { "roster", "FILE", "trust this later list of members instead of the founders (from credimus roster save)", 0 }
 
 struct pinned {
     struct roster roster;

@@ -57,7 +57,7 @@ static int list(const struct invocation *invocation) {
 enum { OPTION_OUTPUT };
 
 static const struct option_spec save_options[] = {
-    {"output", "FILE", "where to write it; an older one is replaced", 'o'},
+    {"output", "FILE", "the file to write; an existing one is replaced", 'o'},
     {0},
 };
 
@@ -65,14 +65,15 @@ static int save(const struct invocation *invocation) {
     const char *output = option_text(invocation, OPTION_OUTPUT, NULL);
     struct reply reply;
     uint64_t number;
-    if (output == NULL) return command_misuse(invocation, "-o FILE is missing");
+    if (output == NULL) return command_misuse(invocation, "missing option: -o FILE");
     if (options_number(invocation->arguments[1], 0, 65535, &number) != STATUS_OK)
-        return command_misuse(invocation, "the number of a proof, as 'credimus proof list' shows it, is missing");
+        return command_misuse(invocation, "NUMBER must be a proof's number, as shown by `credimus proof list`");
     int code = fetch(invocation, &reply);
     if (code != COMMAND_DONE) return code;
     const json_t *proof = json_array_get(json_object_get(reply.json, "proofs"), number);
     if (proof == NULL) {
-        code = command_refuse(invocation, status_name(STATUS_NOT_FOUND), "there is no proof %" PRIu64, number);
+        code = command_refuse(invocation, status_name(STATUS_NOT_FOUND),
+                              "there is no proof %" PRIu64 "; `credimus proof list` shows them", number);
     } else {
         char line[PROOF_FILE_BYTES_MAX + 1];
         int bytes = snprintf(line, sizeof line, PROOF_PREFIX "%s\n", reply_text(proof, "proof", ""));
@@ -91,8 +92,8 @@ static int save(const struct invocation *invocation) {
 enum { OPTION_GENESIS, OPTION_HANDOVERS, OPTION_ROSTER };
 
 static const struct option_spec verify_options[] = {
-    {"genesis", "FILE", "genesis.json of the group, from somebody you trust", 0},
-    {"handovers", "FILE", "who the members were later: handovers of a directory (credimus member learn)", 0},
+    {"genesis", "FILE", "the group's genesis.json, from a source you trust", 0},
+    {"handovers", "FILE", "later membership changes: the handovers file written by `credimus member learn`", 0},
     PINNED_OPTION,
     {0},
 };
@@ -122,14 +123,14 @@ static enum status unwrap(struct case_file *file, size_t file_bytes, struct slic
 
 static int report(const struct invocation *invocation, const struct case_file *file, const struct proof *proof) {
     const char *name = screen_name(file->roster.names[proof->member]);
-    const char *what = proof->kind == PROOF_FORK ? "signed two different batches at position"
-                                                 : "signed votes that exclude each other in view";
+    const char *what =
+        proof->kind == PROOF_FORK ? "signed two different batches at position" : "signed conflicting votes in view";
     if (invocation->json) {
         (void)printf("{\"ok\": true, \"member\": %" PRIu32 ", \"name\": \"%s\", \"kind\": \"%s\", \"at\": %" PRIu64
                      "}\n",
                      proof->member, name, proof->kind == PROOF_FORK ? "fork" : "votes", proof->at);
     } else {
-        (void)printf("PROVEN  %s %s %" PRIu64 "\n  no honest member does that; both signatures are good\n", name,
+        (void)printf("PROVEN  %s %s %" PRIu64 "\n  no honest member does that; both signatures are valid\n", name,
                      what, proof->at);
     }
     return COMMAND_DONE;
@@ -197,12 +198,13 @@ static int judge(const struct invocation *invocation, struct case_file *file) {
                           "REFUSED %s: it proves nothing against a member of this group: %s%s",
                           invocation->arguments[0], status_text(status),
                           may_be_later && !option_given(invocation, OPTION_HANDOVERS) && file->pinned.trusted == NULL
-                              ? "; if the members have changed since the genesis, say how: --handovers"
+                              ? "; if the members have changed since the genesis, add --handovers FILE"
                               : "");
 }
 
 static int verify(const struct invocation *invocation) {
-    if (!option_given(invocation, OPTION_GENESIS)) return command_misuse(invocation, "--genesis FILE is missing");
+    if (!option_given(invocation, OPTION_GENESIS))
+        return command_misuse(invocation, "missing option: --genesis FILE, the group's genesis.json");
     struct case_file *file = calloc(1, sizeof *file);
     CHECK(file != NULL);
     int code = judge(invocation, file);
@@ -213,7 +215,7 @@ static int verify(const struct invocation *invocation) {
 const struct command command_proof_list = {
     .name = "proof list",
     .arguments = "MEMBER_DIR",
-    .help = "List the proofs of misbehaviour that a member knows",
+    .help = "List the proofs of misbehaviour that a member holds",
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
@@ -224,7 +226,7 @@ const struct command command_proof_list = {
 const struct command command_proof_save = {
     .name = "proof save",
     .arguments = "MEMBER_DIR NUMBER",
-    .help = "Write a proof of misbehaviour to a file",
+    .help = "Save a proof of misbehaviour to a file",
     .options = save_options,
     .arguments_min = 2,
     .arguments_max = 2,
@@ -236,9 +238,9 @@ const struct command command_proof_save = {
 const struct command command_proof_verify = {
     .name = "proof verify",
     .arguments = "FILE --genesis FILE",
-    .help = "Check a proof of misbehaviour offline, from the genesis on",
+    .help = "Check a proof of misbehaviour offline",
     .more =
-        "Exit status 0 means: the member that it names signed two statements that no honest member signs both of.",
+        "Exit status 0 means that the named member signed two conflicting statements, which no honest member does.",
     .options = verify_options,
     .arguments_min = 1,
     .arguments_max = 1,

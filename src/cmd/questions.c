@@ -190,8 +190,8 @@ int questions_show(const struct invocation *invocation, struct client *client,
     if (!invocation->json && !filter->ids) pager_begin();
     code = invocation->json || filter->limit > 0 ? show_list(&listing) : walk(&listing, take_rows, NULL);
     if (code == COMMAND_DONE && listing.rows == 0 && !invocation->json && !filter->ids)
-        (void)printf(is_filtered(filter) ? "No question is like that.\n"
-                                         : "No question was asked yet (credimus ask).\n");
+        (void)printf(is_filtered(filter) ? "No questions match.\n"
+                                         : "No questions yet. Ask one with: credimus ask\n");
     pager_end();
     return code;
 }

@@ -49,8 +49,8 @@ static int run(const struct invocation *invocation) {
     uint64_t n;
     struct threshold threshold;
     if (options_number(invocation->arguments[0], 1, MEMBERS_MAX, &n) != STATUS_OK) {
-        return command_misuse(invocation, "\"%s\" is not a number of members, 1 to %u", invocation->arguments[0],
-                              MEMBERS_MAX);
+        return command_misuse(invocation, "\"%s\" is not a valid number of members; use 1 to %u",
+                              invocation->arguments[0], MEMBERS_MAX);
     }
     int code = option_threshold(invocation, OPTION_THRESHOLD, THRESHOLD_DEFAULT, &threshold);
     if (code != COMMAND_DONE) return code;
@@ -60,7 +60,7 @@ static int run(const struct invocation *invocation) {
 const struct command command_quorum = {
     .name = "quorum",
     .arguments = "N",
-    .help = "How many of N members decide, and how many liars and absences that bears",
+    .help = "Show the quorum for N members, and how many liars and outages it tolerates",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,

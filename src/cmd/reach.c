@@ -22,7 +22,7 @@ static void put_clock(int64_t ahead_us, char ret_text[TROUBLE_TEXT_BYTES]) {
     ret_text[0] = '\0';
     if (apart_us <= ACQUAINTANCE_APART_US) return;
     (void)snprintf(ret_text, TROUBLE_TEXT_BYTES,
-                   "its clock is %" PRId64 " s %s this one's: set both by NTP, or evidence of one has to wait",
+                   "its clock is %" PRId64 " s %s this one's: synchronise both with NTP, or evidence will be delayed",
                    (apart_us + 500000) / 1000000, ahead_us < 0 ? "behind" : "ahead of");
 }
 
@@ -38,7 +38,7 @@ static void take_peer(const struct node_config *config, const json_t *peer, stru
     if (word != NULL)
         trouble_put(word, address, row->problem);
     else if (!json_is_true(json_object_get(peer, "link")))
-        (void)snprintf(row->problem, sizeof row->problem, "no link yet; ask again in some seconds");
+        (void)snprintf(row->problem, sizeof row->problem, "not connected yet; try again in a few seconds");
     else if (json_is_integer(clock))
         put_clock(json_integer_value(clock) * 1000, row->problem);
 }
@@ -151,7 +151,7 @@ static int run_trial(const struct invocation *invocation, struct trial *trial, s
     (void)uv_run(&trial->loop, UV_RUN_DEFAULT);
     CHECK(uv_loop_close(&trial->loop) == 0);
     if (status == STATUS_OK) return COMMAND_DONE;
-    return command_refuse(invocation, status_name(status), "the others can't be tried: %s", detail);
+    return command_refuse(invocation, status_name(status), "can't test the connections: %s", detail);
 }
 
 static int try_others(const struct invocation *invocation, const char *directory, struct reach_row *rows,

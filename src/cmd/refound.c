@@ -25,13 +25,12 @@ enum { OPTION_GENESIS, OPTION_ROSTER, OPTION_ALSO, OPTION_WITHOUT, OPTION_KEYS, 
 enum { DETAIL_BYTES = 512, LIST_BYTES = 4096 };
 
 static const struct option_spec options[] = {
-    {"genesis", "FILE", "genesis.json of the old group, when SOURCE is a file", 0},
+    {"genesis", "FILE", "the old group's genesis.json, when SOURCE is a file", 0},
     PINNED_OPTION,
-    {"also", "PLACES", "other ledgers that are left, separated by commas: look there for evidence that would be lost",
-     0},
-    {"without", "NAMES", "members that are gone, separated by commas", 0},
-    {"keys", "NAME=KEY,...", "other keys of members, 64 hex digits each", 0},
-    {"uncertified", NULL, "take the newest state of a ledger, though too few members have signed it", 0},
+    {"also", "PLACES", "other surviving ledgers to search for evidence that would be lost, separated by commas", 0},
+    {"without", "NAMES", "members to leave out, separated by commas", 0},
+    {"keys", "NAME=KEY,...", "new keys for members, 64 hex digits each", 0},
+    {"uncertified", NULL, "use the ledger's newest state even if too few members signed it", 0},
     {0},
 };
 
@@ -131,7 +130,8 @@ static int look_also(struct refounding *refounding, const char *place, struct co
     enum status status = ledger_read_certified(copy->ledger, &certified, signatures, &count);
     if (status == STATUS_OK && certified.height > height)
         return command_refuse(refounding->invocation, status_name(STATUS_STALE),
-                              "%s has height %" PRIu64 ", and %s height %" PRIu64 " only: begin with the newer one",
+                              "%s reaches height %" PRIu64 ", but %s only height %" PRIu64
+                              ": use the newer one as SOURCE",
                               place, certified.height, refounding->source, height);
     return collect(refounding, place, copy);
 }
@@ -156,10 +156,10 @@ static int load_genesis(struct refounding *refounding) {
     struct config_detail detail;
     bool is_member = is_directory(refounding->source);
     if (is_member == (given != NULL))
-        return command_misuse(invocation, is_member ? "--genesis goes with a file; a member's directory has its own"
-                                                    : "--genesis FILE is missing: that of the old group");
+        return command_misuse(invocation, is_member ? "--genesis is only for a file; a member's directory has its own"
+                                                    : "missing option: --genesis FILE, the old group's genesis.json");
     if (is_member && config_path(refounding->source, GENESIS_FILE, path, sizeof path) != STATUS_OK)
-        return command_misuse(invocation, "the path of the directory is too long");
+        return command_misuse(invocation, "the directory path is too long");
     enum status status = genesis_load(is_member ? path : given, &refounding->genesis, &detail);
     if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
     genesis_chain(&refounding->genesis, &refounding->chain);
@@ -206,7 +206,7 @@ static bool find_member(const struct genesis *heir, const char *name, uint32_t *
 
 static int refuse_name(const struct refounding *refounding, const char *name) {
     return command_refuse(refounding->invocation, status_name(STATUS_UNKNOWN_MEMBER),
-                          "%s is no member at height %" PRIu64, name, refounding->heir.after.height);
+                          "%s is not a member at height %" PRIu64, name, refounding->heir.after.height);
 }
 
 static int leave_out(struct refounding *refounding) {
@@ -248,8 +248,8 @@ static int choose_members(struct refounding *refounding) {
     refounding->heir.after.state_bytes = 1; /* not known yet */
     enum status status = genesis_valid(&refounding->heir);
     if (status == STATUS_OK) return COMMAND_DONE;
-    return command_refuse(refounding->invocation, status_name(status), "these can't be the members: %s",
-                          status == STATUS_BAD_VALUE ? "a group has at least four" : status_text(status));
+    return command_refuse(refounding->invocation, status_name(status), "these members can't form a group: %s",
+                          status == STATUS_BAD_VALUE ? "a group needs at least four" : status_text(status));
 }
 
 /* --- the files --- */
@@ -264,7 +264,7 @@ static int write_state(struct refounding *refounding) {
     uint8_t *data = malloc(bytes);
     if (data == NULL)
         return command_refuse(refounding->invocation, status_name(STATUS_NO_SPACE),
-                              "there is no memory for a state of %" PRIu64 " bytes", bytes);
+                              "not enough memory for a state of %" PRIu64 " bytes", bytes);
     struct writer writer = writer_of(data, bytes);
     machine_save(machine, put_chunk, &writer);
     CHECK(writer_status(&writer) == STATUS_OK && writer.bytes == bytes);
@@ -306,7 +306,7 @@ static int close_lost(struct refounding *refounding) {
         refounding->leftovers.files[m] = NULL;
         if (is_whole || refounding->leftovers.evidence[m] == 0 || code != COMMAND_DONE) continue;
         code = command_refuse(refounding->invocation, status_name(STATUS_IO),
-                              "the evidence of member %" PRIu32 " that would be lost can't be written", m);
+                              "can't save the leftover evidence of member %" PRIu32, m);
     }
     return code;
 }
@@ -328,7 +328,7 @@ static void remove_all(const struct refounding *refounding) {
 
 static const char *name_of(const struct refounding *refounding, uint32_t member) {
     const struct genesis *heir = &refounding->heir;
-    return genesis_has(heir, member) ? screen_name(heir->member_names[member]) : "who is at no place now";
+    return genesis_has(heir, member) ? screen_name(heir->member_names[member]) : "a former member";
 }
 
 static json_t *lost_json(const struct refounding *refounding) {
@@ -350,7 +350,7 @@ static void print_lost(const struct refounding *refounding) {
     bool is_any = false;
     for (uint32_t m = 0; m < refounding->heir.members; m++) {
         if (leftovers->evidence[m] + leftovers->questions[m] == 0) continue;
-        if (!is_any) (void)printf("Not in that state, and lost unless it is told again:\n");
+        if (!is_any) (void)printf("Not included in that state, and lost unless it is submitted again:\n");
         is_any = true;
         lost_path(refounding, m, path);
         (void)printf("  %s: evidence %" PRIu64 ", questions %" PRIu64 "%s%s\n", name_of(refounding, m),
@@ -377,7 +377,7 @@ static void print(const struct refounding *refounding) {
         json_decref(json);
         return;
     }
-    (void)printf("%s: %s goes on from height %" PRIu64 " of chain %.16s as chain %.16s, with %u members\n",
+    (void)printf("%s: %s continues from height %" PRIu64 " of chain %.16s as chain %.16s, with %u members\n",
                  refounding->directory, heir->name, heir->after.height, old, new, genesis_count(heir));
     print_lost(refounding);
     (void)printf("Every member starts in a new directory with its key and the files %s and %s from here\n",
@@ -402,10 +402,10 @@ static int run_in_directory(struct refounding *refounding) {
     int code = load_genesis(refounding);
     if (code != COMMAND_DONE) return code;
     if (config_path(refounding->directory, "lost-255.jsonl.0123456789.part", longest, sizeof longest) != STATUS_OK)
-        return command_misuse(refounding->invocation, "the path of the new directory is too long");
+        return command_misuse(refounding->invocation, "the new directory's path is too long");
     if (mkdir(refounding->directory, 0700) != 0)
         return command_refuse(refounding->invocation, status_name(errno == EEXIST ? STATUS_CONFLICT : STATUS_IO),
-                              "%s can't be made: %s", refounding->directory, strerror(errno));
+                              "%s cannot be created: %s", refounding->directory, strerror(errno));
     code = refound(refounding);
     if (code == COMMAND_DONE) {
         print(refounding);
@@ -434,12 +434,12 @@ static int run(const struct invocation *invocation) {
 const struct command command_refound = {
     .name = "refound",
     .arguments = "SOURCE NEW_DIR",
-    .help = "Make the successor of a group that can't go on",
-    .more = "For the day on which status says that too many members forgot at once what they signed. SOURCE is the\n"
-            "newest that is left: the directory of a stopped member, a backup or a snapshot. NEW_DIR gets a\n"
-            "genesis.json that names the old group, and its state as the members signed it last. With the same\n"
-            "source and options everybody makes the same files. The old group's certificates stay good.\n"
-            "With --uncertified the state rests on the word of this one ledger: compare it with others first.",
+    .help = "Create a successor to a group that can't continue",
+    .more = "Use this when `credimus status` reports that too many members forgot what they signed. SOURCE is the "
+            "newest surviving copy: a stopped member's directory, a backup or a snapshot. NEW_DIR receives a "
+            "genesis.json that refers to the old group, and the last state its members signed. The same source and "
+            "options always produce the same files, and the old group's certificates stay valid.\n"
+            "--uncertified trusts this one ledger, so compare it with others first.",
     .options = options,
     .arguments_min = 2,
     .arguments_max = 2,

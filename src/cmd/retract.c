@@ -6,7 +6,7 @@
 enum { OPTION_ACK };
 
 static const struct option_spec options[] = {
-    {"ack", "local|available|committed|final", "how safe it has to be before the answer (default committed)", 0},
+    {"ack", "local|available|committed|final", "the acknowledgement to wait for (default committed)", 0},
     {0},
 };
 
@@ -19,8 +19,9 @@ static int run(const struct invocation *invocation) {
 const struct command command_retract = {
     .name = "retract",
     .arguments = "MEMBER_DIR QUESTION OBSERVATION",
-    .help = "Take back one piece of evidence that this member told",
-    .more = "It counts no more, and can't be told again under this name. A question that is decided stays as it is.",
+    .help = "Withdraw a piece of evidence that this member reported",
+    .more = "It no longer counts, and its observation name can't be reused. A question that is already decided does "
+            "not change.",
     .options = options,
     .arguments_min = 3,
     .arguments_max = 3,

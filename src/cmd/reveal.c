@@ -10,7 +10,7 @@
 enum { OPTION_ACK };
 
 static const struct option_spec options[] = {
-    {"ack", "local|available|committed|final", "how safe it has to be before the answer (default committed)", 0},
+    {"ack", "local|available|committed|final", "the acknowledgement to wait for (default committed)", 0},
     {0},
 };
 
@@ -24,9 +24,9 @@ static int print_opening(struct client *client, const char *question) {
     if (code != COMMAND_DONE) return code;
     const char *canary = reply_text(reply.json, "canary", NULL);
     if (canary != NULL) {
-        (void)printf(
-            "revealed: a canary, the true answer is %s; who answered it has been scored (credimus members)\n",
-            screen_cleaned(canary, text, sizeof text));
+        (void)printf("revealed: a canary, the true answer is %s; the members who answered have been scored (credimus "
+                     "members)\n",
+                     screen_cleaned(canary, text, sizeof text));
     } else {
         (void)printf("revealed: an ordinary question\n");
     }
@@ -63,9 +63,10 @@ static int run(const struct invocation *invocation) {
 const struct command command_reveal = {
     .name = "reveal",
     .arguments = "MEMBER_DIR QUESTION",
-    .help = "Open what a question that this member asked hides: a canary, or nothing",
-    .more = "Once the question has its verdict, and for a week; once. Who answered a canary is scored by it.\n"
-            "In a family, reveal before the family closes: later the labels do not learn from it.",
+    .help = "Reveal whether a question was a canary",
+    .more =
+        "Only the member that asked can do this, once, within a week of the verdict. Members who answered a canary "
+        "are then scored on it. In a family, reveal canaries before closing it, or they won't inform its labels.",
     .options = options,
     .arguments_min = 2,
     .arguments_max = 2,

@@ -60,7 +60,7 @@ static void print(const struct hash *chain, const struct roster *roster) {
         (void)printf("  %s  %s\n", hex, screen_name(roster->names[m]));
     }
     fingerprint_of(chain, roster, hex);
-    (void)printf("SHA-256 of the file, to compare with what other members say:\n  %s\n", hex);
+    (void)printf("SHA-256 of the file, to compare with other members:\n  %s\n", hex);
 }
 
 static void tell(const struct invocation *invocation, const struct hash *chain, const struct roster *roster) {
@@ -74,15 +74,16 @@ static void tell(const struct invocation *invocation, const struct hash *chain, 
 
 enum { OPTION_OUTPUT };
 
-static const struct option_spec save_options[] = {{"output", "FILE", "where to write it", 'o'}, {0}};
+static const struct option_spec save_options[] = {{"output", "FILE", "the file to write", 'o'}, {0}};
 
 static int write_file(const struct succession *succession, const char *path) {
     const struct invocation *invocation = succession->invocation;
     uint8_t text[ROSTER_FILE_BYTES_MAX];
     struct writer writer = writer_of(text, sizeof text);
     if (succession->roster.epoch == 0)
-        return command_refuse(invocation, status_name(STATUS_NOT_FOUND),
-                              "the members are still those of the genesis: there is no later roster to trust");
+        return command_refuse(
+            invocation, status_name(STATUS_NOT_FOUND),
+            "the members have not changed since the genesis, so no roster is needed: verify with --genesis alone");
     roster_file_put(&writer, &succession->chain, &succession->roster);
     CHECK(writer_status(&writer) == STATUS_OK);
     int code = output_write(invocation, path, writer_slice(&writer));
@@ -92,7 +93,7 @@ static int write_file(const struct succession *succession, const char *path) {
 
 static int save(const struct invocation *invocation) {
     const char *path = option_text(invocation, OPTION_OUTPUT, NULL);
-    if (path == NULL) return command_misuse(invocation, "-o FILE is missing");
+    if (path == NULL) return command_misuse(invocation, "missing option: -o FILE");
     struct succession *succession = calloc(1, sizeof *succession);
     CHECK(succession != NULL);
     int code = client_open(invocation, invocation->arguments[0], false, &succession->client);
@@ -116,7 +117,7 @@ static int save(const struct invocation *invocation) {
 enum { OPTION_GENESIS };
 
 static const struct option_spec check_options[] = {
-    {"genesis", "FILE", "genesis.json of the group, from somebody you trust", 0},
+    {"genesis", "FILE", "the group's genesis.json, from a source you trust", 0},
     {0},
 };
 
@@ -125,7 +126,8 @@ static int check(const struct invocation *invocation) {
     static struct roster roster;
     struct config_detail detail;
     struct hash chain;
-    if (!option_given(invocation, OPTION_GENESIS)) return command_misuse(invocation, "--genesis FILE is missing");
+    if (!option_given(invocation, OPTION_GENESIS))
+        return command_misuse(invocation, "missing option: --genesis FILE, the group's genesis.json");
     enum status status = genesis_load(option_text(invocation, OPTION_GENESIS, ""), &genesis, &detail);
     if (status != STATUS_OK) {
         (void)command_refuse(invocation, status_name(status), "%s", detail.text);
@@ -141,10 +143,9 @@ static int check(const struct invocation *invocation) {
 const struct command command_roster_save = {
     .name = "roster save",
     .arguments = "MEMBER_DIR -o FILE",
-    .help = "Write down who the members are by now, for those who verify offline",
-    .more =
-        "Give the file to whoever verifies certificates of this group: with --roster FILE they trust these members,\n"
-        "and no longer the keys that were replaced before. Worth doing after each change of keys.",
+    .help = "Save the current list of members, for offline verification",
+    .more = "Give the file to anyone who verifies this group's certificates. With --roster FILE they trust the "
+            "current members and reject keys that have been replaced. Save a new roster after every key change.",
     .options = save_options,
     .arguments_min = 1,
     .arguments_max = 1,
@@ -156,10 +157,9 @@ const struct command command_roster_save = {
 const struct command command_roster_check = {
     .name = "roster check",
     .arguments = "FILE --genesis FILE",
-    .help = "Show who the members are in a file of `roster save`",
-    .more =
-        "It says who they are, and not whether that is true: get the file from somebody you trust, or compare its\n"
-        "SHA-256 with what some members say.",
+    .help = "Show the members listed in a roster file",
+    .more = "This does not prove that the file is genuine. Get it from a source you trust, or compare its SHA-256 "
+            "with several members.",
     .options = check_options,
     .arguments_min = 1,
     .arguments_max = 1,

@@ -45,16 +45,16 @@ void rules_print(const json_t *group, const json_t *members) {
     (void)printf("rules %lld", (long long)rules_in(group, "rules"));
     json_int_t newest = next_below(members, (json_int_t)UINT32_MAX + 1);
     if (newest > 0 && next_below(members, newest) < 0) {
-        (void)printf("; all know rules up to %lld\n", (long long)newest);
+        (void)printf("; all support rules up to %lld\n", (long long)newest);
         return;
     }
     for (; newest >= 0; newest = next_below(members, newest)) {
         (void)printf("; ");
         size_t count = print_who(members, newest);
         if (newest > 0) {
-            (void)printf(" know%s rules up to %lld", count == 1 ? "s" : "", (long long)newest);
+            (void)printf(" support%s rules up to %lld", count == 1 ? "s" : "", (long long)newest);
         } else {
-            (void)printf(" %s not heard of", count == 1 ? "is" : "are");
+            (void)printf(" %s of unknown version", count == 1 ? "is" : "are");
         }
     }
     (void)putchar('\n');

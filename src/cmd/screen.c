@@ -133,6 +133,27 @@ void screen_print_fitted(FILE *out, const char *text, size_t columns) {
     fill_up(out, shown + screen_columns(end), columns);
 }
 
+void screen_print_wrapped(FILE *out, const char *text, size_t indent, size_t width) {
+    size_t column = indent;
+    for (const char *at = text; *at != '\0';) {
+        char word[256];
+        int bytes = (int)strcspn(at, " \n");
+        (void)snprintf(word, sizeof word, "%.*s", bytes, at);
+        size_t columns = screen_columns(word);
+        if (at > text && (at[-1] == '\n' || column + 1 + columns > width)) {
+            (void)fprintf(out, "\n%*s", (int)indent, "");
+            column = indent;
+        } else if (at > text) {
+            (void)fputc(' ', out);
+            column++;
+        }
+        (void)fprintf(out, "%.*s", bytes, at);
+        column += columns;
+        at += bytes + (at[bytes] != '\0');
+    }
+    (void)fputc('\n', out);
+}
+
 size_t screen_width(void) {
     struct winsize size;
     if (isatty(STDOUT_FILENO) != 1 || ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) != 0) return 0;

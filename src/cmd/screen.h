@@ -27,6 +27,10 @@ void screen_print_cell(FILE *out, const char *text, size_t columns);
 /* The same, but what is cut out of a longer one is in its middle: titles have their names at the end. */
 void screen_print_fitted(FILE *out, const char *text, size_t columns);
 
+/* Prints a text and a newline, breaking it between words so that lines end within `width`. The caller has filled the first
+ * `indent` columns; later lines are indented as far. */
+void screen_print_wrapped(FILE *out, const char *text, size_t indent, size_t width);
+
 /* Columns of the terminal that standard output is; 0: it is none. */
 size_t screen_width(void);
 

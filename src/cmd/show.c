@@ -28,13 +28,13 @@ enum { BAR_COLUMNS = 20, NAME_COLUMNS_MAX = 32, LIMIT_MAX = 1000000 };
 
 static const struct option_spec options[] = {
     {"read", "local|committed|final", "how firm the answer has to be (default committed)", 0},
-    {"open", NULL, "of the list: only questions that are open", 0},
-    {"decided", NULL, "only those that are decided", 0},
-    {"undecided", NULL, "only those that were closed without a decision", 0},
-    {"mine", NULL, "only those that this member asked", 0},
-    {"text", "TEXT", "only those with this in their title", 0},
-    {"limit", "N", "only the newest N", 0},
-    {"ids", NULL, "an id, a tab and the title on each line, for scripts", 0},
+    {"open", NULL, "list only open questions", 0},
+    {"decided", NULL, "list only decided questions", 0},
+    {"undecided", NULL, "list only questions closed without a decision", 0},
+    {"mine", NULL, "list only questions that this member asked", 0},
+    {"text", "TEXT", "list only questions whose title contains this", 0},
+    {"limit", "N", "list only the newest N", 0},
+    {"ids", NULL, "print only ids and titles, separated by a tab, for scripts", 0},
     {0},
 };
 
@@ -67,31 +67,37 @@ static void print_margin(const json_t *belief, uint32_t members, uint32_t quorum
     bool is_decided = strcmp(reply_text(belief, "status", ""), "decided") == 0;
     if (undecided_print(stdout, belief, members, quorum)) return;
     if (margin <= 0 && is_decided) {
-        (void)printf("  It would not be decided now, and stands until the evidence turns.\n");
+        (void)printf("  The current evidence would not be enough to decide this; the verdict stands until it is "
+                     "overturned.\n");
     } else if (margin <= 0) {
-        (void)printf("  Too little is known: there is no answer yet that a lie could change.\n");
+        (void)printf("  There was not enough evidence for a decision.\n");
     } else {
         (void)printf("  %lld of %u members would have to lie to change this.\n", margin, members);
     }
 }
 
-static void print_nats(const json_t *end, const char *unbounded) {
-    if (json_is_integer(end)) {
-        (void)printf("%+.3f", (double)json_integer_value(end) / (double)QUANTA_PER_NAT);
-    } else {
-        (void)printf("%s", unbounded);
-    }
-}
+static double show_nats(const json_t *quanta) { return (double)json_integer_value(quanta) / (double)QUANTA_PER_NAT; }
 
+/* An end that is not a number is unbounded. */
 static void print_interval(const json_t *belief, const char *name) {
-    json_t *interval = json_object_get(json_object_get(belief, "intervals"), name);
+    const json_t *interval = json_object_get(json_object_get(belief, "intervals"), name);
+    const json_t *low = json_object_get(interval, "low"), *high = json_object_get(interval, "high");
     long long members = reply_whole(interval, "members");
     if (members == 0) return;
-    (void)printf("  Whatever any %lld member%s, the lead stays from ", members, members == 1 ? " says" : "s say");
-    print_nats(json_object_get(interval, "low"), "-infinity");
-    (void)printf(" to ");
-    print_nats(json_object_get(interval, "high"), "+infinity");
-    (void)printf(" nats.\n");
+    if (!json_is_integer(low) && !json_is_integer(high)) {
+        if (members == 1)
+            (void)printf("  A single liar could swing this either way.\n");
+        else
+            (void)printf("  %lld liars could swing this either way.\n", members);
+        return;
+    }
+    (void)printf("  Whatever any %lld member%s, the lead stays ", members, members == 1 ? " says" : "s say");
+    if (!json_is_integer(low))
+        (void)printf("at or below %+.3f nats.\n", show_nats(high));
+    else if (!json_is_integer(high))
+        (void)printf("at or above %+.3f nats.\n", show_nats(low));
+    else
+        (void)printf("between %+.3f and %+.3f nats.\n", show_nats(low), show_nats(high));
 }
 
 /* Two names for one number of members would say the same thing twice. */
@@ -123,10 +129,10 @@ static void print_opening(const json_t *belief) {
     const char *opening = reply_text(belief, "opening", "not opened");
     const char *canary = reply_text(belief, "canary", NULL);
     if (canary != NULL) {
-        (void)printf("  It was a canary: who asked it knew that the answer is %s.\n",
+        (void)printf("  It was a canary: the member that asked knew the answer was %s.\n",
                      screen_cleaned(canary, text, sizeof text));
     } else if (strcmp(opening, "ordinary") == 0) {
-        (void)printf("  It was an ordinary question, no canary.\n");
+        (void)printf("  It was an ordinary question, not a canary.\n");
     }
 }
 
@@ -135,13 +141,13 @@ static void print_family(const json_t *belief) {
     const char *family = reply_text(belief, "family", NULL);
     const json_t *calibrated = json_object_get(belief, "calibrated");
     if (family == NULL) return;
-    (void)printf("  Of the family %s", screen_cleaned(family, text, sizeof text));
+    (void)printf("  In the family %s", screen_cleaned(family, text, sizeof text));
     if (json_is_object(calibrated)) {
         bool is_decided = json_is_true(json_object_get(calibrated, "decided"));
         (void)printf(", which says %s:", screen_cleaned(reply_text(calibrated, "label", "?"), text, sizeof text));
         screen_print_percent(stdout, json_number_value(json_object_get(calibrated, "probability")));
         (void)printf(", %s", is_decided ? "decided" : "undecided");
-        if (is_decided && reply_whole(calibrated, "version") > 1) (void)printf(" (right about 95 times of 100)");
+        if (is_decided && reply_whole(calibrated, "version") > 1) (void)printf(" (right about 95 times in 100)");
     }
     (void)printf(".\n");
 }
@@ -174,7 +180,7 @@ static void print_notes(const json_t *belief) {
         (void)printf("  This member's \"%s\": %s.\n", screen_cleaned(observation, name, sizeof name),
                      screen_cleaned(reply_text(note, "text", "?"), text, sizeof text));
     }
-    if (more > 0) (void)printf("  %lld more that this member told did not count.\n", more);
+    if (more > 0) (void)printf("  %lld more of this member's reports did not count.\n", more);
 }
 
 static void print_answer(const json_t *belief, uint32_t members, uint32_t quorum) {
@@ -227,12 +233,12 @@ static void print_missing(const json_t *missing) {
 static void print_not_final(const json_t *answer, uint32_t members, uint32_t quorum) {
     const json_t *shares = json_object_get(answer, "signed");
     print_belief(json_object_get(answer, "provisional"), members, quorum);
-    (void)printf("  The threshold in force is %s; the newest certified height is %lld.\n",
+    (void)printf("  The current threshold is %s; the newest certified height is %lld.\n",
                  reply_text(answer, "threshold", "?"), reply_whole(answer, "certified_height"));
     (void)printf("  Signed by %lld of %lld members with", reply_whole(shares, "heads"),
                  reply_whole(shares, "members"));
     screen_print_percent(stdout, json_number_value(json_object_get(shares, "weight")));
-    (void)printf(" of the weight; needed are %lld members.\n", reply_whole(shares, "needed"));
+    (void)printf(" of the weight; %lld members are needed.\n", reply_whole(shares, "needed"));
     print_missing(json_object_get(answer, "missing"));
 }
 
@@ -295,12 +301,12 @@ static int take_filter(const struct invocation *invocation, struct questions_fil
         filter->status = names[i];
         count++;
     }
-    if (count > 1) return command_misuse(invocation, "give one of --open, --decided and --undecided");
+    if (count > 1) return command_misuse(invocation, "use only one of --open, --decided and --undecided");
     filter->text = option_text(invocation, OPTION_TEXT, NULL);
     filter->is_own = option_given(invocation, OPTION_MINE);
     filter->ids = option_given(invocation, OPTION_IDS);
     if (filter->text != NULL && strlen(filter->text) > TITLE_BYTES_MAX)
-        return command_misuse(invocation, "--text has at most %d bytes", TITLE_BYTES_MAX);
+        return command_misuse(invocation, "--text can be at most %d bytes long", TITLE_BYTES_MAX);
     return option_number(invocation, OPTION_LIMIT, 1, LIMIT_MAX, 0, &filter->limit);
 }
 
@@ -320,11 +326,12 @@ static int run(const struct invocation *invocation) {
     int code = option_word(invocation, OPTION_READ, reads, "committed", &how);
     if (code == COMMAND_DONE) code = take_filter(invocation, &filter);
     if (code == COMMAND_DONE && one && has_filter(invocation))
-        code =
-            command_misuse(invocation, "--open, --mine, --text and the like are for the list, not for one question");
+        code = command_misuse(
+            invocation,
+            "filters such as --open, --mine and --text apply to the list; leave out QUESTION to use them");
     if (code == COMMAND_DONE && one) code = question_parse(invocation, invocation->arguments[1], question);
     if (code == COMMAND_DONE && !one && option_given(invocation, OPTION_READ))
-        code = command_misuse(invocation, "--read is for one question; the list shows what is committed");
+        code = command_misuse(invocation, "--read needs a QUESTION; the list always shows what is committed");
     if (code == COMMAND_DONE) code = client_open(invocation, invocation->arguments[0], false, &client);
     if (code != COMMAND_DONE) return code;
     code = one ? show_one(invocation, client, question, how) : questions_show(invocation, client, &filter);
@@ -336,9 +343,9 @@ const struct command command_show = {
     .name = "show",
     .arguments = "MEMBER_DIR [QUESTION]",
     .help = "Show what the group believes, and how many liars it would take to change it",
-    .more = "QUESTION is an id, any beginning of one, or a title. Without it: all of them. --read final waits for a "
-            "certificate; without one it shows how many have\n"
-            "signed, who is missing and the provisional answer, and its exit status is 1.",
+    .more = "QUESTION is an id, the start of an id, a title or a subject. Without it, all questions are listed.\n"
+            "--read final waits for a certificate. If none arrives, it shows the provisional answer, how many "
+            "members have signed and who is missing, and exits with status 1.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 2,

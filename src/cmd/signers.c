@@ -43,6 +43,6 @@ void signers_print(const struct verify_result *result) {
     (void)printf("\n  height %llu, %s, log of %llu leaves\n", (unsigned long long)result->checkpoint.height, time,
                  (unsigned long long)result->checkpoint.size);
     if (threshold_compare(result->checkpoint.threshold, result->roster.threshold) > 0)
-        (void)printf("  made in a partition, at the threshold %u/%u: %u members said that they see one\n",
+        (void)printf("  issued during a partition, at the threshold %u/%u: %u members reported the partition\n",
                      result->checkpoint.threshold.numerator, result->checkpoint.threshold.denominator, result->apart);
 }

@@ -44,29 +44,26 @@ enum { SECONDS_MAX = 1000000, SEEDS_MAX = 1000000 };
 static const struct option_spec options[] = {
     {"members", "N", "4 to 256 (default 4)", 0},
     {"seed", "S", "the same seed gives the same run (default 1)", 0},
-    {"seeds", "N", "run so many seeds, from that one on (default 1)", 0},
+    {"seeds", "N", "run this many consecutive seeds (default 1)", 0},
     {"seconds", "T", "virtual seconds to run before everything is healed (default 60)", 0},
     {"views", "V", "stop earlier, at this height", 0},
-    {"faults", "N", "faults a minute: crashes, disks, cuts, clocks; frames are lost, doubled and reordered, too", 0},
-    {"loss", "N", "frames lost of a thousand, while there are faults (default 20)", 0},
-    {"network", "lan|wan", "delays of one hall, or of five regions of the world (default lan)", 0},
+    {"faults", "N",
+     "faults per minute: crashes, disks, partitions, clocks; frames are also lost, duplicated and reordered", 0},
+    {"loss", "N", "frames lost per thousand, while there are faults (default 20)", 0},
+    {"network", "lan|wan", "network delays of one data centre, or of five world regions (default lan)", 0},
     {"bandwidth", "KB",
-     "so many thousand bytes a second fit through a link one way; more waits, or is dropped (default 0: no limit)",
+     "link capacity each way, in kB per second; the excess is queued or dropped (default 0: no limit)", 0},
+    {"every", "MS", "mean time between a member's submissions (default 1000)", 0},
+    {"changes", "N", "threshold or key changes per minute (default 0)", 0},
+    {"vacant", "N", "places for future members, so that --changes also adds and removes members (default 0)", 0},
+    {"rules", "N", "the version of the rules to start with (default: the newest)", 0},
+    {"byzantine", "K", "how many members lie (default 0)", 0},
+    {"attack", "NAME", "how they lie (default mix: a changing mixture)", 0},
+    {"accidents", "N", "ledgers lost, damaged or rolled back per minute, never more at once than the group tolerates",
      0},
-    {"every", "MS", "mean pause of a member between two submissions (default 1000)", 0},
-    {"changes", "N", "times a minute that the honest members end the epoch, for another threshold or key (default 0)",
-     0},
-    {"vacant", "N", "so many places for members to come: then --changes adds and removes members, too (default 0)",
-     0},
-    {"rules", "N", "by which the group begins: 1, or 2 (default)", 0},
-    {"byzantine", "K", "so many members lie (default 0)", 0},
-    {"attack", "NAME", "how they lie (default mix: now so, now so)", 0},
-    {"accidents", "N",
-     "times a minute that a member's ledger is lost, damaged or an old copy, as many at once as the group can bear",
-     0},
-    {"only", "I,J...", "of the faults of this seed only these; a failure says which suffice", 0},
-    {"shrink", "RUNS", "runs to spend on finding the faults that suffice for a failure (default 200)", 0},
-    {"trace", NULL, "a line for each final height, fault and refusal", 0},
+    {"only", "I,J...", "inject only these of the seed's faults; a failing run lists the ones needed", 0},
+    {"shrink", "RUNS", "runs to spend narrowing down the faults behind a failure (default 200)", 0},
+    {"trace", NULL, "print each final height, fault and refusal", 0},
     {"script", "FILE", "run a scenario instead (tests/scenario has some)", 0},
 #ifdef CREDIMUS_CANARIES
     {"canary", "NAME", "plant this bug (src/base/canary.h)", 0},
@@ -175,9 +172,9 @@ static void explain(const struct sim_config *config, const struct sim_report *re
     static uint32_t which[SIM_FAULTS_MAX];
     uint32_t count = drawn(config, faults);
     uint32_t left = sim_shrink(config, memory_disk(), report->violation, faults, which, count, runs);
-    fprintf(stderr, "of %" PRIu32 " faults these suffice:\n", count);
+    fprintf(stderr, "of %" PRIu32 " faults, these are enough to reproduce it:\n", count);
     for (uint32_t i = 0; i < left; i++) sim_fault_print(stderr, &faults[i]);
-    fprintf(stderr, "again, with a trace: add --trace --only '");
+    fprintf(stderr, "to replay with a trace: add --trace --only '");
     for (uint32_t i = 0; i < left; i++) fprintf(stderr, "%s%" PRIu32, i > 0 ? "," : "", which[i]);
     fprintf(stderr, "'\n");
 }
@@ -211,7 +208,7 @@ static int read_config(const struct invocation *invocation, struct sim_config *r
     if (code == COMMAND_DONE) code = option_word(invocation, OPTION_NETWORK, networks, "lan", &network);
     if (code != COMMAND_DONE) return code;
     if (members + vacant > MEMBERS_MAX)
-        return command_misuse(invocation, "there are %d places at most, for members and vacant ones", MEMBERS_MAX);
+        return command_misuse(invocation, "members and vacant places together can't exceed %d", MEMBERS_MAX);
     c->members = (uint32_t)(members + vacant);
     c->vacant = (uint32_t)vacant;
     c->rules = (uint32_t)rules;
@@ -243,7 +240,7 @@ static bool attack_known(const char *attack) {
 static int refuse_attack(const struct invocation *invocation, const char *attack) {
     const char *text, *name;
     for (uint32_t i = 0; (name = sim_attack_name(i, &text)) != NULL; i++) fprintf(stderr, "%-24s %s\n", name, text);
-    return command_misuse(invocation, "there is no attack \"%s\"", attack);
+    return command_misuse(invocation, "unknown attack \"%s\"", attack);
 }
 
 /* One seed after another. All of them are run, whatever the earlier ones came to. */
@@ -266,8 +263,7 @@ static int run(const struct invocation *invocation) {
     uint64_t seeds, runs;
 #ifdef CREDIMUS_CANARIES
     const char *canary = option_text(invocation, OPTION_CANARY, NULL);
-    if (canary != NULL && !canary_plant(canary))
-        return command_misuse(invocation, "there is no canary \"%s\"", canary);
+    if (canary != NULL && !canary_plant(canary)) return command_misuse(invocation, "unknown canary \"%s\"", canary);
 #endif
     if (option_given(invocation, OPTION_SCRIPT)) return run_script(invocation->values[OPTION_SCRIPT]);
     int code = read_config(invocation, &config, &runs);
@@ -276,11 +272,11 @@ static int run(const struct invocation *invocation) {
     if (config.attack != NULL && strcmp(config.attack, "mix") == 0) config.attack = NULL;
     if (config.attack != NULL && !attack_known(config.attack)) return refuse_attack(invocation, config.attack);
     if (option_given(invocation, OPTION_ONLY)) {
-        if (seeds > 1) return command_misuse(invocation, "--only is about one seed");
+        if (seeds > 1) return command_misuse(invocation, "--only works with a single seed");
         remember_seed(config.seed);
         config.schedule_count = drawn(&config, faults);
         if (!keep_only(invocation->values[OPTION_ONLY], faults, &config.schedule_count))
-            return command_misuse(invocation, "--only names faults by number, ascending");
+            return command_misuse(invocation, "--only takes fault numbers in ascending order");
         config.schedule = faults;
     }
     return run_seeds(&config, seeds, runs, invocation->json) ? COMMAND_DONE : COMMAND_REFUSED;
@@ -290,11 +286,9 @@ const struct command command_sim = {
     .name = "sim",
     .arguments = "",
     .help = "Run a group in a simulated world and check what it agreed on",
-    .more =
-        "Time is virtual, members are the real replica code, disks and network are simulated. In the end everything "
-        "is healed, and everybody has to execute and certify everything. A failure names the seed that replays it "
-        "and the faults that "
-        "suffice for it.",
+    .more = "Members run the real replica code; time, disks and the network are simulated. At the end all faults are "
+            "healed, and every member must execute and certify everything. A failure prints the seed and the faults "
+            "needed to reproduce it.",
     .options = options,
     .arguments_min = 0,
     .arguments_max = 0,

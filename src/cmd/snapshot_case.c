@@ -10,12 +10,11 @@
 #include "base/check.h"
 #include "base/num.h"
 
-static int refuse(const struct invocation *invocation, const char *what, enum status status, const char *holds) {
+static int refuse(const struct invocation *invocation, const char *what, enum status status, const char *fault) {
     return command_refuse(
         invocation, status_name(status),
-        "REFUSED %s: it does not hold that %s: %s. Get another one, from another member perhaps, and "
-        "see that the genesis is that of the group",
-        what, holds, status_text(status));
+        "REFUSED %s: %s (%s). Check that you have the right genesis, or get a snapshot from another member", what,
+        fault, status_text(status));
 }
 
 /* Room for the file, whose snapshot is as long as the quorum says. */
@@ -27,7 +26,7 @@ static int make_room(const struct invocation *invocation, const char *what, stru
     uint8_t *file = fits && bytes <= PTRDIFF_MAX ? malloc(bytes) : NULL;
     if (file == NULL)
         return command_refuse(invocation, status_name(STATUS_TOO_LARGE),
-                              "%s: there is no memory for a snapshot of %llu bytes; use a larger machine", what,
+                              "%s: not enough memory for a snapshot of %llu bytes; use a larger machine", what,
                               (unsigned long long)named->bytes);
     struct writer writer = writer_of(file, bytes);
     snapshot_file_put(&writer, certificate, named->bytes);
@@ -44,12 +43,17 @@ int snapshot_case_certify(const struct invocation *invocation, const char *what,
     const struct verify_policy policy = {.pinned = judged->pinned.trusted, .is_snapshot = true};
     enum verify_step step;
     if (certificate.bytes == 0 || certificate.bytes > CERTIFICATE_BYTES_MAX)
-        return refuse(invocation, what, STATUS_BAD_FORMAT, verify_step_text(VERIFY_FORM));
+        return refuse(invocation, what, STATUS_BAD_FORMAT, "its certificate is missing or damaged");
     enum status status = verify_certificate(certificate, &judged->genesis, &policy, judged->scratch,
                                             sizeof judged->scratch, &judged->result, &step);
-    if (status != STATUS_OK) return refuse(invocation, what, status, verify_step_text(step));
+    if (status != STATUS_OK &&
+        verify_is_foreign(certificate, &judged->genesis, judged->scratch, sizeof judged->scratch))
+        return command_refuse(invocation, status_name(status), "REFUSED %s: this snapshot belongs to another group",
+                              what);
+    if (step == VERIFY_BELIEF) return refuse(invocation, what, status, "its certificate is not for a snapshot");
+    if (status != STATUS_OK) return refuse(invocation, what, status, verify_step_fault(step));
     if (judged->result.parameters.snapshot.height == 0)
-        return refuse(invocation, what, STATUS_NOT_FOUND, "the certified state names a snapshot");
+        return refuse(invocation, what, STATUS_NOT_FOUND, "its certificate does not cover a snapshot");
     return make_room(invocation, what, certificate, judged);
 }
 
@@ -57,7 +61,7 @@ int snapshot_case_judge(const struct invocation *invocation, const char *what, s
     enum status status =
         verify_snapshot(&judged->result, &judged->genesis, snapshot_case_bytes(judged), &judged->head);
     if (status == STATUS_OK) return COMMAND_DONE;
-    return refuse(invocation, what, status, "the snapshot is the one that the certified state names");
+    return refuse(invocation, what, status, "the snapshot is not the one that the members signed");
 }
 
 /* --- files --- */
@@ -81,7 +85,7 @@ static int read_rest(const struct invocation *invocation, const char *path, int 
     enum status status = read_at(file, judged->snapshot_at, judged->file + judged->snapshot_at, wanted, &got);
     if (status == STATUS_OK && got < wanted) status = STATUS_TRUNCATED;
     if (status == STATUS_OK) return snapshot_case_judge(invocation, path, judged);
-    return command_refuse(invocation, status_name(status), "%s cannot be read to its end: %s", path,
+    return command_refuse(invocation, status_name(status), "%s cannot be read completely: %s", path,
                           status == STATUS_IO ? strerror(errno) : status_text(status));
 }
 
@@ -92,13 +96,14 @@ static int read_parts(const struct invocation *invocation, const char *path, int
     enum status status = snapshot_file_read(beginning, file_bytes, &parts);
     if (status != STATUS_OK)
         return command_refuse(invocation, status_name(status),
-                              "REFUSED %s: it is no whole snapshot file: %s. Copy it again, or make another one with "
+                              "REFUSED %s: not a complete snapshot file: %s. Copy it again, or make another one with "
                               "`credimus snapshot save`",
                               path, status_text(status));
     int code = snapshot_case_certify(invocation, path, parts.certificate, judged);
     if (code != COMMAND_DONE) return code;
     if (parts.snapshot_bytes != judged->result.parameters.snapshot.bytes)
-        return refuse(invocation, path, STATUS_CONFLICT, "the snapshot is as long as the certified state says");
+        return refuse(invocation, path, STATUS_CONFLICT,
+                      "the snapshot's size is not the one that the members signed");
     return read_rest(invocation, path, file, judged);
 }
 

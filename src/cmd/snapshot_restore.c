@@ -26,8 +26,9 @@ enum { OPTION_URL, OPTION_TOKEN, OPTION_ROSTER };
 enum { DETAIL_BYTES = 512 };
 
 static const struct option_spec options[] = {
-    {"url", "URL", "refuse a snapshot that is older than what this member still has, like http://127.0.0.1:8100", 0},
-    {"token", "FILE", "with --url: what to show there, one line as in a member's file token-read", 0},
+    {"url", "URL",
+     "check that the snapshot is recent enough to catch up from this member, like http://127.0.0.1:8100", 0},
+    {"token", "FILE", "with --url: a file holding a token for that member, such as its token-read", 0},
     PINNED_OPTION,
     {0},
 };
@@ -54,15 +55,17 @@ static int judge_status(const struct restoring *restoring, const json_t *status,
     bytes_to_hex(restoring->config.chain.bytes, HASH_BYTES, chain);
     if (strcmp(reply_text(status, "chain", ""), chain) != 0)
         return command_refuse(restoring->invocation, status_name(STATUS_WRONG_CHAIN),
-                              "the member at %s is of another group; give the URL of one of this group", url);
+                              "the member at %s belongs to another group; use the URL of a member of this group",
+                              url);
     if (!json_is_integer(kept) || json_integer_value(kept) < 1)
-        return command_refuse(restoring->invocation, status_name(STATUS_VERSION),
-                              "the member at %s does not say what it keeps; ask one of this version", url);
+        return command_refuse(
+            restoring->invocation, status_name(STATUS_VERSION),
+            "the member at %s does not report which blocks it keeps; use a member that runs this version", url);
     if ((uint64_t)json_integer_value(kept) <= height + 1) return COMMAND_DONE;
     return command_refuse(restoring->invocation, status_name(STATUS_STALE),
-                          "the snapshot is of height %" PRIu64
-                          ", and the member at %s keeps blocks from height %" PRIu64
-                          " on only: what is between could not be fetched. Make a newer one: credimus snapshot save",
+                          "the snapshot is too old: it ends at height %" PRIu64
+                          ", but the member at %s only keeps blocks from height %" PRIu64
+                          " on. Save a newer one: credimus snapshot save",
                           height, url, (uint64_t)json_integer_value(kept));
 }
 
@@ -86,11 +89,10 @@ static int check_url(const struct restoring *restoring) {
 /* --- the state --- */
 
 static int refuse_state(const struct restoring *restoring, enum status status) {
-    return command_refuse(
-        restoring->invocation, status_name(status),
-        "REFUSED %s: it is certified, and yet no state that this program can load: %s. See that it is "
-        "of the same version as the group",
-        restoring->invocation->arguments[0], status_text(status));
+    return command_refuse(restoring->invocation, status_name(status),
+                          "REFUSED %s: it is certified, but this release can't load it: %s. Use the same version as "
+                          "the rest of the group",
+                          restoring->invocation->arguments[0], status_text(status));
 }
 
 /* The machine makes its own record of what it holds, which must be the certified one. */
@@ -116,8 +118,9 @@ static int load_state(struct restoring *restoring) {
 /* --- the ledger --- */
 
 static int refuse_ledger(const struct restoring *restoring, enum status status, const char *why) {
-    return command_refuse(restoring->invocation, status_name(status), "%s can't be made: %s; nothing is left of it",
-                          restoring->config.ledger_path, why[0] != '\0' ? why : status_text(status));
+    return command_refuse(restoring->invocation, status_name(status),
+                          "%s cannot be created: %s; the partial file was removed", restoring->config.ledger_path,
+                          why[0] != '\0' ? why : status_text(status));
 }
 
 static bool on_chunk(void *context, size_t bytes) {
@@ -139,7 +142,7 @@ static int fill_ledger(struct restoring *restoring) {
                                                .step = on_chunk};
     status = ledger_begin(restoring->ledger, &beginning, judged->scratch, sizeof judged->scratch);
     progress_end(&progress);
-    if (status == STATUS_UNAVAILABLE) return refuse_ledger(restoring, status, "stopped before it was whole");
+    if (status == STATUS_UNAVAILABLE) return refuse_ledger(restoring, status, "interrupted");
     if (status != STATUS_OK) return refuse_state(restoring, status);
     status = ledger_commit(restoring->ledger);
     return status == STATUS_OK ? COMMAND_DONE
@@ -152,7 +155,7 @@ static int check_closed(const struct restoring *restoring) {
     struct stat found;
     (void)snprintf(log, sizeof log, "%s-wal", restoring->name);
     if (lstat(log, &found) != 0) return COMMAND_DONE;
-    return refuse_ledger(restoring, STATUS_IO, "its log could not be folded into it");
+    return refuse_ledger(restoring, STATUS_IO, "its write-ahead log could not be checkpointed");
 }
 
 static int make_ledger(struct restoring *restoring) {
@@ -175,7 +178,7 @@ static int leave_marks(struct restoring *restoring) {
     if (has_run) status = directory_mark_restored(restoring->config.directory, &restoring->marks, &restoring->detail);
     if (status == STATUS_OK) return COMMAND_DONE;
     return command_refuse(restoring->invocation, status_name(status), "%s",
-                          has_run ? restoring->detail.text : "the path of the directory is too long");
+                          has_run ? restoring->detail.text : "the directory path is too long");
 }
 
 static int put_in_place(struct restoring *restoring) {
@@ -214,9 +217,9 @@ static void print(const struct restoring *restoring) {
     (void)printf("%s: a ledger that begins after height %" PRIu64 ", all verified. %s; start it with: credimus start "
                  "%s\n",
                  config->ledger_path, height,
-                 must_ask ? "The member has run before: when it starts it asks the others what it signed since, then "
-                            "votes and takes evidence again (by rules 1: votes only)"
-                          : "The member has never run: it fetches what came after and takes part",
+                 must_ask ? "The member has run before: at startup it will ask the others what it has signed since, "
+                            "then vote and accept evidence again (under rules 1 it only votes)"
+                          : "The member has never run: it will fetch the later blocks and join in",
                  config->directory);
 }
 
@@ -244,14 +247,14 @@ static int run_on(struct restoring *restoring) {
                          (long)getpid());
     code = named < (int)sizeof restoring->name
                ? restore(restoring)
-               : command_refuse(invocation, status_name(STATUS_TOO_LARGE), "the path of the directory is too long");
+               : command_refuse(invocation, status_name(STATUS_TOO_LARGE), "the directory path is too long");
     directory_release(hold);
     return code;
 }
 
 static int run(const struct invocation *invocation) {
     if (option_given(invocation, OPTION_TOKEN) && !option_given(invocation, OPTION_URL))
-        return command_misuse(invocation, "--token goes with --url");
+        return command_misuse(invocation, "--token needs --url");
     struct restoring *restoring = calloc(1, sizeof *restoring);
     CHECK(restoring != NULL);
     restoring->judged = calloc(1, sizeof *restoring->judged);
@@ -267,13 +270,11 @@ static int run(const struct invocation *invocation) {
 const struct command command_snapshot_restore = {
     .name = "snapshot restore",
     .arguments = "FILE MEMBER_DIR",
-    .help = "Begin the ledger of a member that has none with a snapshot",
-    .more =
-        "Certificate and snapshot are verified from the directory's genesis.json before anything changes. The "
-        "member\n"
-        "then fetches only the blocks after the snapshot, so the others must still have those: --url asks one. A\n"
-        "member that has run before may have signed more than the snapshot knows: it asks the others first, then\n"
-        "votes again, and takes no evidence any more.",
+    .help = "Create a member's ledger from a snapshot",
+    .more = "The member must not have a ledger. The snapshot is verified against its genesis.json before anything "
+            "changes. It then fetches only the later blocks, so the others must still have them; --url checks that.\n"
+            "A member that has run before first asks the others what it has signed since, then votes and accepts "
+            "evidence again (under rules 1 it only votes).",
     .options = options,
     .arguments_min = 2,
     .arguments_max = 2,

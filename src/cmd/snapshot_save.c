@@ -21,10 +21,10 @@ enum { OPTION_GENESIS, OPTION_URL, OPTION_TOKEN, OPTION_MEMBER, OPTION_ROSTER };
 enum { TRIES = 5, STATUS_CODE_NOT_FOUND = 404, STATUS_CODE_OK = 200 };
 
 static const struct option_spec options[] = {
-    {"genesis", "FILE", "genesis.json of the group, from somebody you trust", 0},
+    {"genesis", "FILE", "the group's genesis.json, from a source you trust", 0},
     {"url", "URL", "the API of a running member, like http://127.0.0.1:8100", 0},
-    {"token", "FILE", "with --url: what to show there, one line as in a member's file token-read", 0},
-    {"member", "MEMBER_DIR", "instead of --url: the member of this directory", 0},
+    {"token", "FILE", "with --url: a file holding a token for that member, such as its token-read", 0},
+    {"member", "MEMBER_DIR", "use the member in this directory instead of --url", 0},
     PINNED_OPTION,
     {0},
 };
@@ -56,7 +56,7 @@ static int take_chunk(struct saving *saving, const struct reply *reply, uint64_t
         return command_refuse(saving->invocation, reply_error(reply), "%s", reply_detail(reply));
     if (reply->bytes != bytes)
         return command_refuse(saving->invocation, status_name(STATUS_BAD_VALUE),
-                              "REFUSED %s: chunk %" PRIu64 " has %zu bytes and not %zu; ask another member",
+                              "REFUSED %s: chunk %" PRIu64 " has %zu bytes instead of %zu; ask another member",
                               saving->from, index, reply->bytes, bytes);
     memcpy(saving->judged->file + saving->judged->snapshot_at + index * SNAPSHOT_CHUNK_BYTES, reply->text, bytes);
     return COMMAND_DONE;
@@ -68,7 +68,7 @@ static int fetch_chunk(struct saving *saving, uint64_t index) {
     char path[96];
     if (interrupt_seen())
         return command_refuse(saving->invocation, status_name(STATUS_UNAVAILABLE),
-                              "stopped before it was whole; nothing is left of it");
+                              "interrupted; the partial file was removed");
     (void)snprintf(path, sizeof path, "/v1/snapshot/%" PRIu64 "/%" PRIu64,
                    saving->judged->result.parameters.snapshot.height, index);
     enum status status = client_call(saving->client, path, slice_of(NULL, 0), NULL, &reply, &detail);
@@ -97,9 +97,10 @@ static int fetch(struct saving *saving) {
         int code = fetch_once(saving);
         if (!saving->is_gone) return code;
     }
-    return command_refuse(saving->invocation, status_name(STATUS_STALE),
-                          "%s comes to newer snapshots faster than one can be fetched; try again, from nearer by",
-                          saving->from);
+    return command_refuse(
+        saving->invocation, status_name(STATUS_STALE),
+        "%s replaces its snapshot faster than it can be downloaded; try again over a faster connection",
+        saving->from);
 }
 
 static void print(const struct saving *saving) {
@@ -142,8 +143,7 @@ static int save(struct saving *saving) {
     if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
     if (lstat(path, &found) == 0)
         return command_refuse(invocation, status_name(STATUS_CONFLICT),
-                              "%s: there is a file already, and it stays as it is; move it away or name another",
-                              path);
+                              "%s already exists; move it away or choose another name", path);
     int code = pinned_load(invocation, OPTION_ROSTER, &saving->judged->genesis, &saving->judged->pinned);
     if (code == COMMAND_DONE) code = open_client(saving);
     if (code == COMMAND_DONE) code = fetch(saving);
@@ -155,11 +155,12 @@ static int save(struct saving *saving) {
 }
 
 static int run(const struct invocation *invocation) {
-    if (!option_given(invocation, OPTION_GENESIS)) return command_misuse(invocation, "--genesis FILE is missing");
+    if (!option_given(invocation, OPTION_GENESIS))
+        return command_misuse(invocation, "missing option: --genesis FILE, the group's genesis.json");
     if (option_given(invocation, OPTION_URL) == option_given(invocation, OPTION_MEMBER))
         return command_misuse(invocation, "give either --url URL or --member MEMBER_DIR");
     if (option_given(invocation, OPTION_TOKEN) && !option_given(invocation, OPTION_URL))
-        return command_misuse(invocation, "--token goes with --url; a member's directory has its own");
+        return command_misuse(invocation, "--token needs --url; a member's directory has its own token");
     struct saving saving = {.invocation = invocation, .judged = calloc(1, sizeof *saving.judged)};
     CHECK(saving.judged != NULL);
     interrupt_catch();
@@ -172,10 +173,9 @@ const struct command command_snapshot_save = {
     .name = "snapshot save",
     .arguments = "FILE --genesis FILE",
     .help = "Fetch a running member's newest snapshot into one file",
-    .more =
-        "The snapshot and the certificate that vouches for it, all verified from the genesis: the member is not\n"
-        "trusted. Mode 0600; FILE gets its name when it is whole, and never replaces another. A group has its first\n"
-        "snapshot after 1024 blocks at the latest.",
+    .more = "The snapshot and its certificate are verified against the genesis, so you need not trust the member. "
+            "FILE (mode 0600) appears only when it is complete, and an existing file is never overwritten. A group "
+            "takes its first snapshot within 1024 blocks.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,

@@ -12,7 +12,7 @@
 enum { OPTION_GENESIS, OPTION_ROSTER };
 
 static const struct option_spec options[] = {
-    {"genesis", "FILE", "genesis.json of the group, from somebody you trust", 0},
+    {"genesis", "FILE", "the group's genesis.json, from a source you trust", 0},
     PINNED_OPTION,
     {0},
 };
@@ -71,7 +71,8 @@ static int judge(const struct invocation *invocation, struct snapshot_case *judg
 }
 
 static int run(const struct invocation *invocation) {
-    if (!option_given(invocation, OPTION_GENESIS)) return command_misuse(invocation, "--genesis FILE is missing");
+    if (!option_given(invocation, OPTION_GENESIS))
+        return command_misuse(invocation, "missing option: --genesis FILE, the group's genesis.json");
     struct snapshot_case *judged = calloc(1, sizeof *judged);
     CHECK(judged != NULL);
     int code = judge(invocation, judged);
@@ -82,10 +83,10 @@ static int run(const struct invocation *invocation) {
 const struct command command_snapshot_verify = {
     .name = "snapshot verify",
     .arguments = "FILE --genesis FILE",
-    .help = "Check a snapshot file offline, from the genesis alone",
-    .more = "Exit status 0: enough members of this genesis signed a state that names this very snapshot.\n"
-            "1: it does not hold, or can't be read.\n"
-            "2: nothing was judged, for the command line or the genesis makes no sense.",
+    .help = "Check a snapshot file offline, using only the genesis",
+    .more = "Exit status 0: enough of the group's members signed this snapshot.\n"
+            "1: the snapshot is invalid or unreadable.\n"
+            "2: nothing was checked, because of a usage error or an unusable genesis.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,

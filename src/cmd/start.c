@@ -6,9 +6,9 @@
 enum { OPTION_RECOVER, OPTION_HISTORY };
 
 static const struct option_spec options[] = {
-    {"recover", NULL, "the ledger was lost or is an old copy: ask the others before signing anything", 0},
-    {"history", NULL, "without a ledger: fetch all there ever was, not the newest snapshot and what came after it",
+    {"recover", NULL, "use after the ledger was lost or rolled back: check with the others before signing anything",
      0},
+    {"history", NULL, "with no ledger: fetch the full history instead of starting from the newest snapshot", 0},
     {0},
 };
 
@@ -21,8 +21,8 @@ const struct command command_start = {
     .name = "start",
     .arguments = "MEMBER_DIR",
     .help = "Run one member in the foreground",
-    .more = "It stops on SIGINT or SIGTERM and reads its configuration again on SIGHUP; killed in any other way it "
-            "continues\nfrom its ledger when it is started again.",
+    .more = "SIGINT or SIGTERM stops the member, and SIGHUP reloads its configuration. After a crash it resumes from "
+            "its ledger.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,

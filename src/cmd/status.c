@@ -20,7 +20,7 @@ enum { OPTION_CLUSTER };
 enum { NAME_BYTES = 128 };
 
 static const struct option_spec options[] = {
-    {"cluster", NULL, "ask every member of the group whose directory stands beside this one", 0},
+    {"cluster", NULL, "show every member whose directory is next to this one", 0},
     {0},
 };
 
@@ -45,9 +45,9 @@ static void print_partition(const json_t *status) {
         (void)printf("%s%s", i > 0 ? ", " : ", does not hear ", screen_cleaned(name, text, sizeof text));
     }
     (void)printf("\n");
-    if (apart > 0) (void)printf("  %lld members say that they see a partition\n", apart);
+    if (apart > 0) (void)printf("  %lld members report a partition\n", apart);
     if (strcmp(reply_text(status, "threshold", ""), reply_text(status, "base_threshold", "")) != 0)
-        (void)printf("  the threshold is raised from %s: verdicts are provisional until so many have signed\n",
+        (void)printf("  the threshold is raised from %s: verdicts are provisional until enough members have signed\n",
                      reply_text(status, "base_threshold", "?"));
     if (json_is_true(json_object_get(status, "enhanced"))) (void)printf("  enhanced monitoring\n");
 }
@@ -61,7 +61,7 @@ static void print_member(const struct client *client, const json_t *status) {
                  reply_whole(status, "places"), client_config(client)->api);
     if (!is_member)
         (void)printf(
-            "  NO MEMBER in this epoch: its key does not stand in the roster; it follows and signs nothing\n");
+            "  NOT A MEMBER in this epoch: its key is not in the roster, so it follows the log but signs nothing\n");
     (void)printf("  chain %s\n", reply_text(status, "chain", "?"));
     (void)printf("  epoch %lld, view %lld, height %lld, certified %lld at threshold %s\n",
                  reply_whole(status, "epoch"), reply_whole(status, "view"), reply_whole(status, "height"),
@@ -308,7 +308,7 @@ static void ask_all(const struct invocation *invocation, const struct node_confi
         if (is_here)
             ask_member(invocation, directory, cluster, row);
         else
-            config_detail_set(&row->problem, "has no directory beside this one: is it on another host?");
+            config_detail_set(&row->problem, "has no directory next to this one: is it on another host?");
     }
     free(neighbours);
 }
@@ -335,7 +335,8 @@ static int show_cluster(const struct invocation *invocation, const struct node_c
 static int run(const struct invocation *invocation) {
     if (!option_given(invocation, OPTION_CLUSTER)) return show_one(invocation);
     if (options_is_url(invocation->arguments[0]))
-        return command_misuse(invocation, "--cluster takes the directory of a member: it looks at those beside it");
+        return command_misuse(
+            invocation, "--cluster needs a member's directory, not a URL: it looks for the other members next to it");
     struct config_detail detail;
     struct node_config *config = calloc(1, sizeof *config);
     CHECK(config != NULL);
@@ -349,8 +350,8 @@ static int run(const struct invocation *invocation) {
 const struct command command_status = {
     .name = "status",
     .arguments = "MEMBER_DIR",
-    .help = "Show where a member stands: view, height, root, peers, lanes",
-    .more = "With --cluster one row a member; the exit status is 1 when one of them does not answer.",
+    .help = "Show a member's health, progress and connections",
+    .more = "--cluster prints one row per member, and exits with status 1 if any of them does not answer.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,

@@ -49,7 +49,7 @@ static int check_chain(const struct succession *succession) {
     bytes_to_hex(succession->chain.bytes, HASH_BYTES, chain);
     if (strcmp(reply_text(reply.json, "chain", ""), chain) != 0)
         code = command_refuse(succession->invocation, status_name(STATUS_WRONG_CHAIN),
-                              "the member at %s is of another group; give the URL of one of this group",
+                              "the member at %s belongs to another group; use the URL of a member of this group",
                               succession->from);
     reply_free(&reply);
     return code;

@@ -20,15 +20,15 @@ enum {
 
 static const struct option_spec options[] = {
     {"observation", "ID",
-     "what was observed, in the member's own words; told once (a value: \"answer\", or the minute)", 0},
-    {"llr", "NATS", "two hypotheses: log of how much likelier the first makes it", 0},
-    {"loglik", "X,Y,...", "log-likelihoods in nats, one a hypothesis; only differences count", 0},
-    {"probability", "P", "two hypotheses: of the first, from even odds; 0 and 1 excluded", 0},
-    {"value", "NUMBER", "where a number is asked for", 0},
-    {"unit", "UNIT", "of the value: refused if the question has another one", 0},
-    {"content", "FILE", "what backs it up, at most 64 KiB; its hash stays for ever", 0},
+     "a name for what you observed; each counts once (default with --value: \"answer\", or the current minute)", 0},
+    {"llr", "NATS", "for two hypotheses: the log-likelihood ratio; positive favours the first", 0},
+    {"loglik", "X,Y,...", "log-likelihoods in nats, one per hypothesis; only differences count", 0},
+    {"probability", "P", "for two hypotheses: the probability of the first, starting from even odds; not 0 or 1", 0},
+    {"value", "NUMBER", "your answer to a question that asks for a number", 0},
+    {"unit", "UNIT", "the value's unit; refused if the question uses another", 0},
+    {"content", "FILE", "a supporting file, at most 64 KiB; its hash is kept forever", 0},
     {"observed-at", "TIME", "like 2026-01-02T03:04:05Z", 0},
-    {"ack", "local|available|committed|final", "how safe it has to be before the answer (default local)", 0},
+    {"ack", "local|available|committed|final", "the acknowledgement to wait for (default local)", 0},
     {0},
 };
 
@@ -84,11 +84,12 @@ static int post(const struct invocation *invocation, json_t *tell, const char *a
 static int judge(const struct invocation *invocation) {
     int ways = option_given(invocation, OPTION_LLR) + option_given(invocation, OPTION_LOGLIK) +
                option_given(invocation, OPTION_PROBABILITY) + option_given(invocation, OPTION_VALUE);
-    if (ways != 1) return command_misuse(invocation, "give one of --llr, --loglik, --probability and --value");
+    if (ways != 1)
+        return command_misuse(invocation, "give exactly one of --llr, --loglik, --probability and --value");
     if (!option_given(invocation, OPTION_OBSERVATION) && !option_given(invocation, OPTION_VALUE))
-        return command_misuse(invocation, "--observation is missing");
+        return command_misuse(invocation, "missing option: --observation, a name for what you observed");
     if (option_given(invocation, OPTION_UNIT) && !option_given(invocation, OPTION_VALUE))
-        return command_misuse(invocation, "only a --value has a --unit");
+        return command_misuse(invocation, "--unit can only be used with --value");
     return COMMAND_DONE;
 }
 
@@ -115,8 +116,8 @@ static int run(const struct invocation *invocation) {
 const struct command command_tell = {
     .name = "tell",
     .arguments = "MEMBER_DIR QUESTION",
-    .help = "Tell one piece of evidence about a question",
-    .more = "Numbers are read exactly: nothing finer than 1e-9 nat, nothing beyond 50 nats.",
+    .help = "Report one piece of evidence on a question",
+    .more = "Numbers are read exactly, with up to 9 decimal places. One report can carry at most 50 nats.",
     .options = options,
     .arguments_min = 2,
     .arguments_max = 2,

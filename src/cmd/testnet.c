@@ -64,7 +64,7 @@ static enum status name_members(const char *names, struct genesis *genesis, stru
             return STATUS_BAD_VALUE;
         }
         if (bytes == 0 || bytes > MEMBER_NAME_BYTES_MAX) {
-            config_detail_set(ret_detail, "the name of member %u has no characters or more than %u bytes", i,
+            config_detail_set(ret_detail, "the name of member %u is empty or longer than %u bytes", i,
                               MEMBER_NAME_BYTES_MAX);
             return STATUS_BAD_VALUE;
         }
@@ -130,7 +130,8 @@ static enum status create(const struct testnet_plan *plan, struct node_config *c
     TRY(path_of(plan->directory, GENESIS_FILE, path, ret_detail));
     struct stat about;
     if (stat(path, &about) == 0) {
-        config_detail_set(ret_detail, "%s exists: there is a group in %s already", path, plan->directory);
+        config_detail_set(ret_detail, "%s exists: there is already a group in %s; choose another directory", path,
+                          plan->directory);
         return STATUS_CONFLICT;
     }
     for (uint32_t i = 0; i < plan->members; i++) {
@@ -177,7 +178,8 @@ static const struct option_spec options[] = {
     {"base-port", "P", "member i listens on P + i, its API on P + 1000 + i (default 7100)", 0},
     {"names", "A,B,...", "names of the members (default m0,m1,...)", 0},
     {"vacant", "N", "places for members that are added later (default 0)", 0},
-    {"rules", "N", "by which it begins: 1, for members of the first release, or 2 (default)", 0},
+    {"rules", "N", "the version of the rules to start with (default: the newest; 1 for members on the first release)",
+     0},
     {0},
 };
 
@@ -209,9 +211,9 @@ static int run(const struct invocation *invocation) {
 const struct command command_testnet_new = {
     .name = "testnet new",
     .arguments = "DIR",
-    .help = "Make a group on this machine: genesis, keys, tokens, configurations",
-    .more = "For trying things out: all keys are made in one place. In a real group each member makes its own key\n"
-            "(credimus key new) and hands over the public half.",
+    .help = "Create a test group on this machine",
+    .more = "For testing only: all keys are created in one place. In production, each organisation creates its own "
+            "member with `credimus member new`.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,

@@ -19,9 +19,9 @@ enum { OPTION_MEMBERS, OPTION_THRESHOLD, OPTION_BASE_PORT };
 enum { READY_ROUNDS = 150, ROUND_MS = 200 };
 
 static const struct option_spec options[] = {
-    {"members", "N", "when the group is made now: how many (default 4)", 0},
-    {"threshold", "FRACTION", "when it is made now (default 3/4)", 0},
-    {"base-port", "P", "when it is made now (default 7100)", 0},
+    {"members", "N", "for a new group: the number of members (default 4)", 0},
+    {"threshold", "FRACTION", "for a new group: the share of members that must agree (default 3/4)", 0},
+    {"base-port", "P", "for a new group: the first port (default 7100)", 0},
     {0},
 };
 
@@ -46,9 +46,9 @@ static int start_member(struct testnet *net, uint32_t member) {
 
 static void report_end(const struct testnet *net, uint32_t member, int how) {
     if (WIFSIGNALED(how)) {
-        (void)fprintf(stderr, "m%u was ended by signal %d", member, WTERMSIG(how));
+        (void)fprintf(stderr, "m%u was killed by signal %d", member, WTERMSIG(how));
     } else {
-        (void)fprintf(stderr, "m%u ended with status %d", member, WEXITSTATUS(how));
+        (void)fprintf(stderr, "m%u exited with status %d", member, WEXITSTATUS(how));
     }
     (void)fprintf(stderr, "; start it again: credimus start %s/m%u\n", net->directory, member);
 }
@@ -89,14 +89,12 @@ static int give_up(struct testnet *net, const char *why) {
     }
     processes_stop_all(&net->processes);
     return command_refuse(net->invocation, status_name(STATUS_UNAVAILABLE),
-                          "%s; the others were stopped, and the log is "
-                          "in %s/mI/log",
-                          why, net->directory);
+                          "%s; the others were stopped, and the logs are in %s/m*/log", why, net->directory);
 }
 
 static int wait_until_ready(struct testnet *net) {
     for (int round = 0; round < READY_ROUNDS; round++) {
-        if (reap(net, true)) return give_up(net, "a member ended before it was ready");
+        if (reap(net, true)) return give_up(net, "a member exited before it was ready");
         if (all_ready(net)) return COMMAND_DONE;
         int taken = processes_next_signal(&net->processes, ROUND_MS);
         if (taken != 0 && taken != SIGCHLD) return give_up(net, "interrupted");
@@ -123,7 +121,7 @@ static int serve(struct testnet *net) {
         (void)printf("stopped\n");
         return COMMAND_DONE;
     }
-    return command_refuse(net->invocation, status_name(STATUS_UNAVAILABLE), "every member has ended");
+    return command_refuse(net->invocation, status_name(STATUS_UNAVAILABLE), "every member has exited");
 }
 
 /* The members' addresses, from their own configurations. */
@@ -183,7 +181,7 @@ static int find_or_make(struct testnet *net) {
     if (!differs) return COMMAND_DONE;
     return command_refuse(
         invocation, status_name(STATUS_CONFLICT),
-        "%s is a group of %u members at %u/%u already; leave the options out, or take another directory",
+        "%s already holds a group of %u members at %u/%u; leave out the options, or choose another directory",
         net->directory, genesis_heads(&net->genesis), net->genesis.threshold.numerator,
         net->genesis.threshold.denominator);
 }
@@ -202,8 +200,9 @@ static int run(const struct invocation *invocation) {
 const struct command command_testnet_up = {
     .name = "testnet up",
     .arguments = "DIR",
-    .help = "Run a whole group on this machine, made anew when there is none in DIR",
-    .more = "Each member is a process of its own, DIR/mI/pid, and writes to DIR/mI/log. Ctrl-C stops them all.",
+    .help = "Run a test group on this machine, creating it if needed",
+    .more =
+        "Each member is a separate process, with its pid and log in DIR/m0, DIR/m1 and so on. Ctrl-C stops them all.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,

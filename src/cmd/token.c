@@ -39,10 +39,9 @@ static int run(const struct invocation *invocation) {
 const struct command command_token_new = {
     .name = "token new",
     .arguments = "FILE",
-    .help = "Make a token for clients, in place of the one in the file, and print it",
-    .more =
-        "FILE is `token`, `token-write` or `token-read` in a member's directory; the last is for whoever may only\n"
-        "read. A running member takes it with SIGHUP (systemctl reload).",
+    .help = "Create or replace an API token and print it",
+    .more = "FILE is `token`, `token-write` or `token-read` (read-only access) in a member's directory. A running "
+            "member picks it up on SIGHUP (systemctl reload).",
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,

@@ -11,20 +11,19 @@ static const struct {
     const char *sentence;
 } table[] = {
     {"no_address",
-     "nobody told this member where it is%s; it links by itself once the other one runs and can reach this one"},
-    {"no_host", "the name in %s has no address: is it spelled right, and is DNS up?"},
-    {"closed", "its host answers, but nobody listens at %s: is the member running, and on that port?"},
-    {"silent", "no answer from %s: a firewall is in between, the address is wrong, or the host is down"},
-    {"stranger", "something that is no member listens at %s: is the port right?"},
-    {"other_key", "who listens at %s has another key than this group knows: another member, or one with a new key"},
-    {"refused",
-     "who listens at %s doesn't take this member's key: its group was founded without it, or knows a newer key"},
-    {"other_group", "who listens at %s has another genesis: compare the fingerprints (credimus group show DIR)"},
+     "its address is unknown%s; it will connect by itself once it is running and can reach this member"},
+    {"no_host", "the host name in %s does not resolve: check the spelling and DNS"},
+    {"closed", "its host answers, but nothing is listening at %s: is the member running, and on that port?"},
+    {"silent", "no answer from %s: a firewall is blocking it, the address is wrong, or the host is down"},
+    {"stranger", "something other than a member is listening at %s: is the port right?"},
+    {"other_key", "the member at %s has an unexpected key: it is a different member, or its key has changed"},
+    {"refused", "the member at %s rejects this member's key: its group was founded without it, or has replaced it"},
+    {"other_group", "the member at %s has a different genesis: compare the fingerprints (credimus group show DIR)"},
 };
 
 void trouble_put(const char *word, const char *address, char ret_text[TROUBLE_TEXT_BYTES]) {
     const char *where = address[0] != '\0' || strcmp(word, "no_address") == 0 ? address : "its address";
-    (void)snprintf(ret_text, TROUBLE_TEXT_BYTES, "no link (%s)", word);
+    (void)snprintf(ret_text, TROUBLE_TEXT_BYTES, "not connected (%s)", word);
     for (size_t i = 0; i < sizeof table / sizeof table[0]; i++)
         if (strcmp(table[i].word, word) == 0)
             (void)snprintf(ret_text, TROUBLE_TEXT_BYTES, table[i].sentence, i == 0 ? "" : where);

@@ -38,14 +38,14 @@ enum { VERIFY_UNEXPECTED = 3 };
 #define Q12_ONE 4096.0
 
 static const struct option_spec options[] = {
-    {"genesis", "FILE", "genesis.json of the group, from somebody you trust", 0},
-    {"expect", "HYPOTHESIS", "it must be decided for this one, or for this number", 0},
-    {"threshold", "FRACTION", "so many must have signed, even if fewer would do, like 9/10", 0},
-    {"min-margin", "M", "at least so many liars must have been needed to change it", 0},
-    {"min-probability", "P", "it must be at least as probable as this decimal, like 0.9", 0},
-    {"title", "TEXT", "the question must have just this title: one answer is no answer to another question", 0},
+    {"genesis", "FILE", "the group's genesis.json, from a source you trust", 0},
+    {"expect", "HYPOTHESIS", "require a decision for this hypothesis or number", 0},
+    {"threshold", "FRACTION", "require signatures from at least this share of the members, like 9/10", 0},
+    {"min-margin", "M", "require that at least this many members would have had to lie to change it", 0},
+    {"min-probability", "P", "require at least this probability, like 0.9", 0},
+    {"title", "TEXT", "require exactly this title, so that a certificate for another question can't pass", 0},
     PINNED_OPTION,
-    {"max-age", "SECONDS", "it must say how things stood at most so long ago: a question that stays open may turn",
+    {"max-age", "TIME", "require a certificate no older than this, like 90s, 2h or 7d; a standing verdict can change",
      0},
     {0},
 };
@@ -152,7 +152,7 @@ static int print_calibration_report(const struct case_file *file) {
     bytes_to_hex(calibration->results.bytes, HASH_BYTES, results);
     (void)printf("OK  the calibration of the family %s\n", text_of(calibration->family, text, sizeof text));
     (void)printf("  %u of %u questions decided%s, %u canaries%s%s\n", calibration->decided, calibration->questions,
-                 calibration->version > 1 ? " (right about 95 times of 100)" : "", calibration->canaries,
+                 calibration->version > 1 ? " (right about 95 times in 100)" : "", calibration->canaries,
                  calibration->leak ? ", LEAK" : "", calibration->alarm ? ", ALARM" : "");
     (void)printf("  skill:");
     for (uint32_t m = 0; m < calibration->members; m++) {
@@ -196,8 +196,8 @@ static void print_standing(const struct record_belief *belief) {
     if (belief->about.lifetime_us == 0 || belief->is_closed) return;
     config_time_put(belief->verdict_time_us, time);
     if (belief->verdict_height > 0)
-        (void)printf("  the question stays open: so it has stood since %s, height %llu, and may turn\n", time,
-                     (unsigned long long)belief->verdict_height);
+        (void)printf("  the question stays open: this verdict has stood since %s, height %llu, and may change\n",
+                     time, (unsigned long long)belief->verdict_height);
     else
         (void)printf("  the question stays open, and has had no verdict yet\n");
 }
@@ -218,16 +218,59 @@ static int print_report(const struct case_file *file) {
     return COMMAND_DONE;
 }
 
-/* A certificate that does not hold, or one that holds and says something else. */
-static int refuse(const struct invocation *invocation, const struct pinned *pinned, enum verify_step step,
-                  enum status status) {
-    const char *file = invocation->arguments[0];
-    if (!verify_step_is_policy(step)) {
-        return command_refuse(invocation, status_name(status), "REFUSED %s: it does not hold that %s: %s%s", file,
-                              verify_step_text(step), status_text(status), pinned_hint(pinned, status));
-    }
-    (void)command_refuse(invocation, status_name(status), "NOT AS ASKED %s: the certificate holds, but not that %s",
-                         file, verify_step_text(step));
+/* Up to the signatures a step can fail in many ways, so the status is worth adding. */
+static int verify_refuse_invalid(const struct invocation *invocation, struct case_file *file,
+                                 struct slice certificate, enum verify_step step, enum status status) {
+    const char *path = invocation->arguments[0], *error = status_name(status);
+    if (verify_is_foreign(certificate, &file->genesis, file->scratch, sizeof file->scratch))
+        return command_refuse(invocation, error,
+                              "REFUSED %s: this certificate belongs to another group; check --genesis", path);
+    if (step > VERIFY_NOTE) return command_refuse(invocation, error, "REFUSED %s: %s", path, verify_step_fault(step));
+    return command_refuse(invocation, error, "REFUSED %s: %s (%s)%s", path, verify_step_fault(step),
+                          status_text(status), pinned_hint(&file->pinned, status));
+}
+
+/* What a valid certificate says, next to what was asked of it. */
+static void verify_put_shortfall(const struct invocation *invocation, const struct verify_result *result,
+                                 enum verify_step step, char *ret_text, size_t bytes) {
+    const struct record_belief *belief = &result->belief;
+    char outcome[HYPOTHESIS_BYTES_MAX + 1];
+    uint8_t value[ABOUT_VALUE_BYTES_MAX];
+    if (step == VERIFY_MORE_HEADS)
+        (void)snprintf(ret_text, bytes, "%u of %u members signed and you asked for %s", result->signers,
+                       roster_heads(&result->roster), option_text(invocation, OPTION_THRESHOLD, ""));
+    else if (step != VERIFY_MORE_WEIGHT && result->is_calibration)
+        (void)snprintf(ret_text, bytes, "it is about a family, not a question");
+    else if (step == VERIFY_OUTCOME && belief->status != QUESTION_DECIDED)
+        (void)snprintf(ret_text, bytes, "the question is %s and you expected \"%s\"", standing_of(belief),
+                       option_text(invocation, OPTION_EXPECT, ""));
+    else if (step == VERIFY_OUTCOME)
+        (void)snprintf(ret_text, bytes, "the verdict is \"%s\" and you expected \"%s\"",
+                       text_of(record_outcome(belief, value), outcome, sizeof outcome),
+                       option_text(invocation, OPTION_EXPECT, ""));
+    else if (step == VERIFY_MARGIN)
+        (void)snprintf(ret_text, bytes, "its margin is %u and you asked for %s", belief->flip_margin,
+                       option_text(invocation, OPTION_MIN_MARGIN, ""));
+    else if (step == VERIFY_PROBABILITY && !belief->about.is_number)
+        (void)snprintf(ret_text, bytes, "its probability is %.6f and you asked for %s",
+                       fmin(floor(shown_probability(belief) * 1e6) / 1e6, SHOWN_MAX),
+                       option_text(invocation, OPTION_MIN_PROBABILITY, ""));
+    else
+        (void)snprintf(ret_text, bytes, "%s", verify_step_fault(step));
+}
+
+/* A failed check leaves no result, so a valid certificate is read again without the requirements. */
+static int verify_refuse(const struct invocation *invocation, struct case_file *file, struct slice certificate,
+                         enum verify_step step, enum status status) {
+    const struct verify_policy lenient = {.pinned = file->policy.pinned};
+    char shortfall[2 * HYPOTHESIS_BYTES_MAX + 128];
+    enum verify_step last;
+    if (!verify_step_is_policy(step)) return verify_refuse_invalid(invocation, file, certificate, step, status);
+    CHECK(verify_certificate(certificate, &file->genesis, &lenient, file->scratch, sizeof file->scratch,
+                             &file->result, &last) == STATUS_OK);
+    verify_put_shortfall(invocation, &file->result, step, shortfall, sizeof shortfall);
+    (void)command_refuse(invocation, status_name(status), "NOT AS ASKED %s: valid, but %s", invocation->arguments[0],
+                         shortfall);
     return VERIFY_UNEXPECTED;
 }
 
@@ -238,22 +281,24 @@ static int check_title(const struct invocation *invocation, const struct case_fi
     if (wanted == NULL) return COMMAND_DONE;
     if (!file->result.is_calibration) (void)text_of(file->result.belief.title, title, sizeof title);
     if (!file->result.is_calibration && strcmp(title, wanted) == 0) return COMMAND_DONE;
-    (void)command_refuse(invocation, status_name(STATUS_WRONG_OUTCOME),
-                         "NOT AS ASKED %s: the certificate holds, but it is about: %s", invocation->arguments[0],
+    (void)command_refuse(invocation, status_name(STATUS_WRONG_OUTCOME), "NOT AS ASKED %s: valid, but it is about: %s",
+                         invocation->arguments[0],
                          file->result.is_calibration ? "the calibration of a family" : title);
     return VERIFY_UNEXPECTED;
 }
 
 /* By this machine's clock; a certificate from its future is as fresh as can be. */
 static int check_age(const struct invocation *invocation, const struct case_file *file) {
-    uint64_t most_s, now_us = (uint64_t)time(NULL) * 1000000;
+    uint64_t most_us, now_us = (uint64_t)time(NULL) * 1000000;
     char text[CONFIG_TIME_BYTES];
-    int code = option_number(invocation, OPTION_MAX_AGE, 0, UINT32_MAX, UINT32_MAX, &most_s);
-    if (code != COMMAND_DONE || !option_given(invocation, OPTION_MAX_AGE)) return code;
-    if (file->result.state.time_us + most_s * 1000000 >= now_us) return COMMAND_DONE;
+    const char *age = option_text(invocation, OPTION_MAX_AGE, NULL);
+    if (age == NULL) return COMMAND_DONE;
+    if (options_duration(age, &most_us) != STATUS_OK)
+        return command_misuse(invocation, OPTIONS_DURATION_REFUSAL, "max-age", age);
+    if (most_us >= now_us || file->result.state.time_us >= now_us - most_us) return COMMAND_DONE;
     config_time_put(file->result.state.time_us, text);
     (void)command_refuse(invocation, status_name(STATUS_STALE),
-                         "NOT AS ASKED %s: the certificate holds, but says how things stood at %s",
+                         "NOT AS ASKED %s: valid, but older than --max-age allows: it dates from %s",
                          invocation->arguments[0], text);
     return VERIFY_UNEXPECTED;
 }
@@ -274,7 +319,7 @@ static int judge(const struct invocation *invocation, struct case_file *file) {
     if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
     status = verify_certificate(slice_of(file->file, bytes), &file->genesis, &file->policy, file->scratch,
                                 sizeof file->scratch, &file->result, &step);
-    if (status != STATUS_OK) return refuse(invocation, &file->pinned, step, status);
+    if (status != STATUS_OK) return verify_refuse(invocation, file, slice_of(file->file, bytes), step, status);
     code = check_title(invocation, file);
     if (code == COMMAND_DONE) code = check_age(invocation, file);
     if (code != COMMAND_DONE) return code;
@@ -289,7 +334,7 @@ static int take_probability(const struct invocation *invocation, int64_t *ret_pr
     const char *text = option_text(invocation, OPTION_MIN_PROBABILITY, "0");
     enum status status = decimal_parse(slice_of_text(text), PROBABILITY_SCALE, ret_probability);
     if (status == STATUS_OK && *ret_probability >= 0 && *ret_probability <= PROBABILITY_ONE) return COMMAND_DONE;
-    return command_misuse(invocation, "--min-probability %s: it must be a decimal of 0 to 1 with at most %d places",
+    return command_misuse(invocation, "--min-probability %s: expected a decimal from 0 to 1 with at most %d places",
                           text, PROBABILITY_SCALE);
 }
 
@@ -306,7 +351,8 @@ static int take_policy(const struct invocation *invocation, struct verify_policy
 }
 
 static int run(const struct invocation *invocation) {
-    if (!option_given(invocation, OPTION_GENESIS)) return command_misuse(invocation, "--genesis FILE is missing");
+    if (!option_given(invocation, OPTION_GENESIS))
+        return command_misuse(invocation, "missing option: --genesis FILE, the group's genesis.json");
     struct case_file *file = calloc(1, sizeof *file);
     CHECK(file != NULL);
     int code = take_policy(invocation, &file->policy);
@@ -318,12 +364,11 @@ static int run(const struct invocation *invocation) {
 const struct command command_verify = {
     .name = "verify",
     .arguments = "FILE.cert --genesis FILE",
-    .help = "Check a certificate offline, from the genesis alone",
-    .more = "Exit status 0: enough members of this genesis signed a log that has this in it, and it says what was "
-            "asked for.\n"
-            "1: the certificate does not hold, or can't be read.\n"
-            "2: nothing was judged, for the command line or the genesis makes no sense.\n"
-            "3: it holds, but does not say what was asked for.",
+    .help = "Check a certificate offline, using only the genesis",
+    .more = "Exit status 0: enough of the group's members signed it, and it meets your requirements.\n"
+            "1: the certificate is invalid or unreadable.\n"
+            "2: nothing was checked, because of a usage error or an unusable genesis.\n"
+            "3: it is valid, but does not meet your requirements.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,

@@ -36,7 +36,7 @@ enum status node_arrives(void *context, struct slice certificate, const struct r
                                 .certificate = malloc(certificate.bytes),
                                 .certificate_bytes = certificate.bytes};
     if (arrival->memory == NULL || arrival->certificate == NULL) {
-        node_log(LOG_WARNING, "there is no memory for a snapshot of %" PRIu64 " bytes", record->bytes);
+        node_log(LOG_WARNING, "not enough memory for a snapshot of %" PRIu64 " bytes", record->bytes);
         node_arrival_free(node);
         return STATUS_NO_SPACE;
     }
@@ -143,7 +143,7 @@ static enum status make_ledger(struct node *node, const char *path, const struct
         ledger_open(path, &node->config->chain, node->config->member, &ledger, detail, sizeof detail);
     if (status == STATUS_OK) status = fill(node, ledger, machine);
     if (status != STATUS_OK)
-        node_log(LOG_ERROR, "the ledger for it can't be made: %s", detail[0] != '\0' ? detail : status_text(status));
+        node_log(LOG_ERROR, "can't create a ledger for it: %s", detail[0] != '\0' ? detail : status_text(status));
     ledger_close(ledger);
     return status;
 }
@@ -156,7 +156,7 @@ static enum status make_from_state(struct node *node, const char *path) {
     struct machine *machine = machine_init(memory, bytes, &node->config->genesis);
     enum status status = machine_load_proven(machine, &arrival->record, slice_of(arrival->memory, arrival->bytes));
     if (status != STATUS_OK)
-        node_log(LOG_ERROR, "it is certified, and yet no state that this release can load: %s", status_text(status));
+        node_log(LOG_ERROR, "it is certified, but this release can't load it: %s", status_text(status));
     if (status == STATUS_OK) status = make_ledger(node, path, machine);
     region_give(memory, bytes);
     return status;
@@ -174,7 +174,7 @@ static enum status keep_old(const struct node *node, uint64_t height) {
         (void)unlink(name);
         if (link(old, name) != 0 && (errno != ENOENT || i == 1)) return STATUS_IO;
     }
-    node_log(LOG_INFO, "the ledger up to height %" PRIu64 " stays as %s", height, name);
+    node_log(LOG_INFO, "the ledger up to height %" PRIu64 " is kept as %s", height, name);
     return STATUS_OK;
 }
 
@@ -195,7 +195,7 @@ enum status node_begin_again(struct node *node) {
     enum status status = make_from_state(node, path);
     if (status == STATUS_OK) status = put_in_place(node, path);
     if (status != STATUS_OK) {
-        node_log(LOG_ERROR, "can't begin with the snapshot of height %" PRIu64 ": %s; going on without",
+        node_log(LOG_ERROR, "can't start from the snapshot of height %" PRIu64 ": %s; continuing without it",
                  node->arrival.record.height, status_text(status));
         node_remove_ledger(path);
     }

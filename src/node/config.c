@@ -202,8 +202,8 @@ static enum status readers_take(const struct source *source, const json_t *value
         return STATUS_OK;
     }
     config_detail_set(ret_detail,
-                      "%s, line %u: \"reads_without_token\" must be \"people\" of this machine, every process of the "
-                      "\"machine\", or \"nobody\"",
+                      "%s, line %u: \"reads_without_token\" must be \"people\" (local users), \"machine\" (any local "
+                      "process) or \"nobody\"",
                       source->path, source->line);
     return STATUS_BAD_VALUE;
 }
@@ -268,8 +268,8 @@ static enum status refuse_unknown(const struct source *source, json_t *json, str
         bool is_known = false;
         for (unsigned key = 0; key < CONFIG_KEYS; key++) is_known |= strcmp(config_keys[key].name, name) == 0;
         if (is_known) continue;
-        config_detail_set(ret_detail, "%s, line %u: unknown key \"%.64s\"; take it out, the known ones are %s",
-                          source->path, line_of_key(source->text, name), name, known);
+        config_detail_set(ret_detail, "%s, line %u: unknown key \"%.64s\"; the valid keys are %s", source->path,
+                          line_of_key(source->text, name), name, known);
         return STATUS_BAD_FORMAT;
     }
     return STATUS_OK;
@@ -332,11 +332,10 @@ enum status node_config_check_key(const struct node_config *config, const char *
     const struct genesis *genesis = &config->genesis;
     for (uint32_t i = 0; i < genesis_heads(genesis); i++) {
         if (i == config->member || memcmp(key, genesis->keys[i], KEY_BYTES) != 0) continue;
-        config_detail_set(
-            ret_detail,
-            "%s is not the key of member %u but that of member %u (%s) in the genesis: put the right key "
-            "there, or correct \"member\" in %s",
-            path, config->member, i, genesis->member_names[i], CONFIG_FILE);
+        config_detail_set(ret_detail,
+                          "%s should hold the key of member %u, but holds that of member %u (%s): put the right key "
+                          "there, or correct \"member\" in %s",
+                          path, config->member, i, genesis->member_names[i], CONFIG_FILE);
         return STATUS_BAD_KEY;
     }
     return STATUS_OK;
@@ -372,8 +371,9 @@ static enum status handovers_follow(struct node_config *config, const char *path
     enum status status = handover_file_follow(text, &config->chain, scratch, &config->learned, &lines);
     free(scratch);
     if (status != STATUS_OK)
-        config_detail_set(ret_detail, "%s, line %" PRIu64 ": %s; make it again: credimus member learn %s --url URL",
-                          path, lines + 1, status_text(status), config->directory);
+        config_detail_set(ret_detail,
+                          "%s, line %" PRIu64 ": %s; recreate it with: credimus member learn %s --url URL", path,
+                          lines + 1, status_text(status), config->directory);
     return status;
 }
 
@@ -406,15 +406,14 @@ static void explain_no_genesis(const struct node_config *config, struct config_d
     const char *directory = config->directory;
     if (config_path(directory, KEY_FILE, key, sizeof key) != STATUS_OK) return;
     if (access(directory, F_OK) != 0)
-        config_detail_set(ret_detail, "there is no directory %s", directory);
+        config_detail_set(ret_detail, "there is no directory %s; give the path of a member's directory", directory);
     else if (access(key, F_OK) == 0)
         config_detail_set(ret_detail,
                           "the member in %s has no " GENESIS_FILE
-                          " yet: it joins a group with credimus member join %s "
-                          "FILE",
+                          " yet: join a group with credimus member join %s FILE",
                           directory, directory);
     else
-        config_detail_set(ret_detail, "%s is not the directory of a member: it has no " GENESIS_FILE, directory);
+        config_detail_set(ret_detail, "%s is not a member's directory: it has no " GENESIS_FILE, directory);
 }
 
 enum load_parts { LOAD_PUBLIC, LOAD_TOKEN, LOAD_KEY };

@@ -35,7 +35,8 @@ enum status directory_hold(const char *directory, int *ret_hold, struct config_d
     int error = errno;
     (void)close(hold);
     if (error == EWOULDBLOCK) {
-        config_detail_set(ret_detail, "%s is in use: another process runs this member or works on its ledger",
+        config_detail_set(ret_detail,
+                          "%s is in use: this member is already running, or another command is using its ledger",
                           directory);
         return STATUS_LOCKED;
     }

@@ -62,7 +62,8 @@ static enum status read_state(struct node *node, const char *path, struct slice 
 /* The genesis of the old group beside it: the member would go on in that one, alone and without its memory. */
 static enum status expect_no_state(const char *path) {
     if (access(path, F_OK) != 0) return STATUS_OK;
-    node_log(LOG_ERROR, "%s is there, but %s names no group before its own. Both come from credimus refound", path,
+    node_log(LOG_ERROR,
+             "%s exists, but %s names no predecessor group. Copy both from the same run of credimus refound", path,
              GENESIS_FILE);
     return STATUS_CONFLICT;
 }
@@ -79,13 +80,12 @@ enum status node_found(struct node *node) {
         free((void *)(uintptr_t)state.data);
     }
     if (status == STATUS_OK) {
-        node_log(LOG_INFO, "began where the chain before ended, at height %" PRIu64,
+        node_log(LOG_INFO, "continuing from the previous group, at height %" PRIu64,
                  node->config->genesis.after.height);
         return status;
     }
-    node_log(
-        LOG_ERROR,
-        "%s is not the state that %s names: %s. Both come from credimus refound, and every other member has them",
-        path, GENESIS_FILE, status_text(status));
+    node_log(LOG_ERROR,
+             "%s does not match %s: %s. Copy both from the output of credimus refound, or from another member", path,
+             GENESIS_FILE, status_text(status));
     return status;
 }

@@ -170,11 +170,11 @@ static enum status vacant_from_json(const char *path, json_int_t vacant, struct 
 static enum status rules_from_json(const char *path, json_int_t rules, struct genesis *genesis,
                                    struct config_detail *ret_detail) {
     if (rules < RULES_FIRST || rules > UINT32_MAX)
-        return refuse(path, "\"rules\" must be a number from 1 on", STATUS_BAD_VALUE, ret_detail);
+        return refuse(path, "\"rules\" must be 1 or higher", STATUS_BAD_VALUE, ret_detail);
     genesis->rules = (uint32_t)rules;
     if (rules_known(genesis->rules)) return STATUS_OK;
     config_detail_set(ret_detail,
-                      "%s: the group begins with rules %lld, and this release knows rules 1 to %u: upgrade it", path,
+                      "%s: the group uses rules %lld, but this release only supports rules 1 to %u: upgrade it", path,
                       (long long)rules, RULES_NEWEST);
     return STATUS_NEWER_RULES;
 }
@@ -249,10 +249,10 @@ static enum status genesis_judge(const char *path, const struct genesis *genesis
     if (status == STATUS_DUPLICATE) {
         return refuse(path, "two members have the same name or the same key", status, ret_detail);
     }
-    if (status == STATUS_BAD_KEY) return refuse(path, "a member's key is no usable Ed25519 key", status, ret_detail);
+    if (status == STATUS_BAD_KEY)
+        return refuse(path, "a member's key is not a usable Ed25519 key", status, ret_detail);
     if (status == STATUS_BAD_FORMAT) {
-        return refuse(path, "a name is empty or has characters that a name may not have (spaces, '+', control)",
-                      status, ret_detail);
+        return refuse(path, "a name is empty or contains spaces, '+' or control characters", status, ret_detail);
     }
     return status == STATUS_OK ? status : refuse(path, status_text(status), status, ret_detail);
 }

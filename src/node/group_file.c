@@ -51,7 +51,7 @@ static enum status take_address(const char *path, const json_t *address, uint32_
     if (status == STATUS_OK)
         memcpy(group->addresses[place], text, strlen(text) + 1);
     else
-        config_detail_set(ret_detail, "%s: address %u, \"%.64s\", is not one like alpha.example:7100", path, place,
+        config_detail_set(ret_detail, "%s: address %u, \"%.64s\", should look like alpha.example:7100", path, place,
                           text);
     return status;
 }
@@ -59,7 +59,7 @@ static enum status take_address(const char *path, const json_t *address, uint32_
 static enum status take_addresses(const char *path, const json_t *addresses, struct group_file *group,
                                   struct config_detail *ret_detail) {
     if (!json_is_array(addresses) || json_array_size(addresses) > group->genesis.members) {
-        config_detail_set(ret_detail, "%s: \"addresses\" must be an array of at most %u, one a place", path,
+        config_detail_set(ret_detail, "%s: \"addresses\" must be an array of at most %u entries, one per place", path,
                           group->genesis.members);
         return STATUS_BAD_VALUE;
     }
@@ -76,7 +76,7 @@ static enum status take_handovers(const char *path, const char *text, struct gro
     enum status status = handover_file_follow(slice_of_text(text), &group->chain, scratch, &group->roster, &lines);
     free(scratch);
     if (status != STATUS_OK) {
-        config_detail_set(ret_detail, "%s does not prove who the members are by now: %s; ask another member for it",
+        config_detail_set(ret_detail, "%s does not prove who the current members are: %s; ask another member for it",
                           path, status_text(status));
         return status;
     }

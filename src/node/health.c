@@ -19,12 +19,11 @@ void node_tell_health(struct node *node) {
     node->health = now;
     if (now.damaged > 0 && before.damaged == 0)
         node_log(LOG_WARNING,
-                 "the disk has damaged the ledger: %" PRIu32 " rows don't match their hashes (%s %" PRIu64
-                 "), the other members are asked for them",
+                 "the ledger is damaged on disk: %" PRIu32 " rows don't match their hashes (%s %" PRIu64
+                 "); fetching them from the other members",
                  now.damaged, name_of(now.last.kind), now.last.number);
     if (now.damaged == 0)
         node_log(LOG_WARNING,
-                 "the disk has damaged the ledger: %" PRIu64
-                 " rows were mended since the start, the last one is %s %" PRIu64,
+                 "the ledger was damaged on disk: %" PRIu64 " rows repaired since startup, most recently %s %" PRIu64,
                  now.mended, name_of(now.last.kind), now.last.number);
 }

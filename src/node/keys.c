@@ -59,7 +59,7 @@ enum status file_create(const char *path, unsigned mode, struct slice bytes, str
     if (file < 0) {
         bool exists = errno == EEXIST;
         config_detail_set(ret_detail,
-                          exists ? "%s exists already and is not overwritten" : "%s cannot be created: %s", path,
+                          exists ? "%s already exists and was not overwritten" : "%s cannot be created: %s", path,
                           strerror(errno));
         return exists ? STATUS_CONFLICT : STATUS_IO;
     }
@@ -97,10 +97,10 @@ static enum status file_judge(int file, const char *path, bool secret, struct co
         return STATUS_IO;
     }
     if (secret && (about.st_mode & 077) != 0) {
-        config_detail_set(
-            ret_detail,
-            "%s can be used by others (mode %04o); if nobody has read it, chmod 600 %s, else make a new one", path,
-            (unsigned)(about.st_mode & 07777), path);
+        config_detail_set(ret_detail,
+                          "%s is accessible to other users (mode %04o); run chmod 600 %s, or replace it if someone "
+                          "may have read it",
+                          path, (unsigned)(about.st_mode & 07777), path);
         return STATUS_NOT_ALLOWED;
     }
     return STATUS_OK;
@@ -194,8 +194,8 @@ enum status key_load(const char *path, uint8_t ret_secret[SECRET_BYTES], uint8_t
         if (status == STATUS_OK) {
             ed25519_from_seed(seed, ret_secret, ret_key);
         } else {
-            config_detail_set(ret_detail, "%s is not a key file: one line, \"" KEY_PREFIX "\" and 64 hex digits",
-                              path);
+            config_detail_set(ret_detail,
+                              "%s is not a key file: expected one line, \"" KEY_PREFIX "\" and 64 hex digits", path);
         }
     }
     crypto_wipe(seed, sizeof seed);
@@ -276,13 +276,12 @@ enum status key_rotate(const char *directory, const uint8_t key[KEY_BYTES], stru
     TRY(rotation_of(directory, &rotation));
     if (holds_key(rotation.key, key)) return STATUS_OK;
     if (!holds_key(rotation.next, key)) {
-        config_detail_set(ret_detail, "%s is not the key that is wanted", rotation.next);
+        config_detail_set(ret_detail, "%s is not the expected key", rotation.next);
         return STATUS_NOT_FOUND;
     }
     enum status status = rotate(&rotation);
     if (status != STATUS_OK)
-        config_detail_set(ret_detail, "%s can't take the place of %s: %s", rotation.next, rotation.key,
-                          strerror(errno));
+        config_detail_set(ret_detail, "%s can't replace %s: %s", rotation.next, rotation.key, strerror(errno));
     return status;
 }
 
@@ -310,7 +309,7 @@ enum status token_load(const char *path, char ret_token[CONFIG_TOKEN_CHARACTERS 
         if (status == STATUS_OK) {
             bytes_to_hex(token, sizeof token, ret_token);
         } else {
-            config_detail_set(ret_detail, "%s is not a token: one line of 64 hex digits", path);
+            config_detail_set(ret_detail, "%s is not a token: expected one line of 64 hex digits", path);
         }
     }
     crypto_wipe(token, sizeof token);

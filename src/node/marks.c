@@ -40,7 +40,7 @@ static bool is_about_another_key(struct node *node, const char *name) {
 
 static bool key_mark_exists(struct node *node, const char *name) {
     if (!is_about_another_key(node, name)) return mark_exists(node, name);
-    node_log(LOG_INFO, "the mark %s is about a key that is no longer this member's: it is removed", name);
+    node_log(LOG_INFO, "removing the marker %s: it refers to a key that this member no longer uses", name);
     remove_mark(node, name);
     return false;
 }
@@ -95,8 +95,8 @@ static bool is_behind(const struct node *node, const struct witness_record *kept
         hash_equal(&kept->chain, &node->config->chain) && memcmp(kept->key, node_own_key(node), KEY_BYTES) == 0;
     if (!is_ours || ledger_reach_covers(&reach, &kept->reach)) return false;
     node_log(LOG_WARNING,
-             "a part of the ledger is lost, or it is an older copy: it knows of height %" PRIu64 ", view %" PRIu64
-             " and own batch %" PRIu64 ", and this member was at height %" PRIu64 ", view %" PRIu64
+             "part of the ledger is lost, or it is an older copy: it ends at height %" PRIu64 ", view %" PRIu64
+             " and own batch %" PRIu64 ", but this member had reached height %" PRIu64 ", view %" PRIu64
              " and batch %" PRIu64,
              reach.height, reach.view, reach.seq, kept->reach.height, kept->reach.view, kept->reach.seq);
     return true;
@@ -106,12 +106,12 @@ static bool is_behind(const struct node *node, const struct witness_record *kept
 static bool is_in_doubt(const struct node *node, enum status read, const struct witness_record *kept) {
     const char *doubt = ledger_doubt(node->ledger);
     if (doubt[0] != '\0') {
-        node_log(LOG_WARNING, "a part of the ledger may be lost: %s", doubt);
+        node_log(LOG_WARNING, "part of the ledger may be lost: %s", doubt);
         return true;
     }
     if (read == STATUS_OK) return is_behind(node, kept);
     if (read == STATUS_NOT_FOUND) return false;
-    node_log(LOG_WARNING, "a part of the ledger may be lost: the file %s, which would tell, can't be read",
+    node_log(LOG_WARNING, "part of the ledger may be lost: can't check, because the file %s is unreadable",
              WITNESS_FILE);
     return true;
 }
@@ -121,7 +121,7 @@ static void begin_witness(struct node *node, uint64_t count) {
     memcpy(record.key, node_own_key(node), KEY_BYTES);
     enum status status = witness_open(node->config->directory, &record, &node->witness);
     if (status != STATUS_OK)
-        node_log(LOG_WARNING, "the file %s can't be made anew (%s): a loss in the ledger may go unnoticed",
+        node_log(LOG_WARNING, "can't recreate the file %s (%s): data loss in the ledger may go unnoticed",
                  WITNESS_FILE, status_text(status));
 }
 
@@ -163,7 +163,7 @@ void node_look_for_reminded(struct node *node) {
     if (status.forgetful) return;
     node->forgetful = false;
     remove_mark(node, FORGETFUL_FILE);
-    node_log(LOG_INFO, "the others told what was signed; this member votes again");
+    node_log(LOG_INFO, "the others have confirmed what this member signed; it is voting again");
 }
 
 bool node_mark_amnesia(struct node *node) {
@@ -171,9 +171,10 @@ bool node_mark_amnesia(struct node *node) {
     replica_status(node->replica, &status);
     if (!status.lane_closed) return true;
     if (key_mark_exists(node, LANE_CLOSED_FILE) && (node->forgetful || !status.forgetful)) return true;
-    node_log(LOG_WARNING, status.is_copied
-                              ? "another process signs with this member's key: it may run in one place only"
-                              : "somebody has something newer of this member than its own ledger");
+    node_log(LOG_WARNING,
+             status.is_copied
+                 ? "another process is signing with this member's key: stop one of them, or replace the key"
+                 : "another member holds something signed by this one that is newer than its ledger");
     node->forgetful = status.forgetful;
     if (leave_amnesia_marks(node) == STATUS_OK) return true;
     node->forgetful = false;
@@ -188,5 +189,5 @@ void node_lane_follow(struct node *node) {
     node->lane_moved = !node_mark_amnesia(node);
     if (status.lane_closed) return;
     if (is_marked) remove_mark(node, LANE_CLOSED_FILE);
-    if (is_marked || has_moved) node_log(LOG_INFO, "the lane of this member has begun again: it takes evidence");
+    if (is_marked || has_moved) node_log(LOG_INFO, "this member's lane has reopened: accepting evidence again");
 }

@@ -48,11 +48,11 @@ void node_take_key(struct node *node) {
     node->old_key = (struct old_key){0};
     config->has_next_secret = false;
     if (status == STATUS_OK)
-        node_log(LOG_INFO, "this member signs with its next key now: %s became %s, %s is kept", KEY_NEXT_FILE,
-                 KEY_FILE, KEY_OLD_FILE);
+        node_log(LOG_INFO, "now signing with the new key: %s became %s, %s is kept", KEY_NEXT_FILE, KEY_FILE,
+                 KEY_OLD_FILE);
     else
         node_log(LOG_ERROR,
-                 "this member signs with its next key now, but the files stay as they are until the next start: %s",
+                 "now signing with the new key, but the key files can't be renamed until the next start: %s",
                  detail.text);
 }
 
@@ -103,16 +103,16 @@ void node_transport_follow(struct node *node) {
     acquaintance_words(node->config, words);
     transport_set_words(node->transport, words);
     enum status status = transport_set_identity(node->transport, node->config->secret, spare_secret(node->config));
-    if (status != STATUS_OK) node_log(LOG_ERROR, "the own key can't be shown to others: %s", status_text(status));
+    if (status != STATUS_OK) node_log(LOG_ERROR, "can't use this member's key for TLS: %s", status_text(status));
     status = transport_set_members(node->transport, peers, fill_peers(node));
-    if (status != STATUS_OK) node_log(LOG_ERROR, "the members can't be linked with: %s", status_text(status));
+    if (status != STATUS_OK) node_log(LOG_ERROR, "can't set up connections to the members: %s", status_text(status));
 }
 
 void node_tell_membership(const struct node *node) {
     struct replica_status status;
     replica_status(node->replica, &status);
     if (status.is_member) return;
-    node_log(LOG_WARNING, "this key is not a member's in epoch %" PRIu64 ": it follows, and signs nothing",
+    node_log(LOG_WARNING, "this key is not in the roster of epoch %" PRIu64 ": following the log without signing",
              status.epoch);
 }
 
@@ -150,7 +150,7 @@ void node_note_acquaintance(const struct node *node, uint32_t member) {
             "show DIR",
             node_member_name(node, member));
     if (ahead_us > ACQUAINTANCE_APART_US || ahead_us < -ACQUAINTANCE_APART_US)
-        node_log(LOG_WARNING, "the clock of %s is %" PRId64 " s %s this one's: set both by NTP",
+        node_log(LOG_WARNING, "the clock of %s is %" PRId64 " s %s this one's: synchronise both with NTP",
                  node_member_name(node, member), ((ahead_us < 0 ? -ahead_us : ahead_us) + 500000) / 1000000,
                  ahead_us < 0 ? "behind" : "ahead of");
 }

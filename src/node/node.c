@@ -92,21 +92,18 @@ static void tell_turn(struct node *node, enum turn_state before) {
     if (turn->state == before) return;
     switch (turn->state) {
     case TURN_WAITING:
-        node_log(
-            LOG_ERROR,
-            "the ledger can't be written (%s): nothing is sent and no evidence is taken until there is room, reads "
-            "go on; tried again every second",
-            ledger_error_text(node->ledger));
+        node_log(LOG_ERROR,
+                 "the ledger can't be written (%s): serving reads only until space is freed; retrying every second",
+                 ledger_error_text(node->ledger));
         break;
     case TURN_OPEN:
         node_log(LOG_INFO,
-                 "there is room on the disk again after %" PRIu64 " s: the step that waited is written; %" PRIu64
-                 " frames were passed over so far",
+                 "disk space is available again after %" PRIu64 " s: pending writes are saved; %" PRIu64
+                 " frames dropped so far",
                  (uv_hrtime() / 1000 - turn->waiting_since_us) / 1000000, turn->passed_over);
         break;
     case TURN_FAILED:
-        node_log(LOG_ERROR, "the ledger can't be written (%s): nothing more is sent, stopping",
-                 ledger_error_text(node->ledger));
+        node_log(LOG_ERROR, "the ledger can't be written (%s): stopping", ledger_error_text(node->ledger));
         stop(node, 1);
         break;
     }
@@ -123,7 +120,7 @@ static void on_turn(uv_prepare_t *handle) {
     }
     tell_turn(node, before);
     if (node->arrival.is_whole && turn_is_open(&node->turn)) {
-        node_log(LOG_INFO, "the snapshot of height %" PRIu64 " is here: beginning again with it",
+        node_log(LOG_INFO, "received the snapshot of height %" PRIu64 ": restarting from it",
                  node->arrival.record.height);
         node->begins_again = true;
         stop(node, 0);
@@ -158,12 +155,12 @@ static void on_link(void *context, uint32_t member, bool up) {
 /* What the transport's statuses mean for a connection (transport/transport.h); the others speak for themselves. */
 static const char *refusal_text(enum status why) {
     switch (why) {
-    case STATUS_UNKNOWN_MEMBER: return "its key is not a member's";
-    case STATUS_CONFLICT: return "who answers there has another key than the member";
-    case STATUS_NOT_ALLOWED: return "the other end refuses this member: it knows no such key";
-    case STATUS_BAD_FORMAT: return "it does not speak TLS 1.3 as members do";
-    case STATUS_TRUNCATED: return "it ended before it had proved who it is";
-    case STATUS_UNAVAILABLE: return "it did not prove in time who it is";
+    case STATUS_UNKNOWN_MEMBER: return "its key does not belong to a member";
+    case STATUS_CONFLICT: return "it presented a different key than expected";
+    case STATUS_NOT_ALLOWED: return "it does not recognise this member's key";
+    case STATUS_BAD_FORMAT: return "it does not speak the members' protocol (TLS 1.3)";
+    case STATUS_TRUNCATED: return "it disconnected before authenticating";
+    case STATUS_UNAVAILABLE: return "it did not authenticate in time";
     default: return status_text(why);
     }
 }
@@ -173,7 +170,7 @@ static const char *learning_text(const struct node *node, enum status why) {
     if (why != STATUS_UNKNOWN_MEMBER && why != STATUS_CONFLICT) return "";
     for (uint32_t m = 0; m < MEMBERS_MAX; m++)
         if (transport_link_up(node->transport, m)) return "";
-    return "; if the members have other keys by now: credimus member learn";
+    return "; if the members have changed their keys, run: credimus member learn";
 }
 
 static void on_refused(void *context, const char *peer_address, enum status why) {
@@ -281,11 +278,10 @@ static void on_signal(uv_signal_t *handle, int number) {
 /* --- starting --- */
 
 static void tell_way_out(const struct node *node, enum status status) {
-    node_log(
-        LOG_ERROR,
-        "%s can't be used: %s. 'credimus log --check %s' tells more. To recover, move it away and start again: the "
-        "member then asks the others for everything",
-        node->config->ledger_path, status_text(status), node->config->directory);
+    node_log(LOG_ERROR,
+             "%s can't be used: %s. Run 'credimus log --check %s' for details. To recover, move it away and restart: "
+             "the member will fetch everything from the others",
+             node->config->ledger_path, status_text(status), node->config->directory);
 }
 
 static enum status open_ledger(struct node *node) {
@@ -425,7 +421,7 @@ static void raise_descriptor_limit(void) {
     struct rlimit limit;
     if (getrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur >= DESCRIPTORS_WANTED) return;
     limit.rlim_cur = limit.rlim_max < DESCRIPTORS_WANTED ? limit.rlim_max : DESCRIPTORS_WANTED;
-    if (setrlimit(RLIMIT_NOFILE, &limit) != 0) node_log(LOG_WARNING, "the limit of open files stays low");
+    if (setrlimit(RLIMIT_NOFILE, &limit) != 0) node_log(LOG_WARNING, "can't raise the limit on open files");
 }
 
 /* What a member takes for signed is what it agrees with: one that judges otherwise would leave its group one day. */
@@ -433,7 +429,7 @@ static bool library_will_do(void) {
     enum status status = ed25519_library_check();
     if (status == STATUS_OK) return true;
     node_log(LOG_ERROR,
-             "libsodium %s judges %s otherwise than the members of a group do: this member doesn't start with it; "
+             "libsodium %s validates %s differently from what the protocol requires, so this member won't start; "
              "install the version that your distribution supports",
              sodium_version_string(), status == STATUS_BAD_KEY ? "public keys" : "signatures");
     return false;

@@ -121,7 +121,7 @@ static void destroy(struct node *node) {
     config->has_old_secret = false;
     node->old_key = (struct old_key){0};
     node_transport_follow(node);
-    node_log(LOG_INFO, "%s is destroyed: nobody needs the key before any more", KEY_OLD_FILE);
+    node_log(LOG_INFO, "%s is destroyed: the previous key is no longer needed", KEY_OLD_FILE);
 }
 
 void node_end_old_key(struct node *node) {
@@ -136,5 +136,7 @@ void node_keep_salts(struct node *node) {
         before = node->old_key.question;
         if (keeps_salts(node)) return;
     } while (node->old_key.question > before);
-    node_log(LOG_ERROR, "the salts of what %s hides can't be written: it can't be revealed any more", KEY_OLD_FILE);
+    node_log(LOG_ERROR,
+             "can't save the salts derived from %s: questions asked with that key can no longer be revealed",
+             KEY_OLD_FILE);
 }

@@ -76,9 +76,9 @@ static void log_epoch(const struct node *node, uint64_t height) {
 static void log_outdated(const struct node *node, uint64_t height) {
     const struct roster *next = machine_next_roster(replica_machine(node->replica));
     node_log(LOG_ERROR,
-             "the group goes by rules %" PRIu32 " after height %" PRIu64
-             ", and this release knows rules up to %d: upgrade "
-             "it. This member has stopped; its ledger is kept as it is, and a newer release goes on from there",
+             "the group uses rules %" PRIu32 " after height %" PRIu64
+             ", but this release only supports rules up to %d: upgrade it. This member has stopped; a newer release "
+             "will resume from its ledger",
              next->rules, height, RULES_NEWEST);
 }
 
@@ -90,12 +90,11 @@ static void on_event(void *context, const struct replica_event *event) {
         node_log(LOG_WARNING, "proof of misbehaviour against %s, at %" PRIu64, name, event->seq);
         break;
     case EVENT_PEER_REFUSED:
-        node_log(LOG_WARNING, "refused a frame of %s (%s): %s", name,
+        node_log(LOG_WARNING, "refused a frame from %s (%s): %s", name,
                  event->frame != NULL ? event->frame : "not readable", status_text(event->status));
         break;
     case EVENT_PEER_IGNORED:
-        node_log(LOG_ERROR,
-                 "%s sends signatures that do not hold, again and again: it is not listened to for a while", name);
+        node_log(LOG_ERROR, "%s keeps sending invalid signatures: ignoring it for a while", name);
         break;
     case EVENT_LEVEL:
         node_log(event->level == LEVEL_CONNECTED ? LOG_INFO : LOG_WARNING, "partition level %s",
@@ -108,7 +107,7 @@ static void on_event(void *context, const struct replica_event *event) {
         break;
     case EVENT_OUTDATED: log_outdated(node, event->height); break;
     case EVENT_DIVERGED:
-        node_log(LOG_ERROR, "%s (height %" PRIu64 "); the ledger is kept as it is", status_text(event->status),
+        node_log(LOG_ERROR, "%s (height %" PRIu64 "); the ledger is left untouched", status_text(event->status),
                  event->height);
         break;
     case EVENT_REFUSED:
@@ -126,8 +125,7 @@ static void on_event(void *context, const struct replica_event *event) {
         break;
     case EVENT_LANE:
         if (event->status == STATUS_CLOCK_AHEAD) {
-            node_log(LOG_WARNING,
-                     "the clock of this member was ahead when it signed its newest evidence: that is told again");
+            node_log(LOG_WARNING, "this member's clock was ahead when it signed its latest evidence: resending it");
             break;
         }
         node->lane_moved = true;

@@ -35,8 +35,7 @@ static void take_peers(struct node *node, struct node_config *fresh) {
 static void take(struct node *node, struct node_config *fresh, enum config_key key) {
     struct node_config *config = node->config;
     if (config_keys[key].needs_restart) {
-        node_log(LOG_WARNING, "\"%s\" of %s has changed: it counts after a restart", config_keys[key].name,
-                 CONFIG_FILE);
+        node_log(LOG_WARNING, "\"%s\" in %s has changed: restart to apply it", config_keys[key].name, CONFIG_FILE);
         return;
     }
     if (key == CONFIG_PEERS) take_peers(node, fresh);
@@ -46,7 +45,7 @@ static void take(struct node *node, struct node_config *fresh, enum config_key k
     if (key == CONFIG_RETAIN) config->retain = fresh->retain;
     if (key == CONFIG_READERS) config->readers = fresh->readers;
     log_configure(config->log_level, config->log_format);
-    node_log(LOG_INFO, "\"%s\" of %s has changed and counts from now on", config_keys[key].name, CONFIG_FILE);
+    node_log(LOG_INFO, "\"%s\" in %s has changed and is now in effect", config_keys[key].name, CONFIG_FILE);
 }
 
 static bool take_token(const char *name, char token[CONFIG_TOKEN_CHARACTERS + 1], const char *fresh) {
@@ -70,8 +69,8 @@ static bool take_next_key(struct node *node, const struct node_config *fresh) {
     memcpy(config->next_secret, fresh->next_secret, SECRET_BYTES);
     replica_set_next_secret(node->replica, fresh->has_next_secret ? fresh->next_secret : NULL);
     node_log(LOG_INFO,
-             fresh->has_next_secret ? "%s is loaded: it signs as soon as the group has agreed on it"
-                                    : "%s is gone: no other key is ready",
+             fresh->has_next_secret ? "%s is loaded: it will be used once the group approves it"
+                                    : "%s was removed: there is no replacement key",
              KEY_NEXT_FILE);
     return true;
 }
@@ -98,9 +97,9 @@ static bool take_keys(struct node *node, const struct node_config *fresh) {
         config->has_old_secret = fresh->has_old_secret;
         memcpy(config->old_secret, fresh->old_secret, SECRET_BYTES);
         node->old_key = (struct old_key){0};
-        node_log(LOG_INFO, "%s has changed and counts from now on", KEY_OLD_FILE);
+        node_log(LOG_INFO, "%s has changed and is now in effect", KEY_OLD_FILE);
     }
-    if (has_key) node_log(LOG_WARNING, "%s has changed: it counts after a restart", KEY_FILE);
+    if (has_key) node_log(LOG_WARNING, "%s has changed: restart to apply it", KEY_FILE);
     if (has_next || has_old) node_transport_follow(node);
     return has_next || has_old || has_key;
 }
@@ -110,7 +109,7 @@ static bool take_learned(struct node *node, const struct node_config *fresh) {
     if (fresh->learned.epoch <= node->config->learned.epoch) return false;
     node->config->learned = fresh->learned;
     node_transport_follow(node);
-    node_log(LOG_INFO, "%s lead to epoch %" PRIu64 ": its members may link with this one", HANDOVERS_FILE,
+    node_log(LOG_INFO, "%s lead to epoch %" PRIu64 ": its members may now connect", HANDOVERS_FILE,
              fresh->learned.epoch);
     return true;
 }
@@ -140,7 +139,7 @@ static void compare(struct node *node, struct node_config *fresh) {
     has_news |= take_token(TOKEN_WRITE_FILE, node->config->token_write, fresh->token_write);
     has_news |= take_token(TOKEN_READ_FILE, node->config->token_read, fresh->token_read);
     tell_http(node);
-    if (!has_news) node_log(LOG_INFO, "the configuration was read again: nothing has changed");
+    if (!has_news) node_log(LOG_INFO, "configuration reloaded: nothing has changed");
 }
 
 void node_reload(struct node *node) {
@@ -151,12 +150,13 @@ void node_reload(struct node *node) {
     /* What else it says belongs to that group. */
     if (status == STATUS_OK && !hash_equal(&node->config->chain, &fresh->chain)) {
         status = STATUS_WRONG_CHAIN;
-        config_detail_set(&detail, "%s is of another chain: that would be another member", GENESIS_FILE);
+        config_detail_set(&detail, "%s belongs to another group: use a separate directory for each group",
+                          GENESIS_FILE);
     }
     if (status == STATUS_OK) {
         compare(node, fresh);
     } else {
-        node_log(LOG_ERROR, "the old configuration stays in force: %s", detail.text);
+        node_log(LOG_ERROR, "keeping the old configuration: %s", detail.text);
     }
     node_config_wipe(fresh);
     free(fresh);

@@ -33,7 +33,7 @@ static void tell(struct restoring *restoring, const char *what, uint64_t done, u
 
 static void on_read(void *context, uint64_t done) {
     struct restoring *restoring = context;
-    tell(restoring, "read of the snapshot, in MB,", done / 1000000, restoring->bytes / 1000000);
+    tell(restoring, "reading the snapshot, MB", done / 1000000, restoring->bytes / 1000000);
 }
 
 static enum status said(enum status status, const char *what, uint64_t at) {
@@ -97,7 +97,8 @@ static enum status on_certificate(void *context, struct slice certificate) {
 static enum status on_vote(void *context, const struct vote *vote) {
     struct restoring *restoring = context;
     enum status status = replica_restore_vote(restoring->node->replica, vote);
-    if (status == STATUS_CORRUPT) ledger_raise_doubt(restoring->node->ledger, "an own vote in it is damaged");
+    if (status == STATUS_CORRUPT)
+        ledger_raise_doubt(restoring->node->ledger, "one of this member's votes in it is damaged");
     return pass_over(restoring, status, "own vote in view", vote->view);
 }
 
@@ -137,7 +138,7 @@ static enum status load_snapshot(struct restoring *restoring, const struct recor
     free(bytes);
     if (status != STATUS_OK) return status;
     if (ledger_base(node->ledger) <= 1) replica_restore_past(node->replica);
-    node_log(LOG_INFO, "began with the snapshot of height %" PRIu64, record->height);
+    node_log(LOG_INFO, "started from the snapshot of height %" PRIu64, record->height);
     return STATUS_OK;
 }
 
@@ -174,8 +175,7 @@ static enum status begin(struct restoring *restoring, uint64_t *ret_next) {
         *ret_next = record.height + 1;
         enum status status = load_snapshot(restoring, &record);
         if (status == STATUS_OK) return STATUS_OK;
-        node_log(LOG_WARNING, "the snapshot of height %" PRIu64 " is passed over: %s", record.height,
-                 status_text(status));
+        node_log(LOG_WARNING, "skipping the snapshot of height %" PRIu64 ": %s", record.height, status_text(status));
         (void)ledger_drop_damaged_pages(node->ledger);
         restoring->mends = true;
         TRY(make_replica(node));
@@ -208,7 +208,7 @@ static enum status restore_heights(struct restoring *restoring, uint64_t next) {
     enum status status = ledger_visit_heights(ledger, next, &visitor);
     if (status != STATUS_CORRUPT || restoring->is_another) return status;
     restoring->is_behind = true;
-    ledger_raise_doubt(ledger, "a height of it is damaged, and is had from the others with all that came after it");
+    ledger_raise_doubt(ledger, "one of its heights is damaged; fetching it and all later ones from the others");
     return STATUS_OK;
 }
 

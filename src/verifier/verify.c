@@ -8,6 +8,7 @@
 
 #include "base/check.h"
 #include "base/decimal.h"
+#include "codec/note.h"
 #include "verifier/probability.h"
 
 /* What the steps hand on to each other. */
@@ -258,11 +259,31 @@ static enum status (*const steps[VERIFY_DONE])(struct inquiry *inquiry) = {
 
 const char *verify_step_text(enum verify_step step) {
     static const char *const texts[] = {
-#define VERIFY_STEP_TEXT(code, text) [VERIFY_##code] = text,
+#define VERIFY_STEP_TEXT(code, text, fault) [VERIFY_##code] = text,
         VERIFY_STEP_TABLE(VERIFY_STEP_TEXT)
 #undef VERIFY_STEP_TEXT
     };
     return step < VERIFY_DONE ? texts[step] : "everything holds";
+}
+
+const char *verify_step_fault(enum verify_step step) {
+    static const char *const faults[] = {
+#define VERIFY_STEP_FAULT(code, text, fault) [VERIFY_##code] = fault,
+        VERIFY_STEP_TABLE(VERIFY_STEP_FAULT)
+#undef VERIFY_STEP_FAULT
+    };
+    return step < VERIFY_DONE ? faults[step] : "nothing is wrong";
+}
+
+bool verify_is_foreign(struct slice file, const struct genesis *genesis, uint8_t *scratch, size_t scratch_bytes) {
+    struct certificate certificate;
+    struct note note;
+    struct checkpoint checkpoint;
+    struct hash chain;
+    if (certificate_read(file, scratch, scratch_bytes, &certificate) != STATUS_OK) return false;
+    if (note_read(certificate.note, &note) != STATUS_OK) return false;
+    genesis_chain(genesis, &chain);
+    return checkpoint_read(note.text, &chain, &checkpoint) == STATUS_WRONG_CHAIN;
 }
 
 enum status verify_certificate(struct slice file, const struct genesis *genesis, const struct verify_policy *policy,

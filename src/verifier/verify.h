@@ -10,29 +10,39 @@
 #include "wire/calibrated.h"
 #include "wire/certificate.h"
 
-/* The steps, in the order in which they are taken; each relies on those before it. */
+/* The steps, in the order in which they are taken; each relies on those before it. With each: what it establishes,
+ * and what to tell a person when it fails. */
 #define VERIFY_STEP_TABLE(X)                                                                                         \
-    X(FORM, "the certificate file has its form")                                                                     \
-    X(PINNED, "the certificate is not of an epoch before that of the pinned roster")                                 \
-    X(EPOCH, "the handovers lead from the genesis to the members of the last epoch")                                 \
-    X(NOTE, "the checkpoint belongs to this chain and epoch and its signatures verify")                              \
-    X(BASE, "the threshold in the checkpoint is not below the base of its epoch")                                    \
-    X(HEADS, "enough members signed")                                                                                \
-    X(STATE, "the state record is the last leaf of the log")                                                         \
-    X(MEMBERS, "the member records are those of the epoch and of the state")                                         \
-    X(LEVELS, "the threshold is raised when the levels of the members ask for it")                                   \
-    X(PARAMETERS, "the threshold in the checkpoint is the one of the state")                                         \
-    X(WEIGHT, "the signers carry enough weight")                                                                     \
-    X(BELIEF, "the belief, or the calibration, is in the log or in the state")                                       \
+    X(FORM, "the certificate file has its form", "this is not a certificate, or it is damaged")                      \
+    X(PINNED, "the certificate is not of an epoch before that of the pinned roster",                                 \
+      "this certificate is older than the roster you trust")                                                         \
+    X(EPOCH, "the handovers lead from the genesis to the members of the last epoch",                                 \
+      "its membership changes can't be traced back to the genesis")                                                  \
+    X(NOTE, "the checkpoint belongs to this chain and epoch and its signatures verify",                              \
+      "its signed checkpoint is not valid for this group")                                                           \
+    X(BASE, "the threshold in the checkpoint is not below the base of its epoch",                                    \
+      "it uses a lower threshold than the group requires")                                                           \
+    X(HEADS, "enough members signed", "too few members signed it")                                                   \
+    X(STATE, "the state record is the last leaf of the log", "its state record is not the one the members signed")   \
+    X(MEMBERS, "the member records are those of the epoch and of the state",                                         \
+      "its list of members is not the one the members signed")                                                       \
+    X(LEVELS, "the threshold is raised when the levels of the members ask for it",                                   \
+      "it was issued during a partition without the raised threshold")                                               \
+    X(PARAMETERS, "the threshold in the checkpoint is the one of the state",                                         \
+      "its parameters are not the ones the members signed")                                                          \
+    X(WEIGHT, "the signers carry enough weight", "its signers do not carry enough weight")                           \
+    X(BELIEF, "the belief, or the calibration, is in the log or in the state",                                       \
+      "this verdict is not in the log the members signed")                                                           \
     /* What holds up to here is true whatever the reader asks for; the rest is what the policy insists on. */        \
-    X(MORE_HEADS, "as many members signed as the reader insists on")                                                 \
-    X(MORE_WEIGHT, "the signers carry as much weight as the reader insists on")                                      \
-    X(OUTCOME, "the question is decided for the expected hypothesis")                                                \
-    X(MARGIN, "as many liars are tolerated as was asked for")                                                        \
-    X(PROBABILITY, "the outcome is as probable as was asked for")
+    X(MORE_HEADS, "as many members signed as the reader insists on", "fewer members signed than you asked for")      \
+    X(MORE_WEIGHT, "the signers carry as much weight as the reader insists on",                                      \
+      "its signers carry less weight than you asked for")                                                            \
+    X(OUTCOME, "the question is decided for the expected hypothesis", "it is not decided the way you expected")      \
+    X(MARGIN, "as many liars are tolerated as was asked for", "its margin is smaller than you asked for")            \
+    X(PROBABILITY, "the outcome is as probable as was asked for", "it does not show the probability you asked for")
 
 enum verify_step {
-#define VERIFY_STEP_ENUM(code, text) VERIFY_##code,
+#define VERIFY_STEP_ENUM(code, text, fault) VERIFY_##code,
     VERIFY_STEP_TABLE(VERIFY_STEP_ENUM)
 #undef VERIFY_STEP_ENUM
         VERIFY_DONE,
@@ -43,6 +53,8 @@ static inline bool verify_step_is_policy(enum verify_step step) { return step > 
 
 /* What the step establishes, a sentence without a final full stop. Static storage, never NULL. */
 const char *verify_step_text(enum verify_step step);
+/* What is wrong with a certificate that fails this step, in the same form. */
+const char *verify_step_fault(enum verify_step step);
 
 /* What the reader insists on beyond the rules of the chain. All zeros: nothing. */
 struct verify_policy {
@@ -89,5 +101,9 @@ struct verify_result {
 enum status verify_certificate(struct slice file, const struct genesis *genesis, const struct verify_policy *policy,
                                uint8_t *scratch, size_t scratch_bytes, struct verify_result *ret_result,
                                enum verify_step *ret_step) MUST_USE;
+
+/* Whether a certificate claims to come from another group than this genesis describes. It verifies nothing: it only explains
+ * a refusal, which may have come from an earlier step than the one that compares the groups. `scratch` as above. */
+bool verify_is_foreign(struct slice file, const struct genesis *genesis, uint8_t *scratch, size_t scratch_bytes);
 
 #endif

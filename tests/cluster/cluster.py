@@ -158,7 +158,7 @@ class Cluster:
         else:
             for member in () if self.damages else have_run:
                 with open(os.path.join(member.directory, "log"), errors="replace") as log:
-                    doubts = [line for line in log if "a part of the ledger" in line]
+                    doubts = [line for line in log if "part of the ledger" in line]
                 assert doubts == [], f"m{member.number} is in doubt for nothing: {doubts[0]}"
             shutil.rmtree(self.directory)
 

@@ -39,7 +39,7 @@ def by_url(cluster: Cluster, one: Member, other: Member) -> list[str]:
     assert "epoch 0: 4 members" in cluster.run("member", "list", "--url", url)
     assert "place 0, 4 members" in cluster.run("status", "--url", url)
     roster = cluster.run("roster", "save", "--url", url, "-o", os.path.join(cluster.directory, "roster"), expect=1)
-    assert "those of the genesis" in roster, roster
+    assert "have not changed since the genesis" in roster, roster
     assert "m3  127.0.0.1" in cluster.run("group", "save", "--url", url, os.path.join(cluster.directory, "group.json"))
     return ids
 
@@ -54,8 +54,8 @@ def by_memory(cluster: Cluster, member: Member, ids: list[str]) -> None:
         assert found(title) == found(title.upper()) == found(ids[i][:12]) == found(ids[i].upper()) == ids[i]
     assert found("113.8") == ids[1] and found("login") == ids[2]
     several = cluster.run("show", member.directory, "hostile?", expect=1)
-    assert "fits 2 questions" in several and ids[0][:12] in several and ids[1][:12] in several, several
-    assert "no question's id begins" in cluster.run("show", member.directory, "\u202enothing", expect=1)
+    assert "matches 2 questions" in several and ids[0][:12] in several and ids[1][:12] in several, several
+    assert "no question matches" in cluster.run("show", member.directory, "\u202enothing", expect=1)
 
 
 def filtered(cluster: Cluster, member: Member, ids: list[str]) -> None:
@@ -73,7 +73,7 @@ def filtered(cluster: Cluster, member: Member, ids: list[str]) -> None:
         and listed("--text", "hostile", "--mine") == ids[:1]
     )
     assert listed("--limit", "2") == ids[1:] and listed("--limit", "1", "--text", "203.") == [ids[1]]
-    assert "No question is like that" in cluster.run("show", member.directory, "--decided")
+    assert "No questions match" in cluster.run("show", member.directory, "--decided")
     assert "login-harbor.example']" in cluster.run("show", member.directory)
 
 

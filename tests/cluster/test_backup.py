@@ -66,7 +66,7 @@ def backups_under_load(cluster, member, question):
     with open(paths[0], "rb") as file:
         kept = file.read()
     said = cluster.run("backup", member.directory, paths[0], expect=1)
-    assert "there is a file already" in said, said
+    assert "already exists" in said, said
     said = cluster.run("backup", member.directory, os.path.join(cluster.directory, "nowhere", "file"), expect=1)
     assert "No such file" in said, said
     with open(paths[0], "rb") as file:
@@ -138,7 +138,7 @@ def restore(cluster, member, question, path):
     said = cluster.run("restore", path, member.directory, expect=1)
     assert "in use" in said, said
     member.kill()
-    refused(cluster, member.directory, "there already", "restore", path, member.directory)
+    refused(cluster, member.directory, "already exists", "restore", path, member.directory)
     member.start()
     cluster.wait_until(lambda: cluster.answers(member), "it answers before it loses its ledger")
     for file in glob.glob(os.path.join(member.directory, "ledger.db*")):
@@ -150,11 +150,11 @@ def restore(cluster, member, question, path):
     member.kill()
     bad_backups(cluster, member, path)
     said = cluster.run("restore", path, member.directory)
-    assert "asks the others" in said and "takes evidence again" in said, said
+    assert "will ask the others" in said and "accept evidence again" in said, said
     assert {"forgetful", "lane-closed", "started", "ledger.db"} <= set(os.listdir(member.directory))
     assert os.stat(os.path.join(member.directory, "ledger.db")).st_mode & 0o777 == 0o600
     cluster.run("log", member.directory, "--check")
-    refused(cluster, member.directory, "there already", "restore", path, member.directory)
+    refused(cluster, member.directory, "already exists", "restore", path, member.directory)
     member.start()
     cluster.wait_until(lambda: cluster.answers(member), "the restored member answers")
     member.post("/v1/evidence", {"question": question, **AT_ONCE})
@@ -220,11 +220,11 @@ def erase_at(cluster, member, question):
     assert holds(member, CONTENT) and holds(member, SMALL)
     erase = lambda *more, expect=0: cluster.run("erase", member.directory, *more, expect=expect)
     said = erase("0" * 32, "big", expect=1)
-    assert "knows no question" in said, said
+    assert "has no question" in said, said
     said = erase(question, "never told", expect=1)
-    assert "nobody told" in said, said
+    assert "nobody reported" in said, said
     said = erase(question, "big", "--member", "m3", expect=1)
-    assert "m3 did not tell" in said, said
+    assert "m3 did not report" in said, said
     said = erase(question, "big", "--member", "nobody", expect=1)
     assert "no member is called" in said, said
     said = erase(question, "bare", expect=1)

@@ -70,7 +70,7 @@ def bad_starts(cluster):
         with open(os.path.join(own, "config.json"), "w") as file:
             json.dump(config, file)
         stranger = subprocess.Popen([cluster.binary, "start", own], stderr=subprocess.DEVNULL)
-        cluster.wait_until(lambda: "another key" in open(os.path.join(cluster.members[1].directory, "log")).read(),
+        cluster.wait_until(lambda: "a different key" in open(os.path.join(cluster.members[1].directory, "log")).read(),
                            "the stranger is refused by name of the reason")
         stranger.kill()
         stranger.wait()

@@ -94,7 +94,7 @@ def reveal(cluster, questions):
     refused(cluster, "already closed", "close", m1, questions[0])
     # There is no way to say what an opening is: the member finds it from its key, or there is none.
     refused(cluster, "only the member that asked", "reveal", m1, questions[0])
-    refused(cluster, "one argument too many", "reveal", m0, questions[0], "grosbeak", expect=2)
+    refused(cluster, "unexpected argument", "reveal", m0, questions[0], "grosbeak", expect=2)
     refused(cluster, "unknown option", "reveal", m0, questions[0], "--canary", "grosbeak", expect=2)
     refused(cluster, "no such question", "reveal", m0, "00" * 16)
     for picture, question in enumerate(questions[:CANARIES]):
@@ -114,7 +114,7 @@ def close_family(cluster, questions):
     refused(cluster, "the family is open", "certificate", m0, "--family", FAMILY, "-o", os.path.join(cluster.directory, "no.cert"))
     assert "open: nothing is learnt" in cluster.run("family", m1, FAMILY)
     shown = cluster.run("family", m0, FAMILY, "--close")
-    assert "SKILL" in shown and "canary: bunting" in shown and "right about 95 times of 100" in shown, shown
+    assert "SKILL" in shown and "canary: bunting" in shown and "right about 95 times in 100" in shown, shown
     refused(cluster, "already closed", "family", m0, FAMILY, "--close")
     more = ["--title", "One more", "--hypotheses", "bunting,grosbeak", "--mode", "panel", "--family", FAMILY]
     refused(cluster, "already closed: take another name", "ask", m0, *more)
@@ -128,7 +128,7 @@ def close_family(cluster, questions):
     assert family["total"] == PICTURES and family["answers"] == 4 * PICTURES and family["leaf"] > 0, family
     assert [row["question"] for row in family["questions"]] == questions
     assert [row["label"] for row in family["questions"]] == [truth_of(p) for p in range(PICTURES)], family
-    assert f"Of the family {FAMILY}, which says {truth_of(0)}:" in cluster.run("show", m1, questions[0])
+    assert f"In the family {FAMILY}, which says {truth_of(0)}:" in cluster.run("show", m1, questions[0])
     skills = [member["skill"] for member in family["members"]]
     assert min(skills[:LIAR]) > 0 > skills[LIAR], skills
     return family

@@ -79,7 +79,7 @@ def harmed(
     since = os.path.getsize(os.path.join(victim.directory, "log"))
     victim.start()
     cluster.wait_until(lambda: cluster.answers(victim), f"the member answers after: {name}")
-    doubt = [line for line in said(victim, since).splitlines() if "a part of the ledger" in line]
+    doubt = [line for line in said(victim, since).splitlines() if "part of the ledger" in line]
     assert len(doubt) == (harm is not nothing), f"{name}: {doubt}"
     count = 0
     while os.path.exists(os.path.join(victim.directory, "forgetful")):

@@ -111,7 +111,7 @@ def check_member_lost():
     os.kill(demo.note_children(8)[4], signal.SIGKILL)
     said = demo.end(1)
     # Whether its end is noticed, or that it does not answer, is a matter of when.
-    assert re.search("m4 (ended in the middle of the story, by signal 9|does not answer)", said) and "8. What" not in said, said
+    assert re.search("m4 (ended unexpectedly, by signal 9|does not answer)", said) and "8. What" not in said, said
 
 
 def try_commands(said):
@@ -141,7 +141,7 @@ def check_kept():
         kept = os.path.join(folder, "kept")
         said = Demo("--keep", kept).end(0)
         try_commands(said)
-        refused("--keep", kept, expect=1, words="name one that is not there yet")
+        refused("--keep", kept, expect=1, words="choose a directory that does not exist yet")
         refused("--keep", os.path.join(folder, "no", "folder"), expect=1, words="No such file")
     refused("--keep", "", expect=2, words="is empty or too long")
     refused("--base-port", "70000", expect=2, words="--base-port")
@@ -150,10 +150,10 @@ def check_kept():
 
 def check_web():
     demo = Demo("--web")
-    demo.read_until("The page of m1: ")
-    address = re.search(r"The page of m1: (\S+)", demo.said).group(1)
+    demo.read_until("m1's web page: ")
+    address = re.search(r"m1's web page: (\S+)", demo.said).group(1)
     port = int(address.rsplit(":", 1)[1].strip("/")) - 1001
-    refused("--base-port", str(port), expect=1, words="are not all free")
+    refused("--base-port", str(port), expect=1, words="are in use")
     with urllib.request.urlopen(address, timeout=60) as page:
         assert page.status == 200 and b"<html" in page.read()
     try_commands(demo.said)

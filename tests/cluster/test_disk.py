@@ -140,7 +140,7 @@ def stand_still(cluster, question, told, tell):
     cluster.wait_until(lambda: m.status()["disk"] == "room", "it finds the room")
     cluster.settle()
     assert m.process is process and process.poll() is None
-    assert cluster.said("the disk is full") and cluster.said("room on the disk again")
+    assert cluster.said("the disk is full") and cluster.said("disk space is available again")
     shown = m.show(question)["items"]
     assert len(told) <= shown <= len(told) + unknown, f"{shown} items, {len(told)} were acknowledged, {unknown} may be there"
     told.extend(["unacknowledged"] * (shown - len(told)))

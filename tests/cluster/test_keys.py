@@ -61,7 +61,7 @@ def closed(cluster, member, epoch, question):
     wait_for_log(member, "key.next is loaded")
     propose(cluster, [m for m in cluster.members if m is not member], epoch, change="key", member=f"m{member.number}", key=fresh)
     in_epoch(cluster, cluster.members, epoch + 1)
-    wait_for_log(member, "the lane of this member has begun again")
+    wait_for_log(member, "this member's lane has reopened")
     assert not os.path.exists(mark)
     tell(member, question, "into an open lane")
     # A mark that a crash left, about the key before: it means nothing any more.
@@ -70,7 +70,7 @@ def closed(cluster, member, epoch, question):
     member.kill()
     member.start()
     cluster.wait_until(lambda: cluster.answers(member), "it answers again")
-    wait_for_log(member, "is about a key that is no longer this member's")
+    wait_for_log(member, "refers to a key that this member no longer uses")
     assert not os.path.exists(mark)
     tell(member, question, "after a restart")
     settled(cluster, cluster.members)

@@ -37,7 +37,7 @@ class Balance(html.parser.HTMLParser):
 
 def check_refusals():
     for arguments, word in [(["--fraction", 50], "at most 49"), (["--adversaries", 50, "--labels", "a", "--truth", "b"], "at most 49"),
-                            (["--attack", "nonsense"], "no attack"), (["--members", 3], "--members"),
+                            (["--attack", "nonsense"], "unknown attack"), (["--members", 3], "--members"),
                             (["--fraction", "32,10"], "ascending"), (["--labels", "a"], "--truth"),
                             (["--labels", "/nonexistent", "--truth", "/nonexistent"], "/nonexistent")]:
         refused = lab(*arguments)

@@ -55,7 +55,7 @@ def check_notes(cluster: Cluster, member: Member, question: str) -> None:
     assert (
         'This member\'s "alone 5": did not count; too late: the question is already closed, it was decided.' in said
     ), said
-    assert "2 more that this member told did not count." in said, said
+    assert "2 more of this member's reports did not count." in said, said
 
 
 def check_late(cluster: Cluster, member: Member, question: str) -> None:

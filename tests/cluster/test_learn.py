@@ -19,9 +19,9 @@ def refusals(cluster, away, source):
     other = os.path.join(cluster.directory, "other")
     cluster.run("testnet", "new", other, "--members", "4", "--base-port", "30000")
     cluster.refused(os.path.join(other, "m3"), "another group", "member", "learn", os.path.join(other, "m3"), "--url", url(source))
-    cluster.refused(away.directory, "is a member's API there", "member", "learn", away.directory, "--url", "http://127.0.0.1:9",
+    cluster.refused(away.directory, "check the address", "member", "learn", away.directory, "--url", "http://127.0.0.1:9",
                     but=("log", "ledger.db", "ledger.db-wal", "ledger.db-shm"))
-    assert "--url URL is missing" in cluster.run("member", "learn", away.directory, expect=2)
+    assert "missing option: --url URL" in cluster.run("member", "learn", away.directory, expect=2)
 
 
 def bad_files(cluster, away):
@@ -67,9 +67,9 @@ def trusts_later_members(cluster, member, question, old):
     assert said["members"][0]["key"] == key_of(cluster, cluster.members[0]), said
     cluster.run("verify", certificate(cluster, member, question, "new.cert"), *by_roster)
     cluster.run("verify", old, *by_genesis)
-    assert "any member can make a new one" in cluster.run("verify", old, *by_roster, expect=1)
+    assert "any member can issue a new one" in cluster.run("verify", old, *by_roster, expect=1)
     other = os.path.join(cluster.directory, "other", "genesis.json")
-    assert "is no roster of the group" in cluster.run("verify", old, "--genesis", other, "--roster", roster, expect=2)
+    assert "is not a roster of this group" in cluster.run("verify", old, "--genesis", other, "--roster", roster, expect=2)
 
 
 def main():
@@ -79,14 +79,14 @@ def main():
         question = rest[0].ask(title="Is it raining?", hypotheses=["yes", "no"], mode="pool", cap=1000, decide_at=10000)
         settled(cluster, cluster.members)
         old = certificate(cluster, rest[0], question, "old.cert")
-        assert "still those of the genesis" in cluster.run("roster", "save", rest[0].directory, "-o", "nowhere", expect=1)
+        assert "have not changed since the genesis" in cluster.run("roster", "save", rest[0].directory, "-o", "nowhere", expect=1)
         said = cluster.run("member", "learn", away.directory, "--url", url(rest[0]))
-        assert "no epoch has ended" in said and not os.path.exists(os.path.join(away.directory, "handovers")), said
+        assert "have not changed since the genesis" in said and not os.path.exists(os.path.join(away.directory, "handovers")), said
         away.kill(signal.SIGTERM)
         for epoch in range(6):
             rotate(cluster, rest[epoch % 3], rest, epoch)
         away.start()
-        wait_for_log(away, "if the members have other keys by now: credimus member learn")
+        wait_for_log(away, "if the members have changed their keys, run: credimus member learn")
         assert away.status()["epoch"] == 0
         refusals(cluster, away, rest[1])
         said = json.loads(cluster.run("member", "learn", away.directory, "--url", url(rest[1]), "--json"))

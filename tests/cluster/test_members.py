@@ -86,7 +86,7 @@ def add(cluster, question):
     old = list(cluster.members)
     fifth = newcomer(cluster)
     fifth.start()
-    wait_for_log(fifth, "this key is not a member's in epoch 0: it follows, and signs nothing")
+    wait_for_log(fifth, "this key is not in the roster of epoch 0: following the log without signing")
     propose(cluster, old[:3], 0, change="add", place=PLACE, name="newcomer", key=key_of(cluster, fifth))
     in_epoch(cluster, old, 1)
     for member in old:
@@ -104,7 +104,7 @@ def rotate(cluster, member, loads):
     """Another key without a restart: the load goes on, and the files are swapped when the epoch begins."""
     process, before = member.process.pid, key_of(cluster, member)
     fresh = next_key(cluster, member)
-    assert "exists already" in cluster.run("key", "next", member.directory, expect=1)
+    assert "already exists" in cluster.run("key", "next", member.directory, expect=1)
     taken = loads[member.number].acknowledged
     propose(cluster, cluster.members[:4], 1, change="key", member=f"m{member.number}", key=fresh)
     in_epoch(cluster, cluster.members, 2)
@@ -126,8 +126,8 @@ def remove(cluster, member, loads):
     in_epoch(cluster, rest, 3)
     for other in rest:
         if other.number > member.number:  # those it dials
-            wait_for_log(other, "its key is not a member's in epoch 3")
-    wait_for_log(member, "the other end refuses this member")
+            wait_for_log(other, "its key does not belong to a member in epoch 3")
+    wait_for_log(member, "does not recognise this member's key")
     return rest
 
 
@@ -209,7 +209,7 @@ def main():
         check_certificates(cluster, rest, question, "after")
         # Started again, the one that was removed is refused as before, and disturbs nobody.
         cluster.members[1].start()
-        wait_for_log(rest[-1], "its key is not a member's in epoch 3")
+        wait_for_log(rest[-1], "its key does not belong to a member in epoch 3")
         assert rest[0].post("/v1/evidence?ack=committed", {"question": question, "observation": "undisturbed", "llr": "0.25"})
         print(f"{count} acknowledged items through three changes, all there; one root {root[:16]}")
 

@@ -56,7 +56,7 @@ def join_over_slow_wires(story, place, rest):
     place.start()
     agree(story, rest[:3], change="add", place=place.number, name="newcomer", key=key_of(story.cluster, place))
     in_epoch(story.cluster, [*rest, place], rest[0].status()["epoch"])
-    assert f"began with the snapshot of height {height}" in log_of(place)
+    assert f"started from the snapshot of height {height}" in log_of(place)
     assert place.status()["kept_from"] == height + 1, place.status()
     story.let_clients_return()
     story.wait("the newcomer's evidence is committed", lambda: place.status()["lanes"][place.number]["committed_seq"] > 3)

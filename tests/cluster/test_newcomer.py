@@ -23,9 +23,9 @@ def until_pruned(cluster: Cluster, question: str) -> None:
 
 def comes_back(cluster: Cluster, member: Member) -> None:
     """Until it has begun again, and is one of the others."""
-    begun, said = time.monotonic(), log_of(member).count("beginning again with it")
+    begun, said = time.monotonic(), log_of(member).count("restarting from it")
     member.start()
-    cluster.wait_until(lambda: log_of(member).count("beginning again with it") > said, "a snapshot arrives")
+    cluster.wait_until(lambda: log_of(member).count("restarting from it") > said, "a snapshot arrives")
     cluster.wait_until(lambda: cluster.answers(member), "it answers")
     same_root(cluster, cluster.members)
     assert member.status()["kept_from"] > 1
@@ -57,7 +57,7 @@ def main() -> None:
         comes_back(cluster, late)
         kept = [name for name in os.listdir(late.directory) if name.startswith("ledger.db.until-")]
         assert len(kept) == 1, os.listdir(late.directory)
-        assert log_of(late).count("a part of the ledger") == 1, "only the old copy is in doubt"
+        assert log_of(late).count("part of the ledger") == 1, "only the old copy is in doubt"
         late.kill(signal.SIGKILL)
         remove_ledger(late)
         comes_back(cluster, late)

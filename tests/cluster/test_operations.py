@@ -81,14 +81,14 @@ def reload(member, manager, said):
 def reloads(cluster, member, manager):
     reload(member, manager, "nothing has changed")
     member.configure(log_format="json", log_level="debug")
-    reload(member, manager, '"log_level" of config.json has changed and counts from now on')
+    reload(member, manager, '"log_level" in config.json has changed and is now in effect')
     question = member.ask(title="Is it loud?", hypotheses=["yes", "no"], mode="pool")
     assert question
     cluster.wait_until(lambda: b'"level":"debug","message":"executed height' in log_of(member), "events of level debug")
     # A bad file changes nothing and says so, with its line.
     with open(os.path.join(member.directory, "config.json"), "w") as file:
         file.write(json.dumps(member.config, indent=2).replace('"debug"', '"loud"'))
-    new = reload(member, manager, "the old configuration stays in force")
+    new = reload(member, manager, "keeping the old configuration")
     assert '"log_level" must be one of' in new and ", line " in new, new
     done = cluster.run("config", "check", member.directory, expect=1)
     assert "must be one of" in done and "genesis.json  ok" in done, done
@@ -101,14 +101,14 @@ def reloads(cluster, member, manager):
     with open(path, "w") as file:
         file.write(genesis.replace('"testnet"', '"another"'))
     member.configure(log_level="error")
-    reload(member, manager, "genesis.json is of another chain")
+    reload(member, manager, "genesis.json belongs to another group")
     with open(path, "w") as file:
         file.write(genesis)
     # What takes a restart is named, again with each reload; what does not, counts.
     old = member.config["api"]
     member.configure(api="127.0.0.1:1", log_format="text", log_level="info")
     for _ in range(2):
-        reload(member, manager, '"api" of config.json has changed: it counts after a restart')
+        reload(member, manager, '"api" in config.json has changed: restart to apply it')
     member.configure(api=old)
     reload(member, manager, "nothing has changed")
     assert json.loads(cluster.run("config", "check", member.directory, "--json"))["ok"]
@@ -117,9 +117,9 @@ def reloads(cluster, member, manager):
     assert rows["requests_per_second"]["origin"] == "default" and rows["token"]["value"] == "not shown, mode 0600", rows
     peers = list(member.config["peers"])
     member.configure(peers=peers[:-1] + ["localhost:1"])
-    reload(member, manager, '"peers" of config.json has changed and counts from now on')
+    reload(member, manager, '"peers" in config.json has changed and is now in effect')
     member.configure(peers=peers)
-    reload(member, manager, '"peers" of config.json has changed and counts from now on')
+    reload(member, manager, '"peers" in config.json has changed and is now in effect')
     cluster.settle()
 
 
@@ -161,10 +161,10 @@ def tokens(cluster, member, manager):
     assert codes(new, writer) == [200, 401]
     member.token = new
     member.configure(requests_per_second=1)
-    reload(member, manager, '"requests_per_second" of config.json has changed')
+    reload(member, manager, '"requests_per_second" in config.json has changed')
     assert 429 in codes(*[new] * 50)
     member.configure(requests_per_second=0)
-    reload(member, manager, '"requests_per_second" of config.json has changed')
+    reload(member, manager, '"requests_per_second" in config.json has changed')
     cluster.wait_until(lambda: codes(new) == [200], "no limit for this machine again")
     return [old, writer, reader]
 

@@ -33,8 +33,8 @@ def check_refusal(refused):
 def check_command(cluster, member, question):
     """What `credimus show` tells who wants a final answer and can't have one."""
     said = cluster.run("show", member.directory, question, "--read", "final", expect=1)
-    for words in ("Is it raining?", "provisional: decided, not certified yet", "The threshold in force is 9/10",
-                  "Signed by 6 of 8 members", "needed are 8 members", "Missing: m6, m7.", "credimus show: "):
+    for words in ("Is it raining?", "provisional: decided, not certified yet", "The current threshold is 9/10",
+                  "Signed by 6 of 8 members", "8 members are needed", "Missing: m6, m7.", "credimus show: "):
         assert words in said, f"{words!r} is missing in:\n{said}"
     check_refusal(json.loads(cluster.run("show", member.directory, question, "--read", "final", "--json", expect=1)))
     said = cluster.run("show", member.directory, "00" * 16, "--read", "final", expect=1)

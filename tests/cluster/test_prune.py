@@ -33,10 +33,10 @@ def starts_from_its_snapshot(cluster, member):
     said = cluster.run("log", member.directory, "--check")
     assert said.startswith("all good: "), said
     assert cluster.run("log", member.directory).startswith(f"height {INTERVAL + 1},")
-    assert "what came before was pruned" in cluster.run("log", member.directory, "--height", "7", expect=1)
+    assert "earlier heights were pruned" in cluster.run("log", member.directory, "--height", "7", expect=1)
     member.start()
     cluster.wait_until(lambda: cluster.answers(member), "it answers")
-    assert f"began with the snapshot of height {2 * INTERVAL}" in log_of(member)
+    assert f"started from the snapshot of height {2 * INTERVAL}" in log_of(member)
 
 
 def changed(path, at):
@@ -76,7 +76,7 @@ def comes_back_with_a_snapshot(cluster, member, source):
     assert "ledger.db" in again, again
     member.start()
     cluster.wait_until(lambda: cluster.answers(member), "it answers")
-    assert f"began with the snapshot of height {2 * INTERVAL}" in log_of(member)
+    assert f"started from the snapshot of height {2 * INTERVAL}" in log_of(member)
 
 
 def main():

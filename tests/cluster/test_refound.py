@@ -100,10 +100,10 @@ def bad_beginnings(cluster: Cluster, old: str) -> None:
     changed[len(changed) // 2] ^= 1
     place = os.path.join(cluster.directory, "beginning")
     for files, words in (
-        ({"genesis.json": successor, "founding": bytes(changed)}, "is not the state that genesis.json names"),
-        ({"genesis.json": successor, "founding": founding[:-1]}, "is not the state that genesis.json names"),
-        ({"genesis.json": successor}, "is not the state that genesis.json names"),
-        ({"genesis.json": genesis, "founding": founding}, "genesis.json names no group before its own"),
+        ({"genesis.json": successor, "founding": bytes(changed)}, "does not match genesis.json"),
+        ({"genesis.json": successor, "founding": founding[:-1]}, "does not match genesis.json"),
+        ({"genesis.json": successor}, "does not match genesis.json"),
+        ({"genesis.json": genesis, "founding": founding}, "genesis.json names no predecessor group"),
     ):
         os.mkdir(place, 0o700)
         for name in ("config.json", "key", "token"):
@@ -139,11 +139,11 @@ def refusals(cluster: Cluster, old: str, new: str) -> None:
 
     refused("in use", new, there)
     refused("File exists", old, successor)
-    refused("--genesis FILE is missing", backup, there, expect=2)
-    refused("another group", backup, there, "--genesis", os.path.join(successor, "genesis.json"))
+    refused("missing option: --genesis FILE", backup, there, expect=2)
+    refused("another chain", backup, there, "--genesis", os.path.join(successor, "genesis.json"))
     refused("checking the copy", bad, there, "--genesis", cluster.genesis)
     refused("at least four", old, there, "--without", "m1")
-    refused("is no member", old, there, "--without", "nobody")
+    refused("is not a member", old, there, "--without", "nobody")
     # The same from a backup, though another member made it.
     cluster.run("refound", backup, there, "--genesis", cluster.genesis)
     for name in ("genesis.json", "founding"):

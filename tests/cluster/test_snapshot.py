@@ -43,9 +43,9 @@ def restart(cluster, member, words, damage=None):
 
 
 def start_both_ways(cluster, member):
-    restart(cluster, member, f"began with the snapshot of height {FIRST}")
+    restart(cluster, member, f"started from the snapshot of height {FIRST}")
     damage = f"UPDATE chunk SET bytes = zeroblob(length(bytes)) WHERE height = {FIRST} AND idx = 0"
-    restart(cluster, member, f"the snapshot of height {FIRST} is passed over", damage)
+    restart(cluster, member, f"skipping the snapshot of height {FIRST}", damage)
 
 
 def save(cluster, member):
@@ -55,7 +55,7 @@ def save(cluster, member):
     assert said["height"] >= FIRST and said["bytes"] == os.path.getsize(path), said
     assert os.stat(path).st_mode & 0o777 == 0o600
     said = cluster.run("snapshot", "save", path, "--member", member.directory, "--genesis", cluster.genesis, expect=1)
-    assert "there is a file already" in said, said
+    assert "already exists" in said, said
     said = json.loads(cluster.run("snapshot", "verify", path, "--genesis", cluster.genesis, "--json"))
     assert said["ok"] and said["snapshot"]["height"] >= FIRST and len(said["signers"]) >= said["needed"] == 3, said
     print(f"a snapshot of height {said['snapshot']['height']}, {said['snapshot']['bytes']} bytes, signed by {said['signers']}")
@@ -92,18 +92,18 @@ def restore(cluster, path):
     refused_said = cluster.run("snapshot", "restore", path, member.directory, expect=1)
     assert "in use" in refused_said, refused_said
     member.kill()
-    cluster.refused(member.directory, "there already", "snapshot", "restore", path, member.directory)
+    cluster.refused(member.directory, "already exists", "snapshot", "restore", path, member.directory)
     fresh = newcomer(cluster, member)
     bad_files(cluster, path, fresh)
     said = cluster.run("snapshot", "restore", path, fresh, "--url", url)
     assert "never run" in said, said
     assert sorted(os.listdir(fresh)) == ["config.json", "genesis.json", "key", "ledger.db", "token"], os.listdir(fresh)
-    cluster.refused(fresh, "there already", "snapshot", "restore", path, fresh)
+    cluster.refused(fresh, "already exists", "snapshot", "restore", path, fresh)
     for name in os.listdir(member.directory):
         if name.startswith("ledger.db"):
             os.remove(os.path.join(member.directory, name))
     said = cluster.run("snapshot", "restore", path, member.directory, "--url", url)
-    assert "asks the others" in said, said
+    assert "will ask the others" in said, said
     assert {"forgetful", "lane-closed", "started", "ledger.db"} <= set(os.listdir(member.directory))
 
 

@@ -53,11 +53,11 @@ static void same_cause_of_two_members_then_one_way_out(void **state) {
     expect(statuses, 2,
            "  DISK NEARLY FULL\n"
            "    m1: no room\n"
-           "    -> Make room, and it takes evidence again.\n"
+           "    -> Free some space and it will accept evidence again.\n"
            "  TOO FEW MEMBERS\n"
-           "    m0: 1 of 4; not heard: m2, m3\n"
+           "    m0: 1 of 4; not heard from: m2, m3\n"
            "    m1: 2 of 4\n"
-           "    -> Start the others, or mend the network between them. What was acknowledged is safe.\n");
+           "    -> Start the other members, or repair the network between them. Everything acknowledged is safe.\n");
 }
 
 /* An escape sequence of a member that lies reaches no terminal. */

@@ -73,7 +73,7 @@ static void each_kind_of_item_then_one_line_and_json(void **state) {
     item = (struct item){.kind = ITEM_ANSWER, .answer = {.height = 64, .digest = {{0xab}}}};
     expect_line(&item, nothing, "answer to the challenge of height 64  ab00000000000000");
     item = (struct item){.kind = ITEM_LEVEL, .level = LEVEL_MAJOR};
-    expect_line(&item, nothing, "stands at level major");
+    expect_line(&item, nothing, "reports partition level major");
     expect_json(&item, nothing, "{\"kind\":\"level\",\"level\":\"major\"}");
     item = (struct item){.kind = ITEM_CLOSE_FAMILY, .close_family = {slice_of_text("birds")}};
     expect_line(&item, nothing, "close family birds");
@@ -93,7 +93,7 @@ static void ask_of_a_family_then_named_and_a_canary_looks_like_any(void **state)
                                  .hypotheses = {slice_of_text("a"), slice_of_text("b")},
                                  .family = slice_of_text("birds")};
     expect_line(&item, slice_of_text("x"),
-                "ask dd2d2264523bd4aa55acf7f685bf49a2 \"t\" panel: a | b  (of the family birds)");
+                "ask dd2d2264523bd4aa55acf7f685bf49a2 \"t\" panel: a | b  (in family birds)");
     item.ask.family = slice_of(NULL, 0);
     item.ask.commitment.bytes[0] = 0x5a;
     expect_line(&item, slice_of_text("x"), "ask dd2d2264523bd4aa55acf7f685bf49a2 \"t\" panel: a | b");
@@ -155,8 +155,7 @@ static void lane_that_begins_again_then_between_which_places(void **state) {
     (void)state;
     struct writer writer = writer_of(bytes, sizeof bytes);
     record_renewal_put(&writer, &renewal, 7, 512);
-    expect_record(&roster, writer_slice(&writer),
-                  "  the lane of m1 begins again: its last batch was 7, the next one is 513\n");
+    expect_record(&roster, writer_slice(&writer), "  m1's lane reopens: its last batch was 7, the next one is 513\n");
     json_t *json = describe_record(writer_slice(&writer));
     char *text = json_dumps(json, JSON_COMPACT);
     assert_string_equal(text, "{\"kind\":\"renewal\",\"member\":1,\"last\":7,\"first\":513}");

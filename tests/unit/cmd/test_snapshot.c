@@ -246,7 +246,7 @@ static void saved_then_it_verifies_offline_and_says_what_it_is(void **state) {
 static void file_there_already_then_it_stays(void **state) {
     (void)state;
     write_file("bad.snap", slice_of_text("mine"));
-    expect(save("bad.snap"), COMMAND_REFUSED, "there is a file already");
+    expect(save("bad.snap"), COMMAND_REFUSED, "already exists");
     struct slice found = read_file("bad.snap");
     assert_true(slice_equal(found, slice_of_text("mine")));
     free_slice(found);
@@ -259,7 +259,7 @@ static void nowhere_to_write_or_nobody_there_then_nothing_is_left(void **state) 
     expect(save("nowhere/file"), COMMAND_REFUSED, "No such file");
     int code = run(&command_snapshot_save, path_of("bad.snap"), "--url", "http://127.0.0.1:1", "--genesis",
                    path_of("genesis.json"), NULL);
-    expect(code, COMMAND_REFUSED, "is a member's API there?");
+    expect(code, COMMAND_REFUSED, "check the address");
     world_forget_snapshots(world, true);
     expect(save("bad.snap"), COMMAND_REFUSED, "no snapshot yet");
     world_forget_snapshots(world, false);
@@ -286,9 +286,9 @@ static void of_another_group_then_the_member_is_not_believed(void **state) {
     expect(code, COMMAND_REFUSED, "REFUSED http://127.0.0.1:");
     assert_false(exists("bad.snap"));
     code = run(&command_snapshot_verify, path_of("good.snap"), "--genesis", path_of("other.json"), NULL);
-    expect(code, COMMAND_REFUSED, "does not hold that the handovers lead from the genesis");
+    expect(code, COMMAND_REFUSED, "belongs to another group");
     make_member("m", &other);
-    expect(restore("good.snap", "m"), COMMAND_REFUSED, "does not hold that the handovers lead from the genesis");
+    expect(restore("good.snap", "m"), COMMAND_REFUSED, "belongs to another group");
     assert_int_equal(count_files("m"), 2);
     delete_member("m");
 }
@@ -304,7 +304,7 @@ static void called_in_another_way_then_misuse(void **state) {
         "http://",        "http://:8100",         "http://h:0",       "http://h:65536",           "http://h:8100?x"};
     for (size_t i = 0; i < sizeof urls / sizeof urls[0]; i++) {
         int code = run(&command_snapshot_save, file, "--url", urls[i], "--genesis", genesis, NULL);
-        expect(code, COMMAND_USAGE, "is not the address of an API");
+        expect(code, COMMAND_USAGE, "is not a valid API address");
     }
     int code = run(&command_snapshot_verify, file, "--genesis", path_of("none.json"), NULL);
     assert_int_equal(code, COMMAND_USAGE);
@@ -338,7 +338,7 @@ static void bit_flipped_then_refused(void **state) {
         bytes[at] ^= 1;
         write_file("bad.snap", good);
         bytes[at] ^= 1;
-        expect(verify("bad.snap"), COMMAND_REFUSED, "no whole snapshot file");
+        expect(verify("bad.snap"), COMMAND_REFUSED, "not a complete snapshot file");
     }
     bytes[lines + 40] ^= 1; /* inside the first record */
     write_file("bad.snap", good);
@@ -356,7 +356,7 @@ static void cut_or_longer_then_refused(void **state) {
     make_member("m", world_genesis(world));
     for (size_t bytes = 0; bytes < good.bytes; bytes += 1 + bytes / 4) {
         write_file("bad.snap", slice_of(longer, bytes));
-        expect_refused_everywhere("no whole snapshot file");
+        expect_refused_everywhere("not a complete snapshot file");
     }
     write_file("bad.snap", slice_of(longer, good.bytes - 1));
     expect_refused_everywhere("the data is truncated");
@@ -382,7 +382,7 @@ static void lengths_that_lie_then_refused(void **state) {
     writer_put(&writer, good.data + parts.snapshot_at, parts.snapshot_bytes);
     writer_put_u8(&writer, 0);
     write_file("bad.snap", writer_slice(&writer));
-    expect(verify("bad.snap"), COMMAND_REFUSED, "as long as the certified state says");
+    expect(verify("bad.snap"), COMMAND_REFUSED, "size is not the one that the members signed");
     free(bytes);
     free_slice(good);
 }
@@ -424,7 +424,7 @@ static void member_that_never_ran_then_a_ledger_and_no_marks(void **state) {
     assert_int_equal(about.st_mode & 0777, 0600);
     open_again("m");
     struct slice before = read_file("m/ledger.db");
-    expect(restore("good.snap", "m"), COMMAND_REFUSED, "is there already");
+    expect(restore("good.snap", "m"), COMMAND_REFUSED, "already exists");
     struct slice after = read_file("m/ledger.db");
     assert_true(slice_equal(before, after));
     free_slice(before);
@@ -436,7 +436,7 @@ static void log_of_a_lost_ledger_then_refused(void **state) {
     (void)state;
     make_member("m", world_genesis(world));
     write_file("m/ledger.db-wal", slice_of_text("x"));
-    expect(restore("good.snap", "m"), COMMAND_REFUSED, "ledger.db-wal is there already");
+    expect(restore("good.snap", "m"), COMMAND_REFUSED, "ledger.db-wal already exists");
     assert_int_equal(unlink(path_of("m/ledger.db-wal")), 0);
     delete_member("m");
 }
@@ -445,7 +445,7 @@ static void member_that_has_run_then_the_marks_of_amnesia(void **state) {
     (void)state;
     make_member("m", world_genesis(world));
     write_file("m/started", slice_of_text("x"));
-    expect(restore("good.snap", "m"), COMMAND_DONE, "asks the others");
+    expect(restore("good.snap", "m"), COMMAND_DONE, "will ask the others");
     assert_true(exists("m/forgetful") && exists("m/lane-closed") && exists("m/started"));
     assert_int_equal(count_files("m"), 6);
     delete_member("m");
@@ -469,7 +469,7 @@ static void others_keep_only_what_is_newer_then_refused(void **state) {
     world_prune(world, 1000);
     const char *file = path_of("good.snap"), *member = path_of("m");
     expect(run(&command_snapshot_restore, file, member, "--url", url, NULL), COMMAND_REFUSED,
-           "keeps blocks from height 1000 on only");
+           "keeps blocks from height 1000 on");
     assert_int_equal(count_files("m"), 2);
     world_prune(world, 2);
     expect(run(&command_snapshot_restore, file, member, "--url", url, "--json", NULL), COMMAND_DONE,

@@ -146,7 +146,7 @@ static void newcomer_at_a_vacant_place_loads(void **state) {
     (void)state;
     folder_put(&folder, "config.json", text, 0600);
     assert_int_equal(node_config_load(folder.path, &config, &detail), STATUS_BAD_KEY);
-    assert_non_null(strstr(detail.text, "not the key of member 5 but that of member 1 (m1)"));
+    assert_non_null(strstr(detail.text, "the key of member 5, but holds that of member 1 (m1)"));
     assert_int_equal(unlink(folder_file(&folder, "key")), 0);
     assert_int_equal(key_create(folder.file, key, &detail), STATUS_OK);
     assert_int_equal(node_config_load(folder.path, &config, &detail), STATUS_OK);
@@ -243,7 +243,7 @@ static void faults_are_refused_by_name(void **state) {
     } cases[] = {
         {"\"member\": 1", "\"member\": 4", STATUS_UNKNOWN_MEMBER, "0 to 3"},
         {"\"member\": 1", "\"member\": -1", STATUS_UNKNOWN_MEMBER, "0 to 3"},
-        {"\"member\": 1", "\"member\": 2", STATUS_BAD_KEY, "not the key of member 2 but that of member 1"},
+        {"\"member\": 1", "\"member\": 2", STATUS_BAD_KEY, "the key of member 2, but holds that of member 1"},
         {"\"member\": 1", "\"member\": \"1\"", STATUS_BAD_FORMAT, "integer"},
         {"\"member\": 1", "\"member\": 1, \"member\": 1", STATUS_BAD_FORMAT, "duplicate"},
         {"\"member\": 1", "\"member\": 1, \"port\": 1", STATUS_BAD_FORMAT, "port"},
