@@ -107,7 +107,7 @@ static void evaluate_locations(const struct question *question, const struct que
     result->safe = interval_of(question, context, result, result->safe.turned);
 }
 
-static uint32_t margin_wanted(const struct question_parameters *parameters, uint32_t heads) {
+uint32_t question_margin_wanted(const struct question_parameters *parameters, uint32_t heads) {
     if (parameters->min_margin > 0) return parameters->min_margin;
     return parameters->mode == QUESTION_POOL ? heads / 6 + 1 : heads / 3 + 1;
 }
@@ -132,7 +132,7 @@ void question_evaluate(const struct question *question, const struct question_co
         evaluate_locations(question, context, ret_result);
     bool leads = question_is_number(parameters) || ret_result->lead >= lead_wanted(question);
     ret_result->decided =
-        leads && ret_result->contributors >= q && ret_result->flip_margin >= margin_wanted(parameters, n);
+        leads && ret_result->contributors >= q && ret_result->flip_margin >= question_margin_wanted(parameters, n);
 }
 
 bool question_keeps(const struct question *question, const struct question_context *context,

@@ -81,6 +81,8 @@ static inline bool question_is_panel(const struct question_parameters *parameter
 struct question_parameters question_parameters_default(uint32_t hypotheses, uint32_t mode);
 /* STATUS_BAD_VALUE when a field is outside its range. */
 enum status question_parameters_check(const struct question_parameters *parameters) MUST_USE;
+/* The flip margin that a verdict needs in a group of `heads` members. */
+uint32_t question_margin_wanted(const struct question_parameters *parameters, uint32_t heads);
 
 /* A member's word about an observation, and where in its lane it stands. */
 struct question_evidence {

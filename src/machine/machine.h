@@ -159,6 +159,17 @@ enum status machine_belief_at(const struct machine *machine, uint64_t index,
                               struct record_belief *ret_belief) MUST_USE;
 enum status machine_find_question(const struct machine *machine, const struct question_id *id,
                                   uint64_t *ret_index) MUST_USE;
+/* What the state knows about a question beside its record. */
+struct machine_question {
+    uint32_t asker;                  /* MEMBERS_MAX: no longer a member */
+    const struct question *evidence; /* NULL once it has ended; the machine's, until the next execution */
+    uint32_t contributors_wanted;    /* for a verdict; these two are 0 once it has ended */
+    uint32_t margin_wanted;
+    uint64_t verdict_leaf; /* its newest verdict in the log; 0: none */
+    uint64_t ended_us;     /* block time; 0 while it takes evidence */
+};
+/* `index` is that of a question (checked). */
+struct machine_question machine_question(const struct machine *machine, uint64_t index);
 /* What the member told of what makes up the number of a question now, in its last decimal. False when none of it counts, and for questions that have
  * ended, or have another kind of answer. */
 bool machine_reading(const struct machine *machine, uint64_t question, uint32_t member, int64_t *ret_value);

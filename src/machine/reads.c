@@ -142,6 +142,22 @@ enum status machine_belief_at(const struct machine *machine, uint64_t index, str
     return STATUS_OK;
 }
 
+struct machine_question machine_question(const struct machine *machine, uint64_t index) {
+    CHECK(index < machine->docket.count);
+    const struct matter *matter = &machine->docket.matters[index];
+    const struct question_context *context = &machine->setting.context;
+    struct machine_question question = {.asker = matter->is_orphan ? MEMBERS_MAX : matter->asker,
+                                        .evidence = matter->question,
+                                        .verdict_leaf = matter->verdict};
+    if (matter->question == NULL) {
+        question.ended_us = matter->opening_until_us - OPENING_WINDOW_US;
+        return question;
+    }
+    question.contributors_wanted = context->quorum;
+    question.margin_wanted = question_margin_wanted(question_parameters(matter->question), context->heads);
+    return question;
+}
+
 bool machine_reading(const struct machine *machine, uint64_t question, uint32_t member, int64_t *ret_value) {
     if (question >= machine->docket.count) return false;
     const struct question *open = machine->docket.matters[question].question;
