@@ -2,7 +2,6 @@
 
     bench/cluster.py [MEMBERS [SECONDS]]     CREDIMUS names the binary
 """
-import json
 import os
 import sqlite3
 import statistics

@@ -17,9 +17,10 @@ bool replica_holds_back(const struct replica *r, const struct tip *tip) {
     if (r->held_count == 0) return false;
     const struct hold *hold = &r->holds[tip->member];
     bool any = hash_is_zero(&tip->hash);
-    for (uint32_t i = 0; i < HELD_LANE_MAX && hold->count > 0; i++) {
+    for (uint32_t i = 0, left = hold->count; left > 0; i++) {
         const struct held *held = &hold->places[i];
         if (held->header == NULL) continue;
+        left--;
         if (any ? held->header->seq == tip->seq : hash_equal(&held->hash, &tip->hash)) return true;
     }
     return false;

@@ -1,5 +1,5 @@
 /* The disk of a simulated member: a ledger in memory that can lose what was not committed. The simulator is handed one by whoever may
- * include the ledger room (floor 8 and the tests), because rooms on one floor do not know each other. */
+ * include the ledger room (floor 9 and the tests), because rooms on one floor do not know each other. */
 #ifndef SIM_DISK_H
 #define SIM_DISK_H
 

@@ -1,5 +1,5 @@
 /* Genesis: who the members are and which threshold holds. Its canonical CBOR is what is hashed into the chain id and
- * is leaf 0 of the log; people write it as JSON (floor 7 reads that). Member i is the i-th of the list. Names are distinct
+ * is leaf 0 of the log; people write it as JSON (floor 8 reads that). Member i is the i-th of the list. Names are distinct
  * and valid signed-note key names; keys are distinct and checked once, here.
  *
  * A group that begins with rules 1 has version 1 of the form:

@@ -13,6 +13,8 @@ enum status __wrap_ed25519_verify(const uint8_t key[KEY_BYTES], struct slice mes
                                   const uint8_t signature[SIGNATURE_BYTES]);
 void __wrap_ed25519_sign(const uint8_t secret[SECRET_BYTES], struct slice message,
                          uint8_t ret_signature[SIGNATURE_BYTES]);
+enum status __wrap_ed25519_key_check_stored(const uint8_t key[KEY_BYTES]);
+enum status __real_ed25519_key_check_stored(const uint8_t key[KEY_BYTES]);
 /* NOLINTEND(bugprone-reserved-identifier) */
 
 static void hash_of(const uint8_t key[KEY_BYTES], struct slice message, uint8_t ret_signature[SIGNATURE_BYTES]) {
@@ -36,4 +38,18 @@ enum status __wrap_ed25519_verify(const uint8_t key[KEY_BYTES], struct slice mes
 void __wrap_ed25519_sign(const uint8_t secret[SECRET_BYTES], struct slice message,
                          uint8_t ret_signature[SIGNATURE_BYTES]) {
     hash_of(secret + ED25519_SEED_BYTES, message, ret_signature);
+}
+
+/* Every certificate names the keys of all past epochs again, so good keys are remembered. */
+enum status __wrap_ed25519_key_check_stored(const uint8_t key[KEY_BYTES]) {
+    static struct {
+        bool is_used;
+        uint8_t key[KEY_BYTES];
+    } good[1 << 16];
+    size_t at = (size_t)key[0] << 8 | key[1];
+    if (good[at].is_used && memcmp(good[at].key, key, KEY_BYTES) == 0) return STATUS_OK;
+    TRY(__real_ed25519_key_check_stored(key));
+    good[at].is_used = true;
+    memcpy(good[at].key, key, KEY_BYTES);
+    return STATUS_OK;
 }

@@ -7,7 +7,7 @@ simulate = executable('simulate', simulator, 'signature_memo.c', include_directo
   link_args: wrapped)
 # `make sim` sweeps with this one, whose signatures are no more than hashes.
 sweep = executable('sweep', simulator, 'hash_signature.c', include_directories: source_root, dependencies: [sim_dep, ledger_dep, jansson],
-  link_args: wrapped)
+  link_args: wrapped + '-Wl,--wrap=ed25519_key_check_stored')
 
 scenarios = ['bridge_of_five_then_blocks_as_ever', 'clock_an_hour_ahead', 'clock_an_hour_behind', 'clocks_two_minutes_ahead_then_blocks_as_ever', 'disk_full', 'equivocating_leader', 'flipped_bit', 'forked_lane',
   'flapping_link_then_the_level_stays', 'happy_path', 'leader_crash', 'liars_shout_severe_then_the_threshold_stays',
