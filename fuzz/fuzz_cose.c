@@ -19,11 +19,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     uint8_t *again = malloc(capacity);
     if (again == NULL) abort();
     struct writer writer = writer_of(again, capacity);
-    cose_sign1_put(&writer, object.member, object.payload, object.signature);
+    cose_sign1_put(&writer, object.algorithm, object.member, object.payload, object.signature);
     require(writer_status(&writer) == STATUS_OK);
     require(slice_equal(writer_slice(&writer), slice_of(data, bytes)));
     writer = writer_of(again, capacity);
-    cose_sign1_put_to_be_signed(&writer, object.member, object.payload, slice_of("chain", 5));
+    cose_sign1_put_to_be_signed(&writer, object.algorithm, object.member, object.payload, slice_of("chain", 5));
     require(writer_status(&writer) == STATUS_OK && cbor_check(writer_slice(&writer)) == STATUS_OK);
     free(again);
     return 0;

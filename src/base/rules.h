@@ -8,7 +8,7 @@
  * |       | whatever they weigh; a snapshot comes sooner when much was executed since the last one; pools add up   |
  * |       | capped words (belief/capped.c); families are calibrated by version 2 (calibration/README.md), and from |
  * |       | what too few told for a panel, too                                                                     |
- * | 3     | questions about a subject, standing ones, and numbers (wire/about.h)                                   |
+ * | 3     | questions about a subject, standing ones, and numbers (wire/about.h); COSE algorithm -19               |
  *
  * A change to what members compute comes with the next number, or belongs to one that no release knows yet. What an older
  * number did stays, in functions that are named for it, until no group goes by it any more. */

@@ -279,6 +279,7 @@ static bool goes_without_saying(const struct lane *own, uint32_t member, const s
 void lanes_next_header(const struct lanes *lanes, uint32_t self, uint64_t wall_us, struct header *ret_header) {
     const struct lane *own = &lanes->lanes[self];
     struct cut_tip tip = lanes_tip(lanes, self);
+    ret_header->algorithm = COSE_EDDSA;
     ret_header->member = self;
     ret_header->seq = tip.seq + 1;
     ret_header->prev = tip.hash;

@@ -214,6 +214,7 @@ static enum status body_check(struct slice body, uint32_t *ret_count, struct has
 }
 
 static enum status header_of(const struct credimus_header *from, struct slice body, struct header *ret_header) {
+    ret_header->algorithm = COSE_EDDSA; /* groups take it under all rules */
     ret_header->member = from->member;
     ret_header->seq = from->seq;
     ret_header->wall_us = from->wall_us;

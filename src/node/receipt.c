@@ -61,7 +61,10 @@ static enum status newest(const struct node *node, struct checkpoint *ret_checkp
 
 static enum status sign(struct node *node, const struct checkpoint *checkpoint, uint64_t leaf,
                         struct slice *ret_receipt) {
-    struct receipt receipt = {.member = node->config->member, .size = checkpoint->size, .index = leaf};
+    struct receipt receipt = {.algorithm = cose_algorithm_of(replica_roster(node->replica)->rules),
+                              .member = node->config->member,
+                              .size = checkpoint->size,
+                              .index = leaf};
     struct writer writer = writer_of(node->certificate, CERTIFICATE_BYTES_MAX);
     size_t count;
     TRY(merkle_inclusion_make(leaf, checkpoint->size, ledger_read_node, node->ledger, receipt.proof, &count));

@@ -134,6 +134,14 @@ static enum status check_epoch(const struct replica *r, const struct tip *tip) {
     return epoch > own ? STATUS_WRONG_EPOCH : STATUS_STALE;
 }
 
+/* A batch in a form of newer rules waits for their epoch. Members with an older release can't read it, so a liar could use one
+ * to cut them off from every lane that has seen it. */
+static enum status batch_check_rules(const struct replica *r, const struct header *header, struct slice body) {
+    uint32_t rules = r->roster.rules;
+    bool fits = cose_algorithm_fits(header->algorithm, rules) && items_fit(body, header->count, rules);
+    return fits ? STATUS_OK : STATUS_WRONG_EPOCH;
+}
+
 enum status replica_on_batch(struct replica *r, uint32_t from, const struct frame *frame) {
     struct slice header_bytes = frame->batch.header;
     struct hash hash;
@@ -150,6 +158,7 @@ enum status replica_on_batch(struct replica *r, uint32_t from, const struct fram
         return take_leftover(r, from, frame, &tip);
     /* What comes back of a lane that is closed was given up with it. */
     if (tip.member == r->self && !r->lane_closed && tip.seq > lanes_tip(&r->lanes, r->self).seq) replica_reminded(r);
+    TRY(batch_check_rules(r, r->header, frame->batch.body));
     /* Only now: whoever forges a batch must not make this member stop asking for the real one. */
     replica_got(r, &tip);
     lanes_ack(&r->lanes, from, &tip);

@@ -116,6 +116,7 @@ static enum status on_recover(struct replica *r, uint32_t from, const struct fra
 
 static enum status on_proof(struct replica *r, uint32_t from, const struct frame *frame) {
     (void)from;
+    if (!proof_fits(frame->proof, r->roster.rules)) return STATUS_WRONG_EPOCH;
     return replica_take_proof(r, frame->proof, true);
 }
 

@@ -34,6 +34,8 @@ static enum status cut_at(struct replica *r, const struct hash *hash, struct cut
         struct block *block = r->block;
         enum status read = block_read(chain[--length]->bytes, &r->chain, block, &ignored);
         CHECK(read == STATUS_OK);
+        for (uint32_t i = 0; i < block->proofs_count; i++)
+            if (!proof_fits(block->proofs[i], r->roster.rules)) return STATUS_BAD_VALUE;
         TRY(replica_seals(r, block, &seals));
         /* A notarized block was judged by a quorum; one that was only proposed may move a lane backwards. */
         for (uint32_t i = 0; i < block->entries_count; i++) {
@@ -133,6 +135,8 @@ static void want_entries(struct replica *r, const struct block *block) {
 enum status replica_check(void *context, const struct block *block) {
     struct replica *r = context;
     struct member_set seals;
+    for (uint32_t i = 0; i < block->proofs_count; i++)
+        if (!proof_fits(block->proofs[i], r->roster.rules)) return STATUS_BAD_VALUE;
     TRY(replica_seals(r, block, &seals));
     TRY(cut_at(r, &block->parent, &r->scratch_cut));
     TRY(replica_check_renewals(r, &r->scratch_cut, block, &seals));

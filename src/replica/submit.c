@@ -165,6 +165,7 @@ void replica_each_waiting(const struct replica *r, replica_visit_waiting *visit,
 void replica_seal_batch(struct replica *r, struct slice body, uint32_t count, struct slice contents) {
     struct header *header = r->header;
     lanes_next_header(&r->lanes, r->self, r->now.wall_us, header);
+    header->algorithm = cose_algorithm_of(r->roster.rules);
     header->count = count;
     header->bytes = (uint32_t)body.bytes;
     enum status checked = items_check(body, count, &header->root);

@@ -6,14 +6,11 @@
 #include "codec/cbor.h"
 #include "crypto/ed25519.h"
 
-/* RFC 9052 table 3, RFC 9053 table 2, RFC 9597, RFC 8392 table 1, RFC 9942 sections 8.1 and 8.2. */
+/* RFC 9597, RFC 8392 table 1, RFC 9942 sections 8.1 and 8.2. */
 enum {
-    HEADER_ALGORITHM = 1,
-    HEADER_KEY_ID = 4,
     HEADER_CLAIMS = 15,
     HEADER_STRUCTURE = 395,
     HEADER_PROOFS = 396,
-    ALGORITHM_EDDSA = -8,
     CLAIM_ISSUER = 1,
     STRUCTURE_RFC9162_SHA256 = 1,
     PROOF_INCLUSION = -1,
@@ -21,7 +18,6 @@ enum {
 
 #define ORIGIN "credimus/"
 enum {
-    KEY_ID_BYTES = 2,
     ISSUER_BYTES = sizeof ORIGIN - 1 + 2 * HASH_BYTES,
     /* The map 1, algorithm 2, key id 4, claims 1 + 1 + 1, issuer 2 and itself, structure 4. */
     PROTECTED_BYTES = 16 + ISSUER_BYTES,
@@ -36,16 +32,12 @@ static void issuer_of(const struct hash *chain, char ret_text[ISSUER_BYTES + 1])
 }
 
 /* The content of the protected header; `buffer` holds PROTECTED_BYTES. */
-static struct slice protected_header(uint32_t member, const struct hash *chain, uint8_t *buffer) {
+static struct slice protected_header(const struct receipt *receipt, const struct hash *chain, uint8_t *buffer) {
     struct writer writer = writer_of(buffer, PROTECTED_BYTES);
-    uint8_t key_id[KEY_ID_BYTES] = {(uint8_t)(member >> 8), (uint8_t)member};
     char issuer[ISSUER_BYTES + 1];
     issuer_of(chain, issuer);
     cbor_put_map(&writer, 4);
-    cbor_put_uint(&writer, HEADER_ALGORITHM);
-    cbor_put_int(&writer, ALGORITHM_EDDSA);
-    cbor_put_uint(&writer, HEADER_KEY_ID);
-    cbor_put_bytes(&writer, slice_of(key_id, sizeof key_id));
+    cose_put_signer(&writer, receipt->algorithm, receipt->member);
     cbor_put_uint(&writer, HEADER_CLAIMS);
     cbor_put_map(&writer, 1);
     cbor_put_uint(&writer, CLAIM_ISSUER);
@@ -89,7 +81,7 @@ void receipt_sign(const struct receipt *receipt, const struct hash *root, const 
     uint8_t to_sign[SIGNED_BYTES];
     uint8_t path[PATH_BYTES_MAX];
     uint8_t signature[SIGNATURE_BYTES];
-    struct slice header = protected_header(receipt->member, chain, header_buffer);
+    struct slice header = protected_header(receipt, chain, header_buffer);
     ed25519_sign(secret, signed_bytes(header, root, to_sign), signature);
     cbor_put_tag(ret_bytes, CBOR_TAG_COSE_SIGN1);
     cbor_put_array(ret_bytes, 4);
@@ -117,18 +109,16 @@ static enum status take_map_of_one(struct reader *reader, int64_t key) {
     return take_exactly(reader, key);
 }
 
-/* Only the member's number can differ between two headers of one chain, so what is read is compared with what would be
+/* Only the signer can differ between two headers of one chain, so what is read is compared with what would be
  * written. */
-static enum status header_read_member(struct slice header, const struct hash *chain, uint32_t *ret_member) {
-    enum { KEY_ID_AT = 5 }; /* map, 1, -8, 4, head of the key id */
+static enum status receipt_read_signer(struct slice header, const struct hash *chain, struct receipt *ret_receipt) {
     uint8_t expected[PROTECTED_BYTES];
     if (header.bytes != PROTECTED_BYTES) return STATUS_BAD_VALUE;
-    uint32_t member = (uint32_t)header.data[KEY_ID_AT] << 8 | header.data[KEY_ID_AT + 1];
-    if (member >= MEMBERS_MAX) return STATUS_UNKNOWN_MEMBER;
-    if (slice_equal(header, protected_header(member, chain, expected))) {
-        *ret_member = member;
-        return STATUS_OK;
-    }
+    struct reader entries = reader_of(slice_of(header.data + 1, header.bytes - 1));
+    if (cose_take_signer(&entries, &ret_receipt->algorithm, &ret_receipt->member) != STATUS_OK)
+        return STATUS_BAD_VALUE;
+    if (ret_receipt->member >= MEMBERS_MAX) return STATUS_UNKNOWN_MEMBER;
+    if (slice_equal(header, protected_header(ret_receipt, chain, expected))) return STATUS_OK;
     enum { ISSUER_AT = PROTECTED_BYTES - 4 - ISSUER_BYTES };
     bool same = memcmp(header.data, expected, ISSUER_AT + sizeof ORIGIN - 1) == 0;
     return same ? STATUS_WRONG_CHAIN : STATUS_BAD_VALUE;
@@ -172,7 +162,7 @@ enum status receipt_read(struct slice bytes, const struct hash *chain, struct re
     struct slice signature;
     struct receipt receipt;
     TRY(parts_read(bytes, &header, &path, &signature));
-    TRY(header_read_member(header, chain, &receipt.member));
+    TRY(receipt_read_signer(header, chain, &receipt));
     TRY(path_read(path, &receipt));
     *ret_receipt = receipt;
     *ret_signature = signature.data;
@@ -212,6 +202,6 @@ enum status receipt_verify(struct slice bytes, struct slice entry, const struct 
     TRY(receipt_read(bytes, chain, ret_receipt, &signature));
     merkle_leaf(entry, &root);
     TRY(root_of(ret_receipt, &root, &root));
-    struct slice message = signed_bytes(protected_header(ret_receipt->member, chain, header), &root, to_sign);
+    struct slice message = signed_bytes(protected_header(ret_receipt, chain, header), &root, to_sign);
     return ed25519_verify(key, message, signature);
 }

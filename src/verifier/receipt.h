@@ -2,7 +2,7 @@
  * neither certificates nor this project. What a quorum says is a certificate (wire/certificate.h); a receipt is smaller, and
  * counts as much as the one member that signed it.
  *
- *     18([ << {1: -8, 4: h'mmmm', 15: {1: "credimus/<chain id in hex>"}, 395: 1} >>,
+ *     18([ << {1: algorithm, 4: h'mmmm', 15: {1: "credimus/<chain id in hex>"}, 395: 1} >>,
  *          {396: {-1: [ << [size, index, [hash ...]] >> ]}}, null, signature ])
  *
  * 395 is the kind of tree, 1 for RFC 9162 with SHA-256; 396 are its proofs, -1 of inclusion; 15 are CWT claims (RFC 9597),
@@ -16,9 +16,11 @@
 
 #include "base/bytes.h"
 #include "base/limits.h"
+#include "codec/cose.h"
 #include "crypto/merkle.h"
 
 struct receipt {
+    enum cose_algorithm algorithm;
     uint32_t member; /* who signs, below MEMBERS_MAX */
     uint64_t size;   /* leaves under the signed root */
     uint64_t index;  /* of the entry, below `size` */

@@ -13,6 +13,7 @@
 #include "base/bytes.h"
 #include "base/limits.h"
 #include "base/status.h"
+#include "codec/cose.h"
 
 /* One entry of a causal frontier or of a cut: batch `seq` of lane `member`, by the hash of its header. */
 struct tip {
@@ -39,6 +40,7 @@ static inline uint64_t seq_renewed(uint64_t last) {
 }
 
 struct header {
+    enum cose_algorithm algorithm;
     uint32_t member;
     uint64_t seq;        /* logical time of the lane: 1, 2, 3 ... */
     uint64_t wall_us;    /* microseconds since the Unix epoch, strictly increasing in the lane */

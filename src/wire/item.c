@@ -522,3 +522,15 @@ enum status items_expect(struct slice body, uint32_t count, const struct hash *r
     TRY(items_check(body, count, &found));
     return hash_equal(&found, root) ? STATUS_OK : STATUS_BAD_HASH;
 }
+
+bool items_fit(struct slice body, uint32_t count, uint32_t rules) {
+    struct item_cursor cursor;
+    struct item item;
+    if (rules >= 3) return true;
+    if (items_open(body, count, &cursor) != STATUS_OK) return false;
+    while (items_next(&cursor, &item, NULL) == STATUS_OK) {
+        if (item.kind == ITEM_ASK && !about_is_plain(&item.ask.about)) return false;
+        if (item.kind == ITEM_TELL && item.tell.is_value) return false;
+    }
+    return true;
+}

@@ -167,6 +167,10 @@ enum status items_check(struct slice body, uint32_t count, struct hash *ret_root
 /* The same for a body that has to give this root: STATUS_BAD_HASH. */
 enum status items_expect(struct slice body, uint32_t count, const struct hash *root) MUST_USE;
 
+/* Whether every release that follows these rules (base/rules.h) can read a body that items_check accepted. A proposal of
+ * newer rules always fits: there is no other way to reach them. */
+bool items_fit(struct slice body, uint32_t count, uint32_t rules);
+
 static inline bool question_id_equal(const struct question_id *a, const struct question_id *b) {
     return memcmp(a->bytes, b->bytes, QUESTION_ID_BYTES) == 0;
 }

@@ -114,3 +114,14 @@ enum status proof_verify(struct slice bytes, const struct hash *chain, const str
     *ret_proof = proof;
     return STATUS_OK;
 }
+
+static bool proof_object_fits(struct slice object, uint32_t rules) {
+    struct cose_sign1 header;
+    return cose_sign1_read(object, &header) != STATUS_OK || cose_algorithm_fits(header.algorithm, rules);
+}
+
+bool proof_fits(struct slice bytes, uint32_t rules) {
+    struct proof proof;
+    if (pair_read(bytes, &proof) != STATUS_OK) return true;
+    return proof_object_fits(proof.a, rules) && proof_object_fits(proof.b, rules);
+}

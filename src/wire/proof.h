@@ -28,5 +28,7 @@ enum status proof_read(struct slice bytes, const struct hash *chain, struct proo
 /* STATUS_NOT_PROOF when the two objects do not conflict, else the status of the signatures. */
 enum status proof_verify(struct slice bytes, const struct hash *chain, const struct keyring *keyring,
                          struct proof *ret_proof) MUST_USE;
+/* False for a proof that a release which follows these rules (base/rules.h) may be unable to read. Judges nothing else. */
+bool proof_fits(struct slice bytes, uint32_t rules);
 
 #endif

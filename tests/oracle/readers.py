@@ -145,7 +145,7 @@ def read_receipt(receipt, entry, members, chain):
     demand(isinstance(value, cbor.Tag) and value.number == 18, "not a tagged COSE_Sign1")
     protected, unprotected, payload, signature = value.value
     header = cbor.decode(protected)
-    demand(header[1] == -8 and header[395] == 1, "not EdDSA over RFC9162_SHA256")
+    demand(header[1] in (-8, -19) and header[395] == 1, "not EdDSA over RFC9162_SHA256")
     demand(header[15][1] == f"credimus/{chain.hex()}", "a receipt of another chain")
     demand(payload is None, "the payload is not detached")
     proofs = unprotected[396][-1]
@@ -167,7 +167,7 @@ def read_header(header, members, chain):
     demand(isinstance(value, cbor.Tag) and value.number == 18, "not a tagged COSE_Sign1")
     protected, unprotected, payload, signature = value.value
     parameters = cbor.decode(protected)
-    demand(parameters[1] == -8 and unprotected == {}, "not the one form")
+    demand(parameters[1] in (-8, -19) and unprotected == {}, "not the one form")
     fields = cbor.decode(payload)
     member = int.from_bytes(parameters[4], "big")
     demand(member == fields[1], "signed by another than it names")

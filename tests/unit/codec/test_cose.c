@@ -44,7 +44,7 @@ static void object_put_then_the_bytes_of_rfc_9052(void **state) {
     uint8_t signature[BUFFER_BYTES], buffer[BUFFER_BYTES];
     from_hex(SIGNATURE_HEX, signature);
     struct writer writer = writer_of(buffer, sizeof buffer);
-    cose_sign1_put(&writer, 0x0102, slice_of_text("hello"), signature);
+    cose_sign1_put(&writer, COSE_EDDSA, 0x0102, slice_of_text("hello"), signature);
     assert_hex(&writer, OBJECT_HEX);
     assert_int_equal(cbor_check(writer_slice(&writer)), STATUS_OK);
 }
@@ -53,7 +53,7 @@ static void to_be_signed_put_then_the_sig_structure_of_rfc_9052(void **state) {
     (void)state;
     uint8_t buffer[BUFFER_BYTES];
     struct writer writer = writer_of(buffer, sizeof buffer);
-    cose_sign1_put_to_be_signed(&writer, 0x0102, slice_of_text("hello"), slice_of_text("chain"));
+    cose_sign1_put_to_be_signed(&writer, COSE_EDDSA, 0x0102, slice_of_text("hello"), slice_of_text("chain"));
     assert_hex(&writer, "84"
                         "6a5369676e617475726531"
                         "47a2012704420102"
@@ -65,11 +65,11 @@ static void bounds_then_enough_for_the_largest_heads(void **state) {
     (void)state;
     uint8_t small[BUFFER_BYTES], signature[SIGNATURE_BYTES] = {0};
     struct writer writer = writer_of(small, sizeof small);
-    cose_sign1_put(&writer, COSE_MEMBER_MAX, slice_of(NULL, 0), signature);
+    cose_sign1_put(&writer, COSE_EDDSA, COSE_MEMBER_MAX, slice_of(NULL, 0), signature);
     assert_int_equal(writer_status(&writer), STATUS_OK);
     assert_int_equal(writer.bytes, COSE_SIGN1_OVERHEAD_BYTES - (CBOR_HEAD_BYTES_MAX - 1));
     writer = writer_of(small, sizeof small);
-    cose_sign1_put_to_be_signed(&writer, COSE_MEMBER_MAX, slice_of(NULL, 0), slice_of(NULL, 0));
+    cose_sign1_put_to_be_signed(&writer, COSE_EDDSA, COSE_MEMBER_MAX, slice_of(NULL, 0), slice_of(NULL, 0));
     assert_int_equal(writer.bytes, COSE_TO_BE_SIGNED_OVERHEAD_BYTES - 2 * (CBOR_HEAD_BYTES_MAX - 1));
 }
 
@@ -159,7 +159,7 @@ static void random_change_then_refused_or_written_again_the_same(void **state) {
         struct cose_sign1 object;
         if (cose_sign1_read(whole, &object) != STATUS_OK) continue;
         struct writer writer = writer_of(again, sizeof again);
-        cose_sign1_put(&writer, object.member, object.payload, object.signature);
+        cose_sign1_put(&writer, object.algorithm, object.member, object.payload, object.signature);
         assert_true(slice_equal(writer_slice(&writer), whole));
     }
 }

@@ -9,6 +9,7 @@
 
 #include "cluster.h"
 #include "codec/cbor.h"
+#include "wire/proof.h"
 
 enum { UNKNOWN_RULES = RULES_NEWEST + 1 };
 
@@ -57,20 +58,27 @@ static void newer_rules_proposed_then_refused_until_every_member_is_known_to_kno
     cluster_free(cluster);
 }
 
-/* The next batch of the member's lane, put into its ledger as a newer release of it has left it there. */
+/* The next batch of the member's lane, with this one item. */
+static void forge_item(const struct cluster *cluster, uint32_t member, const struct item *item,
+                       enum cose_algorithm algorithm, struct forged *forged) {
+    struct replica_lane tip = cluster_lane(cluster, member, member);
+    forge(cluster, member, &tip, tip.wall_us + 1, (struct question_id){{0}}, NULL, forged);
+    struct writer body = writer_of(forged->body, sizeof forged->body);
+    cbor_put_array(&body, 1);
+    item_put(&body, item);
+    forged->body_size = forged->header.bytes = (uint32_t)body.bytes;
+    forged->header.count = 1;
+    forged->header.algorithm = algorithm;
+    assert_int_equal(items_check(writer_slice(&body), 1, &forged->header.root), STATUS_OK);
+    forge_sign(cluster, forged);
+}
+
+/* Put into the member's ledger as a newer release of it has left it there. */
 static void leave_proposal(struct cluster *cluster, uint32_t member, uint32_t rules) {
     struct forged forged;
     struct item item = rules_of(cluster, member, rules);
-    struct replica_lane tip = cluster_lane(cluster, member, member);
     struct replica_ports ports = cluster_ports(&cluster->nodes[member]);
-    forge(cluster, member, &tip, tip.wall_us + 1, (struct question_id){{0}}, NULL, &forged);
-    struct writer body = writer_of(forged.body, sizeof forged.body);
-    cbor_put_array(&body, 1);
-    item_put(&body, &item);
-    forged.body_size = forged.header.bytes = (uint32_t)body.bytes;
-    forged.header.count = 1;
-    assert_int_equal(items_check(writer_slice(&body), 1, &forged.header.root), STATUS_OK);
-    forge_sign(cluster, &forged);
+    forge_item(cluster, member, &item, COSE_EDDSA, &forged);
     cluster_crash(cluster, member);
     ports.storage.persist_batch(ports.storage.context, &forged.header, &forged.hash, forged.frame.batch.header,
                                 forged.frame.batch.body, forged.frame.batch.contents);
@@ -113,10 +121,81 @@ static void unknown_rules_decided_then_this_release_stops_before_them_and_keeps_
     cluster_free(cluster);
 }
 
+static bool is_taken_under(uint32_t rules, const struct item *item, enum cose_algorithm algorithm) {
+    struct cluster *cluster = cluster_new_by(rules);
+    struct forged forged;
+    forge_item(cluster, 3, item, algorithm, &forged);
+    cluster_inject(cluster, 0, 3, &forged.frame);
+    bool is_taken = cluster_lane(cluster, 0, 3).tip.seq == 1;
+    /* Its sender may be an epoch ahead. */
+    assert_int_equal(cluster->nodes[0].events[EVENT_PEER_REFUSED], 0);
+    cluster_free(cluster);
+    return is_taken;
+}
+
+static void batch_that_older_releases_cannot_read_then_taken_under_its_rules_only(void **state) {
+    (void)state;
+    struct item plain = make_tell((struct question_id){{1}}, "seen"), value = plain;
+    value.tell.is_value = true;
+    value.tell.loglik_count = 1;
+    struct item number = {.kind = ITEM_ASK,
+                          .ask = {.title = slice_of_text("How warm?"),
+                                  .mode = MODE_NUMBER,
+                                  .cap = 1,
+                                  .decide_at = 1,
+                                  .window_us = 1,
+                                  .about.is_number = true}};
+    for (uint32_t rules = RULES_FIRST; rules <= RULES_NEWEST; rules++) {
+        assert_true(is_taken_under(rules, &plain, COSE_EDDSA));
+        assert_int_equal(is_taken_under(rules, &plain, COSE_ED25519), rules >= 3);
+        assert_int_equal(is_taken_under(rules, &value, COSE_EDDSA), rules >= 3);
+        assert_int_equal(is_taken_under(rules, &number, COSE_EDDSA), rules >= 3);
+    }
+}
+
+static void proof_that_older_releases_cannot_read_then_taken_under_its_rules_only(void **state) {
+    (void)state;
+    struct item item = make_tell((struct question_id){{1}}, "seen");
+    for (uint32_t rules = 2; rules <= 3; rules++) {
+        struct cluster *cluster = cluster_new_by(rules);
+        struct forged a, b;
+        uint8_t bytes[PROOF_BYTES_MAX];
+        struct writer proof = writer_of(bytes, sizeof bytes);
+        forge_item(cluster, 3, &item, COSE_EDDSA, &a);
+        forge_item(cluster, 3, &item, COSE_ED25519, &b);
+        proof_put(&proof, PROOF_FORK, a.frame.batch.header, b.frame.batch.header);
+        cluster_inject(cluster, 0, 3, &(struct frame){.type = FRAME_PROOF, .proof = writer_slice(&proof)});
+        assert_int_equal(cluster->nodes[0].events[EVENT_MISBEHAVIOUR], rules == 3);
+        cluster_free(cluster);
+    }
+}
+
+static void member_away_while_the_rules_rose_then_it_takes_the_newer_batches_later(void **state) {
+    (void)state;
+    struct cluster *cluster = cluster_new_by(2);
+    struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
+    for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) tell_rules(cluster, m, 3);
+    for (uint32_t m = 0; m < 3; m++) assert_int_equal(propose(cluster, m, 3), STATUS_OK);
+    cluster_crash(cluster, 3);
+    for (uint32_t round = 0; round < 2; round++) {
+        cluster_settle(cluster, 20000000);
+        for (uint32_t m = 0; m < 3; m++)
+            assert_int_equal(cluster_tell(cluster, m, question, round ? "b" : "a"), STATUS_OK);
+    }
+    cluster_start(cluster, 3, MEMORY_WHOLE);
+    cluster_settle(cluster, 20000000);
+    assert_int_equal(replica_roster(cluster->nodes[3].replica)->rules, 3);
+    assert_int_equal(cluster_items(cluster, 3, question), 6);
+    cluster_free(cluster);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(newer_rules_proposed_then_refused_until_every_member_is_known_to_know_them),
         cmocka_unit_test(unknown_rules_decided_then_this_release_stops_before_them_and_keeps_its_ledger),
+        cmocka_unit_test(batch_that_older_releases_cannot_read_then_taken_under_its_rules_only),
+        cmocka_unit_test(proof_that_older_releases_cannot_read_then_taken_under_its_rules_only),
+        cmocka_unit_test(member_away_while_the_rules_rose_then_it_takes_the_newer_batches_later),
     };
     return cmocka_run_group_tests_name("rules", tests, NULL, NULL);
 }

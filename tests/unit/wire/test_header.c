@@ -133,7 +133,7 @@ static void key_id_of_another_member_then_refused(void **state) {
     assert_int_equal(bytes_from_hex(slice_of_text(HEADER_HEX), bytes, sizeof bytes), STATUS_OK);
     assert_int_equal(cose_sign1_read(slice_of(bytes, sizeof bytes), &object), STATUS_OK);
     struct writer writer = writer_of(changed, sizeof changed);
-    cose_sign1_put(&writer, 3, object.payload, object.signature);
+    cose_sign1_put(&writer, COSE_EDDSA, 3, object.payload, object.signature);
     assert_int_equal(header_read(writer_slice(&writer), &chain, &header, &hash), STATUS_BAD_VALUE);
 }
 
