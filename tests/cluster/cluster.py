@@ -14,20 +14,32 @@ import time
 SKIPPED = 77  # what Meson takes for a skipped test
 
 
-def free_base_port(members):
-    """A base port P such that P .. P+members-1 and P+1000 .. are free right now, and stay so: the system gives none below 32768 to connections
-    that go out, which would be in the way of a member that starts again."""
-    first, last = 11000, 31000
-    start = first + os.getpid() * 2 * members % (last - first)
-    for base in (*range(start, last, 2 * members), *range(first, start, 2 * members)):
-        try:
-            for port in [base + i for i in range(members)] + [base + 1000 + i for i in range(members)]:
-                with socket.socket() as probe:
-                    probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-                    probe.bind(("127.0.0.1", port))
+# Abstract sockets, named after ports: they keep other tests off those ports until this process ends.
+RESERVATIONS: list[socket.socket] = []
+
+
+def reserve_port(port: int) -> bool:
+    reservation = socket.socket(socket.AF_UNIX)
+    try:
+        reservation.bind(f"\0credimus-test-port-{port}")
+        with socket.socket() as probe:
+            probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+            probe.bind(("127.0.0.1", port))
+    except OSError:
+        reservation.close()
+        return False
+    RESERVATIONS.append(reservation)
+    return True
+
+
+def free_base_port(members: int) -> int:
+    """A base port P such that P .. P+members-1 and P+1000 .. are free, and stay so while a member restarts: other tests
+    respect the reservation, and the system gives no port below 32768 to outgoing connections."""
+    bases = range(19000, 31000, members)
+    start = os.getpid() % len(bases)
+    for base in (*bases[start:], *bases[:start]):
+        if all(reserve_port(base + offset + i) for offset in (0, 1000) for i in range(members)):
             return base
-        except OSError:
-            continue
     raise RuntimeError("no free ports")
 
 
