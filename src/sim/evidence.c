@@ -80,6 +80,10 @@ static bool each_item(struct sim_member *body, const struct hash *batch, on_item
     /* What was not executed of somebody who was removed is void. */
     if (!sim_counts(body->sim, header.member)) return true;
     if (seq_epoch(header.seq) < sim_newest_epoch(body->sim)->since[header.member]) return true;
+    /* So is what a replaced key signed, unless its owner still has it: anybody else's copy may be a thief's work. */
+    const uint8_t *key = body->sim->epochs[seq_epoch(header.seq)]->keys[header.member];
+    bool is_replaced = memcmp(key, sim_newest_epoch(body->sim)->keys[header.member], KEY_BYTES) != 0;
+    if (is_replaced && body->number != header.member && !has(&body->sim->executed_batches, batch)) return true;
     word.author = header.member;
     while (items_next(&cursor, &word.item, &word.bytes) == STATUS_OK) {
         if (!is_of_client(&word.item)) continue;

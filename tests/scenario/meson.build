@@ -56,6 +56,8 @@ foreach name, arguments : seeds
 endforeach
 test('ledgers are lost, damaged and old, one after the other and together', simulate, args: ['--members', '8', '--accidents', '15', '--every', '2000',
   '--seeds', '4', '--shrink', '0'], suite: 'scenario')
+test('a key is replaced while its member has no ledger', sweep, args: ['--members', '7', '--accidents', '15', '--faults', '10', '--changes', '10',
+  '--every', '2000', '--seconds', '30', '--seed', '4057', '--shrink', '0'], suite: 'scenario')
 
 if get_option('canaries')
   # Every planted bug has to be found.
