@@ -5,8 +5,8 @@
 #include "api/events.h"
 #include "api/form.h"
 #include "fuzz_wire.h"
-#include "http/receipts.h"
-#include "http/router.h"
+#include "http/arguments.h"
+#include "http/state.h"
 
 static void check_cursor(const char *text) {
     struct cursor cursor;
@@ -37,22 +37,32 @@ static void check_events(const char *text) {
 }
 
 static void check_route(const char *method, const char *path) {
-    enum route_name name;
-    struct slice key;
-    struct question_id question;
-    struct receipts_wanted wanted;
+    static struct request request;
+    struct route_match match;
     struct refusal refusal;
-    enum status status;
-    if (router_find(method, path, &name, &key) != STATUS_OK) return;
-    const struct route *route = router_row(name);
-    require(name < ROUTES && (route->key == KEY_NONE) == (key.bytes == 0));
-    if (key.bytes > 0)
+    if (router_find(method, path, &match) != STATUS_OK) return;
+    for (int i = 0; i < ROUTE_KEYS_MAX; i++) {
+        route_key *read = match.route->keys[i];
+        struct slice key = match.keys[i];
+        require((read == NULL) == (key.bytes == 0));
+        if (read == NULL) continue;
         require(key.data >= (const uint8_t *)path && key.data + key.bytes <= (const uint8_t *)path + strlen(path));
-    if (route->key == KEY_QUESTION && form_read_question(key, &question) == STATUS_OK)
-        require(key.bytes == (size_t)2 * QUESTION_ID_BYTES);
-    if (route->key == KEY_PROBLEM && refusal_find(key, &status) == STATUS_OK)
-        require(slice_equal(key, slice_of_text(status_name(status))));
-    if (route->key == KEY_RECEIPT) (void)!receipts_read(key, &wanted, &refusal);
+        if (read(&request, key, &refusal) != STATUS_OK) continue;
+        if (read == key_question) require(key.bytes == (size_t)2 * QUESTION_ID_BYTES);
+        if (read == key_problem) require(slice_equal(key, slice_of_text(status_name(request.problem))));
+    }
+}
+
+/* The text as the value of every argument of every route. */
+static void check_arguments(const char *value) {
+    static struct request request;
+    for (const struct route *route = routes; route->method != NULL; route++) {
+        for (const struct route_argument *argument = route->arguments; argument->name != NULL; argument++) {
+            request.limit = 1;
+            if (argument->kind->read(&request, value) == STATUS_OK)
+                require(request.limit >= 1 && request.limit <= CATALOG_PAGE_MAX);
+        }
+    }
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
@@ -64,6 +74,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     text[bytes - 1] = '\0';
     check_cursor(text);
     check_events(text);
+    check_arguments(text);
     size_t before = strlen(text);
     size_t after = router_unescape(text);
     require(after <= before && strlen(text) == after);

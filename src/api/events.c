@@ -62,15 +62,9 @@ static struct text *begin_question(struct events *events, enum event_type type, 
 }
 
 static void take_posterior(struct events *events, const struct record_belief *belief) {
-    double posterior[HYPOTHESES_MAX];
     struct text *text = begin_question(events, TYPE_POSTERIOR, belief);
-    render_posterior(belief, posterior);
-    text_put_text(text, ", \"probabilities\": [");
-    for (uint32_t i = 0; i < belief->hypotheses_count; i++) {
-        if (i > 0) text_put_text(text, ", ");
-        text_put_double(text, posterior[i]);
-    }
-    text_format(text, "], \"margin\": %" PRIu32, belief->flip_margin);
+    render_probabilities(text, "probabilities", belief);
+    text_format(text, ", \"margin\": %" PRIu32, belief->flip_margin);
     if (belief->about.is_number && belief->contributors > 0) {
         text_put_text(text, ", \"value\": ");
         purpose_put_value(text, &belief->about, belief->value);

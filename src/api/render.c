@@ -5,6 +5,7 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "api/lacks.h"
 #include "api/purpose.h"
 #include "base/check.h"
 #include "base/num.h"
@@ -36,15 +37,20 @@ static void put_hypotheses(struct text *text, const struct record_belief *belief
     text_put_text(text, "]");
 }
 
-static void put_numbers(struct text *text, const struct record_belief *belief) {
+void render_probabilities(struct text *text, const char *name, const struct record_belief *belief) {
     double posterior[HYPOTHESES_MAX];
     render_posterior(belief, posterior);
-    text_put_text(text, ", \"posterior\": [");
+    text_format(text, ", \"%s\": [", name);
     for (uint32_t i = 0; i < belief->hypotheses_count; i++) {
         if (i > 0) text_put_text(text, ", ");
         text_put_double(text, posterior[i]);
     }
-    text_put_text(text, "], \"log_odds_quanta\": [");
+    text_put_text(text, "]");
+}
+
+static void put_numbers(struct text *text, const struct record_belief *belief) {
+    render_probabilities(text, "posterior", belief);
+    text_put_text(text, ", \"log_odds_quanta\": [");
     for (uint32_t i = 0; i < belief->hypotheses_count; i++) {
         text_format(text, "%s%" PRId64, i > 0 ? ", " : "", belief->log_odds[i]);
     }
@@ -66,9 +72,13 @@ static void put_interval(struct text *text, const char *name, const struct recor
     text_put_text(text, "}");
 }
 
-void render_outcome(struct text *text, const struct record_belief *belief) {
+const char *render_status_name(enum question_status status) {
     static const char *const statuses[] = {"open", "decided", "undecided"};
-    text_format(text, ", \"status\": \"%s\", \"outcome\": ", statuses[belief->status]);
+    return statuses[status];
+}
+
+void render_outcome(struct text *text, const struct record_belief *belief) {
+    text_format(text, ", \"status\": \"%s\", \"outcome\": ", render_status_name(belief->status));
     purpose_put_outcome(text, belief);
 }
 
@@ -112,6 +122,21 @@ static void put_calibrated(struct text *text, const struct machine *machine, con
     text_format(text, ", \"decided\": %s, \"version\": %" PRIu32 "}", result.decided ? "true" : "false", version);
 }
 
+/* Neither is known of a question that is not committed yet. */
+static void render_asker_and_lacks(struct text *text, const struct machine *machine,
+                                   const struct record_belief *belief) {
+    struct machine_question question = {.asker = MEMBERS_MAX};
+    uint64_t index;
+    if (machine_find_question(machine, &belief->question, &index) == STATUS_OK)
+        question = machine_question(machine, index);
+    text_put_text(text, ", \"asker\": ");
+    if (question.asker < MEMBERS_MAX)
+        render_name(text, render_roster(machine), question.asker);
+    else
+        text_put_text(text, "null");
+    lacks_put(text, &question, machine_heads(machine), belief);
+}
+
 void render_belief(struct text *text, const struct notes *notes, const struct record_belief *belief,
                    enum finality finality) {
     static const char *const finalities[] = {"local", "committed", "provisional", "final"};
@@ -136,6 +161,7 @@ void render_belief(struct text *text, const struct notes *notes, const struct re
                 belief->threshold.numerator, belief->threshold.denominator);
     purpose_put(text, belief);
     if (notes != NULL) {
+        render_asker_and_lacks(text, notes->machine, belief);
         purpose_put_readings(text, notes->machine, belief, finality == FINALITY_LOCAL);
         notes_put(text, notes, belief);
     }

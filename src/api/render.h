@@ -16,11 +16,8 @@ enum finality { FINALITY_LOCAL, FINALITY_COMMITTED, FINALITY_PROVISIONAL, FINALI
  * uncommitted evidence (`is_local`) is never more than local. */
 enum finality render_finality(const struct record_belief *belief, bool is_local, uint64_t certified_height);
 
-/* {"question", "title", "mode", "hypotheses", "status", "outcome", "family", "calibrated", "opening", "canary", "finality",
- * "posterior", "log_odds_quanta", "flip_margin", "intervals", "contributors", "items", "height", "threshold", "subject", "standing", "number", "readings", "notes", "in_vain"};
- * `outcome` is null unless decided, and an unbounded end of an interval is null. `calibrated` is what its family says of it
- * once that is closed: {"label", "probability", "decided", "version"}, else null. With `notes` NULL that is not looked up, and there are neither "readings" nor "notes" nor
- * "in_vain" (api/purpose.h, api/notes.h). */
+/* The Belief of web/openapi.yaml. With `notes` NULL only what the record itself says: "calibrated" is null, and
+ * "asker", "lacks", "readings", "notes" and "in_vain" are left out. */
 void render_belief(struct text *text, const struct notes *notes, const struct record_belief *belief,
                    enum finality finality);
 
@@ -81,5 +78,9 @@ void render_share_of_signers(struct text *text, struct replica *replica, const s
 
 /* softmax of the log-odds: `ret_posterior` has room for belief->hypotheses_count. */
 void render_posterior(const struct record_belief *belief, double *ret_posterior);
+/* , "name": [the same] */
+void render_probabilities(struct text *text, const char *name, const struct record_belief *belief);
+/* "open", "decided" or "undecided". */
+const char *render_status_name(enum question_status status);
 
 #endif

@@ -23,6 +23,12 @@ void answer_text(struct request *request, unsigned code, const char *type, struc
     *text = (struct text){0};
 }
 
+void answer_header(struct request *request, const char *name, const char *value) {
+    CHECK(request->headers_count < ANSWER_HEADERS_MAX && strlen(value) < ANSWER_HEADER_BYTES);
+    request->headers[request->headers_count].name = name;
+    memcpy(request->headers[request->headers_count++].value, value, strlen(value) + 1);
+}
+
 void answer_json(struct request *request, unsigned code, struct text *text) {
     answer_text(request, code, json_type, text);
 }
@@ -55,13 +61,8 @@ void answer_ready(struct request *request, struct ready *ready) {
 
 /* What changes from moment to moment is not worth one. */
 static bool is_tagged(const struct request *request) {
-    static const bool untagged[ROUTES] = {[ROUTE_STATUS] = true,
-                                          [ROUTE_METRICS] = true,
-                                          [ROUTE_HEALTH] = true,
-                                          [ROUTE_READY] = true,
-                                          [ROUTE_EVENTS] = true};
-    return request->code == MHD_HTTP_OK && request->is_routed && router_row(request->route)->role == ROLE_READ &&
-           !untagged[request->route];
+    const struct route *route = request->route;
+    return request->code == MHD_HTTP_OK && route != NULL && route->role <= ROLE_READ && !route->is_volatile;
 }
 
 void answer_tag(struct slice text, char ret_tag[ANSWER_TAG_BYTES]) {
@@ -76,7 +77,7 @@ void answer_tag(struct slice text, char ret_tag[ANSWER_TAG_BYTES]) {
 /* One of the tags in If-None-Match, weak or not (RFC 9110, 13.1.2), or any. */
 static bool has_tag_already(const struct request *request) {
     if (request->tag[0] == '\0') return false;
-    const char *at = MHD_lookup_connection_value(request->connection, MHD_HEADER_KIND, MHD_HTTP_HEADER_IF_NONE_MATCH);
+    const char *at = head_value(request, MHD_HTTP_HEADER_IF_NONE_MATCH);
     if (at == NULL) return false;
     if (strcmp(at, "*") == 0) return true;
     return strstr(at, request->tag) != NULL;
@@ -133,12 +134,9 @@ static struct MHD_Response *too_large(struct request *request) {
 /* What only some answers need: how to get in, what there is instead, when to come again, how to unpack it. */
 static bool add_by_code(struct MHD_Response *response, const struct request *request) {
     unsigned code = request->code;
+    for (unsigned i = 0; i < request->headers_count; i++)
+        if (!add(response, request->headers[i].name, request->headers[i].value)) return false;
     if (code == MHD_HTTP_UNAUTHORIZED) return add(response, MHD_HTTP_HEADER_WWW_AUTHENTICATE, "Bearer");
-    if (code == MHD_HTTP_METHOD_NOT_ALLOWED) {
-        char methods[ROUTER_METHODS_BYTES];
-        router_methods(request->instance, methods);
-        return add(response, MHD_HTTP_HEADER_ALLOW, methods);
-    }
     if (code == MHD_HTTP_SERVICE_UNAVAILABLE || code == MHD_HTTP_TOO_MANY_REQUESTS || request->is_temporary)
         return add(response, MHD_HTTP_HEADER_RETRY_AFTER, "1");
     if (code == MHD_HTTP_OK && request->is_packed) return add(response, MHD_HTTP_HEADER_CONTENT_ENCODING, "gzip");

@@ -144,20 +144,47 @@ static bool put_lane(struct page *page) {
     return true;
 }
 
+/* `told` is centred and at scale k (belief/question.h); the member's best hypothesis is put as 0. */
+static void history_put_total(struct text *text, const int64_t *told, uint32_t k) {
+    int64_t best = told[0];
+    for (uint32_t h = 1; h < k; h++) best = told[h] > best ? told[h] : best;
+    for (uint32_t h = 0; h < k; h++) {
+        text_put_text(text, h == 0 ? ", \"loglik\": [" : ", ");
+        put_nats(text, (int64_t)(((int128)told[h] - best) / k));
+    }
+    text_put_text(text, "]");
+}
+
+/* What each member's evidence adds up to now. */
+static void history_put_counted(struct text *text, const struct machine *machine, const struct question *evidence) {
+    const char *separator = "";
+    if (evidence == NULL || question_is_number(question_parameters(evidence))) {
+        render_word(text, "counted", NULL);
+        return;
+    }
+    text_put_text(text, ", \"counted\": [");
+    for (uint32_t m = 0; m < machine_members(machine); m++) {
+        const int64_t *told = question_told_by(evidence, m);
+        if (told == NULL) continue;
+        text_put_text(text, separator);
+        render_open_member(text, render_roster(machine), m);
+        history_put_total(text, told, question_parameters(evidence)->hypotheses);
+        text_put_text(text, "}");
+        separator = ", ";
+    }
+    text_put_text(text, "]");
+}
+
 void history_handle_evidence(struct request *request) {
     const struct machine *machine = replica_machine(http_replica(request->http));
     struct page page = {.request = request, .at = request->from};
     struct record_belief belief;
     uint64_t question;
-    enum status status = machine_find_question(machine, &request->id, &question);
-    if (status == STATUS_OK) status = machine_belief_at(machine, question, &belief);
-    if (status != STATUS_OK) {
-        answer_status(request, status, NULL);
-        return;
-    }
+    if (!questions_find(request, &question, &belief)) return;
     page.about = belief.about;
     text_put_text(&page.text, "{\"question\": ");
     text_put_hex(&page.text, request->id.bytes, QUESTION_ID_BYTES);
+    history_put_counted(&page.text, machine, machine_question(machine, question).evidence);
     text_put_text(&page.text, ", \"evidence\": [");
     while (page.at.major < machine_members(machine) && put_lane(&page)) {
         page.at = (struct cursor){.major = page.at.major + 1};

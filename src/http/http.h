@@ -8,36 +8,7 @@
  * whatever a client sends is answered by a status code and, when it is refused, by problem details (RFC 9457), changes
  * nothing then, and costs bounded memory (HTTP_WAITING_MAX suspended requests, a budget for all bodies together).
  *
- *     POST /v1/questions            ask; ?ack=local|available|committed|final, default committed
- *     POST /v1/evidence             tell: one object, an array, or lines; ?ack= default local; ?atomic=true|false
- *     POST /v1/retract              as evidence
- *     POST /v1/close                as evidence
- *     POST /v1/questions/ID/reveal  opens what the question hides; no body; ?ack= default committed
- *     POST /v1/families/NAME/close  closes a family and calibrates it; no body; ?ack= default committed
- *     POST /v1/proposals            another member, key or threshold (api/proposal.h); ?ack= default committed
- *     GET  /v1/questions            ?cursor=&limit=
- *     GET  /v1/questions/ID         ?read=local|committed|final, default committed
- *     GET  /v1/questions/ID/evidence   ?cursor=&limit= by member, in the order of its lane
- *     GET  /v1/families             ?cursor=&limit=
- *     GET  /v1/families/NAME        ?cursor=&limit= of its questions
- *     GET  /v1/members              ?cursor=&limit=
- *     GET  /v1/proposals            who proposes what in this epoch
- *     GET  /v1/handovers/EPOCH      what ended an epoch, for light clients (wire/handover.h)
- *     GET  /v1/lanes                ?cursor=&limit= of batches of each lane
- *     GET  /v1/certificates         ?cursor=&limit= newest first
- *     GET  /v1/certificates/ID      of a question
- *     GET  /v1/certificates/families/NAME
- *     GET  /v1/snapshot             the certificate of the state that names the newest snapshot
- *     GET  /v1/snapshot/HEIGHT/CHUNK  a chunk of it (http/snapshots.h)
- *     GET  /v1/receipts/...         COSE Receipts (http/receipts.h)
- *     GET  /v1/status
- *     GET  /v1/proofs               ?cursor=&limit= misbehaviour: the signed statements that prove it
- *     GET  /v1/proofs/ID            one of them as a file
- *     GET  /v1/events               ?types=&question= server-sent events (api/events.h)
- *     GET  /v1/problems/NAME        what a kind of refusal means
- *     GET  /metrics /healthz /readyz
- *
- * web/openapi.yaml says all of it in full; a test holds the two together. NAME is percent-encoded (RFC 3986). Nothing
+ * routes.c lists the routes, and web/openapi.yaml describes them in full. Nothing
  * that is answered, counted or logged tells a canary from an ordinary question before it is revealed.
  *
  * What was said before in the same words is said already: it is answered as the first time, with "duplicate": true. All
@@ -127,7 +98,7 @@ struct http_backend {
     void (*submitted)(void *context);
     /* False: no submissions now; `ret_why` says why (DISK_FULL: 507, everything else: 503). */
     bool (*accepting)(void *context, enum status *ret_why);
-    /* For status and metrics; NULL: always room. */
+    /* Also called from http_on_event. NULL: always room. */
     enum http_disk (*disk)(void *context);
     /* What an ask of this member carries to hide `hypothesis`, the true one of a canary or OPENING_ORDINARY; the same
      * for the same question. */
@@ -181,6 +152,7 @@ struct http_config {
     const char *token_write;            /* for writing; NULL: there is none */
     const char *token_read;             /* for reading from elsewhere; NULL: there is none */
     const struct http_backend *backend; /* copied */
+    const char *directory;              /* for the files of http/sidecar.h; copied; NULL: they are kept in memory */
     enum http_readers readers;
     size_t body_bytes_max; /* 0: HTTP_BODY_BYTES_MAX */
     uint32_t

@@ -22,7 +22,7 @@ static bool is_ready(struct request *request, enum status *ret_why) {
     return takes_part(request->http, &status) && backend->accepting(backend->context, ret_why);
 }
 
-static void handle_health(struct request *request) {
+void reads_handle_health(struct request *request) {
     struct text text = {0};
     text_put_text(&text, "{\"healthy\": true}\n");
     answer_json(request, MHD_HTTP_OK, &text);
@@ -40,7 +40,7 @@ static void explain_not_ready(struct refusal *ret_refusal, enum status why, cons
     ret_refusal->code = MHD_HTTP_SERVICE_UNAVAILABLE;
 }
 
-static void handle_ready(struct request *request) {
+void reads_handle_ready(struct request *request) {
     struct text text = {0};
     struct situation situation;
     struct refusal refusal;
@@ -60,7 +60,7 @@ static void handle_ready(struct request *request) {
     answer_problem(request, &refusal, &text);
 }
 
-static void handle_metrics(struct request *request) {
+void reads_handle_metrics(struct request *request) {
     struct http *http = request->http;
     struct http_kept kept = http_kept(http);
     struct text text = {0};
@@ -76,14 +76,14 @@ static void handle_metrics(struct request *request) {
     answer_text(request, MHD_HTTP_OK, "text/plain; version=0.0.4; charset=utf-8", &text);
 }
 
-static void handle_families(struct request *request) {
+void reads_handle_families(struct request *request) {
     struct text text = {0};
     render_families(&text, replica_machine(http_replica(request->http)), request->from.major, request->limit,
                     request->http->certified_height);
     answer_json(request, MHD_HTTP_OK, &text);
 }
 
-static void handle_family(struct request *request) {
+void reads_handle_family(struct request *request) {
     const struct machine *machine = replica_machine(http_replica(request->http));
     struct text text = {0};
     uint32_t index;
@@ -96,7 +96,7 @@ static void handle_family(struct request *request) {
     answer_json(request, MHD_HTTP_OK, &text);
 }
 
-static void handle_members(struct request *request) {
+void reads_handle_members(struct request *request) {
     struct text text = {0};
     render_members(&text, http_replica(request->http), request->from.major, request->limit);
     answer_json(request, MHD_HTTP_OK, &text);
@@ -187,7 +187,7 @@ static void answer_not_final(struct request *request, const struct record_belief
     answer_problem(request, &refusal, &text);
 }
 
-static void handle_question(struct request *request) {
+void reads_handle_question(struct request *request) {
     struct record_belief belief;
     if (request->read == READ_LOCAL) {
         handle_local(request);
@@ -211,36 +211,4 @@ static void handle_question(struct request *request) {
     } else if (!waiting_add(request, HTTP_READ_WAIT_MS)) {
         answer_not_final(request, &belief, certified);
     }
-}
-
-void reads_handle(struct request *request) {
-    static void (*const handlers[ROUTES])(struct request *) = {
-        [ROUTE_QUESTIONS] = questions_handle,
-        [ROUTE_QUESTION] = handle_question,
-        [ROUTE_QUESTION_EVIDENCE] = history_handle_evidence,
-        [ROUTE_CERTIFICATE] = certificates_handle_question,
-        [ROUTE_FAMILY_CERTIFICATE] = certificates_handle_family,
-        [ROUTE_CERTIFICATES] = certificates_handle_list,
-        [ROUTE_STATUS] = status_handle,
-        [ROUTE_PROOFS] = proofs_handle_list,
-        [ROUTE_PROOF] = proofs_handle_one,
-        [ROUTE_METRICS] = handle_metrics,
-        [ROUTE_HEALTH] = handle_health,
-        [ROUTE_READY] = handle_ready,
-        [ROUTE_FAMILIES] = handle_families,
-        [ROUTE_FAMILY] = handle_family,
-        [ROUTE_MEMBERS] = handle_members,
-        [ROUTE_LANES] = history_handle_lanes,
-        [ROUTE_EVENTS] = stream_handle,
-        [ROUTE_PROBLEM] = problems_handle,
-        [ROUTE_GENESIS] = page_handle_genesis,
-        [ROUTE_PAGE] = page_handle,
-        [ROUTE_PAGE_FILE] = page_handle_file,
-        [ROUTE_RECEIPT] = receipts_handle,
-        [ROUTE_PROPOSALS] = proposals_handle_list,
-        [ROUTE_HANDOVER] = proposals_handle_handover,
-        [ROUTE_SNAPSHOT] = snapshots_handle_certificate,
-        [ROUTE_SNAPSHOT_CHUNK] = snapshots_handle_chunk,
-    };
-    handlers[request->route](request);
 }

@@ -1,4 +1,4 @@
-/* Router: which request is meant by a method and a path. One table; everything else follows from its rows. */
+/* Router: finds the route that a method and a path mean. One row of the table in routes.c says all about a route. */
 #ifndef HTTP_ROUTER_H
 #define HTTP_ROUTER_H
 
@@ -6,77 +6,51 @@
 
 #include "api/refusal.h"
 
-enum route_name {
-    ROUTE_ASK,
-    ROUTE_EVIDENCE,
-    ROUTE_RETRACT,
-    ROUTE_CLOSE,
-    ROUTE_REVEAL,
-    ROUTE_CLOSE_FAMILY,
-    ROUTE_PROPOSE,
-    ROUTE_QUESTIONS,
-    ROUTE_QUESTION,
-    ROUTE_FAMILIES,
-    ROUTE_FAMILY,
-    ROUTE_MEMBERS,
-    ROUTE_CERTIFICATE,
-    ROUTE_FAMILY_CERTIFICATE,
-    ROUTE_STATUS,
-    ROUTE_PROOFS,
-    ROUTE_METRICS,
-    ROUTE_HEALTH,
-    ROUTE_READY,
-    ROUTE_QUESTION_EVIDENCE,
-    ROUTE_CERTIFICATES,
-    ROUTE_LANES,
-    ROUTE_PROOF,
-    ROUTE_EVENTS,
-    ROUTE_PROBLEM,
-    ROUTE_GENESIS,
-    ROUTE_PAGE,
-    ROUTE_PAGE_FILE,
-    ROUTE_RECEIPT,
-    ROUTE_PROPOSALS,
-    ROUTE_HANDOVER,
-    ROUTE_SNAPSHOT,
-    ROUTE_SNAPSHOT_CHUNK,
-    ROUTES,
+struct request;
+
+/* What a caller may do. Each role includes those before it. */
+enum role { ROLE_NONE, ROLE_READ, ROLE_WRITE, ROLE_ADMIN };
+
+/* Reads one {variable} of a path into the request. */
+typedef enum status route_key(struct request *request, struct slice key, struct refusal *ret_refusal);
+
+/* A kind of value in a query string. */
+struct argument_kind {
+    enum status (*read)(struct request *request, const char *value); /* `value` lives as long as the request */
+    const char *expected;                                            /* completes "NAME: expected ..." */
 };
 
-/* What stands in a path for the thing that is meant. */
-enum route_key {
-    KEY_NONE,
-    KEY_QUESTION,
-    KEY_FAMILY,
-    KEY_PROOF,
-    KEY_PROBLEM,
-    KEY_PAGE_FILE,
-    KEY_RECEIPT,
-    KEY_EPOCH,
-    KEY_CHUNK
+struct route_argument {
+    const char *name; /* NULL ends the list */
+    const struct argument_kind *kind;
+    const char *fallback; /* the default, as a client would write it; NULL: none */
 };
 
-/* What a caller may do, each with all before it. */
-enum role { ROLE_READ, ROLE_WRITE, ROLE_ADMIN };
+enum { ROUTE_KEYS_MAX = 2, ROUTE_ARGUMENTS_MAX = 10 };
 
 struct route {
     const char *method; /* GET answers HEAD as well */
-    const char *path;   /* with a key: what comes before it, '/' included */
-    enum route_key key;
-    const char *suffix;    /* what comes after the key; "": nothing */
-    const char *arguments; /* names allowed behind the '?', separated by spaces */
-    enum role role;        /* that is needed; more than reading also means that a body is taken */
-    bool is_open;          /* answered without a token wherever it comes from */
+    const char *path;   /* {name} is one segment; {+name} may contain slashes (RFC 6570); a final slash is optional */
+    enum role role;     /* the least that is needed; only routes above ROLE_READ keep a body */
+    void (*handle)(struct request *request); /* answers it or lets it wait; a waiting read is handled again */
+    route_key *keys[ROUTE_KEYS_MAX];
+    struct route_argument arguments[ROUTE_ARGUMENTS_MAX];
+    bool is_volatile; /* its answers get no ETag */
+    bool is_probe;    /* for monitoring: never rate-limited, and open to the services of this machine */
 };
 
-/* The row of a route. */
-const struct route *router_row(enum route_name name);
+/* Ended by a row without a method. */
+extern const struct route routes[];
 
-/* `ret_key` is the text of the route's key, else empty; borrowed from `path`, then of at least one byte. STATUS_NOT_FOUND: no such path. STATUS_USAGE: the path exists, with another method. */
-enum status router_find(const char *method, const char *path, enum route_name *ret_name,
-                        struct slice *ret_key) MUST_USE;
+struct route_match {
+    const struct route *route;
+    struct slice keys[ROUTE_KEYS_MAX]; /* borrowed from the path; those that the route has are not empty */
+};
 
-/* The methods that a path has, for the header Allow: "GET, HEAD, POST"; empty for no such path. */
+/* STATUS_NOT_FOUND: no such path. STATUS_USAGE: the path exists, with another method. */
+enum status router_find(const char *method, const char *path, struct route_match *ret_match) MUST_USE;
+
+/* The methods of a path, for the Allow header: "GET, HEAD, POST". */
 enum { ROUTER_METHODS_BYTES = 32 };
 void router_methods(const char *path, char ret_methods[ROUTER_METHODS_BYTES]);
 
@@ -84,7 +58,7 @@ void router_methods(const char *path, char ret_methods[ROUTER_METHODS_BYTES]);
  * with %00, which would hide what follows, stays as it is: it is then the name of nothing. */
 size_t router_unescape(char *text);
 
-/* Whether the route takes an argument of this name. */
-bool router_takes(enum route_name name, const char *argument);
+/* NULL when the route takes no argument of this name. */
+const struct route_argument *router_argument(const struct route *route, const char *name);
 
 #endif

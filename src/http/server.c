@@ -81,7 +81,7 @@ static enum status reserve_body(struct request *request, size_t bytes) {
 /* A piece of the body. MHD_NO breaks the connection: too much that nobody wants. */
 static enum MHD_Result take_body(struct request *request, const char *data, size_t bytes) {
     struct refusal refusal;
-    bool is_wanted = !request->is_answered && router_row(request->route)->role > ROLE_READ;
+    bool is_wanted = !request->is_answered && request->route->role > ROLE_READ;
     if (is_wanted) {
         enum status status = reserve_body(request, bytes);
         if (status == STATUS_OK) {
@@ -104,8 +104,7 @@ static enum MHD_Result take_body(struct request *request, const char *data, size
 /* Requests. */
 
 static bool announces_much(const struct request *request) {
-    const char *text =
-        MHD_lookup_connection_value(request->connection, MHD_HEADER_KIND, MHD_HTTP_HEADER_CONTENT_LENGTH);
+    const char *text = head_value(request, MHD_HTTP_HEADER_CONTENT_LENGTH);
     int64_t length;
     return text != NULL && (decimal_parse(slice_of_text(text), 0, &length) != STATUS_OK || length > DISCARD_BYTES);
 }
@@ -125,17 +124,14 @@ static enum MHD_Result begin(struct http *http, struct MHD_Connection *connectio
     *ret_request = request;
     guard_expect_body(&http->guard, request->link, uv_now(http->loop));
     request->is_proxied = origin_is_proxied(connection, version);
-    arguments_read(request, method, path);
-    return request->is_answered && announces_much(request) ? answer_send(request) : MHD_YES;
+    head_read(request, method, path, version);
+    return request->is_answered && (request->ends_connection || announces_much(request)) ? answer_send(request)
+                                                                                         : MHD_YES;
 }
 
 static void handle(struct request *request) {
-    if (router_row(request->route)->role > ROLE_READ) {
-        writes_handle(request);
-        free_body(request);
-    } else {
-        reads_handle(request);
-    }
+    if (request->route->role <= ROLE_READ || writes_admit(request)) request->route->handle(request);
+    free_body(request);
     CHECK(request->is_answered != request->is_waiting);
 }
 
@@ -207,6 +203,7 @@ static void on_pulse(uv_timer_t *timer) {
         guard_sweep(&http->guard, now_ms);
         (void)http_lane_waits_us(http);
         stream_sweep(http, now_ms);
+        timeline_flush(&http->timeline);
     }
     bool is_more = recall_step(http);
     if (stream_settle(http)) http_pump(http);
@@ -247,6 +244,8 @@ static void on_handle_closed(uv_handle_t *handle) {
     struct http *http = handle->data;
     if (--http->handles > 0) return;
     events_free(&http->events);
+    catalog_free(&http->catalog);
+    sidecar_free(&http->timeline);
     told_free(&http->told);
     recall_free(http);
     remember_free(http);
@@ -347,6 +346,9 @@ static struct http *make(const struct http_config *config) {
     set_limits(http, config);
     http->metrics.started_us = http_now(http).mono_us;
     events_init(&http->events, http_replica(http), http_now(http).wall_us);
+    catalog_init(&http->catalog, http->metrics.started_us);
+    sidecar_init(&http->timeline, &timeline_layout, config->directory);
+    questions_load(http);
     certificates_note(http);
     remember_recall(http);
     recall_start(http);

@@ -4,6 +4,7 @@
 
 #include <microhttpd.h>
 
+#include "api/catalog.h"
 #include "api/cursor.h"
 #include "api/events.h"
 #include "api/form.h"
@@ -14,11 +15,11 @@
 #include "http/http.h"
 #include "http/metrics.h"
 #include "http/page.h"
-#include "http/questions.h"
 #include "http/ready.h"
 #include "http/receipts.h"
 #include "http/router.h"
 #include "http/snapshots.h"
+#include "http/timeline.h"
 
 /* What an acknowledgement means, each including the ones before (docs/protocol.md 2). */
 enum ack { ACK_NONE, ACK_LOCAL, ACK_AVAILABLE, ACK_COMMITTED, ACK_FINAL };
@@ -32,6 +33,9 @@ enum { HISTORY_BATCHES_MAX = 64 };
 /* Answers about questions that are kept ready made. */
 enum { CACHE_SLOTS = 1024 };
 
+/* Headers that a handler can add to its answer. */
+enum { ANSWER_HEADERS_MAX = 3, ANSWER_HEADER_BYTES = 48 };
+
 /* Where the items of one request went: from (first_seq, first_index) to (seq, index) in the own lane. */
 struct submission {
     uint64_t accepted;
@@ -41,6 +45,7 @@ struct submission {
     uint64_t seq;
     uint32_t first_index;
     uint32_t index;
+    bool is_ask;
     bool is_void; /* the lane began again before they were executed */
     bool is_executed;
     uint64_t height; /* of the block that executed the last of them, when is_executed */
@@ -64,16 +69,16 @@ struct submission {
 struct request {
     struct http *http;
     struct MHD_Connection *connection;
-    enum route_name route;
+    const struct route *route;        /* NULL: none was found */
     struct question_id id;            /* of routes with a question */
     uint8_t family[FAMILY_BYTES_MAX]; /* of routes with a family: its name */
     uint32_t family_bytes;
-    bool is_proxied;     /* it came by way of a proxy (http/origin.h) */
-    bool is_routed;      /* `route` and what belongs to it are filled in */
-    uint32_t member;     /* of routes with a proof: against whom, */
-    uint32_t proof;      /* and which one */
-    enum status problem; /* of routes with a kind of problem */
-    uint64_t epoch;      /* of routes with an epoch */
+    bool is_proxied;      /* it came by way of a proxy (http/origin.h) */
+    bool ends_connection; /* it is answered without reading the body */
+    uint32_t member;      /* of routes with a proof: against whom, */
+    uint32_t proof;       /* and which one */
+    enum status problem;  /* of routes with a kind of problem */
+    uint64_t epoch;       /* of routes with an epoch */
     /* Of routes with a file of the page. */
     const struct page_file *page_file;
     bool is_packed;                 /* the answer, by gzip */
@@ -81,13 +86,13 @@ struct request {
     struct snapshots_wanted chunk;  /* of the route of chunks */
     enum ack ack;
     enum read read;
-    bool is_atomic;
-    bool is_dry; /* judged as ever, and nothing of it is kept */
+    bool may_be_partial; /* items before a refused one are kept */
+    bool is_dry;         /* judged as ever, and nothing of it is kept */
     bool is_lines;
     struct cursor from;
     uint64_t limit;
-    struct questions_wanted questions;
-    uint32_t types; /* of events that are wanted: a set of enum event_type */
+    struct catalog_query questions;
+    uint32_t types; /* of events that are wanted: a set of enum event_type; 0: all */
     bool is_of_question;
     char instance[REFUSAL_INSTANCE_BYTES]; /* the path, for problems */
 
@@ -101,6 +106,11 @@ struct request {
     bool is_temporary; /* refused for now only: the answer says when to come again */
     const char *type;  /* of the answer's content */
     struct text text;
+    struct {
+        const char *name;
+        char value[ANSWER_HEADER_BYTES];
+    } headers[ANSWER_HEADERS_MAX];
+    unsigned headers_count;
     char tag[ANSWER_TAG_BYTES]; /* of the answer; empty: none */
     struct ready *ready;        /* instead of the text: an answer that others may have as well, or a stream's; held */
     struct stream *stream;      /* NULL but for events */
@@ -184,6 +194,8 @@ struct http {
     uint64_t swept_ms;
     struct events events;
     struct streams streams;
+    struct catalog catalog;
+    struct sidecar timeline;
     struct told told;
     struct recent recent;
     struct vain vain;
@@ -231,6 +243,8 @@ void http_hurry(struct http *http);
 
 /* answer.c: each request is answered once. */
 void answer_text(struct request *request, unsigned code, const char *type, struct text *text);
+/* `name` is static; `value` is copied. */
+void answer_header(struct request *request, const char *name, const char *value);
 void answer_json(struct request *request, unsigned code, struct text *text);
 /* Takes the problem that the text holds (refusal_open). */
 void answer_problem(struct request *request, const struct refusal *refusal, struct text *text);
@@ -243,11 +257,35 @@ void answer_refusal(struct request *request, const struct refusal *refusal);
 void answer_status(struct request *request, enum status status, const char *what);
 enum MHD_Result answer_send(struct request *request);
 
-/* arguments.c: everything about a request but its body. Answers it when it is refused. */
-void arguments_read(struct request *request, const char *method, const char *path);
+/* head.c */
+/* Reads everything about a request but its body. Answers it when it is refused. */
+void head_read(struct request *request, const char *method, const char *path, const char *version);
+/* A header of the request, or NULL. */
+const char *head_value(const struct request *request, const char *name);
 
-/* reads.c, writes.c: answer the request, or let it wait. Called again with is_late set, or when news came. */
-void reads_handle(struct request *request);
+/* access.c */
+enum status access_check(const struct request *request, struct refusal *ret_refusal) MUST_USE;
+enum status access_check_rate(const struct request *request, struct refusal *ret_refusal) MUST_USE;
+void access_handle_token(struct request *request);
+
+/* questions.c */
+void questions_load(struct http *http);
+/* The block that is being executed has changed this belief. */
+void questions_note(struct http *http, const struct record_belief *belief);
+/* The question that the path names. False: there is none, and the request is answered. */
+bool questions_find(struct request *request, uint64_t *ret_index, struct record_belief *ret_belief);
+void questions_handle_list(struct request *request);
+void questions_handle_history(struct request *request);
+
+/* reads.c */
+void reads_handle_question(struct request *request);
+void reads_handle_families(struct request *request);
+void reads_handle_family(struct request *request);
+void reads_handle_members(struct request *request);
+void reads_handle_metrics(struct request *request);
+void reads_handle_health(struct request *request);
+void reads_handle_ready(struct request *request);
+
 /* certificates.c, history.c, problems.c, proofs.c, stream.c: the reads of their resources. */
 void certificates_handle_question(struct request *request);
 void certificates_handle_family(struct request *request);
@@ -295,7 +333,17 @@ void stream_sweep(struct http *http, uint64_t now_ms);
 void stream_end_all(struct http *http);
 /* The request is over. */
 void stream_free(struct request *request);
-void writes_handle(struct request *request);
+
+/* writes.c */
+/* False: nothing can be written now, and the request is answered. */
+bool writes_admit(struct request *request);
+void writes_handle_ask(struct request *request);
+void writes_handle_tell(struct request *request);
+void writes_handle_retract(struct request *request);
+void writes_handle_close(struct request *request);
+void writes_handle_reveal(struct request *request);
+void writes_handle_close_family(struct request *request);
+void writes_handle_proposal(struct request *request);
 /* The news are looked at; answers the request when it has what it waits for, or is late. */
 void writes_resume(struct request *request);
 

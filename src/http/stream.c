@@ -223,7 +223,7 @@ void stream_free(struct request *request) {
 static void find_beginning(struct stream *stream) {
     struct request *request = stream->request;
     const struct events *events = &request->http->events;
-    const char *asked = MHD_lookup_connection_value(request->connection, MHD_HEADER_KIND, "Last-Event-ID");
+    const char *asked = head_value(request, "Last-Event-ID");
     uint64_t number;
     stream->number = events->published + 1;
     stream->prelude_bytes = (size_t)snprintf(stream->prelude, sizeof stream->prelude, "retry: 1000\n\n");
@@ -243,7 +243,7 @@ static struct stream *begin(struct request *request) {
     struct stream *stream = calloc(1, sizeof *stream);
     CHECK(stream != NULL);
     stream->request = request;
-    stream->types = request->types;
+    stream->types = request->types != 0 ? request->types : EVENT_TYPES_ALL;
     stream->is_of_question = request->is_of_question;
     stream->question = request->id;
     stream->sent_ms = uv_now(request->http->loop);

@@ -49,10 +49,10 @@ void waiting_remove(struct request *request) {
 
 /* Reads wait for certificates alone. */
 static void look_again(struct request *request, bool has_certified) {
-    if (router_row(request->route)->role > ROLE_READ) {
+    if (request->route->role > ROLE_READ) {
         writes_resume(request);
     } else if (has_certified || request->is_late) {
-        reads_handle(request);
+        request->route->handle(request);
     }
 }
 
@@ -126,6 +126,7 @@ void http_on_event(struct http *http, const struct replica_event *event) {
     events_take(&http->events, http_replica(http), event);
     switch (event->kind) {
     case EVENT_CERTIFIED: certificates_note(http); return; /* http_committed brings the news */
+    case EVENT_BELIEF: questions_note(http, event->belief); return;
     case EVENT_BATCH_AVAILABLE:
         if (event->seq > http->available_seq) http->available_seq = event->seq;
         break;

@@ -10,29 +10,23 @@
 #include "crypto/secret.h"
 #include "http/state.h"
 
-static const form_take forms[ROUTES] = {
-    [ROUTE_ASK] = form_take_ask,
-    [ROUTE_EVIDENCE] = form_take_tell,
-    [ROUTE_RETRACT] = form_take_retract,
-    [ROUTE_CLOSE] = form_take_close,
-};
-
 /* Where more can be said than the status says for itself. */
-static enum status refuse_item(const struct request *request, enum status status, struct refusal *ret_refusal) {
+static enum status refuse_item(const struct request *request, enum item_kind kind, enum status status,
+                               struct refusal *ret_refusal) {
     static const struct {
-        enum route_name route;
+        enum item_kind kind;
         enum status status;
         const char *sentence;
     } sentences[] = {
-        {ROUTE_ASK, STATUS_NOT_ALLOWED,
+        {ITEM_ASK, STATUS_NOT_ALLOWED,
          "the family belongs to the member that asked its first question: take another name"},
-        {ROUTE_ASK, STATUS_FAMILY_CLOSED, "the family is already closed: take another name"},
-        {ROUTE_CLOSE, STATUS_NOT_ALLOWED, "only the member that asked the question can close it"},
-        {ROUTE_CLOSE_FAMILY, STATUS_NOT_ALLOWED, "only the member that asked its first question can close a family"},
-        {ROUTE_REVEAL, STATUS_NOT_ALLOWED, "only the member that asked the question can reveal what it hides"},
-        {ROUTE_REVEAL, STATUS_TOO_EARLY,
+        {ITEM_ASK, STATUS_FAMILY_CLOSED, "the family is already closed: take another name"},
+        {ITEM_CLOSE, STATUS_NOT_ALLOWED, "only the member that asked the question can close it"},
+        {ITEM_CLOSE_FAMILY, STATUS_NOT_ALLOWED, "only the member that asked its first question can close a family"},
+        {ITEM_REVEAL, STATUS_NOT_ALLOWED, "only the member that asked the question can reveal what it hides"},
+        {ITEM_REVEAL, STATUS_TOO_EARLY,
          "the question takes evidence still: it can be revealed once it has its verdict, or is closed"},
-        {ROUTE_REVEAL, STATUS_EXPIRED, "too late: a question can be revealed for a week after its verdict"},
+        {ITEM_REVEAL, STATUS_EXPIRED, "too late: a question can be revealed for a week after its verdict"},
     };
     struct replica_status self;
     replica_status(http_replica(request->http), &self);
@@ -51,7 +45,7 @@ static enum status refuse_item(const struct request *request, enum status status
                            "or %u MiB, or %u MiB of contents",
                            self.waiting, OWN_ITEMS_MAX, OWN_BYTES_MAX >> 20, OWN_CONTENT_BYTES_MAX >> 20);
     for (size_t i = 0; i < sizeof sentences / sizeof sentences[0]; i++) {
-        if (sentences[i].route == request->route && sentences[i].status == status)
+        if (sentences[i].kind == kind && sentences[i].status == status)
             return refusal_say(ret_refusal, status, "%s", sentences[i].sentence);
     }
     return refusal_of(ret_refusal, status, NULL);
@@ -122,7 +116,7 @@ static enum status refuse_draft(const struct request *request, const struct draf
         if (draft->item.kind == ITEM_RETRACT)
             return late_explain(machine, &draft->item.retract.question, true, why, ret_refusal);
     }
-    return refuse_item(request, why, ret_refusal);
+    return refuse_item(request, draft->item.kind, why, ret_refusal);
 }
 
 /* What is refused for no other reason than that it was said before. */
@@ -291,7 +285,7 @@ static enum status submit_all(struct request *request, struct form_list *list, s
     struct draft draft = new_draft(request, request->http->content);
     for (;;) {
         TRY(form_list_next(list, &draft, ret_refusal));
-        bool is_ask = request->route == ROUTE_ASK;
+        bool is_ask = draft.item.kind == ITEM_ASK;
         if (draft.item.kind == ITEM_TELL) TRY(settle_tell(request, &draft, ret_refusal));
         enum status status = is_ask ? submit_listed_ask(request, &draft) : submit_item(request, now, &draft);
         if (!is_ask && may_be_repeated(status)) {
@@ -344,13 +338,12 @@ static void answer_dry(struct request *request) {
     answer_json(request, MHD_HTTP_OK, &text);
 }
 
-static void submit_list(struct request *request) {
+static void submit_list(struct request *request, form_take form) {
     struct submission *s = &request->submission;
     struct replica *replica = http_replica(request->http);
     struct replica_mark mark = replica_mark(replica);
     told_mark(&request->http->told);
-    struct form_list list =
-        form_list_of(request->body, request->body_bytes, forms[request->route], request->is_lines);
+    struct form_list list = form_list_of(request->body, request->body_bytes, form, request->is_lines);
     enum status ended = submit_all(request, &list, &s->refusal);
     if (ended != STATUS_NOT_FOUND || (!s->is_placed && s->asked.bytes == 0)) {
         if (ended == STATUS_NOT_FOUND) (void)refusal_say(&s->refusal, STATUS_BAD_FORMAT, "the body holds no object");
@@ -358,7 +351,7 @@ static void submit_list(struct request *request) {
         s->line = list.line;
         s->position = list.index;
     }
-    bool is_kept = !request->is_dry && (!s->is_cut_short || !request->is_atomic);
+    bool is_kept = !request->is_dry && (!s->is_cut_short || request->may_be_partial);
     if (!is_kept && s->accepted > 0) {
         replica_rewind(replica, mark);
         told_rewind(&request->http->told);
@@ -384,7 +377,7 @@ static enum status submit_question(struct request *request, struct refusal *ret_
     TRY(form_take_ask(&json, &draft, ret_refusal));
     if (json_end(&json) != STATUS_OK) return refusal_of(ret_refusal, STATUS_TRAILING_BYTES, "after the object");
     enum status status = submit_ask(request, &draft);
-    return status == STATUS_OK ? STATUS_OK : refuse_item(request, status, ret_refusal);
+    return status == STATUS_OK ? STATUS_OK : refuse_item(request, ITEM_ASK, status, ret_refusal);
 }
 
 /* A list is in brackets, or has a line for each. */
@@ -419,7 +412,8 @@ static enum status explain_closed(struct request *request, struct draft *draft, 
     memset(draft->item.reveal.salt, 0, COMMITMENT_SALT_BYTES);
     draft->item.reveal.hypothesis = OPENING_ORDINARY;
     enum status status = machine_check_item(machine, request->http->self, &draft->item, slice_of(NULL, 0));
-    if (status != STATUS_OK && status != STATUS_WRONG_OPENING) return refuse_item(request, status, ret_refusal);
+    if (status != STATUS_OK && status != STATUS_WRONG_OPENING)
+        return refuse_item(request, draft->item.kind, status, ret_refusal);
     return refusal_say(ret_refusal, STATUS_WRONG_OPENING,
                        "this member's key does not open what the question hides: was it asked with another key?");
 }
@@ -429,7 +423,6 @@ static enum status draft_reveal(struct request *request, struct draft *draft, st
     struct machine *machine = replica_machine(http_replica(request->http));
     struct record_belief belief;
     uint64_t index;
-    draft->item.kind = ITEM_REVEAL;
     draft->item.reveal.question = request->id;
     if (machine_find_question(machine, &request->id, &index) != STATUS_OK ||
         machine_belief_at(machine, index, &belief) != STATUS_OK)
@@ -440,7 +433,6 @@ static enum status draft_reveal(struct request *request, struct draft *draft, st
 }
 
 static enum status draft_close_family(struct request *request, struct draft *draft, struct refusal *ret_refusal) {
-    draft->item.kind = ITEM_CLOSE_FAMILY;
     draft->item.close_family.family = slice_of(request->family, request->family_bytes);
     enum status status = item_valid(&draft->item);
     return status == STATUS_OK ? STATUS_OK : refusal_of(ret_refusal, status, "the name of the family");
@@ -449,17 +441,17 @@ static enum status draft_close_family(struct request *request, struct draft *dra
 static enum status submit_named(struct request *request, struct draft *draft, struct refusal *ret_refusal) {
     draft->content = slice_of(NULL, 0);
     if (!is_blank(request)) return refusal_say(ret_refusal, STATUS_TRAILING_BYTES, "no body is taken here");
-    if (request->route == ROUTE_REVEAL) {
+    if (draft->item.kind == ITEM_REVEAL) {
         TRY(draft_reveal(request, draft, ret_refusal));
     } else {
         TRY(draft_close_family(request, draft, ret_refusal));
     }
     enum status status = submit_item(request, http_now(request->http), draft);
-    return status == STATUS_OK ? STATUS_OK : refuse_item(request, status, ret_refusal);
+    return status == STATUS_OK ? STATUS_OK : refuse_item(request, draft->item.kind, status, ret_refusal);
 }
 
-static void submit_one_named(struct request *request) {
-    struct draft draft = {.scratch = NULL};
+static void submit_one_named(struct request *request, enum item_kind kind) {
+    struct draft draft = {.item.kind = kind};
     struct refusal refusal;
     enum status status = submit_named(request, &draft, &refusal);
     /* A salt that was not submitted is a secret still. */
@@ -484,7 +476,7 @@ static enum status submit_proposal(struct request *request, struct refusal *ret_
     return proposals_explain(request->http, &draft.item.reconfigure, status, ret_refusal);
 }
 
-static void submit_one_proposal(struct request *request) {
+void writes_handle_proposal(struct request *request) {
     struct refusal refusal;
     if (submit_proposal(request, &refusal) != STATUS_OK) {
         answer_refusal(request, &refusal);
@@ -494,23 +486,33 @@ static void submit_one_proposal(struct request *request) {
     await(request);
 }
 
-void writes_handle(struct request *request) {
+/* Routes. */
+
+bool writes_admit(struct request *request) {
     const struct http *http = request->http;
     enum status why = STATUS_BUSY;
-    if (http->waiting_count == HTTP_WAITING_MAX) {
-        answer_status(request, STATUS_BUSY, NULL);
-    } else if (!http->backend.accepting(http->backend.context, &why)) {
-        answer_status(request, why, NULL);
-    } else if (request->route == ROUTE_ASK && !is_list(request)) {
-        submit_one_question(request);
-    } else if (request->route == ROUTE_REVEAL || request->route == ROUTE_CLOSE_FAMILY) {
-        submit_one_named(request);
-    } else if (request->route == ROUTE_PROPOSE) {
-        submit_one_proposal(request);
-    } else {
-        submit_list(request);
-    }
+    if (http->waiting_count < HTTP_WAITING_MAX && http->backend.accepting(http->backend.context, &why)) return true;
+    answer_status(request, why, NULL);
+    return false;
 }
+
+void writes_handle_ask(struct request *request) {
+    request->submission.is_ask = true;
+    if (is_list(request))
+        submit_list(request, form_take_ask);
+    else
+        submit_one_question(request);
+}
+
+void writes_handle_tell(struct request *request) { submit_list(request, form_take_tell); }
+
+void writes_handle_retract(struct request *request) { submit_list(request, form_take_retract); }
+
+void writes_handle_close(struct request *request) { submit_list(request, form_take_close); }
+
+void writes_handle_reveal(struct request *request) { submit_one_named(request, ITEM_REVEAL); }
+
+void writes_handle_close_family(struct request *request) { submit_one_named(request, ITEM_CLOSE_FAMILY); }
 
 /* Answering. */
 
@@ -615,7 +617,7 @@ static void answer_write(struct request *request, enum ack ack) {
         answer_status(request, STATUS_UNAVAILABLE, "not durable yet");
     } else if (s->is_cut_short) {
         answer_cut_short(request);
-    } else if (request->route == ROUTE_ASK && s->asked.bytes == 0) {
+    } else if (s->is_ask && s->asked.bytes == 0) {
         answer_question(request, ack);
     } else {
         answer_list(request, ack);
@@ -625,7 +627,7 @@ static void answer_write(struct request *request, enum ack ack) {
 /* An ask that came twice before it was executed is refused the second time, and has what it wanted. */
 static bool is_ask_refused(struct request *request) {
     struct submission *s = &request->submission;
-    if (request->route != ROUTE_ASK || s->asked.bytes > 0 || !s->is_executed || s->refused_count == 0) return false;
+    if (!s->is_ask || s->asked.bytes > 0 || !s->is_executed || s->refused_count == 0) return false;
     s->existed = s->refused[0].why == STATUS_QUESTION_EXISTS;
     return !s->existed;
 }

@@ -352,6 +352,7 @@ static enum status open_http(struct node *node) {
                                        .token_write = node->config->token_write,
                                        .token_read = node->config->token_read,
                                        .backend = &backend,
+                                       .directory = node->config->directory,
                                        .readers = (enum http_readers)node->config->readers,
                                        .requests_per_second = node->config->requests_per_second};
     enum status status = http_open(&config, &node->http, detail, sizeof detail);

@@ -1,10 +1,10 @@
-foreach name : ['causes', 'guard', 'origin', 'receipts', 'router']
+foreach name : ['causes', 'guard', 'origin', 'receipts', 'router', 'timeline']
   test(name, executable('test_http_' + name, 'test_' + name + '.c', dependencies: [http_dep, cmocka, maths]),
     suite: 'http')
 endforeach
 test('openapi', executable('test_http_openapi', 'test_openapi.c', dependencies: [http_dep, cmocka]),
   env: {'OPENAPI': meson.project_source_root() / 'web' / 'openapi.yaml'}, suite: 'http')
-foreach name : ['answer', 'families', 'history', 'page', 'proposals', 'questions', 'server', 'stream', 'waiting', 'writes']
+foreach name : ['answer', 'families', 'head', 'history', 'page', 'proposals', 'questions', 'server', 'stream', 'waiting', 'writes']
   test(name, executable('test_http_' + name, 'test_' + name + '.c', 'client.c', 'world.c',
       dependencies: [http_dep, ledger_dep, jansson, cmocka]),
     suite: 'http')

@@ -10,7 +10,7 @@
 
 #include <cmocka.h>
 
-enum { OPERATIONS_MAX = 64, ARGUMENTS_MAX = 8, LINE_BYTES = 1024 };
+enum { OPERATIONS_MAX = 64, ARGUMENTS_MAX = ROUTE_ARGUMENTS_MAX, LINE_BYTES = 1024 };
 
 /* What the file says of one method of one path. */
 struct operation {
@@ -131,13 +131,9 @@ static int read_document(void **state) {
     return document.operations_count > 0 ? 0 : -1;
 }
 
-static void path_of(const struct route *route, char ret_path[128]) {
-    (void)snprintf(ret_path, 128, "%s%s%s", route->path, route->key != KEY_NONE ? "{}" : "", route->suffix);
-}
-
 static const struct operation *find_operation(const struct route *route) {
     char path[128];
-    path_of(route, path);
+    normalize(route->path, path);
     for (unsigned i = 0; i < document.operations_count; i++) {
         const struct operation *operation = &document.operations[i];
         if (strcmp(operation->method, route->method) == 0 && strcmp(operation->path, path) == 0) return operation;
@@ -148,7 +144,7 @@ static const struct operation *find_operation(const struct route *route) {
 
 static void every_route_then_in_the_document(void **state) {
     (void)state;
-    for (unsigned i = 0; i < ROUTES; i++) assert_non_null(find_operation(router_row((enum route_name)i)));
+    for (const struct route *route = routes; route->method != NULL; route++) assert_non_null(find_operation(route));
 }
 
 static void every_operation_of_the_document_then_a_route(void **state) {
@@ -156,10 +152,9 @@ static void every_operation_of_the_document_then_a_route(void **state) {
     for (unsigned i = 0; i < document.operations_count; i++) {
         const struct operation *operation = &document.operations[i];
         unsigned found = 0;
-        for (unsigned r = 0; r < ROUTES; r++) {
+        for (const struct route *route = routes; route->method != NULL; route++) {
             char path[128];
-            const struct route *route = router_row((enum route_name)r);
-            path_of(route, path);
+            normalize(route->path, path);
             found += strcmp(route->method, operation->method) == 0 && strcmp(path, operation->path) == 0;
         }
         if (found != 1) print_error("%s %s\n", operation->method, operation->path);
@@ -167,35 +162,31 @@ static void every_operation_of_the_document_then_a_route(void **state) {
     }
 }
 
-static unsigned count_words(const char *text) {
-    unsigned words = 0;
-    for (; *text != '\0'; text += strspn(text, " ")) {
-        words++;
-        text += strcspn(text, " ");
-    }
-    return words;
+static unsigned count_arguments(const struct route *route) {
+    unsigned count = 0;
+    while (route->arguments[count].name != NULL) count++;
+    return count;
 }
 
 static void arguments_then_the_same_in_both(void **state) {
     (void)state;
-    for (unsigned i = 0; i < ROUTES; i++) {
-        const struct route *route = router_row((enum route_name)i);
+    for (const struct route *route = routes; route->method != NULL; route++) {
         const struct operation *operation = find_operation(route);
         assert_non_null(operation);
-        if (operation->arguments_count != count_words(route->arguments))
-            print_error("%s %s: %s\n", operation->method, operation->path, route->arguments);
-        assert_int_equal(operation->arguments_count, count_words(route->arguments));
+        if (operation->arguments_count != count_arguments(route))
+            print_error("%s %s\n", operation->method, operation->path);
+        assert_int_equal(operation->arguments_count, count_arguments(route));
         for (unsigned a = 0; a < operation->arguments_count; a++)
-            assert_true(router_takes((enum route_name)i, operation->arguments[a]));
+            assert_non_null(router_argument(route, operation->arguments[a]));
     }
 }
 
 static void open_to_everybody_then_the_same_in_both(void **state) {
     (void)state;
-    for (unsigned i = 0; i < ROUTES; i++) {
-        const struct operation *operation = find_operation(router_row((enum route_name)i));
+    for (const struct route *route = routes; route->method != NULL; route++) {
+        const struct operation *operation = find_operation(route);
         assert_non_null(operation);
-        assert_int_equal(operation->is_open, router_row((enum route_name)i)->is_open);
+        assert_int_equal(operation->is_open, route->role == ROLE_NONE);
     }
 }
 

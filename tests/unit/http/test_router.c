@@ -8,55 +8,45 @@
 
 #include <cmocka.h>
 
+static const struct route *expect_route(const char *method, const char *path, const char *pattern, const char *key) {
+    struct route_match match;
+    assert_int_equal(router_find(method, path, &match), STATUS_OK);
+    assert_string_equal(match.route->path, pattern);
+    assert_true(slice_equal(match.keys[0], slice_of_text(key)));
+    return match.route;
+}
+
 static void known_paths_then_their_routes(void **state) {
     (void)state;
-    enum route_name name;
-    struct slice id;
-    assert_int_equal(router_find("POST", "/v1/questions", &name, &id), STATUS_OK);
-    assert_int_equal(name, ROUTE_ASK);
-    assert_int_equal(router_find("GET", "/v1/questions", &name, &id), STATUS_OK);
-    assert_int_equal(name, ROUTE_QUESTIONS);
-    assert_int_equal(id.bytes, 0);
-    assert_int_equal(router_find("GET", "/v1/questions/abc", &name, &id), STATUS_OK);
-    assert_int_equal(name, ROUTE_QUESTION);
-    assert_true(slice_equal(id, slice_of_text("abc")));
-    assert_int_equal(router_find("HEAD", "/healthz", &name, &id), STATUS_OK);
-    assert_int_equal(name, ROUTE_HEALTH);
+    assert_int_equal(expect_route("POST", "/v1/questions", "/v1/questions", "")->role, ROLE_WRITE);
+    assert_int_equal(expect_route("GET", "/v1/questions", "/v1/questions", "")->role, ROLE_READ);
+    expect_route("GET", "/v1/questions/abc", "/v1/questions/{question}", "abc");
+    expect_route("HEAD", "/healthz", "/healthz", "");
 }
 
 static void every_row_then_found_by_its_own_path(void **state) {
     (void)state;
-    for (unsigned i = 0; i < ROUTES; i++) {
-        const struct route *row = router_row((enum route_name)i);
-        char path[64];
-        enum route_name name;
-        struct slice key;
-        (void)snprintf(path, sizeof path, "%s%s%s", row->path, row->key != KEY_NONE ? "x" : "", row->suffix);
-        assert_int_equal(router_find(row->method, path, &name, &key), STATUS_OK);
-        assert_int_equal(name, i);
-        assert_true(slice_equal(key, slice_of_text(row->key != KEY_NONE ? "x" : "")));
+    for (const struct route *row = routes; row->method != NULL; row++) {
+        struct route_match match;
+        assert_int_equal(router_find(row->method, row->path, &match), STATUS_OK);
+        assert_ptr_equal(match.route, row);
+        for (int i = 0; i < ROUTE_KEYS_MAX; i++) assert_int_equal(match.keys[i].bytes > 0, row->keys[i] != NULL);
+        assert_null(row->arguments[ROUTE_ARGUMENTS_MAX - 1].name);
     }
 }
 
 /* A family may have any name: what is a path of its own inside of it is none. */
 static void family_with_slashes_in_its_name_then_all_of_it_is_the_key(void **state) {
     (void)state;
-    enum route_name name;
-    struct slice key;
-    assert_int_equal(router_find("GET", "/v1/families/a/close", &name, &key), STATUS_OK);
-    assert_int_equal(name, ROUTE_FAMILY);
-    assert_true(slice_equal(key, slice_of_text("a/close")));
-    assert_int_equal(router_find("POST", "/v1/families/a/close/close", &name, &key), STATUS_OK);
-    assert_int_equal(name, ROUTE_CLOSE_FAMILY);
-    assert_true(slice_equal(key, slice_of_text("a/close")));
-    assert_int_equal(router_find("GET", "/v1/certificates/families/a/b", &name, &key), STATUS_OK);
-    assert_int_equal(name, ROUTE_FAMILY_CERTIFICATE);
-    assert_true(slice_equal(key, slice_of_text("a/b")));
-    assert_int_equal(router_find("POST", "/v1/families/close", &name, &key), STATUS_USAGE);
-    assert_int_equal(router_find("POST", "/v1/families//close", &name, &key), STATUS_USAGE);
-    assert_int_equal(router_find("POST", "/v1/questions//reveal", &name, &key), STATUS_NOT_FOUND);
-    assert_int_equal(router_find("POST", "/v1/questions/a/b/reveal", &name, &key), STATUS_NOT_FOUND);
-    assert_int_equal(router_find("GET", "/v1/questions/a/reveal", &name, &key), STATUS_USAGE);
+    struct route_match match;
+    expect_route("GET", "/v1/families/a/close", "/v1/families/{+family}", "a/close");
+    expect_route("POST", "/v1/families/a/close/close", "/v1/families/{+family}/close", "a/close");
+    expect_route("GET", "/v1/certificates/families/a/b", "/v1/certificates/families/{+family}", "a/b");
+    assert_int_equal(router_find("POST", "/v1/families/close", &match), STATUS_USAGE);
+    assert_int_equal(router_find("POST", "/v1/families//close", &match), STATUS_USAGE);
+    assert_int_equal(router_find("POST", "/v1/questions//reveal", &match), STATUS_NOT_FOUND);
+    assert_int_equal(router_find("POST", "/v1/questions/a/b/reveal", &match), STATUS_NOT_FOUND);
+    assert_int_equal(router_find("GET", "/v1/questions/a/reveal", &match), STATUS_USAGE);
 }
 
 static void percent_in_a_path_then_decoded_or_left_alone(void **state) {
@@ -79,27 +69,25 @@ static void percent_in_a_path_then_decoded_or_left_alone(void **state) {
 
 static void unknown_paths_and_methods_then_refused(void **state) {
     (void)state;
-    enum route_name name;
-    struct slice id;
-    assert_int_equal(router_find("GET", "/nothing", &name, &id), STATUS_NOT_FOUND);
-    assert_int_equal(router_find("GET", "/v1/questions/", &name, &id), STATUS_NOT_FOUND);
-    assert_int_equal(router_find("GET", "/v1/status/", &name, &id), STATUS_NOT_FOUND);
-    assert_int_equal(router_find("GET", "/v2/status", &name, &id), STATUS_NOT_FOUND);
-    assert_int_equal(router_find("GET", "/v1/evidence", &name, &id), STATUS_USAGE);
-    assert_int_equal(router_find("DELETE", "/v1/questions/abc", &name, &id), STATUS_USAGE);
-    assert_int_equal(router_find("POST", "/metrics", &name, &id), STATUS_USAGE);
-    assert_int_equal(router_find("get", "/metrics", &name, &id), STATUS_USAGE);
+    struct route_match match;
+    assert_int_equal(router_find("GET", "/nothing", &match), STATUS_NOT_FOUND);
+    assert_int_equal(router_find("GET", "/v1/questions/", &match), STATUS_NOT_FOUND);
+    assert_int_equal(router_find("GET", "/v1/status/", &match), STATUS_NOT_FOUND);
+    assert_int_equal(router_find("GET", "/v2/status", &match), STATUS_NOT_FOUND);
+    assert_int_equal(router_find("GET", "/v1/evidence", &match), STATUS_USAGE);
+    assert_int_equal(router_find("DELETE", "/v1/questions/abc", &match), STATUS_USAGE);
+    assert_int_equal(router_find("POST", "/metrics", &match), STATUS_USAGE);
+    assert_int_equal(router_find("get", "/metrics", &match), STATUS_USAGE);
 }
 
 static void arguments_then_only_the_routes_own(void **state) {
     (void)state;
-    assert_true(router_takes(ROUTE_EVIDENCE, "ack"));
-    assert_true(router_takes(ROUTE_EVIDENCE, "atomic"));
-    assert_true(router_takes(ROUTE_QUESTIONS, "limit"));
-    assert_false(router_takes(ROUTE_EVIDENCE, "read"));
-    assert_false(router_takes(ROUTE_EVIDENCE, "ac"));
-    assert_false(router_takes(ROUTE_EVIDENCE, "ack atomic"));
-    assert_false(router_takes(ROUTE_STATUS, ""));
+    const struct route *route = expect_route("POST", "/v1/evidence", "/v1/evidence", "");
+    assert_non_null(router_argument(route, "ack"));
+    assert_non_null(router_argument(route, "atomic"));
+    assert_null(router_argument(route, "read"));
+    assert_null(router_argument(route, "ac"));
+    assert_null(router_argument(route, ""));
 }
 
 static void every_status_then_a_code_that_refuses(void **state) {

@@ -1,0 +1,12 @@
+/* What an open question lacks for a verdict: reports, lead or margin (docs/belief.md, "Decision"). */
+#ifndef API_LACKS_H
+#define API_LACKS_H
+
+#include "api/text.h"
+#include "machine/machine.h"
+
+/* , "lacks": [{"what", "has", "needs", "detail"} ...]; empty unless the question is open. */
+void lacks_put(struct text *text, const struct machine_question *question, uint32_t heads,
+               const struct record_belief *belief);
+
+#endif

@@ -1,0 +1,75 @@
+/* The table of routes (http/router.h). A test compares it with web/openapi.yaml. */
+#include "http/arguments.h"
+#include "http/state.h"
+
+/* clang-format off */
+#define ROUTE_ACK(fallback) {"ack", &argument_ack, fallback}
+#define ROUTE_ATOMIC        {"atomic", &argument_atomic, "true"}
+#define ROUTE_DRY_RUN       {"dry_run", &argument_dry_run, "false"}
+#define ROUTE_FROM          {"from", &argument_from, "0"}
+#define ROUTE_PAGED(limit)  {"cursor", &argument_cursor, NULL}, {"limit", &argument_limit, limit}
+
+const struct route routes[] = {
+    /* Writes. */
+    {"POST", "/v1/questions", ROLE_WRITE, .handle = writes_handle_ask, .arguments = {ROUTE_ACK("committed")}},
+    {"POST", "/v1/evidence", ROLE_WRITE, .handle = writes_handle_tell,
+        .arguments = {ROUTE_ACK("local"), ROUTE_ATOMIC, ROUTE_DRY_RUN}},
+    {"POST", "/v1/retract", ROLE_WRITE, .handle = writes_handle_retract,
+        .arguments = {ROUTE_ACK("local"), ROUTE_ATOMIC, ROUTE_DRY_RUN}},
+    {"POST", "/v1/close", ROLE_WRITE, .handle = writes_handle_close, .arguments = {ROUTE_ACK("local"), ROUTE_ATOMIC}},
+    {"POST", "/v1/questions/{question}/reveal", ROLE_ADMIN, .handle = writes_handle_reveal,
+        .keys = {key_question}, .arguments = {ROUTE_ACK("committed")}},
+    {"POST", "/v1/families/{+family}/close", ROLE_ADMIN, .handle = writes_handle_close_family,
+        .keys = {key_family}, .arguments = {ROUTE_ACK("committed")}},
+    {"POST", "/v1/proposals", ROLE_ADMIN, .handle = writes_handle_proposal, .arguments = {ROUTE_ACK("committed")}},
+
+    /* Questions. */
+    {"GET", "/v1/questions", ROLE_READ, .handle = questions_handle_list,
+        .arguments = {ROUTE_FROM, ROUTE_PAGED("100"), {"offset", &argument_from, "0"},
+                      {"status", &argument_status, NULL}, {"outcome", &argument_outcome, NULL},
+                      {"text", &argument_text, NULL}, {"own", &argument_own, "false"},
+                      {"order", &argument_order, "oldest"}}},
+    {"GET", "/v1/questions/{question}", ROLE_READ, .handle = reads_handle_question,
+        .keys = {key_question}, .arguments = {{"read", &argument_read, "committed"}}},
+    {"GET", "/v1/questions/{question}/evidence", ROLE_READ, .handle = history_handle_evidence,
+        .keys = {key_question}, .arguments = {ROUTE_PAGED("100")}},
+    {"GET", "/v1/questions/{question}/history", ROLE_READ, .handle = questions_handle_history,
+        .keys = {key_question}},
+    {"GET", "/v1/families", ROLE_READ, .handle = reads_handle_families,
+        .arguments = {ROUTE_FROM, ROUTE_PAGED("100")}},
+    {"GET", "/v1/families/{+family}", ROLE_READ, .handle = reads_handle_family,
+        .keys = {key_family}, .arguments = {ROUTE_FROM, ROUTE_PAGED("100")}},
+    {"GET", "/v1/events", ROLE_READ, .handle = stream_handle, .is_volatile = true,
+        .arguments = {{"types", &argument_types, NULL}, {"question", &argument_question, NULL}}},
+
+    /* What can be verified offline. */
+    {"GET", "/v1/certificates", ROLE_READ, .handle = certificates_handle_list, .arguments = {ROUTE_PAGED("100")}},
+    {"GET", "/v1/certificates/{question}", ROLE_READ, .handle = certificates_handle_question, .keys = {key_question}},
+    {"GET", "/v1/certificates/families/{+family}", ROLE_READ, .handle = certificates_handle_family,
+        .keys = {key_family}},
+    {"GET", "/v1/receipts/{+entry}", ROLE_READ, .handle = receipts_handle, .keys = {key_receipt}},
+    {"GET", "/v1/proofs", ROLE_READ, .handle = proofs_handle_list, .arguments = {ROUTE_PAGED("1000")}},
+    {"GET", "/v1/proofs/{proof}", ROLE_READ, .handle = proofs_handle_one, .keys = {key_proof}},
+    {"GET", "/v1/handovers/{epoch}", ROLE_READ, .handle = proposals_handle_handover, .keys = {key_epoch}},
+    {"GET", "/v1/snapshot", ROLE_READ, .handle = snapshots_handle_certificate},
+    {"GET", "/v1/snapshot/{+chunk}", ROLE_READ, .handle = snapshots_handle_chunk, .keys = {key_chunk}},
+
+    /* The group. */
+    {"GET", "/v1/genesis", ROLE_READ, .handle = page_handle_genesis},
+    {"GET", "/v1/members", ROLE_READ, .handle = reads_handle_members, .arguments = {ROUTE_PAGED("1000")}},
+    {"GET", "/v1/proposals", ROLE_READ, .handle = proposals_handle_list},
+    {"GET", "/v1/lanes", ROLE_READ, .handle = history_handle_lanes,
+        .arguments = {{"cursor", &argument_cursor, NULL}, {"limit", &argument_batches, "16"}}},
+
+    /* This member. */
+    {"GET", "/v1/status", ROLE_READ, .handle = status_handle, .is_volatile = true},
+    {"GET", "/v1/token", ROLE_READ, .handle = access_handle_token, .is_volatile = true},
+    {"GET", "/metrics", ROLE_READ, .handle = reads_handle_metrics, .is_volatile = true, .is_probe = true},
+    {"GET", "/healthz", ROLE_NONE, .handle = reads_handle_health, .is_volatile = true, .is_probe = true},
+    {"GET", "/readyz", ROLE_NONE, .handle = reads_handle_ready, .is_volatile = true, .is_probe = true},
+    {"GET", "/v1/problems/{error}", ROLE_NONE, .handle = problems_handle, .keys = {key_problem}},
+    {"GET", "/", ROLE_NONE, .handle = page_handle},
+    {"GET", "/web/{file}", ROLE_NONE, .handle = page_handle_file, .keys = {key_page_file}},
+    {0},
+};
+/* clang-format on */

@@ -1,0 +1,77 @@
+/* SQLite files beside the ledger (http/sidecar.h). */
+#include "http/sidecar.h"
+
+#include <fcntl.h>
+#include <stddef.h>
+#include <unistd.h>
+
+#include "base/check.h"
+
+void sidecar_init(struct sidecar *sidecar, const struct sidecar_layout *layout, const char *directory) {
+    *sidecar = (struct sidecar){.layout = layout};
+    if (directory == NULL) return;
+    sidecar->path = sqlite3_mprintf("%s/%s", directory, layout->file);
+    CHECK(sidecar->path != NULL);
+}
+
+void sidecar_free(struct sidecar *sidecar) {
+    (void)sidecar_commit(sidecar);
+    sidecar_close(sidecar);
+    sqlite3_free(sidecar->path);
+}
+
+bool sidecar_check(struct sidecar *sidecar, int result) {
+    if (sidecar->error == SQLITE_OK && result != SQLITE_ROW && result != SQLITE_DONE) sidecar->error = result;
+    return sidecar->error == SQLITE_OK;
+}
+
+static bool sidecar_run(struct sidecar *sidecar, const char *sql) {
+    return sidecar->error == SQLITE_OK && sidecar_check(sidecar, sqlite3_exec(sidecar->db, sql, NULL, NULL, NULL));
+}
+
+/* The file is created here because SQLite would make it readable for everybody. */
+static bool sidecar_open(struct sidecar *sidecar) {
+    const struct sidecar_layout *layout = sidecar->layout;
+    const char *path = sidecar->path != NULL ? sidecar->path : ":memory:";
+    int file = sidecar->path != NULL ? open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600) : -1;
+    if (file >= 0) (void)close(file);
+    bool is_open =
+        sidecar_check(sidecar,
+                      sqlite3_open_v2(path, &sidecar->db, SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX, NULL)) &&
+        sidecar_run(sidecar,
+                    "PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA temp_store = MEMORY") &&
+        sidecar_run(sidecar, layout->setup);
+    for (int i = 0; is_open && i < SIDECAR_STATEMENTS_MAX && layout->statements[i] != NULL; i++)
+        is_open = sidecar_check(
+            sidecar, sqlite3_prepare_v2(sidecar->db, layout->statements[i], -1, &sidecar->statements[i], NULL));
+    return is_open;
+}
+
+bool sidecar_begin(struct sidecar *sidecar) {
+    if (sidecar->error != SQLITE_OK || (sidecar->db == NULL && !sidecar_open(sidecar))) return false;
+    return !sqlite3_get_autocommit(sidecar->db) || sidecar_run(sidecar, "BEGIN");
+}
+
+bool sidecar_commit(struct sidecar *sidecar) {
+    if (sidecar->db == NULL || sqlite3_get_autocommit(sidecar->db)) return sidecar->error == SQLITE_OK;
+    return sidecar_run(sidecar, "COMMIT");
+}
+
+void sidecar_close(struct sidecar *sidecar) {
+    for (int i = 0; i < SIDECAR_STATEMENTS_MAX; i++) (void)sqlite3_finalize(sidecar->statements[i]);
+    (void)sqlite3_close(sidecar->db);
+    *sidecar = (struct sidecar){.layout = sidecar->layout, .path = sidecar->path};
+}
+
+/* SQLite itself discards a write-ahead log that it finds beside an empty file. */
+void sidecar_remove(struct sidecar *sidecar) {
+    sidecar_close(sidecar);
+    if (sidecar->path != NULL) (void)unlink(sidecar->path);
+}
+
+bool sidecar_step(struct sidecar *sidecar, sqlite3_stmt *statement) {
+    int result = sidecar->error == SQLITE_OK ? sqlite3_step(statement) : SQLITE_DONE;
+    if (sidecar_check(sidecar, result) && result == SQLITE_ROW) return true;
+    (void)sqlite3_reset(statement);
+    return false;
+}

@@ -1,0 +1,43 @@
+/* Sidecar: an SQLite file beside the ledger, for what only readers of the API need. Consensus never depends on one,
+ * so its failures never stop the member. */
+#ifndef HTTP_SIDECAR_H
+#define HTTP_SIDECAR_H
+
+#include <sqlite3.h>
+#include <stdbool.h>
+
+enum { SIDECAR_STATEMENTS_MAX = 4 };
+
+struct sidecar_layout {
+    const char *file;
+    const char *setup; /* run at every opening */
+    const char *statements[SIDECAR_STATEMENTS_MAX];
+};
+
+struct sidecar {
+    const struct sidecar_layout *layout;
+    char *path;  /* NULL: in memory */
+    sqlite3 *db; /* NULL until it is first used */
+    sqlite3_stmt *statements[SIDECAR_STATEMENTS_MAX];
+    int error; /* SQLite's code for the first failure; from then on nothing runs until sidecar_close */
+};
+
+/* Touches no file yet. `directory` NULL: the data is kept in memory. */
+void sidecar_init(struct sidecar *sidecar, const struct sidecar_layout *layout, const char *directory);
+void sidecar_free(struct sidecar *sidecar);
+
+/* Opens the file and a transaction, unless they are open. False after a failure. */
+bool sidecar_begin(struct sidecar *sidecar);
+/* False after a failure. */
+bool sidecar_commit(struct sidecar *sidecar);
+/* Drops what is not committed and forgets the failure. The next sidecar_begin starts afresh. */
+void sidecar_close(struct sidecar *sidecar);
+/* Closes and deletes it. */
+void sidecar_remove(struct sidecar *sidecar);
+
+/* Notes a result of SQLite's. False after a failure. */
+bool sidecar_check(struct sidecar *sidecar, int result);
+/* True when there is a row; otherwise the statement is reset. */
+bool sidecar_step(struct sidecar *sidecar, sqlite3_stmt *statement);
+
+#endif

@@ -1,0 +1,26 @@
+/* Timeline: how each belief has moved, one point for each block that changed it, in the sidecar history.db.
+ *
+ * It is for charts and proves nothing. It lacks the blocks that this member did not execute itself, and a crash
+ * loses the points since the last timeline_flush. */
+#ifndef HTTP_TIMELINE_H
+#define HTTP_TIMELINE_H
+
+#include "api/text.h"
+#include "http/sidecar.h"
+#include "wire/record.h"
+
+/* Thinning leaves TIMELINE_POINTS points of a question, and is due after every TIMELINE_THIN_EVERY new ones. */
+enum { TIMELINE_POINTS = 192, TIMELINE_THIN_EVERY = 128 };
+
+extern const struct sidecar_layout timeline_layout;
+
+/* `index` is the question's place in the order of creation. */
+void timeline_add(struct sidecar *timeline, uint32_t index, const struct record_belief *belief, uint64_t time_us);
+/* Drops points where they are closest in time. The first and the last stay; changes of status go last. */
+void timeline_thin(struct sidecar *timeline, uint32_t index, const struct record_belief *belief);
+/* Commits, and recovers from a failure: a damaged file is replaced by an empty one. */
+void timeline_flush(struct sidecar *timeline);
+/* A JSON array of points, oldest first. The last one is always `belief`. */
+void timeline_put(struct sidecar *timeline, uint32_t index, const struct record_belief *belief, struct text *text);
+
+#endif

@@ -1,0 +1,125 @@
+/* The catalog against a naive filter and sort, page by page. */
+#include "api/catalog.h"
+
+#include <inttypes.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include <cmocka.h>
+
+enum { QUESTIONS = 300 };
+
+static struct record_belief belief_of(const char *title) {
+    return (struct record_belief){.title = slice_of_text(title),
+                                  .hypotheses_count = 2,
+                                  .hypotheses = {slice_of_text("yes"), slice_of_text("no")}};
+}
+
+static struct record_belief drawn_belief(struct prng *prng, uint32_t index) {
+    static const char *const titles[] = {"red", "green", "blue", "dark red", "yellow"};
+    struct record_belief belief = belief_of(titles[index % 5]);
+    belief.status = (enum question_status)prng_below(prng, 3);
+    belief.top = (uint32_t)prng_below(prng, 2);
+    belief.log_odds[1 - belief.top] = -prng_between(prng, 0, 20) * 100 * QUANTA_PER_NAT;
+    belief.height = prng_below(prng, 30);
+    belief.flip_margin = (uint32_t)prng_below(prng, 4);
+    return belief;
+}
+
+/* Whether a question is listed before an older one. */
+static bool goes_before(const struct record_belief *newer, const struct record_belief *older,
+                        enum catalog_order order) {
+    int64_t surer = older->log_odds[1 - older->top] - newer->log_odds[1 - newer->top];
+    switch (order) {
+    case CATALOG_OLDEST: return false;
+    case CATALOG_CHANGED: return newer->height >= older->height;
+    case CATALOG_SUREST: return surer >= 0;
+    case CATALOG_UNSUREST: return surer <= 0;
+    case CATALOG_MARGIN: return newer->flip_margin >= older->flip_margin;
+    case CATALOG_TITLE: return newer->title.data[0] <= older->title.data[0];
+    default: return true;
+    }
+}
+
+static uint32_t naive_list(const struct record_belief *beliefs, const struct catalog_query *query,
+                           uint32_t *ret_list) {
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < QUESTIONS; i++) {
+        if ((query->has_status && beliefs[i].status != query->status) || (query->is_own && i % 2 != 0)) continue;
+        if (query->text != NULL && i % 5 != 0 && i % 5 != 3) continue;
+        if (query->outcome != NULL && (beliefs[i].status != QUESTION_DECIDED || beliefs[i].top != 1)) continue;
+        uint32_t at = count++;
+        for (; at > 0 && goes_before(&beliefs[i], &beliefs[ret_list[at - 1]], query->order); at--)
+            ret_list[at] = ret_list[at - 1];
+        ret_list[at] = i;
+    }
+    return count;
+}
+
+static void expect_pages(struct catalog *catalog, const struct record_belief *beliefs, struct prng *prng) {
+    struct catalog_query query = {.order = (enum catalog_order)prng_below(prng, CATALOG_ORDERS)};
+    struct catalog_page page = {.has_next = true};
+    uint32_t expected[QUESTIONS], seen = 0;
+    query.text = prng_chance(prng, 1, 3) ? "RED" : NULL;
+    query.outcome = prng_chance(prng, 1, 4) ? "no" : NULL;
+    query.is_own = prng_chance(prng, 1, 3);
+    query.has_status = prng_chance(prng, 1, 3);
+    query.status = (enum question_status)prng_below(prng, 3);
+    uint32_t count = naive_list(beliefs, &query, expected);
+    for (; page.has_next; seen += page.count) {
+        struct cursor from = prng_chance(prng, 1, 2) ? page.next : (struct cursor){.major = seen};
+        uint32_t limit = (uint32_t)prng_between(prng, 1, 60);
+        catalog_select(catalog, &query, &from, limit, &page);
+        assert_int_equal(page.matched, count);
+        assert_int_equal(page.count, limit < count - seen ? limit : count - seen);
+        assert_memory_equal(page.questions, expected + seen, page.count * sizeof *expected);
+    }
+    assert_int_equal(seen, count);
+    query.has_status = true;
+    assert_int_equal(page.by_status[query.status], naive_list(beliefs, &query, expected));
+}
+
+static void any_query_then_the_pages_of_a_naive_sort(void **state) {
+    static struct record_belief beliefs[QUESTIONS];
+    const char *given = getenv("SEED");
+    uint64_t seed = given != NULL ? strtoull(given, NULL, 10) : 1;
+    struct prng prng = prng_seeded(seed);
+    struct catalog catalog;
+    (void)state;
+    print_message("SEED=%" PRIu64 "\n", seed);
+    catalog_init(&catalog, seed);
+    for (uint32_t step = 0; step < 3 * QUESTIONS; step++) {
+        uint32_t i = step % QUESTIONS;
+        beliefs[i] = drawn_belief(&prng, i);
+        catalog_note(&catalog, i, &beliefs[i], i % 2 == 0);
+        if (step >= QUESTIONS) expect_pages(&catalog, beliefs, &prng);
+    }
+    catalog_free(&catalog);
+}
+
+static void text_in_another_case_or_form_then_found(void **state) {
+    static const char *const rows[][2] = {
+        {"Straße", "STRASSE"}, {"Москва", "мОСК"}, {"ΟΔΟΣ", "οδος"}, {"Café", "CAFE\xcc\x81"}, {"東京都", "京"}};
+    struct catalog catalog;
+    struct catalog_page page;
+    (void)state;
+    catalog_init(&catalog, 0);
+    for (uint32_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        struct record_belief belief = belief_of(rows[i][0]);
+        catalog_note(&catalog, i, &belief, false);
+        catalog_select(&catalog, &(struct catalog_query){.text = rows[i][1]}, &(struct cursor){0}, 10, &page);
+        assert_int_equal(page.count, 1);
+        assert_int_equal(page.questions[0], i);
+    }
+    catalog_free(&catalog);
+}
+
+int main(void) {
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(any_query_then_the_pages_of_a_naive_sort),
+        cmocka_unit_test(text_in_another_case_or_form_then_found),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
