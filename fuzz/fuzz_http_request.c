@@ -65,6 +65,15 @@ static void check_arguments(const char *value) {
     }
 }
 
+/* Whatever a filter says, it makes a valid query. */
+static void check_taxii(const char *text) {
+    static struct sidecar collection = {.layout = &collection_layout};
+    const struct collection_filter filter = {.ids = text, .types = text, .versions = text};
+    if (taxii_is_acceptable(text)) require(strchr(text, '/') != NULL);
+    require(sidecar_begin(&collection) && !collection_select(&collection, &filter, 0, NULL, NULL));
+    require(sidecar_commit(&collection));
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     static const char *const methods[] = {"GET", "POST", "HEAD", "DELETE"};
     if (bytes == 0) return 0;
@@ -74,6 +83,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     text[bytes - 1] = '\0';
     check_cursor(text);
     check_events(text);
+    check_taxii(text);
     check_arguments(text);
     size_t before = strlen(text);
     size_t after = router_unescape(text);

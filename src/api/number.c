@@ -175,7 +175,7 @@ static enum status take_offset(struct reader *reader, int64_t *ret_us) {
     return STATUS_OK;
 }
 
-static enum status parse_rfc3339(struct slice text, uint64_t *ret_us) {
+enum status number_read_rfc3339(struct slice text, uint64_t *ret_us) {
     struct reader reader = reader_of(text);
     uint64_t days;
     uint64_t time_us;
@@ -198,7 +198,7 @@ enum status number_take_time(struct json *json, uint64_t *ret_us) {
     int64_t value;
     bool is_string = json_peek(json) == '"';
     TRY(json_take_number(json, &text));
-    if (is_string && text.bytes >= TIME_BYTES_MIN && text.data[4] == '-') return parse_rfc3339(text, ret_us);
+    if (is_string && text.bytes >= TIME_BYTES_MIN && text.data[4] == '-') return number_read_rfc3339(text, ret_us);
     enum status status = decimal_parse(text, 0, &value);
     if (status == STATUS_TOO_FINE) return STATUS_BAD_VALUE;
     if (status != STATUS_OK) return is_string && status == STATUS_NOT_A_NUMBER ? STATUS_BAD_FORMAT : status;

@@ -3,6 +3,7 @@
 #include <netinet/in.h>
 #include <strings.h>
 
+#include "codec/base64.h"
 #include "crypto/secret.h"
 #include "crypto/sha256.h"
 #include "http/origin.h"
@@ -27,7 +28,19 @@ static const char *access_credentials(const struct request *request, const char 
     return given != NULL && strncasecmp(given, scheme, strlen(scheme)) == 0 ? given + strlen(scheme) : NULL;
 }
 
+/* RFC 7617: the token is the password, under any user name. */
+static enum role access_basic_role(const struct http *http, const char *credentials) {
+    uint8_t pair[512];
+    size_t bytes;
+    if (base64_decode(slice_of_text(credentials), pair, sizeof pair, &bytes) != STATUS_OK) return ROLE_NONE;
+    const uint8_t *colon = memchr(pair, ':', bytes);
+    return colon != NULL ? access_role_of(http, slice_of(colon + 1, bytes - (size_t)(colon + 1 - pair))) : ROLE_NONE;
+}
+
+/* Basic is for TAXII only: a browser remembers it, and would add it to a write that another site has forged. */
 static enum role access_role(const struct request *request) {
+    const char *basic = request->is_taxii ? access_credentials(request, "Basic ") : NULL;
+    if (basic != NULL) return access_basic_role(request->http, basic);
     const char *bearer = access_credentials(request, "Bearer ");
     return bearer != NULL ? access_role_of(request->http, slice_of_text(bearer)) : ROLE_NONE;
 }

@@ -7,8 +7,8 @@
 #include "crypto/sha256.h"
 #include "http/state.h"
 
-static const char json_type[] = "application/json";
-static const char problem_type[] = "application/problem+json";
+static const char answer_json_type[] = "application/json";
+static const char answer_problem_type[] = "application/problem+json";
 static char out_of_memory[] =
     "{\"type\": \"" REFUSAL_TYPE "BUSY\", \"title\": \"too much is waiting already, try again "
     "later\", \"status\": 503, \"detail\": \"the answer does not fit in memory\", \"error\": "
@@ -30,15 +30,19 @@ void answer_header(struct request *request, const char *name, const char *value)
 }
 
 void answer_json(struct request *request, unsigned code, struct text *text) {
-    answer_text(request, code, json_type, text);
+    answer_text(request, code, answer_json_type, text);
 }
 
 void answer_problem(struct request *request, const struct refusal *refusal, struct text *text) {
-    answer_text(request, refusal_code_of(refusal), problem_type, text);
+    answer_text(request, refusal_code_of(refusal), answer_problem_type, text);
 }
 
 void answer_refusal(struct request *request, const struct refusal *refusal) {
     struct text text = {0};
+    if (request->is_taxii) {
+        taxii_answer_refusal(request, refusal);
+        return;
+    }
     refusal_put(&text, refusal, request->instance);
     answer_problem(request, refusal, &text);
 }
@@ -125,7 +129,8 @@ static struct MHD_Response *too_large(struct request *request) {
         MHD_create_response_from_buffer(sizeof out_of_memory - 1, out_of_memory, MHD_RESPMEM_PERSISTENT);
     text_free(&request->text);
     request->code = MHD_HTTP_SERVICE_UNAVAILABLE;
-    if (response == NULL || (add(response, MHD_HTTP_HEADER_CONTENT_TYPE, problem_type) && add_common(response, "")))
+    if (response == NULL ||
+        (add(response, MHD_HTTP_HEADER_CONTENT_TYPE, answer_problem_type) && add_common(response, "")))
         return response;
     MHD_destroy_response(response);
     return NULL;

@@ -70,12 +70,17 @@ struct head_query {
     struct request *request;
     struct refusal *refusal;
     enum status status;
+    bool is_given[ROUTE_ARGUMENTS_MAX];
 };
 
 static enum status head_read_argument(struct head_query *query, const char *name, const char *value) {
     const struct route_argument *argument = router_argument(query->request->route, name);
     if (argument == NULL)
         return refusal_say(query->refusal, STATUS_BAD_VALUE, "%.40s: there is no such argument", name);
+    bool *is_given = &query->is_given[argument - query->request->route->arguments];
+    if (*is_given && query->request->is_taxii)
+        return refusal_say(query->refusal, STATUS_BAD_VALUE, "%s: given twice", name);
+    *is_given = true;
     enum status status = argument->kind->read(query->request, value);
     if (status == STATUS_OK) return STATUS_OK;
     return refusal_say(query->refusal, status, "%s: expected %s", name, argument->kind->expected);
@@ -112,6 +117,7 @@ static enum status head_route(struct request *request, const char *method, const
     struct route_match match;
     enum status found = router_find(method, path, &match);
     if (found != STATUS_OK || !match.route->is_probe) TRY(access_check_rate(request, ret_refusal));
+    if (request->is_taxii) TRY(taxii_check_accept(request, ret_refusal));
     if (found == STATUS_NOT_FOUND) return refusal_say(ret_refusal, found, "there is no such path");
     if (found != STATUS_OK) return head_refuse_method(request, path, ret_refusal);
     request->route = match.route;
@@ -126,7 +132,9 @@ static enum status head_route(struct request *request, const char *method, const
 void head_read(struct request *request, const char *method, const char *path, const char *version) {
     struct refusal refusal;
     refusal_put_instance(path, request->instance);
+    request->is_taxii = taxii_owns(path);
     enum status status = head_check_framing(request, version, &refusal);
+    if (status == STATUS_OK && taxii_refuse_version_1(request)) return;
     if (status == STATUS_OK) status = head_route(request, method, path, &refusal);
     if (status != STATUS_OK) answer_refusal(request, &refusal);
 }

@@ -103,8 +103,8 @@ struct http_backend {
     /* What an ask of this member carries to hide `hypothesis`, the true one of a canary or OPENING_ORDINARY; the same
      * for the same question. */
     void (*commit)(void *context, const struct item_ask *ask, uint32_t hypothesis, struct hash *ret_commitment);
-    /* The one spelling of what a question is about (exchange/subject.h); how many bytes it has. NULL: every text is its own. */
-    size_t (*spell)(struct slice text, char ret_subject[SUBJECT_BYTES_MAX]);
+    /* A leaf of the log, borrowed until the next call; also called by a timer. NULL: none can be read. */
+    enum status (*leaf)(void *context, uint64_t index, struct slice *ret_bytes);
     /* What the commitment of a question hides. STATUS_WRONG_OPENING: it was not made with this member's key. The salt
      * is a secret until it is submitted. */
     enum status (*open)(void *context, const struct record_belief *belief, uint8_t ret_salt[COMMITMENT_SALT_BYTES],

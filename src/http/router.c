@@ -40,7 +40,7 @@ enum status router_find(const char *method, const char *path, struct route_match
 }
 
 void router_methods(const char *path, char ret_methods[ROUTER_METHODS_BYTES]) {
-    static const char *const methods[] = {"GET", "HEAD", "POST"};
+    static const char *const methods[] = {"GET", "HEAD", "POST", "DELETE"};
     struct route_match match;
     size_t bytes = 0;
     ret_methods[0] = '\0';

@@ -206,13 +206,15 @@ static void on_pulse(uv_timer_t *timer) {
         timeline_flush(&http->timeline);
     }
     bool is_more = recall_step(http);
+    is_more |= publisher_step(http);
     if (stream_settle(http)) http_pump(http);
     uint64_t wait_ms = is_more ? PULSE_SOON_MS : num_min_u64(stream_patience_ms(http), PULSE_MS);
     (void)uv_timer_start(&http->pulse, on_pulse, wait_ms, 0);
 }
 
 void http_hurry(struct http *http) {
-    uint64_t wait_ms = stream_patience_ms(http);
+    bool is_publishing = http->publisher.passes < http->publisher.passes_wanted;
+    uint64_t wait_ms = is_publishing ? 0 : stream_patience_ms(http);
     if (wait_ms < PULSE_MS && !http->is_closing) (void)uv_timer_start(&http->pulse, on_pulse, wait_ms, 0);
 }
 
@@ -246,6 +248,7 @@ static void on_handle_closed(uv_handle_t *handle) {
     events_free(&http->events);
     catalog_free(&http->catalog);
     sidecar_free(&http->timeline);
+    sidecar_free(&http->publisher.collection);
     told_free(&http->told);
     recall_free(http);
     remember_free(http);
@@ -349,6 +352,7 @@ static struct http *make(const struct http_config *config) {
     catalog_init(&http->catalog, http->metrics.started_us);
     sidecar_init(&http->timeline, &timeline_layout, config->directory);
     questions_load(http);
+    publisher_init(http, config->directory);
     certificates_note(http);
     remember_recall(http);
     recall_start(http);

@@ -15,10 +15,12 @@
 #include "http/http.h"
 #include "http/metrics.h"
 #include "http/page.h"
+#include "http/publisher.h"
 #include "http/ready.h"
 #include "http/receipts.h"
 #include "http/router.h"
 #include "http/snapshots.h"
+#include "http/taxii.h"
 #include "http/timeline.h"
 
 /* What an acknowledgement means, each including the ones before (docs/protocol.md 2). */
@@ -84,6 +86,8 @@ struct request {
     bool is_packed;                 /* the answer, by gzip */
     struct receipts_wanted receipt; /* of the route of receipts */
     struct snapshots_wanted chunk;  /* of the route of chunks */
+    bool is_taxii;
+    struct taxii_wanted taxii;
     enum ack ack;
     enum read read;
     bool may_be_partial; /* items before a refused one are kept */
@@ -167,7 +171,7 @@ struct http {
 
     /* News since the last answers went out. */
     bool has_news;
-    bool has_certified;           /* and it is durable */
+    bool has_news_for_reads;      /* a durable certificate, or a finished pass of the publisher */
     struct replica_place durable; /* of the own lane */
     uint64_t certified_height;    /* durable */
     uint64_t available_seq;
@@ -196,6 +200,7 @@ struct http {
     struct streams streams;
     struct catalog catalog;
     struct sidecar timeline;
+    struct publisher publisher;
     struct told told;
     struct recent recent;
     struct vain vain;

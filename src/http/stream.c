@@ -227,8 +227,12 @@ static void find_beginning(struct stream *stream) {
     uint64_t number;
     stream->number = events->published + 1;
     stream->prelude_bytes = (size_t)snprintf(stream->prelude, sizeof stream->prelude, "retry: 1000\n\n");
-    if (asked == NULL) return;
-    if (events_read_id(events, asked, &number) != STATUS_OK || number > events->published) {
+    if (asked == NULL) {
+        /* An id without data is no event, but lets a client resume that loses the stream before its first one. */
+        stream->prelude_bytes =
+            (size_t)snprintf(stream->prelude, sizeof stream->prelude, "retry: 1000\nid: %s-%" PRIu64 "\n\n",
+                             events->boot, events->published);
+    } else if (events_read_id(events, asked, &number) != STATUS_OK || number > events->published) {
         say_gap(stream, asked);
     } else if (number + 1 >= events_oldest(events)) {
         stream->number = number + 1;

@@ -47,23 +47,23 @@ void waiting_remove(struct request *request) {
     if (http->waiting_count == 0) (void)uv_timer_stop(&http->deadlines);
 }
 
-/* Reads wait for certificates alone. */
-static void look_again(struct request *request, bool has_certified) {
+/* Most news are about writes. */
+static void look_again(struct request *request, bool has_news_for_reads) {
     if (request->route->role > ROLE_READ) {
         writes_resume(request);
-    } else if (has_certified || request->is_late) {
+    } else if (has_news_for_reads || request->is_late) {
         request->route->handle(request);
     }
 }
 
 bool waiting_settle(struct http *http) {
-    bool has_certified = http->has_certified;
+    bool has_news_for_reads = http->has_news_for_reads;
     bool is_any_ready = false;
     if (!http->has_news) return false;
-    http->has_news = http->has_certified = false;
+    http->has_news = http->has_news_for_reads = false;
     for (struct request *request = http->waiting, *next; request != NULL; request = next) {
         next = request->next;
-        look_again(request, has_certified);
+        look_again(request, has_news_for_reads);
         if (!request->is_answered) continue;
         waiting_remove(request);
         MHD_resume_connection(request->connection);
@@ -155,7 +155,7 @@ void http_committed(struct http *http, struct replica_place own) {
     if (http->again.until == UINT64_MAX && own.seq >= http->again.last) http->again.until = own.seq;
     if (status.certified_height > http->certified_height) {
         http->certified_height = status.certified_height;
-        http->has_news = http->has_certified = true;
+        http->has_news = http->has_news_for_reads = true;
     }
     stream_publish(http);
     bool has_streams = stream_settle(http);

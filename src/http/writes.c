@@ -8,6 +8,7 @@
 #include "api/proposal.h"
 #include "base/check.h"
 #include "crypto/secret.h"
+#include "exchange/subject.h"
 #include "http/state.h"
 
 /* Where more can be said than the status says for itself. */
@@ -53,10 +54,16 @@ static enum status refuse_item(const struct request *request, enum item_kind kin
 
 /* Submitting. */
 
+static size_t writes_spell(struct slice text, char ret_subject[SUBJECT_BYTES_MAX]) {
+    struct subject subject;
+    subject_of(text, &subject);
+    memcpy(ret_subject, subject.text, subject.bytes);
+    return subject.bytes;
+}
+
 static struct draft new_draft(const struct request *request, uint8_t *scratch) {
-    return (struct draft){.scratch = scratch,
-                          .rules = replica_roster(http_replica(request->http))->rules,
-                          .spell = request->http->backend.spell};
+    return (struct draft){
+        .scratch = scratch, .rules = replica_roster(http_replica(request->http))->rules, .spell = writes_spell};
 }
 
 static void note_place(struct submission *s, struct told_place place) {

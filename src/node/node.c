@@ -16,7 +16,6 @@
 #include "base/check.h"
 #include "base/region.h"
 #include "crypto/ed25519.h"
-#include "exchange/subject.h"
 #include "node/acquaintance.h"
 #include "node/commitment.h"
 #include "node/directory.h"
@@ -220,11 +219,8 @@ static void backend_commit(void *context, const struct item_ask *ask, uint32_t h
     commitment_make(((struct node *)context)->config->secret, &question, hypothesis, ret_hash);
 }
 
-static size_t backend_spell(struct slice text, char ret_subject[SUBJECT_BYTES_MAX]) {
-    struct subject subject;
-    subject_of(text, &subject);
-    memcpy(ret_subject, subject.text, subject.bytes);
-    return subject.bytes;
+static enum status backend_leaf(void *context, uint64_t index, struct slice *ret_bytes) {
+    return ledger_read_leaf(((struct node *)context)->ledger, index, ret_bytes);
 }
 
 /* It may have been made with the key before, or with one that is destroyed. */
@@ -334,7 +330,7 @@ static enum status open_http(struct node *node) {
                                          .accepting = backend_accepting,
                                          .disk = backend_disk,
                                          .commit = backend_commit,
-                                         .spell = backend_spell,
+                                         .leaf = backend_leaf,
                                          .open = backend_open,
                                          .certificate = node_certificate,
                                          .certificate_family = node_certificate_family,

@@ -27,6 +27,8 @@ foreach name, arguments : {
   'rot': [],
   'snapshot': [],
   'status': [],
+  'reading': [],
+  'taxii': [],
   'lab': [meson.project_source_root() / '..' / 'shared' / 'data' / 'bluebird'],
   'bluebird': [meson.project_source_root() / '..' / 'shared' / 'data' / 'bluebird'],
 }

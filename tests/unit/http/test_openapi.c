@@ -10,6 +10,8 @@
 
 #include <cmocka.h>
 
+#include "http/taxii.h"
+
 enum { OPERATIONS_MAX = 64, ARGUMENTS_MAX = ROUTE_ARGUMENTS_MAX, LINE_BYTES = 1024 };
 
 /* What the file says of one method of one path. */
@@ -142,9 +144,12 @@ static const struct operation *find_operation(const struct route *route) {
     return NULL;
 }
 
+/* The routes of TAXII come last, and have a standard of their own. */
+static bool is_documented(const struct route *route) { return route->method != NULL && !taxii_owns(route->path); }
+
 static void every_route_then_in_the_document(void **state) {
     (void)state;
-    for (const struct route *route = routes; route->method != NULL; route++) assert_non_null(find_operation(route));
+    for (const struct route *route = routes; is_documented(route); route++) assert_non_null(find_operation(route));
 }
 
 static void every_operation_of_the_document_then_a_route(void **state) {
@@ -152,7 +157,7 @@ static void every_operation_of_the_document_then_a_route(void **state) {
     for (unsigned i = 0; i < document.operations_count; i++) {
         const struct operation *operation = &document.operations[i];
         unsigned found = 0;
-        for (const struct route *route = routes; route->method != NULL; route++) {
+        for (const struct route *route = routes; is_documented(route); route++) {
             char path[128];
             normalize(route->path, path);
             found += strcmp(route->method, operation->method) == 0 && strcmp(path, operation->path) == 0;
@@ -170,7 +175,7 @@ static unsigned count_arguments(const struct route *route) {
 
 static void arguments_then_the_same_in_both(void **state) {
     (void)state;
-    for (const struct route *route = routes; route->method != NULL; route++) {
+    for (const struct route *route = routes; is_documented(route); route++) {
         const struct operation *operation = find_operation(route);
         assert_non_null(operation);
         if (operation->arguments_count != count_arguments(route))
@@ -183,7 +188,7 @@ static void arguments_then_the_same_in_both(void **state) {
 
 static void open_to_everybody_then_the_same_in_both(void **state) {
     (void)state;
-    for (const struct route *route = routes; route->method != NULL; route++) {
+    for (const struct route *route = routes; is_documented(route); route++) {
         const struct operation *operation = find_operation(route);
         assert_non_null(operation);
         assert_int_equal(operation->is_open, route->role == ROLE_NONE);

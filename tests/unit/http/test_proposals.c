@@ -380,7 +380,7 @@ static void own_key_replaced_while_evidence_waits_then_ask_again(void **state) {
 static void token_for_writing_then_refused(void **state) {
     (void)state;
     expect_refusal(propose_as(AUTH_WRITE, "{\"change\": \"threshold\", \"threshold\": \"4/5\"}"), 403, "NOT_ALLOWED",
-                   "administration");
+                   "needs the admin token");
     expect_refusal(propose_as("", "{\"change\": \"threshold\", \"threshold\": \"4/5\"}"), 401, "UNAUTHORIZED",
                    "token");
     expect_refusal(propose("[{\"change\": \"threshold\", \"threshold\": \"4/5\"}]"), 400, "BAD_TYPE", "");

@@ -1,0 +1,54 @@
+/* Collection: every version of every STIX object that this member has served over TAXII, in the sidecar taxii.db.
+ *
+ * Invariants: a version never changes, and each is added later than the one before, whatever the clock does. So a
+ * subscriber that asks for what came after its last object misses nothing. */
+#ifndef HTTP_COLLECTION_H
+#define HTTP_COLLECTION_H
+
+#include <jansson.h>
+
+#include "base/bytes.h"
+#include "http/sidecar.h"
+
+extern const struct sidecar_layout collection_layout;
+
+/* Everything below runs inside a transaction (sidecar_begin), and leaves its failure in the sidecar. */
+
+/* Where an object comes from. */
+struct collection_origin {
+    const char *question; /* in hex; NULL for the group's identity */
+    uint64_t height;      /* of the verdict */
+};
+
+/* Adds the object as the latest version of its id, unless this version is there already. */
+void collection_add(struct sidecar *collection, const json_t *object, struct collection_origin origin,
+                    uint64_t now_us);
+/* The object last added for a question, as a new reference, with its height. NULL: there is none. */
+json_t *collection_latest(struct sidecar *collection, const char *question, uint64_t *ret_height);
+/* The object's "modified". */
+uint64_t collection_version_us(const json_t *object);
+
+/* The filters of TAXII 2.1, section 3.4. The texts are lists with commas between the values; NULL: any. */
+struct collection_filter {
+    uint64_t added_after_us;
+    const char *ids;
+    const char *types;
+    const char *spec_versions;
+    const char *versions; /* first, last, all, or timestamps */
+};
+/* Whether this is a list of versions. */
+bool collection_versions_valid(const char *versions);
+
+/* Borrowed for the time of the visit. */
+struct collection_entry {
+    uint64_t added_us;
+    uint64_t version_us;
+    struct slice id;
+    struct slice json;
+};
+typedef void collection_visit(void *context, const struct collection_entry *entry);
+/* Visits up to `limit` matches in the order in which they were added. True when there are more. */
+bool collection_select(struct sidecar *collection, const struct collection_filter *filter, uint64_t limit,
+                       collection_visit *visit, void *context);
+
+#endif

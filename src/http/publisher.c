@@ -1,0 +1,145 @@
+/* From certified verdicts to indicators and their revocations (http/publisher.h). */
+#include "http/publisher.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "api/render.h"
+#include "base/check.h"
+#include "exchange/indicator.h"
+#include "exchange/moment.h"
+#include "http/state.h"
+
+/* Verdicts in one turn of the loop, and in one commit. */
+enum { PUBLISHER_PORTION = 128 };
+/* STIX tells versions apart by milliseconds. */
+enum { PUBLISHER_VERSION_STEP_US = 1000 };
+
+static const struct indicator_options publisher_options;
+
+/* The verdict as the log has it, which is the same at every member however the evidence has moved since. A member
+ * that started from a snapshot may lack that leaf, and takes the current belief. */
+static void publisher_read_verdict(struct http *http, uint32_t index, struct record_belief *ret_belief) {
+    const struct machine *machine = replica_machine(http_replica(http));
+    const struct http_backend *backend = &http->backend;
+    struct machine_question question = machine_question(machine, index);
+    enum record_kind kind;
+    struct slice leaf;
+    if (backend->leaf == NULL || backend->leaf(backend->context, question.verdict_leaf, &leaf) != STATUS_OK ||
+        record_belief_read(leaf, &kind, ret_belief) != STATUS_OK)
+        CHECK(machine_belief_at(machine, index, ret_belief) == STATUS_OK);
+    if (ret_belief->about.lifetime_us == 0) ret_belief->verdict_time_us = question.ended_us;
+}
+
+static void publisher_describe(const struct record_belief *belief, struct indicator_verdict *verdict) {
+    verdict->title = belief->title;
+    verdict->subject = belief->about.subject;
+    verdict->hypotheses_count = belief->hypotheses_count;
+    memcpy(verdict->hypotheses, belief->hypotheses, belief->hypotheses_count * sizeof belief->hypotheses[0]);
+    render_posterior(belief, verdict->posterior);
+    verdict->is_decided = belief->status == QUESTION_DECIDED;
+    verdict->flip_margin = belief->flip_margin;
+    verdict->contributors = belief->contributors;
+    verdict->height = belief->height;
+}
+
+/* Revocation is permanent (STIX 2.1, 3.6), so a verdict that comes back needs another id: its height is part of it. */
+static json_t *publisher_indicator(const struct indicator_verdict *verdict, const struct record_belief *belief) {
+    char edition[24], id[INDICATOR_ID_BYTES];
+    (void)snprintf(edition, sizeof edition, "%" PRIu64, belief->verdict_height);
+    indicator_id("indicator", verdict->chain, verdict->question, edition, id);
+    const struct indicator_version version = {
+        .id = id, .created_us = belief->verdict_time_us, .modified_us = belief->verdict_time_us};
+    return indicator_of(verdict, &publisher_options, &version);
+}
+
+/* Some consumers look at "revoked" and others at "valid_until", so both are set. Returns a new reference. */
+static json_t *publisher_revocation(json_t *indicator, const struct record_belief *belief) {
+    const char *why = belief->status == QUESTION_DECIDED ? "the group has decided otherwise"
+                                                         : "the evidence no longer supports a verdict";
+    char time[MOMENT_TEXT_BYTES];
+    moment_to_rfc3339(
+        num_max_u64(belief->verdict_time_us, collection_version_us(indicator) + PUBLISHER_VERSION_STEP_US), time);
+    json_t *changes =
+        json_pack("{s:s, s:s, s:b, s:i, s:o}", "modified", time, "valid_until", time, "revoked", true, "confidence",
+                  0, "description", json_sprintf("Revoked at height %" PRIu64 ": %s.", belief->verdict_height, why));
+    CHECK(json_object_update_new(indicator, changes) == 0);
+    return json_incref(indicator);
+}
+
+/* Only what was published as a threat is ever revoked, so a harmless subject never appears at all. A ledger that was
+ * restored from a backup can be behind the collection: its verdicts are old news. */
+static void publisher_reconcile(struct http *http, const struct record_belief *belief, uint64_t height) {
+    struct publisher *publisher = &http->publisher;
+    char question[2 * QUESTION_ID_BYTES + 1] = "";
+    struct indicator_verdict verdict = {.chain = publisher->chain, .question = question};
+    uint64_t published_height = 0;
+    bytes_to_hex(belief->question.bytes, QUESTION_ID_BYTES, question);
+    publisher_describe(belief, &verdict);
+    json_t *published = collection_latest(&publisher->collection, question, &published_height);
+    bool is_live = published != NULL && !json_is_true(json_object_get(published, "revoked"));
+    if (height > published_height && is_live != (indicator_judge(&verdict, &publisher_options) == INDICATOR_FITS)) {
+        json_t *object = is_live ? publisher_revocation(published, belief) : publisher_indicator(&verdict, belief);
+        collection_add(&publisher->collection, object, (struct collection_origin){question, height},
+                       http_now(http).wall_us);
+        json_decref(object);
+    }
+    json_decref(published);
+}
+
+static void publisher_begin_pass(struct http *http) {
+    struct publisher *publisher = &http->publisher;
+    json_t *identity = indicator_identity(publisher->chain);
+    collection_add(&publisher->collection, identity, (struct collection_origin){0}, http_now(http).wall_us);
+    json_decref(identity);
+    publisher->pass_height = http->certified_height;
+}
+
+/* A verdict without a certificate is left for a later pass. */
+static void publisher_portion(struct http *http) {
+    struct publisher *publisher = &http->publisher;
+    struct record_belief belief;
+    if (publisher->next == 0) publisher_begin_pass(http);
+    for (unsigned read = 0; read < PUBLISHER_PORTION && publisher->next < http->catalog.count; publisher->next++) {
+        uint64_t height = http->catalog.rows[publisher->next].verdict_height;
+        if (height <= publisher->done_height) continue;
+        read++;
+        publisher_read_verdict(http, publisher->next, &belief);
+        if (belief.height <= http->certified_height)
+            publisher_reconcile(http, &belief, height);
+        else
+            publisher->pass_height = num_min_u64(publisher->pass_height, height - 1);
+    }
+}
+
+bool publisher_step(struct http *http) {
+    struct publisher *publisher = &http->publisher;
+    if (publisher->passes == publisher->passes_wanted) return false;
+    /* What room is left on the disk is the ledger's. */
+    if (http_disk(http) != HTTP_DISK_ROOM) (void)sidecar_check(&publisher->collection, SQLITE_FULL);
+    if (sidecar_begin(&publisher->collection)) publisher_portion(http);
+    bool is_kept = sidecar_commit(&publisher->collection);
+    if (is_kept && publisher->next < http->catalog.count) return true;
+    publisher->next = 0;
+    publisher->done_height = publisher->pass_height;
+    publisher->passes = is_kept ? publisher->passes + 1 : publisher->passes_wanted;
+    http->has_news = http->has_news_for_reads = true;
+    return publisher->passes < publisher->passes_wanted;
+}
+
+/* After a failure the file may have been replaced, so everything is compared again. */
+uint64_t publisher_request(struct publisher *publisher) {
+    if (publisher->collection.error != SQLITE_OK) {
+        sidecar_close(&publisher->collection);
+        publisher->done_height = 0;
+        publisher->next = 0;
+    }
+    publisher->passes_wanted =
+        num_max_u64(publisher->passes_wanted, publisher->passes + (publisher->next == 0 ? 1 : 2));
+    return publisher->passes_wanted;
+}
+
+void publisher_init(struct http *http, const char *directory) {
+    sidecar_init(&http->publisher.collection, &collection_layout, directory);
+    bytes_to_hex(machine_chain(replica_machine(http_replica(http)))->bytes, HASH_BYTES, http->publisher.chain);
+}

@@ -1,0 +1,30 @@
+/* Publisher: brings the TAXII collection in line with the certified verdicts (docs/taxii.md). It works only when a
+ * subscriber asks, in passes over the catalog, a portion in each turn of the loop.
+ *
+ * It compares the state with what was published instead of following events, so it doesn't matter whether the member
+ * was down in between or started from a snapshot. */
+#ifndef HTTP_PUBLISHER_H
+#define HTTP_PUBLISHER_H
+
+#include "http/collection.h"
+
+struct http;
+
+struct publisher {
+    struct sidecar collection;
+    char chain[2 * HASH_BYTES + 1];
+    uint64_t passes; /* finished since the start */
+    uint64_t passes_wanted;
+    uint64_t done_height; /* verdicts up to here need no second look */
+    uint64_t pass_height; /* the same, once the current pass is finished */
+    uint32_t next;        /* question; 0 between passes */
+};
+
+void publisher_init(struct http *http, const char *directory);
+/* Asks for a pass that begins now or later. It is finished when `passes` has reached the result. */
+uint64_t publisher_request(struct publisher *publisher);
+/* Does one portion. True while there is more. A failure ends all passes, and stays in the sidecar until the next
+ * publisher_request. */
+bool publisher_step(struct http *http);
+
+#endif

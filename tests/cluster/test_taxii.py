@@ -1,0 +1,184 @@
+"""The TAXII 2.1 collection as a subscriber sees it, through turns, lapses, restarts and a partition."""
+
+import base64
+import http.client
+import json
+import pathlib
+
+from cluster import Cluster, Member
+from verdicts import BENIGN, MALICIOUS, ask, decide, tell
+
+MEDIA_TYPE = "application/taxii+json;version=2.1"
+COLLECTION = "/taxii2/root/collections/verdicts/"
+OBJECTS = COLLECTION + "objects/"
+
+
+def fetch(
+    member: Member, path: str, headers: dict[str, str] | None = None, method: str = "GET"
+) -> tuple[http.client.HTTPResponse, dict]:
+    connection = member.connection()
+    connection.request(method, path, headers={"Accept": MEDIA_TYPE, **(headers or {})})
+    response = connection.getresponse()
+    body = json.loads(response.read())
+    connection.close()
+    return response, body
+
+
+def objects(member: Member, query: str = "") -> list[dict]:
+    return member.get(OBJECTS + query).get("objects", [])
+
+
+class Subscriber:
+    """Polls one object at a time, and keeps a block list."""
+
+    def __init__(self, member: Member) -> None:
+        self.member = member
+        self.after = "0001-01-01T00:00:00Z"
+        self.blocked: dict[str, dict] = {}
+
+    def poll(self) -> list[str]:
+        """The news: +domain for an indicator, -domain for its revocation."""
+        response, page = fetch(self.member, f"{OBJECTS}?limit=1&match[type]=indicator&added_after={self.after}")
+        if page == {"more": False}:
+            return []
+        self.after = response.getheader("X-TAXII-Date-Added-Last")
+        (indicator,) = page["objects"]
+        if indicator.get("revoked"):
+            first = self.blocked.pop(indicator["id"])
+            assert first["created"] == indicator["created"] < indicator["modified"] == indicator["valid_until"]
+        else:
+            self.blocked[indicator["id"]] = indicator
+        return [("-" if indicator.get("revoked") else "+") + indicator["name"], *self.poll()]
+
+
+def start(*members: Member) -> None:
+    for member in members:
+        member.start()
+    members[0].cluster.settle()
+
+
+def check_life(cluster: Cluster, subscriber: Subscriber) -> None:
+    member = subscriber.member
+    turns, lapses, good = (ask(cluster, f"{name}.example") for name in ("turns", "lapses", "good"))
+    once = ask(cluster, "once.example", standing=False, min_margin=2)
+    assert subscriber.poll() == []
+    decide(cluster, {turns: MALICIOUS, lapses: MALICIOUS, good: BENIGN, once: MALICIOUS})
+    assert subscriber.poll() == ["+turns.example", "+lapses.example", "+once.example"]
+    first_ids = set(subscriber.blocked)
+    tell([member], {turns: 1})
+    cluster.settle()
+    assert subscriber.poll() == [] and objects(member) == objects(cluster.members[1])
+
+    decide(cluster, {turns: BENIGN})
+    for each in cluster.members:
+        each.post("/v1/retract?ack=committed", {"question": lapses, "observation": "feed"})
+    member.kill()
+    start(member)
+    assert subscriber.poll() == ["-turns.example", "-lapses.example"]
+    decide(cluster, {turns: MALICIOUS})
+    assert subscriber.poll() == ["+turns.example"] and len(set(subscriber.blocked) - first_ids) == 1
+    assert "good.example" not in json.dumps(objects(member, "?match[version]=all"))
+
+
+def check_filters(member: Member) -> None:
+    everything = objects(member, "?match[version]=all")
+    identity, turns, lapses, once, turned, lapsed, again = everything
+    for query, expected in {
+        "": [identity, once, turned, lapsed, again],
+        "?match[version]=first": [identity, turns, lapses, once, again],
+        "?match[version]=first,last&match[spec_version]=2.0,2.1&limit=99999": everything,
+        f"?match[version]={turned['modified']}": [turned],
+        f"?match[id]={once['id']},{turns['id']},it's": [once, turned],
+        "?match[type]=identity,malware": [identity],
+        "?match[type]=malware": [],
+        "?match[spec_version]=2.0": [],
+        "?added_after=9999-01-01T00:00:00%2B02:00": [],
+        f"{turns['id']}/?match[version]=all": [turns, turned],
+        f"{turns['id']}?match[spec_version]=2.0": [],
+    }.items():
+        assert objects(member, query) == expected, query
+    assert member.get(f"{OBJECTS}{turns['id']}/versions/")["versions"] == [turns["modified"], turned["modified"]]
+    page = member.get(COLLECTION + "manifest/?limit=2")
+    assert [(r["id"], r["version"]) for r in page["objects"]] == [(o["id"], o["modified"]) for o in (identity, once)]
+    assert page["more"] and objects(member, f"?next={page['next']}") == [turned, lapsed, again]
+
+
+def basic(password: str) -> dict[str, str]:
+    return {"Via": "proxy", "Authorization": "Basic " + base64.b64encode(f"siem:{password}".encode()).decode()}
+
+
+def check_codes(member: Member) -> None:
+    malformed = ("limit=0", "limit=1&limit=2", "added_after=today", "next=x", "match[version]=all,last", "match[x]=y")
+    for code, method, path, headers in (
+        (200, "GET", OBJECTS, basic(member.token)),
+        (200, "GET", OBJECTS, {"Accept": 'text/html, application/taxii+json; version="2.1"; q=0.5'}),
+        *((400, "GET", f"{OBJECTS}?{query}", {}) for query in malformed),
+        (401, "GET", OBJECTS, basic("wrong")),
+        (401, "GET", "/taxii2/", {"Via": "proxy"}),
+        (403, "POST", OBJECTS, basic(member.token)),
+        (403, "DELETE", OBJECTS + "indicator--0/", {}),
+        (404, "GET", OBJECTS + "indicator--0/", {}),
+        (404, "GET", "/taxii2/root/collections/other/objects/", {}),
+        (404, "GET", "/taxii2/root/status/0/", {}),
+        (405, "PUT", OBJECTS, {}),
+        (406, "GET", OBJECTS, {"Accept": "application/taxii+json;version=2.2, */*;q=0"}),
+        (406, "GET", "/taxii/", {"Accept": "application/vnd.oasis.taxii+json; version=2.0"}),
+    ):
+        response, body = fetch(member, path, headers, method)
+        assert (response.status, response.getheader("Content-Type")) == (code, MEDIA_TYPE), (path, body)
+        assert code == 200 or (body["http_status"] == str(code) and body["title"]), body
+        assert (code == 401) == ("Basic" in response.getheader("WWW-Authenticate", ""))
+    assert fetch(member, "/v1/evidence", basic(member.token), "POST")[0].status == 401
+
+
+def check_provisional(cluster: Cluster, subscriber: Subscriber) -> None:
+    """With a quarter of the group gone, the rest can decide but not certify."""
+    present, absent = cluster.members[:6], cluster.members[6:]
+    question = ask(cluster, "late.example")
+    for member in absent:
+        member.kill()
+    cluster.wait_until(lambda: present[0].status()["threshold"] != "3/4", "the threshold is raised")
+    tell(present, {question: MALICIOUS})
+    cluster.wait_until(lambda: present[0].show(question)["finality"] == "provisional", "there is a verdict")
+    assert subscriber.poll() == []
+    start(*absent)
+    assert subscriber.poll() == ["+late.example"]
+
+
+def check_damage(subscriber: Subscriber) -> None:
+    member, before = subscriber.member, dict(subscriber.blocked)
+    file = pathlib.Path(member.directory, "taxii.db")
+    member.kill()
+    file.with_suffix(".db-wal").unlink()
+    file.write_bytes(b"not a database" * 100)
+    start(member)
+    response, body = fetch(member, OBJECTS)
+    assert response.status == 503 and "taxii.db" in body["description"], body
+    file.unlink()
+    assert len(subscriber.poll()) == len(before) and subscriber.blocked == before
+
+
+def check_many(cluster: Cluster, subscriber: Subscriber) -> None:
+    """More verdicts than the member publishes in one turn of its loop."""
+    domains = [f"host{number}.example" for number in range(300)]
+    asks = [{"title": domain, "hypotheses": ["malicious", "benign"], "mode": "pool"} for domain in domains]
+    asked = subscriber.member.post("/v1/questions", asks)["questions"]
+    cluster.settle()
+    tell(cluster.members[:3], {entry["question"]: MALICIOUS for entry in asked})
+    cluster.settle()
+    assert [found["name"] for found in objects(subscriber.member, f"?added_after={subscriber.after}")] == domains
+
+
+def main() -> None:
+    with Cluster(4, rules=3) as cluster:
+        subscriber = Subscriber(cluster.members[0])
+        check_life(cluster, subscriber)
+        check_filters(subscriber.member)
+        check_codes(subscriber.member)
+        check_damage(subscriber)
+        check_many(cluster, subscriber)
+    with Cluster(8, rules=3) as cluster:
+        check_provisional(cluster, Subscriber(cluster.members[0]))
+
+
+main()
