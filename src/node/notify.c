@@ -1,6 +1,7 @@
 /* Telling the service manager (node/notify.h). */
 #include "node/notify.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -15,6 +16,10 @@
 #include "base/check.h"
 
 enum { LINES_BYTES = 512 };
+
+/* What the manager waits for and has not been sent yet, in the order of sending; empty: nothing. One process has one manager. */
+enum { NOTIFY_RELOADING, NOTIFY_READY, NOTIFY_ALIVE, NOTIFY_KINDS, NOTIFY_OWED_BYTES = 64 };
+static char notify_owed[NOTIFY_KINDS][NOTIFY_OWED_BYTES];
 
 /* False when the environment names no socket of a kind that is known here. */
 static bool address_of(struct sockaddr_un *ret_address, socklen_t *ret_bytes) {
@@ -38,31 +43,50 @@ bool notify_wanted(void) {
     return address_of(&address, &bytes);
 }
 
-static void say(const char *lines) {
+/* False when it is worth trying again. If nobody listens at all, it is not. */
+static bool notify_send(const char *lines) {
     struct sockaddr_un address;
     socklen_t bytes;
-    if (!address_of(&address, &bytes)) return;
+    if (!address_of(&address, &bytes)) return true;
     int endpoint = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-    if (endpoint < 0) return;
+    if (endpoint < 0) return false;
     ssize_t sent = sendto(endpoint, lines, strlen(lines), MSG_NOSIGNAL, (const struct sockaddr *)&address, bytes);
-    (void)sent; /* nobody listens: there is nothing to do about it */
+    bool is_full = sent < 0 && (errno == EAGAIN || errno == ENOBUFS || errno == ENOMEM || errno == EINTR);
     (void)close(endpoint);
+    return !is_full;
 }
 
-void notify_ready(void) { say("READY=1"); }
+bool notify_flush(void) {
+    for (size_t kind = 0; kind < NOTIFY_KINDS; kind++) {
+        if (notify_owed[kind][0] != '\0' && !notify_send(notify_owed[kind])) return false;
+        notify_owed[kind][0] = '\0';
+    }
+    return true;
+}
+
+static void notify_owe(size_t kind, const char *lines) {
+    (void)snprintf(notify_owed[kind], NOTIFY_OWED_BYTES, "%s", lines);
+    (void)notify_flush();
+}
+
+void notify_ready(void) { notify_owe(NOTIFY_READY, "READY=1"); }
 
 void notify_reloading(void) {
     struct timespec now;
-    char lines[LINES_BYTES];
+    char lines[NOTIFY_OWED_BYTES];
     CHECK(clock_gettime(CLOCK_MONOTONIC, &now) == 0);
     (void)snprintf(lines, sizeof lines, "RELOADING=1\nMONOTONIC_USEC=%" PRIu64,
                    (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000);
-    say(lines);
+    notify_owed[NOTIFY_READY][0] = '\0'; /* an older one would end this reload early */
+    notify_owe(NOTIFY_RELOADING, lines);
 }
 
-void notify_stopping(void) { say("STOPPING=1"); }
+void notify_stopping(void) {
+    memset(notify_owed, 0, sizeof notify_owed);
+    (void)notify_send("STOPPING=1");
+}
 
-void notify_alive(void) { say("WATCHDOG=1"); }
+void notify_alive(void) { notify_owe(NOTIFY_ALIVE, "WATCHDOG=1"); }
 
 void notify_status(const char *format, ...) {
     char lines[LINES_BYTES] = "STATUS=";
@@ -74,7 +98,7 @@ void notify_status(const char *format, ...) {
     for (char *at = lines + head; *at != '\0'; at++) {
         if (*at > 0 && *at < ' ') *at = '?';
     }
-    say(lines);
+    if (notify_flush()) (void)notify_send(lines);
 }
 
 /* Plain digits only, as the manager writes them. */

@@ -11,6 +11,8 @@
 
 /* How often the manager hears of height and level, when it does not watch more closely. */
 enum { TELL_EVERY_MS = 5000 };
+/* How soon it is tried again when its queue was full. */
+enum { SERVICE_RETRY_MS = 50 };
 
 static void tell_status(struct node *node) {
     struct replica_status status;
@@ -29,11 +31,20 @@ static void tell_status(struct node *node) {
                   turn_is_open(&node->turn) ? "" : ", waiting for the disk");
 }
 
+static void on_tell(uv_timer_t *timer);
+
+static void service_report(struct node *node) {
+    uint64_t every_ms = uv_timer_get_repeat(&node->tell);
+    tell_status(node);
+    if (!notify_flush() && every_ms > SERVICE_RETRY_MS)
+        CHECK(uv_timer_start(&node->tell, on_tell, SERVICE_RETRY_MS, every_ms) == 0);
+}
+
 static void on_tell(uv_timer_t *timer) {
     struct node *node = timer->data;
     if (node->closing) return;
     notify_alive();
-    tell_status(node);
+    service_report(node);
 }
 
 static void on_hangup(uv_signal_t *handle, int number) {
@@ -43,7 +54,7 @@ static void on_hangup(uv_signal_t *handle, int number) {
     notify_reloading();
     node_reload(node);
     notify_ready();
-    tell_status(node);
+    service_report(node);
 }
 
 void node_service_open(struct node *node) {
@@ -64,7 +75,7 @@ void node_service_ready(struct node *node) {
     if (every_ms == 0) every_ms = 1;
     CHECK(uv_timer_start(&node->tell, on_tell, every_ms, every_ms) == 0);
     notify_ready();
-    tell_status(node);
+    service_report(node);
 }
 
 void node_service_close(struct node *node) {

@@ -117,6 +117,35 @@ static void manager_that_does_not_listen_holds_nothing_up(void **state) {
     folder_delete(&folder);
 }
 
+/* Returns how many datagrams it took. */
+static int manager_fill(void) {
+    int count = 0;
+    for (notify_alive(); notify_flush(); notify_alive()) assert_true(++count < 100000);
+    return count;
+}
+
+static void full_queue_then_ready_follows_once_and_in_order(void **state) {
+    char lines[HEARD_BYTES];
+    struct folder folder = folder_new();
+    (void)state;
+    int manager = manager_open(folder_file(&folder, "a"));
+    int count = manager_fill();
+    notify_ready();
+    notify_reloading();
+    notify_ready();
+    assert_false(notify_flush());
+    while (count-- > 0) hears(manager, "WATCHDOG=1");
+    assert_true(notify_flush());
+    hear(manager, lines);
+    assert_non_null(strstr(lines, "RELOADING=1\n"));
+    hears(manager, "READY=1");
+    hears(manager, "WATCHDOG=1");
+    assert_true(notify_flush());
+    assert_int_equal(recv(manager, lines, sizeof lines, 0), -1);
+    (void)close(manager);
+    folder_delete(&folder);
+}
+
 static void watchdog_is_read_from_the_environment(void **state) {
     static const struct {
         const char *every;
@@ -153,6 +182,7 @@ int main(void) {
         cmocka_unit_test(manager_at_an_abstract_name_hears_everything),
         cmocka_unit_test(without_a_manager_nothing_happens),
         cmocka_unit_test(manager_that_does_not_listen_holds_nothing_up),
+        cmocka_unit_test(full_queue_then_ready_follows_once_and_in_order),
         cmocka_unit_test(watchdog_is_read_from_the_environment),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
