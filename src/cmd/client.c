@@ -69,9 +69,10 @@ static void connect_client(struct client *client) {
 }
 
 static enum status open_with(const struct invocation *invocation, const char *directory, load_config *load,
-                             struct client **ret_client, struct config_detail *ret_detail) {
+                             const char *token, struct client **ret_client, struct config_detail *ret_detail) {
     struct client *client = client_new(invocation);
     enum status status = load(directory, &client->config, ret_detail);
+    if (status == STATUS_OK && token != NULL) status = token_load(token, client->config.token, ret_detail);
     if (status != STATUS_OK) {
         free(client);
         return status;
@@ -84,7 +85,7 @@ static enum status open_with(const struct invocation *invocation, const char *di
 
 enum status client_open_quietly(const struct invocation *invocation, const char *directory,
                                 struct client **ret_client, struct config_detail *ret_detail) {
-    return open_with(invocation, directory, node_config_load_public, ret_client, ret_detail);
+    return open_with(invocation, directory, node_config_load_public, NULL, ret_client, ret_detail);
 }
 
 /* A member whose API is not on the loopback address asks for the token for reads, too; so it goes along where this
@@ -112,7 +113,8 @@ int client_open(const struct invocation *invocation, const char *directory, bool
         return client_open_url(invocation, directory, token, ret_client);
     }
     load_config *load = writes ? node_config_load_client : load_for_reads;
-    enum status status = open_with(invocation, directory, load, ret_client, &detail);
+    if (invocation->token != NULL) load = node_config_load_public;
+    enum status status = open_with(invocation, directory, load, invocation->token, ret_client, &detail);
     return status == STATUS_OK ? COMMAND_DONE : command_refuse(invocation, status_name(status), "%s", detail.text);
 }
 
@@ -273,6 +275,29 @@ const char *reply_detail(const struct reply *reply) {
     return reply_text(reply->json, "detail", "the reply did not come from a Credimus member; check the address");
 }
 
+int client_refuse(const struct invocation *invocation, const struct reply *reply) {
+    static const struct {
+        enum status status;
+        bool ends_with_member;
+        const char *text;
+    } hints[] = {
+        {STATUS_UNKNOWN_QUESTION, true, "list them with: credimus show "},
+        {STATUS_UNKNOWN_FAMILY, true, "list them with: credimus family "},
+        {STATUS_UNKNOWN_MEMBER, true, "list them with: credimus member list "},
+        {STATUS_UNKNOWN_OBSERVATION, false, "use the exact name that was given to --observation"},
+        {STATUS_UNAUTHORIZED, false, "pass one of this member's tokens with --token FILE"},
+        {STATUS_NOT_A_NUMBER, false, "write numbers like 2 or -0.75"},
+        {STATUS_OLDER_RULES, false, "see: credimus member propose --help"},
+    };
+    const char *member = invocation->command->remote ? invocation->arguments[0] : "MEMBER_DIR";
+    for (size_t i = 0; i < sizeof hints / sizeof hints[0]; i++) {
+        if (strcmp(reply_error(reply), status_name(hints[i].status)) != 0) continue;
+        return command_refuse(invocation, reply_error(reply), "%s; %s%s", reply_detail(reply), hints[i].text,
+                              hints[i].ends_with_member ? member : "");
+    }
+    return command_refuse(invocation, reply_error(reply), "%s", reply_detail(reply));
+}
+
 int client_demand(struct client *client, const char *path, struct slice body, const char *content_type,
                   struct reply *ret_reply) {
     struct config_detail detail;
@@ -283,7 +308,7 @@ int client_demand(struct client *client, const char *path, struct slice body, co
         *ret_reply = reply;
         return COMMAND_DONE;
     }
-    int code = command_refuse(client->invocation, reply_error(&reply), "%s", reply_detail(&reply));
+    int code = client_refuse(client->invocation, &reply);
     reply_free(&reply);
     return code;
 }

@@ -53,6 +53,8 @@ enum status client_call(struct client *client, const char *path, struct slice bo
  * nothing left to free. */
 int client_demand(struct client *client, const char *path, struct slice body, const char *content_type,
                   struct reply *ret_reply);
+/* Says a member's refusal, with the next step on the command line where there is one. Returns COMMAND_REFUSED. */
+int client_refuse(const struct invocation *invocation, const struct reply *reply);
 void reply_free(struct reply *reply);
 
 /* The refusal's own words; stand-ins when the answer has none. */

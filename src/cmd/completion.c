@@ -46,6 +46,36 @@ static void put_quoted(const char *text, const char *escaped) {
     }
 }
 
+/* For both shells: "id TAB title" of the newest questions of the member that the words of a command line name. Only lines that
+ * begin with a real id pass, because the shell expands what it is offered. */
+static void completion_put_question_list(void) {
+    (void)fputs(
+        "_credimus_ids() {\n"
+        "    local word before='' member=${CREDIMUS_MEMBER-} named=''\n"
+        "    local -a token=()\n"
+        "    for word in \"${@:3}\"; do\n"
+        "        [[ $word == --*=* ]] && before=${word%%=*} word=${word#*=}\n"
+        "        [[ $word == '~/'* ]] && word=$HOME/${word#*/}\n"
+        "        if [[ $before == --token ]]; then\n"
+        "            token=(--token \"$word\")\n"
+        "        elif [[ $before == --url || (-z $named && $before != -* && $word == http*://*) ]]; then\n"
+        "            member=$word named=yes\n"
+        "        elif [[ -z $named && -f $word/config.json ]]; then\n"
+        "            member=$word named=yes\n"
+        "        fi\n"
+        "        before=$word\n"
+        "    done\n"
+        "    [[ -n $member ]] || return\n"
+        "    \"$1\" show \"$member\" \"${token[@]}\" --ids --limit 1000 2>/dev/null | grep -E $'^[0-9a-f]{32}\\t'\n"
+        "}\n",
+        stdout);
+}
+
+/* The words that may follow the member's directory; NULL: no fixed ones. */
+static const char *completion_verbs(const struct command *command) {
+    return command == &command_member_propose ? "add remove replace-key threshold rules" : NULL;
+}
+
 /* --- bash --- */
 
 static void bash_first_words(void) {
@@ -70,17 +100,10 @@ static void bash_families(void) {
     }
 }
 
-/* Every option of a command but --help, by number from 0: its own, then those that it shares. NULL past the last. */
-static const struct option_spec *option_at(const struct command *command, uint32_t number) {
-    uint32_t own = 0;
-    while (command->options != NULL && command->options[own].name != NULL) own++;
-    return number < own ? &command->options[number] : options_shared(command, number - own);
-}
-
 /* `valued`: only options that take a value. */
 static void bash_options(const struct command *command, bool valued) {
-    for (uint32_t i = 0; option_at(command, i) != NULL; i++) {
-        const struct option_spec *at = option_at(command, i);
+    for (uint32_t i = 0; options_at(command, i) != NULL; i++) {
+        const struct option_spec *at = options_at(command, i);
         if (valued && at->value == NULL) continue;
         (void)printf("--%s ", at->name);
         if (at->letter != 0) (void)printf("-%c ", at->letter);
@@ -91,8 +114,8 @@ static void bash_options(const struct command *command, bool valued) {
 /* What stands behind an option whose value is one of a few words. */
 static void bash_values(const struct command *command) {
     bool is_first = true;
-    for (uint32_t i = 0; option_at(command, i) != NULL; i++) {
-        const struct option_spec *at = option_at(command, i);
+    for (uint32_t i = 0; options_at(command, i) != NULL; i++) {
+        const struct option_spec *at = options_at(command, i);
         if (at->value == NULL || !is_choice(at->value)) continue;
         (void)printf("%s        --%s) words='", is_first ? "        case $previous in\n" : "", at->name);
         put_choice(at->value);
@@ -118,14 +141,17 @@ static void bash_commands(void) {
         (void)printf("' words='");
         if (is_choice(arguments)) put_choice(arguments);
         (void)printf("'%s\n", takes_question(*at) ? " questions=yes" : "");
+        if (completion_verbs(*at) != NULL)
+            (void)printf("        ((COMP_CWORD == 4)) && words='%s'\n", completion_verbs(*at));
         bash_values(*at);
         (void)printf("        ;;\n");
     }
 }
 
 static void print_bash(void) {
+    (void)printf("# bash completion for credimus, as `credimus completion bash` prints it.\n");
+    completion_put_question_list();
     (void)printf(
-        "# bash completion for credimus, as `credimus completion bash` prints it.\n"
         "_credimus() {\n"
         "    local current=${COMP_WORDS[COMP_CWORD]} previous=${COMP_WORDS[COMP_CWORD - 1]}\n"
         "    local first=${COMP_WORDS[1]} second=${COMP_WORDS[2]} options='' valued='' words='' questions=''\n"
@@ -147,24 +173,25 @@ static void print_bash(void) {
                  "    fi\n"
                  "    case \"$first $second\" in\n");
     bash_commands();
-    (void)printf("    esac\n"
-                 "    if [[ $current == -* && \" $valued \" != *\" $previous \"* ]]; then\n"
-                 "        mapfile -t COMPREPLY < <(compgen -W \"$options\" -- \"$current\")\n"
-                 "    elif [[ -n $words ]]; then\n"
-                 "        mapfile -t COMPREPLY < <(compgen -W \"$words\" -- \"$current\")\n"
-                 "    else\n"
-                 "        if [[ -n $questions && \" $valued \" != *\" $previous \"* && (COMP_CWORD -gt 2 || -n "
-                 "$CREDIMUS_MEMBER) ]]; then\n"
-                 "            [[ -d $second || $second == http* ]] || second=$CREDIMUS_MEMBER\n"
-                 "            words=$(credimus show \"$second\" --ids --limit 100 2>/dev/null | cut -f 1)\n"
-                 "            mapfile -t COMPREPLY < <(compgen -W \"$words\" -- \"$current\")\n"
-                 "            ((${#COMPREPLY[@]} > 0)) && return\n"
-                 "        fi\n"
-                 "        compopt -o filenames 2>/dev/null\n"
-                 "        mapfile -t COMPREPLY < <(compgen -f -- \"$current\")\n"
-                 "    fi\n"
-                 "}\n"
-                 "complete -F _credimus credimus\n");
+    (void)printf(
+        "    esac\n"
+        "    if [[ $current == -* && \" $valued \" != *\" $previous \"* ]]; then\n"
+        "        mapfile -t COMPREPLY < <(compgen -W \"$options\" -- \"$current\")\n"
+        "    elif [[ -n $words ]]; then\n"
+        "        mapfile -t COMPREPLY < <(compgen -W \"$words\" -- \"$current\")\n"
+        "    else\n"
+        "        if [[ $previous == --question || (-n $questions && \" $valued \" != *\" $previous \"*) ]]; then\n"
+        "            local -a typed # COMP_WORDS has URLs cut at their colons\n"
+        "            read -ra typed <<<\"${COMP_LINE:0:COMP_POINT-${#current}}\"\n"
+        "            words=$(_credimus_ids \"${typed[@]}\" | cut -f 1)\n"
+        "            mapfile -t COMPREPLY < <(compgen -W \"$words\" -- \"$current\")\n"
+        "            ((${#COMPREPLY[@]} > 0)) && return\n"
+        "        fi\n"
+        "        compopt -o filenames 2>/dev/null\n"
+        "        mapfile -t COMPREPLY < <(compgen -f -- \"$current\")\n"
+        "    fi\n"
+        "}\n"
+        "complete -F _credimus credimus\n");
 }
 
 /* --- zsh --- */
@@ -216,7 +243,7 @@ static void zsh_option(const struct option_spec *option) {
             put_choice(option->value);
             (void)printf(")");
         } else {
-            (void)printf(":_files");
+            (void)printf(strcmp(option->name, "question") == 0 ? ":_credimus_questions" : ":_files");
         }
     }
     (void)printf("'");
@@ -239,10 +266,12 @@ static void zsh_commands(void) {
                                         : "    '%s '*)\n        shift words\n        ((CURRENT--))\n",
                      (*at)->name);
         (void)printf("        _arguments -s");
-        for (uint32_t i = 0; option_at(*at, i) != NULL; i++) zsh_option(option_at(*at, i));
+        for (uint32_t i = 0; options_at(*at, i) != NULL; i++) zsh_option(options_at(*at, i));
         (void)printf(" \\\n            '(-h --help)'{-h,--help}'[show help for this command]'");
         if (takes_question(*at))
-            (void)printf(" \\\n            '1: :_files' '*: :_credimus_questions'");
+            (void)printf(" \\\n            '*: :_credimus_questions'");
+        else if (completion_verbs(*at) != NULL)
+            (void)printf(" \\\n            '1: :_files' '2: :(%s)' '*: :'", completion_verbs(*at));
         else
             zsh_arguments((*at)->arguments);
         (void)printf("\n        ;;\n");
@@ -251,18 +280,17 @@ static void zsh_commands(void) {
 
 static void print_zsh(void) {
     (void)printf("#compdef credimus\n"
-                 "# zsh completion for credimus, as `credimus completion zsh` prints it.\n"
-                 "_credimus_questions() {\n"
+                 "# zsh completion for credimus, as `credimus completion zsh` prints it.\n");
+    completion_put_question_list();
+    (void)printf("_credimus_questions() {\n"
                  "    local -a list\n"
-                 "    local member=$words[2]\n"
-                 "    [[ -d $member || $member == http* ]] || member=$CREDIMUS_MEMBER\n"
-                 "    list=(${(f)\"$(credimus show $member --ids --limit 100 2>/dev/null)\"})\n"
+                 "    list=(${(f)\"$(_credimus_ids \"${(@Q)typed}\")\"})\n"
                  "    list=(\"${(@)list//:/ }\")\n"
                  "    list=(\"${(@)list/$'\\t'/:}\")\n"
                  "    _describe question list || _files\n"
                  "}\n"
                  "_credimus() {\n"
-                 "    local -a list\n"
+                 "    local -a list typed=(\"${(@)words[1,CURRENT-1]}\")\n"
                  "    if ((CURRENT == 2)); then\n"
                  "        list=(\n");
     zsh_first_words();

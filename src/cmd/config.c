@@ -181,6 +181,10 @@ static int print_checked(struct check *check) {
 }
 
 static int run_check(const struct invocation *invocation) {
+    struct config_detail detail;
+    /* Programs get their finding for each file; a person needs only one line. */
+    if (!invocation->json && node_config_is_misplaced(invocation->arguments[0], &detail))
+        return command_refuse(invocation, status_name(STATUS_NOT_FOUND), "%s", detail.text);
     struct check *check = calloc(1, sizeof *check);
     CHECK(check != NULL);
     check->invocation = invocation;

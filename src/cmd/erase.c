@@ -29,14 +29,11 @@ struct erasing {
 
 static int find_member(struct erasing *erasing) {
     const char *name = option_text(erasing->invocation, OPTION_MEMBER, NULL);
-    erasing->erasure.member = MEMBERS_MAX;
-    if (name == NULL) return COMMAND_DONE;
-    for (uint32_t i = 0; i < erasing->config.genesis.members; i++) {
-        if (strcmp(erasing->config.genesis.member_names[i], name) == 0) erasing->erasure.member = i;
-    }
-    if (erasing->erasure.member != MEMBERS_MAX) return COMMAND_DONE;
-    return command_refuse(erasing->invocation, status_name(STATUS_UNKNOWN_MEMBER),
-                          "no member is called \"%s\"; `credimus member list` shows their names", name);
+    uint64_t place = MEMBERS_MAX;
+    if (name != NULL && options_place(name, &erasing->config.genesis, &place) != STATUS_OK)
+        return command_refuse(erasing->invocation, status_name(STATUS_UNKNOWN_MEMBER), OPTIONS_PLACE_REFUSAL, name);
+    erasing->erasure.member = (uint32_t)place;
+    return COMMAND_DONE;
 }
 
 static int read_arguments(struct erasing *erasing) {

@@ -222,6 +222,9 @@ static int load_newcomer(const struct invocation *invocation, struct newcomer *n
     if (code != COMMAND_DONE) return code;
     enum status status = key_load(path, secret, newcomer->card.key, &detail);
     crypto_wipe(secret, sizeof secret);
+    if (status == STATUS_NOT_FOUND && options_is_url(invocation->arguments[0]) &&
+        node_config_is_misplaced(invocation->arguments[0], &detail))
+        return command_refuse(invocation, status_name(status), "%s", detail.text);
     if (status == STATUS_NOT_FOUND)
         return command_refuse(invocation, status_name(status),
                               "there is no member in %s; create one: credimus member new %s --address HOST",

@@ -39,6 +39,7 @@ static int run_next(const struct invocation *invocation) {
     uint8_t key[KEY_BYTES];
     struct config_detail detail;
     enum status status = make_next(invocation->arguments[0], key, &detail);
+    if (status == STATUS_NOT_FOUND) (void)node_config_is_misplaced(invocation->arguments[0], &detail);
     if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
     return print_key(invocation, key);
 }

@@ -21,7 +21,7 @@
 enum { OPTION_MEMBER, OPTION_HEIGHT, OPTION_CHECK };
 
 static const struct option_spec options[] = {
-    {"member", "I", "only this member's batches, with their items", 0},
+    {"member", "MEMBER", "only the batches of this member, by name or place, with their items", 0},
     {"height", "H", "only this height, with its items", 0},
     {"check", NULL, "check every row against its hash or signature", 0},
     {0},
@@ -301,9 +301,13 @@ static int run_on(struct walk *walk) {
     const struct invocation *invocation = walk->invocation;
     enum status status = node_config_load_public(invocation->arguments[0], &walk->config, &detail);
     if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
-    int code =
-        option_number(invocation, OPTION_MEMBER, 0, walk->config.genesis.members - 1, MEMBERS_MAX, &walk->member);
-    if (code == COMMAND_DONE) code = option_number(invocation, OPTION_HEIGHT, 1, UINT64_MAX, 0, &walk->height);
+    const char *name = option_text(invocation, OPTION_MEMBER, NULL);
+    walk->member = MEMBERS_MAX;
+    /* A number is a place here, even if a member has it as its name. */
+    if (name != NULL && options_number(name, 0, walk->config.genesis.members - 1, &walk->member) != STATUS_OK &&
+        options_place(name, &walk->config.genesis, &walk->member) != STATUS_OK)
+        return command_misuse(invocation, OPTIONS_PLACE_REFUSAL, name);
+    int code = option_number(invocation, OPTION_HEIGHT, 1, UINT64_MAX, 0, &walk->height);
     if (code != COMMAND_DONE) return code;
     walk->items = walk->member != MEMBERS_MAX || walk->height != 0;
     return option_given(invocation, OPTION_CHECK) ? check_ledger(walk) : read_ledger(walk);

@@ -6,6 +6,8 @@
 
 #include "cmd/command.h"
 #include "cmd/options.h"
+#include "cmd/screen.h"
+#include "cmd/typo.h"
 
 /* How many of the arguments are the name of the command: 1, 2, or 0 when they are another. */
 static int words_matched(const struct command *command, int count, char **arguments) {
@@ -45,6 +47,22 @@ static int run(const struct command *command, int count, char **arguments) {
     return command->run(&invocation);
 }
 
+static int main_refuse_unknown(int count, char **arguments) {
+    char both[128], shown[128];
+    (void)snprintf(both, sizeof both, "%s %s", arguments[0], count > 1 ? arguments[1] : "");
+    struct typo one = {.typed = arguments[0]}, two = {.typed = both};
+    for (const struct command *const *at = commands; *at != NULL; at++)
+        typo_offer(strchr((*at)->name, ' ') != NULL ? &two : &one, (*at)->name);
+    if (two.nearest == NULL && print_family(stderr, arguments[0])) return COMMAND_USAGE;
+    const struct typo *typo = two.nearest != NULL ? &two : &one;
+    (void)fprintf(stderr, "credimus: unknown command \"%s\"; ", screen_cleaned(typo->typed, shown, sizeof shown));
+    if (typo->nearest != NULL)
+        (void)fprintf(stderr, "did you mean `credimus %s`?\n", typo->nearest);
+    else
+        (void)fprintf(stderr, "`credimus help` lists them\n");
+    return COMMAND_USAGE;
+}
+
 static int help(int count, char **arguments) {
     for (const struct command *const *at = commands; count > 0 && *at != NULL; at++) {
         if (words_matched(*at, count, arguments) != count) continue;
@@ -52,8 +70,9 @@ static int help(int count, char **arguments) {
         return COMMAND_DONE;
     }
     if (count > 0 && print_family(stdout, arguments[0])) return COMMAND_DONE;
-    options_print_commands(count > 0 ? stderr : stdout);
-    return count > 0 ? COMMAND_USAGE : COMMAND_DONE;
+    if (count > 0) return main_refuse_unknown(count, arguments);
+    options_print_commands(stdout);
+    return COMMAND_DONE;
 }
 
 static int dispatch(int count, char **arguments) {
@@ -70,10 +89,8 @@ static int dispatch(int count, char **arguments) {
         int words = words_matched(*at, count, arguments);
         if (words > 0) return run(*at, count - words, arguments + words);
     }
-    bool asked = count == 2 && is_help(arguments[1]);
-    if (print_family(asked ? stdout : stderr, arguments[0])) return asked ? COMMAND_DONE : COMMAND_USAGE;
-    (void)fprintf(stderr, "credimus: unknown command \"%s\"; `credimus help` lists them\n", arguments[0]);
-    return COMMAND_USAGE;
+    if (count == 2 && is_help(arguments[1]) && print_family(stdout, arguments[0])) return COMMAND_DONE;
+    return main_refuse_unknown(count, arguments);
 }
 
 /* What did not reach the reader was not said. A write that failed earlier left its bytes behind, so the reason shows again. */

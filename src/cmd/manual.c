@@ -73,6 +73,7 @@ static void put_text(FILE *out, const char *text) {
             continue;
         }
         if (column++ == 0 && (*at == '.' || *at == '\'')) (void)fputs("\\&", out);
+        if (*at == '`') column += strlen("(oq"); /* the limit is on the source, with its escapes */
         if (is_hyphen(text, at)) {
             (void)fputc('-', out);
         } else {

@@ -11,6 +11,7 @@
 #include "base/decimal.h"
 #include "base/num.h"
 #include "cmd/screen.h"
+#include "cmd/typo.h"
 
 enum {
     VALUE_HELP = COMMAND_OPTIONS_MAX,
@@ -23,13 +24,21 @@ enum {
     HELP_WIDTH_MAX = 110,
 };
 
+/* `export` has a --url with another meaning; there the member's URL goes in the place of MEMBER_DIR. */
+static bool options_has_own_url(const struct command *command) {
+    for (const struct option_spec *at = command->options; at != NULL && at->name != NULL; at++)
+        if (strcmp(at->name, "url") == 0) return true;
+    return false;
+}
+
 const struct option_spec *options_shared(const struct command *command, uint32_t number) {
     static const struct option_spec remote[] = {
         {"url", "URL", "use the member at this address, like http://192.0.2.1:8100, instead of MEMBER_DIR", 0},
-        {"token", "FILE", "with a URL: a file holding the API token", 0},
+        {"token", "FILE", "a file holding the API token (default: the one in MEMBER_DIR)", 0},
     };
     static const struct option_spec json = {"json", NULL, "print results and errors as JSON on standard output", 0};
     uint32_t before = command->remote ? 2 : 0;
+    if (command->remote && options_has_own_url(command)) number++;
     if (number < before) return &remote[number];
     return number == before && command->json ? &json : NULL;
 }
@@ -42,6 +51,11 @@ static uint32_t options_count(const struct command *command) {
     while (command->options != NULL && command->options[count].name != NULL) count++;
     CHECK(count <= COMMAND_OPTIONS_MAX);
     return count;
+}
+
+const struct option_spec *options_at(const struct command *command, uint32_t number) {
+    uint32_t own = options_count(command);
+    return number < own ? &command->options[number] : options_shared(command, number - own);
 }
 
 /* The table as getopt_long wants it. `ret_letters` begins with ':' so that a missing value can be told from an
@@ -66,7 +80,7 @@ static void options_to_getopt(const struct command *command, struct option ret_l
     ret_long[at++] = (struct option){"help", no_argument, NULL, VALUE_HELP};
     if (command->json) ret_long[at++] = (struct option){"json", no_argument, NULL, VALUE_JSON};
     if (!command->remote) return;
-    ret_long[at++] = (struct option){"url", required_argument, NULL, VALUE_URL};
+    if (!options_has_own_url(command)) ret_long[at++] = (struct option){"url", required_argument, NULL, VALUE_URL};
     ret_long[at] = (struct option){"token", required_argument, NULL, VALUE_TOKEN};
 }
 
@@ -95,6 +109,30 @@ static enum status take_option(struct invocation *invocation, int index, char re
     return STATUS_OK;
 }
 
+/* getopt_long says '?' alike for a typo, an ambiguous abbreviation and a value behind a flag. */
+static void options_explain_unknown(const struct command *command, const char *word,
+                                    char ret_error[OPTIONS_ERROR_BYTES]) {
+    char name[64];
+    const char *bare = word + strspn(word, "-");
+    struct typo typo = {.typed = name};
+    uint32_t completions = 0;
+    (void)snprintf(name, sizeof name, "%.*s", (int)strcspn(bare, "="), bare);
+    for (uint32_t i = 0; options_at(command, i) != NULL; i++) {
+        typo_offer(&typo, options_at(command, i)->name);
+        completions += strncmp(options_at(command, i)->name, name, strlen(name)) == 0;
+    }
+    if (typo.nearest != NULL && typo.edits == 0)
+        (void)snprintf(ret_error, OPTIONS_ERROR_BYTES, "--%s takes no value", name);
+    else if (completions > 1)
+        (void)snprintf(ret_error, OPTIONS_ERROR_BYTES, "--%s is ambiguous; spell it out", name);
+    else if (strcmp(name, "url") == 0)
+        (void)snprintf(ret_error, OPTIONS_ERROR_BYTES, "unknown option --url: this command works on local files");
+    else if (typo.nearest != NULL)
+        (void)snprintf(ret_error, OPTIONS_ERROR_BYTES, "unknown option --%s; did you mean --%s?", name, typo.nearest);
+    else
+        (void)snprintf(ret_error, OPTIONS_ERROR_BYTES, "unknown option --%s", name);
+}
+
 static enum status take_options(struct invocation *invocation, int count, char **arguments,
                                 char ret_error[OPTIONS_ERROR_BYTES]) {
     struct option long_options[LONG_OPTIONS_MAX];
@@ -106,7 +144,11 @@ static enum status take_options(struct invocation *invocation, int count, char *
         int found = getopt_long(count, arguments, letters, long_options, NULL);
         if (found == -1) return STATUS_OK;
         if (found == '?') {
-            (void)snprintf(ret_error, OPTIONS_ERROR_BYTES, "unknown option %s", arguments[optind - 1]);
+            /* Within "-xy" optind has not moved on yet, so the letter comes from optopt. */
+            if (optopt < 0 || optopt > VALUE_TOKEN)
+                (void)snprintf(ret_error, OPTIONS_ERROR_BYTES, "unknown option -%c", optopt);
+            else
+                options_explain_unknown(invocation->command, arguments[optind - 1], ret_error);
             return STATUS_USAGE;
         }
         if (found == ':') {
@@ -126,10 +168,14 @@ static bool is_directory(const char *path) {
     return stat(path, &about) == 0 && S_ISDIR(about.st_mode);
 }
 
+static bool options_takes_member(const struct command *command) {
+    return command->remote || strncmp(command->arguments, "MEMBER_DIR", strlen("MEMBER_DIR")) == 0;
+}
+
 /* What stands for MEMBER_DIR when it isn't among the arguments; NULL: it is. */
 static const char *member_of(const struct invocation *invocation, int count, char **arguments) {
     const char *usual = getenv(OPTIONS_MEMBER_VARIABLE);
-    if (!invocation->command->remote) return NULL;
+    if (!options_takes_member(invocation->command)) return NULL;
     if (invocation->url != NULL) return invocation->url;
     if (usual == NULL || *usual == '\0' || count >= (int)invocation->command->arguments_max) return NULL;
     bool is_given = count > 0 && (options_is_url(arguments[0]) || is_directory(arguments[0]));
@@ -140,9 +186,13 @@ static const char *member_of(const struct invocation *invocation, int count, cha
 static void name_missing(const struct command *command, uint32_t count, char ret_error[OPTIONS_ERROR_BYTES]) {
     const char *at = command->arguments;
     for (uint32_t i = 0; i < count && strchr(at, ' ') != NULL; i++) at = strchr(at, ' ') + 1;
-    bool is_member = command->remote && count == 0;
+    if (count > 0) {
+        (void)snprintf(ret_error, OPTIONS_ERROR_BYTES, "missing argument: %.*s; the arguments are %s",
+                       (int)strcspn(at, " "), at, command->arguments);
+        return;
+    }
     (void)snprintf(ret_error, OPTIONS_ERROR_BYTES, "missing argument: %.*s%s", (int)strcspn(at, " "), at,
-                   is_member ? ", a member's directory or URL (or set " OPTIONS_MEMBER_VARIABLE ")" : "");
+                   command->remote ? ", a member's directory or URL (or set " OPTIONS_MEMBER_VARIABLE ")" : "");
 }
 
 static enum status take_arguments(struct invocation *invocation, int count, char **arguments,
@@ -161,7 +211,7 @@ static enum status take_arguments(struct invocation *invocation, int count, char
         return STATUS_USAGE;
     }
     if (count + (int)taken > (int)command->arguments_max) {
-        (void)snprintf(ret_error, OPTIONS_ERROR_BYTES, "unexpected argument \"%s\"",
+        (void)snprintf(ret_error, OPTIONS_ERROR_BYTES, "unexpected argument \"%.80s\"; text with spaces needs quotes",
                        arguments[command->arguments_max - taken]);
         return STATUS_USAGE;
     }
@@ -218,12 +268,8 @@ void options_print_help(FILE *out, const struct command *command) {
                   command->help);
     if (command->more != NULL) screen_print_wrapped(out, command->more, 0, options_help_width());
     (void)fprintf(out, "\noptions:\n");
-    for (uint32_t i = 0; i < count; i++) {
-        const struct option_spec *spec = &command->options[i];
-        print_option(out, spec->name, spec->value, spec->letter, spec->help);
-    }
-    for (uint32_t i = 0; options_shared(command, i) != NULL; i++) {
-        const struct option_spec *spec = options_shared(command, i);
+    for (uint32_t i = 0; options_at(command, i) != NULL; i++) {
+        const struct option_spec *spec = options_at(command, i);
         print_option(out, spec->name, spec->value, spec->letter, spec->help);
     }
     print_option(out, "help", NULL, 'h', "show this help");
@@ -256,6 +302,15 @@ enum status options_number(const char *text, uint64_t low, uint64_t high, uint64
     if (number < low || number > high) return STATUS_BAD_VALUE;
     *ret_number = number;
     return STATUS_OK;
+}
+
+enum status options_place(const char *text, const struct genesis *genesis, uint64_t *ret_place) {
+    for (uint32_t place = 0; place < genesis->members; place++) {
+        if (!genesis_has(genesis, place) || strcmp(genesis->member_names[place], text) != 0) continue;
+        *ret_place = place;
+        return STATUS_OK;
+    }
+    return options_number(text, 0, genesis->members - 1, ret_place) == STATUS_OK ? STATUS_OK : STATUS_UNKNOWN_MEMBER;
 }
 
 enum status options_duration(const char *text, uint64_t *ret_us) {

@@ -155,12 +155,17 @@ static int load_genesis(struct refounding *refounding) {
     char path[CONFIG_PATH_BYTES];
     struct config_detail detail;
     bool is_member = is_directory(refounding->source);
+    if (given == NULL && access(refounding->source, F_OK) != 0)
+        return command_misuse(
+            invocation, "there is no file or directory %s; SOURCE is a member's directory, a backup or a snapshot",
+            refounding->source);
     if (is_member == (given != NULL))
         return command_misuse(invocation, is_member ? "--genesis is only for a file; a member's directory has its own"
                                                     : "missing option: --genesis FILE, the old group's genesis.json");
     if (is_member && config_path(refounding->source, GENESIS_FILE, path, sizeof path) != STATUS_OK)
         return command_misuse(invocation, "the directory path is too long");
     enum status status = genesis_load(is_member ? path : given, &refounding->genesis, &detail);
+    if (is_member && status == STATUS_NOT_FOUND) (void)node_config_is_misplaced(refounding->source, &detail);
     if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
     genesis_chain(&refounding->genesis, &refounding->chain);
     return COMMAND_DONE;

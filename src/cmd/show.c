@@ -256,7 +256,7 @@ static int explain_refusal(const struct invocation *invocation, const struct rep
         return COMMAND_REFUSED;
     }
     if (has_answer) print_not_final(reply->json, members, quorum);
-    return command_refuse(invocation, reply_error(reply), "%s", reply_detail(reply));
+    return client_refuse(invocation, reply);
 }
 
 /* Those of the epoch, not those of the genesis. */

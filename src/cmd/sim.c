@@ -1,4 +1,5 @@
 /* credimus sim: a whole group in one process, with a virtual network and clock. One seed is one history. */
+#include <errno.h>
 #include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
@@ -74,7 +75,7 @@ static const struct option_spec options[] = {
 static int run_script(const char *path) {
     FILE *script = fopen(path, "r");
     if (script == NULL) {
-        fprintf(stderr, "credimus sim: %s can't be opened\n", path);
+        fprintf(stderr, "credimus sim: %s can't be opened: %s\n", path, strerror(errno));
         return COMMAND_REFUSED;
     }
     bool good = sim_script(script, stdout, memory_disk());

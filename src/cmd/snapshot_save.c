@@ -52,8 +52,7 @@ static int take_chunk(struct saving *saving, const struct reply *reply, uint64_t
     size_t bytes = snapshot_chunk_bytes(room.bytes, index);
     saving->is_gone = reply->status == STATUS_CODE_NOT_FOUND;
     if (saving->is_gone) return COMMAND_REFUSED;
-    if (reply->status != STATUS_CODE_OK)
-        return command_refuse(saving->invocation, reply_error(reply), "%s", reply_detail(reply));
+    if (reply->status != STATUS_CODE_OK) return client_refuse(saving->invocation, reply);
     if (reply->bytes != bytes)
         return command_refuse(saving->invocation, status_name(STATUS_BAD_VALUE),
                               "REFUSED %s: chunk %" PRIu64 " has %zu bytes instead of %zu; ask another member",

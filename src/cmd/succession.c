@@ -35,7 +35,7 @@ static int fetch(struct succession *succession, bool *ret_is_last) {
     if (reply.status == STATUS_CODE_OK)
         code = take(succession, slice_of(reply.text, reply.bytes));
     else if (!*ret_is_last)
-        code = command_refuse(succession->invocation, reply_error(&reply), "%s", reply_detail(&reply));
+        code = client_refuse(succession->invocation, &reply);
     reply_free(&reply);
     return code;
 }

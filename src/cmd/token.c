@@ -8,6 +8,22 @@
 #include "crypto/secret.h"
 #include "node/keys.h"
 
+/* A slip such as `token new DIR/key` must not destroy a file. A damaged token is still replaced under its usual name. */
+static enum status token_check_target(const char *path, struct config_detail *ret_detail) {
+    char old[CONFIG_TOKEN_CHARACTERS + 1];
+    const char *slash = strrchr(path, '/'), *name = slash != NULL ? slash + 1 : path;
+    if (access(path, F_OK) != 0) return STATUS_OK;
+    if (strcmp(name, TOKEN_FILE) == 0 || strcmp(name, TOKEN_WRITE_FILE) == 0 || strcmp(name, TOKEN_READ_FILE) == 0)
+        return STATUS_OK;
+    enum status status = token_load(path, old, ret_detail);
+    crypto_wipe(old, sizeof old);
+    if (status == STATUS_OK) return STATUS_OK;
+    config_detail_set(ret_detail,
+                      "%s is not a usable token file, so it was not replaced; name one like MEMBER_DIR/token-read",
+                      path);
+    return STATUS_CONFLICT;
+}
+
 /* Whole at any moment, so a reload in between finds the old one or the new one. */
 static enum status replace(const char *path, char ret_token[CONFIG_TOKEN_CHARACTERS + 1],
                            struct config_detail *ret_detail) {
@@ -16,6 +32,7 @@ static enum status replace(const char *path, char ret_token[CONFIG_TOKEN_CHARACT
         config_detail_set(ret_detail, "the path is too long");
         return STATUS_TOO_LARGE;
     }
+    TRY(token_check_target(path, ret_detail));
     TRY(token_create(fresh, ret_detail));
     enum status status = token_load(fresh, ret_token, ret_detail);
     if (status == STATUS_OK && rename(fresh, path) != 0) {

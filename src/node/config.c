@@ -2,6 +2,7 @@
  * sentence a person gets names the file that is wrong. */
 #include "node/config.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <jansson.h>
 #include <stdarg.h>
@@ -400,20 +401,39 @@ static enum status lesser_token_take(struct node_config *config, const char *nam
     return status == STATUS_NOT_FOUND ? STATUS_OK : status;
 }
 
-/* Mostly the directory is another one than was meant, or its member has not joined yet. */
-static void explain_no_genesis(const struct node_config *config, struct config_detail *ret_detail) {
-    char key[CONFIG_PATH_BYTES];
-    const char *directory = config->directory;
-    if (config_path(directory, KEY_FILE, key, sizeof key) != STATUS_OK) return;
-    if (access(directory, F_OK) != 0)
-        config_detail_set(ret_detail, "there is no directory %s; give the path of a member's directory", directory);
-    else if (access(key, F_OK) == 0)
+static bool config_has_file(const char *directory, const char *name) {
+    char path[CONFIG_PATH_BYTES];
+    if (config_path(directory, name, path, sizeof path) != STATUS_OK) return false;
+    return access(path, F_OK) == 0 || errno == EACCES;
+}
+
+bool node_config_is_misplaced(const char *directory, struct config_detail *ret_detail) {
+    if (config_has_file(directory, KEY_FILE) || config_has_file(directory, CONFIG_FILE)) return false;
+    bool exists = access(directory, F_OK) == 0;
+    if (strstr(directory, "://") != NULL)
         config_detail_set(ret_detail,
-                          "the member in %s has no " GENESIS_FILE
-                          " yet: join a group with credimus member join %s FILE",
-                          directory, directory);
+                          "%s is a URL, but this command works on a member's files: run it on the member's host, "
+                          "with its directory",
+                          directory);
+    else if (!exists)
+        config_detail_set(ret_detail, "there is no directory %s; give the path of a member's directory%s", directory,
+                          strchr(directory, ':') != NULL ? " (a URL begins with http://)" : "");
+    else if (config_has_file(directory, "m0/" CONFIG_FILE))
+        config_detail_set(ret_detail, "%s holds a whole group; pick one member, like %s/m0", directory, directory);
     else
-        config_detail_set(ret_detail, "%s is not a member's directory: it has no " GENESIS_FILE, directory);
+        config_detail_set(ret_detail,
+                          "%s is not a member's directory: it has no " CONFIG_FILE
+                          " and no key; `credimus member new` creates a member",
+                          directory);
+    return true;
+}
+
+/* Mostly the directory is another one than was meant, or its member has not joined yet. */
+static void explain_no_genesis(const char *directory, struct config_detail *ret_detail) {
+    if (node_config_is_misplaced(directory, ret_detail)) return;
+    config_detail_set(ret_detail,
+                      "the member in %s has no " GENESIS_FILE " yet: join a group with credimus member join %s FILE",
+                      directory, directory);
 }
 
 enum load_parts { LOAD_PUBLIC, LOAD_TOKEN, LOAD_KEY };
@@ -429,10 +449,11 @@ static enum status load_into(struct node_config *config, const char *directory, 
     TRY(path_in(config, LEDGER_FILE, config->ledger_path, ret_detail));
     TRY(path_in(config, GENESIS_FILE, path, ret_detail));
     enum status found = genesis_load(path, &config->genesis, ret_detail);
-    if (found == STATUS_NOT_FOUND) explain_no_genesis(config, ret_detail);
+    if (found == STATUS_NOT_FOUND) explain_no_genesis(directory, ret_detail);
     if (found != STATUS_OK) return found;
     genesis_chain(&config->genesis, &config->chain);
     TRY(path_in(config, CONFIG_FILE, path, ret_detail));
+    if (node_config_is_misplaced(directory, ret_detail)) return STATUS_NOT_FOUND;
     TRY(config_file_load(path, config, ret_detail));
     if (parts == LOAD_PUBLIC) return STATUS_OK;
     TRY(path_in(config, TOKEN_FILE, path, ret_detail));

@@ -132,6 +132,8 @@ enum status node_config_load(const char *directory, struct node_config *ret_conf
  * stays zero. */
 enum status node_config_load_client(const char *directory, struct node_config *ret_config,
                                     struct config_detail *ret_detail) MUST_USE;
+/* Whether a path is not a member's directory at all; only then `ret_detail` is written, with the likely mistake. */
+bool node_config_is_misplaced(const char *directory, struct config_detail *ret_detail);
 /* As node_config_load_client without the token, which stays empty: for reading what other members of one machine
  * answer to anybody. */
 enum status node_config_load_public(const char *directory, struct node_config *ret_config,

@@ -24,7 +24,8 @@ enum status json_file_load(const char *path, size_t bytes_max, json_t **ret_json
     if (status == STATUS_OK) {
         *ret_json = json_loadb(text, bytes, JSON_REJECT_DUPLICATES, &error);
         if (*ret_json == NULL) {
-            config_detail_set(ret_detail, "%s, line %d: %s", path, error.line, error.text);
+            config_detail_set(ret_detail, "%s, line %d: %s; expected the JSON of a genesis or group file", path,
+                              error.line, error.text);
             status = STATUS_BAD_FORMAT;
         }
     }

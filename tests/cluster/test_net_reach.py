@@ -65,18 +65,20 @@ def while_it_is_stopped(cluster: network.NetCluster, clocks: Clocks | None) -> N
     cluster.network.heal()
     others[3].kill()
     asks.configure(peers=[*asks.config["peers"][:2], asks.config["peers"][1], *asks.config["peers"][3:]])
-    expect_words(checked(cluster, asks, 1), {"m0": "", "m1": "", "m2": "an unexpected key", "m3": "nothing is listening"})
+    expect_words(
+        checked(cluster, asks, 1), {"m0": "", "m1": "", "m2": "an unexpected key", "m3": "nothing is listening"}
+    )
     os.rename(os.path.join(asks.directory, "key"), os.path.join(asks.directory, "lost"))
     cluster.run("key", "new", os.path.join(asks.directory, "key"))
-    expect_words(
-        checked(cluster, asks, 1), {"m0": "rejects this member's key", "m1": "rejects this member's key"}
-    )
+    expect_words(checked(cluster, asks, 1), {"m0": "rejects this member's key", "m1": "rejects this member's key"})
 
 
 def while_it_runs(cluster: network.NetCluster) -> None:
     """By what the member itself knows, and in its status as well."""
     member = cluster.members[0]
-    cluster.wait_until(lambda: "nothing is listening" in checked(cluster, member, 1)["m4"], "it says that m4 is not there")
+    cluster.wait_until(
+        lambda: "nothing is listening" in checked(cluster, member, 1)["m4"], "it says that m4 is not there"
+    )
     expect_words(checked(cluster, member, 1), {"m1": "", "m2": ""})
     status = subprocess.run(
         network.inside(0, cluster.binary, "status", member.directory),

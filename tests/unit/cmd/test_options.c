@@ -135,7 +135,7 @@ static void misuse_is_refused_and_named(void **state) {
         {"a --count 1 --count 1", "twice"},
         {"a -x", "-x"},
         {"a --force --force", "twice"},
-        {"a --force=1", "--force=1"},
+        {"a --force=1", "--force takes no value"},
     };
     (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {

@@ -132,8 +132,19 @@ static void text_of_others_is_cut_and_cleaned(void **state) {
     assert_string_equal(screen_cleaned("sixsix\u00fc", buffer, sizeof buffer), "sixsix?");
 }
 
+static void long_text_then_wrapped_by_columns_between_words(void **state) {
+    char out[128] = "";
+    FILE *file = fmemopen(out, sizeof out, "w");
+    (void)state;
+    assert_non_null(file);
+    screen_print_wrapped(file, "21.5 °C is\nit unbreakable", 2, 9);
+    assert_int_equal(fclose(file), 0);
+    assert_string_equal(out, "21.5 °C\n  is\n  it\n  unbreakable\n");
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(long_text_then_wrapped_by_columns_between_words),
         cmocka_unit_test(text_without_controls_stays),
         cmocka_unit_test(controls_and_broken_utf8_become_question_marks),
         cmocka_unit_test(overrides_of_direction_are_replaced_and_letters_of_any_script_stay),
