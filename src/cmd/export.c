@@ -19,6 +19,7 @@
 #include "crypto/sha256.h"
 #include "exchange/indicator.h"
 #include "exchange/moment.h"
+#include "exchange/pattern.h"
 
 enum {
     OPTION_FORMAT,
@@ -361,7 +362,11 @@ static int run(const struct invocation *invocation) {
     size_t index = 0;
     int code = option_word(invocation, OPTION_FORMAT, formats, "json", &format);
     if (code != COMMAND_DONE) return code;
-    if (option_given(invocation, OPTION_PATTERN) && invocation->arguments_count != 2)
+    const char *pattern = option_text(invocation, OPTION_PATTERN, NULL);
+    if (pattern != NULL && !pattern_is_valid(slice_of_text(pattern)))
+        return command_misuse(invocation,
+                              "--pattern takes a STIX pattern such as [domain-name:value = 'example.org']");
+    if (pattern != NULL && invocation->arguments_count != 2)
         return command_misuse(invocation, "--pattern is for exactly one question");
     while (index < 2 && strcmp(formats[index], format) != 0) index++;
     code = make_folder(invocation);

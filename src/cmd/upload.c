@@ -88,21 +88,6 @@ int upload_read_file(const struct invocation *invocation, const char *path, char
 
 /* JSON. */
 
-struct memory {
-    const char *at;
-    size_t left;
-};
-
-static enum status read_memory(void *context, uint8_t *data, size_t capacity, size_t *ret_bytes) {
-    struct memory *memory = context;
-    size_t bytes = num_min_size(memory->left, capacity);
-    if (bytes > 0) memcpy(data, memory->at, bytes);
-    memory->at += bytes;
-    memory->left -= bytes;
-    *ret_bytes = bytes;
-    return STATUS_OK;
-}
-
 /* One object being read; its texts stand in `store`, each until the next object. */
 struct object {
     struct tokens *tokens;
@@ -214,11 +199,11 @@ static enum status take_documents(struct object *object, struct upload *upload) 
 
 enum status upload_from_json(const char *text, size_t bytes, struct upload_reading *reading,
                              struct upload *ret_upload, struct blame *ret_blame) {
-    struct memory memory = {text, bytes};
+    struct slice rest = slice_of(text, bytes);
     struct object object = {.tokens = malloc(sizeof *object.tokens), .reading = reading};
     CHECK(object.tokens != NULL);
     *ret_upload = (struct upload){0};
-    tokens_init(object.tokens, (struct source){read_memory, &memory});
+    tokens_init(object.tokens, source_of_slice(&rest));
     object.tokens->is_sequence = true;
     enum status status = take_documents(&object, ret_upload);
     *ret_blame = object.tokens->blame;

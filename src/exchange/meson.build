@@ -1,4 +1,4 @@
 exchange_deps = [base_dep, crypto_dep, codec_dep, wire_dep, idn2, jansson, unistring]
-exchange_lib = static_library('exchange', 'amount.c', 'csv.c', 'host.c', 'indicator.c', 'logarithm.c', 'misp.c', 'misp_value.c', 'model.c', 'moment.c', 'pattern.c', 'plain.c', 'report.c', 'sheet.c', 'sniff.c', 'stix.c',
+exchange_lib = static_library('exchange', 'amount.c', 'csv.c', 'envelope.c', 'grammar.c', 'host.c', 'indicator.c', 'logarithm.c', 'misp.c', 'misp_value.c', 'model.c', 'moment.c', 'pattern.c', 'plain.c', 'report.c', 'sheet.c', 'sniff.c', 'stix.c',
   'subject.c', 'table.c', 'tokens.c', 'url.c', 'value.c', 'words.c', include_directories: source_root, dependencies: exchange_deps)
 exchange_dep = declare_dependency(link_with: exchange_lib, include_directories: source_root, dependencies: exchange_deps)

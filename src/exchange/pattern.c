@@ -5,6 +5,8 @@
 #include <strings.h>
 
 #include "base/check.h"
+#include "codec/utf8.h"
+#include "exchange/grammar.h"
 
 enum { PATH_BYTES_MAX = 200, VALUE_RANK = 1 };
 
@@ -273,9 +275,9 @@ static enum status read_thing_alone(struct scan *scan, char *scratch, struct thi
 /* Anything else. */
 
 static void put_word(struct writer *writer, const struct token *token) {
-    static const char *const keywords[] = {"AND",      "OR",         "NOT",    "IN",        "LIKE",   "MATCHES",
-                                           "ISSUBSET", "ISSUPERSET", "EXISTS", "REPEATS",   "WITHIN", "SECONDS",
-                                           "TIMES",    "START",      "STOP",   "FOLLOWEDBY"};
+    static const char *const keywords[] = {"AND",      "OR",         "NOT",    "IN",         "LIKE",   "MATCHES",
+                                           "ISSUBSET", "ISSUPERSET", "EXISTS", "REPEATS",    "WITHIN", "SECONDS",
+                                           "TIMES",    "START",      "STOP",   "FOLLOWEDBY", "true",   "false"};
     for (size_t i = 0; i < sizeof keywords / sizeof keywords[0]; i++) {
         if (!token_is(token, keywords[i])) continue;
         writer_put_text(writer, keywords[i]);
@@ -320,29 +322,20 @@ static bool is_one_of(const struct token *token, const char *signs) {
     return token->kind == KIND_SIGN && strchr(signs, token->text.data[0]) != NULL;
 }
 
-/* What tells a pattern from other texts in brackets: it begins with one, and compares something in each. */
-static bool may_follow(const struct token *token, const struct token *last, bool compares) {
-    if (last->kind == KIND_END) return is_one_of(token, "[(");
-    if (last->kind == KIND_PATH) return token->kind == KIND_OPERATOR || token->kind == KIND_WORD;
-    return !is_one_of(token, "]") || compares;
-}
-
 static enum status put_all(struct scan *scan, struct writer *writer, char *scratch) {
     const struct property *property = NULL;
     struct token last = {.kind = KIND_END};
-    bool compares = false;
     for (;;) {
         TRY(take_token(scan));
         const struct token *token = &scan->token;
-        if (token->kind == KIND_END)
-            return compares && last.kind != KIND_PATH ? writer_status(writer) : STATUS_BAD_FORMAT;
-        if (!may_follow(token, &last, compares)) return STATUS_BAD_FORMAT;
+        if (token->kind == KIND_END) break;
         if (last.kind != KIND_END && !is_one_of(&last, "[(") && !is_one_of(token, "]),")) writer_put_u8(writer, ' ');
         if (token->kind == KIND_PATH) property = property_of(token->text);
-        compares = (compares && !is_one_of(token, "[")) || token->kind == KIND_PATH;
         put_token(writer, token, property, scratch);
         last = *token;
     }
+    TRY(writer_status(writer));
+    return grammar_is_pattern(writer_slice(writer)) ? STATUS_OK : STATUS_BAD_FORMAT;
 }
 
 enum status pattern_read(struct slice text, struct writer *writer, struct subject *ret_subject) {
@@ -360,4 +353,13 @@ enum status pattern_read(struct slice text, struct writer *writer, struct subjec
     }
     free(scratch);
     return status;
+}
+
+bool pattern_is_valid(struct slice text) {
+    struct subject subject;
+    struct writer writer = writer_of(malloc(pattern_room(text)), pattern_room(text));
+    CHECK(writer.data != NULL);
+    enum status status = pattern_read(text, &writer, &subject);
+    free(writer.data);
+    return utf8_valid(text) && (status == STATUS_OK || status == STATUS_NOT_FOUND);
 }

@@ -11,6 +11,7 @@
  * pattern in its one spelling, of at most pattern_room bytes. STATUS_BAD_FORMAT: not such a pattern. */
 enum status pattern_read(struct slice text, struct writer *writer, struct subject *ret_subject) MUST_USE;
 static inline size_t pattern_room(struct slice text) { return 4 * text.bytes + 1024; }
+bool pattern_is_valid(struct slice text);
 
 /* Appends a text between quotes. */
 void pattern_put_value(struct writer *writer, struct slice value);

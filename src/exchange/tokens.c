@@ -442,3 +442,16 @@ enum status tokens_skip(struct tokens *tokens, enum token token) {
     while (tokens->depth > outside) TRY(tokens_next(tokens, &token));
     return STATUS_OK;
 }
+
+static enum status tokens_read_slice(void *context, uint8_t *data, size_t capacity, size_t *ret_bytes) {
+    struct slice *rest = context;
+    *ret_bytes = rest->bytes < capacity ? rest->bytes : capacity;
+    if (*ret_bytes == 0) return STATUS_OK;
+    memcpy(data, rest->data, *ret_bytes);
+    *rest = slice_of(rest->data + *ret_bytes, rest->bytes - *ret_bytes);
+    return STATUS_OK;
+}
+
+struct source source_of_slice(struct slice *rest) {
+    return (struct source){tokens_read_slice, rest};
+}

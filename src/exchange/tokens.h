@@ -32,6 +32,9 @@ struct source {
     void *context;
 };
 
+/* A source that hands out `*rest` and shortens it. */
+struct source source_of_slice(struct slice *rest);
+
 /* Where and why a file is refused. All texts are printable ASCII. */
 struct blame {
     uint64_t line;               /* from 1; 0: not in the file */

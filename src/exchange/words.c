@@ -20,8 +20,9 @@ static bool is_one_of(struct slice word, const char *const *words) {
 
 bool words_say_benign(struct slice word) {
     static const char *const words[] = {
-        "benign",     "harmless", "false-positive", "falsepositive", "known-good", "goodware",    "clean",
-        "legitimate", "safe",     "whitelist",      "whitelisted",   "allowlist",  "allowlisted", NULL};
+        "benign",      "harmless",      "false-positive", "falsepositive", "known-good",  "goodware",
+        "clean",       "legitimate",    "safe",           "whitelist",     "whitelisted", "allowlist",
+        "allowlisted", "not-malicious", "non-malicious",  "nonmalicious",  NULL};
     return is_one_of(word, words);
 }
 
