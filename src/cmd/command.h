@@ -67,6 +67,7 @@ extern const struct command command_start;
 extern const struct command command_ask;
 extern const struct command command_tell;
 extern const struct command command_import;
+extern const struct command command_feed;
 extern const struct command command_export;
 extern const struct command command_close;
 extern const struct command command_retract;

@@ -23,6 +23,7 @@ const struct command *const commands[] = {
     &command_ask,
     &command_tell,
     &command_import,
+    &command_feed,
     &command_export,
     &command_close,
     &command_retract,

@@ -3,7 +3,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <stdarg.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -31,10 +31,8 @@ struct work {
     int64_t now_s;
     struct topics topics;
     struct telling telling;
-    uint32_t skipped; /* reports without a question */
-    uint32_t closed;  /* reports about what is decided already */
-    uint32_t asks;    /* questions to be asked */
-    long long rules;  /* that the group goes by */
+    uint32_t asks;   /* questions to be asked */
+    long long rules; /* that the group goes by */
 };
 
 /* Files. */
@@ -56,8 +54,8 @@ static enum status read_file(void *context, uint8_t *data, size_t capacity, size
     return STATUS_OK;
 }
 
-int convert_refuse(const struct invocation *invocation, const char *file, enum status status,
-                   const struct blame *blame) {
+static int convert_refuse(const struct invocation *invocation, const char *file, enum status status,
+                          const struct blame *blame) {
     char line[32] = "";
     const char *colon = blame->path[0] != '\0' ? ": " : "";
     if (blame->line > 0) (void)snprintf(line, sizeof line, ":%llu", (unsigned long long)blame->line);
@@ -111,8 +109,18 @@ static int read_table(struct work *work) {
                                : convert_refuse(convert->invocation, convert->file, status, &work->tokens->blame);
 }
 
-static bool explain(void *context, struct slice id, char *ret_subject) {
-    return past_thing(context, id, ret_subject);
+static int convert_read_page(struct work *work) {
+    const struct convert *convert = work->convert;
+    struct slice rest = convert->page;
+    work->reports.is_page = true;
+    tokens_init(work->tokens, source_of_slice(&rest));
+    enum status status = read_reports(work);
+    return status == STATUS_OK ? COMMAND_DONE
+                               : convert_refuse(convert->invocation, convert->file, status, &work->tokens->blame);
+}
+
+static bool explain(void *context, struct slice id, char *ret_subject, struct report_traits *ret_traits) {
+    return past_thing(context, id, ret_subject, ret_traits);
 }
 
 static int read_all(struct work *work) {
@@ -128,6 +136,7 @@ static int read_all(struct work *work) {
         code = read_with(work, convert->model, "reading the model", read_model);
     }
     if (code != COMMAND_DONE) return code;
+    if (convert->page.bytes > 0) return convert_read_page(work);
     return strcmp(convert->format, "csv") == 0 ? read_table(work)
                                                : read_with(work, convert->file, "reading", read_reports);
 }
@@ -137,7 +146,7 @@ static void remember_things(struct work *work) {
     const struct reports *reports = &work->reports;
     for (uint32_t i = 0; i < reports->subjects_count; i++) {
         const struct report_subject *row = &reports->subjects[i];
-        past_set_thing(work->past, reports_text(reports, row->id), reports_text(reports, row->subject));
+        past_set_thing(work->past, reports_text(reports, row->id), reports_text(reports, row->subject), row->traits);
     }
 }
 
@@ -190,81 +199,93 @@ static int refuse_topic(const struct work *work, const struct topic *topic) {
 
 /* Every topic has a question, is to be asked about, or is passed over; else nothing is asked at all. */
 static int settle(struct work *work) {
+    uint64_t *counts = work->telling.tally.counts;
     for (uint32_t i = 0; i < work->topics.count; i++) {
         struct topic *topic = &work->topics.list[i];
         uint32_t reports = topic->to - topic->from;
         if (topic->question[0] != '\0') continue;
         topic->is_skipped = true;
         if (topic->is_closed) {
-            work->closed += reports;
+            counts[TALLY_CLOSED] += reports;
         } else if (!telling_says_something(&work->telling, topic)) {
-            work->telling.silent += reports;
+            continue;
         } else if (work->convert->asks && is_explained(work, topic)) {
             topic->is_skipped = false;
             topic->is_new = true;
             work->asks++;
         } else if (work->convert->skips) {
-            work->skipped += reports;
+            counts[is_explained(work, topic) ? TALLY_UNASKED : TALLY_UNEXPLAINED] += reports;
         } else {
             return refuse_topic(work, topic);
         }
     }
-    if (work->convert->question == NULL || work->closed == 0) return COMMAND_DONE;
+    if (work->convert->question == NULL || counts[TALLY_CLOSED] == 0) return COMMAND_DONE;
     return command_refuse(work->convert->invocation, status_name(STATUS_QUESTION_CLOSED),
                           "question %s takes no more evidence; nothing was told", work->convert->question);
 }
 
-/* What was passed over is said, so that nobody takes a part for the whole. */
+/* What was left out. */
 
-static void say(uint64_t count, const char *format, ...) __attribute__((format(printf, 2, 3)));
-static void say(uint64_t count, const char *format, ...) {
-    va_list arguments;
-    if (count == 0) return;
-    (void)fputs("credimus import: ", stderr);
-    va_start(arguments, format);
-    (void)vfprintf(stderr, format, arguments);
-    va_end(arguments);
-    (void)fputc('\n', stderr);
+static void convert_sum_up(struct work *work) {
+    struct reports *reports = &work->reports;
+    struct tally *tally = &work->telling.tally;
+    tally_add_reports(tally, reports);
+    tally->counts[TALLY_ASKED] = work->asks;
+    tally->counts[TALLY_RETRACTED] = work->telling.taken_count;
+    for (uint32_t i = 0; i < work->telling.count; i++)
+        tally->counts[TALLY_ITEMS] += !work->telling.list[i].is_dropped;
+    if (work->convert->invocation->json || reports->is_page) return;
+    screen_clean(reports->further);
+    if (reports->further[0] != '\0')
+        (void)fprintf(stderr, "credimus import: ignored columns: %s\n", reports->further);
+    if (reports->has_more)
+        (void)fputs("credimus import: this is one page, and the server has more; `credimus feed` fetches them all\n",
+                    stderr);
+    tally_print_notes(tally, work->convert->invocation);
 }
 
-static void say_passed(struct work *work) {
-    struct reports *reports = &work->reports;
-    if (work->convert->invocation->json) return;
-    screen_clean(reports->further);
-    say(reports->further[0] != '\0', "passed over, as reports have nothing of the kind: %s", reports->further);
-    say(reports->has_more, "this is one page of an answer that goes on: get the next one from the server, too");
-    say(reports->ignored, "passed over, as they say nothing about a question: %u objects", reports->ignored);
-    say(reports->expired, "passed over, as their time is over: %u indicators", reports->expired);
-    for (unsigned i = MARKING_AMBER; i < MARKINGS; i++)
-        say(reports->kept_back[i], "kept back: %u marked TLP:%s; --tlp %s tells them to the group",
-            reports->kept_back[i], marking_names[i], marking_names[i]);
-    say(work->closed, "%u reports are about what is decided already, and were passed over", work->closed);
-    say(work->skipped, "%u of %u reports are about nothing that is asked, and were passed over", work->skipped,
-        reports->count);
-    say(work->telling.known, "%u reports were told before, and say the same", work->telling.known);
-    say(work->telling.fixed, "%u came too late: what they are about is sealed or decided", work->telling.fixed);
-    say(work->telling.replaced, "%u that were told before say something else now", work->telling.replaced);
-    say(work->telling.taken_count, "%u that were told before are taken back or replaced", work->telling.taken_count);
+static uint64_t convert_skipped(const struct work *work) {
+    return work->telling.tally.counts[TALLY_UNASKED] + work->telling.tally.counts[TALLY_UNEXPLAINED];
+}
+
+void convert_add_about(const struct reports *reports, uint32_t index, json_t *ids) {
+    char id[OBSERVATION_BYTES_MAX + 1];
+    struct slice about = reports_text(reports, reports->list[index].about);
+    (void)snprintf(id, sizeof id, "%.*s", (int)about.bytes, (const char *)about.data);
+    if (id[0] != '\0') (void)json_object_set_new(ids, id, json_null());
+}
+
+static bool convert_finds_unknown(const struct work *work) {
+    static const char type[] = "indicator--";
+    const struct reports *reports = &work->reports;
+    for (uint32_t i = 0; i < reports->count && work->convert->unknown != NULL; i++) {
+        struct slice about = reports_text(reports, reports->list[i].about);
+        if (reports->list[i].is_unexplained && about.bytes > strlen(type) &&
+            memcmp(about.data, type, strlen(type)) == 0)
+            convert_add_about(reports, i, work->convert->unknown);
+    }
+    return json_object_size(work->convert->unknown) > 0;
 }
 
 /* Together. */
 
 static int print_dry(const struct work *work) {
     const struct telling *telling = &work->telling;
+    const uint64_t *counts = telling->tally.counts;
+    uint32_t questions = telling_questions(telling);
+    if (!work->convert->invocation->json) telling_print(telling);
+    if (telling->is_page) return COMMAND_DONE;
     if (work->convert->invocation->json) {
-        uint32_t questions = telling_questions(telling);
-        (void)printf("{\"dry_run\": true, \"items\": %u, \"questions\": %u, \"asked\": %u, \"skipped\": %u, "
-                     "\"ignored\": %u, \"known\": %u, \"taken_back\": %u}\n",
-                     telling->count, questions, work->asks, work->skipped + work->closed, work->reports.ignored,
-                     telling->known, telling->taken_count);
+        (void)printf("{\"dry_run\": true, \"questions\": %u, \"skipped\": %" PRIu64, questions,
+                     convert_skipped(work) + counts[TALLY_CLOSED]);
+        tally_print_fields(&telling->tally);
+        (void)puts("}");
         return COMMAND_DONE;
     }
-    telling_print(telling);
     (void)fflush(stdout);
-    (void)fprintf(stderr, "credimus import: nothing was told; would be: %u item%s, %u question%s", telling->count,
-                  telling->count == 1 ? "" : "s", telling_questions(telling),
-                  telling_questions(telling) == 1 ? "" : "s");
-    if (work->asks > 0) (void)fprintf(stderr, ", %u of them new (shown as zeros)", work->asks);
+    (void)fprintf(stderr, "credimus import: dry run: would submit %" PRIu64 " item%s on %u question%s",
+                  counts[TALLY_ITEMS], tally_plural(counts[TALLY_ITEMS]), questions, tally_plural(questions));
+    if (work->asks > 0) (void)fprintf(stderr, " (%u new, shown with an id of zeros)", work->asks);
     (void)fputc('\n', stderr);
     return COMMAND_DONE;
 }
@@ -278,17 +299,18 @@ static int tell(struct work *work) {
     if (code != COMMAND_DONE) return code;
     if (convert->is_dry) {
         code = telling_plan(telling, true);
-        say_passed(work);
+        convert_sum_up(work);
         return code == COMMAND_DONE ? print_dry(work) : code;
     }
     if (work->asks > 0) code = telling_ask(telling, work->asks, &convert->wish);
     if (code == COMMAND_DONE && work->asks > 0) code = telling_plan(telling, true);
-    if (code == COMMAND_DONE) say_passed(work);
+    if (code == COMMAND_DONE) convert_sum_up(work);
     if (code == COMMAND_DONE) code = telling_send(telling);
     if (code != COMMAND_DONE) return code;
     remember_things(work);
     past_keep(work->past);
-    return deliver_report(&telling->delivery);
+    telling->tally.counts[TALLY_LATE] += telling->delivery.refused;
+    return telling->is_page ? COMMAND_DONE : deliver_report(&telling->delivery);
 }
 
 static int ask_rules(struct work *work) {
@@ -305,7 +327,8 @@ static int run(struct work *work) {
     work->now_s = time(NULL);
     past_forget_aged(work->past, work->now_s);
     int code = read_all(work);
-    if (code == COMMAND_DONE) code = ask_rules(work);
+    if (code != COMMAND_DONE || convert_finds_unknown(work)) return code;
+    code = ask_rules(work);
     if (code != COMMAND_DONE) return code;
     work->topics = (struct topics){.invocation = convert->invocation,
                                    .client = convert->client,
@@ -319,6 +342,7 @@ static int run(struct work *work) {
                                      .reports = &work->reports,
                                      .model = work->model,
                                      .past = work->past,
+                                     .is_page = work->reports.is_page,
                                      .is_free = convert->question == NULL,
                                      .now_s = work->now_s,
                                      .delivery = deliver_begin(convert->invocation, convert->client, convert->ack)};
@@ -327,14 +351,14 @@ static int run(struct work *work) {
     if (code == COMMAND_DONE) code = settle(work);
     if (code == COMMAND_DONE) code = telling_check(&work->telling);
     if (code != COMMAND_DONE) return code;
-    bool is_passed_over = work->skipped > 0 && work->skipped == work->reports.count;
+    bool is_passed_over =
+        !work->reports.is_page && work->reports.count > 0 && convert_skipped(work) == work->reports.count;
     if (!is_passed_over) return tell(work);
     return command_refuse(convert->invocation, status_name(STATUS_NOT_FOUND),
                           "%s holds nothing that is asked; nothing was told", convert->file);
 }
 
-static int open_past(struct work *work) {
-    const struct convert *convert = work->convert;
+int convert_open_past(const struct convert *convert, struct past **ret_past) {
     const struct node_config *config = client_config(convert->client);
     const char *member = convert->invocation->arguments[0];
     char path[PAST_PATH_BYTES] = "";
@@ -344,22 +368,24 @@ static int open_past(struct work *work) {
     if (code != COMMAND_DONE) return code;
     genesis_chain(&config->genesis, &chain);
     (void)past_path(options_is_url(member) ? NULL : member, &chain, config->member, path);
-    work->past = past_open(path, &chain, &is_kept);
-    if (work->past == NULL)
+    *ret_past = past_open(path, &chain, &is_kept);
+    if (*ret_past == NULL)
         return command_refuse(convert->invocation, status_name(STATUS_BUSY),
                               "another import of this member is under way; nothing was told");
     if (!is_kept && !convert->invocation->json)
-        say(1, "%s can't be written to: the next import will not know what this one told", path);
+        (void)fprintf(stderr, "credimus %s: can't write %s, so the next run will start from scratch\n",
+                      convert->invocation->command->name, path);
     return COMMAND_DONE;
 }
 
-int convert_file(const struct convert *convert) {
+int convert_page(const struct convert *convert, struct tally *tally) {
     struct work work = {.convert = convert};
     work.tokens = malloc(sizeof *work.tokens);
     work.model = malloc(sizeof *work.model);
     CHECK(work.tokens != NULL && work.model != NULL);
-    int code = open_past(&work);
+    int code = convert_open_past(convert, &work.past);
     if (code == COMMAND_DONE) code = run(&work);
+    if (code == COMMAND_DONE) tally_add(tally, &work.telling.tally);
     past_close(work.past);
     telling_free(&work.telling);
     reports_free(&work.reports);
@@ -367,4 +393,9 @@ int convert_file(const struct convert *convert) {
     free(work.model);
     free(work.tokens);
     return code;
+}
+
+int convert_file(const struct convert *convert) {
+    struct tally printed = {0};
+    return convert_page(convert, &printed);
 }

@@ -6,6 +6,7 @@
 #ifndef CMD_CONVERT_H
 #define CMD_CONVERT_H
 
+#include "cmd/tally.h"
 #include "cmd/topics.h"
 #include "exchange/report.h"
 #include "exchange/tokens.h"
@@ -23,13 +24,20 @@ struct convert {
     bool is_dry;             /* prints what it would tell */
     enum marking widest;     /* the strictest marking that is told */
     struct topics_wish wish; /* of questions that it asks */
+    struct slice page;       /* of a feed, read in place of the file; else empty */
+    /* NULL, or an object. If the page refers to indicators that nobody has described, their ids become its keys and nothing is imported. */
+    json_t *unknown;
 };
 
 /* Imports the file. COMMAND_DONE, or what to return after the reason was said. */
 int convert_file(const struct convert *convert);
 
-/* Says where and why a file is refused. Returns COMMAND_REFUSED. */
-int convert_refuse(const struct invocation *invocation, const char *file, enum status status,
-                   const struct blame *blame);
+/* The same for a page. It prints no result, but adds it to `tally`. */
+int convert_page(const struct convert *convert, struct tally *tally);
+
+/* Opens and locks the record of the member's imports; returns as above. */
+int convert_open_past(const struct convert *convert, struct past **ret_past);
+/* Adds the id of what report number `index` is about to the keys of `ids`. */
+void convert_add_about(const struct reports *reports, uint32_t index, json_t *ids);
 
 #endif

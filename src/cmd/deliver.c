@@ -24,9 +24,10 @@ int deliver_post(struct delivery *delivery, const char *path, struct slice lines
     char whole[128];
     struct config_detail detail;
     (void)snprintf(whole, sizeof whole, "/v1/%s", path);
-    client_set_progress(delivery->client, on_progress, &delivery->progress);
     for (unsigned pauses = 0;; pauses++) {
+        client_set_progress(delivery->client, on_progress, &delivery->progress);
         enum status status = client_call(delivery->client, whole, lines, "application/x-ndjson", ret_reply, &detail);
+        client_set_progress(delivery->client, NULL, NULL); /* the client outlives the delivery */
         if (status != STATUS_OK) {
             progress_end(&delivery->progress);
             return command_refuse(delivery->invocation, status_name(status), "%s", detail.text);

@@ -57,25 +57,12 @@ void evidence_set_text(json_t *object, const char *name, const char *text) {
 
 /* What can't be read is handed on as it is: the member names what is wrong with it. */
 void evidence_set_duration(json_t *object, const char *name, const char *text) {
-    static const struct {
-        char letter;
-        int64_t seconds;
-    } units[] = {{'s', 1}, {'m', 60}, {'h', 3600}, {'d', 86400}, {'w', 604800}};
-    enum { MICROSECONDS = 6 };
-    size_t bytes = text != NULL ? strlen(text) : 0;
-    int64_t value;
-    for (size_t i = 0; i < sizeof units / sizeof units[0] && bytes > 1; i++) {
-        char seconds[32];
-        struct writer writer = writer_of((uint8_t *)seconds, sizeof seconds - 1);
-        if (text[bytes - 1] != units[i].letter) continue;
-        if (decimal_parse(slice_of((const uint8_t *)text, bytes - 1), MICROSECONDS, &value) != STATUS_OK) break;
-        if (!num_mul_i64(value, units[i].seconds, &value)) break;
-        decimal_put(&writer, value, MICROSECONDS);
-        seconds[writer.bytes] = '\0';
-        evidence_set_text(object, name, seconds);
-        return;
-    }
-    evidence_set_text(object, name, text);
+    char seconds[32] = "";
+    struct writer writer = writer_of(seconds, sizeof seconds - 1);
+    uint64_t duration_us;
+    bool is_duration = text != NULL && options_duration(text, &duration_us) == STATUS_OK;
+    if (is_duration) decimal_put(&writer, (int64_t)duration_us, 6);
+    evidence_set_text(object, name, is_duration ? seconds : text);
 }
 
 enum status evidence_set_content(json_t *object, const char *path, struct config_detail *ret_detail) {

@@ -11,7 +11,7 @@
 #include "base/check.h"
 #include "base/decimal.h"
 #include "cmd/command.h"
-#include "cmd/convert.h"
+#include "cmd/convert_options.h"
 #include "cmd/deliver.h"
 #include "cmd/evidence.h"
 #include "cmd/options.h"
@@ -24,55 +24,33 @@
 #include "node/keys.h"
 
 enum {
-    OPTION_FORMAT,
+    OPTION_FORMAT = CONVERT_OPTIONS,
     OPTION_QUESTION,
-    OPTION_MODEL,
-    OPTION_ASK,
-    OPTION_MODE,
-    OPTION_RHO,
-    OPTION_LIFETIME,
     OPTION_SKIP_UNKNOWN,
-    OPTION_TLP,
     OPTION_CERTAIN,
-    OPTION_DRY_RUN,
     OPTION_NO_ATOMIC,
-    OPTION_ACK,
+    OPTION_ACK
 };
 
 enum {
-    /* Of JSON Lines and CSV, which are held in memory with their lines; the others are read as streams. */
-    FILE_BYTES_MAX = 256 << 20,
     /* What goes in one request when the file need not go as a whole: large enough to fill batches, small enough for the
      * bar to move. */
     CHUNK_BYTES = 1 << 20,
     CHUNK_LINES = 8192,
 };
 
-/* Sources of different members often look at the same thing; with more than this few questions would be decided
- * (docs/belief.md, "Mode pool"). */
-#define SHARED_DEFAULT "0.2"
 /* Nobody is right always; a judge who has no doubts is seldom better than this. */
 #define CERTAIN_DEFAULT "0.9"
-/* Addresses change hands within months. What a feed still says is told again in time. */
-#define LIFETIME_DEFAULT "180d"
 enum { CERTAIN_SCALE = 9, CERTAIN_ONE = 1000000000 };
 
 static const struct option_spec options[] = {
-    {"format", "jsonl|csv|stix|misp", "default: by what the file looks like", 0},
-    {"question", "ID", "for all reports, or for lines of evidence that name none", 0},
-    {"model", "FILE", "reports: how likely each kind is under each hypothesis (default: built in)", 0},
-    {"ask", NULL, "reports: ask about the things that no open question is about", 0},
-    {"mode", "panel|pool", "of the questions that --ask asks; panel: all import one feed (default pool)", 0},
-    {"rho", "SHARE", "of these, how much of the members' evidence is the same (default 0.2)", 0},
-    {"lifetime", "TIME", "of these, how long evidence counts (default 180d; 0: for ever); the group needs rules 3",
-     0},
-    {"skip-unknown", NULL, "reports: pass over what no question is about, instead of refusing the file", 0},
-    {"tlp", "green|amber|amber+strict|red",
-     "reports: tell also what is marked for fewer than the group (default green)", 0},
-    {"certain", "P", "jsonl, csv: how often a vote of 0 or 1, or in words, is right (default 0.9)", 0},
-    {"dry-run", NULL, "print the lines that would be told, and tell nothing", 0},
-    {"no-atomic", NULL, "send in pieces and keep what is good before a line that is refused", 0},
-    {"ack", "local|available|committed|final", "how safe it has to be before the answer (default local)", 0},
+    CONVERT_OPTION_SPECS,
+    {"format", "jsonl|csv|stix|misp", "format of the file (default: detected)", 0},
+    {"question", "ID", "question for all reports, or for evidence that names none", 0},
+    {"skip-unknown", NULL, "skip subjects without a question instead of refusing the file", 0},
+    {"certain", "P", "how often a 0/1 or pass/fail vote is right (default 0.9)", 0},
+    {"no-atomic", NULL, "send evidence in pieces, and keep the lines before a refused one", 0},
+    {"ack", "local|available|committed|final", "acknowledgement to wait for (default local)", 0},
     {0},
 };
 
@@ -320,8 +298,8 @@ static int find_format(const struct import *import, const char **ret_format) {
 
 /* Options of the one family of formats that are given for the other. */
 static int check_options(const struct import *import, const char *format) {
-    static const uint32_t converting[] = {OPTION_MODEL, OPTION_ASK,          OPTION_MODE,
-                                          OPTION_RHO,   OPTION_SKIP_UNKNOWN, OPTION_TLP};
+    static const uint32_t converting[] = {CONVERT_MODEL,       CONVERT_ASK, CONVERT_MODE,    CONVERT_RHO,
+                                          OPTION_SKIP_UNKNOWN, CONVERT_TLP, CONVERT_LIFETIME};
     const struct invocation *invocation = import->invocation;
     int64_t certain = 0;
     if (decimal_parse(slice_of_text(option_text(invocation, OPTION_CERTAIN, CERTAIN_DEFAULT)), CERTAIN_SCALE,
@@ -340,37 +318,22 @@ static int check_options(const struct import *import, const char *format) {
     if (import->is_converted && option_given(invocation, OPTION_NO_ATOMIC))
         return command_misuse(invocation, "--no-atomic is for jsonl and csv: %s is told as a whole or not at all",
                               format);
-    if (option_given(invocation, OPTION_ASK) && option_given(invocation, OPTION_QUESTION))
+    if (option_given(invocation, CONVERT_ASK) && option_given(invocation, OPTION_QUESTION))
         return command_misuse(invocation, "give either --ask or --question");
-    if (!option_given(invocation, OPTION_ASK) &&
-        (option_given(invocation, OPTION_MODE) || option_given(invocation, OPTION_RHO) ||
-         option_given(invocation, OPTION_LIFETIME)))
-        return command_misuse(invocation, "--mode, --rho and --lifetime are for the questions of --ask");
     return COMMAND_DONE;
 }
 
 static int convert(struct import *import, const char *format, const char *question) {
-    static const char *const modes[] = {"panel", "pool", NULL};
     const struct invocation *invocation = import->invocation;
-    const char *widest;
-    struct convert convert = {
-        .invocation = invocation,
-        .file = import->file,
-        .format = format,
-        .model = option_text(invocation, OPTION_MODEL, NULL),
-        .question = question,
-        .ack = import->ack,
-        .asks = option_given(invocation, OPTION_ASK),
-        .skips = option_given(invocation, OPTION_SKIP_UNKNOWN),
-        .is_dry = import->is_dry,
-        .wish = {.rho = option_text(invocation, OPTION_RHO, SHARED_DEFAULT),
-                 .lifetime = option_text(invocation, OPTION_LIFETIME, LIFETIME_DEFAULT)},
-    };
-    int code = option_word(invocation, OPTION_MODE, modes, "pool", &convert.wish.mode);
-    if (code == COMMAND_DONE) code = option_word(invocation, OPTION_TLP, marking_names, marking_names[0], &widest);
+    struct convert convert;
+    int code = convert_options_read(invocation, &convert);
     if (code == COMMAND_DONE) code = client_open(invocation, invocation->arguments[0], true, &import->client);
     if (code != COMMAND_DONE) return code;
-    while (strcmp(widest, marking_names[convert.widest]) != 0) convert.widest++;
+    convert.file = import->file;
+    convert.format = format;
+    convert.question = question;
+    convert.ack = import->ack;
+    convert.skips = option_given(invocation, OPTION_SKIP_UNKNOWN);
     convert.client = import->client;
     return convert_file(&convert);
 }
@@ -401,14 +364,14 @@ static int run(const struct invocation *invocation) {
     const char *format = "";
     const char *asked = option_text(invocation, OPTION_QUESTION, NULL);
     import.atomic = !option_given(invocation, OPTION_NO_ATOMIC);
-    import.is_dry = option_given(invocation, OPTION_DRY_RUN);
+    import.is_dry = option_given(invocation, CONVERT_DRY_RUN);
     int code = find_format(&import, &format);
     if (code == COMMAND_DONE) code = option_word(invocation, OPTION_ACK, evidence_acks, "local", &import.ack);
     if (code == COMMAND_DONE && asked != NULL) code = question_parse(invocation, asked, question);
     if (code != COMMAND_DONE) return code;
     import.is_converted = strcmp(format, "stix") == 0 || strcmp(format, "misp") == 0 ||
                           (strcmp(format, "csv") == 0 &&
-                           (option_given(invocation, OPTION_MODEL) || option_given(invocation, OPTION_ASK)));
+                           (option_given(invocation, CONVERT_MODEL) || option_given(invocation, CONVERT_ASK)));
     return run_with(&import, format, asked != NULL ? question : NULL);
 }
 

@@ -4,7 +4,8 @@ cmd_library_sources = files('ask.c', 'backup.c', 'card.c', 'causes.c', 'certific
   'status.c', 'succession.c', 'tar.c', 'tell.c', 'token.c', 'trouble.c', 'typo.c', 'undecided.c', 'testnet.c', 'testnet_up.c', 'upload.c', 'verify.c')
 cmd_deps = [compiler.find_library('m', required: false), base_dep, crypto_dep, codec_dep, quorum_dep, wire_dep, verifier_dep, machine_dep, ledger_dep, node_dep, sim_dep, lab_dep, exchange_dep, jansson, curl, libuv, transport_dep]
 # What imports need.
-cmd_library_sources += files('deliver.c', 'evidence_row.c', 'past.c', 'telling.c', 'topics.c')
+cmd_library_sources += files('convert_options.c', 'deliver.c', 'evidence_row.c', 'feed.c', 'feed_misp.c', 'feed_run.c', 'feed_server.c',
+  'feed_taxii.c', 'past.c', 'tally.c', 'telling.c', 'topics.c')
 cmd_deps += [sqlite]
 cmd_lib = static_library('cmd', cmd_library_sources, include_directories: source_root, dependencies: cmd_deps,
   c_args: '-DCREDIMUS_VERSION="' + meson.project_version() + '"')

@@ -12,7 +12,7 @@
 #include "base/check.h"
 #include "exchange/subject.h"
 
-enum { BUSY_TIMEOUT_MS = 60000, QUESTION_BYTES = 33, VERSION = 2 };
+enum { BUSY_TIMEOUT_MS = 60000, QUESTION_BYTES = 33, VERSION = 3 };
 
 /* The group that all of it was told to. */
 static const char chain_schema[] = "CREATE TABLE IF NOT EXISTS chain (id TEXT NOT NULL, version INTEGER NOT NULL);";
@@ -29,6 +29,17 @@ static const char schema[] =
     "CREATE INDEX IF NOT EXISTS report_ends ON report (ends) WHERE told;"
     "CREATE TABLE IF NOT EXISTS thing (id TEXT PRIMARY KEY, subject TEXT) WITHOUT ROWID;";
 
+/* From version 2, above, to version 3. */
+static const char past_upgrade[] =
+    "ALTER TABLE report ADD COLUMN heard_before INTEGER DEFAULT -1;"
+    "ALTER TABLE thing ADD COLUMN benign INTEGER DEFAULT 0;"
+    "ALTER TABLE thing ADD COLUMN marking INTEGER DEFAULT 0;"
+    "DROP TABLE IF EXISTS sighting; DROP TABLE IF EXISTS listed; DROP TABLE IF EXISTS feed;"
+    "CREATE TABLE sighting (question TEXT, summary TEXT, PRIMARY KEY (question, summary)) WITHOUT ROWID;"
+    "CREATE TABLE listed (position INTEGER, name TEXT, PRIMARY KEY (position, name)) WITHOUT ROWID;"
+    "CREATE INDEX listed_name ON listed (name, position);"
+    "CREATE TABLE feed (id TEXT PRIMARY KEY, bookmark TEXT) WITHOUT ROWID;";
+
 enum query {
     FIND,
     NOTE,
@@ -41,17 +52,28 @@ enum query {
     FORGET,
     THING,
     SET_THING,
+    ADD_SIGHTING,
+    HAS_SINGLE,
+    SUMMARY,
+    DROP_SUMMARY,
+    INDEX,
+    INDEXED,
+    SEEK,
+    BOOKMARK,
+    SET_BOOKMARK,
     QUERIES,
 };
 
 #define ELSEWHERE_QUERY                                                                                              \
-    ("SELECT r.digest, r.voice, r.count, r.revision, r.told, r.again, r.ends, r.question FROM report r"              \
+    ("SELECT r.digest, r.voice, r.count, r.revision, r.told, r.again, r.ends, r.heard_before, r.question FROM "      \
+     "report r"                                                                                                      \
      " JOIN subject s ON s.question = r.question"                                                                    \
      " WHERE r.id = ?1 AND r.told AND s.text <> ?2 AND r.question <> ?3 LIMIT 1")
 
 static const char *const queries[QUERIES] = {
-    [FIND] = "SELECT digest, voice, count, revision, told, again, ends FROM report WHERE id = ?1 AND question = ?2",
-    [NOTE] = "REPLACE INTO report VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9)",
+    [FIND] = "SELECT digest, voice, count, revision, told, again, ends, heard_before FROM report WHERE id = ?1 AND "
+             "question = ?2",
+    [NOTE] = "REPLACE INTO report VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10)",
     [HEARD] = "SELECT count FROM heard WHERE question = ?1 AND voice = ?2",
     [HEAR] =
         "INSERT INTO heard (question, voice, count) VALUES (?1, ?2, ?3) ON CONFLICT DO UPDATE SET count = count + ?3",
@@ -60,8 +82,17 @@ static const char *const queries[QUERIES] = {
     [ELSEWHERE] = ELSEWHERE_QUERY,
     [AGED] = "SELECT question, voice, count FROM report WHERE told AND ends <= ?1",
     [FORGET] = "DELETE FROM report WHERE told AND ends <= ?1",
-    [THING] = "SELECT subject FROM thing WHERE id = ?1",
-    [SET_THING] = "REPLACE INTO thing (id, subject) VALUES (?1, ?2)",
+    [THING] = "SELECT subject, benign, marking FROM thing WHERE id = ?1",
+    [SET_THING] = "REPLACE INTO thing VALUES (?1, ?2, ?3, ?4)",
+    [ADD_SIGHTING] = "INSERT OR IGNORE INTO sighting VALUES (?1, ?2)",
+    [HAS_SINGLE] = "SELECT summary FROM sighting WHERE question = ?1 AND summary = ''",
+    [SUMMARY] = "SELECT summary FROM sighting WHERE question = ?1 AND summary > '' LIMIT 1",
+    [DROP_SUMMARY] = "DELETE FROM sighting WHERE question = ?1 AND summary = ?2",
+    [INDEX] = "INSERT OR IGNORE INTO listed (name, position) VALUES (?1, ?2)",
+    [INDEXED] = "SELECT position + 1 FROM listed ORDER BY position DESC LIMIT 1",
+    [SEEK] = "SELECT position FROM listed WHERE name = ?1 AND position >= ?2 ORDER BY position LIMIT 1",
+    [BOOKMARK] = "SELECT bookmark FROM feed WHERE id = ?1",
+    [SET_BOOKMARK] = "REPLACE INTO feed VALUES (?1, ?2)",
 };
 
 struct past {
@@ -73,7 +104,7 @@ struct past {
 
 static void check(const struct past *past, int code) {
     if (code == SQLITE_OK || code == SQLITE_ROW || code == SQLITE_DONE) return;
-    (void)fprintf(stderr, "credimus: the file of earlier imports, imports.db: %s; remove it to begin anew\n",
+    (void)fprintf(stderr, "credimus: imports.db, the record of earlier imports: %s; if it is damaged, delete it\n",
                   sqlite3_errmsg(past->database));
     exit(1);
 }
@@ -167,16 +198,18 @@ static void begin_chain(struct past *past, const struct hash *chain) {
     sqlite3_stmt *statement;
     bytes_to_hex(chain->bytes, HASH_BYTES, hex);
     run(past, chain_schema);
-    (void)snprintf(sql, sizeof sql, "SELECT 1 FROM chain WHERE id = '%s' AND version = %d", hex, VERSION);
+    (void)snprintf(sql, sizeof sql, "SELECT version FROM chain WHERE id = '%s'", hex);
     check(past, sqlite3_prepare_v2(past->database, sql, -1, &statement, NULL));
-    bool is_known = step(past, statement);
+    int version = step(past, statement) ? sqlite3_column_int(statement, 0) : 0;
     (void)sqlite3_finalize(statement);
-    if (is_known) return;
-    run(past,
-        "DELETE FROM chain; DROP TABLE IF EXISTS report; DROP TABLE IF EXISTS heard; DROP TABLE IF EXISTS subject;"
-        "DROP TABLE IF EXISTS thing");
-    run(past, schema);
-    (void)snprintf(sql, sizeof sql, "INSERT INTO chain VALUES ('%s', %d)", hex, VERSION);
+    if (version == VERSION) return;
+    if (version != 2) {
+        run(past, "DROP TABLE IF EXISTS report; DROP TABLE IF EXISTS heard; DROP TABLE IF EXISTS subject;"
+                  "DROP TABLE IF EXISTS thing");
+        run(past, schema);
+    }
+    run(past, past_upgrade);
+    (void)snprintf(sql, sizeof sql, "DELETE FROM chain; INSERT INTO chain VALUES ('%s', %d)", hex, VERSION);
     run(past, sql);
 }
 
@@ -208,7 +241,6 @@ void past_close(struct past *past) {
 void past_keep(struct past *past) {
     for (unsigned i = 0; i < QUERIES; i++) (void)sqlite3_reset(past->statements[i]);
     run(past, "COMMIT");
-    run(past, "BEGIN IMMEDIATE");
 }
 
 /* Reports. */
@@ -220,7 +252,8 @@ static void take_report(sqlite3_stmt *statement, struct past_report *ret_report)
                                        .revision = (uint32_t)sqlite3_column_int64(statement, 3),
                                        .is_told = sqlite3_column_int(statement, 4) != 0,
                                        .again_s = sqlite3_column_int64(statement, 5),
-                                       .ends_s = sqlite3_column_int64(statement, 6)};
+                                       .ends_s = sqlite3_column_int64(statement, 6),
+                                       .before = (uint64_t)sqlite3_column_int64(statement, 7)};
 }
 
 bool past_find(struct past *past, const char *question, struct slice id, struct past_report *ret_report) {
@@ -246,12 +279,12 @@ void past_note(struct past *past, const char *question, struct slice id, const s
         hear(past, question, before.voice, -(int64_t)before.count);
     if (report->is_told) hear(past, question, report->voice, (int64_t)report->count);
     sqlite3_stmt *statement = begin(past, NOTE);
-    const uint64_t numbers[] = {report->digest,          report->voice,   report->count,
-                                report->revision,        report->is_told, (uint64_t)report->again_s,
-                                (uint64_t)report->ends_s};
+    const uint64_t numbers[] = {report->digest,           report->voice,   report->count,
+                                report->revision,         report->is_told, (uint64_t)report->again_s,
+                                (uint64_t)report->ends_s, report->before};
     bind_text(statement, 1, id);
     bind_text(statement, 2, slice_of_text(question));
-    for (int i = 0; i < 7; i++) bind_number(statement, 3 + i, numbers[i]);
+    for (int i = 0; i < 8; i++) bind_number(statement, 3 + i, numbers[i]);
     (void)step(past, statement);
 }
 
@@ -308,14 +341,72 @@ bool past_find_elsewhere(struct past *past, struct slice id, struct slice subjec
     bind_text(statement, 3, slice_of_text(question));
     if (!step(past, statement)) return false;
     take_report(statement, ret_report);
-    copy_text(statement, 7, ret_question, QUESTION_BYTES);
+    copy_text(statement, 8, ret_question, QUESTION_BYTES);
     return true;
 }
 
-bool past_thing(struct past *past, struct slice id, char *ret_subject) {
-    return find_text(past, THING, id, ret_subject, SUBJECT_BYTES_MAX + 1);
+bool past_thing(struct past *past, struct slice id, char *ret_subject, struct report_traits *ret_traits) {
+    if (!find_text(past, THING, id, ret_subject, SUBJECT_BYTES_MAX + 1)) return false;
+    int marking = sqlite3_column_int(past->statements[THING], 2);
+    ret_traits->is_benign = sqlite3_column_int(past->statements[THING], 1) != 0;
+    ret_traits->marking = marking >= 0 && marking < MARKINGS ? (enum marking)marking : MARKING_RED;
+    return true;
 }
 
-void past_set_thing(struct past *past, struct slice id, struct slice subject) {
+void past_set_thing(struct past *past, struct slice id, struct slice subject, struct report_traits traits) {
+    sqlite3_stmt *statement = begin(past, SET_THING);
+    bind_number(statement, 3, traits.is_benign);
+    bind_number(statement, 4, traits.marking);
     set_text(past, SET_THING, id, subject);
+}
+
+/* Summaries. */
+
+void past_add_sighting(struct past *past, const char *question, struct slice summary) {
+    set_text(past, ADD_SIGHTING, slice_of_text(question), summary);
+}
+
+bool past_has_single(struct past *past, const char *question) {
+    char nothing[1];
+    return find_text(past, HAS_SINGLE, slice_of_text(question), nothing, sizeof nothing);
+}
+
+bool past_pop_summary(struct past *past, const char *question, char ret_id[OBSERVATION_BYTES_MAX + 1]) {
+    if (!find_text(past, SUMMARY, slice_of_text(question), ret_id, OBSERVATION_BYTES_MAX + 1)) return false;
+    set_text(past, DROP_SUMMARY, slice_of_text(question), slice_of_text(ret_id));
+    return true;
+}
+
+/* The index of questions. */
+
+static bool past_step_listed(struct past *past, enum query query, struct slice name, uint64_t position) {
+    sqlite3_stmt *statement = begin(past, query);
+    bind_text(statement, 1, name);
+    bind_number(statement, 2, position);
+    return step(past, statement);
+}
+
+void past_index(struct past *past, struct slice name, uint64_t position) {
+    (void)past_step_listed(past, INDEX, name, position);
+}
+
+uint64_t past_indexed(struct past *past) {
+    sqlite3_stmt *statement = begin(past, INDEXED);
+    return step(past, statement) ? (uint64_t)sqlite3_column_int64(statement, 0) : 0;
+}
+
+bool past_seek(struct past *past, struct slice name, uint64_t *position) {
+    if (!past_step_listed(past, SEEK, name, *position)) return false;
+    *position = (uint64_t)sqlite3_column_int64(past->statements[SEEK], 0);
+    return true;
+}
+
+/* Feeds. */
+
+bool past_bookmark(struct past *past, const char *feed, char ret_bookmark[PAST_BOOKMARK_BYTES]) {
+    return find_text(past, BOOKMARK, slice_of_text(feed), ret_bookmark, PAST_BOOKMARK_BYTES);
+}
+
+void past_set_bookmark(struct past *past, const char *feed, const char *bookmark) {
+    set_text(past, SET_BOOKMARK, slice_of_text(feed), slice_of_text(bookmark));
 }

@@ -9,7 +9,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "base/bytes.h"
+#include "base/limits.h"
+#include "exchange/report.h"
 
 struct past;
 
@@ -18,6 +19,7 @@ struct past_report {
     uint64_t digest;   /* of all that it said */
     uint64_t voice;    /* its source and kind */
     uint64_t count;    /* how often it says so */
+    uint64_t before;   /* how often its voice had been heard when it was weighed; UINT64_MAX: not recorded */
     uint32_t revision; /* of its name: 0 for the first */
     bool is_told;      /* else it was taken back */
     /* Where evidence ages, in seconds since 1970: when what still holds is told again, and when what was told counts no more. PAST_NEVER: it does not. */
@@ -34,6 +36,7 @@ enum { PAST_PATH_BYTES = 4096 };
 bool past_path(const char *directory, const struct hash *chain, uint32_t member, char ret_path[PAST_PATH_BYTES]);
 /* Forgets what was not kept. NULL is ignored. */
 void past_close(struct past *past);
+/* The last call before past_close. */
 void past_keep(struct past *past);
 
 /* Leaves out what counts no more: it is as if it had never been told. */
@@ -56,7 +59,25 @@ bool past_find_elsewhere(struct past *past, struct slice id, struct slice subjec
                          char ret_question[33], struct past_report *ret_report);
 
 /* What an id stood for in an earlier file; false: nothing is known. `ret_subject` has room for SUBJECT_BYTES_MAX and a NUL. */
-bool past_thing(struct past *past, struct slice id, char *ret_subject);
-void past_set_thing(struct past *past, struct slice id, struct slice subject);
+bool past_thing(struct past *past, struct slice id, char *ret_subject, struct report_traits *ret_traits);
+void past_set_thing(struct past *past, struct slice id, struct slice subject, struct report_traits traits);
+
+/* A summary of sightings counts only while the question has no single sightings. `summary` is its id; empty for a single one. */
+void past_add_sighting(struct past *past, const char *question, struct slice summary);
+bool past_has_single(struct past *past, const char *question);
+/* Removes one summary of the question and returns its id; false: there is none. */
+bool past_pop_summary(struct past *past, const char *question, char ret_id[OBSERVATION_BYTES_MAX + 1]);
+
+/* An index of the group's list of questions, which only grows, by the names that each could be about. */
+void past_index(struct past *past, struct slice name, uint64_t position);
+/* The first position that is not indexed. */
+uint64_t past_indexed(struct past *past);
+/* Moves `*position` on to the next question of that name, itself included; false: there is none. */
+bool past_seek(struct past *past, struct slice name, uint64_t *position);
+
+/* Where a feed goes on; false: it has no bookmark. */
+enum { PAST_BOOKMARK_BYTES = 512 };
+bool past_bookmark(struct past *past, const char *feed, char ret_bookmark[PAST_BOOKMARK_BYTES]);
+void past_set_bookmark(struct past *past, const char *feed, const char *bookmark);
 
 #endif

@@ -20,6 +20,8 @@ enum {
     CHUNK_LINES = 16384,
     REVISIONS_MAX = 10000,
     ASK_TRIES = 20,
+    /* A feed that changes its ids would fill the ledger with repetitions that weigh next to nothing. */
+    REISSUES_MAX = 8,
 };
 
 /* What stands for the question of a subject that nobody has asked about yet. */
@@ -126,7 +128,7 @@ bool telling_is_known(const struct telling *telling, const struct topic *topic) 
         const struct report *report = &telling->reports->list[i];
         bool is_known =
             past_find(telling->past, topic->question, reports_text(telling->reports, report->id), &before) &&
-            before.digest == digest_of(telling, report);
+            before.digest == digest_of(telling, report) && before.again_s > telling->now_s;
         if (!is_known) return false;
     }
     return true;
@@ -180,8 +182,44 @@ static void leave_elsewhere(struct telling *telling, const struct topic *topic, 
     while (past_find_elsewhere(telling->past, id, topic->subject, question, other, &there)) {
         take_back(telling, other, id, there.revision, UINT32_MAX);
         there.is_told = false;
+        there.digest = 0; /* so that it is news if the source changes it back */
         past_note(telling->past, other, id, &there);
     }
+}
+
+/* A summary does not count beside the sightings that it sums up, whichever file or page brings them first. */
+static void telling_settle_summaries(struct telling *telling, const char *question, struct report *report) {
+    char id[OBSERVATION_BYTES_MAX + 1];
+    struct past_report summary;
+    if (report->kind != REPORT_SEEN || report->is_withdrawn) return;
+    if (report->is_summary) {
+        report->is_withdrawn = past_has_single(telling->past, question);
+        telling->tally.counts[TALLY_IGNORED] += report->is_withdrawn;
+        if (!report->is_withdrawn)
+            past_add_sighting(telling->past, question, reports_text(telling->reports, report->id));
+        return;
+    }
+    past_add_sighting(telling->past, question, slice_of_text(""));
+    while (past_pop_summary(telling->past, question, id)) {
+        if (slice_equal(slice_of_text(id), reports_text(telling->reports, report->id))) continue;
+        if (!past_find(telling->past, question, slice_of_text(id), &summary) || !summary.is_told) continue;
+        take_back(telling, question, slice_of_text(id), summary.revision, UINT32_MAX);
+        summary.is_told = false;
+        past_note(telling->past, question, slice_of_text(id), &summary);
+    }
+}
+
+/* How many repetitions come before it. A report that is renewed keeps its place, and so its weight. */
+static uint64_t telling_place(const struct telling *telling, const char *question, const struct past_report *before,
+                              const struct past_report *now) {
+    bool is_counted = before->is_told && before->voice == now->voice;
+    if (is_counted && before->count == now->count && before->before != UINT64_MAX) return before->before;
+    return past_heard(telling->past, question, now->voice) - (is_counted ? before->count : 0);
+}
+
+static bool telling_is_reissue(const struct telling *telling, const struct report *report) {
+    return telling->is_page && report_kind_channel(report->kind) == CHANNEL_PUBLICATION &&
+           report->before >= REISSUES_MAX;
 }
 
 static void plan_report(struct telling *telling, uint32_t topic_index, uint32_t index, const char *question) {
@@ -196,10 +234,15 @@ static void plan_report(struct telling *telling, uint32_t topic_index, uint32_t 
     bool is_repeated = past_find(telling->past, question, id, &before);
     bool is_same = is_repeated && before.digest == now.digest;
     if (is_same && before.again_s > telling->now_s) {
-        telling->known++;
+        telling->tally.counts[TALLY_KNOWN]++;
         return;
     }
     if (telling->is_free) leave_elsewhere(telling, topic, question, id);
+    report->before = now.before = telling_place(telling, question, &before, &now);
+    if (!is_repeated && now.is_told && telling_is_reissue(telling, report)) {
+        telling->tally.counts[TALLY_REISSUED]++;
+        return;
+    }
     bool is_replaced = topic->replaces && now.is_told;
     if (before.is_told && !is_replaced)
         take_back(telling, question, id, before.revision, now.is_told ? telling->count : UINT32_MAX);
@@ -209,12 +252,9 @@ static void plan_report(struct telling *telling, uint32_t topic_index, uint32_t 
         now.again_s = telling->now_s + topic->lifetime_s / 2;
         now.ends_s = telling->now_s + topic->lifetime_s;
     }
-    report->before = past_heard(telling->past, question, now.voice);
-    if (before.is_told && before.voice == now.voice) report->before -= before.count;
     if (is_repeated || now.is_told) past_note(telling->past, question, id, &now);
     if (now.is_told) add_item(telling, (struct telling_item){topic_index, index, now.revision, false});
-    telling->replaced += is_replaced && before.is_told && !is_same;
-    telling->silent += !is_repeated && !now.is_told;
+    telling->tally.counts[TALLY_REPLACED] += is_replaced && before.is_told && !is_same;
 }
 
 int telling_plan(struct telling *telling, bool is_new) {
@@ -223,14 +263,17 @@ int telling_plan(struct telling *telling, bool is_new) {
         char key[SUBJECT_BYTES_MAX + 1];
         if (topic->is_skipped || topic->is_new != is_new) continue;
         if (topic->is_known) {
-            telling->known += topic->to - topic->from;
+            telling->tally.counts[TALLY_KNOWN] += topic->to - topic->from;
             continue;
         }
         /* A dry run has no question yet, only what it would be about. */
         (void)snprintf(key, sizeof key, "%.*s", (int)topic->subject.bytes, (const char *)topic->subject.data);
         const char *question = topic->question[0] != '\0' ? topic->question : key;
         if (telling->is_free) past_set_question(telling->past, topic->subject, question);
-        for (uint32_t r = topic->from; r < topic->to; r++) plan_report(telling, i, r, question);
+        for (uint32_t r = topic->from; r < topic->to; r++) {
+            telling_settle_summaries(telling, question, &telling->reports->list[r]);
+            plan_report(telling, i, r, question);
+        }
     }
     return COMMAND_DONE;
 }
@@ -284,7 +327,8 @@ static void add_line(const struct telling *telling, const struct telling_item *i
     evidence_set_text(line, "observation", name);
     set_loglik(line, quanta, count, topic->is_reversed);
     set_content(telling, line, report);
-    if (report->at_us > 0)
+    /* The member refuses a time in the future, such as that of an expiration or of a source whose clock is wrong. */
+    if (report->at_us > 0 && report->at_us / 1000000 <= (uint64_t)telling->now_s)
         CHECK(json_object_set_new(line, "observed_at", json_integer((json_int_t)report->at_us)) == 0);
     upload_add(upload, line, report->line);
     json_decref(line);
@@ -351,9 +395,13 @@ static bool is_error(const struct reply *reply, enum status status) {
 }
 
 static int refuse(struct telling *telling, const struct reply *reply, uint64_t line, const char *more) {
+    char place[24] = "";
     progress_end(&telling->delivery.progress);
-    return command_refuse(telling->delivery.invocation, reply_error(reply), "%s:%llu: %s; %s", telling->file,
-                          (unsigned long long)line, reply_detail(reply), more);
+    if (line > 0 && !telling->is_page) (void)snprintf(place, sizeof place, ":%llu", (unsigned long long)line);
+    const char *why = deliver_is_taken(reply) ? "the group has not committed the new questions (see: credimus status)"
+                                              : reply_detail(reply);
+    return command_refuse(telling->delivery.invocation, reply_error(reply), "%s%s: %s; %s", telling->file, place, why,
+                          telling->is_page ? "the next run resumes from this page" : more);
 }
 
 /* The item that the member refused: the n-th of those that were not dropped. */
@@ -393,10 +441,12 @@ static int try_items(struct telling *telling) {
         bool is_told = !is_taken && bad < to && is_error(&reply, STATUS_DUPLICATE_OBSERVATION) &&
                        telling->list[bad].revision < REVISIONS_MAX;
         bool is_late = !is_taken && bad < to && is_too_late(&reply);
+        bool is_full = telling->is_page && bad < to && is_error(&reply, STATUS_OVER_TOTAL_LIMIT);
         if (is_told) rename_item(telling, bad);
-        if (is_late) telling->list[bad].is_dropped = true;
-        telling->fixed += is_late;
-        if (!is_taken && !is_told && !is_late)
+        if (is_late || is_full) telling->list[bad].is_dropped = true;
+        telling->tally.counts[TALLY_FULL] += is_full;
+        telling->tally.counts[TALLY_LATE] += is_late;
+        if (!is_taken && !is_told && !is_late && !is_full)
             code = refuse(telling, &reply, bad < to ? telling->reports->list[telling->list[bad].report].line : 0,
                           "nothing was told");
         reply_free(&reply);
@@ -414,7 +464,7 @@ static bool drop_taken(struct telling *telling, uint32_t index, const struct rep
         !is_error(reply, STATUS_UNKNOWN_QUESTION))
         return false;
     if (is_sealed && taken->item != UINT32_MAX) telling->list[taken->item].is_dropped = true;
-    telling->fixed += is_sealed;
+    telling->tally.counts[TALLY_LATE] += is_sealed;
     *taken = telling->taken[--telling->taken_count];
     return true;
 }
@@ -509,9 +559,10 @@ static int ask_chunk(struct telling *telling, const struct upload *upload, const
         int code = deliver_post(&telling->delivery, "questions?ack=committed", slice_of(upload->text, upload->bytes),
                                 &reply);
         if (code != COMMAND_DONE) return code;
-        bool is_done = evidence_ack_reached(reply_text(reply.json, "ack", "none"), "committed");
+        bool is_done =
+            deliver_is_taken(&reply) && evidence_ack_reached(reply_text(reply.json, "ack", "none"), "committed");
         bool is_given_up = !deliver_is_taken(&reply) || tries == ASK_TRIES;
-        if (is_done && !is_given_up) take_ids(telling, upload, json_object_get(reply.json, "questions"), wish, says);
+        if (is_done) take_ids(telling, upload, json_object_get(reply.json, "questions"), wish, says);
         if (!is_done && is_given_up) code = refuse(telling, &reply, 0, "nothing was told");
         reply_free(&reply);
         if (is_done || is_given_up) return code;
@@ -520,7 +571,8 @@ static int ask_chunk(struct telling *telling, const struct upload *upload, const
 
 int telling_ask(struct telling *telling, uint32_t asks, const struct topics_wish *wish) {
     enum { SAID_MAX = 20 };
-    bool says = asks <= SAID_MAX && !telling->delivery.invocation->json;
+    bool is_quiet = telling->is_page || telling->delivery.invocation->json;
+    bool says = asks <= SAID_MAX && !is_quiet;
     int code = COMMAND_DONE;
     telling->delivery.progress = progress_begin("asking", asks);
     for (uint32_t from = 0; from < telling->topics->count && code == COMMAND_DONE;) {
@@ -531,7 +583,7 @@ int telling_ask(struct telling *telling, uint32_t asks, const struct topics_wish
         upload_free(&upload);
     }
     progress_end(&telling->delivery.progress);
-    if (code == COMMAND_DONE && !says && !telling->delivery.invocation->json)
+    if (code == COMMAND_DONE && !says && !is_quiet)
         (void)fprintf(stderr, "credimus import: asked %u questions\n", (unsigned)asks);
     return code;
 }

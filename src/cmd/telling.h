@@ -5,6 +5,7 @@
 
 #include "base/limits.h"
 #include "cmd/deliver.h"
+#include "cmd/tally.h"
 #include "cmd/topics.h"
 
 /* One piece of evidence that is to be told. */
@@ -38,10 +39,8 @@ struct telling {
     struct telling_taken *taken;
     uint32_t taken_count;
     uint32_t taken_capacity;
-    uint32_t known;    /* reports that say what they said before */
-    uint32_t replaced; /* changed, and told under the same name */
-    uint32_t silent;   /* reports that take back what nobody was told */
-    uint32_t fixed;    /* changed, but what they said is sealed */
+    bool is_page; /* of a feed, which one report must not hold up */
+    struct tally tally;
 };
 
 void telling_free(struct telling *telling);

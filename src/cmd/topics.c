@@ -1,17 +1,17 @@
 /* Topics and their questions (cmd/topics.h). */
 #include "cmd/topics.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/check.h"
-#include "base/decimal.h"
 #include "base/num.h"
 #include "cmd/evidence.h"
 #include "exchange/subject.h"
 
-enum { PAGE = 1000 };
+enum { PAGE = 1000, TOPICS_NAMES_MAX = 3 };
 
 void topics_split(struct topics *topics) {
     const struct reports *reports = topics->reports;
@@ -118,6 +118,8 @@ int topics_use_question(struct topics *topics, const char *question) {
         memcpy(topic->question, found.question, sizeof topic->question);
         topic->is_closed = found.is_closed;
         topic->is_reversed = found.is_reversed;
+        topic->replaces = found.replaces;
+        topic->lifetime_s = found.lifetime_s;
     }
     return code;
 }
@@ -149,61 +151,83 @@ static bool is_id(struct slice word) {
     return word.bytes >= 36 && word.data[word.bytes - 13] == '-' && word.data[word.bytes - 18] == '-';
 }
 
-/* "SUBJECT", "SUBJECT and more", and "ID SUBJECT", as imports of before named them; an id alone stands for what nobody has explained. */
-static struct topic *find_titled(const struct topics *topics, struct slice title) {
-    struct subject subject;
-    subject_of(title, &subject);
-    struct topic *topic = find(topics, subject_text(&subject));
-    const uint8_t *blank = title.bytes > 0 ? memchr(title.data, ' ', title.bytes) : NULL;
-    if (topic != NULL || blank == NULL) return topic;
-    struct slice word = slice_of(title.data, (size_t)(blank - title.data));
-    bool is_local = word.bytes > strlen(REPORT_LOCAL) && memcmp(word.data, REPORT_LOCAL, strlen(REPORT_LOCAL)) == 0;
-    if (is_id(word) || is_local) {
-        subject_of(slice_of(blank + 1, title.bytes - word.bytes - 1), &subject);
-        topic = find(topics, subject_text(&subject));
-        return topic != NULL || is_local ? topic : find(topics, word);
+/* What a question may be about, best first: its subject, or what its title names as "SUBJECT", "SUBJECT and more", or
+ * "ID SUBJECT" like older imports. An id alone stands for what nobody has explained. */
+static uint32_t topics_names(const json_t *belief, struct subject ret_names[TOPICS_NAMES_MAX]) {
+    const char *subject = reply_text(belief, "subject", NULL);
+    const char *title = reply_text(belief, "title", "");
+    struct slice word = slice_of(title, strcspn(title, " "));
+    subject_of(slice_of_text(subject != NULL ? subject : title), &ret_names[0]);
+    if (subject != NULL || title[word.bytes] == '\0') return 1;
+    bool is_local = word.bytes > strlen(REPORT_LOCAL) && strncmp(title, REPORT_LOCAL, strlen(REPORT_LOCAL)) == 0;
+    if (!is_id(word) && !is_local) {
+        subject_of(word, &ret_names[1]);
+        return ret_names[1].kind != SUBJECT_TEXT ? 2 : 1;
     }
-    subject_of(word, &subject);
-    return subject.kind != SUBJECT_TEXT ? find(topics, subject_text(&subject)) : NULL;
+    subject_of(slice_of_text(title + word.bytes + 1), &ret_names[1]);
+    subject_of(word, &ret_names[2]);
+    return is_local ? 2 : 3;
 }
 
-static void use_title(const struct topics *topics, const json_t *belief) {
-    const char *subject = json_string_value(json_object_get(belief, "subject"));
-    struct topic *topic = subject != NULL ? find(topics, slice_of_text(subject))
-                                          : find_titled(topics, slice_of_text(reply_text(belief, "title", "")));
+static void topics_use_listed(const struct topics *topics, const json_t *belief, uint64_t position) {
+    struct subject names[TOPICS_NAMES_MAX];
+    struct topic *topic = NULL;
+    uint32_t count = topics_names(belief, names);
+    for (uint32_t i = 0; i < count; i++) {
+        past_index(topics->past, subject_text(&names[i]), position);
+        if (topic == NULL) topic = find(topics, subject_text(&names[i]));
+    }
     if (topic != NULL) (void)take_question(topics, topic, belief);
 }
 
-int topics_use_titles(struct topics *topics) {
-    char path[160];
-    char cursor[64] = "";
-    do {
+/* Reads the group's questions at the positions [from, to), or to the end of the list. */
+static int topics_read_range(const struct topics *topics, uint64_t from, uint64_t to) {
+    for (bool has_more = true; has_more && from < to;) {
+        char path[96];
         struct reply reply;
-        (void)snprintf(path, sizeof path, "/v1/questions?limit=%d%s%s", PAGE, cursor[0] != '\0' ? "&cursor=" : "",
-                       cursor);
+        (void)snprintf(path, sizeof path, "/v1/questions?from=%" PRIu64 "&limit=%" PRIu64, from,
+                       num_min_u64(to - from, PAGE));
         int code = client_demand(topics->client, path, slice_of(NULL, 0), NULL, &reply);
         if (code != COMMAND_DONE) return code;
         const json_t *questions = json_object_get(reply.json, "questions");
-        for (size_t i = 0; i < json_array_size(questions); i++) use_title(topics, json_array_get(questions, i));
-        (void)snprintf(cursor, sizeof cursor, "%s", reply_text(reply.json, "next", ""));
+        for (size_t i = 0; i < json_array_size(questions); i++)
+            topics_use_listed(topics, json_array_get(questions, i), from++);
+        has_more = json_array_size(questions) > 0 && reply_text(reply.json, "next", NULL) != NULL;
         reply_free(&reply);
-    } while (cursor[0] != '\0');
+    }
     return COMMAND_DONE;
 }
 
-/* Seconds, of "180d"; what is none is refused with the first question. */
-static int64_t lifetime_of(const struct topics_wish *wish) {
-    int64_t seconds = 0;
-    json_t *object = json_object();
-    evidence_set_duration(object, "lifetime", wish->lifetime);
-    if (decimal_parse(slice_of_text(reply_text(object, "lifetime", "0")), 0, &seconds) != STATUS_OK) seconds = 0;
-    json_decref(object);
-    return seconds;
+/* For each of `count` indexed positions, whether a topic without a question may belong there. To be freed. */
+static bool *topics_candidates(const struct topics *topics, uint64_t count) {
+    bool *is_candidate = calloc(count + 1, sizeof *is_candidate);
+    CHECK(is_candidate != NULL);
+    for (uint32_t i = 0; i < topics->count; i++) {
+        if (topics->list[i].question[0] != '\0') continue;
+        for (uint64_t at = 0; past_seek(topics->past, topics->list[i].subject, &at) && at < count; at++)
+            is_candidate[at] = true;
+    }
+    return is_candidate;
+}
+
+/* The index only says where to look: a question may have closed since, so the member is always asked. */
+int topics_use_titles(struct topics *topics) {
+    uint64_t indexed = past_indexed(topics->past);
+    bool *is_candidate = topics_candidates(topics, indexed);
+    int code = COMMAND_DONE;
+    for (uint64_t from = 0; from < indexed && code == COMMAND_DONE;) {
+        uint64_t to = from;
+        while (is_candidate[to]) to++;
+        code = topics_read_range(topics, from, to);
+        from = to + 1;
+    }
+    free(is_candidate);
+    return code == COMMAND_DONE ? topics_read_range(topics, indexed, UINT64_MAX) : code;
 }
 
 void topics_settle(const struct topics *topics, struct topic *topic, const struct topics_wish *wish) {
     topic->replaces = topics->knows_subjects && strcmp(wish->mode, "pool") == 0;
-    topic->lifetime_s = topics->knows_subjects ? lifetime_of(wish) : 0;
+    topic->lifetime_s = topics->knows_subjects ? (int64_t)wish->lifetime_s : 0;
 }
 
 json_t *topics_question(const struct topics *topics, const struct topic *topic, const struct topics_wish *wish) {
@@ -220,7 +244,8 @@ json_t *topics_question(const struct topics *topics, const struct topic *topic, 
     if (topics->knows_subjects) {
         CHECK(json_object_set(question, "subject", subject) == 0);
         CHECK(json_object_set_new(question, "standing", json_true()) == 0);
-        if (strcmp(wish->lifetime, "0") != 0) evidence_set_duration(question, "lifetime", wish->lifetime);
+        if (wish->lifetime_s > 0)
+            CHECK(json_object_set_new(question, "lifetime", json_integer((json_int_t)wish->lifetime_s)) == 0);
     }
     json_decref(subject);
     return question;

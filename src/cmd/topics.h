@@ -36,8 +36,8 @@ struct topics {
 /* How the questions are that an import asks. */
 struct topics_wish {
     const char *mode;
-    const char *rho;      /* of a pool */
-    const char *lifetime; /* how long evidence counts, like "180d", where the group knows such questions */
+    const char *rho;     /* of a pool */
+    uint64_t lifetime_s; /* how long evidence counts, where the group knows such questions; 0: forever */
 };
 
 /* Fills the list, the caller's to free. */

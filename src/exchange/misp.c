@@ -42,7 +42,7 @@ static const char *const names[FIELDS] = {"id",           "uuid",         "type"
 
 enum { TEXT_BYTES_MAX = 100, DERIVED_BYTES = 16, NO_FIELD = FIELDS };
 
-enum role { ROLE_OTHER, ROLE_SIGHTING, ROLE_ATTRIBUTE, ROLE_ORGANISATION, ROLE_EVENT, ROLE_TAG };
+enum role { ROLE_OTHER, ROLE_SIGHTING, ROLE_ATTRIBUTE, ROLE_ORGANISATION, ROLE_EVENT, ROLE_OBJECT, ROLE_TAG };
 
 /* One open object, by its depth. */
 struct frame {
@@ -50,7 +50,8 @@ struct frame {
     uint64_t line;
     unsigned field;        /* whose value comes next; NO_FIELD: none of ours */
     uint32_t reports_from; /* how many reports there were before it */
-    enum marking marking;  /* the strictest of its tags */
+    uint32_t subjects_from;
+    enum marking marking; /* the strictest of its tags */
     struct value fields[FIELDS];
     struct value organisation; /* uuid of an Organisation or Orgc within */
     struct value attribute;    /* of an Attribute within a sighting: its uuid, */
@@ -83,7 +84,8 @@ static enum role role_of(const struct misp *misp, uint32_t depth) {
         const char *key;
         enum role role;
     } roles[] = {{"Sighting", ROLE_SIGHTING}, {"Attribute", ROLE_ATTRIBUTE}, {"Organisation", ROLE_ORGANISATION},
-                 {"Orgc", ROLE_ORGANISATION}, {"Event", ROLE_EVENT},         {"Tag", ROLE_TAG}};
+                 {"Orgc", ROLE_ORGANISATION}, {"Event", ROLE_EVENT},         {"Tag", ROLE_TAG},
+                 {"Object", ROLE_OBJECT}};
     for (size_t i = 0; i < sizeof roles / sizeof roles[0]; i++) {
         if (stands_under(misp, depth, roles[i].key)) return roles[i].role;
     }
@@ -99,7 +101,7 @@ static bool is_said(const struct value *value) {
 static enum status keep(struct misp *misp, struct slice text, struct report_text *ret_text) {
     enum status status = reports_keep(misp->reports, text, ret_text);
     if (status == STATUS_OK) return STATUS_OK;
-    return tokens_blame(misp->tokens, status, "the texts of all reports take more than 32 MiB; split the file");
+    return tokens_blame(misp->tokens, status, "the texts of all reports take more than 256 MiB; split the file");
 }
 
 /* Keeps a field's text with something before it; a number is a name here, too. */
@@ -217,8 +219,7 @@ static enum status add(struct misp *misp, const struct report *report) {
 }
 
 static enum status judge_sighting(struct misp *misp, const struct frame *frame) {
-    struct report report = {
-        .count = 1, .confidence = CONFIDENCE_FULL, .line = frame->line, .marking = frame->marking};
+    struct report report = {.count = 1, .confidence = CONFIDENCE_FULL, .line = frame->line};
     TRY(take_kind(misp, &frame->fields[TYPE], &report.kind));
     TRY(take_date(misp, "date_sighting", &frame->fields[DATE_SIGHTING], &report.at_us));
     TRY(take_source(misp, frame, &report.source));
@@ -250,7 +251,6 @@ static enum status publish(struct misp *misp, const struct frame *frame, const s
                             .count = 1,
                             .confidence = CONFIDENCE_FULL,
                             .line = frame->line,
-                            .marking = frame->marking,
                             .about = named->about,
                             .subject = named->subject,
                             .id = named->about};
@@ -275,7 +275,6 @@ static enum status name_sightings(struct misp *misp, const struct frame *frame, 
         if (!is_known(&report))
             return tokens_blame(misp->tokens, STATUS_MISSING,
                                 "an attribute with sightings, but without a uuid or a value");
-        if (frame->marking > report.marking) report.marking = frame->marking;
         TRY(derive_id(misp, &report));
         bool says_nothing = is_context && report.kind == REPORT_SEEN;
         reports->ignored += says_nothing;
@@ -299,15 +298,17 @@ static enum status judge_attribute(struct misp *misp, const struct frame *frame)
 
 /* Events. */
 
-/* "Your organisation only" is how MISP says TLP:AMBER+STRICT without a tag. */
+/* A distribution restricts without a tag: 0, "your organisation only", is TLP:AMBER+STRICT, and 4, a sharing group, is
+ * a closed circle like TLP:AMBER. */
 static enum marking marking_of(const struct frame *frame) {
     const struct value *distribution = &frame->fields[DISTRIBUTION];
-    bool is_own = is_said(distribution) && distribution->bytes == 1 && distribution->text[0] == '0';
-    return is_own && frame->marking < MARKING_AMBER_STRICT ? MARKING_AMBER_STRICT : frame->marking;
+    if (!is_said(distribution) || distribution->bytes != 1) return frame->marking;
+    if (distribution->text[0] == '0') return marking_stricter(frame->marking, MARKING_AMBER_STRICT);
+    return distribution->text[0] == '4' ? marking_stricter(frame->marking, MARKING_AMBER) : frame->marking;
 }
 
-/* Its tags hold for all that is in it, and its organisation published the attributes. */
-static enum status judge_event(struct misp *misp, const struct frame *frame) {
+/* The marking of an event, object or attribute covers everything in it, and its organisation is the publisher. */
+static enum status misp_hand_down(struct misp *misp, const struct frame *frame) {
     struct reports *reports = misp->reports;
     struct report_text source = {0};
     enum marking marking = marking_of(frame);
@@ -315,8 +316,10 @@ static enum status judge_event(struct misp *misp, const struct frame *frame) {
     for (uint32_t i = frame->reports_from; i < reports->count; i++) {
         struct report *report = &reports->list[i];
         if (report->source.bytes == 0) report->source = source;
-        if (marking > report->marking) report->marking = marking;
+        report->marking = marking_stricter(report->marking, marking);
     }
+    for (uint32_t i = frame->subjects_from; i < reports->subjects_count; i++)
+        reports->subjects[i].traits.marking = marking_stricter(reports->subjects[i].traits.marking, marking);
     return STATUS_OK;
 }
 
@@ -337,6 +340,7 @@ static void open_object(struct misp *misp) {
     frame->line = misp->tokens->line;
     frame->field = NO_FIELD;
     frame->reports_from = misp->reports->count;
+    frame->subjects_from = misp->reports->subjects_count;
     frame->marking = MARKING_GREEN;
     for (unsigned i = 0; i < FIELDS; i++) frame->fields[i].kind = VALUE_ABSENT;
     frame->organisation.kind = frame->attribute.kind = frame->kind.kind = frame->content.kind = VALUE_ABSENT;
@@ -349,6 +353,11 @@ static void tell_around(const struct frame *frame, struct frame *around) {
         enum marking marking = marking_find(value_text(&frame->fields[NAME]));
         if (marking > around->marking) around->marking = marking;
     }
+    /* Search results are inside out: an attribute holds its event and object, a sighting its attribute. */
+    bool is_parent = frame->role == ROLE_EVENT || frame->role == ROLE_OBJECT || frame->role == ROLE_ATTRIBUTE;
+    if (is_parent && (around->role == ROLE_ATTRIBUTE || around->role == ROLE_SIGHTING))
+        around->marking = marking_stricter(around->marking, marking_of(frame));
+    if (frame->role == ROLE_EVENT && around->role == ROLE_ATTRIBUTE) around->organisation = frame->organisation;
     if (frame->role != ROLE_ATTRIBUTE) return;
     around->attribute = frame->fields[UUID];
     around->kind = frame->fields[TYPE];
@@ -361,16 +370,24 @@ static struct frame *frame_around(struct misp *misp, uint32_t depth) {
     return depth > 0 && misp->tokens->levels[depth - 1].is_object ? frame_at(misp, depth - 1) : NULL;
 }
 
+static enum status misp_judge(struct misp *misp, const struct frame *frame, const struct frame *around) {
+    if (frame->role == ROLE_SIGHTING || value_is_there(&frame->fields[DATE_SIGHTING])) {
+        TRY(judge_sighting(misp, frame));
+    } else if (frame->role == ROLE_ATTRIBUTE && (around == NULL || around->role != ROLE_SIGHTING)) {
+        TRY(judge_attribute(misp, frame));
+    }
+    return misp_hand_down(misp, frame);
+}
+
 static enum status close_object(struct misp *misp) {
-    uint32_t depth = misp->tokens->depth;
-    const struct frame *frame = frame_at(misp, depth);
-    struct frame *around = frame_around(misp, depth);
-    bool is_sighting = frame->role == ROLE_SIGHTING || value_is_there(&frame->fields[DATE_SIGHTING]);
+    const struct frame *frame = frame_at(misp, misp->tokens->depth);
+    struct frame *around = frame_around(misp, misp->tokens->depth);
     if (around != NULL) tell_around(frame, around);
-    if (is_sighting) return judge_sighting(misp, frame);
-    if (frame->role == ROLE_EVENT) return judge_event(misp, frame);
-    bool is_own = frame->role == ROLE_ATTRIBUTE && (around == NULL || around->role != ROLE_SIGHTING);
-    return is_own ? judge_attribute(misp, frame) : STATUS_OK;
+    enum status status = misp_judge(misp, frame, around);
+    if (status == STATUS_OK) return STATUS_OK;
+    misp->reports->count = frame->reports_from;
+    misp->reports->subjects_count = frame->subjects_from;
+    return reports_tolerate(misp->reports, status, &misp->tokens->blame);
 }
 
 static void take_key(struct misp *misp) {
@@ -432,7 +449,7 @@ enum status exchange_read_misp(struct tokens *tokens, struct reports *reports) {
     free(misp);
     TRY(status);
     tokens->line = 0;
-    if (reports->count == 0)
+    if (reports->count == 0 && !reports->is_page)
         return tokens_blame(tokens, STATUS_NOT_FOUND,
                             "the file holds no sightings and no indicators (attributes with to_ids)");
     status = reports_order(reports, &line);

@@ -90,6 +90,12 @@ enum status reports_add_subject(struct reports *reports, const struct report_sub
     return STATUS_OK;
 }
 
+enum status reports_tolerate(struct reports *reports, enum status status, const struct blame *blame) {
+    if (status == STATUS_OK || !reports->is_page) return status;
+    if (reports->invalid++ == 0) reports->first_invalid = *blame;
+    return STATUS_OK;
+}
+
 /* Order. */
 
 static int compare_texts(const struct reports *reports, struct report_text a, struct report_text b) {
@@ -128,6 +134,7 @@ static bool same_content(const struct reports *reports, const struct report *a, 
 }
 
 static enum status drop_repetitions(struct reports *reports, uint64_t *ret_line) {
+    static const struct blame conflict = {.text = "two objects have the same id and version but differ"};
     uint32_t kept = 0;
     for (uint32_t i = 0; i < reports->count; i++) {
         const struct report *report = &reports->list[i];
@@ -138,7 +145,7 @@ static enum status drop_repetitions(struct reports *reports, uint64_t *ret_line)
             reports->list[kept++] = *report;
         } else if (last->version_us == report->version_us && !same_content(reports, last, report)) {
             *ret_line = report->line;
-            return STATUS_CONFLICT;
+            TRY(reports_tolerate(reports, STATUS_CONFLICT, &conflict));
         }
     }
     reports->count = kept;
@@ -162,6 +169,7 @@ static int by_version(const void *a, const void *b, void *context) {
     const struct report_subject *second = b;
     int order = compare_texts(context, first->id, second->id);
     if (order == 0) order = compare_numbers(second->version_us, first->version_us);
+    if (order == 0) order = compare_numbers(second->traits.marking, first->traits.marking);
     return order != 0 ? order : compare_texts(context, first->subject, second->subject);
 }
 
@@ -209,14 +217,15 @@ static bool turn_round(struct report *report) {
 }
 
 /* The subject of a report that names only an id: what the file says, or an earlier one said; else the id. */
-static enum status explain(struct reports *reports, const struct report_subject *found, struct report *report) {
+static enum status explain(struct reports *reports, const struct report_subject *found, struct report *report,
+                           struct report_traits *traits) {
     char subject[SUBJECT_BYTES_MAX + 1];
     if (report->subject.bytes > 0) return STATUS_OK;
     report->subject = found != NULL ? found->subject : report->about;
     report->is_unexplained = found == NULL;
     if (found != NULL || reports->explain == NULL) return STATUS_OK;
     report->is_unexplained =
-        !reports->explain(reports->explain_context, reports_text(reports, report->about), subject);
+        !reports->explain(reports->explain_context, reports_text(reports, report->about), subject, traits);
     if (report->is_unexplained) return STATUS_OK;
     return reports_keep(reports, slice_of_text(subject), &report->subject);
 }
@@ -226,8 +235,10 @@ static enum status find_subjects(struct reports *reports) {
     for (uint32_t i = 0; i < reports->count; i++) {
         struct report report = reports->list[i];
         const struct report_subject *found = reports_find_subject(reports, reports_text(reports, report.about));
-        TRY(explain(reports, found, &report));
-        if (found != NULL && found->is_benign && !turn_round(&report)) {
+        struct report_traits traits = found != NULL ? found->traits : (struct report_traits){0};
+        TRY(explain(reports, found, &report, &traits));
+        report.marking = marking_stricter(report.marking, traits.marking);
+        if (traits.is_benign && !turn_round(&report)) {
             reports->ignored++;
             continue;
         }
@@ -257,7 +268,7 @@ static uint32_t end_of_subject(const struct reports *reports, uint32_t from, boo
     for (; to < reports->count; to++) {
         const struct report *report = &reports->list[to];
         if (compare_texts(reports, report->subject, reports->list[from].subject) != 0) break;
-        *ret_has_single |= report->kind == REPORT_SEEN && !report->is_summary;
+        *ret_has_single |= report->kind == REPORT_SEEN && !report->is_summary && !report->is_withdrawn;
     }
     return to;
 }

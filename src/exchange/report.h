@@ -52,6 +52,7 @@ enum { CONFIDENCE_FULL = 100 };
 enum marking { MARKING_GREEN, MARKING_AMBER, MARKING_AMBER_STRICT, MARKING_RED, MARKINGS };
 /* "green", "amber", "amber+strict", "red". */
 extern const char *const marking_names[MARKINGS + 1];
+static inline enum marking marking_stricter(enum marking a, enum marking b) { return a > b ? a : b; }
 /* Of "TLP:RED", "tlp:amber+strict" and the like; MARKING_GREEN for any other text. */
 enum marking marking_find(struct slice text);
 
@@ -82,12 +83,18 @@ struct report {
     uint64_t before;            /* counts of the same kind, source and subject that come before it: reports_order */
 };
 
+/* What an object passes on to the reports about it. */
+struct report_traits {
+    bool is_benign;       /* agreeing with it speaks against malicious */
+    enum marking marking; /* a report about it would disclose it */
+};
+
 /* What something is that the file has an id for. */
 struct report_subject {
     struct report_text id;
     struct report_text subject;
     uint64_t version_us; /* the newest stands */
-    bool is_benign;      /* the file says so: who agrees with that speaks for harmlessness */
+    struct report_traits traits;
 };
 
 struct reports {
@@ -95,8 +102,10 @@ struct reports {
     uint64_t now_us;     /* what was valid until before then has expired; 0: never */
     enum marking widest; /* the strictest marking that is told all the same */
     /* What an id stands for that the file does not explain, into SUBJECT_BYTES_MAX + 1 bytes; false: unknown. NULL: nobody knows. */
-    bool (*explain)(void *context, struct slice id, char *ret_subject);
+    bool (*explain)(void *context, struct slice id, char *ret_subject, struct report_traits *ret_traits);
     void *explain_context;
+    /* A page of a feed, which the user can't correct: it may hold no reports, and invalid objects are skipped. */
+    bool is_page;
 
     struct report *list;
     uint32_t count;
@@ -107,8 +116,10 @@ struct reports {
     uint32_t ignored;             /* objects that say nothing here: identities, relationships ... */
     uint32_t expired;             /* indicators whose time is over: they say nothing about today */
     uint32_t kept_back[MARKINGS]; /* reports that are not for the group */
-    bool has_more;                /* the file is one page of several */
-    char further[256];            /* columns of a table that say nothing here, with commas between them */
+    uint32_t invalid;             /* objects of a page that were skipped */
+    struct blame first_invalid;
+    bool has_more;     /* the file is one page of several */
+    char further[256]; /* columns of a table that say nothing here, with commas between them */
     char *text;
     uint32_t text_bytes;
     uint32_t text_capacity;
@@ -123,6 +134,9 @@ enum status reports_keep(struct reports *reports, struct slice text, struct repo
 /* STATUS_TOO_MANY beyond REPORTS_MAX. */
 enum status reports_add(struct reports *reports, const struct report *report) MUST_USE;
 enum status reports_add_subject(struct reports *reports, const struct report_subject *subject) MUST_USE;
+
+/* Takes the status of one object. In a page, a refusal is counted and becomes STATUS_OK. */
+enum status reports_tolerate(struct reports *reports, enum status status, const struct blame *blame) MUST_USE;
 
 /* What an id of the file stands for; NULL: it does not say. After reports_order. */
 const struct report_subject *reports_find_subject(const struct reports *reports, struct slice id);

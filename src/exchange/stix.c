@@ -94,23 +94,21 @@ static enum status take_objects_refs(struct stix *stix, enum token token) {
     return take_refs(stix, token, "object_refs", &stix->objects);
 }
 
-/* Hands each text of a list, or the one text, to `judge`. */
+/* Hands each string in a value to `judge`, at any depth. */
 static enum status take_words(struct stix *stix, enum token token,
                               void (*judge)(struct stix *stix, struct slice word)) {
-    bool is_list = token == TOKEN_ARRAY;
-    if (token == TOKEN_TEXT) judge(stix, tokens_text(stix->tokens));
-    if (!is_list) return tokens_skip(stix->tokens, token);
+    uint32_t outside = stix->tokens->depth - (token == TOKEN_ARRAY || token == TOKEN_OBJECT);
     for (;;) {
-        TRY(tokens_next(stix->tokens, &token));
-        if (token == TOKEN_ARRAY_END) return STATUS_OK;
         if (token == TOKEN_TEXT) judge(stix, tokens_text(stix->tokens));
-        TRY(tokens_skip(stix->tokens, token));
+        if (stix->tokens->depth == outside) return STATUS_OK;
+        TRY(tokens_next(stix->tokens, &token));
     }
 }
 
 static void judge_type(struct stix *stix, struct slice word) {
     stix->says_benign |= words_say_benign(word);
     stix->says_malicious |= words_say_malicious(word);
+    stix->marking = marking_stricter(stix->marking, marking_find(word)); /* MISP exports tags as labels */
 }
 
 /* indicator_types (6.9), and labels, which had their words in version 2.0. */
@@ -136,6 +134,7 @@ static void judge_marking(struct stix *stix, struct slice id) {
     }
 }
 
+/* object_marking_refs, and granular_markings (7.2.3): a marking on any part counts for the whole object. */
 static enum status take_markings(struct stix *stix, enum token token) {
     return take_words(stix, token, judge_marking);
 }
@@ -184,7 +183,7 @@ static const struct {
     {"where_sighted_refs", take_where}, {"object_refs", take_objects_refs},
     {"indicator_types", take_types},    {"labels", take_types},
     {"pattern", take_pattern},          {"object_marking_refs", take_markings},
-    {"extensions", take_extensions},
+    {"extensions", take_extensions},    {"granular_markings", take_markings},
 };
 
 /* The field whose key was read last. */
@@ -282,7 +281,7 @@ static enum status take_common(struct stix *stix, struct report *report, bool *r
 static enum status keep(struct stix *stix, struct slice text, struct report_text *ret_text) {
     enum status status = reports_keep(stix->reports, text, ret_text);
     if (status == STATUS_OK) return STATUS_OK;
-    return tokens_blame(stix->tokens, status, "the texts of all reports take more than 32 MiB; split the file");
+    return tokens_blame(stix->tokens, status, "the texts of all reports take more than 256 MiB; split the file");
 }
 
 /* The object's report number `index` about something that has an id. */
@@ -307,7 +306,7 @@ static struct slice creator_of(const struct stix *stix) {
 
 /* What the object's id stands for. */
 static enum status add_subject(struct stix *stix, struct slice text, uint64_t version_us, bool is_benign) {
-    struct report_subject row = {.version_us = version_us, .is_benign = is_benign};
+    struct report_subject row = {.version_us = version_us, .traits = {is_benign, stix->marking}};
     struct subject *subject = malloc(sizeof *subject);
     CHECK(subject != NULL);
     subject_of(text, subject);
@@ -445,7 +444,7 @@ static enum status take_list(struct stix *stix) {
         if (token == TOKEN_ARRAY_END) return STATUS_OK;
         if (token != TOKEN_OBJECT) return tokens_blame(stix->tokens, STATUS_BAD_TYPE, "an object was expected");
         TRY(take_fields(stix));
-        TRY(judge_object(stix));
+        TRY(reports_tolerate(stix->reports, judge_object(stix), &stix->tokens->blame));
     }
 }
 
@@ -513,7 +512,7 @@ enum status exchange_read_stix(struct tokens *tokens, struct reports *reports) {
     free(stix);
     TRY(status);
     tokens->line = 0;
-    if (reports->count == 0 && reports->expired == 0)
+    if (reports->count == 0 && reports->expired == 0 && !reports->is_page)
         return tokens_blame(tokens, STATUS_NOT_FOUND, "the bundle holds no indicator, sighting or opinion");
     status = reports_order(reports, &line);
     if (status == STATUS_OK) return STATUS_OK;

@@ -16,6 +16,7 @@ foreach name, arguments : {
   'demo': [],
   'disk': [],
   'exchange': [],
+  'feed': [],
   'keys': [],
   'members': [],
   'mistakes': [],

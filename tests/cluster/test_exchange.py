@@ -149,7 +149,7 @@ def check_feed(folder, rules):
         take(m0, own, *seen(1, 10, own))
         total = sum(told("week.example"))
         again = take(m0, own, *seen(1, 10, own))
-        assert "0 items" in again.stdout and "11 reports were told before" in again.stderr, again
+        assert "0 items" in again.stdout and "11 reports unchanged" in again.stderr, again
         take(m0, own, *seen(4, 13, own))  # a window that slides
         expected = float(log_likelihood("0.4", "0.1", 1) + log_likelihood("0.5", "0.25", 13))
         assert len(told("week.example")) == 14 and abs(sum(told("week.example")) - expected) < 1e-7 and expected > total, told("week.example")

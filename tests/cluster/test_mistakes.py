@@ -17,6 +17,7 @@ REMOTE = [
     "close {member} {question}",
     "export {member} {question}",
     "family {member}",
+    "feed {member} --misp {url} --allow-http",
     "group save {member} out",
     "import {member} evidence.csv --question Rain",
     "member list {member}",

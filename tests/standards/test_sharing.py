@@ -15,7 +15,7 @@ SOURCE = pathlib.Path(sys.argv[2])
 sys.path.insert(0, str(SOURCE / "tests" / "cluster"))
 from cluster import SKIPPED, Cluster
 
-PACKAGES = ["stix2>=3", "stix2-validator>=3.2", "misp-stix", "pymisp"]
+PACKAGES = ["stix2>=3", "stix2-validator>=3.2", "misp-stix", "pymisp", "medallion>=3"]
 SHARING = str(SOURCE / "tests" / "standards" / "sharing.py")
 SECONDS_MAX = 300
 SUBJECTS = {
@@ -40,7 +40,7 @@ def install(build: pathlib.Path) -> str:
     python = folder / "bin" / "python"
     done = folder / "installed"
     try:
-        if not done.exists():
+        if not done.exists() or done.read_text() != str(PACKAGES):
             subprocess.run(
                 [sys.executable, "-m", "venv", str(folder)], check=True, capture_output=True, timeout=SECONDS_MAX
             )
@@ -50,7 +50,7 @@ def install(build: pathlib.Path) -> str:
                 capture_output=True,
                 timeout=SECONDS_MAX,
             )
-            done.touch()
+            done.write_text(str(PACKAGES))
     except (OSError, subprocess.SubprocessError) as why:
         print(f"skipped: pip can't install {' '.join(PACKAGES)} here: {why}")
         sys.exit(SKIPPED)
@@ -65,6 +65,7 @@ def run(*arguments: str) -> str:
 
 def main() -> None:
     python = install(pathlib.Path(sys.argv[1]))
+    run(python, str(SOURCE / "tests" / "standards" / "feeds.py"))
     with Cluster(4) as cluster, tempfile.TemporaryDirectory() as name:  # type: ignore[no-untyped-call]
         folder = pathlib.Path(name)
         run(python, SHARING, "write", name)

@@ -241,8 +241,28 @@ static void what_is_wrong_is_refused_with_line_and_path(void **state) {
     }
 }
 
+static void restriction_holds_wherever_it_stands(void **state) {
+#define DOMAIN  "\"uuid\":\"a-1\",\"type\":\"domain\",\"value\":\"a.example\",\"to_ids\":true"
+#define RED_TAG "\"Tag\":[{\"name\":\"tlp:red\"}]"
+    static const char *const texts[] = {
+        "{\"Attribute\":[{" DOMAIN "}]," RED_TAG "}",
+        "{\"Attribute\":[{" DOMAIN ",\"distribution\":\"0\"}]}",
+        "{\"Attribute\":[{" DOMAIN ",\"distribution\":4}]}",
+        "{\"Attribute\":[{" DOMAIN ",\"Event\":{" RED_TAG "}}]}",
+        "{\"Attribute\":[{" DOMAIN ",\"Object\":{\"distribution\":\"0\"}}]}",
+        "{\"Event\":{\"Object\":[{\"distribution\":\"0\",\"Attribute\":[{" DOMAIN "}]}]}}",
+        "[{\"Attribute\":{" DOMAIN "," RED_TAG "}},{\"Sighting\":{" BODY "}}]",
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++)
+        if (read_text(texts[i]) != STATUS_OK || reports.count != 0) fail_msg("%s", texts[i]);
+    assert_int_equal(read_text("{\"Event\":{\"Attribute\":[{" RED_TAG "},{" DOMAIN "}]}}"), STATUS_OK);
+    assert_int_equal(reports.count, 1);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test_teardown(restriction_holds_wherever_it_stands, tear_down),
         cmocka_unit_test_teardown(sighting_is_found_in_every_wrapping, tear_down),
         cmocka_unit_test_teardown(organisation_within_names_the_source, tear_down),
         cmocka_unit_test_teardown(example_becomes_three_reports, tear_down),

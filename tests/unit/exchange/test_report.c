@@ -111,7 +111,8 @@ static void newest_version_says_what_an_id_stands_for(void **state) {
 }
 
 /* As an earlier file would have it. */
-static bool explain(void *context, struct slice id, char *ret_subject) {
+static bool explain(void *context, struct slice id, char *ret_subject, struct report_traits *ret_traits) {
+    *ret_traits = (struct report_traits){0};
     (void)strcpy(ret_subject, context);
     return slice_equal(id, slice_of_text("known"));
 }

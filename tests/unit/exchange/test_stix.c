@@ -372,8 +372,20 @@ static void newer_version_of_a_sighting_replaces_it_and_a_conflict_is_refused(vo
     assert_true(tokens.blame.line == 2 || tokens.blame.line == 3);
 }
 
+static void marking_covers_parts_labels_and_sightings(void **state) {
+    (void)state;
+    assert_int_equal(read_object(INDICATOR ",\"granular_markings\":[{\"selectors\":[\"pattern\"],\"marking_ref\":"
+                                           "\"marking-definition--5e57c739-391a-4eb3-b6be-7d15ca92d5ed\"}]"),
+                     STATUS_OK);
+    assert_int_equal(reports.kept_back[MARKING_RED], 1);
+    assert_int_equal(read_object(INDICATOR ",\"labels\":[\"tlp:amber+strict\"]},{" SIGHTING "," OF), STATUS_OK);
+    assert_int_equal(reports.kept_back[MARKING_AMBER_STRICT], 2);
+    assert_int_equal(reports.count, 0);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test_teardown(marking_covers_parts_labels_and_sightings, tear_down),
         cmocka_unit_test_teardown(example_bundle_becomes_its_reports_in_pieces_of_any_size, tear_down),
         cmocka_unit_test_teardown(bundle_cut_anywhere_is_refused, tear_down),
         cmocka_unit_test_teardown(sighting_without_count_is_one_and_count_zero_is_not_seen, tear_down),

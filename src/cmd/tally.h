@@ -1,0 +1,46 @@
+/* The tally of an import or a feed: what was submitted, and everything that was not, so that nobody mistakes a part
+ * for the whole. */
+#ifndef CMD_TALLY_H
+#define CMD_TALLY_H
+
+#include "cmd/command.h"
+#include "exchange/report.h"
+
+enum tally_kind {
+    TALLY_ITEMS,
+    TALLY_ASKED,
+    TALLY_INVALID,
+    TALLY_IGNORED,
+    TALLY_EXPIRED,
+    TALLY_AMBER,
+    TALLY_AMBER_STRICT,
+    TALLY_RED,
+    TALLY_CLOSED,
+    TALLY_UNASKED,
+    TALLY_UNEXPLAINED,
+    TALLY_REISSUED,
+    TALLY_FULL,
+    TALLY_KNOWN,
+    TALLY_LATE,
+    TALLY_REPLACED,
+    TALLY_RETRACTED,
+    TALLY_KINDS,
+};
+
+struct tally {
+    uint64_t counts[TALLY_KINDS];
+    struct blame first_invalid;
+};
+
+/* Adds what the reader left out. */
+void tally_add_reports(struct tally *tally, const struct reports *reports);
+void tally_add(struct tally *tally, const struct tally *more);
+
+/* One line on standard error for each count that is not zero. */
+void tally_print_notes(const struct tally *tally, const struct invocation *invocation);
+/* All counts on standard output, as further fields of a JSON object. */
+void tally_print_fields(const struct tally *tally);
+
+static inline const char *tally_plural(uint64_t count) { return count == 1 ? "" : "s"; }
+
+#endif
