@@ -10,9 +10,13 @@ completion_bash = custom_target('completion-bash', output: 'credimus', command: 
 completion_zsh = custom_target('completion-zsh', output: '_credimus', command: [credimus, 'completion', 'zsh'],
   capture: true, install: true, install_dir: get_option('datadir') / 'zsh' / 'site-functions')
 
-unit = configure_file(input: 'systemd/credimus@.service.in', output: 'credimus@.service',
-  configuration: {'bindir': get_option('prefix') / get_option('bindir')},
-  install: true, install_dir: get_option('prefix') / 'lib' / 'systemd' / 'system')
+unit_dir = get_option('prefix') / 'lib' / 'systemd' / 'system'
+unit_values = {'bindir': get_option('prefix') / get_option('bindir'), 'sandbox': fs.read('systemd/sandbox.conf').strip()}
+unit = configure_file(input: 'systemd/credimus@.service.in', output: 'credimus@.service', configuration: unit_values,
+  install_dir: unit_dir)
+feed_unit = configure_file(input: 'systemd/credimus-feed@.service.in', output: 'credimus-feed@.service',
+  configuration: unit_values, install_dir: unit_dir)
+install_data('systemd/credimus-feed@.timer', install_dir: unit_dir)
 install_data('monitoring/credimus.rules.yml', 'monitoring/credimus.dashboard.json',
   install_dir: get_option('datadir') / 'credimus' / 'monitoring')
 install_data('proxy/nginx.conf', 'proxy/Caddyfile', install_dir: get_option('datadir') / 'credimus' / 'proxy')

@@ -2,7 +2,7 @@
 foreach name, arguments : {
   'manual': [manual, manual_sources],
   'completion': [completion_bash, completion_zsh],
-  'unit': [unit],
+  'unit': [unit, feed_unit],
   'monitoring': [meson.project_source_root()],
 }
   test('packaging ' + name, find_program('python3'), args: [files('test_' + name + '.py')] + arguments,
