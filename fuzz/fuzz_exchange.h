@@ -74,14 +74,14 @@ static inline void check_reports(const struct reports *reports, const struct mod
     for (uint32_t i = 0; i < reports->count; i++) require(reports->list[i].subject.bytes > 0);
 }
 
-/* Reads the input whole and byte by byte: both must come to the same. */
+/* Reads the input whole and byte by byte: both must come to the same. Half of all inputs count as pages of a feed. */
 static inline int fuzz_reader(const uint8_t *data, size_t bytes,
                               enum status (*read)(struct tokens *tokens, struct reports *reports)) {
     static struct tokens whole;
     static struct tokens bitwise;
     static struct model model;
-    struct reports first = {0};
-    struct reports second = {0};
+    struct reports first = {.is_page = bytes % 2 == 1};
+    struct reports second = first;
     struct pieces pieces;
     if (model.hypotheses_count == 0) model_default(&model);
     begin(&whole, &pieces, data, bytes, SIZE_MAX);

@@ -1,0 +1,28 @@
+/* Fuzz target: pages of feeds. The count of objects is that of a second JSON reader. */
+#include <jansson.h>
+
+#include "exchange/envelope.h"
+#include "fuzz_exchange.h"
+
+static void envelope_check(struct slice input, envelope_reader *read, const char *key) {
+    static struct tokens tokens;
+    struct envelope envelope;
+    struct slice rest = input;
+    tokens_init(&tokens, source_of_slice(&rest));
+    if (read(&tokens, &envelope) != STATUS_OK) {
+        check_blame(&tokens, input.bytes);
+        return;
+    }
+    json_t *page = json_loadb((const char *)input.data, input.bytes, 0, NULL);
+    const json_t *list = json_object_get(page, key);
+    if (json_is_object(list)) list = json_object_get(list, "Attribute");
+    require(page == NULL || json_array_size(list) == envelope.count);
+    require(envelope.next[ENVELOPE_NEXT_BYTES_MAX] == '\0');
+    json_decref(page);
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
+    envelope_check(slice_of(data, bytes), envelope_read_taxii, "objects");
+    envelope_check(slice_of(data, bytes), envelope_read_misp, "response");
+    return 0;
+}
