@@ -92,7 +92,7 @@ class Taxii(Server):
 
     @property
     def options(self) -> list[str]:
-        return ["--taxii", f"{self.root}/root/collections/{COLLECTION}", "--allow-http"]
+        return ["--taxii", f"{self.root}/api/collections/{COLLECTION}", "--allow-http"]
 
     def add(self, *objects: Json, age: float = 0) -> None:
         """All at the same instant."""
@@ -103,7 +103,7 @@ class Taxii(Server):
 
     def answer(self, request: Request) -> None:
         asked = request.arguments
-        assert request.path == f"/root/collections/{COLLECTION}/objects/", request.path
+        assert request.path == f"/api/collections/{COLLECTION}/objects/", request.path
         after = asked.get("added_after", "").rstrip("Z").ljust(26, "0") + "Z"
         rows = [row for row in self.rows if row["added"] > after]
         if "match[id]" in asked:

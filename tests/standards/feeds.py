@@ -35,7 +35,7 @@ def start_medallion(folder: str) -> str:
         "manifest": [],
     }
     data.write_text(
-        json.dumps({"root": {"information": {"max_content_length": 10**6}, "status": [], "collections": [collection]}})
+        json.dumps({"api": {"information": {"max_content_length": 10**6}, "status": [], "collections": [collection]}})
     )
     backend = {"module": "medallion.backends.memory_backend", "module_class": "MemoryBackend", "filename": str(data)}
     settings = {"users": {"reader": "pass word"}, "taxii": {"max_page_size": 10}, "backend": backend}
@@ -44,7 +44,7 @@ def start_medallion(folder: str) -> str:
     medallion.register_blueprints(medallion.application_instance)
     server = make_server("127.0.0.1", 0, medallion.application_instance)
     threading.Thread(target=server.serve_forever, daemon=True).start()
-    return f"http://127.0.0.1:{server.port}/root/collections/{COLLECTION}/objects/"
+    return f"http://127.0.0.1:{server.port}/api/collections/{COLLECTION}/objects/"
 
 
 def check_medallion(reader: Reader) -> None:
