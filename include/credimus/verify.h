@@ -16,6 +16,12 @@ extern "C" {
 /* The largest sizes of texts, each with its final NUL. */
 #define CREDIMUS_TITLE_SIZE      513
 #define CREDIMUS_HYPOTHESIS_SIZE 129
+#define CREDIMUS_SUBJECT_SIZE    401
+#define CREDIMUS_UNIT_SIZE       33
+#define CREDIMUS_NUMBER_SIZE     25
+#define CREDIMUS_NAME_SIZE       65
+
+#define CREDIMUS_HYPOTHESES_MAX 64
 
 /* What a question's standing is. */
 #define CREDIMUS_OPEN      0 /* still collecting evidence */
@@ -38,6 +44,18 @@ struct credimus_verdict {
     uint32_t members;               /* of how many */
     uint64_t height;                /* of the block that the checkpoint covers */
     uint64_t time_us;               /* of that block: microseconds since the Unix epoch */
+};
+
+/* The verdict together with the belief behind it. Texts that a question does not have are empty. */
+struct credimus_belief {
+    struct credimus_verdict verdict;
+    int64_t log_odds[CREDIMUS_HYPOTHESES_MAX]; /* of each hypothesis against the leading one, in 1e-9 nat */
+    uint32_t hypotheses_count;                 /* 0 when the answer is a number */
+    uint32_t is_open;                          /* 1: the question still took evidence */
+    char hypotheses[CREDIMUS_HYPOTHESES_MAX][CREDIMUS_HYPOTHESIS_SIZE];
+    char subject[CREDIMUS_SUBJECT_SIZE];
+    char unit[CREDIMUS_UNIT_SIZE];        /* of a number */
+    char tolerance[CREDIMUS_NUMBER_SIZE]; /* of a number, as a decimal */
 };
 
 /* How credimus_judge answers; `credimus verify` exits with the same numbers. */
@@ -84,6 +102,12 @@ int credimus_judge_by_roster(const uint8_t *certificate, size_t certificate_size
                              const struct credimus_policy *policy, void *scratch, size_t scratch_size,
                              struct credimus_verdict *verdict, const char **step);
 
+/* As credimus_judge_by_roster, or as credimus_judge when `roster` is NULL, but fills in the whole belief. */
+int credimus_judge_belief(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis,
+                          size_t genesis_size, const uint8_t *roster, size_t roster_size,
+                          const struct credimus_policy *policy, void *scratch, size_t scratch_size,
+                          struct credimus_belief *belief, const char **step);
+
 /* As credimus_judge with nothing but `expect` insisted on. Returns 0 when the certificate holds; any other number names the
  * reason (credimus_verify_text). */
 int credimus_verify(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis, size_t genesis_size,
@@ -105,6 +129,27 @@ int credimus_chain(const uint8_t *genesis, size_t genesis_size, uint8_t chain[32
  * member, whose number is put into `member`. Returns 0, or a reason. */
 int credimus_receipt_verify(const uint8_t *receipt, size_t receipt_size, const uint8_t *entry, size_t entry_size,
                             const uint8_t *genesis, size_t genesis_size, uint32_t *member);
+
+/* What ended an epoch, as GET /v1/handovers/EPOCH serves it. */
+struct credimus_handover {
+    const uint8_t *data;
+    size_t size;
+};
+
+/* Whose key signed a receipt, and from which epoch to which it was theirs, as far as the handovers reach. */
+struct credimus_signer {
+    uint64_t first_epoch;
+    uint64_t last_epoch;
+    uint32_t member;
+    uint32_t is_current; /* 0: the key was retired, and a receipt does not prove that it was signed before that */
+    char name[CREDIMUS_NAME_SIZE];
+};
+
+/* As credimus_receipt_verify, which knows only the keys of the genesis, but also for later keys and members. `handovers` are
+ * those of epochs 0, 1, 2 ... in order, from anybody; all of them have to hold. Returns 0, or a reason. */
+int credimus_receipt_signer(const uint8_t *receipt, size_t receipt_size, const uint8_t *entry, size_t entry_size,
+                            const uint8_t *genesis, size_t genesis_size, const struct credimus_handover *handovers,
+                            size_t handovers_count, struct credimus_signer *signer);
 
 /* The sentence for a number that a function of this library returned as a reason. Static storage, never NULL. */
 const char *credimus_verify_text(int reason);

@@ -4,19 +4,22 @@
 #include "base/check.h"
 #include "base/decimal.h"
 #include "verifier/probability.h"
-#include "verifier/receipt.h"
 #include "verifier/verify.h"
 #include "wire/roster_file.h"
 
 _Static_assert(CREDIMUS_TITLE_SIZE == TITLE_BYTES_MAX + 1, "any title fits");
 _Static_assert(CREDIMUS_HYPOTHESIS_SIZE == HYPOTHESIS_BYTES_MAX + 1, "any hypothesis fits");
 _Static_assert(CREDIMUS_HYPOTHESIS_SIZE > (int)ABOUT_VALUE_BYTES_MAX, "any number fits");
+_Static_assert(CREDIMUS_SUBJECT_SIZE == SUBJECT_BYTES_MAX + 1, "any subject fits");
+_Static_assert(CREDIMUS_UNIT_SIZE == UNIT_BYTES_MAX + 1, "any unit fits");
+_Static_assert(CREDIMUS_NUMBER_SIZE == ABOUT_VALUE_BYTES_MAX + 1, "any tolerance fits");
+_Static_assert(CREDIMUS_HYPOTHESES_MAX == HYPOTHESES_MAX, "all hypotheses fit");
 _Static_assert(CREDIMUS_GENESIS_SIZE == GENESIS_BYTES_MAX, "any genesis fits");
 _Static_assert(CREDIMUS_OPEN == (int)QUESTION_OPEN, "the public number is the record's");
 _Static_assert(CREDIMUS_DECIDED == (int)QUESTION_DECIDED, "the public number is the record's");
 _Static_assert(CREDIMUS_UNDECIDED == (int)QUESTION_UNDECIDED, "the public number is the record's");
 
-/* Both ways of asking put their question like this. */
+/* All ways of asking put their question like this. */
 struct judging {
     struct genesis genesis;
     struct roster pinned;
@@ -28,7 +31,7 @@ struct judging {
 
 static void copy_text(char *to, size_t size, struct slice text) {
     CHECK(text.bytes < size);
-    memcpy(to, text.data, text.bytes);
+    if (text.bytes > 0) memcpy(to, text.data, text.bytes);
     to[text.bytes] = '\0';
 }
 
@@ -49,6 +52,22 @@ static void fill(struct credimus_verdict *verdict, const struct judging *judging
     memcpy(verdict->question, belief->question.bytes, QUESTION_ID_BYTES);
     copy_text(verdict->title, sizeof verdict->title, belief->title);
     copy_text(verdict->outcome, sizeof verdict->outcome, record_outcome(belief, value));
+}
+
+static void verify_fill_belief(struct credimus_belief *belief, const struct judging *judging) {
+    const struct record_belief *record = &judging->result.belief;
+    *belief = (struct credimus_belief){.hypotheses_count = record->hypotheses_count,
+                                       .is_open = record_belief_is_open(record) ? 1 : 0};
+    fill(&belief->verdict, judging);
+    for (uint32_t i = 0; i < record->hypotheses_count; i++) {
+        copy_text(belief->hypotheses[i], sizeof belief->hypotheses[i], record->hypotheses[i]);
+        belief->log_odds[i] = record->log_odds[i];
+    }
+    copy_text(belief->subject, sizeof belief->subject, record->about.subject);
+    if (!record->about.is_number) return;
+    struct writer tolerance = writer_of((uint8_t *)belief->tolerance, ABOUT_VALUE_BYTES_MAX);
+    about_put_value(&tolerance, &record->about, record->tolerance);
+    copy_text(belief->unit, sizeof belief->unit, record->about.unit);
 }
 
 static enum status take_probability(const char *text, int64_t *ret_probability) {
@@ -122,6 +141,18 @@ int credimus_judge_by_roster(const uint8_t *certificate, size_t certificate_size
     return judging.answer;
 }
 
+int credimus_judge_belief(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis,
+                          size_t genesis_size, const uint8_t *roster, size_t roster_size,
+                          const struct credimus_policy *policy, void *scratch, size_t scratch_size,
+                          struct credimus_belief *belief, const char **step) {
+    struct judging judging;
+    enum status status = judge(&judging, slice_of(certificate, certificate_size), slice_of(genesis, genesis_size),
+                               slice_of(roster, roster_size), policy, scratch, scratch_size);
+    if (step != NULL) *step = judging.step;
+    if (status == STATUS_OK) verify_fill_belief(belief, &judging);
+    return judging.answer;
+}
+
 int credimus_verify(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis, size_t genesis_size,
                     const char *expect, void *scratch, size_t scratch_size, struct credimus_verdict *verdict,
                     const char **step) {
@@ -132,27 +163,6 @@ int credimus_verify(const uint8_t *certificate, size_t certificate_size, const u
     if (step != NULL) *step = judging.step;
     if (status == STATUS_OK) fill(verdict, &judging);
     return (int)status;
-}
-
-static enum status receipt_judge(struct slice receipt, struct slice entry, struct slice genesis,
-                                 uint32_t *ret_member) {
-    struct genesis members;
-    struct receipt read;
-    struct hash chain;
-    const uint8_t *signature;
-    TRY(genesis_read(genesis, &members));
-    genesis_chain(&members, &chain);
-    TRY(receipt_read(receipt, &chain, &read, &signature));
-    if (read.member >= members.members) return STATUS_UNKNOWN_MEMBER;
-    TRY(receipt_verify(receipt, entry, &chain, members.keys[read.member], &read));
-    *ret_member = read.member;
-    return STATUS_OK;
-}
-
-int credimus_receipt_verify(const uint8_t *receipt, size_t receipt_size, const uint8_t *entry, size_t entry_size,
-                            const uint8_t *genesis, size_t genesis_size, uint32_t *member) {
-    return (int)receipt_judge(slice_of(receipt, receipt_size), slice_of(entry, entry_size),
-                              slice_of(genesis, genesis_size), member);
 }
 
 static bool is_known(int reason) { return reason >= 0 && reason < (int)STATUS_COUNT; }
