@@ -26,9 +26,19 @@ if get_option('canaries')
   add_project_arguments('-DCREDIMUS_CANARIES', language: 'c')
 endif
 
+source_root = include_directories('src', 'include')
+fs = import('fs')
+
 sodium = dependency('libsodium', version: '>=1.0.18')
-openssl = dependency('openssl', version: '>=3.0')
 libcrypto = dependency('libcrypto', version: '>=3.0')
+if get_option('python')
+  # pip builds libcredimus and nothing else, so it needs none of the libraries below.
+  subdir('src')
+  subdir('python')
+  subdir_done()
+endif
+
+openssl = dependency('openssl', version: '>=3.0')
 libuv = dependency('libuv', version: '>=1.40')
 sqlite = dependency('sqlite3', version: '>=3.37')
 jansson = dependency('jansson', version: '>=2.13')
@@ -38,9 +48,6 @@ idn2 = dependency('libidn2', version: '>=2.0.5')
 unistring = compiler.find_library('unistring')
 cmocka = dependency('cmocka', required: get_option('tests'))
 threads = dependency('threads')
-
-source_root = include_directories('src', 'include')
-fs = import('fs')
 
 # The floors, from the ground up (docs/ARCHITECTURE.md). A room declares <room>_dep.
 subdir('src')

@@ -11,6 +11,9 @@ rooms = [
   'node',
   'cmd',
 ]
+if get_option('python')
+  rooms = ['base', 'crypto', 'codec', 'quorum', 'wire', 'verifier', 'library']
+endif
 foreach room : rooms
   if fs.exists(room / 'meson.build')
     subdir(room)

@@ -9,7 +9,7 @@ foreach room : rooms
     subdir('unit' / room)
   endif
 endforeach
-foreach suite : ['vectors', 'scenario', 'library', 'docs', 'standards', 'packaging', 'cluster', 'compat', 'browser']
+foreach suite : ['vectors', 'scenario', 'library', 'python', 'docs', 'standards', 'packaging', 'cluster', 'compat', 'browser']
   if fs.exists(suite / 'meson.build')
     subdir(suite)
   endif

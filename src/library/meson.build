@@ -8,12 +8,17 @@ library_dep = declare_dependency(link_with: library_lib, include_directories: so
   dependencies: [verifier_dep])
 
 library_map = meson.current_source_dir() / 'credimus.map'
-libcredimus = shared_library('credimus', library_sources, 'check.c',
-  include_directories: source_root,
-  dependencies: [verifier_dep],
-  link_args: ['-Wl,--version-script=' + library_map, '-Wl,--exclude-libs,ALL'],
-  link_depends: library_map,
-  version: meson.project_version(), soversion: '0',
+libcredimus_recipe = {
+  'objects': library_lib.extract_all_objects(recursive: false),
+  'sources': files('check.c'),
+  'dependencies': [verifier_dep],
+  'link_args': ['-Wl,--version-script=' + library_map, '-Wl,--exclude-libs,ALL'],
+  'link_depends': library_map,
+}
+if get_option('python')
+  subdir_done()
+endif
+libcredimus = shared_library('credimus', kwargs: libcredimus_recipe, version: meson.project_version(), soversion: '0',
   install: true)
 
 # One object with everything that the public functions reach and nothing else, its inner names made local: an archive can't

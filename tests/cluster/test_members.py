@@ -214,4 +214,5 @@ def main():
         print(f"{count} acknowledged items through three changes, all there; one root {root[:16]}")
 
 
-main()
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,28 @@
+"""Ask a Credimus group, tell it evidence, follow its verdicts and verify its certificates.
+
+`Member` talks to one running member. `verify` checks a certificate offline, with libcredimus.
+"""
+
+from ._amounts import Amount, Duration
+from ._answers import Ack, Belief, Note, Number, Range, Ranges, Reading, Said, Standing, Status, Written
+from ._errors import (
+    BadAnswer,
+    Error,
+    InvalidCertificate,
+    InvalidReceipt,
+    Pending,
+    Refused,
+    UnexpectedVerdict,
+    Unreachable,
+)
+from ._events import Event, Events
+from ._evidence import Evidence
+from ._member import Member
+from ._verify import Signer, Verdict, verify, verify_receipt
+
+__all__ = [
+    "Ack", "Amount", "BadAnswer", "Belief", "Duration", "Error", "Event", "Events", "Evidence", "InvalidCertificate",
+    "InvalidReceipt", "Member", "Note", "Number", "Pending", "Range", "Ranges", "Reading", "Refused", "Said",
+    "Signer", "Standing", "Status", "UnexpectedVerdict", "Unreachable", "Verdict", "Written",
+    "verify", "verify_receipt",
+]  # fmt: skip

@@ -1,0 +1,150 @@
+"""What a member answers, under the names of the JSON API. Fields that newer members add are ignored."""
+
+from decimal import Decimal
+from typing import Any, Generic, Literal, TypeAlias, TypeVar
+
+from msgspec import Struct
+
+Ack: TypeAlias = Literal["local", "available", "committed", "final"]
+"""How safe a write is: stored by this member, held by enough others, ordered by the group, certified."""
+
+Status: TypeAlias = Literal["open", "decided", "undecided"]
+"""Where a question stands; an undecided one was closed without a decision."""
+
+Bound = TypeVar("Bound")
+
+
+class Range(Struct, Generic[Bound], frozen=True):
+    """The answer stays from `low` to `high` whatever any `members` members say. None is unbounded."""
+
+    members: int
+    low: Bound | None
+    high: Bound | None
+
+
+class Ranges(Struct, Generic[Bound], frozen=True):
+    """The range for as many liars as cannot stop the group (`live`), and as cannot fork it (`safe`)."""
+
+    live: Range[Bound]
+    safe: Range[Bound]
+
+
+class Number(Struct, frozen=True):
+    """The current answer to a numeric question; `value` is None until enough members have reported."""
+
+    value: Decimal | None
+    unit: str | None
+    decimals: int
+    tolerance: Decimal
+    ranges: Ranges[Decimal] | None
+
+
+class Reading(Struct, frozen=True):
+    """One member's part in the current value of a number."""
+
+    member: int
+    name: str
+    value: Decimal
+
+
+class Standing(Struct, frozen=True):
+    """Since when a standing question has had its verdict, and for how many seconds evidence counts."""
+
+    closed: bool
+    lifetime: float | None
+    since_height: int
+    since_us: int
+
+
+class Note(Struct, frozen=True):
+    """Why some evidence does not count."""
+
+    kind: str
+    observation: str | None
+    error: str | None
+    text: str
+
+
+class Belief(Struct, frozen=True):
+    """What the group believes about a question, on the word of the member that was asked.
+
+    Attributes:
+        outcome: The hypothesis or number that was decided, otherwise None.
+        flip_margin: How many members would have to lie to change the outcome.
+        log_odds_quanta: The exact belief, in 1e-9 nat; `posterior` is rounded from it.
+        intervals: How far liars could move the leading hypothesis's lead, in 1e-9 nat.
+    """
+
+    question: str
+    title: str
+    mode: Literal["panel", "pool", "number"]
+    status: Status
+    outcome: str | None
+    finality: Literal["local", "committed", "provisional", "final"]
+    hypotheses: tuple[str, ...]
+    posterior: tuple[float, ...]
+    log_odds_quanta: tuple[int, ...]
+    flip_margin: int
+    intervals: Ranges[int]
+    contributors: int
+    items: int
+    height: int
+    threshold: str
+    family: str | None = None
+    subject: str | None = None
+    standing: Standing | None = None
+    number: Number | None = None
+    readings: tuple[Reading, ...] | None = None
+    notes: tuple[Note, ...] = ()
+
+    @property
+    def probabilities(self) -> dict[str, float]:
+        """The probability of each hypothesis; empty for a number."""
+        return dict(zip(self.hypotheses, self.posterior, strict=False))
+
+
+class Said(Struct, frozen=True):
+    """Something that the member `name` told or retracted; `content` is the SHA-256 of what backs it up."""
+
+    member: int
+    name: str
+    kind: Literal["tell", "retract"]
+    observation: str
+    executed: bool
+    wall_us: int
+    llr: Decimal | None = None
+    loglik: tuple[Decimal, ...] | None = None
+    value: Decimal | None = None
+    content: str | None = None
+    observed_us: int | None = None
+
+
+class Written(Struct, frozen=True):
+    """How many items of a write were new, and how many had been told before.
+
+    Attributes:
+        refused: How many had no effect once the group ordered them, say because the question had just closed.
+            Known from ack "committed" on; `refusals` has the reasons.
+        warning: Why the evidence counts for nothing although it was taken.
+    """
+
+    accepted: int
+    duplicates: int
+    ack: Ack
+    refused: int = 0
+    refusals: tuple[dict[str, Any], ...] = ()
+    warning: str | None = None
+
+
+class Asked(Struct):
+    """The answer to an ask."""
+
+    question: str
+
+
+class Page(Struct):
+    """A page of one of the lists, with the cursor of the next."""
+
+    next: str | None
+    questions: tuple[Belief, ...] = ()
+    evidence: tuple[Said, ...] = ()

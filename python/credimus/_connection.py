@@ -1,0 +1,125 @@
+"""HTTP to one member. The token goes to that member only: no proxy is used and no redirect is followed."""
+
+import json
+import os
+import re
+from collections.abc import Mapping
+from contextlib import suppress
+from http import HTTPStatus
+from pathlib import Path
+from typing import Any, TypeAlias, TypeVar
+from urllib.parse import urlencode
+
+import msgspec
+import urllib3
+
+from ._errors import BadAnswer, Error, Pending, Refused, Unreachable
+
+Answer = TypeVar("Answer")
+Fields: TypeAlias = Mapping[str, object]
+FilePath: TypeAlias = str | os.PathLike[str]
+
+ANSWER_BYTES_MAX = 64 << 20
+# A member recognises a write that it has taken before, so every request can be repeated.
+RETRIES = urllib3.Retry(total=3, read=1, other=0, allowed_methods=None, backoff_factor=0.2, raise_on_status=False)
+
+
+def given(fields: Fields) -> dict[str, object]:
+    """The fields that are not None."""
+    return {name: value for name, value in fields.items() if value is not None}
+
+
+def decode(data: bytes, kind: type[Answer]) -> Answer:
+    """JSON, checked against the type that it should have."""
+    try:
+        return msgspec.json.decode(data, type=kind)
+    except (msgspec.DecodeError, UnicodeDecodeError, RecursionError) as why:
+        raise BadAnswer(f"this is not an answer of a Credimus member: {why}") from why
+
+
+def locate(where: FilePath | None, token: str | None, token_file: FilePath | None) -> tuple[str, str | None]:
+    """The member's URL and the token for it, found as the command line finds them."""
+    place = os.fspath(where or os.environ.get("CREDIMUS_MEMBER", ""))
+    if not place:
+        raise ValueError("name a member's directory or URL, or set CREDIMUS_MEMBER")
+    if place.startswith(("http://", "https://")):
+        url, usual = place.rstrip("/"), os.environ.get("CREDIMUS_TOKEN_FILE")
+    else:
+        files = (os.path.join(place, name) for name in ("token", "token-write", "token-read"))
+        url, usual = _configured_url(Path(place)), next((file for file in files if os.access(file, os.R_OK)), None)
+    if token is None and (file := token_file or usual):
+        token = Path(file).read_text(encoding="utf-8-sig", errors="replace")
+    if token is not None and not re.fullmatch(r"[0-9a-fA-F]{64}", token := token.strip()):
+        raise ValueError("a token is 64 hex digits; pass the name of a token's file as token_file")
+    return url, token
+
+
+def _configured_url(directory: Path) -> str:
+    try:
+        return f"http://{json.loads((directory / 'config.json').read_bytes())['api']}"
+    except (FileNotFoundError, NotADirectoryError, ValueError, KeyError, TypeError) as why:
+        raise ValueError(f"{directory} is neither an http(s) URL nor a directory with a member's config.json") from why
+
+
+class Connection:
+    """A pool of connections to one member, safe to share between threads."""
+
+    def __init__(self, url: str, token: str | None, ca_file: FilePath | None, timeout: float) -> None:
+        self.url = url
+        self.timeout = timeout
+        self.pool = urllib3.PoolManager(maxsize=8, ca_certs=ca_file and os.fspath(ca_file))
+        self._headers = {"Content-Type": "application/json"} | ({"Authorization": f"Bearer {token}"} if token else {})
+
+    def fetch(self, path: str, query: Fields, body: object = None) -> bytes:
+        """The whole answer to a GET, or to a POST if there is a body."""
+        response = self.open(path, query, body)
+        answer = self._read(response)
+        if response.status == HTTPStatus.ACCEPTED:
+            raise Pending(f"stored by the member, but not {query.get('ack')} yet; repeat the call to keep waiting")
+        return answer
+
+    def open(
+        self,
+        path: str,
+        query: Fields,
+        body: object = None,
+        headers: dict[str, str] | None = None,
+        timeout: float | None = None,
+    ) -> urllib3.BaseHTTPResponse:
+        """A successful response whose body has not been read yet."""
+        try:
+            response = self.pool.request(
+                "GET" if body is None else "POST",
+                f"{self.url}{path}?{urlencode(given(query))}".rstrip("?"),
+                body=None if body is None else msgspec.json.encode(body),
+                headers=self._headers | (headers or {}),
+                timeout=timeout or self.timeout,
+                retries=RETRIES,
+                redirect=False,
+                preload_content=False,
+                decode_content=False,
+            )
+        except urllib3.exceptions.HTTPError as why:
+            raise Unreachable(f"no answer from {self.url}: {why.__cause__ or why}") from why
+        if response.status >= HTTPStatus.MULTIPLE_CHOICES:
+            raise self._failure(response)
+        return response
+
+    def _read(self, response: urllib3.BaseHTTPResponse) -> bytes:
+        answer = bytearray()
+        try:
+            for piece in response.stream():
+                answer += piece
+                if len(answer) > ANSWER_BYTES_MAX:
+                    response.close()
+                    raise BadAnswer(f"the answer from {self.url} is larger than {ANSWER_BYTES_MAX >> 20} MiB")
+        except urllib3.exceptions.HTTPError as why:
+            raise Unreachable(f"the answer from {self.url} broke off: {why}") from why
+        return bytes(answer)
+
+    def _failure(self, response: urllib3.BaseHTTPResponse) -> Error:
+        with suppress(BadAnswer, KeyError):
+            return Refused(decode(self._read(response), dict[str, Any]))
+        # A proxy answers 5xx while the member behind it is down.
+        kind = Unreachable if response.status >= HTTPStatus.INTERNAL_SERVER_ERROR else BadAnswer
+        return kind(f"{self.url} answered with HTTP {response.status}, and not as a Credimus member does")

@@ -1,0 +1,45 @@
+"""A piece of evidence, and its form in the JSON API."""
+
+from collections.abc import Iterable
+from dataclasses import KW_ONLY, dataclass
+from datetime import datetime, timezone
+
+from ._amounts import Amount, exact, nats
+
+
+@dataclass(frozen=True)
+class Evidence:
+    """One observation for `Member.tell_many`; `Member.tell` explains the fields."""
+
+    question: str
+    observation: str
+    _: KW_ONLY
+    probability: Amount | None = None
+    llr: Amount | None = None
+    loglik: Iterable[Amount] | None = None
+    value: Amount | None = None
+    unit: str | None = None
+    content: str | bytes | None = None
+    observed_at: datetime | None = None
+
+
+def evidence_fields(evidence: Evidence) -> dict[str, object]:
+    """The object for POST /v1/evidence, with None for what is left out."""
+    return {
+        "question": evidence.question,
+        "observation": evidence.observation,
+        "probability": exact(evidence.probability),
+        "llr": nats(evidence.llr),
+        "loglik": None if evidence.loglik is None else [nats(amount) for amount in evidence.loglik],
+        "value": exact(evidence.value),
+        "unit": evidence.unit,
+        # msgspec writes bytes as base64.
+        "content" if isinstance(evidence.content, str) else "content_base64": evidence.content,
+        "observed_at": None if evidence.observed_at is None else _in_utc(evidence.observed_at),
+    }
+
+
+def _in_utc(time: datetime) -> str:
+    if time.utcoffset() is None:
+        raise ValueError("observed_at needs a time zone, as in datetime.now(timezone.utc)")
+    return f"{time.astimezone(timezone.utc):%Y-%m-%dT%H:%M:%S.%fZ}"

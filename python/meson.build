@@ -1,0 +1,5 @@
+# The Python module with a copy of libcredimus inside. It is loaded with ctypes, so Python's headers are not needed.
+python_installation = import('python').find_installation(pure: false)
+install_subdir('credimus', install_dir: python_installation.get_install_dir(), exclude_directories: '__pycache__')
+shared_library('credimus', kwargs: libcredimus_recipe,
+  install: true, install_dir: python_installation.get_install_dir() / 'credimus')

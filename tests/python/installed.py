@@ -1,0 +1,41 @@
+"""Runs a test in a virtual environment into which pip has installed this checkout.
+
+usage: installed.py TEST.py [SEED]      (CREDIMUS: the binary; the environment is kept in its build folder)
+"""
+
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+SOURCE = Path(__file__).resolve().parents[2]
+BUILD = Path(os.environ.get("CREDIMUS", SOURCE / "build" / "credimus")).resolve().parent
+FOLDER = BUILD / "tests" / "python" / "venv"
+SKIPPED = 77
+
+
+def last_change() -> float:
+    """The built library stands for all of its sources."""
+    files = [SOURCE / "pyproject.toml", *SOURCE.glob("python/**/*"), *BUILD.glob("src/library/libcredimus.so")]
+    return max(file.stat().st_mtime for file in files if file.exists())
+
+
+def python_with_module() -> Path | None:
+    """None if pip cannot reach an index. A module that does not build is an error."""
+    python, stamp = FOLDER / "bin" / "python3", FOLDER / "installed"
+    pip = [python, "-m", "pip", "install", "--quiet", "--no-compile"]
+    if not stamp.exists():
+        subprocess.run([sys.executable, "-m", "venv", FOLDER], check=True)
+        if subprocess.run([*pip, "--retries", "1", "packaging"], check=False).returncode != 0:
+            print("skipped the Python module: pip cannot reach an index")
+            return None
+    if not stamp.exists() or stamp.stat().st_mtime < last_change():
+        subprocess.run([*pip, "--config-settings", "setup-args=-Dbuildtype=plain", SOURCE], check=True)
+        stamp.touch()
+    return python
+
+
+if __name__ == "__main__":
+    if (found := python_with_module()) is None:
+        sys.exit(SKIPPED)
+    os.execve(found, [found, "-B", *sys.argv[1:]], {**os.environ, "PYTHONPATH": str(SOURCE / "tests" / "cluster")})

@@ -1,0 +1,137 @@
+"""The client against a real group of four."""
+
+import hashlib
+import math
+import os
+import signal
+import unittest
+from concurrent.futures import ThreadPoolExecutor
+from datetime import datetime, timedelta, timezone
+from decimal import Decimal
+from pathlib import Path
+from unittest.mock import patch
+
+from cluster import Cluster
+from credimus import Evidence, Member, Refused, Unreachable, verify
+
+HANG_SECONDS = 120
+
+
+class Client(unittest.TestCase):
+    def ask(self, **more: object) -> str:
+        question = first.ask(self.id(), ["yes", "no"], evidence="own", **more)
+        cluster.settle()
+        return question
+
+    def test_a_standing_verdict_is_announced_certified_and_turns(self) -> None:
+        question = self.ask(subject="Shop.EXAMPLE.", standing=True, lifetime=timedelta(days=1))
+        again = members[1].ask(
+            "Other words", ["yes", "no"], evidence="own", subject="shop.example", standing=True, lifetime=86400
+        )
+        self.assertEqual(again, question)
+        with first.events("verdict", question=question, timeout=HANG_SECONDS) as events:
+            for probability, outcome in ((0.99, "yes"), ("0.01", "no")):
+                for member in members:
+                    member.tell(question, "scan", probability=probability)
+                next(event for event in events if event.outcome == outcome)
+        self.assertEqual(list(events), [])
+        cluster.settle()
+        belief = first.read(question, finality="final")
+        verdict = verify(first.certificate(question), cluster.genesis, expect="no", question=question)
+        self.assertEqual((verdict.subject, verdict.is_open, belief.standing.lifetime), ("shop.example", True, 86400))
+        self.assertAlmostEqual(verdict.probabilities["no"], belief.probabilities["no"])
+
+    def test_a_number_keeps_all_of_its_digits(self) -> None:
+        value = Decimal("0.100000000000001")
+        question = first.ask("How warm? 温度", tolerance="0.000000000000010", unit="°C", standing=True)
+        cluster.settle()
+        self.assertRaisesRegex(Refused, "TOO_FINE", first.tell, question, "noon", value=0.1 + 0.2)
+        self.assertRaises(Refused, first.tell, question, "noon", value=1, unit="K")
+        with first.events("posterior", question=question, timeout=HANG_SECONDS) as events:
+            for member in members:
+                member.tell(question, "noon", value=value, unit="°C")
+            self.assertEqual(next(event.value for event in events if event.value), value)
+        cluster.settle()
+        belief, verdict = first.read(question), verify(first.certificate(question), cluster.genesis, expect=value)
+        self.assertEqual({belief.number.value, verdict.value, *(reading.value for reading in belief.readings)}, {value})
+        self.assertLessEqual(belief.number.ranges.safe.low, value)
+        self.assertEqual((verdict.unit, verdict.tolerance, verdict.probabilities), ("°C", Decimal("1e-14"), {}))
+
+    def test_evidence_is_read_back_as_it_was_told(self) -> None:
+        question = self.ask(prior=[0.5, "0.5"], cap=math.log(10), decide_at=5, rho=0, min_margin=1, deadline=86400)
+        noon = datetime(2024, 1, 1, 12, 0, 0, 7, timezone(timedelta(hours=2)))
+        first.tell(question, "a", llr=math.log(3), content=b"\xff\0", observed_at=noon)
+        first.tell(question, "b", loglik=[-1, Decimal("-1.5")], content="é")
+        first.retract(question, "b", ack="committed")
+        a, b, back = first.evidence(question)
+        self.assertEqual((a.llr, a.observed_us, back.kind), (Decimal("1.098612289"), 1704103200000007, "retract"))
+        self.assertEqual(
+            [a.content, b.content], [hashlib.sha256(text).hexdigest() for text in (b"\xff\0", b"\xc3\xa9")]
+        )
+        self.assertEqual(first.read(question).log_odds_quanta, (0, -1098612289))
+        self.assertRaisesRegex(Refused, "TOO_FINE", first.tell, question, "c", llr="1.0000000001")
+        self.assertRaises(Refused, first.tell, question, "c", llr=math.nan)
+
+    def test_a_list_is_taken_whole_and_read_in_pages(self) -> None:
+        question = self.ask()
+        items = [Evidence(question, str(i), llr="0.001") for i in range(1100)]
+        with self.assertRaises(Refused) as caught:
+            first.tell_many([*items, Evidence(question, "sure", probability=1)])
+        self.assertEqual(caught.exception.problem["index"], 1100)
+        with ThreadPoolExecutor(4) as threads:
+            self.assertEqual(
+                sum(done.accepted for done in threads.map(first.tell_many, [items, items, [], items])), 1100
+            )
+        cluster.settle()
+        self.assertEqual([said.observation for said in first.evidence(question)], [item.observation for item in items])
+
+    def test_a_closed_question_is_found_and_takes_nothing(self) -> None:
+        question = first.ask("R&D + 100% é?", ["a", "b"], evidence="same", window=timedelta(hours=2))
+        first.close_question(question)
+        found = first.questions("r&d + 100% é", status="undecided", mine=True, newest_first=True)
+        self.assertEqual([belief.question for belief in found], [question])
+        self.assertEqual([*first.questions("R&D", status="open"), *members[1].questions("R&D", mine=True)], [])
+        self.assertRaisesRegex(Refused, "QUESTION_CLOSED", first.tell, question, "late", llr=1, ack="committed")
+
+    def test_a_url_needs_a_token_to_write(self) -> None:
+        question, node = self.ask(), cluster.members[0]
+        url, file = f"http://{node.config['api']}/", Path(node.directory, "token")
+        self.assertRaises(Refused, Member(url).tell, question, "a", llr=1)
+        Member(url, token=node.token).tell(question, "a", llr=1)
+        Member(url, token_file=file).tell(question, "b", llr=1)
+        with patch.dict(os.environ, CREDIMUS_MEMBER=url, CREDIMUS_TOKEN_FILE=str(file)), Member() as member:
+            member.tell(question, "c", llr=1, ack="committed")
+        self.assertEqual(Member(url).read(question).items, 3)
+
+    def test_likely_mistakes_say_what_to_do(self) -> None:
+        self.assertRaisesRegex(ValueError, "config.json", Member, cluster.directory)
+        self.assertRaisesRegex(ValueError, "token_file", Member, cluster.members[0].directory, token="m0/token")
+        self.assertRaisesRegex(TypeError, "a list", first.ask, "?", "yes,no", evidence="own")
+        self.assertRaisesRegex(ValueError, "evidence=", first.ask, "?", ["yes", "no"])
+        self.assertRaisesRegex(ValueError, "not a number", first.ask, "?", tolerance="0,5")
+        self.assertRaisesRegex(ValueError, "by title", first.read, "shop.example")
+        self.assertRaisesRegex(ValueError, "time zone", first.tell, "0" * 32, "a", llr=1, observed_at=datetime.now())
+        self.assertRaisesRegex(Refused, "UNKNOWN_QUESTION", first.read, "0" * 32)
+        self.assertRaises(Refused, first.events, "verdicts")
+
+    def test_silence_times_out_and_a_restart_is_a_gap(self) -> None:
+        question, node = self.ask(), cluster.members[3]
+        with first.events("epoch", timeout=3) as events:
+            self.assertRaises(TimeoutError, next, events)
+        with members[3].events("posterior", question=question, timeout=HANG_SECONDS) as events:
+            first.tell(question, "before", llr=1)
+            self.assertEqual(next(events).type, "posterior")
+            node.kill(signal.SIGTERM)
+            self.assertRaises(Unreachable, members[3].status)
+            node.start()
+            self.assertEqual((gap := next(events)).type, "gap")
+            first.close_question(question)
+            self.assertEqual((closed := next(events)).question, question)
+        with members[3].events("posterior", question=question, after=gap.id, timeout=HANG_SECONDS) as events:
+            self.assertEqual(next(events), closed)
+
+
+with Cluster(4, rules=3) as cluster:
+    members = [Member(member.directory) for member in cluster.members]
+    first = members[0]
+    assert unittest.main(exit=False).result.wasSuccessful()
