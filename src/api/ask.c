@@ -168,25 +168,26 @@ enum {
 };
 
 static const struct json_field ask_fields[ASK_FIELDS] = {
-    [TITLE] = {"title", take_title, true},
-    [HYPOTHESES] = {"hypotheses", take_hypotheses, false},
-    [MODE] = {"mode", take_mode, true},
-    [PRIOR] = {"prior", take_prior, false},
-    [PRIOR_QUANTA] = {"prior_quanta", take_prior_quanta, false},
-    [CAP] = {"cap", take_cap, false},
-    [RHO] = {"rho", take_rho, false},
-    [DECIDE_AT] = {"decide_at", take_decide_at, false},
-    [MIN_MARGIN] = {"min_margin", take_min_margin, false},
-    [WINDOW] = {"window", take_window, false},
-    [DEADLINE] = {"deadline", take_deadline, false},
-    [CANARY] = {"canary", take_canary, false},
-    [FAMILY] = {"family", take_family, false},
-    [SUBJECT] = {"subject", take_subject, false},
-    [STANDING] = {"standing", take_standing, false},
-    [LIFETIME] = {"lifetime", take_lifetime, false},
-    [UNIT] = {"unit", take_unit, false},
-    [DECIMALS] = {"decimals", take_decimals, false},
-    [TOLERANCE] = {"tolerance", take_tolerance, false},
+    [TITLE] = {"title", take_title, true, "expected text of 1 to 512 bytes"},
+    [HYPOTHESES] = {"hypotheses", take_hypotheses, false,
+                    "a question needs at least two hypotheses (at most 64, of up to 128 bytes each)"},
+    [MODE] = {"mode", take_mode, true, "expected panel, pool or number"},
+    [PRIOR] = {"prior", take_prior, false, "expected a list of probabilities above 0 that add up to 1"},
+    [PRIOR_QUANTA] = {"prior_quanta", take_prior_quanta, false, NULL},
+    [CAP] = {"cap", take_cap, false, NULL},
+    [RHO] = {"rho", take_rho, false, "expected a number from 0 to 1, with at most 3 decimals"},
+    [DECIDE_AT] = {"decide_at", take_decide_at, false, "expected nats above 0, up to 50000"},
+    [MIN_MARGIN] = {"min_margin", take_min_margin, false, "expected a whole number from 0 to 256"},
+    [WINDOW] = {"window", take_window, false, "expected seconds above 0, with at most 6 decimals"},
+    [DEADLINE] = {"deadline", take_deadline, false, "expected seconds, or 0 for none"},
+    [CANARY] = {"canary", take_canary, false, NULL},
+    [FAMILY] = {"family", take_family, false, "expected text of 1 to 64 bytes"},
+    [SUBJECT] = {"subject", take_subject, false, NULL},
+    [STANDING] = {"standing", take_standing, false, "expected true or false"},
+    [LIFETIME] = {"lifetime", take_lifetime, false, "expected seconds above 0, with at most 6 decimals"},
+    [UNIT] = {"unit", take_unit, false, "expected text of up to 32 bytes"},
+    [DECIMALS] = {"decimals", take_decimals, false, "expected a whole number from 0 to 15"},
+    [TOLERANCE] = {"tolerance", take_tolerance, false, NULL},
 };
 
 static bool has(uint32_t present, int field) { return (present >> field & 1) != 0; }
@@ -200,7 +201,7 @@ static enum status find_canary(const struct item_ask *ask, struct slice canary, 
         return STATUS_OK;
     }
     return refusal_say(ret_refusal, STATUS_BAD_VALUE,
-                       "canary: the true answer must be one of the hypotheses, letter by letter");
+                       "canary: the true answer must be one of the hypotheses, spelt exactly the same");
 }
 
 /* Earlier releases took such questions, so the group does, and nobody can tell one from the other: no new ones are asked. */
@@ -214,20 +215,18 @@ static enum status check_ask(const struct draft *draft, uint32_t present, uint32
                              struct refusal *ret_refusal) {
     bool has_both = has(present, PRIOR) && has(present, PRIOR_QUANTA);
     bool has_prior = has(present, PRIOR) || has(present, PRIOR_QUANTA);
-    if (has_both)
-        return refusal_say(ret_refusal, STATUS_DUPLICATE, "only one of prior and prior_quanta may be there");
+    if (has_both) return refusal_say(ret_refusal, STATUS_DUPLICATE, "give either prior or prior_quanta, not both");
     if (has_prior && prior_count != draft->item.ask.hypotheses_count)
-        return refusal_say(ret_refusal, STATUS_WRONG_HYPOTHESES, "prior: one number for each hypothesis is needed");
+        return refusal_say(ret_refusal, STATUS_WRONG_HYPOTHESES, "prior: expected one number for each hypothesis");
     enum status status = item_valid(&draft->item);
     if (status == STATUS_OK && has_blank(&draft->item.ask))
-        return refusal_say(ret_refusal, STATUS_BAD_FORMAT,
-                           "title, hypotheses and family: one of them is blank, so nobody could see what it says");
+        return refusal_say(ret_refusal, STATUS_BAD_FORMAT, "the title, a hypothesis or the family is blank");
     if (status == STATUS_OK) return STATUS_OK;
     if (status == STATUS_DUPLICATE) return refusal_say(ret_refusal, status, "hypotheses: two of them are the same");
     if (status == STATUS_BAD_FORMAT)
         return refusal_say(
             ret_refusal, status,
-            "title, hypotheses and family: 1 to %d, %d and %d bytes of text without control characters",
+            "title, hypotheses and family: expected 1 to %d, %d and %d bytes of text without control characters",
             TITLE_BYTES_MAX, HYPOTHESIS_BYTES_MAX, FAMILY_BYTES_MAX);
     return refusal_of(ret_refusal, status, NULL);
 }
@@ -241,7 +240,7 @@ static enum status check_kind(bool is_number, uint32_t present, struct refusal *
     int needed = is_number ? TOLERANCE : HYPOTHESES;
     for (size_t i = 0; i < count; i++)
         if (has(present, strange[i]))
-            return refusal_say(ret_refusal, STATUS_BAD_VALUE, "%s: a question whose answer is %s has none",
+            return refusal_say(ret_refusal, STATUS_BAD_VALUE, "%s: not allowed in a question whose answer is %s",
                                ask_fields[strange[i]].name, is_number ? "a number" : "one of its hypotheses");
     if (has(present, needed)) return STATUS_OK;
     return refusal_say(ret_refusal, STATUS_MISSING, "%s: the field is missing", ask_fields[needed].name);
@@ -254,7 +253,7 @@ static enum status settle_amount(struct slice text, uint32_t scale, const char *
     enum status status = decimal_parse(text, scale, ret_value);
     if (status == STATUS_OK && (*ret_value < 1 || *ret_value > PARAMETER_LIMIT_QUANTA)) status = STATUS_BAD_VALUE;
     if (status == STATUS_TOO_FINE && scale < NATS_SCALE)
-        return refusal_say(ret_refusal, status, "%s: it has more decimals than the number", name);
+        return refusal_say(ret_refusal, status, "%s: it has more decimals than the question allows", name);
     return status == STATUS_OK ? STATUS_OK : refusal_of(ret_refusal, status, name);
 }
 
@@ -269,11 +268,10 @@ static enum status settle_number(const struct ask_form *form, struct refusal *re
 static enum status settle_standing(const struct ask_form *form, uint32_t present, struct refusal *ret_refusal) {
     struct item_ask *ask = form->ask;
     if (has(present, LIFETIME) && has(present, STANDING) && !form->is_standing)
-        return refusal_say(ret_refusal, STATUS_BAD_VALUE, "lifetime: evidence ages in standing questions only");
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE, "lifetime: only standing questions have one");
     if (form->is_standing && !has(present, LIFETIME)) ask->about.lifetime_us = QUESTION_DURATION_MAX_US;
     if (ask->about.lifetime_us > 0 && has(present, FAMILY))
-        return refusal_say(ret_refusal, STATUS_BAD_VALUE,
-                           "family: it learns from questions that end, and this one stays open");
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE, "family: a standing question can't belong to one");
     if (ask->about.lifetime_us > 0 && !has(present, WINDOW))
         ask->window_us = num_min_u64(ask->window_us, ask->about.lifetime_us);
     return STATUS_OK;
@@ -284,8 +282,7 @@ static enum status settle_subject(struct draft *draft, const struct ask_form *fo
     *subject = form->subject;
     if (draft->spell != NULL) *subject = slice_of(draft->subject, draft->spell(form->subject, draft->subject));
     if (subject->bytes > 0 && subject->bytes <= SUBJECT_BYTES_MAX) return STATUS_OK;
-    return refusal_say(ret_refusal, STATUS_BAD_VALUE, "subject: a text of 1 to %d bytes is needed",
-                       SUBJECT_BYTES_MAX);
+    return refusal_say(ret_refusal, STATUS_BAD_VALUE, "subject: expected 1 to %d bytes of text", SUBJECT_BYTES_MAX);
 }
 
 static int64_t default_cap(const struct item_ask *ask, uint32_t rules) {

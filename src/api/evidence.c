@@ -115,20 +115,30 @@ enum {
 };
 
 static const struct json_field tell_fields[TELL_FIELDS] = {
-    [QUESTION] = {"question", take_question, true},
-    [OBSERVATION] = {"observation", take_observation, true},
-    [LLR] = {"llr", take_llr, false},
-    [LOGLIK] = {"loglik", take_loglik, false},
-    [PROBABILITY] = {"probability", take_probability, false},
-    [VALUE] = {"value", take_value, false},
-    [UNIT] = {"unit", take_unit, false},
-    [CONTENT] = {"content", take_content, false},
-    [CONTENT_BASE64] = {"content_base64", take_content_base64, false},
-    [OBSERVED_AT] = {"observed_at", take_observed_at, false},
+    [QUESTION] = {"question", take_question, true, "expected 32 hexadecimal digits"},
+    [OBSERVATION] = {"observation", take_observation, true, "expected text of 1 to 128 bytes"},
+    [LLR] = {"llr", take_llr, false, NULL},
+    [LOGLIK] = {"loglik", take_loglik, false, "expected a list with one number for each hypothesis"},
+    [PROBABILITY] = {"probability", take_probability, false, "expected a number above 0 and below 1"},
+    [VALUE] = {"value", take_value, false, NULL},
+    [UNIT] = {"unit", take_unit, false, "expected text of up to 32 bytes"},
+    [CONTENT] = {"content", take_content, false, "expected text of 1 to 65536 bytes"},
+    [CONTENT_BASE64] = {"content_base64", take_content_base64, false, "expected 1 to 65536 bytes in padded base64"},
+    [OBSERVED_AT] = {"observed_at", take_observed_at, false, "expected an RFC 3339 time, or microseconds since 1970"},
 };
 
 /* How many of the fields in `mask` are there. */
 static unsigned count_of(uint32_t present, uint32_t mask) { return (unsigned)__builtin_popcount(present & mask); }
+
+/* Of a tell or a retraction, in which only the observation can be badly formed. */
+static enum status evidence_check_item(const struct item *item, struct refusal *ret_refusal) {
+    enum status status = item_valid(item);
+    if (status == STATUS_BAD_FORMAT)
+        return refusal_say(ret_refusal, status,
+                           "observation: expected 1 to %d bytes of text without control characters",
+                           OBSERVATION_BYTES_MAX);
+    return status == STATUS_OK ? STATUS_OK : refusal_of(ret_refusal, status, NULL);
+}
 
 static enum status check_tell(struct draft *draft, uint32_t present, struct refusal *ret_refusal) {
     unsigned values = count_of(present, 1u << LLR | 1u << LOGLIK | 1u << PROBABILITY | 1u << VALUE);
@@ -137,15 +147,12 @@ static enum status check_tell(struct draft *draft, uint32_t present, struct refu
             ret_refusal, STATUS_MISSING,
             "one of llr, loglik and probability is needed, or value for a question that asks for a number");
     if (values > 1)
-        return refusal_say(ret_refusal, STATUS_DUPLICATE,
-                           "only one of llr, loglik, probability and value may be there");
+        return refusal_say(ret_refusal, STATUS_DUPLICATE, "give only one of llr, loglik, probability and value");
     if (count_of(present, 1u << UNIT) > 0 && count_of(present, 1u << VALUE) == 0)
-        return refusal_say(ret_refusal, STATUS_BAD_VALUE, "unit: only a value has one");
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE, "unit: only allowed together with value");
     if (count_of(present, 1u << CONTENT | 1u << CONTENT_BASE64) > 1)
-        return refusal_say(ret_refusal, STATUS_DUPLICATE, "only one of content and content_base64 may be there");
-    enum status status = item_valid(&draft->item);
-    if (status == STATUS_OK) return STATUS_OK;
-    return refusal_of(ret_refusal, status, status == STATUS_BAD_FORMAT ? "observation" : NULL);
+        return refusal_say(ret_refusal, STATUS_DUPLICATE, "give either content or content_base64, not both");
+    return evidence_check_item(&draft->item, ret_refusal);
 }
 
 enum status form_take_tell(struct json *json, struct draft *draft, struct refusal *ret_refusal) {
@@ -170,7 +177,7 @@ enum status form_settle_value(struct draft *draft, const struct about *about, st
     int64_t value;
     struct slice said = draft->value;
     if (draft->unit.bytes > 0 && !slice_equal(draft->unit, about->unit))
-        return refusal_say(ret_refusal, STATUS_BAD_VALUE, "unit: the question asks for another one");
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE, "unit: the question uses a different one");
     enum status status = decimal_parse(said, about->decimals, &value);
     if (status == STATUS_TOO_FINE)
         return refusal_say(ret_refusal, status, "value: \"%.*s\" has more decimals than the question takes: %" PRIu32,
@@ -193,15 +200,14 @@ static enum status take_retract_observation(struct json *json, void *form) {
 
 enum status form_take_retract(struct json *json, struct draft *draft, struct refusal *ret_refusal) {
     static const struct json_field fields[] = {
-        {"question", take_retract_question, true},
-        {"observation", take_retract_observation, true},
+        {"question", take_retract_question, true, "expected 32 hexadecimal digits"},
+        {"observation", take_retract_observation, true, "expected text of 1 to 128 bytes"},
     };
     uint32_t present;
     draft->item.kind = ITEM_RETRACT;
     draft->content = slice_of(NULL, 0);
     TRY(json_take_object(json, fields, sizeof fields / sizeof fields[0], draft, &present, ret_refusal));
-    enum status status = item_valid(&draft->item);
-    return status == STATUS_OK ? STATUS_OK : refusal_of(ret_refusal, status, "observation");
+    return evidence_check_item(&draft->item, ret_refusal);
 }
 
 static enum status take_close_question(struct json *json, void *form) {
@@ -209,7 +215,8 @@ static enum status take_close_question(struct json *json, void *form) {
 }
 
 enum status form_take_close(struct json *json, struct draft *draft, struct refusal *ret_refusal) {
-    static const struct json_field fields[] = {{"question", take_close_question, true}};
+    static const struct json_field fields[] = {
+        {"question", take_close_question, true, "expected 32 hexadecimal digits"}};
     uint32_t present;
     draft->item.kind = ITEM_CLOSE;
     draft->content = slice_of(NULL, 0);
@@ -247,10 +254,10 @@ enum status form_list_next(struct form_list *list, struct draft *draft, struct r
     list->line = list->json.line;
     TRY(found);
     if (list->is_lines && list->line == list->last_line)
-        return refusal_say(ret_refusal, STATUS_TRAILING_BYTES, "each object stands on a line of its own");
+        return refusal_say(ret_refusal, STATUS_TRAILING_BYTES, "each object must be on a line of its own");
     TRY(list->take(&list->json, draft, ret_refusal));
     list->last_line = list->json.line;
     if (list->is_lines && list->last_line != list->line)
-        return refusal_say(ret_refusal, STATUS_BAD_FORMAT, "not JSON Lines: the object goes on after its line");
+        return refusal_say(ret_refusal, STATUS_BAD_FORMAT, "not JSON Lines: the object spans more than one line");
     return STATUS_OK;
 }

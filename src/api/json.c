@@ -203,19 +203,29 @@ static size_t find_field(const struct json_field *fields, size_t count, struct s
     return i;
 }
 
+/* The hint replaces a status that says too little, and is left out after one that says it all. */
+static enum status json_refuse_value(const struct json_field *field, enum status status,
+                                     struct refusal *ret_refusal) {
+    if (field->hint == NULL || status == STATUS_TOO_FINE || status == STATUS_NOT_A_NUMBER)
+        return refusal_of(ret_refusal, status, field->name);
+    if (status == STATUS_BAD_VALUE || status == STATUS_WRONG_HYPOTHESES)
+        return refusal_say(ret_refusal, status, "%s: %s", field->name, field->hint);
+    return refusal_say(ret_refusal, status, "%s: %s; %s", field->name, status_text(status), field->hint);
+}
+
 static enum status take_field(struct json *json, const struct json_field *fields, size_t count, void *form,
                               uint32_t *present, struct refusal *ret_refusal) {
     struct slice name = {NULL, 0};
     if (json_take_string(json, &name) != STATUS_OK || json_take_mark(json, ':') != STATUS_OK)
-        return refusal_say(ret_refusal, STATUS_BAD_FORMAT, "not JSON: a name and a colon were expected");
+        return refusal_say(ret_refusal, STATUS_BAD_FORMAT, "not JSON: expected a field name and a colon");
     size_t found = find_field(fields, count, name);
     if (found == count)
         return refusal_say(ret_refusal, STATUS_BAD_VALUE, "%.*s: there is no such field", REFUSAL_QUOTE(name));
     if (*present >> found & 1)
-        return refusal_say(ret_refusal, STATUS_DUPLICATE, "%s: the field is there twice", fields[found].name);
+        return refusal_say(ret_refusal, STATUS_DUPLICATE, "%s: the field appears twice", fields[found].name);
     *present |= UINT32_C(1) << found;
     enum status status = fields[found].take(json, form);
-    return status == STATUS_OK ? STATUS_OK : refusal_of(ret_refusal, status, fields[found].name);
+    return status == STATUS_OK ? STATUS_OK : json_refuse_value(&fields[found], status, ret_refusal);
 }
 
 static enum status check_required(const struct json_field *fields, size_t count, uint32_t present,

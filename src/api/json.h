@@ -46,6 +46,7 @@ struct json_field {
     const char *name;
     enum status (*take)(struct json *json, void *form);
     bool is_required;
+    const char *hint; /* what a good value looks like, for refusals; may be NULL */
 };
 
 /* Takes one object, at most 32 fields. `ret_present` has bit i set when fields[i] was there. Failures name the field

@@ -35,11 +35,12 @@ static void put_uncounted(struct list *list, const struct machine *machine, cons
     uint32_t heads = machine_heads(machine), quorum = late_quorum(machine);
     if (belief->contributors > 0 || belief->items == 0) return;
     if (belief->mode == MODE_POOL) {
-        (void)refusal_say(&sentence, STATUS_NOT_ALLOWED, "none of it counts: those who told it have no weight");
+        (void)refusal_say(&sentence, STATUS_NOT_ALLOWED,
+                          "none of it counts: the members who reported it have no weight");
     } else if (record_belief_is_open(belief)) {
         (void)refusal_say(&sentence, STATUS_SEALED,
                           "none of it counts so far: an observation counts once %" PRIu32 " of %" PRIu32
-                          " members have reported on it, and is void if fewer have when its time is up",
+                          " members have reported on it, and is void if its window ends first",
                           quorum, heads);
     } else {
         (void)refusal_say(&sentence, STATUS_SEALED,
@@ -70,12 +71,12 @@ static void put_waiting(struct list *list, const struct machine *machine, const 
     uint32_t reports = count_reports(machine, &belief->question, observation), quorum = late_quorum(machine);
     if (reports < quorum) {
         (void)refusal_say(&sentence, STATUS_SEALED,
-                          "%" PRIu32 " of %" PRIu32 " members have reported, it takes %" PRIu32, reports,
+                          "%" PRIu32 " of %" PRIu32 " members have reported, and the quorum is %" PRIu32, reports,
                           machine_heads(machine), quorum);
     } else {
         (void)refusal_say(&sentence, STATUS_SEALED,
                           "%" PRIu32 " of %" PRIu32
-                          " members have reported: it counts when the others have, or when its time is up",
+                          " members have reported: it counts once the rest have, or when its window ends",
                           reports, machine_heads(machine));
     }
     put_note(list, "waiting", observation, NULL, sentence.detail);
@@ -108,7 +109,7 @@ static void put_own(struct list *list, const struct notes *notes, const struct r
             put_waiting(list, machine, belief, observation);
         } else if (standing == STATUS_SEALED && !is_weightless && !is_in_vain(vain, observation)) {
             (void)refusal_say(&why, standing,
-                              "void, because fewer than %" PRIu32 " members had reported when its time was up",
+                              "void, because fewer than %" PRIu32 " members had reported when its window ended",
                               late_quorum(machine));
             put_note(list, "void", observation, status_name(standing), why.detail);
         }
@@ -135,7 +136,7 @@ static uint64_t put_vain(struct list *list, const struct notes *notes, const str
             continue;
         }
         (void)late_explain(notes->machine, &belief->question, item->is_retract, item->why, &why);
-        (void)refusal_say(&sentence, item->why, "%s %s", item->is_retract ? "was not taken back;" : "did not count;",
+        (void)refusal_say(&sentence, item->why, "%s %s", item->is_retract ? "was not retracted;" : "did not count;",
                           why.detail);
         put_note(list, "refused", slice_of(item->observation, item->observation_bytes), status_name(item->why),
                  sentence.detail);

@@ -22,7 +22,6 @@ const char *proposal_change_name(enum change change) {
 struct form {
     struct reconfigure change;
     struct slice member;
-    bool is_threshold_bad;
 };
 
 static enum status take_change(struct json *json, void *form) {
@@ -75,9 +74,7 @@ static enum status take_key(struct json *json, void *form) {
 static enum status take_threshold(struct json *json, void *form) {
     struct slice text;
     TRY(json_take_string(json, &text));
-    enum status status = threshold_parse(text, &((struct form *)form)->change.threshold);
-    ((struct form *)form)->is_threshold_bad = status != STATUS_OK;
-    return status;
+    return threshold_parse(text, &((struct form *)form)->change.threshold);
 }
 
 static enum status take_rules(struct json *json, void *form) {
@@ -100,10 +97,15 @@ enum {
 };
 
 static const struct json_field fields[FIELDS] = {
-    [FIELD_CHANGE] = {"change", take_change, true}, [FIELD_PLACE] = {"place", take_place, false},
-    [FIELD_NAME] = {"name", take_name, false},      [FIELD_MEMBER] = {"member", take_member, false},
-    [FIELD_KEY] = {"key", take_key, false},         [FIELD_THRESHOLD] = {"threshold", take_threshold, false},
-    [FIELD_RULES] = {"rules", take_rules, false},   [FIELD_EPOCH] = {"epoch", take_epoch, false},
+    [FIELD_CHANGE] = {"change", take_change, true, "expected add, remove, key, threshold or rules"},
+    [FIELD_PLACE] = {"place", take_place, false, NULL},
+    [FIELD_NAME] = {"name", take_name, false, "expected text of 1 to 64 bytes"},
+    [FIELD_MEMBER] = {"member", take_member, false, NULL},
+    [FIELD_KEY] = {"key", take_key, false, "expected an Ed25519 public key of 64 hexadecimal digits"},
+    [FIELD_THRESHOLD] = {"threshold", take_threshold, false,
+                         "expected a fraction above 2/3 and at most 1, such as 4/5"},
+    [FIELD_RULES] = {"rules", take_rules, false, "expected a whole number, 2 or more"},
+    [FIELD_EPOCH] = {"epoch", take_epoch, false, NULL},
 };
 
 #define BIT(field) (UINT32_C(1) << (field))
@@ -125,10 +127,10 @@ static enum status check_fields(enum change change, uint32_t present, struct ref
     for (unsigned i = 0; i < FIELDS; i++) {
         bool is_there = (present & BIT(i)) != 0;
         if (!is_there && (by_change[change].needed & BIT(i)) != 0)
-            return refusal_say(ret_refusal, STATUS_MISSING, "%s: needed to \"%s\"", fields[i].name,
+            return refusal_say(ret_refusal, STATUS_MISSING, "%s: required for \"%s\"", fields[i].name,
                                change_names[change]);
         if (is_there && (allowed & BIT(i)) == 0)
-            return refusal_say(ret_refusal, STATUS_BAD_VALUE, "%s: has no meaning with \"%s\"", fields[i].name,
+            return refusal_say(ret_refusal, STATUS_BAD_VALUE, "%s: not allowed with \"%s\"", fields[i].name,
                                change_names[change]);
     }
     return STATUS_OK;
@@ -141,7 +143,7 @@ static enum status find_member(const struct roster *roster, struct slice name, u
         *ret_place = m;
         return STATUS_OK;
     }
-    return refusal_say(ret_refusal, STATUS_UNKNOWN_MEMBER, "member: nobody is called %.*s in epoch %" PRIu64,
+    return refusal_say(ret_refusal, STATUS_UNKNOWN_MEMBER, "member: there is no member named %.*s in epoch %" PRIu64,
                        REFUSAL_QUOTE(name), roster->epoch);
 }
 
@@ -157,10 +159,10 @@ static enum status find_vacant(const struct roster *roster, uint32_t *ret_place,
 
 static enum status check_vacant(const struct roster *roster, uint32_t place, struct refusal *ret_refusal) {
     if (place >= roster->members)
-        return refusal_say(ret_refusal, STATUS_BAD_VALUE, "place: there are places 0 to %" PRIu32,
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE, "place: expected a number from 0 to %" PRIu32,
                            roster->members - 1);
     if (!roster_has(roster, place)) return STATUS_OK;
-    return refusal_say(ret_refusal, STATUS_CONFLICT, "place: at place %" PRIu32 " is %s", place,
+    return refusal_say(ret_refusal, STATUS_CONFLICT, "place: %" PRIu32 " is taken by %s", place,
                        roster->names[place]);
 }
 
@@ -183,7 +185,7 @@ static enum status check_valid(const struct reconfigure *change, struct refusal 
     if (status == STATUS_OK) return STATUS_OK;
     if (status == STATUS_BAD_FORMAT)
         return refusal_say(ret_refusal, status,
-                           "name: 1 to %d bytes of text without spaces, + and control characters",
+                           "name: expected 1 to %d bytes without spaces, + or control characters",
                            MEMBER_NAME_BYTES_MAX);
     return refusal_of(ret_refusal, status, NULL);
 }
@@ -192,10 +194,7 @@ enum status proposal_take(struct json *json, const struct roster *roster, struct
                           struct refusal *ret_refusal) {
     struct form form = {.change = {.epoch = roster->epoch}};
     uint32_t present;
-    enum status status = json_take_object(json, fields, FIELDS, &form, &present, ret_refusal);
-    if (status != STATUS_OK && form.is_threshold_bad)
-        return refusal_say(ret_refusal, status, "threshold: a fraction above 2/3 and at most 1, such as \"4/5\"");
-    TRY(status);
+    TRY(json_take_object(json, fields, FIELDS, &form, &present, ret_refusal));
     if (json_end(json) != STATUS_OK) return refusal_of(ret_refusal, STATUS_TRAILING_BYTES, "after the object");
     TRY(check_fields(form.change.change, present, ret_refusal));
     if (form.change.epoch != roster->epoch)
@@ -210,20 +209,20 @@ enum status proposal_take(struct json *json, const struct roster *roster, struct
 static enum status explain_duplicate(const struct roster *roster, const struct reconfigure *change,
                                      struct refusal *ret_refusal) {
     if (change->change == CHANGE_THRESHOLD)
-        return refusal_say(ret_refusal, STATUS_DUPLICATE, "threshold: it is %" PRIu32 "/%" PRIu32 " already",
+        return refusal_say(ret_refusal, STATUS_DUPLICATE, "threshold: it is already %" PRIu32 "/%" PRIu32,
                            roster->threshold.numerator, roster->threshold.denominator);
     if (change->change == CHANGE_RULES && change->rules == roster->rules)
-        return refusal_say(ret_refusal, STATUS_DUPLICATE, "rules: the group goes by rules %" PRIu32 " already",
+        return refusal_say(ret_refusal, STATUS_DUPLICATE, "rules: the group already uses rules %" PRIu32,
                            roster->rules);
     for (uint32_t m = 0; m < roster->members; m++) {
         if (!roster_has(roster, m)) continue;
         if (change->name.bytes > 0 && slice_equal(change->name, slice_of_text(roster->names[m])))
-            return refusal_say(ret_refusal, STATUS_DUPLICATE, "name: the member at place %" PRIu32 " is called so",
-                               m);
+            return refusal_say(ret_refusal, STATUS_DUPLICATE,
+                               "name: the member at place %" PRIu32 " already has this name", m);
         if (memcmp(change->key, roster->keys[m], KEY_BYTES) == 0)
-            return refusal_say(ret_refusal, STATUS_DUPLICATE, "key: it is the key of %s", roster->names[m]);
+            return refusal_say(ret_refusal, STATUS_DUPLICATE, "key: this is already the key of %s", roster->names[m]);
     }
-    return refusal_say(ret_refusal, STATUS_DUPLICATE, "this member proposes the same already");
+    return refusal_say(ret_refusal, STATUS_DUPLICATE, "this member has already proposed this");
 }
 
 enum status proposal_explain(const struct roster *roster, const struct reconfigure *change, enum status status,
@@ -236,22 +235,20 @@ enum status proposal_explain(const struct roster *roster, const struct reconfigu
     case STATUS_NOT_ALLOWED:
     case STATUS_UNKNOWN_MEMBER:
         return refusal_say(ret_refusal, STATUS_NOT_ALLOWED,
-                           "this member's key does not stand in the roster of epoch %" PRIu64 ": it has no say",
+                           "this member's key is not in the roster of epoch %" PRIu64 ", so it can't propose changes",
                            roster->epoch);
     case STATUS_KEY_USED: return refusal_of(ret_refusal, status, "key");
     case STATUS_STALE:
         return refusal_say(ret_refusal, status,
-                           "rules: the group goes by rules %" PRIu32 ", and there is no way back to older ones",
-                           roster->rules);
+                           "rules: the group uses rules %" PRIu32 " and can't go back to older ones", roster->rules);
     case STATUS_NEWER_RULES:
         return refusal_say(ret_refusal, status,
                            "rules: this member's release knows rules up to %d, not %" PRIu32 ": upgrade it first",
                            RULES_NEWEST, change->rules);
     case STATUS_TOO_MANY:
-        return refusal_say(ret_refusal, status,
-                           "key: the group has had so many keys that no other can be remembered");
+        return refusal_say(ret_refusal, status, "key: the group has reached its limit of key changes");
     case STATUS_BAD_VALUE:
-        return refusal_say(ret_refusal, status, "member: the group has %" PRIu32 " members, and needs %d at least",
+        return refusal_say(ret_refusal, status, "member: the group has %" PRIu32 " members and needs at least %d",
                            roster_heads(roster), MEMBERS_MIN);
     default: return refusal_of(ret_refusal, status, NULL);
     }

@@ -10,8 +10,8 @@
 static const char answer_json_type[] = "application/json";
 static const char answer_problem_type[] = "application/problem+json";
 static char out_of_memory[] =
-    "{\"type\": \"" REFUSAL_TYPE "BUSY\", \"title\": \"too much is waiting already, try again "
-    "later\", \"status\": 503, \"detail\": \"the answer does not fit in memory\", \"error\": "
+    "{\"type\": \"" REFUSAL_TYPE "BUSY\", \"title\": \"the member is busy: try again later\", \"status\": 503, "
+    "\"detail\": \"the answer does not fit in memory\", \"error\": "
     "\"BUSY\"}\n";
 
 void answer_text(struct request *request, unsigned code, const char *type, struct text *text) {
@@ -50,6 +50,12 @@ void answer_refusal(struct request *request, const struct refusal *refusal) {
 void answer_status(struct request *request, enum status status, const char *what) {
     struct refusal refusal;
     (void)refusal_of(&refusal, status, what);
+    answer_refusal(request, &refusal);
+}
+
+void answer_sentence(struct request *request, enum status status, const char *sentence) {
+    struct refusal refusal;
+    (void)refusal_say(&refusal, status, "%s", sentence);
     answer_refusal(request, &refusal);
 }
 

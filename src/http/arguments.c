@@ -101,6 +101,15 @@ static enum status argument_take_read(struct request *request, const char *value
     return STATUS_OK;
 }
 
+static enum status argument_take_algorithm(struct request *request, const char *value) {
+    static const char *const words[] = {[COSE_EDDSA] = "-8", [COSE_ED25519] = "-19"};
+    unsigned word;
+    TRY(argument_take_word(value, words, sizeof words / sizeof words[0], &word));
+    request->receipt.entry.has_algorithm = true;
+    request->receipt.entry.algorithm = (enum cose_algorithm)word;
+    return STATUS_OK;
+}
+
 static enum status argument_take_bool(const char *value, bool *ret_bool) {
     static const char *const words[] = {"false", "true"};
     unsigned word;
@@ -191,6 +200,7 @@ static enum status argument_take_batches(struct request *request, const char *va
 }
 
 const struct argument_kind argument_ack = {argument_take_ack, "local, available, committed or final"};
+const struct argument_kind argument_algorithm = {argument_take_algorithm, "-19 or -8"};
 const struct argument_kind argument_atomic = {argument_take_atomic, "true or false"};
 const struct argument_kind argument_batches = {argument_take_batches, "a whole number from 1 to 64"};
 const struct argument_kind argument_cursor = {argument_take_cursor, "the \"next\" of the previous page"};

@@ -35,34 +35,36 @@ static bool has_quorum(const struct situation *s) {
 
 static bool is_diverged(const struct situation *s, struct cause *ret_cause) {
     return s->status.diverged &&
-           say(ret_cause, "an honest majority has certified another state than this member's, so it has stopped");
+           say(ret_cause, "an honest majority has certified a different state, so this member has stopped");
 }
 
 static bool is_outdated(const struct situation *s, struct cause *ret_cause) {
     return s->status.outdated &&
            say(ret_cause,
-               "the group goes by rules %" PRIu32 " now, and this release knows rules up to %d: it has stopped",
+               "it has stopped: the group now uses rules %" PRIu32 ", but this release only knows rules up to %d",
                s->rules_ahead, RULES_NEWEST);
 }
 
 static bool is_outdated_soon(const struct situation *s, struct cause *ret_cause) {
     return s->rules_proposed > RULES_NEWEST &&
-           say(ret_cause, "members propose rules %" PRIu32 ", and this release knows rules up to %d: it would stop",
+           say(ret_cause,
+               "members propose rules %" PRIu32 ", but this release only knows rules up to %d and would stop",
                s->rules_proposed, RULES_NEWEST);
 }
 
 static bool is_disk_full(const struct situation *s, struct cause *ret_cause) {
     return s->disk == HTTP_DISK_FULL &&
-           say(ret_cause, "what happened last is not durable and waits for room; only reads go on");
+           say(ret_cause, "it can't save its latest changes, and only serves reads until there is space");
 }
 
 static bool is_disk_low(const struct situation *s, struct cause *ret_cause) {
-    return s->disk == HTTP_DISK_LOW && say(ret_cause, "no evidence is taken for lack of room; the rest goes on");
+    return s->disk == HTTP_DISK_LOW &&
+           say(ret_cause, "it accepts no evidence until there is more space; everything else still works");
 }
 
 static bool is_copied(const struct situation *s, struct cause *ret_cause) {
     return s->status.is_copied &&
-           say(ret_cause, "somebody else signs with its key: the others have what it never signed");
+           say(ret_cause, "someone else is using its key: the others hold signatures that it never made");
 }
 
 /* Who forgot can't remind others. With a quorum of everybody one may still forget, for all others can tell it. As long as no quorum is heard
@@ -72,14 +74,16 @@ static bool is_memory_lost(const struct situation *s, struct cause *ret_cause) {
     uint32_t most = spare_of(s) > 0 ? spare_of(s) : 1;
     if (count <= most || !has_quorum(s)) return false;
     ret_cause->members = s->forgetful;
-    return say(ret_cause, "%" PRIu32 " members%s forgot what they signed at one time, and at most %" PRIu32 " may",
+    return say(ret_cause,
+               "%" PRIu32 " members%s have lost track of what they signed, and the group tolerates only %" PRIu32
+               " at a time",
                count, s->status.recovering ? ", this one among them," : "", most);
 }
 
 static bool is_behind(const struct situation *s, struct cause *ret_cause) {
     uint64_t others = num_max_u64(s->height_of_others, s->status.finalized_height);
     return others > s->height + HEIGHTS_BEHIND &&
-           say(ret_cause, "it is at height %" PRIu64 " and the others at %" PRIu64 ": it catches up", s->height,
+           say(ret_cause, "it is at height %" PRIu64 " and the others at %" PRIu64 ": it is catching up", s->height,
                others);
 }
 
@@ -90,14 +94,14 @@ static bool is_recovering(const struct situation *s, struct cause *ret_cause) {
     if (is_behind(s, &other))
         return say(ret_cause, "it asked the others what it has signed, and signs nothing until it has caught up");
     ret_cause->members = s->unreminded;
-    return say(ret_cause, "it asks the others what it has signed, and signs nothing until enough have answered");
+    return say(ret_cause, "it is asking the others what it has signed, and signs nothing until enough have answered");
 }
 
 static bool is_without_quorum(const struct situation *s, struct cause *ret_cause) {
     if (has_quorum(s)) return false;
     ret_cause->members = s->unheard;
-    return say(ret_cause, "%" PRIu32 " of %" PRIu32 " members are heard, and %" PRIu32 " have to agree", heard_of(s),
-               heads_of(s), quorum_size(heads_of(s), s->roster->threshold));
+    return say(ret_cause, "%" PRIu32 " of %" PRIu32 " members are reachable, and %" PRIu32 " have to agree",
+               heard_of(s), heads_of(s), quorum_size(heads_of(s), s->roster->threshold));
 }
 
 static bool is_voting_later(const struct situation *s, struct cause *ret_cause) {
@@ -109,14 +113,14 @@ static bool is_voting_later(const struct situation *s, struct cause *ret_cause) 
 
 static bool is_lane_forked(const struct situation *s, struct cause *ret_cause) {
     return s->lane.forked &&
-           say(ret_cause, "nobody takes its evidence: two batches of one place carry its signature");
+           say(ret_cause, "its evidence is rejected: it signed two different batches for the same position");
 }
 
 static bool is_lane_closed(const struct situation *s, struct cause *ret_cause) {
     if (!s->status.lane_closed) return false;
     if (s->roster->rules < 2)
-        return say(ret_cause, "it votes and takes no evidence: it forgot what it signed in its lane");
-    return say(ret_cause, "it forgot what it signed in its lane, which begins again; evidence waits until then");
+        return say(ret_cause, "it votes but accepts no evidence: it forgot what it signed in its lane");
+    return say(ret_cause, "it forgot what it signed in its lane; evidence is held until the lane has restarted");
 }
 
 /* A machine that stands still for a moment takes its clock for a fast one: that alone is no cause. */
@@ -128,10 +132,10 @@ static bool is_held_for_clock(const struct situation *s) {
 static bool is_clock_ahead(const struct situation *s, struct cause *ret_cause) {
     if (is_held_for_clock(s))
         return say(ret_cause,
-                   "its clock is %" PRId64 " s ahead of the others', and its evidence waits until theirs are there",
+                   "its clock is %" PRId64 " s ahead of the others', so its evidence is held until theirs catch up",
                    (s->clock_ahead_us + 999999) / 1000000);
     if (s->lane.wall_us <= s->now.wall_us + (uint64_t)CLOCK_AHEAD_MAX_US) return false;
-    return say(ret_cause, "its newest evidence is dated %" PRIu64 " s ahead of its clock, and nobody takes it",
+    return say(ret_cause, "its newest evidence is dated %" PRIu64 " s ahead of its clock, so nobody accepts it",
                (s->lane.wall_us - s->now.wall_us + 999999) / 1000000);
 }
 
@@ -145,14 +149,15 @@ static bool is_held_up(const struct situation *s) {
 static bool is_lane_waiting(const struct situation *s, struct cause *ret_cause) {
     struct cause clock;
     return is_held_up(s) && !s->is_acknowledged && !is_clock_ahead(s, &clock) &&
-           say(ret_cause, "nobody has acknowledged its evidence for %" PRIu64 " s, though a quorum is heard",
+           say(ret_cause, "nobody has acknowledged its evidence for %" PRIu64 " s, though a quorum is reachable",
                s->waiting_us / 1000000);
 }
 
 static bool is_not_ordered(const struct situation *s, struct cause *ret_cause) {
     return is_held_up(s) && s->is_acknowledged &&
            say(ret_cause,
-               "its evidence is acknowledged and in no block since %" PRIu64 " s, though a quorum is heard",
+               "its evidence is acknowledged but has been waiting for a block for %" PRIu64
+               " s, though a quorum is reachable",
                s->waiting_us / 1000000);
 }
 

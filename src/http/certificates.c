@@ -20,9 +20,8 @@ void certificates_answer_failed(struct request *request, enum status status) {
         return;
     }
     (void)refusal_say(&refusal, status,
-                      "epoch %" PRIu64
-                      " ended, and too few of its members have signed its last height so far: without "
-                      "that nothing of the epochs after it can be certified",
+                      "epoch %" PRIu64 " ended, and too few of its members have signed its last height so far; "
+                      "nothing newer can be certified until they do",
                       epoch);
     answer_refusal(request, &refusal);
 }

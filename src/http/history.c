@@ -191,8 +191,8 @@ void history_handle_evidence(struct request *request) {
     }
     if (page.is_damaged && page.put == 0) {
         text_free(&page.text);
-        answer_status(request, STATUS_UNAVAILABLE,
-                      "other members are asked for this evidence, try again in a moment");
+        answer_sentence(request, STATUS_UNAVAILABLE,
+                        "this evidence is being fetched from other members; try again in a moment");
         return;
     }
     text_put_text(&page.text, "], \"next\": ");

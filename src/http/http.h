@@ -65,6 +65,8 @@ struct http_entry {
     struct question_id question;
     uint32_t member;
     uint64_t seq;
+    bool has_algorithm; /* else the receipt names that of the rules in force */
+    enum cose_algorithm algorithm;
 };
 
 /* What the member's ledger has of the past. */

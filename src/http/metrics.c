@@ -34,7 +34,7 @@ static void put_state(struct text *text, struct replica *replica) {
         {"final_height", "gauge", "Highest height with a certificate.", status.certified_height},
         {"epoch", "gauge", "Epoch of the agreement.", status.epoch},
         {"view", "gauge", "View of the agreement.", status.view},
-        {"members", "gauge", "Members that there are in this epoch.", roster_heads(replica_roster(replica))},
+        {"members", "gauge", "Members in this epoch.", roster_heads(replica_roster(replica))},
         {"log_leaves", "gauge", "Leaves of the log at the executed height.", status.checkpoint.size},
         {"questions", "gauge", "Questions that were ever asked.", machine_questions_count(machine)},
         {"families", "gauge", "Families of questions that were ever begun.", machine_families_count(machine)},
@@ -59,7 +59,7 @@ static void put_clock(struct text *text, struct replica *replica, struct replica
         {"clock_seconds", "gauge", "Clock of this member, since 1970.", now.wall_us},
         {"lane_ahead_seconds", "gauge", "How far the newest own batch is dated ahead of this member's clock.",
          lane.wall_us > now.wall_us ? lane.wall_us - now.wall_us : 0},
-        {"lane_waiting_seconds", "gauge", "For how long own evidence waits, and none of it gets any further.",
+        {"lane_waiting_seconds", "gauge", "How long this member's evidence has been waiting without progress.",
          lane_waits_us},
     };
     for (size_t i = 0; i < sizeof metrics / sizeof metrics[0]; i++) {
@@ -77,9 +77,9 @@ static void put_partition(struct text *text, struct replica *replica) {
     replica_reach(replica, &reach);
     machine_partition(replica_machine(replica), &partition);
     const struct metric metrics[] = {
-        {"partition_level", "gauge", "How much of the group this member misses: 0 nobody, 3 more than a quarter.",
+        {"partition_level", "gauge", "How much of the group is unreachable: 0 nobody, 3 more than a quarter.",
          reach.level},
-        {"partition_unreachable", "gauge", "Members that this one does not hear.",
+        {"partition_unreachable", "gauge", "Members that this one can't reach.",
          member_set_count(&reach.unreachable)},
         {"partition_members_apart", "gauge", "Members that say they see a partition.", partition.apart},
         {"threshold_raised", "gauge", "1 while certificates need the raised threshold.", partition.is_raised},
@@ -102,7 +102,7 @@ static void put_counters(struct text *text, struct replica *replica) {
         {"fetches_total", "counter", "Batches and blocks asked for.", counters->fetches},
         {"proposals_total", "counter", "Blocks proposed by this member.", counters->proposals},
         {"votes_total", "counter", "Votes signed by this member.", counters->votes},
-        {"replies_withheld_total", "counter", "Questions of members that had asked too much before.",
+        {"replies_withheld_total", "counter", "Requests from members that were over their limit.",
          counters->replies_withheld},
     };
     put_all(text, metrics, sizeof metrics / sizeof metrics[0]);
@@ -128,19 +128,19 @@ static void put_standing(struct text *text, const struct machine *machine) {
 static void put_http(struct text *text, const struct metrics_http *http) {
     const struct metric metrics[] = {
         {"http_items_accepted_total", "counter", "Items taken through the API.", http->items_accepted},
-        {"http_items_repeated_total", "counter", "Items that were said before, word for word.", http->items_repeated},
-        {"http_requests_limited_total", "counter", "Requests that came too often.", http->requests_limited},
+        {"http_items_repeated_total", "counter", "Items that were exact duplicates.", http->items_repeated},
+        {"http_requests_limited_total", "counter", "Requests refused by the rate limit.", http->requests_limited},
         {"http_connections", "gauge", "Connections that are open.", http->connections},
-        {"http_connections_ended_total", "counter", "Connections that were ended for being slow, or for others.",
+        {"http_connections_ended_total", "counter", "Connections closed for being slow, or to make room.",
          http->connections_ended},
         {"http_streams", "gauge", "Streams of events that are open.", http->streams},
         {"http_streams_dropped_total", "counter", "Streams that were ended because their client did not read.",
          http->streams_dropped},
         {"http_waiting_requests", "gauge", "Requests that wait for an acknowledgement.", http->waiting},
         {"http_body_bytes", "gauge", "Bytes of request bodies held in memory.", http->body_bytes},
-        {"disk_low", "gauge", "1 while no submissions are taken for lack of room on the disk.",
+        {"disk_low", "gauge", "1 while submissions are refused because disk space is low.",
          http->disk != HTTP_DISK_ROOM},
-        {"disk_full", "gauge", "1 while the member waits for room on the disk and only reads go on.",
+        {"disk_full", "gauge", "1 while the member waits for disk space and only serves reads.",
          http->disk == HTTP_DISK_FULL},
     };
     put_all(text, metrics, sizeof metrics / sizeof metrics[0]);
@@ -154,10 +154,9 @@ static void put_ledger(struct text *text, const struct http_kept *kept) {
     const struct metric metrics[] = {
         {"ledger_damaged_rows", "gauge", "Damaged rows of the ledger that wait for other members.", kept->damaged},
         {"ledger_mended_rows_total", "counter", "Damaged rows of the ledger that were mended.", kept->mended},
-        {"ledger_patrolled_leaves", "gauge",
-         "Leaves of the log that the search for damage under way is through with.", kept->patrolled},
-        {"ledger_patrol_ended_seconds", "gauge",
-         "When the search for damage was last through with the whole log, since 1970; 0: never.",
+        {"ledger_patrolled_leaves", "gauge", "Leaves of the log that the current scan for damage has checked.",
+         kept->patrolled},
+        {"ledger_patrol_ended_seconds", "gauge", "When the last full scan for damage finished, since 1970; 0: never.",
          kept->patrol_ended_us / 1000000},
     };
     put_all(text, metrics, sizeof metrics / sizeof metrics[0]);
@@ -203,11 +202,9 @@ static const struct {
     double unit;     /* the value is divided by this */
 } by_member[] = {
     {"peer_link_up", "1 while the link to the member is up.", link_of, false, 1},
-    {"peer_silence_seconds", "For how long nothing was heard of the member, since the start at most.", silent_of,
-     false, 1e6},
-    {"peer_bad_signatures", "Frames of the member whose signatures did not hold, since the start.", forged_of, false,
-     1},
-    {"peer_ignored", "1 while the member is not listened to because of these.", ignored_of, false, 1},
+    {"peer_silence_seconds", "Time since the member was last heard from, or since the start.", silent_of, false, 1e6},
+    {"peer_bad_signatures", "Frames from the member with invalid signatures, since the start.", forged_of, false, 1},
+    {"peer_ignored", "1 while the member is ignored because of invalid signatures.", ignored_of, false, 1},
     {"peer_height", "Height that the member says it is at.", height_of, false, 1},
     {"lane_seq", "Newest batch held of the member's lane.", seq_of, true, 1},
     {"lane_committed_seq", "Newest batch executed of the member's lane.", committed_of, true, 1},
@@ -219,8 +216,8 @@ static const struct {
     {"member_suspicion", "Suspicion in force, from 0 to 0.8.", suspicion_of, true, STANDING_ONE},
     {"member_alarmed", "1 while a detector's alarm about the member lasts.", alarmed_of, true, 1},
     {"member_level", "The partition level that the member committed last, 0 to 3.", level_of_member, true, 1},
-    {"member_questions_closed", "Questions of the member's that have a verdict.", closed_of, true, 1},
-    {"member_questions_opened", "Of those, how many it has revealed.", opened_of, true, 1},
+    {"member_questions_closed", "Questions asked by the member that have a verdict.", closed_of, true, 1},
+    {"member_questions_opened", "Questions that the member has revealed.", opened_of, true, 1},
 };
 
 /* Quotes, backslashes and line breaks are the only characters to escape, and names have none of the last. */

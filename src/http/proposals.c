@@ -26,8 +26,8 @@ static enum status refuse_unready(const struct replica *replica, uint32_t rules,
     if (named > NAMED_MAX) text_format(&names, " and %" PRIu32 " more", named - NAMED_MAX);
     enum status status =
         refusal_say(ret_refusal, STATUS_OLDER_RELEASE,
-                    "rules: upgrade and start all members first; not known to have rules %" PRIu32 ": %.*s", rules,
-                    (int)names.bytes, names.failed ? "" : names.data);
+                    "rules: upgrade and start all members first; not yet known to support rules %" PRIu32 ": %.*s",
+                    rules, (int)names.bytes, names.failed ? "" : names.data);
     text_free(&names);
     return status;
 }

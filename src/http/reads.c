@@ -176,8 +176,9 @@ static void answer_not_final(struct request *request, const struct record_belief
     replica_share(replica, belief->height, &share);
     name_missing(replica_roster(replica), &share.signers, names);
     (void)refusal_say(&refusal, STATUS_NOT_FINAL,
-                      "%s: it changed at height %" PRIu64 ", certified is %" PRIu64 "; %" PRIu32 " of %" PRIu32
-                      " members have signed, needed are %" PRIu32 " at the threshold %" PRIu32 "/%" PRIu32 "%s",
+                      "%s: it changed at height %" PRIu64 ", and the last certified height is %" PRIu64 "; %" PRIu32
+                      " of %" PRIu32 " members have signed, %" PRIu32 " are needed at the threshold %" PRIu32
+                      "/%" PRIu32 "%s",
                       status_text(STATUS_NOT_FINAL), belief->height, certified, member_set_count(&share.signers),
                       roster_heads(replica_roster(replica)), share.needed, share.threshold.numerator,
                       share.threshold.denominator, names);

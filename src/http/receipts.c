@@ -43,7 +43,7 @@ enum status receipts_read(struct slice key, struct receipts_wanted *ret_wanted, 
     if (!good) {
         return refusal_say(
             ret_refusal, STATUS_BAD_FORMAT,
-            "a receipt is of the 32 hexadecimal digits of a question, or of batches/MEMBER/SEQ in numbers");
+            "expected a question id (32 hexadecimal digits) or batches/MEMBER/SEQ, such as batches/0/1");
     }
     *ret_wanted = wanted;
     return STATUS_OK;
@@ -55,7 +55,7 @@ static void refuse(struct request *request, enum status status) {
     if (status == STATUS_TOO_EARLY) {
         (void)refusal_say(&refusal, status, "the question has no verdict yet: there is nothing in the log to prove");
     } else if (status == STATUS_NOT_FOUND && entry->is_batch) {
-        (void)refusal_say(&refusal, status, "no such batch is executed");
+        (void)refusal_say(&refusal, status, "no such batch has been executed");
     } else {
         (void)refusal_of(&refusal, status, NULL);
     }

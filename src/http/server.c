@@ -90,7 +90,7 @@ static enum MHD_Result take_body(struct request *request, const char *data, size
             return MHD_YES;
         }
         (void)refusal_say(&refusal, status,
-                          "%s: a body has at most %zu bytes, and all of them together %d times that",
+                          "%s: a body has at most %zu bytes, and all bodies in progress at most %d times that",
                           status_text(status), request->http->body_bytes_max, HTTP_BODIES_MAX);
         refusal.code = MHD_HTTP_CONTENT_TOO_LARGE;
         request->is_temporary = status == STATUS_BUSY;

@@ -19,7 +19,7 @@ enum status snapshots_read(struct slice key, struct snapshots_wanted *ret_wanted
     if (read_parts(key, &wanted) != STATUS_OK)
         return refusal_say(
             ret_refusal, STATUS_BAD_FORMAT,
-            "a chunk is HEIGHT/CHUNK in numbers: the height of the snapshot, and which one, from 0 on");
+            "expected HEIGHT/CHUNK, such as 1024/0 for the first chunk of the snapshot at height 1024");
     *ret_wanted = wanted;
     return STATUS_OK;
 }
@@ -40,7 +40,7 @@ void snapshots_handle_certificate(struct request *request) {
     if (status == STATUS_OK) {
         answer_bytes(request, "text/plain; charset=utf-8", file);
     } else if (status == STATUS_NOT_FOUND) {
-        (void)refusal_say(&refusal, status, "no snapshot yet: no certified state names one that this member has");
+        (void)refusal_say(&refusal, status, "no snapshot yet: this member has none that is certified");
         answer_refusal(request, &refusal);
     } else {
         certificates_answer_failed(request, status);
@@ -59,8 +59,8 @@ void snapshots_handle_chunk(struct request *request) {
         answer_bytes(request, "application/octet-stream", chunk);
     } else if (status == STATUS_NOT_FOUND) {
         (void)refusal_say(&refusal, status,
-                          "no chunk %" PRIu64 " of a snapshot of height %" PRIu64
-                          " is kept; GET /v1/snapshot says which one is",
+                          "there is no chunk %" PRIu64 " of a snapshot of height %" PRIu64
+                          "; GET /v1/snapshot names the current one",
                           wanted->index, wanted->height);
         answer_refusal(request, &refusal);
     } else {

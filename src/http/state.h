@@ -260,6 +260,8 @@ struct MHD_Response *answer_response(struct text *text, const char *type, const 
 void answer_tag(struct slice text, char ret_tag[ANSWER_TAG_BYTES]);
 void answer_refusal(struct request *request, const struct refusal *refusal);
 void answer_status(struct request *request, enum status status, const char *what);
+/* A refusal in these words instead of those of its status. */
+void answer_sentence(struct request *request, enum status status, const char *sentence);
 enum MHD_Result answer_send(struct request *request);
 
 /* head.c */

@@ -264,7 +264,8 @@ void stream_handle(struct request *request) {
     struct http *http = request->http;
     struct refusal refusal;
     if (http->streams.count >= http->streams.most || http->is_closing) {
-        (void)refusal_say(&refusal, STATUS_BUSY, "%" PRIu32 " streams are open, and more are not served",
+        (void)refusal_say(&refusal, STATUS_BUSY,
+                          "%" PRIu32 " event streams are open, which is the limit; try again later",
                           http->streams.count);
         answer_refusal(request, &refusal);
         return;

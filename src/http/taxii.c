@@ -17,12 +17,6 @@ static void taxii_answer(struct request *request, struct text *text) {
     answer_text(request, MHD_HTTP_OK, TAXII_MEDIA_TYPE, text);
 }
 
-static void taxii_refuse(struct request *request, enum status status, const char *sentence) {
-    struct refusal refusal;
-    (void)refusal_say(&refusal, status, "%s", sentence);
-    answer_refusal(request, &refusal);
-}
-
 /* The server. */
 
 static bool taxii_is_host(const char *host) {
@@ -75,7 +69,7 @@ static bool taxii_find_collection(struct request *request) {
     if (slice_equal(named, slice_of_text(TAXII_ALIAS)) ||
         slice_equal(named, slice_of_text(taxii_collection_id(request, id))))
         return true;
-    taxii_refuse(request, STATUS_NOT_FOUND, "there is no such collection; see " TAXII_ROOT "collections/");
+    answer_sentence(request, STATUS_NOT_FOUND, "there is no such collection; see " TAXII_ROOT "collections/");
     return false;
 }
 
@@ -105,8 +99,8 @@ void taxii_handle_collection(struct request *request) {
 
 void taxii_handle_write(struct request *request) {
     if (taxii_find_collection(request))
-        taxii_refuse(request, STATUS_NOT_ALLOWED,
-                     "this collection is read-only; use credimus import to add evidence");
+        answer_sentence(request, STATUS_NOT_ALLOWED,
+                        "this collection is read-only; use credimus import to add evidence");
 }
 
 /* Pages of objects, manifest records and versions. */
@@ -186,7 +180,7 @@ static bool taxii_is_current(struct request *request) {
     }
     if (publisher->passes >= request->taxii.pass) return true;
     if (!waiting_add(request, TAXII_WAIT_MS))
-        taxii_refuse(request, STATUS_BUSY, "the collection is being brought up to date; try again in a moment");
+        answer_sentence(request, STATUS_BUSY, "the collection is being brought up to date; try again in a moment");
     return false;
 }
 
@@ -206,7 +200,7 @@ static void taxii_serve(struct request *request, struct taxii_page page) {
     else if (is_found)
         taxii_answer_page(request, &page, has_more);
     else
-        taxii_refuse(request, STATUS_NOT_FOUND, "there is no such object");
+        answer_sentence(request, STATUS_NOT_FOUND, "there is no such object");
     text_free(&page.text);
 }
 

@@ -11,6 +11,8 @@
 #include "exchange/subject.h"
 #include "http/state.h"
 
+static const char writes_not_durable[] = "the request has not reached the disk yet; it is safe to send it again";
+
 /* Where more can be said than the status says for itself. */
 static enum status refuse_item(const struct request *request, enum item_kind kind, enum status status,
                                struct refusal *ret_refusal) {
@@ -20,30 +22,29 @@ static enum status refuse_item(const struct request *request, enum item_kind kin
         const char *sentence;
     } sentences[] = {
         {ITEM_ASK, STATUS_NOT_ALLOWED,
-         "the family belongs to the member that asked its first question: take another name"},
-        {ITEM_ASK, STATUS_FAMILY_CLOSED, "the family is already closed: take another name"},
+         "the family belongs to the member that asked its first question: choose another name"},
+        {ITEM_ASK, STATUS_FAMILY_CLOSED, "the family is already closed: choose another name"},
         {ITEM_CLOSE, STATUS_NOT_ALLOWED, "only the member that asked the question can close it"},
         {ITEM_CLOSE_FAMILY, STATUS_NOT_ALLOWED, "only the member that asked its first question can close a family"},
-        {ITEM_REVEAL, STATUS_NOT_ALLOWED, "only the member that asked the question can reveal what it hides"},
-        {ITEM_REVEAL, STATUS_TOO_EARLY,
-         "the question takes evidence still: it can be revealed once it has its verdict, or is closed"},
-        {ITEM_REVEAL, STATUS_EXPIRED, "too late: a question can be revealed for a week after its verdict"},
+        {ITEM_REVEAL, STATUS_NOT_ALLOWED,
+         "only the member that asked the question can reveal whether it was a canary"},
+        {ITEM_REVEAL, STATUS_TOO_EARLY, "the question is still open: reveal it once it is decided or closed"},
+        {ITEM_REVEAL, STATUS_EXPIRED, "too late: a question can only be revealed within a week of its verdict"},
     };
     struct replica_status self;
     replica_status(http_replica(request->http), &self);
     if (status == STATUS_NOT_ALLOWED && !self.is_member)
         return refusal_say(ret_refusal, status,
-                           "this member's key does not stand in the roster of epoch %" PRIu64 ": it tells nothing",
+                           "this member's key is not in the roster of epoch %" PRIu64 ", so it can't submit anything",
                            self.epoch);
     if (status == STATUS_FORKED)
-        return refusal_say(ret_refusal, status,
-                           "nobody takes the evidence of this member any more: two batches of one place of its lane "
-                           "carry its signature");
+        return refusal_say(
+            ret_refusal, status,
+            "this member's evidence is no longer accepted: it signed two different batches for the same position");
     if (status == STATUS_BUSY)
         return refusal_say(ret_refusal, status,
-                           "%" PRIu32
-                           " items of this member wait until they get into a batch, and no more can than %u, "
-                           "or %u MiB, or %u MiB of contents",
+                           "%" PRIu32 " items are already queued at this member (the limits are %u items, %u MiB, "
+                           "and %u MiB of contents); try again later",
                            self.waiting, OWN_ITEMS_MAX, OWN_BYTES_MAX >> 20, OWN_CONTENT_BYTES_MAX >> 20);
     for (size_t i = 0; i < sizeof sentences / sizeof sentences[0]; i++) {
         if (sentences[i].kind == kind && sentences[i].status == status)
@@ -183,8 +184,9 @@ static enum status judge_repeated(struct request *request, const struct draft *d
     switch (told_find(&request->http->told, &draft->item, writer_slice(&writer), &place)) {
     case TOLD_SAME:
         if (is_said_again(request->http, place.seq))
-            return refusal_say(ret_refusal, STATUS_BUSY,
-                               "the lane of this member has begun again since, and this is being said again in it");
+            return refusal_say(
+                ret_refusal, STATUS_BUSY,
+                "this member's lane has restarted and the item is being resubmitted; try again in a moment");
         s->duplicates++;
         note_place(s, place);
         note_void(request, draft, why);
@@ -194,20 +196,20 @@ static enum status judge_repeated(struct request *request, const struct draft *d
         if (can_be_replaced(request, &draft->item))
             return refusal_say(
                 ret_refusal, STATUS_BUSY,
-                "what this member told about the observation is still on its way: replace it in a moment");
+                "this member's previous report on the observation is not committed yet: replace it in a moment");
         return refusal_say(ret_refusal, why,
-                           "this member told something else about this observation, in batch %" PRIu64
+                           "this member has already reported something else about this observation, in batch %" PRIu64
                            " of its lane, item %" PRIu32,
                            place.seq, place.index);
     case TOLD_RETRACTED:
         if (why != STATUS_DUPLICATE_OBSERVATION) break;
         return refusal_say(ret_refusal, why,
-                           "this observation was told and retracted: the same one is not told again");
+                           "this observation was retracted and can't be reported again; give it a new name");
     case TOLD_UNKNOWN: break;
     }
     if (recall_is_whole(request->http)) return refuse_draft(request, draft, why, ret_refusal);
-    return refusal_say(ret_refusal, STATUS_BUSY, "%s; what it told before its start is still being read back",
-                       status_text(why));
+    return refusal_say(ret_refusal, STATUS_BUSY,
+                       "%s; the member has just started and is still loading its earlier reports", status_text(why));
 }
 
 /* Questions. */
@@ -281,7 +283,7 @@ static enum status settle_tell(const struct request *request, struct draft *draf
     if (!find_belief(request, &tell->question, &belief)) return STATUS_OK; /* and so it will be refused */
     if (may_be_early && !about_is_plain(&belief.about))
         return refusal_say(ret_refusal, STATUS_BAD_VALUE,
-                           "observed_at: this is in the future by the clock of this member");
+                           "observed_at: this is in the future by this member's clock");
     return tell->is_value && belief.about.is_number ? form_settle_value(draft, &belief.about, ret_refusal)
                                                     : STATUS_OK;
 }
@@ -333,7 +335,7 @@ static void await(struct request *request) {
     }
     if (s->accepted == 0) writes_resume(request);
     if (request->is_answered || waiting_add(request, HTTP_WRITE_WAIT_MS)) return;
-    answer_status(request, STATUS_UNAVAILABLE, "not durable yet");
+    answer_sentence(request, STATUS_UNAVAILABLE, writes_not_durable);
 }
 
 /* What would become of the list. */
@@ -353,7 +355,8 @@ static void submit_list(struct request *request, form_take form) {
     struct form_list list = form_list_of(request->body, request->body_bytes, form, request->is_lines);
     enum status ended = submit_all(request, &list, &s->refusal);
     if (ended != STATUS_NOT_FOUND || (!s->is_placed && s->asked.bytes == 0)) {
-        if (ended == STATUS_NOT_FOUND) (void)refusal_say(&s->refusal, STATUS_BAD_FORMAT, "the body holds no object");
+        if (ended == STATUS_NOT_FOUND)
+            (void)refusal_say(&s->refusal, STATUS_BAD_FORMAT, "the body contains no JSON object");
         s->is_cut_short = true;
         s->line = list.line;
         s->position = list.index;
@@ -402,7 +405,7 @@ static void submit_one_question(struct request *request) {
     told_backend(request);
     writes_resume(request);
     if (request->is_answered || waiting_add(request, HTTP_WRITE_WAIT_MS)) return;
-    answer_status(request, STATUS_UNAVAILABLE, "not durable yet");
+    answer_sentence(request, STATUS_UNAVAILABLE, writes_not_durable);
 }
 
 /* Reveals and closing families: what the path names is all that they say. */
@@ -422,7 +425,7 @@ static enum status explain_closed(struct request *request, struct draft *draft, 
     if (status != STATUS_OK && status != STATUS_WRONG_OPENING)
         return refuse_item(request, draft->item.kind, status, ret_refusal);
     return refusal_say(ret_refusal, STATUS_WRONG_OPENING,
-                       "this member's key does not open what the question hides: was it asked with another key?");
+                       "this member's key can't reveal the question: was it asked with another key?");
 }
 
 static enum status draft_reveal(struct request *request, struct draft *draft, struct refusal *ret_refusal) {
@@ -447,7 +450,7 @@ static enum status draft_close_family(struct request *request, struct draft *dra
 
 static enum status submit_named(struct request *request, struct draft *draft, struct refusal *ret_refusal) {
     draft->content = slice_of(NULL, 0);
-    if (!is_blank(request)) return refusal_say(ret_refusal, STATUS_TRAILING_BYTES, "no body is taken here");
+    if (!is_blank(request)) return refusal_say(ret_refusal, STATUS_TRAILING_BYTES, "this request takes no body");
     if (draft->item.kind == ITEM_REVEAL) {
         TRY(draft_reveal(request, draft, ret_refusal));
     } else {
@@ -468,7 +471,7 @@ static void submit_one_named(struct request *request, enum item_kind kind) {
         return;
     }
     told_backend(request);
-    if (!waiting_add(request, HTTP_WRITE_WAIT_MS)) answer_status(request, STATUS_UNAVAILABLE, "not durable yet");
+    if (!waiting_add(request, HTTP_WRITE_WAIT_MS)) answer_sentence(request, STATUS_UNAVAILABLE, writes_not_durable);
 }
 
 /* Proposals. */
@@ -621,7 +624,7 @@ static void answer_question(struct request *request, enum ack ack) {
 static void answer_write(struct request *request, enum ack ack) {
     struct submission *s = &request->submission;
     if (ack == ACK_NONE) {
-        answer_status(request, STATUS_UNAVAILABLE, "not durable yet");
+        answer_sentence(request, STATUS_UNAVAILABLE, writes_not_durable);
     } else if (s->is_cut_short) {
         answer_cut_short(request);
     } else if (s->is_ask && s->asked.bytes == 0) {
@@ -643,8 +646,7 @@ void writes_resume(struct request *request) {
     struct submission *s = &request->submission;
     if (s->existed && !s->is_executed) (void)find_question(request);
     if (s->is_void) {
-        answer_status(request, STATUS_UNAVAILABLE,
-                      "the lane of this member has begun again since: say the same again");
+        answer_sentence(request, STATUS_UNAVAILABLE, "this member's lane has restarted, so send the request again");
         return;
     }
     enum ack ack = reached(request);

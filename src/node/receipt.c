@@ -59,14 +59,15 @@ static enum status newest(const struct node *node, struct checkpoint *ret_checkp
     return ret_checkpoint->height == node->certified_height ? STATUS_OK : STATUS_NOT_FINAL;
 }
 
-static enum status sign(struct node *node, const struct checkpoint *checkpoint, uint64_t leaf,
-                        struct slice *ret_receipt) {
+static enum status sign(struct node *node, const struct http_entry *entry, const struct checkpoint *checkpoint,
+                        uint64_t leaf, struct slice *ret_receipt) {
     struct receipt receipt = {.algorithm = cose_algorithm_of(replica_roster(node->replica)->rules),
                               .member = node->config->member,
                               .size = checkpoint->size,
                               .index = leaf};
     struct writer writer = writer_of(node->certificate, CERTIFICATE_BYTES_MAX);
     size_t count;
+    if (entry->has_algorithm) receipt.algorithm = entry->algorithm;
     TRY(merkle_inclusion_make(leaf, checkpoint->size, ledger_read_node, node->ledger, receipt.proof, &count));
     receipt.proof_count = (uint32_t)count;
     receipt_sign(&receipt, &checkpoint->root, machine_chain(replica_machine(node->replica)), node->config->secret,
@@ -93,7 +94,7 @@ enum status node_receipt(void *context, const struct http_entry *entry, struct s
     TRY(ledger_read_leaf(node->ledger, leaf, &bytes));
     writer_put(&writer, bytes.data, bytes.bytes);
     TRY(writer_status(&writer));
-    TRY(sign(node, &checkpoint, leaf, ret_receipt));
+    TRY(sign(node, entry, &checkpoint, leaf, ret_receipt));
     *ret_entry = writer_slice(&writer);
     return STATUS_OK;
 }

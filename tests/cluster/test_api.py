@@ -97,7 +97,11 @@ def check_events(member, other, question):
     """What another member tells is heard here, and a stream that was broken off goes on where it was."""
     stream = Stream(member, "/v1/events?types=posterior")
     assert stream.response.status == 200 and stream.response.getheader("Content-Type") == "text/event-stream"
-    other.post("/v1/evidence?ack=committed", {"question": question, "observation": "clouds", "llr": 1})
+    # Broken off before its first event: the prelude says where to go on.
+    prelude = dict(stream.response.readline().decode().strip().split(": ") for _ in range(2))
+    stream.close()
+    other.post("/v1/evidence?ack=final", {"question": question, "observation": "clouds", "llr": 1})
+    stream = Stream(member, "/v1/events?types=posterior", prelude["id"])
     last, kind, data = stream.next()
     while data["question"] != question:
         last, kind, data = stream.next()

@@ -59,7 +59,7 @@ def caddy_sample(folder: pathlib.Path, port: int, api: str) -> list[str]:
     ):
         assert old in site, old
         site = site.replace(old, new)
-    (folder / "Caddyfile").write_text("{\nadmin off\n}\n" + site)
+    (folder / "Caddyfile").write_text("{\nadmin off\ndefault_bind 127.0.0.1\n}\n" + site)
     return ["caddy", "run", "--adapter", "caddyfile", "--config", str(folder / "Caddyfile")]
 
 
@@ -96,7 +96,7 @@ def ask(port: int, path: str, token: str | None = None, host: str | None = None)
 
 def check(cluster: Cluster, member: Member, port: int, tokens: dict[str, str]) -> None:
     for host in (None, "localhost", f"127.0.0.1:{port}", member.config["api"]):
-        for path in ("/v1/questions", "/v1/status", "/v1/events", "/v1/genesis"):
+        for path in ("/v1/questions", "/v1/status", "/v1/events", "/v1/genesis", "/taxii2/"):
             code, body = ask(port, path, host=host)
             assert code in (401, 403), (host, path, code, body)
     assert ask(port, "/v1/questions", tokens["read"])[0] == 200 and ask(port, "/v1/questions", "0" * 64)[0] == 401
@@ -139,6 +139,8 @@ def behind(
 
         cluster.wait_until(listens, f"the proxy listens: {(folder / 'out').read_text()}", 30)
         check(cluster, member, port, tokens)
+        origin = f"http://127.0.0.1:{port}" if make in (nginx_sample, caddy_sample) else ""
+        assert json.loads(ask(port, "/taxii2/", tokens["read"])[1])["api_roots"] == [f"{origin}/taxii2/root/"]
     finally:
         process.send_signal(signal.SIGTERM)
         process.wait(30)

@@ -85,7 +85,7 @@ def refused(cluster, word, *arguments, expect=1):
 
 def reveal(cluster, questions):
     m0, m1 = cluster.members[0].directory, cluster.members[1].directory
-    refused(cluster, "once it has its verdict", "reveal", m0, questions[0])
+    refused(cluster, "once it is decided", "reveal", m0, questions[0])
     refused(cluster, "only the member that asked", "close", m1, questions[0])
     for question in questions[:CANARIES + 1]:
         cluster.run("close", m0, question)
@@ -117,7 +117,7 @@ def close_family(cluster, questions):
     assert "SKILL" in shown and "canary: bunting" in shown and "right about 95 times in 100" in shown, shown
     refused(cluster, "already closed", "family", m0, FAMILY, "--close")
     more = ["--title", "One more", "--hypotheses", "bunting,grosbeak", "--mode", "panel", "--family", FAMILY]
-    refused(cluster, "already closed: take another name", "ask", m0, *more)
+    refused(cluster, "already closed: choose another name", "ask", m0, *more)
     refused(cluster, "belongs to the member that asked", "ask", m1, *more)
     cluster.settle()
     families = [json.loads(cluster.run("family", m.directory, FAMILY, "--json")) for m in cluster.members]

@@ -32,7 +32,7 @@ def main() -> None:
         for arguments, expect in (([], 0), (["--cluster"], 1)):
             said = cluster.run("status", first.directory, *arguments, expect=expect)
             assert (
-                "TOO FEW MEMBERS\n    m0: 2 of 4 members are heard, and 3 have to agree; not heard from: m2, m3\n"
+                "TOO FEW MEMBERS\n    m0: 2 of 4 members are reachable, and 3 have to agree; not heard from: m2, m3\n"
                 in said
             ), said
         # Both lose their ledgers: one may.

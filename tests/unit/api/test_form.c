@@ -102,7 +102,10 @@ static void tell_with_numbers_against_the_rules_then_refused(void **state) {
 static void tell_of_another_shape_then_refused(void **state) {
     (void)state;
     refuse(form_take_tell, TELL "\"llr\":1,\"loglik\":[0,0]}", STATUS_DUPLICATE, "only one of llr");
-    refuse(form_take_tell, TELL "\"llr\":1,\"llr\":1}", STATUS_DUPLICATE, "llr: the field is there twice");
+    refuse(form_take_tell, TELL "\"llr\":1,\"llr\":1}", STATUS_DUPLICATE, "llr: the field appears twice");
+    refuse(form_take_tell, TELL "\"probability\":90}", STATUS_BAD_VALUE,
+           "probability: expected a number above 0 and below 1");
+    refuse(form_take_ask, "{\"hypotheses\":[\"yes\"]}", STATUS_WRONG_HYPOTHESES, "needs at least two hypotheses");
     refuse(form_take_tell, "{\"question\":\"" ID "\",\"observation\":\"o\"}", STATUS_MISSING, "one of llr");
     refuse(form_take_tell, "{\"question\":\"" ID "\",\"llr\":1}", STATUS_MISSING, "observation");
     refuse(form_take_tell, "{\"observation\":\"o\",\"llr\":1}", STATUS_MISSING, "question");
@@ -149,7 +152,7 @@ static void content_that_is_empty_or_twice_or_no_base64_then_refused(void **stat
     (void)state;
     refuse(form_take_tell, TELL "\"llr\":1,\"content\":\"\"}", STATUS_BAD_VALUE, "content");
     refuse(form_take_tell, TELL "\"llr\":1,\"content\":\"a\",\"content_base64\":\"YQ==\"}", STATUS_DUPLICATE,
-           "only one of content");
+           "either content or");
     refuse(form_take_tell, TELL "\"llr\":1,\"content_base64\":\"YQ\"}", STATUS_BAD_FORMAT, "content_base64");
     refuse(form_take_tell, TELL "\"llr\":1,\"content_base64\":\"\"}", STATUS_BAD_VALUE, "content_base64");
 }
@@ -367,7 +370,7 @@ static void ask_for_a_number_then_the_tolerance_counts_its_last_decimal(void **s
     assert_int_equal(draft.item.ask.cap, 2);
     refuse(form_take_ask, NUMBER "}", STATUS_MISSING, "tolerance");
     refuse(form_take_ask, NUMBER ",\"tolerance\":0}", STATUS_BAD_VALUE, "tolerance");
-    refuse(form_take_ask, NUMBER ",\"tolerance\":0.5}", STATUS_TOO_FINE, "more decimals than the number");
+    refuse(form_take_ask, NUMBER ",\"tolerance\":0.5}", STATUS_TOO_FINE, "more decimals than the question");
     refuse(form_take_ask, NUMBER ",\"tolerance\":1,\"decimals\":16}", STATUS_BAD_VALUE, "decimals");
     refuse(form_take_ask, NUMBER ",\"tolerance\":1,\"hypotheses\":[\"a\",\"b\"]}", STATUS_BAD_VALUE, "hypotheses");
     refuse(form_take_ask, NUMBER ",\"tolerance\":1,\"rho\":0.5}", STATUS_BAD_VALUE, "rho");

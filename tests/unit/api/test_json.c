@@ -49,8 +49,10 @@ static enum status take_list(struct json *json, void *form) {
     }
 }
 
-static const struct json_field fields[] = {
-    {"t", take_text, false}, {"n", take_number, false}, {"b", take_flag, false}, {"l", take_list, false}};
+static const struct json_field fields[] = {{"t", take_text, false, NULL},
+                                           {"n", take_number, false, NULL},
+                                           {"b", take_flag, false, NULL},
+                                           {"l", take_list, false, NULL}};
 
 static enum status read_sample(uint8_t *text, size_t bytes, struct sample *ret_sample, struct refusal *ret_refusal) {
     struct json json = json_of(text, bytes);

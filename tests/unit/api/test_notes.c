@@ -60,7 +60,7 @@ static void expect(const struct teller *teller, const char *expected) {
 #define NONE_SO_FAR                                                                                                  \
     NOTE("uncounted", "null", "null",                                                                                \
          "none of it counts so far: an observation counts once 4 of 5 members have reported on it, and is void if "  \
-         "fewer have when its time is up")
+         "its window ends first")
 
 static void panel_waits_for_reports_then_how_many_it_takes(void **state) {
     (void)state;
@@ -70,12 +70,13 @@ static void panel_waits_for_reports_then_how_many_it_takes(void **state) {
     expect(teller, ", \"notes\": [" NONE_SO_FAR "], \"in_vain\": 0");
     tell(teller, SELF, "a");
     tell(teller, 2, "a");
-    expect(teller, ", \"notes\": [" NONE_SO_FAR ", " NOTE(
-                       "waiting", "\"a\"", "null", "3 of 5 members have reported, it takes 4") "], \"in_vain\": 0");
+    expect(teller, ", \"notes\": [" NONE_SO_FAR
+                   ", " NOTE("waiting", "\"a\"", "null",
+                             "3 of 5 members have reported, and the quorum is 4") "], \"in_vain\": 0");
     tell(teller, 3, "a");
     expect(teller, ", \"notes\": [" NONE_SO_FAR ", " NOTE("waiting", "\"a\"", "null",
-                                                          "4 of 5 members have reported: it counts when the others "
-                                                          "have, or when its time is up") "], \"in_vain\": 0");
+                                                          "4 of 5 members have reported: it counts once the rest "
+                                                          "have, or when its window ends") "], \"in_vain\": 0");
     tell(teller, 4, "a");
     expect(teller, ", \"notes\": [], \"in_vain\": 0");
     end(teller);
@@ -91,7 +92,7 @@ static void too_few_report_in_time_then_void(void **state) {
     empty_block(&teller->stage, 0);
     expect(teller, ", \"notes\": [" NONE_SO_FAR ", " NOTE(
                        "void", "\"a\"", "\"SEALED\"",
-                       "void, because fewer than 4 members had reported when its time was up") "], \"in_vain\": 0");
+                       "void, because fewer than 4 members had reported when its window ended") "], \"in_vain\": 0");
     const struct machine *machine = machine_of(&teller->stage);
     assert_int_equal(late_explain(machine, &teller->question, false, STATUS_SEALED, &refusal), STATUS_SEALED);
     assert_non_null(strstr(refusal.detail, "too late: the observation is void, because fewer than 4 members"));
@@ -129,10 +130,10 @@ static void told_after_the_verdict_then_named_with_its_reason(void **state) {
     vain_add(&teller->vain, &teller->question, &item);
     expect(teller,
            ", \"notes\": [" NOTE("refused", "\"late\"", "\"QUESTION_CLOSED\"",
-                                 "was not taken back; too late: the question is already closed, it was decided; what "
-                                 "counted then stays") ", " NOTE("refused", "\"late\"", "\"QUESTION_CLOSED\"",
-                                                                 "did not count; too late: the question is already "
-                                                                 "closed, it was decided") "], \"in_vain\": 2");
+                                 "was not retracted; too late: the question is already closed, it was decided; the "
+                                 "verdict can't change") ", " NOTE("refused", "\"late\"", "\"QUESTION_CLOSED\"",
+                                                                   "did not count; too late: the question is already "
+                                                                   "closed, it was decided") "], \"in_vain\": 2");
     end(teller);
 }
 
@@ -169,7 +170,8 @@ static void question_that_stands_then_late_only_when_it_was_ended(void **state) 
     assert_int_equal(say(&teller->stage, 0, make_close(teller->question), NULL), STATUS_OK);
     assert_int_equal(say(&teller->stage, 4, make_tell(teller->question, "b", 1), NULL), STATUS_QUESTION_CLOSED);
     (void)late_explain(machine, &teller->question, false, STATUS_QUESTION_CLOSED, &refusal);
-    assert_string_equal(refusal.detail, "too late: the question is already closed, it stood until it was ended");
+    assert_string_equal(refusal.detail,
+                        "too late: the question is already closed, it was a standing question and has ended");
     end(teller);
 }
 
@@ -191,12 +193,15 @@ static void word_without_weight_then_said_of_what_it_told(void **state) {
         teller,
         ", \"notes\": [" NOTE(
             "uncounted", "null", "null",
-            "none of it counts: those who told it have no weight") ", " NOTE("weightless", "\"a\"", "\"NOT_ALLOWED\"",
-                                                                             "the word of this member has no weight: "
-                                                                             "it is proven that it revealed "
-                                                                             "something else than "
-                                                                             "it had committed to") "], \"in_vain\": "
-                                                                                                    "0");
+            "none of it counts: the members who reported it have no weight") ", " NOTE("weightless", "\"a\"",
+                                                                                       "\"NOT_ALLOWED\"",
+                                                                                       "this member's evidence has "
+                                                                                       "no weight: "
+                                                                                       "there is proof that it "
+                                                                                       "revealed something other "
+                                                                                       "than what it had committed "
+                                                                                       "to") "], \"in_vain\": "
+                                                                                             "0");
     end(teller);
 }
 

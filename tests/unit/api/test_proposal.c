@@ -173,9 +173,9 @@ static void what_the_group_refuses_then_said_of_whom(void **state) {
     assert_non_null(strstr(refusal.detail, "3/4"));
     change = (struct reconfigure){.epoch = 3, .change = CHANGE_RULES, .rules = 2};
     assert_int_equal(proposal_explain(&roster, &change, STATUS_DUPLICATE, &refusal), STATUS_DUPLICATE);
-    assert_non_null(strstr(refusal.detail, "by rules 2 already"));
+    assert_non_null(strstr(refusal.detail, "already uses rules 2"));
     assert_int_equal(proposal_explain(&roster, &change, STATUS_STALE, &refusal), STATUS_STALE);
-    assert_non_null(strstr(refusal.detail, "no way back"));
+    assert_non_null(strstr(refusal.detail, "can't go back"));
     change.rules = 99;
     assert_int_equal(proposal_explain(&roster, &change, STATUS_NEWER_RULES, &refusal), STATUS_NEWER_RULES);
     char said[64];

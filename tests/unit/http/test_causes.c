@@ -203,11 +203,11 @@ static void others_further_then_it_catches_up(void **state) {
 static void causes_told_then_with_names_or_without(void **state) {
     (void)state;
     static const char with[] =
-        ", \"causes\": [{\"cause\": \"no_quorum\", \"detail\": \"2 of 4 members are heard, and 3 "
+        ", \"causes\": [{\"cause\": \"no_quorum\", \"detail\": \"2 of 4 members are reachable, and 3 "
         "have to agree\", \"members\": [{\"member\": 1, \"name\": \"m1\"}, {\"member\": 2, "
         "\"name\": \"m2\"}]}]";
     static const char without[] =
-        ", \"causes\": [{\"cause\": \"no_quorum\", \"detail\": \"2 of 4 members are heard, and "
+        ", \"causes\": [{\"cause\": \"no_quorum\", \"detail\": \"2 of 4 members are reachable, and "
         "3 have to agree\"}]";
     struct situation s = well();
     struct text text = {0};

@@ -136,7 +136,7 @@ static void proposal_of_one_then_listed_until_enough_have_seconded_it(void **sta
     assert_int_equal(number_of(answer.json, "epoch"), 1);
     assert_string_equal(text_of(answer.json, "base_threshold"), "4/5");
     client_free(&answer);
-    expect_refusal(propose("{\"change\": \"threshold\", \"threshold\": \"8/10\"}"), 409, "DUPLICATE", "4/5 already");
+    expect_refusal(propose("{\"change\": \"threshold\", \"threshold\": \"8/10\"}"), 409, "DUPLICATE", "already 4/5");
     expect_refusal(propose("{\"change\": \"threshold\", \"threshold\": \"9/10\", \"epoch\": 0}"), 409, "WRONG_EPOCH",
                    "epoch 1");
 }

@@ -406,7 +406,7 @@ static void expect_share_of_signers(const struct answer *answer) {
     assert_int_equal(json_integer_value(json_object_get(json_array_get(missing, 0), "member")), 1);
     assert_string_equal(json_string_value(json_object_get(provisional, "finality")), "committed");
     assert_int_equal(json_integer_value(json_object_get(provisional, "items")), 1);
-    assert_non_null(strstr(text_of(answer->json, "detail"), "1 of 4 members have signed, needed are 3"));
+    assert_non_null(strstr(text_of(answer->json, "detail"), "1 of 4 members have signed, 3 are needed"));
 }
 
 static void belief_without_a_certificate_then_not_final_and_later_final(void **state) {

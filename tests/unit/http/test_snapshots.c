@@ -167,7 +167,7 @@ static void snapshot_named_then_verified_from_the_genesis_alone(void **state) {
     (void)snprintf(target, sizeof target, "/v1/snapshot/%llu/1", (unsigned long long)named->height);
     expect_refusal(target, 404, "NOT_FOUND", "no chunk 1");
     (void)snprintf(target, sizeof target, "/v1/snapshot/%llu/0", (unsigned long long)named->height + EVERY);
-    expect_refusal(target, 404, "NOT_FOUND", "GET /v1/snapshot says");
+    expect_refusal(target, 404, "NOT_FOUND", "GET /v1/snapshot names");
     client_free(&chunk);
     client_free(&certificate);
     free(scratch);
