@@ -72,7 +72,7 @@ class Member:
         canary: str | None = None,
         ack: Ack = "committed",
     ) -> str:
-        """Ask the group a question and return its id. Asking it again returns the same id.
+        """Ask the group a question and return its id. If this member asks it again, it gets the same id.
 
         Give `hypotheses` and `evidence`, or `tolerance` if the answer is a number.
 

@@ -4,7 +4,7 @@ import re
 import shutil
 import subprocess
 
-BLOCKS = re.compile(r"```sh\n(.*?)```\n(?:\n```text\n(.*?)```\n)?", re.S)
+BLOCKS = re.compile(r"```(?:sh|python)\n(.*?)```\n(?:\n```text\n(.*?)```\n)?", re.S)
 MARK = "@@ end of a block @@"
 # What differs from run to run, and what stands for it in the comparison.
 VARIES = [
@@ -52,5 +52,5 @@ def write(path, texts):
 def _written(match, text):
     if text is None:
         return match.group(0)
-    block = f"```sh\n{match.group(1)}```\n"
+    block = f"{match.group(0).split()[0]}\n{match.group(1)}```\n"
     return block + (f"\n```text\n{text}```\n" if text else "")

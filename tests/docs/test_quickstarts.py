@@ -1,4 +1,4 @@
-"""Runs docs/quickstart-*.md as a new user would: their commands, in order, in an empty folder with a copy of examples/, against a real group;
+"""Runs docs/quickstart-*.md and docs/python.md as a new user would: their commands, in order, in an empty folder with a copy of examples/, against a real group;
 each must print what stands below it.
 
 usage: test_quickstarts.py SOURCE_FOLDER [--write]    (CREDIMUS: the binary)
@@ -21,10 +21,13 @@ import time
 sys.dont_write_bytecode = True
 SOURCE = pathlib.Path(sys.argv[1])
 sys.path.insert(0, str(SOURCE / "tests" / "cluster"))
+sys.path.insert(0, str(SOURCE / "tests" / "python"))
 import pages  # pylint: disable=wrong-import-position
 from pages import same  # pylint: disable=wrong-import-position
 from cluster import SKIPPED, free_base_port  # pylint: disable=wrong-import-position
+from installed import python_with_module
 
+PYTHON = python_with_module()
 MEMBERS_MAX = 8
 FIRST_PORT, FIRST_API = 7100, 8100  # those of a group that was made without --base-port
 SECONDS_MAX = 120
@@ -46,8 +49,14 @@ def check_comparison():
     assert not same("a\n", "") and not same("", "a\n") and same("", "") and not same("a...\n", "b\n")
 
 
+def is_python(block: str) -> bool:
+    return block.startswith(("import ", "from "))
+
+
 def as_typed(block, base):
     """The block with the ports of this run; a group is left running, and its table is printed when it is there."""
+    if is_python(block):
+        return f"'{PYTHON}' - <<'END'\n{block}END\n"
     up = UP.fullmatch(block)
     if up is None:
         return block.replace(f"127.0.0.1:{FIRST_API}", f"127.0.0.1:{base + 1000}").replace("pgrep -f", "pgrep -P $up -f")
@@ -95,7 +104,10 @@ def run_page(blocks, folder):
 def check_page(path):
     began = time.monotonic()
     blocks = pages.BLOCKS.findall(path.read_text(encoding="utf-8"))
-    assert blocks, f"{path.name} has no commands"
+    assert any(is_python(block) for block, _ in blocks), f"{path.name} has no Python"
+    if PYTHON is None:
+        assert "--write" not in sys.argv, "writing the pages takes the Python module"
+        blocks = [block for block in blocks if not is_python(block[0])]
     with tempfile.TemporaryDirectory(prefix="credimus-quickstart-") as name:
         said = run_page(blocks, pathlib.Path(name))
     differing = [number for number, (block, got) in enumerate(zip(blocks, said)) if not same(block[1], got)]
@@ -115,7 +127,7 @@ def main():
     check_comparison()
     paths = sorted((SOURCE / "docs").glob("quickstart-*.md"))
     assert len(paths) == 3, paths
-    sys.exit(0 if all([check_page(path) for path in paths]) else 1)
+    sys.exit(0 if all([check_page(path) for path in [*paths, SOURCE / "docs" / "python.md"]]) else 1)
 
 
 main()
