@@ -102,11 +102,13 @@ int credimus_judge_by_roster(const uint8_t *certificate, size_t certificate_size
                              const struct credimus_policy *policy, void *scratch, size_t scratch_size,
                              struct credimus_verdict *verdict, const char **step);
 
-/* As credimus_judge_by_roster, or as credimus_judge when `roster` is NULL, but fills in the whole belief. */
+/* As credimus_judge_by_roster, or as credimus_judge when `roster` is NULL, but fills in the whole belief.
+ *
+ * `fault`  where to put what is wrong, if anything is: a sentence for people, in static storage; may be NULL */
 int credimus_judge_belief(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis,
                           size_t genesis_size, const uint8_t *roster, size_t roster_size,
                           const struct credimus_policy *policy, void *scratch, size_t scratch_size,
-                          struct credimus_belief *belief, const char **step);
+                          struct credimus_belief *belief, const char **fault);
 
 /* As credimus_judge with nothing but `expect` insisted on. Returns 0 when the certificate holds; any other number names the
  * reason (credimus_verify_text). */

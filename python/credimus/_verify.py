@@ -22,9 +22,9 @@ FILE_BYTES_MAX = 1 << 20
 QUANTA_PER_NAT = 10**9
 EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 FAILURES = {
-    _library.INVALID: (InvalidCertificate, "the certificate is not valid"),
-    _library.MISUSE: (ValueError, "an argument is out of range or from another group"),
-    _library.UNEXPECTED: (UnexpectedVerdict, "the certificate is valid, but does not say what you require"),
+    _library.INVALID: (InvalidCertificate, "the certificate is not valid: "),
+    _library.MISUSE: (ValueError, ""),
+    _library.UNEXPECTED: (UnexpectedVerdict, "the certificate is valid, but "),
 }
 
 
@@ -163,13 +163,13 @@ def _policy(
 
 
 def _judge(file: bytes, genesis: bytes, roster: bytes | None, policy: _library.Policy) -> _library.Belief:
-    belief, step, scratch = _library.Belief(), c_char_p(), create_string_buffer(len(file))
+    belief, fault, scratch = _library.Belief(), c_char_p(), create_string_buffer(len(file))
     answer = library.credimus_judge_belief(
-        file, len(file), genesis, len(genesis), roster, len(roster or b""), policy, scratch, len(scratch), belief, step
+        file, len(file), genesis, len(genesis), roster, len(roster or b""), policy, scratch, len(scratch), belief, fault
     )
     if answer != _library.HOLDS:
         failure, summary = FAILURES[answer]
-        raise failure(f"{summary}; this check failed: {(step.value or b'').decode()}")
+        raise failure(summary + (fault.value or b"").decode())
     return belief
 
 

@@ -26,7 +26,8 @@ struct judging {
     struct verify_policy policy;
     struct verify_result result;
     const char *step;
-    int answer; /* CREDIMUS_HOLDS and so on */
+    const char *fault; /* the same step, said as what is wrong */
+    int answer;        /* CREDIMUS_HOLDS and so on */
 };
 
 static void copy_text(char *to, size_t size, struct slice text) {
@@ -95,23 +96,28 @@ static enum status judge(struct judging *judging, struct slice certificate, stru
     enum verify_step failed;
     judging->answer = CREDIMUS_MISUSE;
     judging->step = "the genesis has its form";
+    judging->fault = "the genesis is damaged";
     TRY(genesis_read(genesis, &judging->genesis));
     judging->step = "the policy asks for what can be";
+    judging->fault = "a probability must be from 0 to 1, and a threshold above 2/3 and at most 1";
     TRY(take_policy(policy != NULL ? policy : &none, &judging->policy));
     if (roster.data != NULL) {
         judging->step = "the roster is one of this group";
+        judging->fault = "the roster is damaged or belongs to another group";
         TRY(roster_file_read(roster, &judging->genesis, &judging->pinned));
         judging->policy.pinned = &judging->pinned;
     }
     enum status status = verify_certificate(certificate, &judging->genesis, &judging->policy, scratch, scratch_size,
                                             &judging->result, &failed);
     judging->step = verify_step_text(failed);
+    judging->fault = verify_step_fault(failed);
     judging->answer = verify_step_is_policy(failed) ? CREDIMUS_UNEXPECTED : CREDIMUS_INVALID;
     if (status != STATUS_OK) return status;
     judging->answer = CREDIMUS_HOLDS;
     if (!judging->result.is_calibration) return STATUS_OK;
     judging->answer = CREDIMUS_UNEXPECTED;
     judging->step = "the certificate is about a question, not about a family";
+    judging->fault = "it is about a family, not about a question";
     return STATUS_BAD_TYPE;
 }
 
@@ -144,11 +150,14 @@ int credimus_judge_by_roster(const uint8_t *certificate, size_t certificate_size
 int credimus_judge_belief(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis,
                           size_t genesis_size, const uint8_t *roster, size_t roster_size,
                           const struct credimus_policy *policy, void *scratch, size_t scratch_size,
-                          struct credimus_belief *belief, const char **step) {
+                          struct credimus_belief *belief, const char **fault) {
     struct judging judging;
     enum status status = judge(&judging, slice_of(certificate, certificate_size), slice_of(genesis, genesis_size),
                                slice_of(roster, roster_size), policy, scratch, scratch_size);
-    if (step != NULL) *step = judging.step;
+    if (judging.answer == CREDIMUS_INVALID &&
+        verify_is_foreign(slice_of(certificate, certificate_size), &judging.genesis, scratch, scratch_size))
+        judging.fault = "it belongs to another group";
+    if (status != STATUS_OK && fault != NULL) *fault = judging.fault;
     if (status == STATUS_OK) verify_fill_belief(belief, &judging);
     return judging.answer;
 }

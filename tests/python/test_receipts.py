@@ -4,6 +4,7 @@ import unittest
 
 from cluster import Cluster, dice
 from credimus import InvalidCertificate, InvalidReceipt, Member, Signer, verify, verify_receipt
+from installed import SOURCE
 from roster import in_epoch, rotate
 from test_members import add
 
@@ -39,6 +40,10 @@ class AcrossEpochs(unittest.TestCase):
         self.assertEqual(verify(first.certificate(question), cluster.genesis, roster=roster).members, 5)
         self.assertIsNone(verify(old_certificate, cluster.genesis).outcome)
         self.assertRaises(InvalidCertificate, verify, old_certificate, cluster.genesis, roster=roster)
+
+    def test_a_certificate_of_another_group_is_called_so(self) -> None:
+        other = SOURCE / "examples/verify/genesis.json"
+        self.assertRaisesRegex(InvalidCertificate, "another group", verify, first.certificate(question), other)
 
 
 with Cluster(4, vacant=1) as cluster:
