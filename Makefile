@@ -3,6 +3,8 @@
 
 BUILD  ?= build
 PREFIX ?= /usr/local
+# Where `make install` puts libraries, below PREFIX; empty: where the distribution looks for them.
+LIBDIR ?=
 # Compile jobs and tests at a time; empty means one for each processor.
 JOBS   ?=
 # Seeds of each configuration that the simulator runs.
@@ -19,7 +21,7 @@ DEPS   ?= yes
 
 NINJA        = ninja $(if $(JOBS),-j$(JOBS)) -C
 ENSURE       = @test "$(DEPS)" = no || scripts/install-deps
-CONFIGURE    = meson setup --prefix=$(PREFIX)
+CONFIGURE    = meson setup --prefix="$(PREFIX)"
 STRICT       = --buildtype=release --werror
 SANITIZED    = --buildtype=debugoptimized -Db_lundef=false
 UNIT_ONLY    = --no-suite vectors --no-suite scenario --no-suite cluster --no-suite packaging
@@ -157,8 +159,8 @@ deb: ## Debian packages into build-deb/, judged by lintian; tests/packaging/try-
 	$(ENSURE) deb
 	@scripts/deb $(BUILD)-deb
 
-install: all ## install under PREFIX (first build) and DESTDIR
-	@meson install -C $(BUILD) --no-rebuild
+install: all ## install under PREFIX and DESTDIR (make install PREFIX=$HOME/.local)
+	@scripts/install $(BUILD) "$(if $(filter file,$(origin PREFIX)),,$(PREFIX))" "$(LIBDIR)"
 
 clean: ## remove every build folder
 	@rm -rf $(BUILD) $(BUILD)-gcc $(BUILD)-clang $(BUILD)-asan $(BUILD)-tsan $(BUILD)-valgrind $(BUILD)-fuzz \

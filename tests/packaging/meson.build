@@ -3,6 +3,7 @@ foreach name, arguments : {
   'manual': [manual, manual_sources],
   'completion': [completion_bash, completion_zsh],
   'unit': [unit, feed_unit],
+  'prefix': [meson.project_source_root()],
   'monitoring': [meson.project_source_root()],
 }
   test('packaging ' + name, find_program('python3'), args: [files('test_' + name + '.py')] + arguments,
