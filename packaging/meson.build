@@ -20,3 +20,10 @@ install_data('systemd/credimus-feed@.timer', install_dir: unit_dir)
 install_data('monitoring/credimus.rules.yml', 'monitoring/credimus.dashboard.json',
   install_dir: get_option('datadir') / 'credimus' / 'monitoring')
 install_data('proxy/nginx.conf', 'proxy/Caddyfile', install_dir: get_option('datadir') / 'credimus' / 'proxy')
+
+# Laid out as in the repository, so that the quick starts and the links between the pages work there too.
+doc_dir = get_option('datadir') / 'doc' / 'credimus'
+install_data('../README.md', '../CHANGELOG.md', '../CONTRIBUTING.md', install_dir: doc_dir, install_tag: 'doc')
+foreach folder : ['docs', 'examples']
+  install_subdir(meson.project_source_root() / folder, install_dir: doc_dir, install_tag: 'doc')
+endforeach
