@@ -84,6 +84,10 @@ static bool access_is_person(const struct request *request) {
     return link->person == 'y';
 }
 
+bool access_may_be_proxied(const struct request *request) {
+    return request->is_proxied || (access_is_local(request) && !access_is_person(request));
+}
+
 static enum status access_check_stranger(const struct request *request, struct refusal *ret_refusal) {
     enum http_readers readers = request->http->readers;
     enum role needed = request->route->role;

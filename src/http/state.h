@@ -273,6 +273,8 @@ const char *head_value(const struct request *request, const char *name);
 /* access.c */
 enum status access_check(const struct request *request, struct refusal *ret_refusal) MUST_USE;
 enum status access_check_rate(const struct request *request, struct refusal *ret_refusal) MUST_USE;
+/* It says so, or it comes from a service of this machine. */
+bool access_may_be_proxied(const struct request *request);
 void access_handle_token(struct request *request);
 
 /* questions.c */

@@ -27,8 +27,9 @@ static bool taxii_is_host(const char *host) {
 /* The URL may be relative (4.1.1), but not every client resolves that. So it is absolute, unless a proxy leaves us
  * guessing: a wrong guess would send the subscriber's token elsewhere, or in the clear. */
 static void taxii_put_root_url(struct text *text, const struct request *request) {
-    const char *scheme = request->is_proxied ? head_value(request, "X-Forwarded-Proto") : "http";
-    const char *host = head_value(request, request->is_proxied ? "X-Forwarded-Host" : MHD_HTTP_HEADER_HOST);
+    bool is_proxied = access_may_be_proxied(request);
+    const char *scheme = is_proxied ? head_value(request, "X-Forwarded-Proto") : "http";
+    const char *host = head_value(request, is_proxied ? "X-Forwarded-Host" : MHD_HTTP_HEADER_HOST);
     if (scheme != NULL && (strcmp(scheme, "http") == 0 || strcmp(scheme, "https") == 0) && taxii_is_host(host))
         text_format(text, "\"%s://%s" TAXII_ROOT "\"", scheme, host);
     else
