@@ -34,7 +34,7 @@ ifeq ($(MESON_TESTTHREADS),)
 unexport MESON_TESTTHREADS
 endif
 
-.PHONY: all check browser cluster-long soak demo bench lint gcc clang asan tsan valgrind fuzz model sim canaries lab format deb install clean help
+.PHONY: all check browser conformance cluster-long soak demo bench lint gcc clang asan tsan valgrind fuzz model sim canaries lab format deb install clean help
 .DEFAULT_GOAL := all
 
 all: ## build the binary (build/credimus), installing missing packages first
@@ -73,6 +73,13 @@ browser: ## the live page in a real Chromium, and its verifier; installs chromiu
 	@mkdir -p $(BUILD)/browser && cp tests/browser/package.json tests/browser/package-lock.json $(BUILD)/browser
 	@npm ci --prefix $(BUILD)/browser --ignore-scripts --no-audit --no-fund
 	@scripts/run-tests $(BUILD) --suite browser
+
+conformance: all ## other people's TAXII clients and schemathesis against a member; installs them with pip (minutes)
+	$(ENSURE) check
+	@test -x $(BUILD)/conformance/bin/pip || python3 -m venv $(BUILD)/conformance
+	@$(BUILD)/conformance/bin/pip install --quiet -r tests/conformance/requirements.txt
+	@for test in tests/conformance/test_*.py; do \
+	    CREDIMUS=$(BUILD)/credimus PYTHONPATH=tests/cluster $(BUILD)/conformance/bin/python $$test || exit; done
 
 demo: all ## show the whole story on this machine: eight members, liars, a cut, a proof, a certificate
 	@$(BUILD)/credimus demo

@@ -76,8 +76,8 @@ def refuses(read, *arguments):
     raise AssertionError(f"{read.__name__} accepts what was changed")
 
 
-def check_receipt(member, path, genesis, cases):
-    receipt, kind = fetch(member, f"/v1/receipts/{path}")
+def check_receipt(member, path, genesis, cases, query=""):
+    receipt, kind = fetch(member, f"/v1/receipts/{path}{query}")
     assert kind == 'application/cose; cose-type="cose-sign1"', kind
     entry, kind = fetch(member, f"/v1/receipts/{path}/entry")
     assert kind == "application/cbor", kind
@@ -135,6 +135,18 @@ def check_refusals(cluster):
         assert refusal.code == 405, refusal
 
 
+def check_algorithms(cases):
+    """Under rules 3 a receipt names -19, unless a reader that only knows -8 asks for that."""
+    with Cluster(4, rules=3) as cluster:
+        genesis = readers.genesis_of(pathlib.Path(cluster.genesis).read_text(encoding="utf-8"))
+        m0, question = cluster.members[0], decided(cluster)
+        cluster.settle()
+        path = f"/v1/receipts/{question}"
+        assert fetch(m0, path) == fetch(m0, f"{path}?alg=-19") != fetch(m0, f"{path}?alg=-8")
+        check_receipt(m0, question, genesis, cases, "?alg=-8")
+        refused(m0, f"{path}?alg=-7", 422)
+
+
 def main():
     cases = []
     with Cluster(4) as cluster:
@@ -143,6 +155,7 @@ def main():
         check_question(cluster, question, genesis, cases)
         check_batches(cluster, genesis, cases)
         check_refusals(cluster)
+    check_algorithms(cases)
     print("independent readers: certificate, note, receipts and headers hold")
     try:
         cose.verify(cose.install(sys.argv[1]), cases)

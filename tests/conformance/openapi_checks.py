@@ -1,0 +1,53 @@
+"""Hooks for schemathesis: what the schemas allow, the API takes, unless it breaks a rule that only prose can state."""
+
+import os
+import re
+from decimal import Decimal
+
+import schemathesis
+from schemathesis import Case, CheckContext, HookContext, Response
+
+# Rules of web/openapi.yaml that depend on other fields, on arithmetic or on the group's state, by their refusals.
+PROSE_ERRORS = {"TOO_FINE", "OVER_ITEM_LIMIT", "WRONG_HYPOTHESES", "WANTS_HYPOTHESES", "BAD_KEY", "NEWER_RULES"}
+PROSE_DETAILS = re.compile(
+    r"is blank|^canary: the true|^prior: expected|^subject: expected|^threshold:|^place: expected|needs at least 4"
+    r"|^name: expected 1 to|^does not fit the family"
+)
+DECIMALS = {"rho": 3, "window": 6, "deadline": 6, "lifetime": 6}
+
+
+def is_beyond_schema(item: dict, field: str) -> bool:
+    """JSON Schema can't count decimals, scale a range by them, or give a range to a string."""
+    value = item.get(field)
+    if field in DECIMALS and isinstance(value, float):
+        return -Decimal(repr(value)).as_tuple().exponent > DECIMALS[field]
+    if field in ("cap", "tolerance") and item.get("mode") == "number":
+        return True
+    return field in ("cap", "decide_at", "window", "lifetime", "observed_at") and isinstance(value, str)
+
+
+def breaks_prose_rule(case: Case, problem: dict) -> bool:
+    if problem["error"] in PROSE_ERRORS or PROSE_DETAILS.search(problem["detail"]):
+        return True
+    item = case.body[problem.get("index", 0)] if isinstance(case.body, list) else case.body
+    if problem["error"] == "TOO_LARGE":  # limits count bytes
+        return re.search(r"\\[xuU]|%[C-F]", ascii([item, case.path_parameters])) is not None
+    return isinstance(item, dict) and is_beyond_schema(item, problem["detail"].partition(":")[0])
+
+
+schemathesis.serializer.alias("application/x-ndjson", "application/json")
+
+
+@schemathesis.check
+def allowed_is_taken(_context: CheckContext, response: Response, case: Case) -> None:
+    is_refused = case.meta.generation.mode.is_positive and response.status_code in (400, 413, 422)
+    if is_refused or response.status_code >= 500:
+        assert breaks_prose_rule(case, response.json()), response.json()["detail"]
+
+
+@schemathesis.hook
+def before_call(_context: HookContext, case: Case, kwargs: dict) -> None:
+    """Half of all ids become that of a real question, so that requests get past the 404."""
+    for place in (case.path_parameters, case.body if case.path != "/v1/close" else None):
+        if isinstance(place, dict) and re.fullmatch("[0-7][0-9a-fA-F]{31}", str(place.get("question"))):
+            place["question"] = os.environ["QUESTION"]

@@ -1,0 +1,33 @@
+"""Runs schemathesis with web/openapi.yaml against a member of a group of its own. Run by `make conformance`.
+
+usage: test_openapi.py [OPTION OF `schemathesis run`...]      (it prints its seed; --seed replays one)
+"""
+
+import os
+import pathlib
+import subprocess
+import sys
+
+from cluster import Cluster
+
+HERE = pathlib.Path(__file__).resolve().parent
+
+with Cluster(4, rules=3) as cluster:
+    member = cluster.members[0]
+    question = member.ask(title="Rain?", hypotheses=["yes", "no"], mode="panel", family="phishing")
+    command = [
+        pathlib.Path(sys.executable).with_name("schemathesis"),
+        f"--config-file={HERE / 'schemathesis.toml'}",
+        *("run", HERE.parents[1] / "web" / "openapi.yaml"),
+        f"--url=http://{member.config['api']}",
+        f"--header=Authorization: Bearer {member.token}",
+        "--exclude-path=/v1/events",  # it never ends
+        "--phases=examples,coverage,fuzzing",
+        "--max-examples=50",
+        "--suppress-health-check=all",
+        *sys.argv[1:],
+    ]
+    environment = {"SCHEMATHESIS_HOOKS": "openapi_checks", "PYTHONPATH": str(HERE), "QUESTION": question}
+    done = subprocess.run(command, cwd=cluster.directory, env=os.environ | environment, timeout=1800, check=False)
+    cluster.settle()
+sys.exit(done.returncode)
