@@ -67,4 +67,4 @@ def prunes(cluster: Cluster, members: list[Member]) -> None:
     for member in members:
         member.configure(retain=INTERVAL)
         member.process.send_signal(signal.SIGHUP)
-        wait_for_log(member, '"retain" of config.json has changed')
+        wait_for_log(member, '"retain" in config.json has changed')
