@@ -53,8 +53,13 @@ class SmallDisk(Cluster):
 
     def fill(self, left_bytes):
         with open(os.path.join(self.disk, "ballast"), "ab") as ballast:
-            missing = self.free_bytes() - left_bytes
-            os.posix_fallocate(ballast.fileno(), ballast.tell(), missing)
+            while (missing := self.free_bytes() - left_bytes) > 0:
+                try:
+                    os.posix_fallocate(ballast.fileno(), ballast.tell(), missing)
+                    return
+                except OSError:
+                    if self.free_bytes() - left_bytes == missing:  # else the member wrote meanwhile
+                        raise
 
     def make_room(self):
         os.remove(os.path.join(self.disk, "ballast"))
