@@ -290,22 +290,25 @@ static int print_dry(const struct work *work) {
     return COMMAND_DONE;
 }
 
+/* A report that has moved to a new subject is retracted from its old question, which may have closed. */
+static int convert_add_new(struct work *work) {
+    int code = work->convert->is_dry ? COMMAND_DONE : telling_ask(&work->telling, work->asks, &work->convert->wish);
+    if (code != COMMAND_DONE) return code;
+    telling_plan(&work->telling, true);
+    return telling_try_retractions(&work->telling);
+}
+
 /* The member judges what is about questions that are there, before any new one is asked. */
 static int tell(struct work *work) {
     const struct convert *convert = work->convert;
     struct telling *telling = &work->telling;
-    int code = telling_plan(telling, false);
-    if (code == COMMAND_DONE) code = telling_try(telling);
+    telling_plan(telling, false);
+    int code = telling_try(telling);
+    if (code == COMMAND_DONE && work->asks > 0) code = convert_add_new(work);
     if (code != COMMAND_DONE) return code;
-    if (convert->is_dry) {
-        code = telling_plan(telling, true);
-        convert_sum_up(work);
-        return code == COMMAND_DONE ? print_dry(work) : code;
-    }
-    if (work->asks > 0) code = telling_ask(telling, work->asks, &convert->wish);
-    if (code == COMMAND_DONE && work->asks > 0) code = telling_plan(telling, true);
-    if (code == COMMAND_DONE) convert_sum_up(work);
-    if (code == COMMAND_DONE) code = telling_send(telling);
+    convert_sum_up(work);
+    if (convert->is_dry) return print_dry(work);
+    code = telling_send(telling);
     if (code != COMMAND_DONE) return code;
     remember_things(work);
     past_keep(work->past);

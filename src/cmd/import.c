@@ -287,6 +287,10 @@ static int find_format(const struct import *import, const char **ret_format) {
         [SNIFFED_XML] = "this is XML; STIX 1 is converted by: pip install stix2-elevator; stix2_elevator FILE",
         [SNIFFED_SPREADSHEET] = "this is a spreadsheet's own file; save the sheet as CSV",
         [SNIFFED_COMPRESSED] = "this is compressed; unpack it with gunzip"};
+    struct stat about;
+    bool is_empty = stat(import->file, &about) == 0 && S_ISREG(about.st_mode) && about.st_size == 0;
+    if (is_empty && !option_given(import->invocation, OPTION_FORMAT) && option_given(import->invocation, CONVERT_ASK))
+        return command_refuse(import->invocation, status_name(STATUS_TRUNCATED), "%s is empty", import->file);
     enum sniffed sniffed = sniff_file(import->file);
     if (sniffed >= SNIFFED_XML)
         return command_refuse(import->invocation, status_name(STATUS_BAD_FORMAT), "%s: %s; nothing was told",

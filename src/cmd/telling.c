@@ -237,7 +237,8 @@ static void plan_report(struct telling *telling, uint32_t topic_index, uint32_t 
         telling->tally.counts[TALLY_KNOWN]++;
         return;
     }
-    if (telling->is_free) leave_elsewhere(telling, topic, question, id);
+    /* A row of a table is named after its source and time, which rows about other subjects share. */
+    if (telling->is_free && strcmp(telling->format, "csv") != 0) leave_elsewhere(telling, topic, question, id);
     report->before = now.before = telling_place(telling, question, &before, &now);
     if (!is_repeated && now.is_told && telling_is_reissue(telling, report)) {
         telling->tally.counts[TALLY_REISSUED]++;
@@ -257,7 +258,7 @@ static void plan_report(struct telling *telling, uint32_t topic_index, uint32_t 
     telling->tally.counts[TALLY_REPLACED] += is_replaced && before.is_told && !is_same;
 }
 
-int telling_plan(struct telling *telling, bool is_new) {
+void telling_plan(struct telling *telling, bool is_new) {
     for (uint32_t i = 0; i < telling->topics->count; i++) {
         const struct topic *topic = &telling->topics->list[i];
         char key[SUBJECT_BYTES_MAX + 1];
@@ -275,7 +276,6 @@ int telling_plan(struct telling *telling, bool is_new) {
             plan_report(telling, i, r, question);
         }
     }
-    return COMMAND_DONE;
 }
 
 /* Lines. */
@@ -469,7 +469,7 @@ static bool drop_taken(struct telling *telling, uint32_t index, const struct rep
     return true;
 }
 
-static int try_taken(struct telling *telling) {
+int telling_try_retractions(struct telling *telling) {
     for (uint32_t from = 0; from < telling->taken_count;) {
         struct reply reply;
         uint32_t to;
@@ -489,7 +489,7 @@ static int try_taken(struct telling *telling) {
 
 int telling_try(struct telling *telling) {
     int code = try_items(telling);
-    return code == COMMAND_DONE ? try_taken(telling) : code;
+    return code == COMMAND_DONE ? telling_try_retractions(telling) : code;
 }
 
 static int send(struct telling *telling, const char *path, filling *fill, uint32_t count) {

@@ -53,9 +53,11 @@ bool telling_is_known(const struct telling *telling, const struct topic *topic);
 bool telling_says_something(const struct telling *telling, const struct topic *topic);
 
 /* Adds what is to be told and taken back on questions that are there, or on those that are new. */
-int telling_plan(struct telling *telling, bool is_new);
+void telling_plan(struct telling *telling, bool is_new);
 /* Has the member judge it; nothing is kept. */
 int telling_try(struct telling *telling);
+/* Only its retractions; those that are no longer possible are dropped. */
+int telling_try_retractions(struct telling *telling);
 /* Asks the new questions, all or none. */
 int telling_ask(struct telling *telling, uint32_t asks, const struct topics_wish *wish);
 int telling_send(struct telling *telling);

@@ -4,17 +4,7 @@
 #include <stdlib.h>
 
 #include "base/check.h"
-#include "base/num.h"
 #include "exchange/tokens.h"
-
-static enum status read_beginning(void *context, uint8_t *data, size_t capacity, size_t *ret_bytes) {
-    struct slice *rest = context;
-    size_t bytes = num_min_size(rest->bytes, capacity);
-    if (bytes > 0) memcpy(data, rest->data, bytes);
-    *rest = slice_of(rest->data + bytes, rest->bytes - bytes);
-    *ret_bytes = bytes;
-    return STATUS_OK;
-}
 
 /* Keys that only one of the formats has; the first of them tells. */
 static const struct {
@@ -53,13 +43,15 @@ enum sniffed sniff(struct slice beginning) {
     while (at < rest.bytes && strchr("`#/", rest.data[at]) != NULL) {
         const uint8_t *newline = memchr(rest.data + at, '\n', rest.bytes - at);
         at = newline != NULL ? (size_t)(newline - rest.data) + 1 : rest.bytes;
+        rest = slice_of(rest.data + at, rest.bytes - at);
+        at = 0;
     }
     uint8_t first = at < rest.bytes ? rest.data[at] : '{';
     if (first == '<') return SNIFFED_XML;
     if (first != '{' && first != '[') return SNIFFED_TABLE;
     struct tokens *tokens = malloc(sizeof *tokens);
     CHECK(tokens != NULL);
-    tokens_init(tokens, (struct source){read_beginning, &rest});
+    tokens_init(tokens, source_of_slice(&rest));
     enum sniffed format = look_at_keys(tokens);
     free(tokens);
     return format;

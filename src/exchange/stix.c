@@ -10,6 +10,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <strings.h>
 
 #include "base/check.h"
 #include "base/num.h"
@@ -223,9 +224,12 @@ static enum status take_fields(struct stix *stix) {
 
 static const struct value *field_of(const struct stix *stix, enum field field) { return &stix->fields[field]; }
 
+/* Types are in lower case (3.2), but "Sighting " from a file edited by hand must not pass for an unknown one. */
 static bool has_type(const struct stix *stix, const char *type) {
-    const struct value *value = field_of(stix, TYPE);
-    return !value->is_cut && slice_equal(value_text(value), slice_of_text(type));
+    struct slice text = value_text(field_of(stix, TYPE));
+    while (text.bytes > 0 && text.data[0] == ' ') text = slice_of(text.data + 1, text.bytes - 1);
+    while (text.bytes > 0 && text.data[text.bytes - 1] == ' ') text.bytes--;
+    return text.bytes == strlen(type) && strncasecmp((const char *)text.data, type, text.bytes) == 0;
 }
 
 /* An identifier (2.9): a type, two dashes, a UUID. */

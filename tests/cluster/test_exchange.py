@@ -242,6 +242,9 @@ def bad_files(cluster, folder):
     }
     for name, (data, words) in models.items():
         refused(cluster, BUNDLE, "--format", "stix", "--model", write("model_" + name, data), words=words)
+    refused(cluster, write("fenced", b"```json\n" + whole), "--ask", words=["fenced:1", "not JSON"])
+    refused(cluster, write("nothing", b""), "--ask", words=["is empty"])
+    assert told(cluster, write("capitals", whole.replace(b'"sighting"', b'"Sighting "')), "--ask", "--json") == told(cluster, BUNDLE, "--ask", "--json")
     refused(cluster, folder, "--format", "stix", words=["directory"])
     refused(cluster, os.path.join(folder, "nowhere"), "--format", "misp", words=["No such file"])
     lines = write("bad.jsonl", b'{"question": "' + b"0" * 32 + b'", "observation": "a", "llr": 1}\n{"question": 7}\n')

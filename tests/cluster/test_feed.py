@@ -89,6 +89,26 @@ def ageing_evidence_is_renewed_at_its_weight(reader: Reader) -> None:
     assert reader.evidence("old.example") == before[0] and reader.questions("old.example")[0]["height"] > before[1]
 
 
+def indicator_moves_away_from_a_closed_question(reader: Reader) -> None:
+    server = Taxii()
+    server.add(first := indicator("first.example"))
+    reader.run(*server.options, items=1)
+    reader.cluster.run("close", reader.member.directory, "first.example")
+    for domain in ("second.example", "third.example", "second.example"):
+        server.add(indicator(domain, id=first["id"]))
+        reader.run(*server.options, items=1)
+    assert (reader.evidence("second.example"), reader.evidence("third.example")) == ([PUBLISHED], [])
+
+
+def plain_list_counts_every_line(reader: Reader) -> None:
+    path = pathlib.Path(reader.cluster.directory, "list.txt")
+    domains = [f"h{i}.list.example" for i in range(3)]
+    for count in (2, 3):
+        path.write_text("\n".join(domains[:count]))
+        reader.cluster.run("import", reader.member.directory, str(path), "--ask")
+    assert [reader.evidence(domain) for domain in domains] == [[PUBLISHED]] * 3
+
+
 def broken_page_submits_nothing_and_is_resumed(reader: Reader) -> None:
     page = json.dumps({"objects": [indicator("half.example"), indicator("other.half.example")]}).encode()
     elsewhere = Taxii()
@@ -250,6 +270,8 @@ def main() -> None:
             taxii_is_read_once_and_then_followed,
             meaning_survives_page_breaks,
             ageing_evidence_is_renewed_at_its_weight,
+            indicator_moves_away_from_a_closed_question,
+            plain_list_counts_every_line,
             broken_page_submits_nothing_and_is_resumed,
             busy_server_is_tried_again,
             endless_feed_is_bounded,
