@@ -59,8 +59,8 @@ static int convert_refuse(const struct invocation *invocation, const char *file,
     char line[32] = "";
     const char *colon = blame->path[0] != '\0' ? ": " : "";
     if (blame->line > 0) (void)snprintf(line, sizeof line, ":%llu", (unsigned long long)blame->line);
-    return command_refuse(invocation, status_name(status), "%s%s: %s%s%s; nothing was told", file, line, blame->path,
-                          colon, blame->text);
+    return command_refuse(invocation, status_name(status), "%s%s: %s%s%s; nothing was submitted", file, line,
+                          blame->path, colon, blame->text);
 }
 
 typedef enum status reading(struct work *work);
@@ -79,7 +79,7 @@ static int read_with(struct work *work, const char *path, const char *what, read
     if (about.st_size > 0 && (uint64_t)about.st_size > TOKENS_BYTES_MAX) {
         (void)close(file.descriptor);
         return command_refuse(invocation, status_name(STATUS_TOO_LARGE),
-                              "%s is larger than 256 MiB; split it; nothing was told", path);
+                              "%s is larger than 256 MiB; split it; nothing was submitted", path);
     }
     file.progress = progress_begin(what, about.st_size > 0 ? (size_t)about.st_size : 0);
     tokens_init(work->tokens, (struct source){read_file, &file});
@@ -181,18 +181,18 @@ static bool is_explained(const struct work *work, const struct topic *topic) {
 
 static int refuse_topic(const struct work *work, const struct topic *topic) {
     const struct report *report = &work->reports.list[topic->from];
-    char why[200] = "no question is about this; give --question or --ask, or pass it over with --skip-unknown";
+    char why[200] = "there is no question about this; create one with --ask, "
+                    "name one with --question, or use --skip-unknown";
     if (!is_explained(work, topic))
         (void)snprintf(why, sizeof why,
-                       "neither this file nor one before says what this is; import what it is about first, give "
-                       "--question, or pass it over with --skip-unknown");
+                       "unknown id; import the indicator or attribute first, or use --question or --skip-unknown");
     if (topic->other[0] != '\0')
         (void)snprintf(why, sizeof why,
-                       "the hypotheses of question %s are not those of the model; give --ask or another --model",
+                       "the hypotheses of question %s don't match the model; use --ask or another --model",
                        topic->other);
     return command_refuse(work->convert->invocation,
                           status_name(topic->other[0] != '\0' ? STATUS_WRONG_HYPOTHESES : STATUS_UNKNOWN_QUESTION),
-                          "%s:%llu: %.*s: %s; nothing was told", work->convert->file,
+                          "%s:%llu: %.*s: %s; nothing was submitted", work->convert->file,
                           (unsigned long long)report->line, (int)topic->subject.bytes,
                           (const char *)topic->subject.data, why);
 }
@@ -221,7 +221,7 @@ static int settle(struct work *work) {
     }
     if (work->convert->question == NULL || counts[TALLY_CLOSED] == 0) return COMMAND_DONE;
     return command_refuse(work->convert->invocation, status_name(STATUS_QUESTION_CLOSED),
-                          "question %s takes no more evidence; nothing was told", work->convert->question);
+                          "question %s is closed; nothing was submitted", work->convert->question);
 }
 
 /* What was left out. */
@@ -357,8 +357,9 @@ static int run(struct work *work) {
     bool is_passed_over =
         !work->reports.is_page && work->reports.count > 0 && convert_skipped(work) == work->reports.count;
     if (!is_passed_over) return tell(work);
-    return command_refuse(convert->invocation, status_name(STATUS_NOT_FOUND),
-                          "%s holds nothing that is asked; nothing was told", convert->file);
+    return command_refuse(
+        convert->invocation, status_name(STATUS_NOT_FOUND),
+        "nothing in %s matches an open question (create questions with --ask); nothing was submitted", convert->file);
 }
 
 int convert_open_past(const struct convert *convert, struct past **ret_past) {
@@ -374,7 +375,8 @@ int convert_open_past(const struct convert *convert, struct past **ret_past) {
     *ret_past = past_open(path, &chain, &is_kept);
     if (*ret_past == NULL)
         return command_refuse(convert->invocation, status_name(STATUS_BUSY),
-                              "another import of this member is under way; nothing was told");
+                              "another import is running for this member; try again "
+                              "when it has finished; nothing was submitted");
     if (!is_kept && !convert->invocation->json)
         (void)fprintf(stderr, "credimus %s: can't write %s, so the next run will start from scratch\n",
                       convert->invocation->command->name, path);

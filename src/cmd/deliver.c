@@ -66,13 +66,14 @@ int deliver_report(const struct delivery *delivery) {
                      evidence_ack_text(delivery->enough ? delivery->ack : "local"));
         (void)fflush(stdout);
         if (delivery->duplicates > 0)
-            (void)fprintf(stderr, "credimus import: %" PRIu64 " told before, and as it was\n", delivery->duplicates);
+            (void)fprintf(stderr, "credimus import: %" PRIu64 " already submitted, unchanged\n",
+                          delivery->duplicates);
         if (delivery->refused > 0) {
-            (void)fprintf(stderr, "credimus import: %" PRIu64 " of them had no effect when they were executed: %s\n",
-                          delivery->refused, delivery->why);
+            (void)fprintf(stderr, "credimus import: %" PRIu64 " of them had no effect: %s\n", delivery->refused,
+                          delivery->why);
         }
         if (!delivery->enough) {
-            (void)fprintf(stderr, "credimus import: not all is %s yet, but it is kept and on its way\n",
+            (void)fprintf(stderr, "credimus import: stored, but not all %s yet (see: credimus status)\n",
                           delivery->ack);
         }
     }

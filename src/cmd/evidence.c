@@ -15,10 +15,10 @@
 const char *const evidence_acks[] = {"local", "available", "committed", "final", NULL};
 
 static const char *const ack_texts[] = {
-    "durable in this member's lane",
-    "acknowledged by enough members that at least one honest one holds it",
+    "stored by this member",
+    "stored by enough members to include an honest one",
     "ordered by a quorum",
-    "certified at the threshold in force",
+    "certified by the group",
 };
 
 static size_t ack_rank(const char *ack) {
@@ -102,7 +102,7 @@ int evidence_print_accepted(const struct invocation *invocation, const struct re
         (void)fprintf(stderr, "credimus %s: %s\n", invocation->command->name, warning);
     }
     if (!enough && !invocation->json) {
-        (void)fprintf(stderr, "credimus %s: it is not %s yet, but it is kept and on its way (credimus status)\n",
+        (void)fprintf(stderr, "credimus %s: stored, but not %s yet (see: credimus status)\n",
                       invocation->command->name, wanted);
     }
     return enough ? COMMAND_DONE : COMMAND_REFUSED;

@@ -32,7 +32,7 @@ int evidence_say(const struct invocation *invocation, const char *route, uint32_
 
 /* Whether `reached` is at least as safe as `wanted`. */
 bool evidence_ack_reached(const char *reached, const char *wanted);
-/* "durable in this member's lane", ... by the name of an ack. */
+/* "stored by this member", ... by the name of an ack. */
 const char *evidence_ack_text(const char *ack);
 
 #endif

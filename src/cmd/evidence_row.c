@@ -63,8 +63,8 @@ static enum status spell(const struct row *row, enum row_field field, struct sli
     enum status status = amount_read(text, row->has_decimal_comma, ret_number);
     if (status == STATUS_OK) return status;
     return blame_field(row, field, ret_blame, status,
-                       status == STATUS_BAD_VALUE ? "may be a decimal or a thousand: write it with a point"
-                                                  : "is no number that can be said here");
+                       status == STATUS_BAD_VALUE ? "is ambiguous (decimal or thousands comma): use a decimal point"
+                                                  : "is not a valid number");
 }
 
 static enum status set_number(const struct row *row, enum row_field field, json_t *json, struct blame *ret_blame) {
@@ -96,9 +96,10 @@ static enum status set_time(const struct row *row, json_t *json, struct blame *r
     enum status status = moment_from_text(row->fields[ROW_OBSERVED_AT], &us);
     if (status == STATUS_BAD_VALUE)
         return blame_field(row, ROW_OBSERVED_AT, ret_blame, status,
-                           "is no time, or may be two days: write it as 2026-03-01T12:00:00Z");
+                           "is not a time, or its day and month are ambiguous: write it as 2026-03-01T12:00:00Z");
     if (status != STATUS_OK)
-        return blame_field(row, ROW_OBSERVED_AT, ret_blame, status, "is no time: write it as 2026-03-01T12:00:00Z");
+        return blame_field(row, ROW_OBSERVED_AT, ret_blame, status,
+                           "is not a time: write it as 2026-03-01T12:00:00Z");
     CHECK(json_object_set_new(json, "observed_at", json_integer((json_int_t)us)) == 0);
     return STATUS_OK;
 }
@@ -155,17 +156,16 @@ static enum status set_word(const struct row *row, struct upload_reading *readin
         reading->hypotheses != NULL && question != NULL ? reading->hypotheses(reading->context, question) : NULL;
     if (names == NULL)
         return blame_field(row, ROW_VOTE, ret_blame, STATUS_MISSING,
-                           "is a word, and what its question asks can't be found out");
+                           "is a word, but the question's hypotheses could not be fetched");
     uint32_t count = (uint32_t)json_array_size(names);
     uint32_t h = find_hypothesis(names, row->fields[ROW_VOTE]);
     if (h == count)
         return blame_field(row, ROW_VOTE, ret_blame, STATUS_BAD_VALUE,
-                           "is none of the hypotheses, which begin with \"%s\", nor a probability",
+                           "is neither a probability nor one of the hypotheses (such as \"%s\")",
                            json_string_value(json_array_get(names, 0)));
     if (count != 2)
         return blame_field(row, ROW_VOTE, ret_blame, STATUS_BAD_VALUE,
-                           "is a word for one of %u hypotheses: give a loglik with a number for each",
-                           (unsigned)count);
+                           "names only one of %u hypotheses: give a loglik with a number for each", (unsigned)count);
     reading->votes++;
     share_rest(reading->certain, 1, rest);
     evidence_set_text(json, "probability", h == 0 ? reading->certain : rest);
@@ -189,7 +189,7 @@ static enum status check_texts(const struct row *row, struct blame *ret_blame) {
             return blame_field(row, (enum row_field)i, ret_blame, STATUS_BAD_FORMAT,
                                "is not UTF-8: save the file as UTF-8");
         if (i != ROW_CONTENT && plain_has_controls(row->fields[i]))
-            return blame_field(row, (enum row_field)i, ret_blame, STATUS_BAD_FORMAT, "has control characters in it");
+            return blame_field(row, (enum row_field)i, ret_blame, STATUS_BAD_FORMAT, "contains control characters");
     }
     return STATUS_OK;
 }

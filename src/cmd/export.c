@@ -35,14 +35,13 @@ enum { PAGE = 1000, TRIES = 3, PATH_BYTES = 4096, HEX_BYTES = 65 };
 
 static const struct option_spec options[] = {
     {"format", "stix|csv|json", "default json", 0},
-    {"output", "FILE", "where to write it, replacing an older one (default: standard output)", 'o'},
-    {"certificates", "DIR", "keep each certificate that is referred to there, as ID.cert; made when it is missing",
+    {"output", "FILE", "file to write or overwrite (default: standard output)", 'o'},
+    {"certificates", "DIR", "save each certificate as DIR/ID.cert, creating DIR if needed", 0},
+    {"url", "PREFIX", "stix: link certificates as PREFIX/ID.cert (a member's URL goes in place of MEMBER_DIR)", 0},
+    {"hypothesis", "NAME", "stix: the hypothesis that makes an indicator (default: malicious, hostile or similar)",
      0},
-    {"url", "PREFIX", "stix: where others find the certificates: PREFIX/ID.cert", 0},
-    {"hypothesis", "NAME",
-     "stix: the one that an indicator stands for (default: malicious, else the first that is not benign)", 0},
-    {"pattern", "PATTERN", "stix: the indicator's pattern (default: from the title); for one question", 0},
-    {"undecided", NULL, "stix: also what the group believes, but has not decided", 0},
+    {"pattern", "PATTERN", "stix: pattern to use for a single question (default: from its subject)", 0},
+    {"undecided", NULL, "stix: include undecided questions with a probability above 50 %", 0},
     {0},
 };
 
@@ -306,7 +305,8 @@ static int write_stix(struct export *export) {
     (void)fputc('\n', export->out);
     json_decref(bundle);
     if (count > 1) return COMMAND_DONE;
-    return command_refuse(export->invocation, status_name(STATUS_NOT_FOUND), "no question makes an indicator");
+    return command_refuse(export->invocation, status_name(STATUS_NOT_FOUND),
+                          "no question qualifies as an indicator, so nothing was written");
 }
 
 /* The command. */
@@ -350,7 +350,7 @@ static int read_group(struct export *export) {
 static int make_folder(const struct invocation *invocation) {
     const char *folder = option_text(invocation, OPTION_CERTIFICATES, NULL);
     if (folder == NULL || mkdir(folder, 0777) == 0 || errno == EEXIST) return COMMAND_DONE;
-    return command_refuse(invocation, status_name(STATUS_IO), "the folder %s cannot be made: %s", folder,
+    return command_refuse(invocation, status_name(STATUS_IO), "can't create the directory %s: %s", folder,
                           strerror(errno));
 }
 
@@ -367,7 +367,7 @@ static int run(const struct invocation *invocation) {
         return command_misuse(invocation,
                               "--pattern takes a STIX pattern such as [domain-name:value = 'example.org']");
     if (pattern != NULL && invocation->arguments_count != 2)
-        return command_misuse(invocation, "--pattern is for exactly one question");
+        return command_misuse(invocation, "--pattern needs exactly one question");
     while (index < 2 && strcmp(formats[index], format) != 0) index++;
     code = make_folder(invocation);
     if (code != COMMAND_DONE) return code;
@@ -388,11 +388,10 @@ static int run(const struct invocation *invocation) {
 const struct command command_export = {
     .name = "export",
     .arguments = "MEMBER_DIR [QUESTION [QUESTION [QUESTION]]]",
-    .help = "Write what the group believes as STIX, CSV or JSON",
-    .more =
-        "Without a question: all of them. In STIX each question that is certified, decided for the hypothesis and\n"
-        "whose title names a domain, an address, a file's hash or a pattern is an indicator; its confidence is the\n"
-        "probability, and an external reference has the SHA-256 of the certificate. Keep those: --certificates.",
+    .help = "Export the group's verdicts as STIX, CSV or JSON",
+    .more = "Exports all questions unless you name some. In STIX, a question becomes an indicator if it is "
+            "certified, decided as a threat, and about a domain, address, URL, file hash or pattern. Its "
+            "confidence is the probability, and it carries the SHA-256 of its certificate.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 4,

@@ -75,12 +75,12 @@ static uint64_t file_line(const struct import *import, size_t from, long long li
 
 /* What was kept, so that nobody has to guess. */
 static int refuse(struct import *import, const struct reply *reply, size_t from) {
-    char kept[128] = "; nothing of the file was taken";
+    char kept[128] = "; nothing was submitted";
     long long line = reply_whole(reply->json, "line");
     uint64_t accepted = import->delivery.accepted + (uint64_t)reply_whole(reply->json, "accepted");
     progress_end(&import->delivery.progress);
     if (!import->atomic) {
-        (void)snprintf(kept, sizeof kept, "; lines before it that were taken and stay: %llu",
+        (void)snprintf(kept, sizeof kept, "; earlier lines that were accepted and kept: %llu",
                        (unsigned long long)accepted);
     }
     if (line <= 0) {
@@ -110,10 +110,10 @@ static int send_lines(struct import *import, size_t from, size_t to) {
 }
 
 static int refuse_size(const struct import *import, size_t bytes) {
-    return command_refuse(
-        import->invocation, status_name(STATUS_TOO_LARGE),
-        "%s takes %zu bytes, and at most %zu can be taken as a whole; split it, or use --no-atomic; nothing was told",
-        import->file, bytes, HTTP_BODY_BYTES_MAX);
+    return command_refuse(import->invocation, status_name(STATUS_TOO_LARGE),
+                          "%s is %zu bytes, but an atomic import is limited to %zu; "
+                          "split it, or use --no-atomic; nothing was submitted",
+                          import->file, bytes, HTTP_BODY_BYTES_MAX);
 }
 
 static int send_all(struct import *import) {
@@ -154,17 +154,14 @@ static const json_t *find_hypotheses(void *context, const char *question) {
 static void say_passed(const struct import *import, struct upload_reading *reading) {
     if (import->invocation->json) return;
     if (reading->titles > 0)
-        (void)fprintf(stderr, "credimus import: passed over: %u lines above the header\n", reading->titles);
-    if (reading->totals > 0)
-        (void)fprintf(stderr, "credimus import: passed over: %u lines at the end that sum up the others\n",
-                      reading->totals);
+        (void)fprintf(stderr, "credimus import: lines skipped above the header: %u\n", reading->titles);
+    if (reading->totals > 0) (void)fprintf(stderr, "credimus import: rows of totals skipped: %u\n", reading->totals);
     screen_clean(reading->further);
-    if (reading->further[0] != '\0')
-        (void)fprintf(stderr, "credimus import: passed over, as evidence has nothing of the kind: %s\n",
-                      reading->further);
+    if (reading->further[0] != '\0') (void)fprintf(stderr, "credimus import: ignored fields: %s\n", reading->further);
     if (reading->votes > 0)
         (void)fprintf(stderr,
-                      "credimus import: %u votes without a doubt count as right with probability %s (--certain)\n",
+                      "credimus import: %u all-or-nothing votes were weighed "
+                      "as right with probability %s (--certain)\n",
                       reading->votes, reading->certain);
 }
 
@@ -191,9 +188,8 @@ static int read_lines(struct import *import, const char *format, const char *que
         const char *colon = blame.path[0] != '\0' ? ": " : "";
         bool has_other_columns =
             is_csv && (status == STATUS_MISSING || status == STATUS_BAD_VALUE) && colon[0] == '\0';
-        return command_refuse(import->invocation, status_name(status),
-                              "%s:%llu: %s%s%s%s; nothing of the file was taken", import->file,
-                              (unsigned long long)blame.line, blame.path, colon, blame.text,
+        return command_refuse(import->invocation, status_name(status), "%s:%llu: %s%s%s%s; nothing was submitted",
+                              import->file, (unsigned long long)blame.line, blame.path, colon, blame.text,
                               has_other_columns ? "; a table of reports needs --model or --ask" : "");
     }
     say_passed(import, &reading);
@@ -219,7 +215,7 @@ static int judge_lines(const struct import *import) {
     }
     free(copy);
     if (status == STATUS_NOT_FOUND) return COMMAND_DONE;
-    return command_refuse(import->invocation, status_name(status), "%s:%llu: %s; nothing was told", import->file,
+    return command_refuse(import->invocation, status_name(status), "%s:%llu: %s; nothing was submitted", import->file,
                           (unsigned long long)file_line(import, 0, (long long)list.line), refusal.detail);
 }
 
@@ -232,7 +228,7 @@ static int print_dry(const struct import *import) {
     }
     (void)fwrite(import->upload.text, 1, import->upload.bytes, stdout);
     (void)fflush(stdout);
-    (void)fprintf(stderr, "credimus import: nothing was told; would be: %zu item%s\n", import->upload.count,
+    (void)fprintf(stderr, "credimus import: dry run: would submit %zu item%s\n", import->upload.count,
                   import->upload.count == 1 ? "" : "s");
     return COMMAND_DONE;
 }
@@ -254,7 +250,7 @@ static int run_dry(struct import *import) {
         code = client_open(import->invocation, import->invocation->arguments[0], true, &import->client);
         if (code == COMMAND_DONE) code = send_all(import);
     } else if (!import->invocation->json) {
-        (void)fprintf(stderr, "credimus import: only the file was judged, as the member does not answer: %s\n",
+        (void)fprintf(stderr, "credimus import: the member is unreachable, so only the file was checked: %s\n",
                       detail.text);
     }
     return code == COMMAND_DONE ? print_dry(import) : code;
@@ -284,8 +280,8 @@ static int find_format(const struct import *import, const char **ret_format) {
     static const char *const found[] = {
         [SNIFFED_EVIDENCE] = "jsonl", [SNIFFED_STIX] = "stix", [SNIFFED_MISP] = "misp", [SNIFFED_TABLE] = "csv"};
     static const char *const ways_out[] = {
-        [SNIFFED_XML] = "this is XML; STIX 1 is converted by: pip install stix2-elevator; stix2_elevator FILE",
-        [SNIFFED_SPREADSHEET] = "this is a spreadsheet's own file; save the sheet as CSV",
+        [SNIFFED_XML] = "this is XML; convert STIX 1 with: pip install stix2-elevator; stix2_elevator FILE",
+        [SNIFFED_SPREADSHEET] = "this is a spreadsheet or a ZIP archive; save the sheet as CSV",
         [SNIFFED_COMPRESSED] = "this is compressed; unpack it with gunzip"};
     struct stat about;
     bool is_empty = stat(import->file, &about) == 0 && S_ISREG(about.st_mode) && about.st_size == 0;
@@ -293,7 +289,7 @@ static int find_format(const struct import *import, const char **ret_format) {
         return command_refuse(import->invocation, status_name(STATUS_TRUNCATED), "%s is empty", import->file);
     enum sniffed sniffed = sniff_file(import->file);
     if (sniffed >= SNIFFED_XML)
-        return command_refuse(import->invocation, status_name(STATUS_BAD_FORMAT), "%s: %s; nothing was told",
+        return command_refuse(import->invocation, status_name(STATUS_BAD_FORMAT), "%s: %s; nothing was submitted",
                               import->file, ways_out[sniffed]);
     const char *dot = strrchr(import->file, '.');
     bool is_table = dot != NULL && strcmp(dot, ".csv") == 0;
@@ -309,7 +305,7 @@ static int check_options(const struct import *import, const char *format) {
     if (decimal_parse(slice_of_text(option_text(invocation, OPTION_CERTAIN, CERTAIN_DEFAULT)), CERTAIN_SCALE,
                       &certain) != STATUS_OK ||
         certain <= CERTAIN_ONE / 2 || certain >= CERTAIN_ONE)
-        return command_misuse(invocation, "--certain is a probability above 0.5 and below 1");
+        return command_misuse(invocation, "--certain must be a probability above 0.5 and below 1");
     if (import->is_converted && option_given(invocation, OPTION_CERTAIN))
         return command_misuse(invocation, "--certain is for jsonl and csv: %s is weighed by a --model", format);
     for (size_t i = 0; i < sizeof converting / sizeof converting[0] && !import->is_converted; i++) {
@@ -320,7 +316,7 @@ static int check_options(const struct import *import, const char *format) {
                 options[converting[i]].name, format);
     }
     if (import->is_converted && option_given(invocation, OPTION_NO_ATOMIC))
-        return command_misuse(invocation, "--no-atomic is for jsonl and csv: %s is told as a whole or not at all",
+        return command_misuse(invocation, "--no-atomic is for jsonl and csv: %s is always checked as a whole",
                               format);
     if (option_given(invocation, CONVERT_ASK) && option_given(invocation, OPTION_QUESTION))
         return command_misuse(invocation, "give either --ask or --question");
@@ -382,14 +378,13 @@ static int run(const struct invocation *invocation) {
 const struct command command_import = {
     .name = "import",
     .arguments = "MEMBER_DIR FILE",
-    .help = "Tell a file of evidence",
-    .more = "Evidence: JSON or CSV with observation, and llr, loglik, probability or vote; question, content and "
-            "observed_at may be there.\n"
-            "Reports: STIX 2, what a TAXII or MISP server answers, and with --model or --ask also CSV with subject, "
-            "source, report and\n"
-            "time. Each becomes a log-likelihood by a model, and belongs to the open question about the same thing.\n"
-            "What was told before is not told again, and what changed replaces it (docs/exchange.md). All of a file "
-            "is taken, or nothing.",
+    .help = "Submit a file of evidence, STIX, MISP or sensor reports",
+    .more = "Evidence is JSON or CSV with an observation and one of llr, loglik, probability or vote; "
+            "question, content and observed_at are optional.\n"
+            "Reports are STIX 2, MISP or, with --model or --ask, CSV with subject, source, report and time. "
+            "A model weighs each report, which then goes to the open question about its subject.\n"
+            "Importing again submits only what is new or changed. If any part of a file is refused, "
+            "nothing is submitted.",
     .options = options,
     .arguments_min = 2,
     .arguments_max = 2,

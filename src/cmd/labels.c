@@ -186,7 +186,7 @@ static int refuse_labels(const struct reading *reading) {
                               reading->names_count);
     return command_refuse(reading->truth.invocation, status_name(STATUS_BAD_VALUE),
                           "%s: labels from %" PRIu64 " to %" PRIu64 " in %" PRIu32
-                          " tasks; 2 to 64 labels in a row are needed",
+                          " tasks; 2 to 64 labels are needed, without gaps",
                           reading->truth.path, reading->lowest, reading->highest, reading->tasks_count);
 }
 
@@ -291,7 +291,7 @@ static int read_answers(struct reading *reading) {
     }
     if (code != COMMAND_DONE || reading->workers_count >= MEMBERS_MIN) return code;
     return command_refuse(reading->truth.invocation, status_name(STATUS_BAD_VALUE),
-                          "%s: %" PRIu32 " workers; a group has 4 at least", reading->labels.path,
+                          "%s: %" PRIu32 " workers; a group needs at least 4", reading->labels.path,
                           reading->workers_count);
 }
 
@@ -382,7 +382,7 @@ static void say_left_out(const struct reading *reading, const struct labels *lab
     const struct invocation *invocation = reading->truth.invocation;
     if (invocation->json) return;
     if (reading->without_truth > 0)
-        (void)fprintf(stderr, "credimus %s: left out: %" PRIu32 " answers to tasks without a truth\n",
+        (void)fprintf(stderr, "credimus %s: left out: %" PRIu32 " answers to tasks that are not in the truth file\n",
                       invocation->command->name, reading->without_truth);
     for (uint32_t i = reading->names_true; i < reading->names_count; i++) {
         char shown[SHOWN_BYTES + 1];

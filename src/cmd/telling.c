@@ -55,11 +55,11 @@ static int refuse_weight(const struct telling *telling, const struct report *rep
     const struct invocation *invocation = telling->delivery.invocation;
     if (status == STATUS_NOT_FOUND)
         return command_refuse(invocation, status_name(STATUS_MISSING),
-                              "%s:%llu: the model has no row for \"%s\"; nothing was told", telling->file,
+                              "%s:%llu: the model has no row for \"%s\"; nothing was submitted", telling->file,
                               (unsigned long long)report->line, report_kind_name(report->kind));
     return command_refuse(invocation, status_name(status),
-                          "%s:%llu: \"%s\" by %.*s, %llu times: %s; a larger \"repeat\" or milder probabilities in "
-                          "the model; nothing was told",
+                          "%s:%llu: \"%s\" by %.*s, %llu times: %s; use a larger \"repeat\" "
+                          "or milder probabilities in the model; nothing was submitted",
                           telling->file, (unsigned long long)report->line, report_kind_name(report->kind),
                           (int)source.bytes, (const char *)source.data, (unsigned long long)report->count,
                           status_text(status));
@@ -448,7 +448,7 @@ static int try_items(struct telling *telling) {
         telling->tally.counts[TALLY_LATE] += is_late;
         if (!is_taken && !is_told && !is_late && !is_full)
             code = refuse(telling, &reply, bad < to ? telling->reports->list[telling->list[bad].report].line : 0,
-                          "nothing was told");
+                          "nothing was submitted");
         reply_free(&reply);
         if (code != COMMAND_DONE) return code;
         from = is_taken ? to : bad;
@@ -479,7 +479,7 @@ int telling_try_retractions(struct telling *telling) {
         uint32_t bad = from + (uint32_t)reply_whole(reply.json, "index");
         bool is_taken = deliver_is_taken(&reply);
         if (!is_taken && (bad >= to || !drop_taken(telling, bad, &reply)))
-            code = refuse(telling, &reply, 0, "nothing was told");
+            code = refuse(telling, &reply, 0, "nothing was submitted");
         reply_free(&reply);
         if (code != COMMAND_DONE) return code;
         from = is_taken ? to : bad;
@@ -500,9 +500,9 @@ static int send(struct telling *telling, const char *path, filling *fill, uint32
         int code = post(telling, path, fill, from, &to, &reply, &bytes);
         if (code != COMMAND_DONE) return code;
         if (!deliver_is_taken(&reply))
-            code =
-                refuse(telling, &reply, 0,
-                       from == 0 ? "nothing was told" : "a part of the file was told; import it again for the rest");
+            code = refuse(telling, &reply, 0,
+                          from == 0 ? "nothing was submitted"
+                                    : "part of the file was submitted; import it again for the rest");
         if (code == COMMAND_DONE && fill == fill_items) deliver_count(&telling->delivery, &reply, to - from);
         reply_free(&reply);
         if (code != COMMAND_DONE) return code;
@@ -563,7 +563,7 @@ static int ask_chunk(struct telling *telling, const struct upload *upload, const
             deliver_is_taken(&reply) && evidence_ack_reached(reply_text(reply.json, "ack", "none"), "committed");
         bool is_given_up = !deliver_is_taken(&reply) || tries == ASK_TRIES;
         if (is_done) take_ids(telling, upload, json_object_get(reply.json, "questions"), wish, says);
-        if (!is_done && is_given_up) code = refuse(telling, &reply, 0, "nothing was told");
+        if (!is_done && is_given_up) code = refuse(telling, &reply, 0, "nothing was submitted");
         reply_free(&reply);
         if (is_done || is_given_up) return code;
     }

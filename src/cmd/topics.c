@@ -69,11 +69,10 @@ static int refuse_model(const struct topics *topics, const char *question) {
         bytes += (size_t)snprintf(names + bytes, sizeof names - bytes, "%s%s", i > 0 ? ", " : "",
                                   topics->model->hypotheses[i]);
     }
-    return command_refuse(
-        topics->invocation, status_name(STATUS_WRONG_HYPOTHESES),
-        "question %s: its hypotheses are not those of the model, in their order: %s; give a --model "
-        "that is made for it; nothing was told",
-        question, names);
+    return command_refuse(topics->invocation, status_name(STATUS_WRONG_HYPOTHESES),
+                          "question %s: its hypotheses don't match the model's "
+                          "(%s); use a matching --model; nothing was submitted",
+                          question, names);
 }
 
 /* Takes a question for a topic, when it fits. The first one stands. */

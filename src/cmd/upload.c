@@ -136,7 +136,7 @@ static enum status take_scalar(struct object *object, enum token token) {
     case TOKEN_TRUE: keep(object, slice_of_text("1")); return STATUS_OK;
     case TOKEN_FALSE: keep(object, slice_of_text("0")); return STATUS_OK;
     case TOKEN_NULL: return STATUS_OK;
-    default: return tokens_blame(object->tokens, STATUS_BAD_TYPE, "a text or a number was expected");
+    default: return tokens_blame(object->tokens, STATUS_BAD_TYPE, "a string or a number was expected");
     }
 }
 
@@ -192,7 +192,7 @@ static enum status take_documents(struct object *object, struct upload *upload) 
             is_list = false;
         } else {
             return tokens_blame(object->tokens, STATUS_BAD_TYPE,
-                                "evidence is an object such as {\"observation\": \"a\", \"llr\": 1}");
+                                "evidence must be an object such as {\"observation\": \"a\", \"llr\": 1}");
         }
     }
 }

@@ -228,8 +228,7 @@ static enum status judge_sighting(struct misp *misp, const struct frame *frame) 
     if (is_known(&report)) {
         TRY(derive_id(misp, &report));
     } else if (!is_in_attribute(misp)) {
-        return tokens_blame(misp->tokens, STATUS_MISSING,
-                            "nothing says what was sighted: attribute_uuid is missing, and value");
+        return tokens_blame(misp->tokens, STATUS_MISSING, "the sighting has neither attribute_uuid nor value");
     }
     return add(misp, &report);
 }
@@ -455,5 +454,5 @@ enum status exchange_read_misp(struct tokens *tokens, struct reports *reports) {
     status = reports_order(reports, &line);
     if (status == STATUS_OK) return STATUS_OK;
     tokens->line = line;
-    return tokens_blame(tokens, status, "this sighting was there before, and said something else");
+    return tokens_blame(tokens, status, "an earlier sighting has the same id but different content");
 }

@@ -55,7 +55,7 @@ static enum status take_decimal(struct tokens *tokens, uint32_t scale, int64_t *
         return tokens_blame(tokens, STATUS_BAD_TYPE, "a number was expected here");
     enum status status = tokens->text_cut ? STATUS_TOO_LARGE : decimal_parse(tokens_text(tokens), scale, ret_value);
     if (status == STATUS_TOO_FINE)
-        return tokens_blame(tokens, status, "at most %u decimal places can be said here", (unsigned)scale);
+        return tokens_blame(tokens, status, "at most %u decimal places are allowed here", (unsigned)scale);
     return status == STATUS_OK ? STATUS_OK : tokens_blame(tokens, status, "%s", status_text(status));
 }
 
@@ -66,7 +66,7 @@ static enum status take_probability(struct tokens *tokens, uint64_t *ret_probabi
         return tokens_blame(tokens, STATUS_BAD_VALUE,
                             "a probability of 0 would make one report a proof; say how rare it is instead");
     if (value < 0 || (uint64_t)value > MODEL_ONE)
-        return tokens_blame(tokens, STATUS_BAD_VALUE, "a probability is above 0 and at most 1");
+        return tokens_blame(tokens, STATUS_BAD_VALUE, "a probability must be above 0 and at most 1");
     *ret_probability = (uint64_t)value;
     return STATUS_OK;
 }
@@ -75,7 +75,7 @@ static enum status take_repeat(struct tokens *tokens, struct model_table *table)
     int64_t value = 0;
     TRY(take_decimal(tokens, REPEAT_SCALE, &value));
     if (value < 0 || value > MODEL_REPEAT_FULL)
-        return tokens_blame(tokens, STATUS_BAD_VALUE, "repeat is a share from 0 to 1");
+        return tokens_blame(tokens, STATUS_BAD_VALUE, "repeat must be from 0 to 1");
     table->repeat = (uint32_t)value;
     return STATUS_OK;
 }
@@ -87,13 +87,13 @@ static enum status take_hypotheses(struct tokens *tokens, struct model *model) {
         TRY(tokens_next(tokens, &token));
         if (token == TOKEN_ARRAY_END) break;
         if (token != TOKEN_TEXT || tokens->text_cut || !field_text_valid(tokens_text(tokens), HYPOTHESIS_BYTES_MAX))
-            return tokens_blame(tokens, STATUS_BAD_TYPE, "a hypothesis is a text of 1 to %d bytes",
+            return tokens_blame(tokens, STATUS_BAD_TYPE, "a hypothesis must be a string of 1 to %d bytes",
                                 HYPOTHESIS_BYTES_MAX);
         if (model->hypotheses_count == HYPOTHESES_MAX)
             return tokens_blame(tokens, STATUS_TOO_MANY, "at most %d hypotheses", HYPOTHESES_MAX);
         for (uint32_t i = 0; i < model->hypotheses_count; i++) {
             if (tokens_text_is(tokens, model->hypotheses[i]))
-                return tokens_blame(tokens, STATUS_DUPLICATE, "this hypothesis comes twice");
+                return tokens_blame(tokens, STATUS_DUPLICATE, "this hypothesis appears twice");
         }
         memcpy(model->hypotheses[model->hypotheses_count++], tokens->text, tokens->text_bytes + 1);
     }
@@ -107,8 +107,7 @@ static enum status take_row(struct tokens *tokens, uint32_t hypotheses, uint64_t
     for (uint32_t i = 0; i < hypotheses; i++) TRY(take_probability(tokens, &ret_row[i]));
     TRY(tokens_next(tokens, &token));
     if (token == TOKEN_ARRAY_END) return STATUS_OK;
-    return tokens_blame(tokens, STATUS_TOO_MANY, "there are %u hypotheses, and this is one probability more",
-                        (unsigned)hypotheses);
+    return tokens_blame(tokens, STATUS_TOO_MANY, "more probabilities than the %u hypotheses", (unsigned)hypotheses);
 }
 
 /* What excludes each other can't be likelier than 1 together. At most 11 rows of at most 1e18. */
@@ -149,7 +148,7 @@ static enum status take_reports(struct tokens *tokens, const struct model *model
 
 static enum status take_name(struct tokens *tokens, char *ret_name, uint32_t *ret_bytes) {
     if (tokens->text_cut || tokens->text_bytes == 0 || tokens->text_bytes > MODEL_NAME_BYTES_MAX)
-        return tokens_blame(tokens, STATUS_TOO_LARGE, "a name here has 1 to %d bytes", MODEL_NAME_BYTES_MAX);
+        return tokens_blame(tokens, STATUS_TOO_LARGE, "a name must have 1 to %d bytes", MODEL_NAME_BYTES_MAX);
     memcpy(ret_name, tokens->text, tokens->text_bytes);
     *ret_bytes = (uint32_t)tokens->text_bytes;
     return STATUS_OK;
@@ -213,20 +212,21 @@ static enum status take_version(struct tokens *tokens) {
     int64_t version = 0;
     TRY(take_decimal(tokens, 0, &version));
     if (version == MODEL_VERSION) return STATUS_OK;
-    return tokens_blame(tokens, STATUS_VERSION, "this reads models of version %d", MODEL_VERSION);
+    return tokens_blame(tokens, STATUS_VERSION, "only models of version %d are supported", MODEL_VERSION);
 }
 
 static enum status take_field(struct tokens *tokens, struct model *model, bool *has_reports) {
     if (tokens_text_is(tokens, "credimus_model")) return take_version(tokens);
     if (tokens_text_is(tokens, "hypotheses")) return take_hypotheses(tokens, model);
     if (tokens_text_is(tokens, "repeat") && model->sources_count > 0)
-        return tokens_blame(tokens, STATUS_BAD_VALUE, "repeat must come before sources, which begin with it");
+        return tokens_blame(tokens, STATUS_BAD_VALUE, "repeat must come before sources, which inherit it");
     if (tokens_text_is(tokens, "repeat")) return take_repeat(tokens, &model->table);
     if (tokens_text_is(tokens, "questions")) return take_questions(tokens, model);
     if (tokens_text_is(tokens, "sources")) return take_sources(tokens, model, *has_reports);
     if (!tokens_text_is(tokens, "reports"))
-        return tokens_blame(tokens, STATUS_BAD_VALUE,
-                            "a model has credimus_model, hypotheses, repeat, reports, sources and questions");
+        return tokens_blame(
+            tokens, STATUS_BAD_VALUE,
+            "unknown key; a model has credimus_model, hypotheses, repeat, reports, sources and questions");
     *has_reports = true;
     return take_reports(tokens, model, &model->table);
 }

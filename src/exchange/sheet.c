@@ -136,7 +136,7 @@ static enum status take_header(struct sheet *sheet, const struct csv_record *rec
         sheet->place[i] = (int8_t)column;
         bool is_second = column >= 0 && sheet->has[column];
         if (is_second && ranks[column] == rank)
-            return blame_row(ret_blame, record->line, STATUS_BAD_VALUE, "column \"%.*s\" is there twice",
+            return blame_row(ret_blame, record->line, STATUS_BAD_VALUE, "column \"%.*s\" appears twice",
                              (int)num_min_size(name.bytes, SHOWN_BYTES), (const char *)name.data);
         uint32_t loser = is_second && ranks[column] > rank ? places[column] : i;
         if (column < 0 || is_second) {
@@ -156,8 +156,7 @@ static enum status refuse_record(const struct sheet *sheet, enum status status, 
     const char *why = status == STATUS_TRUNCATED ? "the quote that begins here is never closed"
                       : status == STATUS_TOO_MANY
                           ? "more than 256 fields"
-                          : "a quote stands inside a field, or text after a closing quote; a field with quotes is "
-                            "wholly quoted, and its own quotes are doubled";
+                          : "misplaced quote; enclose the whole field in quotes and double any quotes inside it";
     return blame_row(ret_blame, sheet->csv.line, status, "%s", why);
 }
 
@@ -169,7 +168,8 @@ static enum status refuse_header(const struct sheet *sheet, const char *text, si
     for (uint32_t i = 0; i < sheet->count && used < sizeof names; i++)
         used += (size_t)snprintf(names + used, sizeof names - used, "%s%s", i > 0 ? ", " : "",
                                  sheet->columns[i].names[0]);
-    return blame_row(ret_blame, 1, STATUS_MISSING, "no row names the columns: %s; the first one is \"%.*s\"", names,
+    return blame_row(ret_blame, 1, STATUS_MISSING,
+                     "no header row with any of the columns %s; the first row is \"%.*s\"", names,
                      (int)num_min_size(first, SHOWN_BYTES), text);
 }
 

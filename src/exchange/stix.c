@@ -248,8 +248,8 @@ static enum status check_list(struct stix *stix, const char *name, const struct 
     if (refs->kind != VALUE_LIST)
         return value_blame(stix->tokens, name, &list, STATUS_BAD_TYPE, "a list of identifiers was expected");
     if (stix->bad_list == name || refs->count == 0)
-        return value_blame(stix->tokens, name, &list, STATUS_BAD_TYPE,
-                           "a list of 1 to %d identifiers, all of them texts, was expected", REFS_MAX);
+        return value_blame(stix->tokens, name, &list, STATUS_BAD_TYPE, "a list of 1 to %d identifiers was expected",
+                           REFS_MAX);
     for (uint32_t i = 0; i < refs->count; i++) {
         (void)snprintf(place, sizeof place, "%s[%u]", name, (unsigned)i);
         TRY(check_id(stix, place, &refs->list[i]));
@@ -269,7 +269,8 @@ static enum status take_common(struct stix *stix, struct report *report, bool *r
     if (value_is_there(version)) {
         TRY(value_as_text(tokens, "spec_version", version, ID_BYTES_MAX));
         if (version->bytes != 3 || memcmp(version->text, "2.", 2) != 0)
-            return value_blame(tokens, "spec_version", version, STATUS_VERSION, "this reads versions 2.0 and 2.1");
+            return value_blame(tokens, "spec_version", version, STATUS_VERSION,
+                               "only STIX 2.0 and 2.1 are supported");
     }
     TRY(value_as_whole(tokens, "confidence", field_of(stix, CONFIDENCE), CONFIDENCE_FULL, &confidence));
     TRY(value_as_bool(tokens, "revoked", field_of(stix, REVOKED), ret_revoked));
@@ -320,7 +321,7 @@ static enum status add_subject(struct stix *stix, struct slice text, uint64_t ve
     TRY(keep(stix, value_text(field_of(stix, ID)), &row.id));
     if (row.subject.bytes > 0) status = reports_add_subject(stix->reports, &row);
     if (status == STATUS_OK) return STATUS_OK;
-    return tokens_blame(stix->tokens, status, "more than %u things in one file; split it", REPORTS_MAX);
+    return tokens_blame(stix->tokens, status, "more than %u subjects in one file; split it", REPORTS_MAX);
 }
 
 /* "valid_until" (4.7) is when the indicator "should no longer be considered a valid indicator". Platforms then set "revoked" as well, which by itself
@@ -341,7 +342,7 @@ static enum status judge_indicator(struct stix *stix) {
     TRY(value_as_moment(stix->tokens, "valid_until", field_of(stix, VALID_UNTIL), &until_us));
     if (!value_is_there(&stix->pattern)) return value_missing(stix->tokens, "pattern");
     if (stix->pattern.kind != VALUE_TEXT || stix->pattern.bytes == 0)
-        return value_blame(stix->tokens, "pattern", &stix->pattern, STATUS_BAD_TYPE, "a text was expected");
+        return value_blame(stix->tokens, "pattern", &stix->pattern, STATUS_BAD_TYPE, "a string was expected");
     bool is_unclear = stix->pattern_bytes == 0 || (stix->says_benign && stix->says_malicious);
     bool is_expired = has_expired(stix, &report, is_revoked, until_us);
     if (stix->pattern_bytes > 0)
@@ -521,5 +522,5 @@ enum status exchange_read_stix(struct tokens *tokens, struct reports *reports) {
     status = reports_order(reports, &line);
     if (status == STATUS_OK) return STATUS_OK;
     tokens->line = line;
-    return tokens_blame(tokens, status, "this object was there before, with the same version but another content");
+    return tokens_blame(tokens, status, "an earlier object has the same id and version but different content");
 }

@@ -101,7 +101,7 @@ static enum status take_kind(struct table *table, enum report_kind *ret_kind) {
         return STATUS_OK;
     }
     return refuse(table, REPORT, STATUS_BAD_VALUE,
-                  "is no report that a model weighs: seen, not-seen, false-positive, published ...");
+                  "is not a kind of report; use seen, not-seen, false-positive, published ...");
 }
 
 static enum status take_time(struct table *table, uint64_t *ret_us) {
@@ -109,7 +109,8 @@ static enum status take_time(struct table *table, uint64_t *ret_us) {
     enum status status = moment_from_text(table->row.fields[TIME], ret_us);
     return status == STATUS_OK
                ? status
-               : refuse(table, TIME, status, "is no time, or may be two days: write it as 2026-03-01T12:00:00Z");
+               : refuse(table, TIME, status,
+                        "is not a time, or its day and month are ambiguous: write it as 2026-03-01T12:00:00Z");
 }
 
 static enum status take_whole(struct table *table, enum column column, int64_t least, int64_t most,
@@ -118,7 +119,7 @@ static enum status take_whole(struct table *table, enum column column, int64_t l
     enum status status = decimal_parse(table->row.fields[column], 0, ret_whole);
     if (status == STATUS_OK && *ret_whole >= least && *ret_whole <= most) return STATUS_OK;
     return refuse(table, column, STATUS_BAD_VALUE,
-                  column == COUNT ? "is no count from 1 on" : "is no confidence from 0 to 100");
+                  column == COUNT ? "is not a count of 1 or more" : "is not a confidence from 0 to 100");
 }
 
 static enum status take_subject(struct table *table, struct report *report) {
@@ -137,7 +138,7 @@ static enum status take_name(struct table *table, enum column column, size_t mos
     size_t bytes;
     struct slice text = table->row.fields[column];
     char *plain = plain_text(text.bytes > 0 ? text : slice_of_text(otherwise), &bytes);
-    enum status status = bytes == 0     ? refuse(table, column, STATUS_BAD_VALUE, "is no name")
+    enum status status = bytes == 0     ? refuse(table, column, STATUS_BAD_VALUE, "is not a valid name")
                          : bytes > most ? refuse(table, column, STATUS_TOO_LARGE, "is too long for a name")
                                         : keep(table, column, slice_of(plain, bytes), ret_text);
     free(plain);
@@ -177,7 +178,7 @@ static enum status check_texts(struct table *table) {
         if (!utf8_valid(text))
             return refuse(table, (enum column)i, STATUS_BAD_FORMAT, "is not UTF-8: save the file as UTF-8");
         if (plain_has_controls(text))
-            return refuse(table, (enum column)i, STATUS_BAD_FORMAT, "has control characters in it");
+            return refuse(table, (enum column)i, STATUS_BAD_FORMAT, "contains control characters");
     }
     return STATUS_OK;
 }
@@ -252,8 +253,8 @@ static enum status take_table(struct table *table, char *text, size_t bytes) {
     *table->blame = header;
     TRY(status);
     if (table->sheet.has[SUBJECT] || table->sheet.has[REPORT]) return take_rows(table);
-    *table->blame = (struct blame){.line = table->sheet.line,
-                                   .text = "neither a column says what is reported, nor one what about"};
+    *table->blame =
+        (struct blame){.line = table->sheet.line, .text = "the table needs a subject column or a report column"};
     return STATUS_MISSING;
 }
 

@@ -102,7 +102,7 @@ static enum status fill(struct tokens *tokens) {
         tokens->raw_at = tokens->raw_filled - raw.bytes;
         /* What comes before half a character is read first. */
         if (status != STATUS_OK && writer.bytes == 0)
-            return blame_here(tokens, status, "a text is neither UTF-8 nor UTF-16");
+            return blame_here(tokens, status, "the text is neither UTF-8 nor UTF-16");
     }
     tokens->at = 0;
     tokens->filled = writer.bytes;
@@ -188,7 +188,7 @@ static void keep_code_point(struct tokens *tokens, uint32_t point) {
 static enum status take_code_point(struct tokens *tokens) {
     uint32_t point = 0;
     TRY(take_hex(tokens, &point));
-    if (point == 0) return blame_here(tokens, STATUS_BAD_FORMAT, "\\u0000 in a text");
+    if (point == 0) return blame_here(tokens, STATUS_BAD_FORMAT, "\\u0000 in a string");
     if (point >= 0xd800 && point <= 0xdfff) {
         int backslash = NOTHING;
         int letter = NOTHING;
@@ -197,7 +197,7 @@ static enum status take_code_point(struct tokens *tokens) {
         if (backslash == '\\') TRY(take(tokens, &letter));
         if (letter == 'u') TRY(take_hex(tokens, &low));
         if (low < 0xdc00 || low > 0xdfff)
-            return blame_here(tokens, STATUS_BAD_FORMAT, "a surrogate of \\u escapes without its other half");
+            return blame_here(tokens, STATUS_BAD_FORMAT, "an unpaired surrogate in a \\u escape");
         point = 0x10000 + ((point - 0xd800) << 10) + (low - 0xdc00);
     }
     keep_code_point(tokens, point);
@@ -227,7 +227,7 @@ static enum status take_character(struct tokens *tokens, int first) {
         tokens->at++;
         bytes[i] = (uint8_t)byte;
     }
-    if (!utf8_valid(slice_of(bytes, count))) return blame_here(tokens, STATUS_BAD_FORMAT, "a text is not UTF-8");
+    if (!utf8_valid(slice_of(bytes, count))) return blame_here(tokens, STATUS_BAD_FORMAT, "a string is not UTF-8");
     keep(tokens, bytes, count);
     return STATUS_OK;
 }
@@ -239,8 +239,8 @@ static enum status take_text(struct tokens *tokens) {
         int byte = NOTHING;
         TRY(take(tokens, &byte));
         if (byte == '"') break;
-        if (byte == NOTHING) return blame_here(tokens, STATUS_TRUNCATED, "the file ends within a text");
-        if (byte < ' ') return blame_here(tokens, STATUS_BAD_FORMAT, "a control character or a line end in a text");
+        if (byte == NOTHING) return blame_here(tokens, STATUS_TRUNCATED, "the file ends inside a string");
+        if (byte < ' ') return blame_here(tokens, STATUS_BAD_FORMAT, "a control character or line break in a string");
         if (byte == '\\') {
             TRY(take_escape(tokens));
         } else if (byte < 0x80) {
@@ -377,7 +377,7 @@ static enum status remember_key(struct tokens *tokens) {
     name_level(level, tokens);
     for (uint32_t i = 0; i < level->keys; i++) {
         if (keys[i] == tokens->text_hash)
-            return tokens_blame(tokens, STATUS_DUPLICATE, "this key comes twice in one object");
+            return tokens_blame(tokens, STATUS_DUPLICATE, "this key appears twice in one object");
     }
     if (level->keys == TOKENS_KEYS_MAX)
         return tokens_blame(tokens, STATUS_TOO_MANY, "an object with more than %d keys", TOKENS_KEYS_MAX);
@@ -431,7 +431,7 @@ enum status tokens_next(struct tokens *tokens, enum token *ret_token) {
         return take_value(tokens, byte, ret_token);
     }
     if (byte != NOTHING)
-        return blame_here(tokens, STATUS_TRAILING_BYTES, "something comes after the end of the document");
+        return blame_here(tokens, STATUS_TRAILING_BYTES, "unexpected data after the end of the document");
     *ret_token = TOKEN_END;
     return STATUS_OK;
 }

@@ -49,7 +49,7 @@ enum status value_as_whole(struct tokens *tokens, const char *name, const struct
     int64_t whole = 0;
     if (!value_is_there(value)) return STATUS_OK;
     if (value->kind != VALUE_NUMBER)
-        return value_blame(tokens, name, value, STATUS_BAD_TYPE, "a whole number was expected, not another type");
+        return value_blame(tokens, name, value, STATUS_BAD_TYPE, "a whole number was expected");
     enum status status = decimal_parse(value_text(value), 0, &whole);
     if (status == STATUS_OVERFLOW || (status == STATUS_OK && (whole < 0 || (uint64_t)whole > most)))
         return value_blame(tokens, name, value, STATUS_BAD_VALUE, "a whole number from 0 to %llu was expected",
@@ -71,7 +71,7 @@ enum status value_as_bool(struct tokens *tokens, const char *name, const struct 
 enum status value_as_moment(struct tokens *tokens, const char *name, const struct value *value, uint64_t *ret_us) {
     if (!value_is_there(value)) return STATUS_OK;
     if (value->kind != VALUE_TEXT)
-        return value_blame(tokens, name, value, STATUS_BAD_TYPE, "a time was expected, as a text");
+        return value_blame(tokens, name, value, STATUS_BAD_TYPE, "a timestamp string was expected");
     if (moment_from_rfc3339(value_text(value), ret_us) == STATUS_OK) return STATUS_OK;
     /* Programs that should write Z write +00:00, or a blank for the T. */
     bool is_year_first = value->bytes > 4 && value->text[4] == '-';
@@ -81,9 +81,9 @@ enum status value_as_moment(struct tokens *tokens, const char *name, const struc
 }
 
 enum status value_as_text(struct tokens *tokens, const char *name, const struct value *value, size_t most) {
-    if (value->kind != VALUE_TEXT) return value_blame(tokens, name, value, STATUS_BAD_TYPE, "a text was expected");
+    if (value->kind != VALUE_TEXT) return value_blame(tokens, name, value, STATUS_BAD_TYPE, "a string was expected");
     if (value->is_cut || value->bytes > most)
         return value_blame(tokens, name, value, STATUS_TOO_LARGE, "longer than %zu bytes", most);
     if (field_text_valid(value_text(value), most)) return STATUS_OK;
-    return value_blame(tokens, name, value, STATUS_BAD_FORMAT, "a text without control characters was expected");
+    return value_blame(tokens, name, value, STATUS_BAD_FORMAT, "a string without control characters was expected");
 }

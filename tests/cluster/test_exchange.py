@@ -206,7 +206,7 @@ def bad_files(cluster, folder):
     with open(BUNDLE, "rb") as file:
         whole = file.read()
     stix = {
-        "wrong_type": (bundle_of(sighting(count="3")), ["objects[0].count", ":1:", "nothing was told"]),
+        "wrong_type": (bundle_of(sighting(count="3")), ["objects[0].count", ":1:", "nothing was submitted"]),
         "last_of_many": (bundle_of(*[sighting(id=f"sighting--{i:08}{UUID[8:]}") for i in range(2000)], sighting(count=[])),
                          ["objects[2000].count"]),
         "not_a_bundle": (b'{"type": "report"}', ["bundle"]),

@@ -138,7 +138,7 @@ static void tasks_without_truth_or_answers_are_left_out(void **state) {
     assert_int_equal(read_both(LABELS "third,a,1\n", TRUTH "fourth,1\nthird,\n", &labels), COMMAND_DONE);
     assert_int_equal(labels.crowd.tasks, 2);
     assert_int_equal(labels.answers, 4);
-    assert_non_null(strstr(said, "1 answers to tasks without a truth"));
+    assert_non_null(strstr(said, "1 answers to tasks that are not in the truth file"));
     assert_non_null(strstr(said, "1 tasks that nobody answered"));
     labels_free(&labels);
 }
@@ -161,7 +161,7 @@ static void crowds_of_others_are_taken(void **state) {
 
 static void what_is_no_table_is_refused(void **state) {
     (void)state;
-    refused("", TRUTH, "labels.csv:1:", "no row names the columns");
+    refused("", TRUTH, "labels.csv:1:", "no header row");
     refused("task,worker\nfirst,a\n", TRUTH, "labels.csv:1:", "no column \"label\"");
     refused("task,worker,label\nfirst,a\n", TRUTH, "labels.csv:2:", "2 fields, but the header has 3");
     refused("task,worker,label\nfirst,\"a,1\n", TRUTH, "labels.csv:2:", "quote");
@@ -172,7 +172,8 @@ static void one_label_or_too_few_people_are_refused(void **state) {
     (void)state;
     refused(LABELS, "task,label\nfirst,1\nsecond,1\n", "truth.csv:", "2 to 64 labels");
     refused(LABELS, "task,label\nfirst,1\nsecond,900\n", "truth.csv:", "2 to 64 labels");
-    refused("task,worker,label\nfirst,a,1\nsecond,b,3\n", TRUTH, "labels.csv:", "2 workers; a group has 4 at least");
+    refused("task,worker,label\nfirst,a,1\nsecond,b,3\n", TRUTH,
+            "labels.csv:", "2 workers; a group needs at least 4");
 }
 
 static void more_people_than_a_group_has_are_refused(void **state) {

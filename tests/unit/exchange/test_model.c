@@ -197,8 +197,8 @@ static void what_is_no_model_is_refused_with_its_place(void **state) {
         {"{\"credimus_model\": 1, \"reports\": {}}", STATUS_MISSING, "reports", "hypotheses"},
         {"{\"hypotheses\": [\"a\"]}", STATUS_BAD_VALUE, "hypotheses", "two"},
         {"{\"hypotheses\": [\"a\", \"a\"]}", STATUS_DUPLICATE, "hypotheses[1]", "twice"},
-        {"{\"hypotheses\": [\"a\", \"\"]}", STATUS_BAD_TYPE, "hypotheses[1]", "text"},
-        {"{\"hypotheses\": [\"a\", \"b\\u0007\"]}", STATUS_BAD_TYPE, "hypotheses[1]", "text"},
+        {"{\"hypotheses\": [\"a\", \"\"]}", STATUS_BAD_TYPE, "hypotheses[1]", "string"},
+        {"{\"hypotheses\": [\"a\", \"b\\u0007\"]}", STATUS_BAD_TYPE, "hypotheses[1]", "string"},
         {"[]", STATUS_BAD_TYPE, "", "object"},
     };
     (void)state;
