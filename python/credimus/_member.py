@@ -224,7 +224,8 @@ class Member:
         return written
 
     def _pages(self, path: str, query: Fields) -> Iterator[Page]:
-        cursor, seen = None, set()
+        cursor: str | None = None
+        seen: set[str | None] = set()
         while cursor not in seen:
             seen.add(cursor)
             page = decode(self._connection.fetch(path, {**query, "limit": 1000, "cursor": cursor}), Page)

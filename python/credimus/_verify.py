@@ -122,11 +122,10 @@ def verify_receipt(
     Keys and members that came after the genesis need the `handovers` from epoch 0 on, which may come from anybody.
     """
     files = _contents(receipt), _contents(entry), _canonical_genesis(_contents(genesis))
-    chain = [(file, len(file)) for file in map(_contents, handovers)]
+    chain = [_library.Handover(file, len(file)) for file in map(_contents, handovers)]
+    array = (_library.Handover * len(chain))(*chain)
     buffers, signer = [part for file in files for part in (file, len(file))], _library.Signer()
-    if reason := library.credimus_receipt_signer(
-        *buffers, (_library.Handover * len(chain))(*chain), len(chain), signer
-    ):
+    if reason := library.credimus_receipt_signer(*buffers, array, len(array), signer):
         raise InvalidReceipt(f"the receipt is not valid: {library.credimus_verify_text(reason).decode()}")
     return Signer(signer.member, signer.name.decode(), signer.first_epoch, signer.last_epoch, bool(signer.is_current))
 
