@@ -10,6 +10,7 @@ import sys
 import tempfile
 from pathlib import Path
 
+NOBODY = 65534
 PROJECT = """project('tiny')
 configure_file(output: 'prefix.h', configuration: {'PREFIX': get_option('prefix')}, install_dir: get_option('libdir'))
 """
@@ -29,6 +30,9 @@ with tempfile.TemporaryDirectory() as name:
     project = Path(name)
     (project / "meson.build").write_text(PROJECT)
     run("meson", "setup", project / "build", project, "--prefix=/opt/first", "--libdir=lib64")
+    owner = os.geteuid() or NOBODY
+    run("chown", "-R", str(owner), project)
     multiarch = run("gcc", "-print-multiarch")
     check_install(project, ["PREFIX=/usr/local/"], "/usr/local", f"lib/{multiarch}" if multiarch else "lib64")
     check_install(project, ["LIBDIR=lib32"], "/opt/first", "lib32")
+    assert {file.stat().st_uid for file in project.rglob("*")} == {owner}, "root left files in the build folder"
