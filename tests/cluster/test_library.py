@@ -1,4 +1,4 @@
-"""A member whose libsodium judges signatures otherwise than the known cases does not start, says why, and leaves its
+"""A member whose libsodium validates signatures differently than the known cases does not start, says why, and leaves its
 directory alone.
 
 usage: test_library.py LIBRARY (to preload)"""
@@ -24,7 +24,7 @@ def main() -> None:
         environment = dict(os.environ, LD_PRELOAD=sys.argv[1], ASAN_OPTIONS="verify_asan_link_order=0")
         done = subprocess.run(cluster.command(member), env=environment, capture_output=True, text=True, timeout=60)
         assert done.returncode == 1, done
-        assert "libsodium" in done.stderr and "judges signatures otherwise" in done.stderr, done.stderr
+        assert "libsodium" in done.stderr and "validates signatures differently" in done.stderr, done.stderr
         assert listing(member.directory) == before
         member.start()
         cluster.wait_until(lambda: cluster.answers(member), "with the installed one it starts")
