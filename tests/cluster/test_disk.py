@@ -1,5 +1,6 @@
 """The disk of a member fills up: it refuses evidence in good time and goes on otherwise; with nothing left it stands still, goes on
 serving reads, and goes on where it stood when there is room; nothing that it acknowledged is lost, killed or not."""
+import errno
 import glob
 import os
 import shutil
@@ -52,13 +53,13 @@ class SmallDisk(Cluster):
         return disk.f_bavail * disk.f_frsize
 
     def fill(self, left_bytes):
+        """The member may write between the look at the free space and its taking."""
         with open(os.path.join(self.disk, "ballast"), "ab") as ballast:
             while (missing := self.free_bytes() - left_bytes) > 0:
                 try:
-                    os.posix_fallocate(ballast.fileno(), ballast.tell(), missing)
-                    return
-                except OSError:
-                    if self.free_bytes() - left_bytes == missing:  # else the member wrote meanwhile
+                    os.posix_fallocate(ballast.fileno(), ballast.seek(0, os.SEEK_END), missing)
+                except OSError as error:
+                    if error.errno != errno.ENOSPC:
                         raise
 
     def make_room(self):
