@@ -54,7 +54,7 @@ def listing(directory, but=()):
     """What stands in a directory, but for these names."""
     found = {}
     for name in sorted(os.listdir(directory)):
-        if name not in but:
+        if name not in but and not name.startswith("history.db"):  # a running member saves that by the clock
             with open(os.path.join(directory, name), "rb") as file:
                 found[name] = file.read()
     return found
