@@ -2,6 +2,7 @@
 #include "api/form.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 
 #include "api/number.h"
 #include "base/decimal.h"
@@ -173,11 +174,20 @@ enum status form_take_tell(struct json *json, struct draft *draft, struct refusa
 /* As long as anybody reads it, and no control characters: it was taken as text of the request. */
 static int shown(struct slice text) { return (int)num_min_size(text.bytes, 40); }
 
+/* The unit comes from the state and has no control characters; refusal_say would turn a degree sign into "??". */
+static enum status evidence_refuse_unit(struct slice unit, struct refusal *ret_refusal) {
+    if (unit.bytes == 0) return refusal_say(ret_refusal, STATUS_BAD_VALUE, "unit: the question has none");
+    *ret_refusal = (struct refusal){.status = STATUS_BAD_VALUE};
+    (void)snprintf(ret_refusal->detail, sizeof ret_refusal->detail, "unit: the question uses %.*s", (int)unit.bytes,
+                   (const char *)unit.data);
+    return STATUS_BAD_VALUE;
+}
+
 enum status form_settle_value(struct draft *draft, const struct about *about, struct refusal *ret_refusal) {
     int64_t value;
     struct slice said = draft->value;
     if (draft->unit.bytes > 0 && !slice_equal(draft->unit, about->unit))
-        return refusal_say(ret_refusal, STATUS_BAD_VALUE, "unit: the question uses a different one");
+        return evidence_refuse_unit(about->unit, ret_refusal);
     enum status status = decimal_parse(said, about->decimals, &value);
     if (status == STATUS_TOO_FINE)
         return refusal_say(ret_refusal, status, "value: \"%.*s\" has more decimals than the question takes: %" PRIu32,

@@ -12,7 +12,7 @@ enum { REFUSAL_DETAIL_BYTES = 256 };
 struct refusal {
     enum status status;
     unsigned code;                     /* of HTTP; 0: the one of its status */
-    char detail[REFUSAL_DETAIL_BYTES]; /* printable ASCII, ended by a NUL */
+    char detail[REFUSAL_DETAIL_BYTES]; /* UTF-8 without control characters, ended by a NUL */
 };
 
 /* "what: the sentence of the status"; only the sentence when `what` is NULL. Returns `status`. */

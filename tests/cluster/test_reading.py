@@ -60,5 +60,18 @@ def check_history(member: Member, question: str) -> None:
     assert member.get(f"/v1/questions/{later}/history")["points"][0]["time_us"] is not None
 
 
-with Cluster(4) as group:
+def check_number(cluster: Cluster) -> None:
+    first = cluster.members[0]
+    question = first.ask(title="Temperature?", mode="number", unit="°C", tolerance=1)
+    cluster.settle()
+    reading = ("--observation", "noon", "--value", "293", "--unit", "K")
+    assert "the question uses °C" in cluster.run("tell", first.directory, question, *reading, expect=1)
+    for member, value in zip(cluster.members, (20, 20, 21, 900), strict=True):
+        member.post("/v1/evidence?ack=final", {"question": question, "observation": "noon", "value": value})
+    cluster.settle()
+    assert lacks(first, question) == ["the margin is 1 and has to reach 2"], first.show(question)
+
+
+with Cluster(4, rules=3) as group:
     check_history(group.members[0], ask_until_decided(group))
+    check_number(group)
