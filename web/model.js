@@ -1,101 +1,138 @@
-// What the member's answers have to look like. Invariant: whatever comes out of here has the types that the drawings
-// count on, however hostile the answer was; texts stay texts, and lists have a limit.
+// The shape of the member's responses. Invariant: whatever leaves this file has the types that the views rely on,
+// however hostile the response was, and every list is bounded.
 
 const MEMBERS_MAX = 256;
+const HYPOTHESES_MAX = 64;
 const BATCHES_MAX = 640;
 const NOTES_MAX = 64;
+const PAGE_MAX = 1000;
 
-const fail = (what) => {
-  throw new TypeError(`the member’s answer has no proper ${what}`);
+/** Takes a value and the name of its field; returns what is kept, or throws.
+ *  @template T
+ *  @typedef {(value: any, field?: string) => T} Check */
+
+/** @type {(field: string) => never} */
+const fail = (field) => {
+  throw new TypeError(`this member sent a response with an invalid “${field}”`);
 };
 
-// A check gets a value and its field's name, and returns what is kept.
-const text = (value, what) => (typeof value === 'string' && value.length <= 4096 ? value : fail(what));
-const number = (value, what) => (typeof value === 'number' && Number.isFinite(value) ? value : fail(what));
-const count = (value, what) => (Number.isInteger(value) && value >= 0 ? value : fail(what));
+/** @type {Check<string>} */
+const text = (value, field) => (typeof value === 'string' && value.length <= 4096 ? value : fail(field));
+/** @type {Check<number>} */
+const number = (value, field) => (Number.isFinite(value) ? value : fail(field));
+/** @type {Check<number>} */
+const count = (value, field) => (Number.isInteger(value) && value >= 0 ? value : fail(field));
+/** @type {Check<boolean>} */
 const isTrue = (value) => value === true;
-const share = (value, what) => Math.min(1, Math.max(0, number(value, what)));
-const like = (pattern) => (value, what) => (typeof value === 'string' && pattern.test(value) ? value : fail(what));
-const oneOf = (...words) => (value, what) => (words.includes(value) ? value : fail(what));
-const orNull = (check) => (value, what) => (value === null ? null : check(value, what));
-const listOf = (check, most = 100000) => (value, what) =>
-  (Array.isArray(value) && value.length <= most ? value.map((each) => check(each, what)) : fail(what));
-const object = (checks) => (value) => Object.fromEntries(Object.entries(checks).map(([name, check]) => [name, check(value?.[name], name)]));
+/** @type {Check<number>} */
+const share = (value, field) => Math.min(1, Math.max(0, number(value, field)));
+/** @type {(pattern: RegExp) => Check<string>} */
+const like = (pattern) => (value, field) => (typeof value === 'string' && pattern.test(value) ? value : fail(field));
+/** @type {<W extends string>(...words: W[]) => Check<W>} */
+const oneOf = (...words) => (value, field) => (words.includes(value) ? value : fail(field));
+/** @type {<T>(check: Check<T>) => Check<T | null>} */
+const maybe = (check) => (value, field) => (value === null || value === undefined ? null : check(value, field));
+/** @type {<T>(check: Check<T>, most?: number) => Check<T[]>} */
+const listOf = (check, most = 100000) => (value, field) =>
+  (Array.isArray(value) && value.length <= most ? value.map((each) => check(each, field)) : fail(field));
+/** @type {<C extends Record<string, Check<any>>>(checks: C) => Check<{[F in keyof C]: ReturnType<C[F]>}>} */
+const object = (checks) => (value) =>
+  Object.assign({}, ...Object.entries(checks).map(([field, check]) => ({ [field]: check(value?.[field], field) })));
+/** @template {Record<string, Check<any>>} C @param {C} checks */
 const perMember = (checks) => listOf(object({ member: count, name: text, ...checks }), MEMBERS_MAX);
 
-// What a member of another version may not say has a fallback.
-const textOr = (fallback) => (value) => (typeof value === 'string' ? value : fallback);
-const numberOr = (fallback) => (value) => (Number.isFinite(value) ? value : fallback);
+const questionId = like(/^[0-9a-f]{32}$/);
+const status = oneOf('open', 'decided', 'undecided');
+const posterior = listOf(share, HYPOTHESES_MAX);
+const logs = listOf(number, HYPOTHESES_MAX);
+const interval = object({ members: count, low: maybe(number), high: maybe(number) });
 
-const interval = object({ members: count, low: orNull(number), high: orNull(number) });
-
-const given = (check) => (value) => (value ? check(value) : null);
-
-// Numbers that are asked for are texts: no reader rounds them.
+// Measured values stay text, so that nothing rounds them.
 const decimal = like(/^-?\d{1,20}(\.\d{1,15})?$/);
-const range = object({ members: count, low: orNull(decimal), high: orNull(decimal) });
-const measured = object({ unit: orNull(text), tolerance: decimal, value: orNull(decimal), ranges: given(object({ live: range, safe: range })) });
-const standing = object({ closed: isTrue, lifetime: orNull(number), since_us: count });
-const readings = listOf(object({ member: count, value: decimal }), MEMBERS_MAX);
+const range = object({ members: count, low: maybe(decimal), high: maybe(decimal) });
 
-const calibrated = object({ label: text, probability: share, decided: isTrue, version: count });
-
-const note = object({ kind: text, observation: orNull(text), text });
-
-const QUESTION = object({
-  question: like(/^[0-9a-f]{32}$/), title: text, mode: oneOf('pool', 'panel', 'number'), status: oneOf('open', 'decided', 'undecided'),
-  finality: oneOf('local', 'committed', 'provisional', 'final'), outcome: orNull(text), family: textOr(null), canary: textOr(null),
-  calibrated: given(calibrated), subject: textOr(null), standing: given(standing), number: given(measured), readings: given(readings),
-  hypotheses: listOf(text, 64), posterior: listOf(share), log_odds_quanta: listOf(number), flip_margin: count,
+const belief = object({
+  question: questionId, title: text, subject: maybe(text), asker: maybe(text), mode: oneOf('pool', 'panel', 'number'),
+  status, finality: oneOf('local', 'committed', 'provisional', 'final'), outcome: maybe(text),
+  family: maybe(text), canary: maybe(text),
+  calibrated: maybe(object({ label: text, probability: share, decided: isTrue, version: count })),
+  standing: maybe(object({ closed: isTrue, lifetime: maybe(number), since_us: count })),
+  number: maybe(object({ unit: maybe(text), tolerance: decimal, value: maybe(decimal), ranges: maybe(object({ live: range, safe: range })) })),
+  readings: maybe(perMember({ value: decimal })),
+  hypotheses: listOf(text, HYPOTHESES_MAX), posterior, log_odds_quanta: logs, flip_margin: count,
   intervals: object({ live: interval, safe: interval }), contributors: count, items: count, height: count, threshold: text,
-  notes: (value, what) => listOf(note, NOTES_MAX)(value ?? [], what), in_vain: numberOr(0),
+  lacks: listOf(object({ detail: text }), NOTES_MAX),
+  notes: listOf(object({ kind: text, observation: maybe(text), text }), NOTES_MAX), in_vain: count,
 });
 
-function readQuestion(value) {
-  const question = QUESTION(value);
-  const { length } = question.hypotheses;
-  if ((question.number ? length > 0 : length < 2) || question.posterior.length !== length || question.log_odds_quanta.length !== length) fail('posterior');
-  question.isOpen = question.standing ? !question.standing.closed : question.status === 'open';
-  return question;
+/** `top` indexes the leading hypothesis; `isOpen` means that it still takes evidence. @param {unknown} value */
+export function readQuestion(value) {
+  const question = belief(value);
+  const { hypotheses: { length }, log_odds_quanta: logOdds, standing } = question;
+  if ((question.number ? length > 0 : length < 2) || question.posterior.length !== length || logOdds.length !== length) fail('posterior');
+  if (question.number?.value && !question.number.ranges) fail('ranges');
+  return { ...question, top: logOdds.indexOf(Math.max(...logOdds)), isOpen: standing ? !standing.closed : question.status === 'open' };
 }
 
-const tell = object({ member: count, observation: text, executed: isTrue, wall_us: number, value: given(decimal) });
+export const readQuestions = object({
+  questions: listOf(readQuestion, PAGE_MAX), total: count, matched: count,
+  counts: object({ open: count, decided: count, undecided: count }),
+});
 
-/** The readings of a question that has ended, from its evidence: of the newest observation that as many told as contributed. */
-export function readTold({ evidence }, contributors) {
-  const told = new Map();
-  for (const one of listOf(tell)(evidence, 'evidence'))
-    if (one.executed) told.set(one.observation, [...(told.get(one.observation) ?? []).filter(({ member }) => member !== one.member), one]);
-  const full = [...told.values()].map((all) => all.filter(({ value }) => value)).filter(({ length }) => length >= contributors);
-  const age = (all) => Math.max(...all.map((one) => one.wall_us));
-  return full.sort((a, b) => age(b) - age(a))[0] ?? [];
-}
+export const readEvidence = object({
+  evidence: listOf(object({
+    member: count, name: text, kind: oneOf('tell', 'retract'), observation: text, executed: isTrue, wall_us: number,
+    llr: maybe(number), loglik: maybe(logs), value: maybe(decimal),
+  })),
+  counted: maybe(perMember({ loglik: logs })), next: maybe(text),
+});
 
-export const readQuestions = object({ questions: listOf(readQuestion, 1000), total: count });
+export const readHistory = object({
+  points: listOf(object({ time_us: maybe(number), status, posterior, value: maybe(decimal), flip_margin: count, contributors: count }), PAGE_MAX),
+});
 
 export const readStatus = object({
-  member: count, name: text, chain: like(/^[0-9a-f]{64}$/), epoch: numberOr(0), height: count, final_height: count,
-  peers: perMember({ heard_ms_ago: numberOr(null) }),
-  lanes: perMember({ seq: count, forked: isTrue, sealed: isTrue }),
-  unreachable: (value, what) => perMember({})(value ?? [], what),
-  threshold: textOr(''), base_threshold: textOr(''), apart: numberOr(0), provisional: numberOr(0),
-  recovering: isTrue, diverged: isTrue, disk: textOr('room'),
+  member: count, name: text, chain: like(/^[0-9a-f]{64}$/), epoch: count, height: count, final_height: count,
+  peers: perMember({ heard_ms_ago: maybe(number), trouble: maybe(text) }),
+  lanes: perMember({ seq: count, committed_seq: count, forked: isTrue, sealed: isTrue }), unreachable: perMember({}),
+  threshold: text, base_threshold: text, apart: count, provisional: count, causes: listOf(object({ detail: text }), NOTES_MAX),
 });
 
-export const readMembers = ({ members }) => perMember({
-  weight: number, reputation: number, suspicion: number, reason: textOr(null), alarmed: isTrue, proof: textOr(null),
-})(members, 'members');
+export const readMembers = object({
+  quorum: count,
+  members: perMember({ weight: share, reputation: share, suspicion: share, reason: maybe(text), alarmed: isTrue, proof: maybe(text) }),
+});
 
-export const readProofs = ({ proofs }) => listOf(object({
-  member: count, name: text, kind: text, at: numberOr(0), proof: like(/^[A-Za-z0-9+/=]*$/),
-}))(proofs, 'proofs');
+export const readProofs = object({
+  proofs: listOf(object({ member: count, name: text, kind: text, at: count, proof: like(/^[A-Za-z0-9+/=]*$/) })),
+});
 
-const batch = object({ seq: count, wall_us: number, items: count, deps: listOf(object({ member: count, seq: count }), MEMBERS_MAX), executed: numberOr(null) });
+export const readRole = object({ role: maybe(oneOf('read', 'write', 'admin')) });
 
-/** The newest batches, of each lane as many as of the others. */
-export function readLanes({ lanes }) {
-  const all = listOf(object({ member: count, batches: listOf(batch) }), MEMBERS_MAX)(lanes, 'lanes');
-  const most = Math.max(2, Math.floor(BATCHES_MAX / Math.max(1, all.length)));
-  return all.flatMap(({ member, batches }) => batches.sort((a, b) => b.seq - a.seq).slice(0, most)
-    .map((one) => ({ ...one, member, wallMs: one.wall_us / 1000, isDone: one.executed !== null })));
+export const readAsked = object({ question: questionId, ack: text, exists: isTrue });
+
+export const readWritten = object({
+  ack: text, duplicate: isTrue, warning: maybe(text), refusals: maybe(listOf(object({ detail: text }))),
+});
+
+const batch = object({
+  member: count, seq: count, wall_us: number, items: count,
+  deps: listOf(object({ member: count, seq: count }), MEMBERS_MAX),
+});
+
+/** The newest batches, the same number from each lane. @param {unknown} value */
+export function readBatches(value) {
+  const { lanes } = object({ lanes: listOf(object({ batches: listOf(batch) }), MEMBERS_MAX) })(value);
+  const most = Math.max(2, Math.floor(BATCHES_MAX / lanes.length));
+  return lanes.flatMap(({ batches }) => batches.sort((a, b) => b.seq - a.seq).slice(0, most));
 }
+
+/** @typedef {ReturnType<typeof readQuestion>} Question */
+/** @typedef {ReturnType<typeof readQuestions>} Listing */
+/** @typedef {ReturnType<typeof readEvidence>} Evidence */
+/** @typedef {Evidence['evidence'][0]} Report */
+/** @typedef {ReturnType<typeof readHistory>['points'][0]} Point */
+/** @typedef {ReturnType<typeof readStatus>} Status */
+/** @typedef {ReturnType<typeof readMembers>['members'][0]} Member */
+/** @typedef {ReturnType<typeof readProofs>['proofs'][0]} Proof */
+/** @typedef {ReturnType<typeof batch>} Batch */

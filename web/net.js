@@ -1,140 +1,111 @@
-// Reading the member: JSON with entity tags, and the event stream, which says only what is worth reading again. The
-// stream is read with fetch, because EventSource can carry no token. Where there is no stream, the caller polls.
+// Talking to the member: JSON with entity tags, writes, and the event stream. The stream is read with fetch, because
+// EventSource cannot send a token.
 
-const ANSWER_MS = 15000;
-const LINE_MAX = 1 << 20;
+const ANSWER_MS = 45000;
 const RETRY_MS_MAX = 15000;
+const CACHED_MAX = 64;
+const TOKEN_KEY = 'credimus.token';
 
-const TOKEN = 'credimus.token';
-
-/** An answer that is a refusal; `code` 0: there was no answer. */
+/** A request that failed. `code` is the HTTP status, or 0 if there was no answer. */
 export class Failure extends Error {
+  /** @param {number} code @param {string} detail */
   constructor(code, detail) {
     super(detail);
     this.code = code;
   }
 }
 
+/** Uses the browser's storage, which may be switched off. @type {<T>(act: () => T) => T | null} */
 export function stored(act) {
   try {
     return act();
   } catch {
-    return null; // a browser that keeps nothing
+    return null;
   }
 }
 
-let token = stored(() => sessionStorage.getItem(TOKEN));
+let token = stored(() => sessionStorage.getItem(TOKEN_KEY));
 
+/** Keeps a token until the tab closes. @param {string | null} text null forgets it */
 export function useToken(text) {
   token = text;
-  stored(() => sessionStorage.setItem(TOKEN, text));
+  stored(() => (text ? sessionStorage.setItem(TOKEN_KEY, text) : sessionStorage.removeItem(TOKEN_KEY)));
 }
 
-const known = new Map(); // path -> {tag, value}: the answers whose tags the member will recognise
-const KNOWN_MAX = 64;
-
-function headersFor(path) {
-  const headers = {};
-  if (token) headers.Authorization = `Bearer ${token}`;
-  if (known.has(path)) headers['If-None-Match'] = known.get(path).tag;
-  return headers;
+/** @type {(path: string, headers?: Record<string, string>, options?: RequestInit) => Promise<Response>} */
+async function request(path, headers, options) {
+  const response = await fetch(path, {
+    cache: 'no-store', signal: AbortSignal.timeout(ANSWER_MS), ...options,
+    headers: { ...(token && { Authorization: `Bearer ${token}` }), ...headers },
+  }).catch(() => {
+    throw new Failure(0, 'this member is not responding');
+  });
+  if (response.ok || response.status === 304) return response;
+  const detail = (await response.json().catch(() => null))?.detail;
+  throw new Failure(response.status, typeof detail === 'string' ? detail : `the server answered with HTTP ${response.status}`);
 }
 
-async function failureOf(response) {
-  let detail = `the answer is ${response.status}`;
-  try {
-    const body = await response.json();
-    if (typeof body.detail === 'string') detail = body.detail;
-  } catch {
-    // a refusal without JSON: the code says enough
-  }
-  return new Failure(response.status, detail);
-}
+/** @param {Response} response */
+const jsonOf = (response) => response.json().catch(() => {
+  throw new Failure(0, 'this member’s response was cut short');
+});
 
-async function ask(path, options) {
-  try {
-    return await fetch(path, { cache: 'no-store', ...options });
-  } catch {
-    throw new Failure(0, 'This member does not answer');
-  }
-}
+/** @type {Map<string, {tag: string, value: any}>} */
+const cached = new Map();
 
+/** @param {string} path */
 export async function readJson(path) {
-  const response = await ask(path, { headers: headersFor(path), signal: AbortSignal.timeout(ANSWER_MS) });
-  if (response.status === 304 && known.has(path)) return known.get(path).value;
-  if (!response.ok) throw await failureOf(response);
-  let value;
-  try {
-    value = await response.json();
-  } catch {
-    throw new Failure(0, 'The answer of this member broke off');
-  }
+  const known = cached.get(path);
+  const response = await request(path, known && { 'If-None-Match': known.tag });
+  if (response.status === 304 && known) return known.value;
+  const value = await jsonOf(response);
   const tag = response.headers.get('ETag');
-  known.delete(path);
-  if (tag) known.set(path, { tag, value });
-  if (known.size > KNOWN_MAX) known.delete(known.keys().next().value);
+  cached.delete(path);
+  if (tag) cached.set(path, { tag, value });
+  if (cached.size > CACHED_MAX) cached.delete(cached.keys().next().value);
   return value;
 }
 
-const PAGES_MAX = 64;
-
-/** A list over all of its pages: {field: [...]}. */
-export async function readAll(path, field) {
-  const first = await readJson(path);
-  const all = Array.isArray(first?.[field]) ? [...first[field]] : null;
-  let { next } = first ?? {};
-  for (let page = 1; all !== null && typeof next === 'string' && page < PAGES_MAX; page++) {
-    const more = await readJson(`${path}?cursor=${encodeURIComponent(next)}`);
-    if (!Array.isArray(more?.[field])) break;
-    all.push(...more[field]);
-    next = more.next;
+/** Joins the list `field` over at most `pages` pages; `next` stays set if there are more.
+ *  @type {(path: string, field: string, pages?: number) => Promise<any>} */
+export async function readAll(path, field, pages = 64) {
+  let all = await readJson(path);
+  for (let page = 1; page < pages && typeof all?.next === 'string' && Array.isArray(all[field]); page++) {
+    const more = await readJson(`${path}${path.includes('?') ? '&' : '?'}cursor=${encodeURIComponent(all.next)}`);
+    all = { ...all, [field]: all[field].concat(more?.[field]), next: more?.next };
   }
-  return { [field]: all };
+  return all;
 }
 
-export async function readBytes(path) {
-  const headers = token ? { Authorization: `Bearer ${token}` } : {};
-  const response = await ask(path, { headers, signal: AbortSignal.timeout(ANSWER_MS) });
-  if (!response.ok) throw await failureOf(response);
-  return new Uint8Array(await response.arrayBuffer());
-}
+/** @param {string} path */
+export const readBytes = async (path) => new Uint8Array(await (await request(path)).arrayBuffer());
 
-// Events.
+/** Asks what a token may do, without keeping it. @param {string} text */
+export const tryToken = async (text) => jsonOf(await request('/v1/token', { Authorization: `Bearer ${text}` }));
 
-/** Hands out the types of the events (HTML standard, "Interpreting an event stream"). What an event is about is read again,
- *  and so is everything after a pause: nothing else of it is needed. */
-async function listen(onType, onOpen) {
-  const headers = { Accept: 'text/event-stream' };
-  if (token) headers.Authorization = `Bearer ${token}`;
-  const response = await ask('/v1/events', { headers });
-  if (!response.ok) throw await failureOf(response);
-  if (!(response.headers.get('Content-Type') ?? '').startsWith('text/event-stream')) throw new Failure(404, 'no stream');
+/** Writes, and waits for the group to accept it. @type {(path: string, body: object) => Promise<any>} */
+export const post = async (path, body) => jsonOf(await request(`${path}?ack=committed`,
+  { 'Content-Type': 'application/json' }, { method: 'POST', body: JSON.stringify(body) }));
+
+/** @type {(signal: AbortSignal, onOpen: () => void, onNews: () => void) => Promise<void>} */
+async function listen(signal, onOpen, onNews) {
+  const response = await request('/v1/events', { Accept: 'text/event-stream' }, { signal });
+  if (!response.headers.get('Content-Type')?.startsWith('text/event-stream')) return;
   onOpen();
-  const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
-  for (let rest = ''; ;) {
-    const { value, done } = await reader.read();
-    if (done) return;
-    const lines = (rest + value).split(/\r\n|\n|\r(?!$)/);
-    rest = lines.pop();
-    if (rest.length > LINE_MAX) throw new Failure(0, 'a line of the event stream has no end');
-    for (const line of lines) if (line.startsWith('event:')) onType(line.slice(6).trim());
-  }
+  const reader = response.body.getReader();
+  while (!(await reader.read()).done) onNews();
 }
 
-const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
-
-/** Follows the stream for as long as the page is open. `onState(isLive)` says when it begins and breaks. */
-export async function follow(onType, onState) {
-  for (let wait = 1000; ; wait = Math.min(2 * wait, RETRY_MS_MAX)) {
-    try {
-      await listen(onType, () => {
-        wait = 1000;
-        onState(true);
-      });
-    } catch (error) {
-      if (error instanceof Failure && error.code === 404) wait = RETRY_MS_MAX; // a member without the stream
-    }
-    onState(false);
-    await pause(wait);
+/** Follows the event stream until `signal` aborts. Events are not parsed: any of them means "read again".
+ *  @type {(signal: AbortSignal, onState: (isLive: boolean) => void, onNews: () => void) => Promise<void>} */
+export async function follow(signal, onState, onNews) {
+  for (let wait = 1000; !signal.aborted; wait = Math.min(2 * wait, RETRY_MS_MAX)) {
+    const onOpen = () => {
+      wait = 1000;
+      onState(true);
+    };
+    await listen(signal, onOpen, onNews).catch(() => {}); // Polling takes over, and reports what is wrong.
+    if (!signal.aborted) onState(false);
+    await new Promise((resolve) => setTimeout(resolve, wait));
   }
 }

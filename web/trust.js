@@ -1,8 +1,13 @@
-// Which genesis this page verifies with: one that the user pinned in this browser, or else the member's own, which is then
-// no more than the member's word. With it the members of a later epoch may be pinned, who are trusted instead of the first.
-// And what a question's card says about its certificate.
+// Which genesis the page verifies against: one that the user pinned, optionally with the roster of a later epoch, or
+// else the member's own. Also compares what the page shows with what a certificate says.
 import { readGenesis, readRoster, verifyCertificate, whyNotHere, thresholdText, toHex, Refusal } from './verify.js';
 import { readBytes, readJson, stored, Failure } from './net.js';
+
+/** @typedef {object} Check
+ *  @property {'good' | 'unpinned' | 'bad' | 'wait' | 'none'} state
+ *  @property {string} says
+ *  @property {{ok: boolean, says: string}[]} [steps]
+ *  @property {Uint8Array<ArrayBuffer>} [bytes] the certificate file */
 
 const PINNED = 'credimus.genesis';
 const PINNED_ROSTER = 'credimus.roster';
@@ -11,32 +16,35 @@ const FILE_MAX = 1 << 20;
 /** genesis is null while there is none; trusted: the roster that certificates have to lead from; isKept: one is pinned that
  *  cannot be used; roster: the newest that a certificate was verified with. */
 const NONE = { genesis: null, trusted: null, isPinned: false, isKept: false, text: null, roster: null, problem: null };
-export const trust = { ...NONE, problem: whyNotHere() };
+
+/** `generation` counts changes of what is trusted; `claimedName` is the group's name according to the member. */
+export const trust = { ...NONE, problem: whyNotHere(), generation: 0, claimedName: null };
 
 async function adopt(text, isPinned, rosterText = null) {
   const genesis = await readGenesis(text);
   const trusted = rosterText === null ? genesis.roster : await readRoster(rosterText, genesis);
-  Object.assign(trust, { genesis, trusted, isPinned, isKept: false, text, roster: trusted, problem: null });
+  Object.assign(trust, { genesis, trusted, isPinned, isKept: false, text, roster: trusted, problem: null, generation: trust.generation + 1 });
 }
 
 /** Whether the roster is that of what the status speaks of: then it says who is at a place, and not the member. */
 export const knowsRoster = ({ epoch, chain }) => trust.genesis?.chain === chain && Number(trust.roster.epoch) === epoch;
 
 export async function loadTrust() {
-  if (whyNotHere()) return;
   const kept = stored(() => localStorage.getItem(PINNED));
   try {
     if (kept !== null) return void await adopt(kept, true, stored(() => localStorage.getItem(PINNED_ROSTER)));
   } catch (error) {
-    trust.problem = `the pinned genesis cannot be used, ${error.message}`;
+    trust.problem = `the pinned genesis is unusable (${error.message})`;
     trust.isKept = true;
     return;
   }
   try {
-    await adopt(JSON.stringify(await readJson('/v1/genesis')), false);
+    const served = await readJson('/v1/genesis');
+    if (typeof served?.name === 'string') trust.claimedName = served.name;
+    if (!whyNotHere() && !trust.genesis) await adopt(JSON.stringify(served), false);
   } catch (error) {
     if (!(error instanceof Failure || error instanceof Refusal)) throw error;
-    trust.problem = error.code === 401 ? 'the genesis waits for the token' : `this member hands out no genesis (${error.message})`;
+    trust.problem = whyNotHere() ?? `this member did not provide a usable genesis (${error.message})`;
   }
 }
 
@@ -52,10 +60,11 @@ export async function pin(text, rosterText = null) {
 
 /** A genesis, or a roster, which names its genesis by the chain id: so that one is pinned with it. */
 export async function pinFile(file) {
-  if (file.size > FILE_MAX) throw new Refusal('it is too large');
+  if (whyNotHere()) throw new Refusal(whyNotHere());
+  if (file.size > FILE_MAX) throw new Refusal('the file is larger than 1 MiB');
   const text = await file.text();
   if (!text.startsWith('credimus/roster/')) return pin(text);
-  if (trust.genesis === null) throw new Refusal('a roster needs a genesis, and there is none');
+  if (trust.genesis === null) throw new Refusal('pin the genesis before a roster');
   return pin(trust.text, text);
 }
 
@@ -98,7 +107,7 @@ function contradictions(shown, certified) {
     title: [shown.title, certified.title],
     subject: [shown.subject, certified.subject],
     number: [shown.number, numberOf(certified)].map((one) => JSON.stringify(one)),
-    'time of its verdict': [shown.standing, standingOf(certified)].map((one) => JSON.stringify(one)),
+    'verdict time': [shown.standing, standingOf(certified)].map((one) => JSON.stringify(one)),
     hypotheses: [shown.hypotheses.join('\n'), certified.hypotheses.join('\n')],
     status: [shown.status, status],
     outcome: [shown.outcome, status === 'decided' ? top : null],
@@ -122,34 +131,30 @@ function posteriorOf({ logOdds }) {
   return shares.map((share) => share / sum);
 }
 
+/** @type {(shown: import('./model.js').Question, verdict: any) => Check} */
 function judge(shown, verdict) {
   const { belief, checkpoint, roster } = verdict.result;
   if (verdict.result.isCalibration || toHex(belief.question) !== shown.question)
-    return { state: 'bad', says: 'This certificate is about something else.' };
+    return { state: 'bad', says: 'This certificate is for a different question.' };
   if (Number(belief.height) < shown.height) return { state: 'wait', says: 'A newer certificate is on its way.' };
   // A question that moved on since it was read is read again; a verdict never moves.
-  if (Number(belief.height) > shown.height) return { state: 'wait', says: 'The question has moved on.' };
+  if (Number(belief.height) > shown.height) return { state: 'wait', says: 'The answer has just changed. Checking again…' };
   const wrong = contradictions(shown, belief);
-  if (wrong.length > 0) return { state: 'bad', says: `This member shows another ${wrong.join(', ')} than the group has signed.` };
-  const by = `${verdict.result.signers.length} of ${roster.heads} signed, ${verdict.result.needed} needed at ${thresholdText(checkpoint.threshold)}`;
-  return trust.isPinned
-    ? { state: 'good', says: `Verified in this browser: ${by}.` }
-    : { state: 'unpinned', says: `The signatures hold: ${by}. Who the members are is this server’s word until you pin a genesis.` };
+  if (wrong.length > 0) return { state: 'bad', says: `What this member shows differs from what the group signed: ${wrong.join(', ')}.` };
+  const { signers, needed } = verdict.result;
+  const by = `${signers.length} of ${roster.heads} members signed ${shown.isOpen ? 'the current standing' : 'this verdict'}; `
+    + `the ${thresholdText(checkpoint.threshold)} threshold requires ${needed}.`;
+  return trust.isPinned ? { state: 'good', says: by }
+    : { state: 'unpinned', says: `${by} The member list comes from this server until you pin the group.` };
 }
 
-/** Fetches and judges the certificate of a question: {state, says, steps, bytes}. */
+/** Fetches a question's certificate and compares it with what is shown. Throws if there is none yet.
+ *  @param {import('./model.js').Question} shown @returns {Promise<Check>} */
 export async function checkCertificate(shown) {
-  if (trust.genesis === null) return { state: 'none', says: 'Cannot be verified here.', steps: [], bytes: null };
-  let bytes = null;
-  try {
-    bytes = await readBytes(`/v1/certificates/${shown.question}`);
-  } catch (error) {
-    if (!(error instanceof Failure)) throw error;
-    return { state: 'wait', says: `No certificate so far: ${error.message}.`, steps: [], bytes };
-  }
   const { genesis, trusted } = trust;
+  const bytes = await readBytes(`/v1/certificates/${shown.question}`);
   const verdict = await verifyCertificate(bytes, genesis, trusted);
-  if (!verdict.ok) return { state: 'bad', says: `Refused: ${verdict.reason}.`, steps: verdict.steps, bytes };
+  if (!verdict.ok) return { state: 'bad', says: `The certificate is invalid: ${verdict.reason}.`, steps: verdict.steps, bytes };
   if (trust.trusted === trusted && verdict.result.roster.epoch > trust.roster.epoch) trust.roster = verdict.result.roster;
   return { ...judge(shown, verdict), steps: verdict.steps, bytes };
 }

@@ -99,7 +99,7 @@ class CborReader {
       case 4:
         insist(argument <= this.bytes.length - this.at, 'a record ends early');
         return Array.from({ length: Number(argument) }, () => this.value(depth + 1));
-      default: throw new Refusal('a record has a type that no record has');
+      default: throw new Refusal('a record has an unknown type');
     }
   }
 }
@@ -107,7 +107,7 @@ class CborReader {
 export function cborDecode(bytes) {
   const reader = new CborReader(bytes);
   const value = reader.value(1);
-  insist(reader.at === bytes.length, 'bytes are left over behind a record');
+  insist(reader.at === bytes.length, 'a record has trailing bytes');
   return value;
 }
 
@@ -148,14 +148,14 @@ const bytesOf = (count) => (value, name) => {
 };
 const hash = bytesOf(32);
 const isShown = (text, most) =>
-  !/[\u0000-\u001f\u007f-\u009f]/.test(text) && text.length > 0 && encoder.encode(text).length <= most;
+  !/\p{Cc}/u.test(text) && text.length > 0 && encoder.encode(text).length <= most;
 const isName = (text) => isShown(text, 64) && !/[\p{White_Space}+]/u.test(text);
 const shown = (most) => (value, name) => {
   insist(typeof value === 'string' && isShown(value, most), `${name} is not a text of 1 to ${most} bytes`);
   return value;
 };
 const properName = (value, name) => {
-  insist(typeof value === 'string' && isName(value), `${name} is no name of a member`);
+  insist(typeof value === 'string' && isName(value), `${name} is not a valid member name`);
   return value;
 };
 const blob = (value, name) => bytesOf(value?.length)(value, name);
@@ -164,6 +164,7 @@ const listOf = (check, least, most) => (value, name) => {
   insist(Array.isArray(value) && value.length >= least && value.length <= most, `${name} has the wrong length`);
   return value.map((element) => check(element, name));
 };
+/** @type {(fields: object) => (value: any, name: string) => any} */
 const tuple = (fields) => (value, name) => {
   const names = Object.keys(fields);
   insist(Array.isArray(value) && value.length === names.length, `${name} has the wrong length`);
@@ -231,10 +232,10 @@ const HANDOVER = tuple({
 
 function checkAbout({ about, status, height }) {
   const { subject, standing, number: its } = about;
-  insist(subject !== null || standing !== null || its !== null, 'the belief is about nothing, and says so');
-  insist(standing === null || status !== (standing.closed ? 0n : 2n), 'the belief has ended and has not');
-  insist(standing === null || standing.since <= height, 'the verdict is younger than the belief');
-  insist(its === null || status === 1n || its.verdict === 0n, 'the belief has a verdict and has none');
+  insist(subject !== null || standing !== null || its !== null, 'the belief has an empty description');
+  insist(standing === null || status !== (standing.closed ? 0n : 2n), 'the belief is marked both open and closed');
+  insist(standing === null || standing.since <= height, 'the verdict is newer than the belief');
+  insist(its === null || status === 1n || its.verdict === 0n, 'the belief has a verdict but is not decided');
 }
 
 function checkBelief(belief) {
@@ -243,16 +244,16 @@ function checkBelief(belief) {
   const isNumber = Boolean(about.number);
   if (belief.about) checkAbout(belief);
   insist(isNumber === (belief.mode === 2n) && (isNumber ? count === 0 : count > 1), 'the belief has the hypotheses of another kind of question');
-  insist(belief.logOdds.length === count, 'the belief has not one number for each hypothesis');
+  insist(belief.logOdds.length === count, 'the belief does not have one number for each hypothesis');
   insist(new Set(belief.hypotheses).size === count, 'the belief has one hypothesis twice');
   insist(isNumber ? belief.top === 0n : belief.logOdds[Number(belief.top)] === 0n, 'the leading hypothesis has no lead');
-  insist(belief.opening === null || belief.opening < BigInt(count), 'what was opened names no hypothesis');
+  insist(belief.opening === null || belief.opening < BigInt(count), 'the revealed answer is not one of the hypotheses');
   return { subject: null, standing: null, number: null, ...about, ...belief };
 }
 
 function readBelief(bytes) {
   const value = cborDecode(bytes);
-  insist(Array.isArray(value) && [12n, 14n, 18n].includes(value[0]), 'the belief is no record of a belief');
+  insist(Array.isArray(value) && [12n, 14n, 18n].includes(value[0]), 'the belief record has the wrong type');
   if (value[0] === 18n) return CALIBRATION(value, 'the calibration');
   return checkBelief(BELIEF(value, 'the belief'));
 }
@@ -303,7 +304,7 @@ async function rootBehind(peaks, count, leaves) {
 
 async function insistIncluded(record, index, size, proof, root, what) {
   const reached = await merkleClimb(await leafHash(record), index, size, proof);
-  insist(reached !== null && equal(reached, root), `${what}: the inclusion proof does not lead to the root`);
+  insist(reached !== null && equal(reached, root), `${what} is not in the log the members signed (its inclusion proof fails)`);
 }
 
 // Ed25519: the one rule of docs/formats.md. WebCrypto does the equation; what it may leave open is checked before.
@@ -320,6 +321,7 @@ function littleEndian(bytes) {
   return BigInt(`0x${toHex(bytes.slice().reverse())}`);
 }
 
+/** @type {(base: bigint, exponent: bigint) => bigint} */
 function power(base, exponent) {
   let result = 1n;
   for (let square = base, left = exponent; left > 0n; left >>= 1n, square = (square * square) % P)
@@ -347,6 +349,7 @@ function pointOf(bytes) {
   return [x, y, 1n, (x * y) % P];
 }
 
+/** @type {(a: bigint[], b: bigint[]) => bigint[]} */
 function add([x1, y1, z1, t1], [x2, y2, z2, t2]) {
   const a = modulo((y1 - x1) * (y2 - x2));
   const b = modulo((y1 + x1) * (y2 + x2));
@@ -373,7 +376,7 @@ export async function verifySignature(key, message, signature) {
     const imported = await crypto.subtle.importKey('raw', key, { name: 'Ed25519' }, false, ['verify']);
     return await crypto.subtle.verify({ name: 'Ed25519' }, imported, signature, message);
   } catch (error) {
-    if (error.name === 'NotSupportedError') throw new Refusal('this browser has no Ed25519');
+    if (error.name === 'NotSupportedError') throw new Refusal('this browser does not support Ed25519');
     return false;
   }
 }
@@ -381,7 +384,7 @@ export async function verifySignature(key, message, signature) {
 /** What is missing here for any judgement; null: nothing. */
 export function whyNotHere() {
   if (globalThis.crypto?.subtle) return null;
-  return 'browsers offer cryptography only to pages from this machine or over https';
+  return 'browsers can check signatures only over HTTPS or on localhost';
 }
 
 // Thresholds and quorums (docs/protocol.md, sections 1 and 6).
@@ -415,7 +418,7 @@ function strictJson(text) {
     if (colon) keys++;
     return '';
   });
-  insist(/^[\s{}[\],:0-9]*$/.test(bare.replace(/\bnull\b/g, '')), 'the genesis has something else than texts and plain numbers');
+  insist(/^[\s{}[\],:0-9]*$/.test(bare.replace(/\bnull\b/g, '')), 'the genesis must be JSON with only strings and whole numbers');
   const keep = function (key, value) {
     if (key !== '' && !Array.isArray(this)) keys--;
     return value;
@@ -432,9 +435,9 @@ function strictJson(text) {
 
 function createdUs(text) {
   const match = typeof text === 'string' && /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)\.(\d{6})Z$/.exec(text);
-  insist(match, 'the genesis was not created at a time with six decimals');
+  insist(match, 'the genesis needs a creation time with six decimal places');
   const ms = Date.parse(`${match[1]}.000Z`);
-  insist(ms >= 0 && new Date(ms).toISOString().startsWith(match[1]), 'there is no such time');
+  insist(ms >= 0 && new Date(ms).toISOString().startsWith(match[1]), 'the genesis has an invalid creation time');
   return BigInt(ms) * 1000n + BigInt(match[2]);
 }
 
@@ -444,10 +447,10 @@ async function memberOf(name, key) {
 
 /** Who is at which place in an epoch, and by which rules it goes; null at a vacant place. */
 function rosterOf(epoch, height, inForce, places, rules) {
-  insist(rules <= RULES_NEWEST, `epoch ${epoch} goes by rules ${rules}, which a newer release knows`);
+  insist(rules <= RULES_NEWEST, `epoch ${epoch} uses rules ${rules}, which need a newer release`);
   const members = places.filter((one) => one !== null);
-  insist(new Set(members.map(({ name }) => name)).size === members.length, 'two members have one name');
-  insist(new Set(members.map(({ key }) => toHex(key))).size === members.length, 'two members have one key');
+  insist(new Set(members.map(({ name }) => name)).size === members.length, 'two members have the same name');
+  insist(new Set(members.map(({ key }) => toHex(key))).size === members.length, 'two members have the same key');
   return { epoch, height, threshold: inForce, places, heads: members.length, rules };
 }
 
@@ -456,7 +459,7 @@ function readPredecessor(after) {
   insist(typeof after === 'object' && after !== null &&
     Object.keys(after).sort().join(' ') === 'chain height root state state_bytes', 'the genesis does not name its predecessor properly');
   const [chain, root, state] = [after.chain, after.root, after.state].map((text) => {
-    insist(typeof text === 'string' && /^[0-9a-fA-F]{64}$/.test(text), 'a hash of the predecessor is none');
+    insist(typeof text === 'string' && /^[0-9a-fA-F]{64}$/.test(text), 'a hash of the predecessor is invalid');
     return Uint8Array.from(text.match(/../g), (pair) => parseInt(pair, 16));
   });
   insist(isWithin(after.height, 1, Number.MAX_SAFE_INTEGER), 'the height of the predecessor is out of range');
@@ -480,20 +483,20 @@ const isWithin = (value, least, most) => Number.isInteger(value) && value >= lea
 export async function readGenesis(text) {
   insist(text.length <= CERTIFICATE_BYTES_MAX, 'the genesis is too large');
   const { vacant = 0, rules = 1, after, ...json } = strictJson(text) ?? {};
-  insist(Object.keys(json).sort().join(' ') === GENESIS_KEYS, 'the genesis has not just the keys that it should have');
-  insist(json.credimus === 1, 'the genesis is of another version');
-  insist(typeof json.name === 'string' && isShown(json.name, 64), 'the genesis has no proper name');
+  insist(Object.keys(json).sort().join(' ') === GENESIS_KEYS, 'the genesis has missing or unknown fields');
+  insist(json.credimus === 1, 'the genesis has an unsupported version');
+  insist(typeof json.name === 'string' && isShown(json.name, 64), 'the genesis has an invalid name');
   insist(isWithin(json.state_bytes_max, 2 ** 20, 2 ** 36), 'state_bytes_max is out of range');
   insist(typeof json.threshold === 'string', 'the genesis has no threshold');
   const inForce = thresholdOf(json.threshold, 'the threshold of the genesis');
   insist(Array.isArray(json.members) && isWithin(json.members.length, MEMBERS_MIN, MEMBERS_MAX),
     'a genesis has 4 to 256 members');
   insist(isWithin(vacant, 0, MEMBERS_MAX - json.members.length), 'the genesis has more than 256 places');
-  insist(isWithin(rules, 1, 2 ** 32 - 1), 'the rules of the genesis are no number from 1 on');
+  insist(isWithin(rules, 1, 2 ** 32 - 1), 'the rules of the genesis must be a positive number');
   const predecessor = after === undefined ? null : readPredecessor(after);
-  insist(predecessor === null || rules > 1, 'a successor goes by rules 2 at least');
+  insist(predecessor === null || rules > 1, 'a successor needs rules 2 or later');
   const isVacant = (member) => predecessor !== null && member === null;
-  insist(!isVacant(json.members.at(-1)), 'a vacant place ends the members');
+  insist(!isVacant(json.members.at(-1)), 'the member list ends with a vacant place');
   const places = await Promise.all(json.members.map((member, i) => isVacant(member) ? null : readMember(member, i)));
   const members = places.filter((one) => one !== null);
   insist(members.length >= MEMBERS_MIN, 'a genesis has 4 to 256 members');
@@ -528,7 +531,7 @@ class Lines {
   }
 
   value(word) {
-    insist(this.nextIs(word), `where '${word}' should stand is something else`);
+    insist(this.nextIs(word), `a '${word}' line is missing`);
     return this.take().slice(word.length + 1);
   }
 
@@ -551,13 +554,13 @@ class Lines {
 }
 
 function readFile(bytes) {
-  insist(bytes.length <= CERTIFICATE_BYTES_MAX, 'the file has more than 1 MiB');
+  insist(bytes.length <= CERTIFICATE_BYTES_MAX, 'the file is larger than 1 MiB');
   const lines = new Lines(textOf(bytes, 'the file'));
-  insist(lines.take() === 'credimus/certificate/1', 'it is no certificate of version 1');
+  insist(lines.take() === 'credimus/certificate/1', 'the file is not a version 1 certificate');
   const file = { belief: lines.record('belief'), index: lines.decimal('index') };
   file.proof = lines.all('proof', PROOF_HASHES_MAX, hash);
   file.questions = lines.nextIs('questions') ? lines.decimal('questions') : null;
-  insist(file.questions !== 0n, 'a tree of no questions has no leaf');
+  insist(file.questions !== 0n, 'the question tree is empty');
   file.state = lines.record('state');
   file.stateIndex = lines.decimal('state-index');
   file.stateProof = lines.all('state-proof', PROOF_HASHES_MAX, hash);
@@ -571,9 +574,9 @@ function readFile(bytes) {
 }
 
 function readSignature(line) {
-  insist(line.startsWith('\u2014 '), 'a line of the note is no signature');
+  insist(line.startsWith('\u2014 '), 'a line of the note is not a signature');
   const [name, blob, ...more] = line.slice(2).split(' ');
-  insist(more.length === 0 && blob !== undefined && isName(name), 'a signature has not just a name and a value');
+  insist(more.length === 0 && blob !== undefined && isName(name), 'a signature must consist of a name and a value');
   const bytes = fromBase64(blob, 'a signature');
   insist(bytes.length > 4, 'a signature is empty');
   return { name, keyId: bytes.slice(0, 4), signature: bytes.slice(4) };
@@ -582,7 +585,7 @@ function readSignature(line) {
 function readNote(note) {
   const lines = new Lines(note);
   const origin = lines.take();
-  insist(/^credimus\/[0-9a-f]{16}$/.test(origin), 'the note is not of a chain');
+  insist(/^credimus\/[0-9a-f]{16}$/.test(origin), 'the note does not name a group');
   const checkpoint = { chain: origin.slice(9), size: decimalOf(lines.take(), 'the size of the log') };
   checkpoint.root = hash(fromBase64(lines.take(), 'the root'), 'the root');
   checkpoint.height = lines.decimal('height');
@@ -602,12 +605,12 @@ function readNote(note) {
 function stepForm(found) {
   found.file = readFile(found.bytes);
   Object.assign(found, readNote(found.file.note));
-  return `a certificate file of ${found.bytes.length} bytes`;
+  return `the file is well formed (${found.bytes.length} bytes)`;
 }
 
 function stepChain({ checkpoint, genesis }) {
-  insist(checkpoint.chain === genesis.chain.slice(0, 16), 'it is of another group than the genesis');
-  return `it is of the group ${genesis.chain.slice(0, 16)}`;
+  insist(checkpoint.chain === genesis.chain.slice(0, 16), 'it belongs to another group');
+  return `it belongs to group ${genesis.chain.slice(0, 16)}`;
 }
 
 // The text that members sign, of a checkpoint that came without it.
@@ -620,18 +623,18 @@ async function insistSigned({ checkpoint, signatures }, roster, chain) {
   let from = 0n;
   for (const { member, signature } of signatures) {
     const signer = roster.places[member];
-    insist(member >= from && signer, `who signs the end of epoch ${roster.epoch} is no member, or does it twice`);
-    insist(await verifySignature(signer.key, text, signature), `the signature of ${signer.name} to its end does not verify`);
+    insist(member >= from && signer, `the end of epoch ${roster.epoch} has an unknown or repeated signer`);
+    insist(await verifySignature(signer.key, text, signature), `the signature of ${signer.name} on a handover does not verify`);
     from = member + 1n;
   }
-  insist(BigInt(signatures.length) >= quorumOf(roster.heads, roster.threshold), `too few sign the end of epoch ${roster.epoch}`);
+  insist(BigInt(signatures.length) >= quorumOf(roster.heads, roster.threshold), `too few members signed the end of epoch ${roster.epoch}`);
 }
 
 // Keys that were members' before have been looked at.
 async function rosterFrom(record, before, isNext = true) {
   const { epoch, height, threshold: inForce, places: count, members, rules = 1n } = ROSTER(cborDecode(record), 'the roster');
   insist(Number(count) === before.places.length && epoch > before.epoch && (!isNext || epoch === before.epoch + 1n),
-    isNext ? 'the next roster does not follow' : 'the roster is not of a later epoch of this group');
+    isNext ? 'the next roster does not follow' : 'the roster is not from a later epoch of this group');
   const places = Array(before.places.length).fill(null);
   let from = 0n;
   for (const { place, name, key } of members) {
@@ -646,16 +649,16 @@ async function rosterFrom(record, before, isNext = true) {
 async function rosterAfter(handover, roster, chain) {
   const { checkpoint, peaks } = handover;
   checkThreshold(checkpoint, 'the threshold of a handover');
-  insist(checkpoint.epoch === roster.epoch, `where epoch ${roster.epoch} should end, epoch ${checkpoint.epoch} does`);
+  insist(checkpoint.epoch === roster.epoch, `expected the handover of epoch ${roster.epoch}, found epoch ${checkpoint.epoch}`);
   insist(checkpoint.height > roster.height, `epoch ${roster.epoch} ends before it begins`);
   await insistSigned(handover, roster, chain);
   const count = checkpoint.size - 2n;
-  insist(peaks.length === count.toString(2).replaceAll('0', '').length, 'a handover has not the subtrees of its size');
+  insist(peaks.length === count.toString(2).replaceAll('0', '').length, 'a handover has the wrong number of subtrees');
   const root = await rootBehind(peaks, count, [handover.roster, handover.state]);
   insist(equal(root, checkpoint.root), 'the next roster is not in what the members of the epoch signed');
   const next = await rosterFrom(handover.roster, roster);
   const { height } = STATE(cborDecode(handover.state), 'the state');
-  insist(height === checkpoint.height && next.height === height, 'a handover speaks of two heights');
+  insist(height === checkpoint.height && next.height === height, 'a handover names two different heights');
   return next;
 }
 
@@ -663,22 +666,22 @@ async function stepEpochs(found) {
   const { file, genesis, trusted } = found;
   found.roster = trusted;
   insist(BigInt(file.handovers.length) >= trusted.epoch,
-    `it is of an epoch before epoch ${trusted.epoch}, whose members are trusted: any member can make a newer one`);
+    `it predates the pinned roster of epoch ${trusted.epoch}; any member can issue a newer one`);
   const handovers = file.handovers.slice(Number(trusted.epoch));
   for (const bytes of handovers)
     found.roster = await rosterAfter(HANDOVER(cborDecode(bytes), 'a handover'), found.roster, genesis.chain);
   const by = trusted.epoch === 0n ? 'the genesis' : `the trusted members of epoch ${trusted.epoch}`;
-  return `epoch ${found.roster.epoch} has ${found.roster.heads} members, by ${handovers.length} handovers from ${by}`;
+  return `epoch ${found.roster.epoch} has ${found.roster.heads} members, traced back to ${by}`;
 }
 
 /** Reads a file of `credimus roster save`: the members of a later epoch, to be trusted instead of the genesis'. */
 export async function readRoster(text, genesis) {
   insist(text.length <= CERTIFICATE_BYTES_MAX, 'the roster is too large');
   const lines = new Lines(text);
-  insist(lines.take() === 'credimus/roster/1', 'it is no roster of version 1');
-  insist(toHex(lines.record('chain')) === genesis.chain, 'the roster is of another group than the genesis');
+  insist(lines.take() === 'credimus/roster/1', 'the file is not a version 1 roster');
+  insist(toHex(lines.record('chain')) === genesis.chain, 'the roster belongs to another group');
   const record = lines.record('roster');
-  insist(lines.rest === '', 'something is left over behind the roster');
+  insist(lines.rest === '', 'the roster has trailing text');
   return rosterFrom(record, genesis.roster, false);
 }
 
@@ -692,12 +695,12 @@ async function stepSignatures(found) {
     insist(await verifySignature(roster.places[member].key, text, signature), `the signature of ${name} does not verify`);
     found.signers.add(member);
   }
-  return `${found.signers.size} signatures of members verify`;
+  return `${found.signers.size} member signatures are valid`;
 }
 
 function stepThreshold({ checkpoint, roster }) {
-  insist(checkpoint.epoch === roster.epoch, `it is of epoch ${checkpoint.epoch}, and its handovers lead to epoch ${roster.epoch}`);
-  insist(checkpoint.height > roster.height, 'it is of a height before its epoch');
+  insist(checkpoint.epoch === roster.epoch, `it is from epoch ${checkpoint.epoch}, but its handovers lead to epoch ${roster.epoch}`);
+  insist(checkpoint.height > roster.height, 'its height is before the start of its epoch');
   insist(atLeast(checkpoint.threshold, roster.threshold), 'its threshold is below that of its epoch');
   return `the threshold ${thresholdText(checkpoint.threshold)} is not below that of epoch ${roster.epoch}`;
 }
@@ -706,14 +709,14 @@ function stepHeads(found) {
   const { heads } = found.roster;
   found.needed = quorumOf(heads, found.checkpoint.threshold);
   insist(BigInt(found.signers.size) >= found.needed,
-    `${found.signers.size} of ${heads} members have signed, ${found.needed} would have to`);
-  return `${found.signers.size} of ${heads} have signed, ${found.needed} had to`;
+    `${found.signers.size} of ${heads} members signed, but ${found.needed} are required`);
+  return `${found.signers.size} of ${heads} members signed, and ${found.needed} are required`;
 }
 
 async function stepState(found) {
   const { file, checkpoint } = found;
   found.state = STATE(cborDecode(file.state), 'the state');
-  insist(found.state.height === checkpoint.height, 'the state is of another height than the note');
+  insist(found.state.height === checkpoint.height, 'the state and the signed note have different heights');
   insist(file.stateIndex + 1n === checkpoint.size, 'the state is not the last leaf of the log');
   await insistIncluded(file.state, file.stateIndex, checkpoint.size, file.stateProof, checkpoint.root, 'the state');
   return `the state of height ${checkpoint.height} is the last leaf of the signed log`;
@@ -723,39 +726,39 @@ const VACANT = { name: null, key: new Uint8Array(32) };
 
 async function stepMembers(found) {
   const { file, roster } = found;
-  insist(file.members.length === roster.places.length, 'it has not one record for each place');
+  insist(file.members.length === roster.places.length, 'it does not have one record for each place');
   found.members = file.members.map((bytes) => MEMBER(cborDecode(bytes), 'a member'));
   found.members.forEach((member, i) => {
     const { name, key } = roster.places[i] ?? VACANT;
     insist(member.number === BigInt(i) && member.name === name && equal(member.key, key),
-      `the record of place ${i} is not that of its member`);
-    insist(name !== null || member.weight + member.level + member.suspicion + member.reason === 0n, 'a vacant place counts');
+      `the record of place ${i} does not match its member`);
+    insist(name !== null || member.weight + member.level + member.suspicion + member.reason === 0n, 'a vacant place has weight');
   });
-  insist(equal(await merkleRoot(file.members), found.state.members), 'the records of the members are not those of the state');
-  return `the records of ${roster.heads} members are those of the state`;
+  insist(equal(await merkleRoot(file.members), found.state.members), 'the member records do not match the signed state');
+  return `the records of ${roster.heads} members match the signed state`;
 }
 
 function stepLevels({ roster, members, checkpoint }) {
   const apart = members.filter(({ level }) => level >= APART_FROM).length;
   const isAsked = BigInt(apart) > BigInt(roster.heads) - quorumOf(roster.heads, roster.threshold);
   insist(!isAsked || isRaised(checkpoint.threshold, roster.threshold),
-    `${apart} members see a partition, and the threshold was not raised`);
-  return isAsked ? `${apart} members see a partition: the threshold was raised` : 'the threshold fits what members see of a partition';
+    `${apart} members see a partition, but the threshold was not raised`);
+  return isAsked ? `${apart} members see a partition: the threshold was raised` : 'no partition called for a higher threshold';
 }
 
 async function stepParameters({ file, checkpoint, state }) {
   const { numerator, denominator, snapshot } = PARAMETERS(cborDecode(file.parameters), 'the parameters');
   const { threshold: its, height } = checkpoint;
-  insist(equal(await leafHash(file.parameters), state.parameters), 'the parameters are not those of the state');
-  insist(numerator === its.numerator && denominator === its.denominator, 'the threshold is not that of the state');
-  insist(snapshot === null || snapshot.height <= height, 'the snapshot is of a later height than the note');
-  return 'the threshold is that of the state';
+  insist(equal(await leafHash(file.parameters), state.parameters), 'the parameters do not match the signed state');
+  insist(numerator === its.numerator && denominator === its.denominator, 'the threshold does not match the signed state');
+  insist(snapshot === null || snapshot.height <= height, 'the snapshot is newer than the signed note');
+  return 'the threshold matches the signed state';
 }
 
 function countInnocent({ members, signers, roster }) {
   const count = members.filter(({ proof }, i) => signers.has(i) && proof === 0n).length;
-  insist(BigInt(count) >= quorumOf(roster.heads, roster.threshold), `${signers.size - count} of those who signed are proven guilty, so too few are left`);
-  return `nothing is proven against ${count} of those who signed`;
+  insist(BigInt(count) >= quorumOf(roster.heads, roster.threshold), `${signers.size - count} signers were caught cheating, which leaves too few`);
+  return `${count} signers have no proof against them`;
 }
 
 function stepWeight(found) {
@@ -764,23 +767,24 @@ function stepWeight(found) {
   const { numerator, denominator } = found.checkpoint.threshold;
   const all = sum(found.members);
   const signed = sum(found.members.filter((_, i) => found.signers.has(i)));
-  insist(all > 0n && signed * denominator >= all * numerator, 'those who signed do not have enough weight');
-  return `those who signed have ${(Number((1000n * signed) / all) / 10).toFixed(1)} % of the weight`;
+  insist(all > 0n && signed * denominator >= all * numerator, 'the signers do not have enough weight');
+  return `the signers have ${(Number((1000n * signed) / all) / 10).toFixed(1)} % of the weight`;
 }
 
 async function stepBelief(found) {
   const { file, checkpoint, state, roster } = found;
   const belief = readBelief(file.belief);
   const inLog = belief.kind !== 14n;
-  insist(inLog === (file.questions === null), 'only a question that is no verdict is in the tree of questions');
-  insist(belief.height <= checkpoint.height, 'the belief is of a later height than the note');
-  insist(belief.kind !== 18n || belief.members.length === roster.places.length, 'the calibration has not all members');
+  insist(inLog === (file.questions === null), 'the belief has the wrong kind of proof');
+  insist(belief.height <= checkpoint.height, 'the belief is newer than the signed note');
+  insist(belief.kind !== 18n || belief.members.length === roster.places.length, 'the calibration does not cover all members');
   const [size, root] = inLog ? [checkpoint.size, checkpoint.root] : [file.questions, state.questions];
   await insistIncluded(file.belief, file.index, size, file.proof, root, 'the belief');
   found.belief = belief;
-  return inLog ? `it is leaf ${file.index} of the signed log` : `it is question ${file.index} of the signed state`;
+  return inLog ? `the verdict is leaf ${file.index} of the signed log` : `the belief is question ${file.index} of the signed state`;
 }
 
+/** @type {[string, (found: any) => string | Promise<string>][]} */
 const STEPS = [
   ['form', stepForm], ['group', stepChain], ['epochs', stepEpochs], ['signatures', stepSignatures],
   ['threshold', stepThreshold], ['heads', stepHeads], ['state', stepState], ['members', stepMembers],

@@ -1,7 +1,11 @@
 # The live page goes into the binary.
-page_files = custom_target('page_files', output: 'page_files.c',
-  input: files('../../web/index.html', '../../web/style.css', '../../web/icon.svg', '../../web/app.js', '../../web/dom.js', '../../web/draw.js',
-    '../../web/model.js', '../../web/net.js', '../../web/trust.js', '../../web/verify.js'),
+page_sources = []
+foreach name : ['index.html', 'style.css', 'icon.svg', 'activity.js', 'app.js', 'ask.js', 'belief.js', 'causal.js',
+  'certificate.js', 'dom.js', 'form.js', 'format.js', 'frame.js', 'group.js', 'history.js', 'list.js', 'members.js',
+  'model.js', 'net.js', 'pinning.js', 'question.js', 'reports.js', 'session.js', 'tell.js', 'trust.js', 'verify.js']
+  page_sources += files('../../web' / name)
+endforeach
+page_files = custom_target('page_files', input: page_sources, output: 'page_files.c',
   command: [find_program('../../scripts/embed'), '@OUTPUT@', '@INPUT@'], depend_files: files('../../scripts/embed'))
 
 http_needs = [api_dep, exchange_dep, libuv, microhttpd, sqlite]

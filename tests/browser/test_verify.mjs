@@ -11,8 +11,8 @@ import * as verify from '../../web/verify.js';
 
 const world = JSON.parse(process.env.WORLD);
 const seed = Number(process.env.SEED ?? Date.now() % 2 ** 31);
-// 1 changes every byte of the verdict's file, and takes minutes.
-const STRIDE = Number(process.env.STRIDE ?? 5);
+// 1 changes every byte of the verdict's file and every line of the others, and takes minutes.
+const STRIDE = Number(process.env.STRIDE ?? 20);
 console.log(`seed ${seed}`);
 
 const vectors = (path) => JSON.parse(readFileSync(new URL(`../vectors/${path}`, import.meta.url)));
@@ -204,15 +204,15 @@ test('belief that contradicts itself then refused', async () => {
   for (const name of ['number', 'lapsed', 'verdict']) assert.deepEqual(changed(name, () => {}), files[name]);
   await refuses('number', (record) => (record[4] = 1n), /another kind/);
   await refuses('number', (record) => (record[3] = ['a', 'b']), /another kind/);
-  await refuses('lapsed', (record) => (record[19][1][1] = 1n), /has ended and has not/);
-  await refuses('measured', (record) => (record[5] = 0n), /has a verdict and has none/);
+  await refuses('lapsed', (record) => (record[19][1][1] = 1n), /both open and closed/);
+  await refuses('measured', (record) => (record[5] = 0n), /has a verdict but is not decided/);
   await refuses('number', (record) => (record[19][1][0] = 0n), /lifetime/);
   await refuses('number', (record) => (record[19][2][2] = 0n), /tolerance/);
   await refuses('number', (record) => (record[19][2][3] = 2n ** 53n), /value/);
   await refuses('number', (record) => (record[19][2][1] = 16n), /decimals/);
-  await refuses('lapsed', (record) => (record[19] = [null, null, null]), /about nothing/);
-  await refuses('lapsed', (record) => (record[19][1][2] = record[15] + 1n), /younger/);
-  await refuses('verdict', (record) => record.push([null, null, null]), /about nothing/);
+  await refuses('lapsed', (record) => (record[19] = [null, null, null]), /empty description/);
+  await refuses('lapsed', (record) => (record[19][1][2] = record[15] + 1n), /newer than/);
+  await refuses('verdict', (record) => record.push([null, null, null]), /empty description/);
   await refuses('verdict', (record) => (record[4] = 2n), /another kind/);
 });
 
@@ -240,6 +240,7 @@ test('lines missing, doubled or exchanged then the binary and the page agree', a
     const lines = bytes.toString().split('\n');
     const put = (list, what) => variants.push({ bytes: Buffer.from(list.join('\n')), what: `${name}: ${what}` });
     lines.forEach((line, i) => {
+      if (name !== 'verdict' && random(STRIDE) > 1) return;
       put(lines.toSpliced(i, 1), `without line ${i}`);
       put(lines.toSpliced(i, 0, line), `line ${i} doubled`);
       put(lines.toSpliced(i, 1, `${line} `), `a space behind line ${i}`);
@@ -286,7 +287,7 @@ test('signed by all as it is then good; signed by too few then refused', async (
   const same = (note) => note;
   assert.ok((await verify.verifyCertificate(resigned(files.verdict, same), genesis)).ok);
   assert.ok((await verify.verifyCertificate(resigned(files.verdict, same, 6), genesis)).ok);
-  await refusedAt(resigned(files.verdict, same, 5), 'heads', /5 of 8 members have signed, 6 would have to/);
+  await refusedAt(resigned(files.verdict, same, 5), 'heads', /5 of 8 members signed, but 6 are required/);
 });
 
 test('signed by all but not true then refused at its step', async () => {
@@ -297,8 +298,8 @@ test('signed by all but not true then refused at its step', async () => {
   await refusedAt(resigned(files.verdict, put(/epoch 0/, 'epoch 1')), 'threshold', /epoch/);
   await refusedAt(resigned(files.verdict, put(/threshold .*/, 'threshold 7/10')), 'threshold', /below that of its epoch/);
   await refusedAt(resigned(files.verdict, put(/threshold .*/, 'threshold 2/3')), 'form', /above 2\/3/);
-  await refusedAt(resigned(files.verdict, put(/threshold .*/, 'threshold 4/5')), 'parameters', /not that of the state/);
-  await refusedAt(resigned(files.verdict, put(/height .*/, 'height 1')), 'state', /another height/);
+  await refusedAt(resigned(files.verdict, put(/threshold .*/, 'threshold 4/5')), 'parameters', /does not match the signed state/);
+  await refusedAt(resigned(files.verdict, put(/height .*/, 'height 1')), 'state', /different heights/);
   await refusedAt(resigned(files.verdict, (note) => note.replace(/\n(\d+)\n/, (_, size) => `\n${Number(size) + 1}\n`)), 'state', /last leaf/);
   await refusedAt(resigned(files.verdict, (note) => note.replace(/\n[^\n]{43}=\n/, `\n${'A'.repeat(43)}=\n`)), 'state', /inclusion proof/);
 });

@@ -3,6 +3,7 @@ shows, and one member whose directory was copied and who therefore signs two his
 import json
 import os
 import shutil
+import signal
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "cluster"))
@@ -15,6 +16,14 @@ SHOWN = 1  # whose page the tests look at
 LIFETIME_S = 2  # of evidence, where it is to age
 # What a stranger may write into a title: markup, a change of the writing direction, and a word that never ends.
 HOSTILE = "<img src=x onerror=\"document.title='owned'\"> \u202etxet desrever\u202c " + "w" * 120
+FILLERS = 60  # questions that make the list longer than two pages
+SCRIPTS = {
+    "Безопасен ли мост через Неву?": ["да", "нет"],
+    "هل هذا النطاق ضار؟": ["نعم", "لا"],
+    "这个域名是恶意的吗？": ["是", "否"],
+    "क्या यह पुल सुरक्षित है?": ["हाँ", "नहीं"],
+    "Είναι ασφαλής η γέφυρα;": ["ναι", "όχι"],
+}
 
 
 def tell(member, question, observation, **report):
@@ -24,6 +33,23 @@ def tell(member, question, observation, **report):
     except Refused as refused:
         if refused.code != 409:
             raise
+
+
+def add_tokens(cluster: Cluster) -> None:
+    member = cluster.members[SHOWN]
+    for role in ("read", "write"):
+        cluster.run("token", "new", os.path.join(member.directory, f"token-{role}"))
+    member.process.send_signal(signal.SIGHUP)
+
+
+def ask_many(cluster: Cluster) -> None:
+    """Older questions from another member, to search, sort and page through."""
+    member = cluster.members[SHOWN + 1]
+    titles = {f"Is host-{i:02}.example malicious?": ["malicious", "benign"] for i in range(FILLERS)} | SCRIPTS
+    asks = [{"title": title, "hypotheses": hypotheses, "mode": "pool"} for title, hypotheses in titles.items()]
+    for asked in member.post("/v1/questions", asks)["questions"][FILLERS:]:
+        tell(member, asked["question"], "first look", llr="1.2")
+    cluster.settle()
 
 
 def ask_all(cluster):
@@ -50,16 +76,29 @@ def tell_numbers(cluster, asked):
     for i, member in enumerate(cluster.members):
         tell(member, asked["number"], "noon", value="999" if i == LIAR else f"21.{i}")
         tell(member, asked["measured"], "at the pole", value=f"0.{40 + i}")
-        tell(member, asked["lapsed"], f"look {i}", llr="7")
     tell(cluster.members[SHOWN], asked["number"], "one o'clock", value="30")
     first = cluster.members[SHOWN]
     cluster.wait_until(lambda: first.show(asked["measured"])["status"] == "decided", "the depth is known")
-    cluster.wait_until(lambda: first.show(asked["lapsed"])["standing"]["since_us"] > 0 and first.show(asked["lapsed"])["status"] == "open",
-                       "a verdict has lapsed")
+
+
+def let_lapse(cluster: Cluster, question: str) -> None:
+    """On a slow machine the first reports expire before the last arrive, so all report again until it is decided."""
+    first = cluster.members[SHOWN]
+
+    def has_had_a_verdict() -> bool:
+        observation = f"look at height {first.status()['height']}"
+        for member in cluster.members:
+            member.post("/v1/evidence", {"question": question, "observation": observation, "llr": "7"})
+        cluster.settle()
+        return first.show(question)["standing"]["since_us"] > 0
+
+    cluster.wait_until(has_had_a_verdict, "a verdict")
+    cluster.wait_until(lambda: first.show(question)["contributors"] == 0, "the verdict has lapsed")
 
 
 def tell_all(cluster, asked):
     tell_numbers(cluster, asked)
+    let_lapse(cluster, asked["lapsed"])
     tell(cluster.members[LIAR], asked["decided"], "flow of a liar", llr="-9")
     for i, member in enumerate(cluster.members[LIAR + 1:]):
         tell(member, asked["decided"], f"flow {i}", llr=str(7 + i % 3))
@@ -117,6 +156,8 @@ def certified(cluster, question):
 
 def build(cluster):
     """Fills the group; what a test has to know of it."""
+    add_tokens(cluster)
+    ask_many(cluster)
     asked = ask_all(cluster)
     tell_all(cluster, asked)
     report_too_few(cluster, asked["waiting"])
@@ -126,6 +167,7 @@ def build(cluster):
     return {
         "url": f"http://{first.config['api']}", "token": first.token, "genesis": cluster.genesis, "binary": cluster.binary,
         "directory": cluster.directory, "members": MEMBERS, "liar": f"m{LIAR}", "asked": asked, "hostile": HOSTILE,
+        "peers": [{"url": f"http://{m.config['api']}", "token": m.token, "pid": m.process.pid} for m in cluster.members],
     }
 
 

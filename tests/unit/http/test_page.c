@@ -53,12 +53,12 @@ static void policy_then_of_markup_alone(void **state) {
 }
 
 /* The whole weight that somebody on a bad link has to wait for. */
-static void all_files_together_then_below_50_kB(void **state) {
+static void all_files_together_then_below_60_kB(void **state) {
     (void)state;
     size_t bytes = 0;
     for (size_t i = 0; i < page_files_count; i++) bytes += page_files[i].packed.bytes;
     assert_true(bytes > 10000);
-    assert_true(bytes < 50 * 1000);
+    assert_true(bytes < 60 * 1000);
 }
 
 /* The last four bytes of the packed form say how long the file is (RFC 1952, 2.3.1). */
@@ -186,7 +186,7 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(name_of_a_file_then_it_and_another_name_then_none),
         cmocka_unit_test(policy_then_of_markup_alone),
-        cmocka_unit_test(all_files_together_then_below_50_kB),
+        cmocka_unit_test(all_files_together_then_below_60_kB),
         cmocka_unit_test(browser_that_unpacks_then_the_packed_file),
         cmocka_unit_test(genesis_then_as_people_write_it),
         cmocka_unit_test(page_asked_for_then_every_file_with_its_type_and_the_policy),

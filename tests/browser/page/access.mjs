@@ -1,0 +1,62 @@
+// Anyone can use it: keyboard, screen reader, phone, dark mode. Leaves a screenshot of every view.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { DESKTOP, go, linkTo, load, pageTest, require, see, shot, signIn, world } from './harness.mjs';
+
+const axe = readFileSync(require.resolve('axe-core/axe.min.js'), 'utf8');
+const VIEWS = {
+  list: ['#/', '.seal.unpinned'], open: [linkTo('open'), '#reports table'], hostile: [linkTo('hostile'), '#reports table'],
+  ask: ['#/ask', '#field-title'], members: ['#/members', '#members'], activity: ['#/activity', '#picked'],
+};
+
+for (const [device, viewport, colorScheme] of [['phone', { width: 360, height: 740 }, 'dark'], ['desktop', DESKTOP, 'light']]) {
+  pageTest(`every view on a ${colorScheme} ${device} then it fits and axe finds nothing`, async (page) => {
+    await page.setViewportSize(viewport);
+    await page.emulateMedia({ colorScheme });
+    await load(page);
+    await signIn(page);
+    await see(page, '#account', 'Sign out');
+    await page.evaluate(axe);
+    const red = await page.evaluate(() => Number(getComputedStyle(document.body).backgroundColor.match(/\d+/)));
+    assert.equal(red < 128, colorScheme === 'dark');
+    const faults = [];
+    for (const [name, [hash, ready]] of Object.entries(VIEWS)) {
+      await go(page, hash);
+      await see(page, ready);
+      await shot(page, `${device}-${name}`);
+      if (await page.evaluate(() => document.documentElement.scrollWidth > innerWidth)) faults.push(`${name} is too wide`);
+      const violations = await page.evaluate(async () => (await globalThis.axe.run({ resultTypes: ['violations'] })).violations);
+      faults.push(...violations.map(({ id, nodes }) => `${name}: ${id}: ${nodes[0].html}`));
+    }
+    assert.deepEqual(faults, []);
+  });
+}
+
+pageTest('keyboard alone then from the search to the certificate, with visible focus', async (page) => {
+  const tabTo = async (selector) => {
+    for (let presses = 0; !await page.locator(selector).evaluate((one) => one === document.activeElement); presses++) {
+      assert.ok(presses < 20, `${selector} is never reached`);
+      await page.keyboard.press('Tab');
+    }
+    assert.notEqual(await page.evaluate(() => getComputedStyle(document.activeElement).outlineStyle), 'none');
+  };
+  await load(page);
+  await see(page, '#questions');
+  await tabTo('[type=search]');
+  await page.keyboard.type('botnet');
+  await see(page, '.pager', /^1 question/);
+  await tabTo('#questions a');
+  await page.keyboard.press('Enter');
+  await tabTo('#certificate summary');
+  await page.keyboard.press('Enter');
+  await see(page, '#certificate li');
+});
+
+pageTest('the page as served then its policy has no holes', async () => {
+  const response = await fetch(world.url);
+  const policy = response.headers.get('Content-Security-Policy');
+  assert.match(policy, /default-src 'none'.*form-action 'none'.*require-trusted-types-for 'script'/);
+  assert.doesNotMatch(policy, /unsafe|\*|https?:|data:/);
+  assert.doesNotMatch(await response.text(), /<script(?![^>]* src="\/web\/)|<style|\sstyle=|\son\w+=/);
+  assert.equal(response.headers.get('X-Content-Type-Options'), 'nosniff');
+});

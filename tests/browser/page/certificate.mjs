@@ -1,0 +1,99 @@
+// Pinning, and members that forge a certificate or show something other than what was signed.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { api, count, downloadAndRun, edit, go, linkTo, load, pageTest, press, rewrite, see, shot, world } from './harness.mjs';
+
+const genesis = readFileSync(world.genesis, 'utf8');
+
+/** @type {(page: import('playwright-core').Page, text: string) => Promise<void>} */
+const pin = (page, text) => page.locator('#genesis-file').setInputFiles({ name: 'genesis.json', mimeType: 'text/plain', buffer: Buffer.from(text) });
+
+pageTest('genesis pinned then verified, remembered, and removed on request', async (page) => {
+  await load(page, linkTo('decided'));
+  await press(page, 'Pin this group');
+  assert.equal((await page.locator('#trust-hash').textContent()).replaceAll(' ', ''), (await api('status')).chain);
+  await shot(page, 'trust');
+  await press(page, 'Pin this chain ID');
+  await see(page, '.check.good');
+  await page.reload();
+  await see(page, '#certificate', /Verified in your browser\d of 8 members signed this verdict; the 3\/4 threshold requires 6/);
+  assert.equal(await count(page, '#certificate li'), 12);
+  assert.equal((await downloadAndRun(page, 'Download', 'verify')).question, world.asked.decided);
+  await press(page, 'Trust settings');
+  await press(page, 'Remove the pin');
+  await see(page, '.check.unpinned');
+});
+
+pageTest('wrong, foreign or damaged genesis then the page says so', async (page) => {
+  await load(page, linkTo('decided'));
+  await press(page, 'Pin this group');
+  await pin(page, genesis);
+  await see(page, '.check.good');
+  await pin(page, '{"credimus": 1}');
+  await see(page, '#trust-error', 'Nothing was pinned');
+  await pin(page, 'credimus/roster/1\nchain AAAA\n');
+  await see(page, '#trust-error', 'the roster belongs to another group');
+  await see(page, '.check.good');
+  await pin(page, JSON.stringify({ ...JSON.parse(genesis), name: 'others' }));
+  await see(page, '.check.bad');
+  await see(page, '#notices', 'different group');
+  await page.evaluate(() => localStorage.setItem('credimus.genesis', '{"credimus": 1'));
+  await page.reload();
+  await see(page, '#certificate', 'The pinned genesis is unusable');
+  await press(page, 'Trust settings');
+  await press(page, 'Remove the pin');
+  await see(page, '.check.unpinned');
+});
+
+pageTest('browser without WebCrypto then the answer is shown, and why it has no tick', async (page) => {
+  await page.addInitScript(() => sessionStorage.getItem('plain HTTP') && delete Crypto.prototype.subtle);
+  await load(page);
+  await page.evaluate(() => sessionStorage.setItem('plain HTTP', 'yes'));
+  await load(page, linkTo('decided'));
+  await see(page, '#certificate', /Cannot be verified here.*HTTPS/);
+  await see(page, '.headline', 'yes');
+});
+
+pageTest('forged certificate then red, with the reason', async (page) => {
+  const other = await (await fetch(`${world.url}/v1/certificates/${world.asked.second}`)).text();
+  const flip = (_, before, letter) => before + (letter === 'A' ? 'B' : 'A');
+  const forgeries = [
+    [(text) => text.replace(/\n[A-Za-z0-9+/]{43}=\nheight/, `\n${'B'.repeat(42)}A=\nheight`), /does not verify/],
+    [(text) => text.replace(/(\u2014 m\d .{20})(.)/, flip), /m\d does not verify/],
+    [(text) => text.replace(text.match(/^\u2014 .*\n/gm).slice(2).join(''), ''), /2 of 8 members signed, but 6 are required/],
+    [(text) => text.replace(/^(belief .{80})(.)/m, flip), /is invalid/],
+    [() => '<b>trust me</b>\n', /not a version 1 certificate/],
+    [() => other, /for a different question/],
+  ];
+  for (const [forge, reason] of forgeries) {
+    await rewrite(page, `certificates/${world.asked.decided}`, forge);
+    await load(page, linkTo('decided'));
+    await see(page, '.check.bad + .hint', reason);
+  }
+  await see(page, '.head', 'Do not rely on this answer');
+  await go(page, '#/');
+  await see(page, '.row:has(.seal.bad)', 'botnet');
+});
+
+const LIES = [
+  ['decided', 'posterior', (json) => json.posterior.reverse()],
+  ['decided', 'flip margin', (json) => (json.flip_margin = 4)],
+  ['decided', 'title', (json) => (json.title = 'Does 203.0.113.8 belong to the botnet?')],
+  ['decided', 'outcome', (json) => (json.outcome = 'no')],
+  ['decided', 'intervals', (json) => (json.intervals.live.low += 1000000)],
+  ['measured', 'number', (json) => (json.number.value = '0.45')],
+  ['measured', 'number', (json) => (json.number.ranges.live.high = '0.44')],
+  ['measured', 'outcome', (json) => (json.outcome = '0.45')],
+  ['measured', 'subject', (json) => (json.subject = 'the ford')],
+  ['measured', 'verdict time', (json) => (json.standing = { closed: true, lifetime: null, since_us: 1 })],
+];
+
+pageTest('member that earns a tick and later shows something else then red', async (page) => {
+  await load(page, linkTo('decided'));
+  await see(page, '.check.unpinned');
+  for (const [name, what, lie] of LIES) {
+    await edit(page, `questions/${world.asked[name]}`, lie);
+    await go(page, linkTo(name));
+    await see(page, '.check.bad + .hint', `differs from what the group signed: ${what}.`);
+  }
+});

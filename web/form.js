@@ -1,0 +1,66 @@
+// Form fields, and submitting: one request at a time, with its outcome shown beside the button.
+import { html, render } from './dom.js';
+import { sentence } from './format.js';
+
+/** @import { Child, Children } from './dom.js' */
+/** @typedef {Record<string, string>} Values the enabled fields by name, trimmed */
+
+/** @type {(label: Child, control: HTMLElement, help?: Child) => HTMLElement} */
+export function field(label, control, help) {
+  control.id = `field-${control.getAttribute('name')}`;
+  if (help) control.setAttribute('aria-describedby', `${control.id}-help`);
+  return html('div', { class: 'field' }, html('label', { for: control.id }, label), control,
+    help && html('p', { class: 'hint', id: `${control.id}-help` }, help));
+}
+
+/** @type {(name: string, attributes?: object) => HTMLInputElement} */
+export const input = (name, attributes) => html('input', { name, autocomplete: 'off', dir: 'auto', ...attributes });
+
+/** @type {(name: string, labels: Record<string, string>, chosen?: string) => HTMLSelectElement} */
+export const select = (name, labels, chosen) => html('select', { name },
+  Object.entries(labels).map(([value, label]) => html('option', { value, selected: value === chosen }, label)));
+
+/** A radio button, unless `attributes` name another type. @type {(attributes: object, label: Child, help?: string) => HTMLElement} */
+export const choice = (attributes, label, help) => html('label', { class: 'choice' },
+  html('input', { type: 'radio', ...attributes }), html('span', {}, label, help && html('small', {}, help)));
+
+/** @type {(legend: string, ...children: Children) => HTMLElement} */
+export const choices = (legend, ...children) => html('fieldset', {}, html('legend', {}, legend), children);
+
+/** Fields that apply only while the field `name` has this value. @type {(name: string, value: string, ...children: Children) => HTMLElement} */
+export const onlyIf = (name, value, ...children) => html('fieldset', { class: 'stack', 'data-if': name, 'data-is': value }, children);
+
+/** @param {HTMLFormElement} element @returns {Values} */
+const valuesOf = (element) => Object.fromEntries([...new FormData(element)].map(([name, value]) => [name, `${value}`.trim()]));
+
+/** @param {HTMLFormElement} element */
+function showApplicable(element) {
+  for (const set of element.querySelectorAll('fieldset'))
+    if (set.dataset.if) set.hidden = set.disabled = (valuesOf(element)[set.dataset.if] ?? '') !== set.dataset.is;
+}
+
+/** `submit` returns a message on success, which clears the form. If it throws, the input is kept.
+ *  @type {(label: string, submit: (values: Values) => Promise<Child | void>, ...fields: Children) => HTMLFormElement} */
+export function form(label, submit, ...fields) {
+  const outcome = html('div', { role: 'status' });
+  const element = html('form', { class: 'stack', method: 'post', onchange: () => showApplicable(element) },
+    fields, outcome, html('p', {}, html('button', { class: 'primary' }, label)));
+  let isBusy = false;
+  element.onsubmit = async (event) => {
+    event.preventDefault();
+    if (isBusy) return;
+    isBusy = true;
+    render(outcome, html('p', { class: 'notice' }, 'Sending…'));
+    try {
+      const message = await submit(valuesOf(element));
+      render(outcome, message ? html('p', { class: 'notice good' }, message) : null);
+      element.reset();
+      showApplicable(element);
+    } catch (error) {
+      render(outcome, html('p', { class: 'notice bad' }, sentence(error.message)));
+    }
+    isBusy = false;
+  };
+  showApplicable(element);
+  return element;
+}

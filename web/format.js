@@ -1,0 +1,43 @@
+// Numbers, times and sentences as people read them.
+
+const grouped = new Intl.NumberFormat('en');
+const rough = new Intl.NumberFormat('en', { maximumSignificantDigits: 2 });
+const clock = new Intl.DateTimeFormat(undefined, { timeStyle: 'medium' });
+const calendar = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'medium' });
+const DATE_MS_MAX = 8.64e15;
+
+/** @param {number} count */
+export const figure = (count) => grouped.format(count);
+
+/** @type {(count: number, one: string, many?: string) => string} */
+export const plural = (count, one, many = `${one}s`) => `${figure(count)} ${count === 1 ? one : many}`;
+
+/** Never rounds up to a certainty. @param {number} share */
+export function probability(share) {
+  if (share < 0.001) return '<0.1%';
+  return share > 0.999 ? '>99.9%' : `${(100 * share).toFixed(1)}%`;
+}
+
+/** @param {number} nats a log-likelihood ratio, at least 0 */
+export function odds(nats) {
+  const ratio = Math.exp(nats);
+  if (ratio < 1.05) return 'a hair';
+  return ratio > 1e6 ? 'over a million to 1' : `${rough.format(ratio)} to 1`;
+}
+
+/** Leaves out today's date. A member may claim any time, even one that no calendar has. @param {number} ms */
+export function timeOf(ms) {
+  if (Math.abs(ms) > DATE_MS_MAX) return 'an impossible time';
+  return (new Date(ms).toDateString() === new Date().toDateString() ? clock : calendar).format(ms);
+}
+
+const UNITS = Object.entries({ day: 86400, hour: 3600, minute: 60, second: 1 });
+
+/** In the largest unit that is exact. @param {number} seconds */
+export function durationOf(seconds) {
+  const [name, size] = UNITS.find(([, unit]) => seconds % unit === 0) ?? UNITS.at(-1);
+  return plural(seconds / size, name);
+}
+
+/** Turns a message from the API into a sentence. @param {string} text */
+export const sentence = (text) => `${text.replace(/^[a-z](?=[a-z']*[ :,;])/, (first) => first.toUpperCase()).replace(/\.$/, '')}.`;

@@ -1,0 +1,56 @@
+// What surrounds every view: navigation, the state of the connection, and warnings about the group.
+import { button, byId, hint, html, render, theirs } from './dom.js';
+import { sentence, timeOf } from './format.js';
+import { group, nameOf } from './group.js';
+import { openSignIn, session, signOut } from './session.js';
+import { openPinning } from './pinning.js';
+import { trust } from './trust.js';
+
+/** @import { Children } from './dom.js' */
+/** @typedef {{isLive: boolean, failure: (Error & {code?: number}) | null, answeredMs: number}} Connection */
+
+/** @type {(tone: string, ...children: Children) => HTMLElement} */
+const notice = (tone, ...children) => html('p', { class: `notice ${tone}` }, children);
+
+/** @param {Connection} connection @returns {[tone: string, label: string]} */
+function lampOf({ failure, isLive, answeredMs }) {
+  if (failure) return failure.code === 401 ? ['', 'Locked'] : ['bad', failure.code === 0 ? 'Offline' : 'Error'];
+  if (!answeredMs) return ['', 'Connecting'];
+  return isLive ? ['good', 'Live'] : ['warn', 'Polling'];
+}
+
+/** @type {(connection: Connection, isLoaded: boolean) => HTMLElement} */
+function failureNotice({ failure, answeredMs }, isLoaded) {
+  if (failure.code !== 401) return notice('bad', sentence(failure.message), isLoaded && ` Last updated ${timeOf(answeredMs)}.`, ' Retrying…');
+  return html('div', { class: 'empty' }, html('h1', {}, 'Sign in to see what this group believes'),
+    hint('This member requires an access token. Ask whoever runs it for one.'), button('Enter a token', openSignIn, { class: 'primary' }));
+}
+
+/** @param {string} tab */
+function groupNotices(tab) {
+  const { threshold, base_threshold: base, causes, chain } = group.status;
+  const link = () => tab !== '#/members' && [' ', html('a', { href: '#/members' }, 'See members')];
+  return [
+    trust.isPinned && trust.genesis.chain !== chain && notice('bad',
+      'This member belongs to a different group from the one you pinned, so nothing it shows can be verified. ',
+      button('Trust settings', openPinning, { class: 'link' })),
+    threshold !== base && notice('warn', html('strong', {}, 'The network is partitioned. '),
+      `New verdicts stay provisional until ${threshold} of the members have signed, instead of the usual ${base}.`, link()),
+    causes.length > 0 && notice('warn', html('strong', {}, 'This member reports a problem. '),
+      causes.map(({ detail }) => sentence(detail)).join(' '), link()),
+  ];
+}
+
+/** @type {(connection: Connection, tab: string, isLoaded: boolean) => void} */
+export function drawFrame(connection, tab, isLoaded) {
+  const { status } = group;
+  const [tone, label] = lampOf(connection);
+  const away = status?.unreachable.length;
+  for (const link of byId('tabs').children) link.setAttribute('aria-current', link.hash === tab ? 'page' : 'false');
+  render(byId('away'), away > 0 && `${away} down`);
+  render(byId('live'), html('span', { class: `lamp ${tone}` }, label));
+  render(byId('account'), session.role ? button('Sign out', signOut) : button('Sign in', openSignIn));
+  render(byId('notices'), connection.failure && failureNotice(connection, isLoaded), status && groupNotices(tab));
+  render(byId('served-by'), status && ['Served by member ', theirs(nameOf(status)), ' · ']);
+  byId('loading').hidden = isLoaded || connection.failure !== null;
+}

@@ -1,0 +1,159 @@
+// The list of questions. The member searches, filters and sorts, so the page holds one screenful however many there are.
+import { amount, answerOf, bar, calibratedLabel, hasLeader, statusChip } from './belief.js';
+import { seal } from './certificate.js';
+import { button, hint, html, render, theirs } from './dom.js';
+import { choice, input, select } from './form.js';
+import { figure, plural, probability, sentence } from './format.js';
+import { group, groupName, logVerdict, want } from './group.js';
+import { readQuestions } from './model.js';
+import { readJson } from './net.js';
+
+/** @import { Listing, Question } from './model.js' */
+/** @typedef {typeof DEFAULT_QUERY} Query */
+/** @typedef {(change: Partial<Query>) => void} ChangeQuery */
+
+const PAGE_ROWS = 25;
+const TYPING_MS = 200;
+const DEFAULT_QUERY = { text: '', status: '', own: false, order: 'newest', page: 1 };
+const STATUSES = { '': 'All', decided: 'Decided', open: 'Open', undecided: 'Undecided' };
+const ORDERS = {
+  newest: 'Newest first', oldest: 'Oldest first', changed: 'Recently changed', surest: 'Most certain',
+  unsurest: 'Least certain', margin: 'Largest margin', title: 'Title, A to Z',
+};
+const COLUMNS = {
+  Question: null, Answer: null, 'How sure': 'The probability of the answer, or the tolerance of a number',
+  'Liars to flip': 'How many members would have to lie to change the answer', Status: null,
+};
+
+let lastAddress = '#/';
+
+/** Leads back to the list as it was left. */
+export const backToList = () => html('a', { class: 'back', href: lastAddress }, '← Questions');
+
+/** @param {string} search @returns {Query} */
+function parseQuery(search) {
+  const { text = '', status, own, order, page } = Object.fromEntries(new URLSearchParams(search));
+  return {
+    text, own: own === 'true', status: Object.hasOwn(STATUSES, status) ? status : '',
+    order: Object.hasOwn(ORDERS, order) ? order : DEFAULT_QUERY.order, page: /^[1-9]\d{0,6}$/.test(page) ? Number(page) : 1,
+  };
+}
+
+/** @param {Query} query */
+function listAddress(query) {
+  const changed = Object.entries(query).filter(([name, value]) => value !== DEFAULT_QUERY[name]);
+  return `#/?${new URLSearchParams(changed.map(([name, value]) => [name, `${value}`]))}`.replace(/\?$/, '');
+}
+
+/** @param {Query} query */
+async function loadListing({ page, ...filters }) {
+  const given = Object.entries({ ...filters, limit: PAGE_ROWS, offset: PAGE_ROWS * (page - 1) }).filter(([, value]) => value);
+  return readQuestions(await readJson(`/v1/questions?${given.map(([name, value]) => `${name}=${encodeURIComponent(value)}`).join('&')}`));
+}
+
+/** @param {Listing} listing */
+const lastPageOf = ({ matched }) => Math.max(1, Math.ceil(matched / PAGE_ROWS));
+
+/** @param {Question} question */
+function certaintyOf(question) {
+  const { number, posterior, top, status } = question;
+  if (number?.value) return html('span', { class: 'soft' }, '± ', amount(question, number.tolerance));
+  return hasLeader(question) && [bar(posterior[top], status), probability(posterior[top])];
+}
+
+/** @param {Question} question */
+function listRow(question) {
+  const { question: id, title, subject, lacks, status, flip_margin: margin, in_vain: inVain } = question;
+  const notes = [subject && !title.includes(subject) && theirs(subject), lacks[0] && sentence(lacks[0].detail),
+    calibratedLabel(question), inVain > 0 && `${plural(inVain, 'report')} did not count.`].filter(Boolean);
+  return html('li', { class: 'row' },
+    html('div', { class: 'title' }, html('a', { id: `link-${id}`, href: `#/questions/${id}` }, theirs(title)),
+      hint(notes.map((note, i) => [i > 0 && ' · ', note]))),
+    html('span', { class: 'answer' }, answerOf(question)),
+    html('span', { class: 'meter' }, certaintyOf(question)),
+    html('span', { class: 'liars' }, margin > 0 && [`${margin} of ${group.members.length}`, html('span', { class: 'narrow-only' }, ' would have to lie')]),
+    html('span', { class: 'state' }, statusChip(question), status !== 'open' && seal(question)));
+}
+
+/** @param {Listing} listing */
+function listRows({ questions, total }) {
+  if (total === 0) {
+    return html('div', { class: 'empty' }, html('h2', {}, 'No questions yet'),
+      hint('Ask the first one here, or with ', html('code', {}, 'credimus ask'), '.'));
+  }
+  if (questions.length === 0)
+    return html('div', { class: 'empty' }, html('h2', {}, 'No questions match'), html('a', { href: '#/' }, 'Clear search and filters'));
+  return [html('div', { class: 'row heads', 'aria-hidden': 'true' }, Object.entries(COLUMNS).map(([head, title]) => html('span', { title }, head))),
+    html('ul', { id: 'questions', 'aria-label': 'Questions' }, questions.map(listRow))];
+}
+
+/** @type {(listing: Listing, query: Query, change: ChangeQuery) => HTMLElement[]} */
+const statusFilters = ({ counts }, query, change) => Object.entries(STATUSES).map(([status, label]) =>
+  html('button', { 'aria-pressed': `${status === query.status}`, onclick: () => change({ status }) },
+    label, ' ', html('span', { class: 'soft' }, figure(counts[status] ?? counts.open + counts.decided + counts.undecided))));
+
+/** @type {(listing: Listing, query: Query, change: ChangeQuery) => import('./dom.js').Child} */
+function listPager(listing, { page }, change) {
+  const last = lastPageOf(listing);
+  const skipped = PAGE_ROWS * (page - 1);
+  const turn = ([label, to]) => button(label, () => {
+    change({ page: to });
+    scrollTo(0, 0);
+  }, { disabled: to === page || to < 1 || to > last });
+  const range = last > 1 && `${figure(skipped + 1)}–${figure(skipped + listing.questions.length)} of `;
+  return [html('p', { class: 'hint', role: 'status' }, range, plural(listing.matched, 'question')),
+    last > 1 && html('p', { class: 'actions' }, Object.entries({ First: 1, Previous: page - 1, Next: page + 1, Last: last }).map(turn))];
+}
+
+/** @type {(query: Query, change: ChangeQuery, filters: HTMLElement) => HTMLElement} */
+function listToolbar(query, change, filters) {
+  let typing = 0;
+  const search = input('text', { type: 'search', value: query.text, maxlength: 160, placeholder: 'Search title, subject or ID', 'aria-label': 'Search questions' });
+  search.oninput = () => {
+    clearTimeout(typing);
+    typing = setTimeout(() => search.isConnected && change({ text: search.value.trim() }), TYPING_MS);
+  };
+  const order = select('order', ORDERS, query.order);
+  order.setAttribute('aria-label', 'Sort by');
+  order.onchange = () => change({ order: order.value });
+  const own = choice({ type: 'checkbox', checked: query.own, onchange: ({ target }) => change({ own: target.checked }) }, 'Asked by us');
+  return html('div', { class: 'toolbar', role: 'search' }, search, filters, own, order);
+}
+
+const listIntro = () => [
+  html('div', {}, html('h1', {}, 'What ', theirs(groupName()), ' believes'),
+    html('p', { class: 'soft' }, `${group.members.length} members pool signed evidence and agree on one answer to each question.`)),
+  html('a', { class: 'button primary', href: '#/ask' }, 'Ask a question'),
+];
+
+/** @param {string} search @returns {import('./app.js').View} */
+export function listView(search) {
+  let query = parseQuery(search);
+  /** @type {{listing: Listing, query: Query}} */
+  let shown;
+  /** @type {ChangeQuery} */
+  const change = (changes) => {
+    query = { ...query, page: 1, ...changes };
+    history.replaceState(null, '', listAddress(query));
+    want('refresh');
+  };
+  const [intro, filters, rows, pager] = ['spread intro', 'filters', 'list', 'spread pager'].map((name) => html('div', { class: name }));
+  const toolbar = listToolbar(query, change, filters);
+  return {
+    element: html('div', { class: 'stack' }, intro, toolbar, rows, pager),
+    title: () => 'Questions',
+    async load() {
+      shown = { query, listing: await loadListing(query) };
+      shown.listing.questions.forEach(logVerdict);
+      if (rows.isConnected && query.page > lastPageOf(shown.listing)) change({ page: lastPageOf(shown.listing) });
+    },
+    draw() {
+      lastAddress = listAddress(query);
+      toolbar.hidden = pager.hidden = shown.listing.total === 0;
+      render(intro, listIntro());
+      render(filters, statusFilters(shown.listing, query, change));
+      render(rows, listRows(shown.listing));
+      render(pager, listPager(shown.listing, shown.query, change));
+    },
+  };
+}

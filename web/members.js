@@ -1,0 +1,91 @@
+// The members: who is connected, how much each one counts, and proofs of misbehaviour.
+import { bar } from './belief.js';
+import { button, card, download, facts, hint, html, render, table, theirList, theirs } from './dom.js';
+import { figure, plural } from './format.js';
+import { group, isUnreachable, nameOf } from './group.js';
+import { readProofs } from './model.js';
+import { readAll } from './net.js';
+
+/** @import { Member, Proof } from './model.js' */
+
+const QUIET_MS = 3000;
+const SUSPICIONS = {
+  drift: 'Drifts away from the others', sign: 'Always leans one way', collusion: 'Agrees suspiciously with another member',
+  timing: 'Reports in step with another member', copying: 'Copies other members', omission: 'Skips observations',
+};
+const OFFENCES = { fork: 'Signed two histories', vote: 'Voted twice', answer: 'Failed an honesty challenge', reveal: 'Lied about a canary' };
+const TROUBLES = {
+  no_address: 'No address is configured', no_host: 'Its host name does not resolve', closed: 'Nothing is listening on its port',
+  silent: 'No response; check the firewall', stranger: 'Another program is on its port', other_key: 'It has a different key',
+  refused: 'It rejects this member’s key', other_group: 'It has a different genesis',
+};
+
+/** @type {(texts: Record<string, string>, name: string | null) => string | null} */
+const explain = (texts, name) => (Object.hasOwn(texts, name) ? texts[name] : name);
+
+/** @param {Member} who */
+function connectionOf({ member }) {
+  const lamp = (tone, label) => html('span', { class: `lamp ${tone}` }, label);
+  if (member === group.status.member) return lamp('good', 'This member');
+  const { heard_ms_ago: ms = null, trouble = null } = group.status.peers.find((peer) => peer.member === member) ?? {};
+  if (isUnreachable(group.status, member) || ms === null) return [lamp('bad', 'Unreachable'), hint(explain(TROUBLES, trouble))];
+  return ms < QUIET_MS ? lamp('good', 'Connected') : lamp('warn', `Quiet for ${Math.round(ms / 1000)} s`);
+}
+
+/** @param {Member} who */
+function memberRow(who) {
+  const meter = (share, tone) => html('span', { class: 'meter' }, bar(share, tone), `${Math.round(100 * share)}%`);
+  const lane = group.status.lanes.find(({ member }) => member === who.member);
+  return [
+    [theirs(nameOf(who)), who.proof && html('p', { class: 'hint bad' }, explain(OFFENCES, who.proof))],
+    connectionOf(who), meter(who.weight, 'decided'), meter(who.reputation),
+    [meter(who.suspicion, who.alarmed ? 'bad' : 'warn'), who.suspicion > 0 && hint(explain(SUSPICIONS, who.reason))],
+    lane && [figure(lane.seq), lane.sealed ? ', sealed' : lane.forked && ', forked'],
+  ];
+}
+
+function membersSummary() {
+  const { status, members, quorum } = group;
+  if (status.unreachable.length === 0) return `All ${members.length} members are connected.`;
+  return [theirs(nameOf(status)), ' cannot reach ', theirList(status.unreachable.map(nameOf)), '. ',
+    members.length - status.unreachable.length >= quorum ? 'Enough members are connected to keep deciding.' : `Nothing can be decided until ${quorum} members are connected.`,
+    status.apart > 0 && ` ${plural(status.apart, 'member reports', 'members report')} a partition.`];
+}
+
+function membersFigures() {
+  const { unreachable, threshold, base_threshold: base, provisional, height, final_height: certified } = group.status;
+  return facts({
+    Connected: `${group.members.length - unreachable.length} of ${group.members.length}`,
+    'Needed to decide': `${group.quorum}`,
+    'Signing threshold': threshold === base ? threshold : html('span', { class: 'warn' }, `${threshold}, up from ${base}`),
+    'Provisional verdicts': figure(provisional),
+    'Blocks certified': `${figure(certified)} of ${figure(height)}`,
+  });
+}
+
+/** @type {(proof: Proof, index: number) => HTMLElement} */
+const proofLine = (proof, index) => html('div', { class: 'spread' },
+  html('p', {}, html('strong', {}, theirs(nameOf(proof))),
+    proof.kind === 'fork' ? ` signed two different versions of its batch ${proof.at}.` : ` signed two conflicting votes in view ${proof.at}.`),
+  button('Download proof', () => download(`member-${proof.member}-${index + 1}.proof`, `credimus/proof/1 ${proof.proof}\n`)));
+
+/** @returns {import('./app.js').View} */
+export function membersView() {
+  const element = html('div', { class: 'stack' });
+  /** @type {Proof[]} */
+  let proofs = [];
+  return {
+    element,
+    title: () => 'Members',
+    async load() {
+      ({ proofs } = readProofs(await readAll('/v1/proofs', 'proofs')));
+    },
+    draw: () => render(element,
+      html('div', { class: 'intro' }, html('h1', {}, 'Members'), html('p', { class: 'soft' }, membersSummary())),
+      html('div', { class: 'card figures' }, membersFigures()),
+      html('div', { class: 'card', id: 'members' }, table(['Member', 'Connection', 'Weight', 'Reputation', 'Suspicion', 'Batches'], group.members.map(memberRow)),
+        hint('Weight is how much a member’s evidence counts. It follows reputation, falls with suspicion, and drops to zero on proof of cheating.')),
+      card('proofs', 'Proven misbehaviour', proofs.map(proofLine), proofs.length > 0
+        ? hint('Anyone can check a proof with ', html('code', {}, 'credimus proof verify'), '.') : hint('No member has been caught signing conflicting statements.'))),
+  };
+}

@@ -1,0 +1,90 @@
+// One question's page.
+import { answerOf, basisOf, calibratedLabel, flipMargin, hasLeader, numberScale, posteriorBars, statusChip, uncounted, whatIsMissing } from './belief.js';
+import { certificateCard, forgeryWarning } from './certificate.js';
+import { card, facts, hint, html, render, theirs } from './dom.js';
+import { figure, probability } from './format.js';
+import { logVerdict } from './group.js';
+import { historyCard } from './history.js';
+import { backToList } from './list.js';
+import { readHistory, readQuestion } from './model.js';
+import { readJson } from './net.js';
+import { Reports } from './reports.js';
+import { tellCard } from './tell.js';
+
+/** @import { Point, Question } from './model.js' */
+
+const MODES = { pool: 'Each member has its own (pool)', panel: 'Members assess the same thing (panel)', number: 'Members measure the same thing' };
+
+/** @param {Question} question */
+const questionHead = (question) => [
+  html('h1', {}, theirs(question.title)),
+  html('p', { class: 'actions soft' }, statusChip(question), question.subject && html('span', {}, 'About ', theirs(question.subject)),
+    question.asker && html('span', {}, 'Asked by ', theirs(question.asker))),
+  forgeryWarning(question),
+];
+
+const questionNotFound = () => html('div', { class: 'empty' }, html('h1', {}, 'Question not found'),
+  hint('The link may belong to another group. A question that was just asked appears here once the group accepts it.'));
+
+/** @type {(question: Question, reports: Reports) => HTMLElement} */
+const answerCard = (question, reports) => card('belief', 'The group’s answer',
+  html('p', { class: 'headline' }, html('span', {}, answerOf(question)),
+    hasLeader(question) && html('small', {}, `${probability(question.posterior[question.top])} likely`)),
+  question.number ? numberScale(question, reports.readings(question)) : posteriorBars(question),
+  flipMargin(question), html('p', { class: 'notice' }, calibratedLabel(question)),
+  whatIsMissing(question), uncounted(question), basisOf(question));
+
+/** @param {Question} question */
+const detailsCard = ({ question, mode, family, canary, threshold, height }) => card('details', 'Details', facts({
+  ID: html('code', { class: 'id' }, question),
+  Evidence: MODES[mode],
+  Family: family && theirs(family),
+  Canary: canary && ['The known answer was ', theirs(canary)],
+  'Signing threshold': threshold,
+  'Block height': figure(height),
+}));
+
+/** @param {string} id @returns {Promise<{question: Question, points: Point[]} | null>} null if there is no such question */
+async function loadQuestion(id) {
+  try {
+    const [question, { points }] = await Promise.all([
+      readJson(`/v1/questions/${id}`).then(readQuestion), readJson(`/v1/questions/${id}/history`).then(readHistory)]);
+    if (question.question !== id) throw new Error('this member answered with a different question');
+    return { question, points };
+  } catch (error) {
+    if (error.code === 404) return null;
+    throw error;
+  }
+}
+
+/** @param {string} id @returns {import('./app.js').View} */
+export function questionView(id) {
+  /** @type {Awaited<ReturnType<typeof loadQuestion>>} */
+  let shown = null;
+  const reports = new Reports();
+  const tell = tellCard();
+  const [head, answer, certificate, record, details] = ['head', '', '', 'later', 'later'].map((name) => html('div', { class: `stack ${name}` }));
+  const columns = html('div', { class: 'columns' },
+    html('div', { class: 'stack' }, answer, record), html('div', { class: 'stack' }, certificate, tell.element, details));
+  return {
+    element: html('div', { class: 'stack' }, head, columns),
+    title: () => shown?.question.title ?? 'Not found',
+    async load() {
+      shown = await loadQuestion(id.toLowerCase());
+      if (!shown) return;
+      logVerdict(shown.question);
+      reports.load(shown.question);
+    },
+    draw() {
+      columns.hidden = !shown;
+      render(head, backToList(), shown ? questionHead(shown.question) : questionNotFound());
+      if (!shown) return;
+      const { question, points } = shown;
+      render(answer, answerCard(question, reports));
+      render(certificate, certificateCard(question));
+      render(record, historyCard(question, points), reports.card(question));
+      render(details, detailsCard(question));
+      tell.draw(question, reports.all);
+    },
+  };
+}
