@@ -42,14 +42,14 @@ all: ## build the binary (build/credimus), installing missing packages first
 	@test -f $(BUILD)/build.ninja || $(CONFIGURE) $(BUILD) --buildtype=release -Dtests=false
 	@$(NINJA) $(BUILD)
 
-check: ## build and run all tests; the last line counts them
+check: ## build and run all tests but the browser's; the last line counts them
 	$(ENSURE) check
 	@test -f $(BUILD)/build.ninja || $(CONFIGURE) $(BUILD) --buildtype=release -Dtests=true
 	@# The folder may have been configured without tests, by a plain `make`.
 	@! grep -q '^tests = false' $(BUILD)/meson-private/cmd_line.txt || meson configure $(BUILD) -Dtests=true
 	@$(NINJA) $(BUILD)
 	@$(MAKE) --no-print-directory DEPS=no CANARIES=--short canaries
-	@scripts/run-tests $(BUILD)
+	@scripts/run-tests $(BUILD) --no-suite browser
 
 cluster-long: ## partitions, clocks, disks and kills on namespaces, in their long forms (about ten minutes, root)
 	$(ENSURE) check
@@ -65,13 +65,12 @@ soak: ## a random mixture of these for M minutes under load (make soak M=60 SEED
 	@$(NINJA) $(BUILD) credimus tests/cluster/credimus-next
 	@scripts/soak $(BUILD) $(M) $(SEED)
 
-browser: ## the live page in a real Chromium, and its verifier; installs chromium, node and two npm packages first
+browser: ## the live page in a real Chromium, and its verifier; installs chromium, node and npm packages first
 	$(ENSURE) browser
 	@test -f $(BUILD)/build.ninja || $(CONFIGURE) $(BUILD) --buildtype=release -Dtests=true
 	@! grep -q '^tests = false' $(BUILD)/meson-private/cmd_line.txt || meson configure $(BUILD) -Dtests=true
 	@$(NINJA) $(BUILD) credimus
-	@mkdir -p $(BUILD)/browser && cp tests/browser/package.json tests/browser/package-lock.json $(BUILD)/browser
-	@npm ci --prefix $(BUILD)/browser --ignore-scripts --no-audit --no-fund
+	@scripts/install-npm $(BUILD)/browser
 	@scripts/run-tests $(BUILD) --suite browser
 
 conformance: all ## other people's TAXII clients and schemathesis against a member; installs them with pip (minutes)
@@ -91,6 +90,7 @@ lint: ## everything that can be said without running: both compilers, format, cl
 	$(ENSURE) lint
 	@scripts/lint-text
 	@scripts/lint-scripts
+	@scripts/lint-web $(BUILD)/browser
 	@scripts/lint-python $(BUILD)-lint
 	@$(C_FILES) | xargs -r clang-format --dry-run -Werror
 	@$(MAKE) --no-print-directory DEPS=no gcc clang
