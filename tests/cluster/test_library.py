@@ -1,4 +1,4 @@
-"""A member whose libsodium validates signatures differently than the known cases does not start, says why, and leaves its
+"""A member whose libsodium validates signatures unlike the known cases does not start, says why, and leaves its
 directory alone.
 
 usage: test_library.py LIBRARY (to preload)"""
