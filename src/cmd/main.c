@@ -93,9 +93,11 @@ static int dispatch(int count, char **arguments) {
     return main_refuse_unknown(count, arguments);
 }
 
-/* What did not reach the reader was not said. A write that failed earlier left its bytes behind, so the reason shows again. */
+/* What did not reach the reader was not said. The errno of an earlier failure is long gone, and the buffer may be
+ * empty, so one more byte is written to learn the reason. */
 static int finish(int status) {
     errno = 0;
+    if (ferror(stdout) != 0) (void)putchar('\n');
     bool is_written = fflush(stdout) == 0 && ferror(stdout) == 0;
     if (is_written) return status;
     (void)fprintf(stderr, "credimus: the output can't be written: %s\n",
