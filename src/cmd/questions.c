@@ -108,11 +108,12 @@ static void print_row(struct listing *listing, const json_t *belief) {
 static void put_query(const struct questions_filter *filter, char *ret_query, size_t bytes) {
     char text[3 * TITLE_BYTES_MAX + 1] = "";
     if (filter->text != NULL) path_escape(filter->text, text);
+    const char *order = filter->order == NULL && filter->limit > 0 ? "newest" : filter->order;
     uint64_t page = filter->limit > 0 ? num_min_u64(filter->limit, PAGE) : PAGE;
-    (void)snprintf(ret_query, bytes, "/v1/questions?limit=%llu%s%s%s%s%s%s", (unsigned long long)page,
+    (void)snprintf(ret_query, bytes, "/v1/questions?limit=%llu%s%s%s%s%s%s%s", (unsigned long long)page,
                    filter->status != NULL ? "&status=" : "", filter->status != NULL ? filter->status : "",
                    text[0] != '\0' ? "&text=" : "", text, filter->is_own ? "&own=true" : "",
-                   filter->limit > 0 ? "&order=newest" : "");
+                   order != NULL ? "&order=" : "", order != NULL ? order : "");
 }
 
 /* Hands each page to `take` until there is none, or it says that it has enough. */
@@ -157,7 +158,7 @@ static void reverse(json_t *list) {
 static int show_list(struct listing *listing) {
     json_t *list = json_array();
     int code = walk(listing, take_list, list);
-    if (listing->filter->limit > 0) reverse(list);
+    if (listing->filter->limit > 0 && listing->filter->order == NULL) reverse(list);
     if (code == COMMAND_DONE && listing->invocation->json) {
         (void)json_dumpf(list, stdout, 0);
         (void)putchar('\n');
@@ -168,8 +169,7 @@ static int show_list(struct listing *listing) {
     return code;
 }
 
-/* Those of the epoch, not those of the genesis. */
-static int count_members(struct client *client, uint32_t *ret_members) {
+int questions_count_members(struct client *client, uint32_t *ret_members) {
     struct reply reply;
     int code = client_demand(client, "/v1/members?limit=1", slice_of(NULL, 0), NULL, &reply);
     if (code != COMMAND_DONE) return code;
@@ -185,7 +185,7 @@ static bool is_filtered(const struct questions_filter *filter) {
 int questions_show(const struct invocation *invocation, struct client *client,
                    const struct questions_filter *filter) {
     struct listing listing = {invocation, client, filter, layout_of(screen_width()), 0, 0};
-    int code = count_members(client, &listing.members);
+    int code = questions_count_members(client, &listing.members);
     if (code != COMMAND_DONE) return code;
     if (!invocation->json && !filter->ids) pager_begin();
     code = invocation->json || filter->limit > 0 ? show_list(&listing) : walk(&listing, take_rows, NULL);

@@ -21,6 +21,7 @@ enum {
     OPTION_MINE,
     OPTION_TEXT,
     OPTION_LIMIT,
+    OPTION_SORT,
     OPTION_IDS
 };
 
@@ -33,7 +34,8 @@ static const struct option_spec options[] = {
     {"undecided", NULL, "list only questions closed without a decision", 0},
     {"mine", NULL, "list only questions that this member asked", 0},
     {"text", "TEXT", "list only questions whose title contains this", 0},
-    {"limit", "N", "list only the newest N", 0},
+    {"limit", "N", "list only the newest N, or the first N with --sort", 0},
+    {"sort", "newest|changed|surest|unsurest|margin|title", "the order of the list (default: oldest first)", 0},
     {"ids", NULL, "print only ids and titles, separated by a tab, for scripts", 0},
     {0},
 };
@@ -62,15 +64,15 @@ static void print_hypotheses(const json_t *belief) {
     }
 }
 
-static void print_margin(const json_t *belief, uint32_t members, uint32_t quorum) {
+static void print_margin(const json_t *belief, uint32_t members) {
     long long margin = reply_whole(belief, "flip_margin");
     bool is_decided = strcmp(reply_text(belief, "status", ""), "decided") == 0;
-    if (undecided_print(stdout, belief, members, quorum)) return;
+    if (undecided_print(stdout, belief)) return;
     if (margin <= 0 && is_decided) {
         (void)printf("  The current evidence would not be enough to decide this; the verdict stands until it is "
                      "overturned.\n");
     } else if (margin <= 0) {
-        (void)printf("  There was not enough evidence for a decision.\n");
+        (void)printf("  Not enough evidence for a decision.\n");
     } else {
         (void)printf("  %lld of %u members would have to lie to change this.\n", margin, members);
     }
@@ -183,14 +185,15 @@ static void print_notes(const json_t *belief) {
     if (more > 0) (void)printf("  %lld more of this member's reports did not count.\n", more);
 }
 
-static void print_answer(const json_t *belief, uint32_t members, uint32_t quorum) {
+static void print_answer(const json_t *belief, uint32_t members) {
     if (number_view_is(belief)) {
         number_view_print(belief, members);
+        (void)undecided_print(stdout, belief);
         return;
     }
     print_hypotheses(belief);
     (void)putchar('\n');
-    print_margin(belief, members, quorum);
+    print_margin(belief, members);
     /* A range that nobody has moved yet says nothing of what anybody could. */
     if (reply_whole(belief, "contributors") > 0) print_intervals(belief);
 }
@@ -201,7 +204,7 @@ static void print_subject(const json_t *belief) {
     if (subject != NULL) (void)printf("  about %s\n", screen_cleaned(subject, text, sizeof text));
 }
 
-static void print_belief(const json_t *belief, uint32_t members, uint32_t quorum) {
+static void print_belief(const json_t *belief, uint32_t members) {
     char title[1024];
     char standing[1024];
     questions_standing(belief, standing, sizeof standing);
@@ -210,7 +213,7 @@ static void print_belief(const json_t *belief, uint32_t members, uint32_t quorum
                  standing);
     print_subject(belief);
     (void)putchar('\n');
-    print_answer(belief, members, quorum);
+    print_answer(belief, members);
     number_view_print_life(belief);
     print_evidence(belief, members);
     print_notes(belief);
@@ -230,9 +233,9 @@ static void print_missing(const json_t *missing) {
 }
 
 /* The answer there is instead of a final one, and how far the final one is. */
-static void print_not_final(const json_t *answer, uint32_t members, uint32_t quorum) {
+static void print_not_final(const json_t *answer, uint32_t members) {
     const json_t *shares = json_object_get(answer, "signed");
-    print_belief(json_object_get(answer, "provisional"), members, quorum);
+    print_belief(json_object_get(answer, "provisional"), members);
     (void)printf("  The current threshold is %s; the newest certified height is %lld.\n",
                  reply_text(answer, "threshold", "?"), reply_whole(answer, "certified_height"));
     (void)printf("  Signed by %lld of %lld members with", reply_whole(shares, "heads"),
@@ -248,26 +251,14 @@ static void print_json(const json_t *json) {
 }
 
 /* A refusal that brings a provisional answer with it is more than its sentence. */
-static int explain_refusal(const struct invocation *invocation, const struct reply *reply, uint32_t members,
-                           uint32_t quorum) {
+static int explain_refusal(const struct invocation *invocation, const struct reply *reply, uint32_t members) {
     bool has_answer = json_is_object(json_object_get(reply->json, "provisional"));
     if (has_answer && invocation->json) {
         print_json(reply->json);
         return COMMAND_REFUSED;
     }
-    if (has_answer) print_not_final(reply->json, members, quorum);
+    if (has_answer) print_not_final(reply->json, members);
     return client_refuse(invocation, reply);
-}
-
-/* Those of the epoch, not those of the genesis. */
-static int count_members(struct client *client, uint32_t *ret_members, uint32_t *ret_quorum) {
-    struct reply reply;
-    int code = client_demand(client, "/v1/members?limit=1", slice_of(NULL, 0), NULL, &reply);
-    if (code != COMMAND_DONE) return code;
-    *ret_members = (uint32_t)reply_whole(reply.json, "heads");
-    *ret_quorum = (uint32_t)reply_whole(reply.json, "quorum");
-    reply_free(&reply);
-    return COMMAND_DONE;
 }
 
 static int show_one(const struct invocation *invocation, struct client *client, const char *question,
@@ -275,18 +266,18 @@ static int show_one(const struct invocation *invocation, struct client *client, 
     char path[128];
     struct reply reply;
     struct config_detail detail;
-    uint32_t members = 0, quorum = 0;
-    int code = count_members(client, &members, &quorum);
+    uint32_t members = 0;
+    int code = questions_count_members(client, &members);
     if (code != COMMAND_DONE) return code;
     (void)snprintf(path, sizeof path, "/v1/questions/%s?read=%s", question, how);
     enum status status = client_call(client, path, slice_of(NULL, 0), NULL, &reply, &detail);
     if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
     if (reply.status < 200 || reply.status > 299) {
-        code = explain_refusal(invocation, &reply, members, quorum);
+        code = explain_refusal(invocation, &reply, members);
     } else if (invocation->json) {
         print_json(reply.json);
     } else {
-        print_belief(reply.json, members, quorum);
+        print_belief(reply.json, members);
     }
     reply_free(&reply);
     return code;
@@ -295,6 +286,7 @@ static int show_one(const struct invocation *invocation, struct client *client, 
 /* COMMAND_DONE, or COMMAND_USAGE after saying what is wrong. */
 static int take_filter(const struct invocation *invocation, struct questions_filter *filter) {
     static const char *const names[] = {"open", "decided", "undecided"};
+    static const char *const orders[] = {"newest", "changed", "surest", "unsurest", "margin", "title", NULL};
     uint32_t count = 0;
     for (uint32_t i = 0; i < sizeof names / sizeof names[0]; i++) {
         if (!option_given(invocation, OPTION_OPEN + i)) continue;
@@ -307,6 +299,8 @@ static int take_filter(const struct invocation *invocation, struct questions_fil
     filter->ids = option_given(invocation, OPTION_IDS);
     if (filter->text != NULL && strlen(filter->text) > TITLE_BYTES_MAX)
         return command_misuse(invocation, "--text can be at most %d bytes long", TITLE_BYTES_MAX);
+    int code = option_word(invocation, OPTION_SORT, orders, NULL, &filter->order);
+    if (code != COMMAND_DONE) return code;
     return option_number(invocation, OPTION_LIMIT, 1, LIMIT_MAX, 0, &filter->limit);
 }
 

@@ -4,10 +4,9 @@
 
 #include <jansson.h>
 #include <stdbool.h>
-#include <stdint.h>
 #include <stdio.h>
 
-/* One line for a question with hypotheses that is open; false, and nothing is printed, for any other. `quorum` of `members` have to report. */
-bool undecided_print(FILE *out, const json_t *belief, uint32_t members, uint32_t quorum);
+/* One line with all that the member says is lacking; false, and nothing is printed, when it names nothing. */
+bool undecided_print(FILE *out, const json_t *belief);
 
 #endif

@@ -4,6 +4,7 @@ questions by what people remember of them; output that can't be written is an er
 import json
 import os
 import subprocess
+import termios
 
 from cluster import Cluster, Member
 
@@ -73,6 +74,7 @@ def filtered(cluster: Cluster, member: Member, ids: list[str]) -> None:
         and listed("--text", "hostile", "--mine") == ids[:1]
     )
     assert listed("--limit", "2") == ids[1:] and listed("--limit", "1", "--text", "203.") == [ids[1]]
+    assert listed("--sort", "newest") == ids[::-1] and listed("--sort", "title", "--limit", "2") == [ids[2], ids[0]]
     assert "No questions match" in cluster.run("show", member.directory, "--decided")
     assert "login-harbor.example']" in cluster.run("show", member.directory)
 
@@ -104,6 +106,38 @@ def by_environment(cluster: Cluster, member: Member, ids: list[str]) -> None:
         CREDIMUS_MEMBER=f"http://{member.config['api']}",
         CREDIMUS_TOKEN_FILE=os.path.join(member.directory, "token"),
     )
+
+
+def on_a_terminal(cluster: Cluster, member: Member) -> None:
+    """The list goes through the pager, fits the width and keeps the end of a long title."""
+    paged = os.path.join(cluster.directory, "paged")
+    screen, terminal = os.openpty()
+    environment = {"PATH": os.environ["PATH"], "PAGER": f"cat >{paged}"}
+    for columns in (80, 120, 200):
+        termios.tcsetwinsize(terminal, (24, columns))
+        command = [cluster.binary, "show", member.directory]
+        subprocess.run(command, stdout=terminal, env=environment, timeout=60, check=True)
+        with open(paged, encoding="utf-8") as file:
+            lines = file.read().splitlines()
+        assert columns - 10 < max(map(len, lines)) <= columns and "example']" in lines[-1], lines
+    os.close(screen)
+    os.close(terminal)
+
+
+def still_open(cluster: Cluster) -> None:
+    """An open question, found by its subject, says what it lacks in its own figures. The lead is never rounded up."""
+    m0, m1, m2 = (member.directory for member in cluster.members[:3])
+    ask(cluster, "Phishing?", m0, "--about", "bait.example", "--min-margin", "4", "--cap", "10")
+    for member, llr, lacks in (
+        (m0, "0", "1 of 4 members has reported, 3 are needed; the lead is 1 to 1"),
+        (m1, "1.833", "2 of 4 members have reported, 3 are needed; the lead is 6.2 to 1"),
+        (m2, "2.762", "the lead is 98 to 1 and has to reach 99 to 1."),
+        (m0, "1", "the margin is 1 and has to reach 4."),
+    ):
+        cluster.settle()
+        cluster.run("tell", member, "bait.example", "--observation", llr, "--llr", llr, "--ack", "final")
+        shown = cluster.run("show", member, "bait.example")
+        assert f"Not enough evidence yet: {lacks}" in shown, shown
 
 
 def renamed(cluster: Cluster) -> None:
@@ -174,12 +208,14 @@ def steering(cluster: Cluster, member: Member) -> None:
 
 
 def main() -> None:
-    with Cluster(4) as cluster:
+    with Cluster(4, rules=3) as cluster:
         ids = by_url(cluster, cluster.members[0], cluster.members[1])
         cluster.settle()
         by_memory(cluster, cluster.members[3], ids)
         filtered(cluster, cluster.members[0], ids)
         by_environment(cluster, cluster.members[0], ids)
+        on_a_terminal(cluster, cluster.members[0])
+        still_open(cluster)
         renamed(cluster)
         unwritable(cluster, cluster.members[0], ids)
         steering(cluster, cluster.members[0])
