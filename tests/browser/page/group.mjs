@@ -1,6 +1,6 @@
 // Members, proofs and activity.
 import assert from 'node:assert/strict';
-import { count, downloadAndRun, edit, go, load, pageTest, see, world } from './harness.mjs';
+import { api, count, downloadAndRun, edit, go, load, pageTest, see, world } from './harness.mjs';
 
 pageTest('one click then the members, and a proof that the binary accepts', async (page) => {
   await load(page);
@@ -12,6 +12,9 @@ pageTest('one click then the members, and a proof that the binary accepts', asyn
 });
 
 pageTest('false names and a vacant place then the signed names, each with its own row', async (page) => {
+  // The diagram shows only the newest batches. The member shown goes last, so it has the others'.
+  for (const [i, member] of [6, 7, 7, 1].entries())
+    await api('evidence?ack=committed', { question: world.asked.hostile, observation: `batch ${i}`, llr: 0 }, world.peers[member]);
   const tamper = (list) => list.filter(({ member }) => member !== 3).map((one) => ({ ...one, name: 'mallory' }));
   await edit(page, 'members', (json) => (json.members = tamper(json.members)));
   await edit(page, 'status', (json) => (json.lanes = tamper(json.lanes)));
