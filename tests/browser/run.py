@@ -72,7 +72,7 @@ def wait_for_certificate(cluster, member, path):
 
 
 def run(script, told, folder):
-    environment = dict(os.environ, WORLD=json.dumps(told), BROWSER=folder)
+    environment = dict(os.environ, WORLD=json.dumps(told), BROWSER=os.path.abspath(folder))
     return subprocess.run(["node", os.path.join(HERE, script)], env=environment, check=False, timeout=850).returncode
 
 
