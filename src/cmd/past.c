@@ -71,8 +71,8 @@ enum query {
      " WHERE r.id = ?1 AND r.told AND s.text <> ?2 AND r.question <> ?3 LIMIT 1")
 
 static const char *const queries[QUERIES] = {
-    [FIND] = "SELECT digest, voice, count, revision, told, again, ends, heard_before FROM report WHERE id = ?1 AND "
-             "question = ?2",
+    [FIND] = ("SELECT digest, voice, count, revision, told, again, ends, heard_before FROM report"
+              " WHERE id = ?1 AND question = ?2"),
     [NOTE] = "REPLACE INTO report VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10)",
     [HEARD] = "SELECT count FROM heard WHERE question = ?1 AND voice = ?2",
     [HEAR] =
