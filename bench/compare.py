@@ -1,0 +1,120 @@
+"""Throughput, latency and CPU time of durable groups on this machine, side by side in alternating rounds."""
+
+import argparse
+import collections
+import concurrent.futures
+import os
+import pathlib
+import shutil
+import statistics
+import subprocess
+import time
+from collections.abc import Callable
+
+import groups
+from groups import Cluster, Group
+
+SINGLES = 100
+SYNC_DELAY_MS = 50
+Figures = dict[str, float]
+
+
+def cpu_seconds(group: Group) -> float:
+    """Of all threads of all members, in user space and in the kernel."""
+    threads = (path for pid in group.pids for path in pathlib.Path(f"/proc/{pid}/task").glob("*/schedstat"))
+    return sum(int(path.read_text().split()[0]) for path in threads) / 1e9
+
+
+def latencies_ms(group: Group, numbers: range, pause: float) -> list[float]:
+    """Leaders rotate, so asking one member gives each of them its share."""
+    taken = []
+    for number in numbers:
+        began = time.monotonic()
+        group.single(0, number)
+        taken.append((time.monotonic() - began) * 1000)
+        time.sleep(pause)
+    return taken
+
+
+def single(group: Group) -> Figures:
+    before = cpu_seconds(group)
+    taken = latencies_ms(group, range(100, 100 + SINGLES), 0.02)
+    return {
+        "one item: CPU over all members, ms": (cpu_seconds(group) - before) * 1000 / SINGLES,
+        "one item: until final, p50, ms": statistics.median(taken),
+        "one item: until final, p90, ms": statistics.quantiles(taken, n=10)[-1],
+    }
+
+
+def slowed_latency_ms(group: Group, delay_ms: int, numbers: range) -> float:
+    calls = "fsync,fdatasync"
+    command = ["strace", "-fqq", "-o", os.devnull, f"--trace={calls}", f"--inject={calls}:delay_exit={delay_ms}ms"]
+    with subprocess.Popen(command + [f"-p{pid}" for pid in group.pids]) as tracer:
+        try:
+            time.sleep(0.5)
+            if tracer.poll() is not None:
+                return float("nan")
+            return statistics.median(latencies_ms(group, numbers, 0.1 + delay_ms * 30 / 1000))
+        finally:
+            tracer.terminate()
+
+
+def syncs(group: Group) -> Figures:
+    """Makes every sync slower by a known time, and counts how often that time shows in the latency."""
+    if shutil.which("strace") is None:
+        return {}
+    added = slowed_latency_ms(group, SYNC_DELAY_MS, range(10, 18)) - slowed_latency_ms(group, 0, range(20, 28))
+    return {"one item: syncs in a row": added / SYNC_DELAY_MS}
+
+
+def load(group: Group) -> Figures:
+    members = range(len(group.pids))
+    firsts = [1000 + request * group.items_a_request for request in range(group.requests_a_member)]
+    bodies = [[group.body(member, first) for first in firsts] for member in members]
+    items = len(members) * len(firsts) * group.items_a_request
+
+    def send_all(member: int) -> None:
+        for body in bodies[member]:
+            group.send(member, body)
+
+    goal, before, began = group.committed() + items, cpu_seconds(group), time.monotonic()
+    with concurrent.futures.ThreadPoolExecutor(len(members)) as pool:
+        list(pool.map(send_all, members))
+    Cluster.wait_until(lambda: group.committed() >= goal, "everything is committed", 300)
+    return {
+        "load: CPU an item over all members, us": (cpu_seconds(group) - before) * 1e6 / items,
+        "load: committed, thousand items a second": items / (time.monotonic() - began) / 1000,
+    }
+
+
+MEASURES: dict[str, Callable[[Group], Figures]] = {"single": single, "syncs": syncs, "load": load}
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("credimus", nargs="+", help="one binary, or several to compare")
+    parser.add_argument("--cometbft", help="its binary")
+    parser.add_argument("--members", type=int, default=4)
+    parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("--only", choices=MEASURES, action="append")
+    options = parser.parse_args()
+    systems = dict.fromkeys(options.credimus, groups.credimus)
+    if options.cometbft:
+        systems[options.cometbft] = groups.cometbft
+    seen: dict[str, dict[str, list[float]]] = collections.defaultdict(lambda: collections.defaultdict(list))
+    for _ in range(options.rounds):
+        for binary, start in systems.items():
+            with start(binary, options.members) as group:
+                latencies_ms(group, range(4), 0.2)
+                for measure in options.only or MEASURES:
+                    for what, figure in MEASURES[measure](group).items():
+                        seen[what][binary].append(figure)
+    print(f"{options.members} members, median of {options.rounds} rounds (least .. most)")
+    for what, by_system in seen.items():
+        print(what)
+        for binary, figures in by_system.items():
+            print(f"    {statistics.median(figures):8.1f} ({min(figures):.1f} .. {max(figures):.1f})  {binary}")
+
+
+if __name__ == "__main__":
+    main()
