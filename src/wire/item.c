@@ -415,11 +415,21 @@ static enum status item_decode(struct reader *reader, struct item *ret_item, str
     return STATUS_OK;
 }
 
+/* Nearly all items are tells, which use a twentieth of the structure. */
+static void item_copy(const struct item *item, struct item *ret_copy) {
+    if (item->kind != ITEM_TELL) {
+        *ret_copy = *item;
+        return;
+    }
+    memcpy(ret_copy, item, offsetof(struct item, tell.loglik) + sizeof item->tell.loglik[0]);
+    for (uint32_t i = 1; i < item->tell.loglik_count; i++) ret_copy->tell.loglik[i] = item->tell.loglik[i];
+}
+
 enum status item_take(struct reader *reader, struct item *ret_item, struct slice *ret_bytes) {
     struct item item;
     struct slice bytes;
     TRY(item_decode(reader, &item, &bytes));
-    *ret_item = item;
+    item_copy(&item, ret_item);
     if (ret_bytes != NULL) *ret_bytes = bytes;
     return STATUS_OK;
 }

@@ -82,12 +82,12 @@ struct item_ask {
 struct item_tell {
     struct question_id question;
     struct slice observation; /* UTF-8, 1 .. OBSERVATION_BYTES_MAX, no control characters */
-    uint32_t loglik_count;    /* k, or 1 for a question with two hypotheses: log P(data|first) - log P(data|second) */
-    int64_t loglik[HYPOTHESES_MAX];
-    bool is_value; /* the first of them is no log-likelihood but a number, within plus or minus VALUE_MAX */
+    bool is_value;            /* loglik[0] is no log-likelihood but a number, within plus or minus VALUE_MAX */
     bool has_content;
-    struct hash content;  /* SHA-256 of the content, when has_content */
-    uint64_t observed_us; /* microseconds since the epoch, 0 when not told */
+    struct hash content;   /* SHA-256 of the content, when has_content */
+    uint64_t observed_us;  /* microseconds since the epoch, 0 when not told */
+    uint32_t loglik_count; /* k, or 1 for a question with two hypotheses: log P(data|first) - log P(data|second) */
+    int64_t loglik[HYPOTHESES_MAX]; /* last, so that a copy can end with what is used */
 };
 
 /* Adds a member at a vacant place, or gives a place up, or gives the member there another key; another threshold; newer
