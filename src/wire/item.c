@@ -1,10 +1,11 @@
 /* Items: encode, decode, check (docs/formats.md; the rules of belief.md 1 that need no state).
  *
  * Invariant: items_check accepts a body only when every item is valid and would be encoded to the very same bytes. It
- * is the hot path of a member: one pass, an item on the stack, a leaf hash and an append each. */
+ * is the hot path of a member: one pass, an item on the stack, hashes two at a time. */
 #include "wire/item.h"
 
 #include "base/check.h"
+#include "base/num.h"
 #include "base/rules.h"
 #include "codec/cbor.h"
 #include "crypto/ed25519.h"
@@ -514,13 +515,14 @@ enum status items_check(struct slice body, uint32_t count, struct hash *ret_root
     struct merkle_frontier frontier;
     TRY(items_open(body, count, &cursor));
     merkle_frontier_init(&frontier);
-    for (uint32_t i = 0; i < count; i++) {
+    for (size_t first = 0; first < count; first += MERKLE_RUN_MAX) {
         struct item item;
-        struct slice bytes;
-        struct hash leaf;
-        TRY(item_decode(&cursor.reader, &item, &bytes));
-        merkle_leaf(bytes, &leaf);
-        merkle_append(&frontier, &leaf);
+        struct slice run[MERKLE_RUN_MAX];
+        struct hash root;
+        size_t run_count = num_min_size(count - first, MERKLE_RUN_MAX);
+        for (size_t i = 0; i < run_count; i++) TRY(item_decode(&cursor.reader, &item, &run[i]));
+        merkle_run_root(run, run_count, &root);
+        merkle_append(&frontier, &root);
     }
     TRY(reader_end(&cursor.reader));
     merkle_frontier_root(&frontier, ret_root);
