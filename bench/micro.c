@@ -7,6 +7,7 @@
 
 #include "base/prng.h"
 #include "crypto/ed25519.h"
+#include "crypto/ed25519_tables.h"
 #include "crypto/merkle.h"
 #include "wire/item.h"
 
@@ -14,7 +15,7 @@ enum { ROUNDS = 5 };
 
 static double seconds(void) {
     struct timespec now;
-    clock_gettime(CLOCK_MONOTONIC, &now);
+    clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &now);
     return (double)now.tv_sec + (double)now.tv_nsec / 1e9;
 }
 
@@ -73,6 +74,12 @@ static void verify(void *context, uint64_t count) {
     }
 }
 
+static void verify_by_tables(void *tables, uint64_t count) {
+    for (uint64_t i = 0; i < count; i++) {
+        if (!ed25519_tables_confirm(tables, 0, key, slice_of(message, 120), signature)) abort();
+    }
+}
+
 static uint8_t body[BATCH_BYTES_MAX];
 static size_t body_bytes;
 enum { BODY_ITEMS = 10000 };
@@ -119,6 +126,10 @@ int main(void) {
     measure("SHA-256, Merkle leaf (200 B)", hash_leaf, NULL, 1000000);
     measure("Ed25519 sign (libsodium)", sign, NULL, 5000);
     measure("Ed25519 verify (libsodium)", verify, NULL, 5000);
+    void *tables = calloc(1, ed25519_tables_bytes(1));
+    if (tables == NULL) abort();
+    measure("Ed25519 verify (tables)", verify_by_tables, tables, 5000);
+    free(tables);
     measure("items_check, per item (decode, leaf, append)", check_items, NULL, 500000);
     return 0;
 }

@@ -147,6 +147,7 @@ static enum status make_replica(struct node *node) {
     struct replica_config config = {.genesis = &node->config->genesis,
                                     .self = node->config->member,
                                     .secret = node->config->secret,
+                                    .wants_key_tables = true,
                                     .wants_history = node->wants_history};
     if (node->config->has_next_secret) config.next_secret = node->config->next_secret;
     if (node->config->has_old_secret) config.old_secret = node->config->old_secret;

@@ -67,8 +67,8 @@ static void certify(struct replica *r, uint64_t height) {
 static enum status verify(const struct replica *r, uint32_t member, const struct attestation *a) {
     const struct roster *roster = replica_roster_of(r, a->checkpoint.epoch);
     if (roster == NULL) return STATUS_STALE; /* whoever catches up comes through older epochs than the last */
-    if (!roster_has(roster, member)) return STATUS_UNKNOWN_MEMBER;
-    return checkpoint_verify(&a->checkpoint, &r->chain, roster->keys[member], a->signature);
+    const struct keyring keyring = roster == &r->roster ? r->keyring : roster_keyring(roster);
+    return checkpoint_verify_member(&a->checkpoint, &r->chain, &keyring, member, a->signature);
 }
 
 /* When q others agree on another state than ours, ours is the wrong one: stop, keep the ledger, and say so. */

@@ -28,6 +28,7 @@ const uint8_t *replica_secret_of_ended(const struct replica *r) {
 void replica_take_roster(struct replica *r, const struct roster *roster) {
     r->roster = *roster;
     r->keyring = roster_keyring(&r->roster);
+    r->keyring.tables = r->key_tables;
     r->heads = roster_heads(&r->roster);
     r->quorum = quorum_size(r->heads, r->roster.threshold);
     r->signer = replica_secret_in(r, &r->roster);

@@ -29,8 +29,8 @@ size_t replica_bytes(const struct replica_config *config) {
            arena_rounded(sizeof(struct header)) + arena_rounded(sizeof(struct block)) +
            2 * arena_rounded(FRAME_BYTES_MAX) + arena_rounded(machine_bytes(config->genesis)) +
            arena_rounded(agreement_bytes(n)) + arena_rounded(lanes_bytes(n)) + arena_rounded(own_bytes()) +
-           arena_rounded(n * sizeof(struct hold)) + n * arena_rounded(HOLD_REGION_BYTES) + wants_bytes(n) +
-           arena_rounded(pool_bytes(n));
+           arena_rounded(ed25519_tables_bytes(n)) + arena_rounded(n * sizeof(struct hold)) +
+           n * arena_rounded(HOLD_REGION_BYTES) + wants_bytes(n) + arena_rounded(pool_bytes(n));
 }
 
 static enum status read_history(void *context, uint32_t member, uint64_t seq, struct hash *ret_hash) {
@@ -122,6 +122,7 @@ struct replica *replica_init(void *memory, size_t bytes, const struct replica_co
     r->wants_history = config->wants_history;
     r->ports = *ports;
     r->threshold = r->genesis.threshold;
+    if (config->wants_key_tables) r->key_tables = arena_take(&arena, ed25519_tables_bytes(n));
     roster_of(&r->genesis, &r->previous);
     replica_take_roster(r, &r->previous);
     r->known = arena_take(&arena, n * sizeof(struct replica_peer));

@@ -20,9 +20,10 @@ struct replica_config {
     const uint8_t
         *next_secret; /* copied, NULL for none: of the key that the group is asked to take for this member */
     const uint8_t
-        *old_secret;    /* copied, NULL for none: of the key before, which signs the end of its own epoch at most */
-    bool wants_history; /* of a newcomer: no snapshot instead, as long as others have all of it */
-    uint64_t delta_us;  /* the delay that a message is expected to need at most; 0: 100 ms */
+        *old_secret; /* copied, NULL for none: of the key before, which signs the end of its own epoch at most */
+    bool wants_key_tables; /* they pay off in a member that lives for more than a few blocks */
+    bool wants_history;    /* of a newcomer: no snapshot instead, as long as others have all of it */
+    uint64_t delta_us;     /* the delay that a message is expected to need at most; 0: 100 ms */
     uint64_t heartbeat_us; /* 0: 250 ms */
 };
 

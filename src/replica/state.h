@@ -200,6 +200,7 @@ struct replica {
     struct roster previous; /* of the one before; of the first epoch in the first */
     uint32_t heads;         /* members in the roster */
     struct keyring keyring;
+    struct ed25519_tables *key_tables; /* NULL: none */
     struct pending_handover pending;
     uint64_t handovers;       /* those of the epochs below this one are kept */
     struct handover handover; /* scratch */

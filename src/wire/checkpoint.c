@@ -106,6 +106,14 @@ enum status checkpoint_verify(const struct checkpoint *checkpoint, const struct 
     return ed25519_verify(key, text_of(checkpoint, chain, buffer), signature);
 }
 
+enum status checkpoint_verify_member(const struct checkpoint *checkpoint, const struct hash *chain,
+                                     const struct keyring *keyring, uint32_t member,
+                                     const uint8_t signature[SIGNATURE_BYTES]) {
+    TRY(threshold_check(checkpoint->threshold));
+    uint8_t buffer[CHECKPOINT_TEXT_BYTES_MAX];
+    return keyring_verify(keyring, member, text_of(checkpoint, chain, buffer), signature);
+}
+
 /* The first four bytes of the SHA-256 of name, newline, signature type and key. */
 static void key_id_of(const struct roster *roster, uint32_t member, uint8_t ret_key_id[NOTE_KEY_ID_BYTES]) {
     uint8_t input[NOTE_KEY_ID_INPUT_BYTES_MAX];

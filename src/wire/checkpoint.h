@@ -10,6 +10,7 @@
 #define WIRE_CHECKPOINT_H
 
 #include "wire/genesis.h"
+#include "wire/keyring.h"
 
 struct roster;
 
@@ -38,6 +39,10 @@ void checkpoint_sign(const struct checkpoint *checkpoint, const struct hash *cha
                      const uint8_t secret[SECRET_BYTES], uint8_t ret_signature[SIGNATURE_BYTES]);
 enum status checkpoint_verify(const struct checkpoint *checkpoint, const struct hash *chain,
                               const uint8_t key[KEY_BYTES], const uint8_t signature[SIGNATURE_BYTES]) MUST_USE;
+/* The same under the key of a member; STATUS_UNKNOWN_MEMBER. */
+enum status checkpoint_verify_member(const struct checkpoint *checkpoint, const struct hash *chain,
+                                     const struct keyring *keyring, uint32_t member,
+                                     const uint8_t signature[SIGNATURE_BYTES]) MUST_USE;
 
 /* A signed note: the text and one line per signer, in member order. signatures[i] belongs to member signers[i]. */
 struct checkpoint_signature {

@@ -39,7 +39,8 @@ bool roster_has(const struct roster *roster, uint32_t member) {
 }
 
 struct keyring roster_keyring(const struct roster *roster) {
-    return (struct keyring){(const uint8_t(*)[KEY_BYTES])roster->keys, roster->members, roster->absent};
+    return (struct keyring){
+        .keys = (const uint8_t(*)[KEY_BYTES])roster->keys, .members = roster->members, .absent = roster->absent};
 }
 
 /* Changes. */

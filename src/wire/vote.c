@@ -61,11 +61,10 @@ void vote_sign(struct vote *vote, const struct hash *chain, const uint8_t secret
 }
 
 enum status vote_verify(const struct vote *vote, const struct hash *chain, const struct keyring *keyring) {
-    if (!keyring_has(keyring, vote->member)) return STATUS_UNKNOWN_MEMBER;
     struct subject subject = vote_subject(vote);
     uint8_t bytes[SIGNED_BYTES];
     signed_bytes(&subject, chain, bytes);
-    return ed25519_verify(keyring->keys[vote->member], slice_of(bytes, sizeof bytes), vote->signature);
+    return keyring_verify(keyring, vote->member, slice_of(bytes, sizeof bytes), vote->signature);
 }
 
 static void subject_put(struct writer *writer, const struct subject *subject) {
@@ -186,7 +185,7 @@ enum status vote_certificate_verify(const struct vote_certificate *certificate, 
     signed_bytes(&subject, chain, bytes);
     for (uint32_t i = 0; i < certificate->count; i++) {
         const struct vote_signature *vote = &certificate->votes[i];
-        TRY(ed25519_verify(keyring->keys[vote->member], slice_of(bytes, sizeof bytes), vote->signature));
+        TRY(keyring_verify(keyring, vote->member, slice_of(bytes, sizeof bytes), vote->signature));
     }
     return STATUS_OK;
 }

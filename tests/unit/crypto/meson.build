@@ -1,4 +1,4 @@
-foreach name : ['ed25519', 'merkle', 'merkle_tree', 'secret', 'sha256']
+foreach name : ['ed25519', 'field25519', 'merkle', 'merkle_tree', 'secret', 'sha256', 'sha256_pair']
   test('crypto/' + name,
     executable('test_crypto_' + name, 'test_' + name + '.c',
       c_args: '-DVECTORS="@0@"'.format(meson.project_source_root() / 'tests' / 'vectors'),

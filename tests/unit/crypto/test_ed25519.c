@@ -2,7 +2,20 @@
  * verdicts are pinned: another library version that gave another one could split a cluster. */
 #include "crypto/ed25519.h"
 
-#include "vectors.h"
+#include <sodium.h>
+
+#include "crypto/ed25519_tables.h"
+#include "seeded.h"
+
+/* The library's verdict. Tables have to confirm exactly what it accepts under a key of prime order. */
+static enum status verify_both_ways(const uint8_t *key, struct slice message, const uint8_t *signature) {
+    static uint64_t memory[1 << 16];
+    assert_true(ed25519_tables_bytes(2) <= sizeof memory);
+    enum status status = ed25519_verify(key, message, signature);
+    bool is_confirmed = ed25519_tables_confirm((void *)memory, key[0] % 2, key, message, signature);
+    assert_int_equal(is_confirmed, status == STATUS_OK && ed25519_key_check(key) == STATUS_OK);
+    return status;
+}
 
 struct signature_case {
     uint8_t key[KEY_BYTES];
@@ -34,7 +47,7 @@ static void rfc_8032_seed_then_published_key_and_signature(void **state) {
         assert_memory_equal(secret + ED25519_SEED_BYTES, key, KEY_BYTES);
         ed25519_sign(secret, published.message, signature);
         assert_memory_equal(signature, published.signature, SIGNATURE_BYTES);
-        assert_int_equal(ed25519_verify(key, published.message, signature), STATUS_OK);
+        assert_int_equal(verify_both_ways(key, published.message, signature), STATUS_OK);
         assert_int_equal(ed25519_key_check(key), STATUS_OK);
     }
     assert_int_equal(i, 5);
@@ -55,12 +68,12 @@ static void any_bit_of_signature_key_or_message_flipped_then_refused(void **stat
     for (size_t part = 0; part < 3; part++) {
         for (size_t bit = 0; bit < 8 * parts[part].count; bit++) {
             parts[part].bytes[bit / 8] ^= (uint8_t)(1u << (bit % 8));
-            assert_int_equal(ed25519_verify(key, message, signature), STATUS_BAD_SIGNATURE);
+            assert_int_equal(verify_both_ways(key, message, signature), STATUS_BAD_SIGNATURE);
             parts[part].bytes[bit / 8] ^= (uint8_t)(1u << (bit % 8));
         }
     }
-    assert_int_equal(ed25519_verify(key, message, signature), STATUS_OK);
-    assert_int_equal(ed25519_verify(key, slice_of(text, 2), signature), STATUS_BAD_SIGNATURE);
+    assert_int_equal(verify_both_ways(key, message, signature), STATUS_OK);
+    assert_int_equal(verify_both_ways(key, slice_of(text, 2), signature), STATUS_BAD_SIGNATURE);
 }
 
 static void s_plus_the_group_order_then_refused(void **state) {
@@ -77,7 +90,7 @@ static void s_plus_the_group_order_then_refused(void **state) {
         carry >>= 8;
     }
     assert_int_equal(carry, 0);
-    assert_int_equal(ed25519_verify(key, slice_of_text("once"), signature), STATUS_BAD_SIGNATURE);
+    assert_int_equal(verify_both_ways(key, slice_of_text("once"), signature), STATUS_BAD_SIGNATURE);
 }
 
 static void speccheck_cases_then_the_published_verdicts(void **state) {
@@ -89,7 +102,7 @@ static void speccheck_cases_then_the_published_verdicts(void **state) {
         struct signature_case disputed;
         load_case(object, &disputed);
         enum status expected = json_is_true(json_object_get(object, "accepted")) ? STATUS_OK : STATUS_BAD_SIGNATURE;
-        assert_int_equal(ed25519_verify(disputed.key, disputed.message, disputed.signature), expected);
+        assert_int_equal(verify_both_ways(disputed.key, disputed.message, disputed.signature), expected);
     }
     assert_int_equal(i, 12);
     json_decref(file);
@@ -117,7 +130,7 @@ static void cctv_cases_then_the_pinned_verdicts(void **state) {
         uint8_t key[KEY_BYTES], signature[SIGNATURE_BYTES];
         vectors_bytes(vectors_text(object, "key"), key, sizeof key);
         vectors_bytes(vectors_text(object, "signature"), signature, sizeof signature);
-        enum status status = ed25519_verify(key, slice_of_text(vectors_text(object, "message")), signature);
+        enum status status = verify_both_ways(key, slice_of_text(vectors_text(object, "message")), signature);
         bool expected = number_in(accepted, vectors_number(object, "number"));
         assert_int_equal(status, expected ? STATUS_OK : STATUS_BAD_SIGNATURE);
         valid += status == STATUS_OK;
@@ -168,6 +181,32 @@ static void unusable_key_then_refused(void **state) {
     }
 }
 
+static void random_keys_and_messages_then_tables_and_library_agree(void **state) {
+    (void)state;
+    struct prng prng = seeded_prng();
+    uint8_t text[300], secret[SECRET_BYTES], key[KEY_BYTES], signature[SIGNATURE_BYTES];
+    for (int round = 0; round < 5000; round++) {
+        struct slice message = slice_of(text, (size_t)prng_below(&prng, sizeof text));
+        seeded_fill(&prng, text, sizeof text);
+        if (round % 50 == 0) ed25519_from_seed(text, secret, key);
+        ed25519_sign(secret, message, signature);
+        assert_int_equal(verify_both_ways(key, message, signature), STATUS_OK);
+        signature[round / 8 % SIGNATURE_BYTES] ^= (uint8_t)(1 << round % 8);
+        assert_int_equal(verify_both_ways(key, message, signature), STATUS_BAD_SIGNATURE);
+    }
+}
+
+/* The equation holds: the secret scalar is 1, the nonce 0, and so S is the challenge. */
+static void neutral_r_under_a_good_key_then_refused(void **state) {
+    (void)state;
+    uint8_t r_and_key[2 * KEY_BYTES] = {1}, signature[SIGNATURE_BYTES] = {1}, hash[crypto_hash_sha512_BYTES];
+    const uint8_t one[KEY_BYTES] = {1};
+    assert_int_equal(crypto_scalarmult_ed25519_base_noclamp(r_and_key + KEY_BYTES, one), 0);
+    crypto_hash_sha512(hash, r_and_key, sizeof r_and_key);
+    crypto_core_ed25519_scalar_reduce(signature + KEY_BYTES, hash);
+    assert_int_equal(verify_both_ways(r_and_key + KEY_BYTES, slice_of(NULL, 0), signature), STATUS_BAD_SIGNATURE);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(rfc_8032_seed_then_published_key_and_signature),
@@ -176,6 +215,8 @@ int main(void) {
         cmocka_unit_test(speccheck_cases_then_the_published_verdicts),
         cmocka_unit_test(cctv_cases_then_the_pinned_verdicts),
         cmocka_unit_test(unusable_key_then_refused),
+        cmocka_unit_test(random_keys_and_messages_then_tables_and_library_agree),
+        cmocka_unit_test(neutral_r_under_a_good_key_then_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,36 @@
+/* Keyring: whose signatures count. */
+#ifndef WIRE_KEYRING_H
+#define WIRE_KEYRING_H
+
+#include "crypto/ed25519.h"
+#include "crypto/ed25519_tables.h"
+#include "quorum/tally.h"
+
+/* The keys of a member set by number: keys[i] is member i's. Borrowed. */
+struct keyring {
+    const uint8_t (*keys)[KEY_BYTES];
+    uint32_t members;              /* places */
+    struct member_set absent;      /* places without a member: what claims to be signed there never is */
+    struct ed25519_tables *tables; /* for as many places, or NULL: they change no verdict, only its cost */
+};
+
+/* Whether there is such a member. */
+static inline bool keyring_has(const struct keyring *keyring, uint32_t member) {
+    return member < keyring->members && !member_set_has(&keyring->absent, member);
+}
+/* Members, which is what a quorum is a share of. */
+static inline uint32_t keyring_heads(const struct keyring *keyring) {
+    return keyring->members - member_set_count(&keyring->absent);
+}
+
+/* STATUS_UNKNOWN_MEMBER, or what ed25519_verify says under the member's key. */
+MUST_USE static inline enum status keyring_verify(const struct keyring *keyring, uint32_t member,
+                                                  struct slice message, const uint8_t signature[SIGNATURE_BYTES]) {
+    if (!keyring_has(keyring, member)) return STATUS_UNKNOWN_MEMBER;
+    const uint8_t *key = keyring->keys[member];
+    if (keyring->tables != NULL && ed25519_tables_confirm(keyring->tables, member, key, message, signature))
+        return STATUS_OK;
+    return ed25519_verify(key, message, signature);
+}
+
+#endif
