@@ -100,10 +100,12 @@ static enum status visit_certificate(struct visit *visit, sqlite3_stmt *statemen
     return visit->visitor->certificate(visit->visitor->context, column_bytes(statement, 0));
 }
 
+/* Votes of old epochs are passed over unverified, so the epoch has to be right: the row says it twice. */
 static enum status visit_vote(struct visit *visit, sqlite3_stmt *statement) {
     struct reader reader = reader_of(column_bytes(statement, 0));
     struct vote vote;
-    if (vote_take(&reader, &vote) != STATUS_OK || reader_end(&reader) != STATUS_OK) {
+    if (vote_take(&reader, &vote) != STATUS_OK || reader_end(&reader) != STATUS_OK ||
+        vote.epoch != column_number(statement, 1)) {
         ledger_raise_doubt(visit->ledger, "an own vote is damaged");
         return STATUS_OK;
     }

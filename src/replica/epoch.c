@@ -192,6 +192,7 @@ void replica_end_epoch(struct replica *r, const struct queued_block *last, bool 
     replica_take_roster(r, next);
     monitor_set_group(&r->monitor, &r->roster.absent, r->roster.threshold, r->now.mono_us);
     change_lanes(r);
+    for (uint32_t m = 0; m < r->members; m++) r->peers[m].waits_for = 0; /* views begin again */
     look_at_memory(r, last_view);
     struct agreement_epoch epoch = {.epoch = r->roster.epoch,
                                     .threshold = r->roster.threshold,

@@ -180,6 +180,11 @@ enum status replica_restore_certificate(struct replica *r, struct slice certific
 
 enum status replica_restore_vote(struct replica *r, const struct vote *vote) {
     if (CANARY(OWN_VOTES_NOT_RESTORED)) return STATUS_OK;
+    /* A vote of the epoch before binds nobody, but it may be one of this epoch with a damaged number. */
+    if (vote->epoch < r->roster.epoch && vote->epoch == r->previous.epoch) {
+        const struct keyring keyring = roster_keyring(&r->previous);
+        return corrupt_unless_ok(vote_verify(vote, &r->chain, &keyring));
+    }
     return corrupt_unless_ok(agreement_restore_vote(r->agreement, vote));
 }
 

@@ -1,7 +1,7 @@
 # The simulator's own binary: every *.script here has a *.trace that it must print.
 # Signatures are remembered by the linker's --wrap in this binary alone; the daemon's binary has nothing of it.
 cmd = meson.project_source_root() / 'src' / 'cmd'
-simulator = ['simulate.c', cmd / 'sim.c', cmd / 'memory_disk.c', cmd / 'options.c', cmd / 'command.c', cmd / 'screen.c']
+simulator = ['simulate.c', cmd / 'sim.c', cmd / 'memory_disk.c', cmd / 'options.c', cmd / 'command.c', cmd / 'screen.c', cmd / 'typo.c']
 wrapped = ['-Wl,--wrap=ed25519_verify', '-Wl,--wrap=ed25519_sign']
 simulate = executable('simulate', simulator, 'signature_memo.c', include_directories: source_root, dependencies: [sim_dep, ledger_dep, jansson],
   link_args: wrapped)
@@ -56,8 +56,14 @@ foreach name, arguments : seeds
 endforeach
 test('ledgers are lost, damaged and old, one after the other and together', simulate, args: ['--members', '8', '--accidents', '15', '--every', '2000',
   '--seeds', '4', '--shrink', '0'], suite: 'scenario')
-test('a key is replaced while its member has no ledger', sweep, args: ['--members', '7', '--accidents', '15', '--faults', '10', '--changes', '10',
-  '--every', '2000', '--seconds', '30', '--seed', '4057', '--shrink', '0'], suite: 'scenario')
+foreach name, seed : {
+  'a key is replaced while its member has no ledger': '4057',
+  'a damaged vote of the epoch before': '6878',
+  'a member is waited for again in a later epoch': '7725',
+}
+  test(name, sweep, args: ['--members', '7', '--accidents', '15', '--faults', '10', '--changes', '10', '--every', '2000', '--seconds', '30',
+    '--seed', seed, '--shrink', '0'], suite: 'scenario')
+endforeach
 
 if get_option('canaries')
   # Every planted bug has to be found.
