@@ -138,8 +138,9 @@ static void forget_own(struct replica *r, const struct batch *batch) {
 static void after_batch(void *context, const struct batch *batch) {
     struct execution *e = context;
     struct replica *r = e->replica;
-    if (!r->restoring) r->ports.storage.persist_executed(r->ports.storage.context, &batch->hash, e->height);
+    /* First: an executed batch leaves the ledger's cache, and would have to be read and hashed again. */
     if (batch->member == r->self && r->own.keys_count > 0) forget_own(r, batch);
+    if (!r->restoring) r->ports.storage.persist_executed(r->ports.storage.context, &batch->hash, e->height);
 }
 
 /* Every own batch above `seq`, which were executed with this block. */
