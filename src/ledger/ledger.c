@@ -30,7 +30,7 @@ static const char SETTINGS[] =
     "PRAGMA journal_mode = WAL;"
     "PRAGMA synchronous = FULL;"
     "PRAGMA foreign_keys = OFF;"
-    "PRAGMA cache_size = -131072;" /* KiB */
+    "PRAGMA cache_size = -16384;" /* KiB; more would only fill with batches that nobody reads again */
     /* Nothing is written before the commit, so a full disk shows there and nowhere else. */
     "PRAGMA cache_spill = OFF;"
     "PRAGMA journal_size_limit = 67108864;"
