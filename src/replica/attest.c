@@ -36,8 +36,15 @@ static bool enough(const struct replica *r, const struct checkpoint *checkpoint,
            signers_suffice(&worth, roster->rules, heads, roster->threshold, checkpoint->threshold);
 }
 
+void replica_save_certified(struct replica *r) {
+    if (!r->certified_is_unsaved) return;
+    r->certified_is_unsaved = false;
+    r->ports.storage.persist_certified(r->ports.storage.context, &r->certified, r->certified_signatures,
+                                       r->certified_count);
+}
+
 /* Counts the good attestations of a height; with enough of them, and more than before, they become the newest
- * certificate. */
+ * certificate. Signatures beyond those that it needs are not worth a sync each: they are saved with the next heartbeat. */
 static void certify(struct replica *r, uint64_t height) {
     const struct checkpoint *own = own_checkpoint(r, height);
     if (own == NULL || height < r->certified.height) return;
@@ -59,8 +66,10 @@ static void certify(struct replica *r, uint64_t height) {
     memcpy(r->certified_signatures, signatures, count * sizeof *signatures);
     memcpy(r->certified_standing, r->standing[height % ATTESTED_HEIGHTS], sizeof r->certified_standing);
     r->certified_parameters = r->parameters[height % ATTESTED_HEIGHTS];
-    if (!r->restoring) r->ports.storage.persist_certified(r->ports.storage.context, own, signatures, count);
-    if (newer) replica_event(r, &(struct replica_event){.kind = EVENT_CERTIFIED, .height = height});
+    r->certified_is_unsaved = !r->restoring;
+    if (!newer) return;
+    replica_save_certified(r);
+    replica_event(r, &(struct replica_event){.kind = EVENT_CERTIFIED, .height = height});
 }
 
 /* By the key that the member had in the epoch of the height. */

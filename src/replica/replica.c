@@ -204,6 +204,7 @@ void replica_on_tick(struct replica *r, struct replica_time now) {
     if (r->diverged) return;
     if (now.mono_us >= r->heartbeat_at_us) {
         send_heartbeat(r);
+        replica_save_certified(r);
         replica_missed_tick(r);
         replica_watch_dates(r);
         replica_retry_held(r); /* clocks that were ahead may no longer be */

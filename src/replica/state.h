@@ -253,6 +253,7 @@ struct replica {
     struct checkpoint certified;
     struct checkpoint_signature certified_signatures[MEMBERS_MAX];
     uint32_t certified_count;
+    bool certified_is_unsaved;
     struct machine_member certified_standing[MEMBERS_MAX]; /* in the state of that height, as far as it is known */
     struct record_parameters certified_parameters;         /* the same */
     uint64_t heartbeat_at_us;
@@ -505,6 +506,7 @@ enum status replica_queue_block(struct replica *r, const struct hash *hash, cons
 /* attest.c */
 void replica_attest(struct replica *r, const struct checkpoint *checkpoint);
 enum status replica_on_attestation(struct replica *r, uint32_t from, const struct frame *frame);
+void replica_save_certified(struct replica *r);
 void replica_send_attestation(struct replica *r, uint32_t to);
 void replica_send_signature(struct replica *r, uint32_t to, const struct checkpoint *checkpoint,
                             const uint8_t signature[SIGNATURE_BYTES]);
