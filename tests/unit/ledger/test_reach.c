@@ -120,8 +120,23 @@ static void less_in_any_respect_then_not_covered(void **state) {
     for (size_t i = 0; i < sizeof less / sizeof less[0]; i++) assert_false(ledger_reach_covers(&less[i], &known));
 }
 
+/* The second byte of a vote is its epoch. */
+static void epoch_of_an_own_vote_damaged_then_the_ledger_is_in_doubt(void **state) {
+    struct bench *bench = *state;
+    struct sample_digest digest = {.votes = 0};
+    const struct ledger_visitor visitor = sample_visitor(&digest);
+    vote(bench, 7, VOTE_NOTARIZE);
+    assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
+    ledger_close(bench->ledger);
+    file_flip(bench->path, "vote", "bytes", "view = 7", 8);
+    bench->ledger = file_open(bench->path, &bench->sample.chain);
+    assert_int_equal(ledger_visit(bench->ledger, &visitor), STATUS_OK);
+    assert_string_not_equal(ledger_doubt(bench->ledger), "");
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(epoch_of_an_own_vote_damaged_then_the_ledger_is_in_doubt, set_up, tear_down),
         cmocka_unit_test_setup_teardown(each_thing_signed_then_it_reaches_further_once_committed, set_up, tear_down),
         cmocka_unit_test_setup_teardown(opened_again_at_any_time_then_it_reaches_as_far, set_up, tear_down),
         cmocka_unit_test(less_in_any_respect_then_not_covered),
