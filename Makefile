@@ -73,7 +73,7 @@ browser: ## the live page in a real Chromium, and its verifier; installs chromiu
 	@scripts/install-npm $(BUILD)/browser
 	@scripts/run-tests $(BUILD) --suite browser
 
-conformance: all ## other people's TAXII clients and schemathesis against a member; installs them with pip (minutes)
+conformance: all ## other people's TAXII clients, COSE library and schemathesis against a member; installs them with pip (minutes)
 	$(ENSURE) check
 	@test -x $(BUILD)/conformance/bin/pip || python3 -m venv $(BUILD)/conformance
 	@$(BUILD)/conformance/bin/pip install --quiet -r tests/conformance/requirements.txt
@@ -104,9 +104,9 @@ gcc: ## build everything with gcc, every warning an error
 	@test -f $(BUILD)-gcc/build.ninja || CC=gcc $(CONFIGURE) $(BUILD)-gcc $(STRICT)
 	@$(NINJA) $(BUILD)-gcc -k 0
 
-clang: ## build everything with clang, every warning an error
+clang: ## build everything with clang, every warning an error (its warnings need no optimiser)
 	$(ENSURE) lint
-	@test -f $(BUILD)-clang/build.ninja || CC=clang $(CONFIGURE) $(BUILD)-clang $(STRICT)
+	@test -f $(BUILD)-clang/build.ninja || CC=clang $(CONFIGURE) $(BUILD)-clang --buildtype=plain --werror
 	@$(NINJA) $(BUILD)-clang -k 0
 
 asan: ## unit, vector and scenario tests under AddressSanitizer and UndefinedBehaviorSanitizer

@@ -142,13 +142,13 @@ class Member:
 
 
 class Cluster:
-    def __init__(self, members, binary=None, vacant=0, rules=2):
+    def __init__(self, members, binary=None, vacant=0, rules=None):
         self.binary = binary or os.environ.get("CREDIMUS") or os.path.join(os.getcwd(), "build", "credimus")
         self.directory = tempfile.mkdtemp(prefix="credimus-cluster-")
         self.failed = False
         self.damages = False  # a test that harms ledgers says so; in all others no member may doubt its own
         self.run("testnet", "new", self.directory, "--members", str(members), "--vacant", str(vacant), "--base-port",
-                 str(free_base_port(members + vacant)), "--rules", str(rules))
+                 str(free_base_port(members + vacant)), *(["--rules", str(rules)] if rules else []))
         self.members = [Member(self, i) for i in range(members)]
         self.genesis = os.path.join(self.directory, "genesis.json")
 

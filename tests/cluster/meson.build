@@ -36,19 +36,19 @@ foreach name, arguments : {
   'bluebird': [meson.project_source_root() / '..' / 'shared' / 'data' / 'bluebird'],
 }
   test('cluster ' + name, python, args: [files('test_' + name + '.py')] + arguments, env: cluster_environment,
-    suite: 'cluster', is_parallel: false, depends: credimus)
+    suite: 'cluster', depends: credimus)
 endforeach
 
 test('cluster library', python, args: [files('test_library.py'), shared_module('other_library', 'other_library.c')],
-  env: cluster_environment, suite: 'cluster', is_parallel: false, depends: credimus)
+  env: cluster_environment, suite: 'cluster', depends: credimus)
 
 test('cluster exchange schemas', python, args: [files('test_exchange.py'), 'schemas'], env: cluster_environment,
-  suite: 'cluster', is_parallel: false, depends: credimus)
+  suite: 'cluster', depends: credimus)
 
 # Its exit code is 0 only when everything came out as it tells.
 indicators_environment = environment({'CREDIMUS': credimus.full_path(), 'BASE_PORT': '17400'})
 test('cluster indicators', find_program(meson.project_source_root() / 'examples' / 'indicators' / 'play'), env: indicators_environment,
-  suite: 'cluster', is_parallel: false, depends: credimus)
+  suite: 'cluster', depends: credimus)
 
 # Members in network namespaces (network.py). Each ends with one certified root, nothing acknowledged lost and certificates that verify; it skips
 # where the machine lacks something, and says what. CREDIMUS_LONG or `make cluster-long`: their long forms.
@@ -57,5 +57,5 @@ credimus_next = executable('credimus-next', cmd_sources, include_directories: so
 net_environment = environment({'CREDIMUS': credimus.full_path(), 'CREDIMUS_NEXT': credimus_next.full_path()})
 foreach name : ['split', 'quarter', 'flap', 'process', 'clock', 'upgrade', 'members', 'founding', 'reach']
   test('cluster net ' + name, python, args: files('test_net_' + name + '.py'), env: net_environment,
-    suite: ['cluster', 'net'], is_parallel: false, depends: [credimus, credimus_next])
+    suite: ['cluster', 'net'], depends: [credimus, credimus_next])
 endforeach

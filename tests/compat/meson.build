@@ -1,7 +1,7 @@
 # What released versions stored: an archive each, named by its commit. They start members, so they count as cluster tests too.
 foreach version : ['1194b5d', 'f57490f']
   test('compat ' + version, python, args: [files('test_stored.py', version + '.tar.xz')], env: cluster_environment,
-    suite: ['cluster', 'compat'], is_parallel: false, depends: credimus)
+    suite: ['cluster', 'compat'], depends: credimus)
 endforeach
 test('compat upgrade', python, args: files('test_upgrade.py'), env: cluster_environment,
-  suite: ['cluster', 'compat'], is_parallel: false, depends: credimus)
+  suite: ['cluster', 'compat'], depends: credimus)

@@ -1,6 +1,6 @@
 # With the cluster tests, so that sanitized builds leave it out: what is linked here is a program of somebody else's.
 test('library installed', find_program('python3'),
   args: [files('test_installed.py'), meson.project_build_root(), meson.project_source_root()],
-  depends: [credimus, libcredimus, libcredimus_static], suite: ['library', 'cluster'], is_parallel: false)
+  depends: [credimus, libcredimus, libcredimus_static], suite: ['library', 'cluster'])
 test('library gate', find_program('python3'), args: [files('test_gate.py'), meson.project_source_root()],
-  env: {'CREDIMUS': credimus.full_path()}, depends: credimus, suite: ['library', 'cluster'], is_parallel: false)
+  env: {'CREDIMUS': credimus.full_path()}, depends: credimus, suite: ['library', 'cluster'])

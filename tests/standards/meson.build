@@ -7,4 +7,4 @@ test('standards cluster', find_program('python3'), args: [files('test_cluster.py
 test('standards by hand', find_program('python3'), args: [files('test_by_hand.py'), meson.project_source_root()],
   suite: ['standards', 'cluster'])
 test('standards sharing', find_program('python3'), args: [files('test_sharing.py')] + standards_arguments,
-  env: {'CREDIMUS': credimus.full_path()}, suite: ['standards', 'cluster'], is_parallel: false, depends: credimus, timeout: 900)
+  env: {'CREDIMUS': credimus.full_path()}, suite: ['standards', 'cluster'], depends: credimus)

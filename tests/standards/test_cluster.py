@@ -149,7 +149,7 @@ def check_algorithms(cases):
 
 def main():
     cases = []
-    with Cluster(4) as cluster:
+    with Cluster(4, rules=2) as cluster:  # @auth0/cose knows only the algorithm of these rules
         genesis = readers.genesis_of(pathlib.Path(cluster.genesis).read_text(encoding="utf-8"))
         question = decided(cluster)
         check_question(cluster, question, genesis, cases)
