@@ -96,7 +96,8 @@ static enum status set_time(const struct row *row, json_t *json, struct blame *r
     enum status status = moment_from_text(row->fields[ROW_OBSERVED_AT], &us);
     if (status == STATUS_BAD_VALUE)
         return blame_field(row, ROW_OBSERVED_AT, ret_blame, status,
-                           "is not a time, or its day and month are ambiguous: write it as 2026-03-01T12:00:00Z");
+                           "is not a time, or its day and month are ambiguous, or it is a spreadsheet's day number: "
+                           "write it as 2026-03-01T12:00:00Z");
     if (status != STATUS_OK)
         return blame_field(row, ROW_OBSERVED_AT, ret_blame, status,
                            "is not a time: write it as 2026-03-01T12:00:00Z");

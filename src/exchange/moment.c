@@ -101,6 +101,7 @@ enum status moment_from_epoch(struct slice text, uint64_t *ret_us) {
 
 enum {
     TEXT_BYTES_MAX = 63,
+    DAY_NUMBER_DIGITS = 5, /* a spreadsheet's date without its format: days since 1900, or since 1904 */
     SECONDS_DIGITS_MAX = 11,
     MILLISECONDS_DIGITS_MAX = 14,
     SECONDS_OF_MINUTE = 60,
@@ -134,12 +135,25 @@ static void skip_blanks(const char **at) { *at += strspn(*at, " "); }
 /* Its length says what a Unix time counts: in eleven digits of seconds are three thousand years. */
 static enum status take_unix(const char *text, uint64_t *ret_us) {
     size_t digits = strspn(text, "0123456789");
+    if (digits == DAY_NUMBER_DIGITS) return STATUS_BAD_VALUE;
     uint32_t scale = digits <= SECONDS_DIGITS_MAX ? 6 : digits <= MILLISECONDS_DIGITS_MAX ? 3 : 0;
     int64_t us;
     enum status status = decimal_parse(slice_of_text(text), scale, &us);
     if (status != STATUS_OK || us < 0 || us / MICROSECONDS > EPOCH_SECONDS_MAX) return STATUS_BAD_VALUE;
     *ret_us = (uint64_t)us;
     return STATUS_OK;
+}
+
+/* 20260301, 202603011200, 20260301120005. As Unix times these would be in the 1970s, or centuries away. */
+static bool moment_is_compact(struct slice digits) {
+    return (digits.bytes == 8 || digits.bytes == 12 || digits.bytes == 14) && memcmp(digits.data, "20", 2) == 0;
+}
+
+static enum status moment_from_compact(struct slice digits, uint64_t *ret_us) {
+    char standard[] = "0000-00-00T00:00:00Z";
+    for (size_t i = 0, at = 0; i < digits.bytes; at++)
+        if (standard[at] == '0') standard[at] = (char)digits.data[i++];
+    return moment_from_rfc3339(slice_of_text(standard), ret_us);
 }
 
 /* "Mar", "march": by the first three letters. */
@@ -246,8 +260,9 @@ enum status moment_from_text(struct slice text, uint64_t *ret_us) {
         return STATUS_BAD_FORMAT;
     memcpy(whole, text.data, text.bytes);
     whole[text.bytes] = '\0';
-    if (strspn(whole, "0123456789") == text.bytes ||
-        (strspn(whole, "0123456789.") == text.bytes && strchr(whole, '.') == strrchr(whole, '.')))
+    if (strspn(whole, "0123456789") == text.bytes && moment_is_compact(text))
+        return moment_from_compact(text, ret_us);
+    if (strspn(whole, "0123456789.") == text.bytes && strchr(whole, '.') == strrchr(whole, '.'))
         return take_unix(whole, ret_us);
     TRY(take_parts(whole, &parts));
     (void)snprintf(standard, sizeof standard, "%04u-%02u-%02uT%02u:%02u:%02u.%06uZ", parts.year, parts.month,

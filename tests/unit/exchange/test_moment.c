@@ -85,6 +85,9 @@ static void times_of_people_and_loggers_are_understood(void **state) {
         {"3/3/2026", UINT64_C(1772496000000000)},
         {"01-Mar-2026 06:00-0530", UINT64_C(1772364600000000)},
         {"1 march 2026", UINT64_C(1772323200000000)},
+        {"20260301", UINT64_C(1772323200000000)},
+        {"202603011200", UINT64_C(1772366400000000)},
+        {"20260301120005", UINT64_C(1772366405000000)},
         {"1740992880", UINT64_C(1740992880000000)},
         {"1740992880.25", UINT64_C(1740992880250000)},
         {"1740992880250", UINT64_C(1740992880250000)},
@@ -105,6 +108,9 @@ static void times_that_may_be_two_are_refused(void **state) {
         const char *text;
         enum status status;
     } rows[] = {
+        {"46097", STATUS_BAD_VALUE},
+        {"46097.5", STATUS_BAD_VALUE},
+        {"20261301", STATUS_BAD_VALUE},
         {"1/2/2026", STATUS_BAD_VALUE},
         {"2026-02-30", STATUS_BAD_VALUE},
         {"13/13/2026", STATUS_BAD_VALUE},
