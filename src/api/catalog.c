@@ -155,19 +155,28 @@ static bool catalog_id_begins(const struct question_id *id, const char *text) {
     return true;
 }
 
+/* The subject is the last line of a row's words. */
+static bool catalog_is_about(const struct catalog_row *row, const char *subject) {
+    const char *line = strrchr(row->words, '\n');
+    return strcmp(line != NULL ? line + 1 : row->words, subject) == 0;
+}
+
 /* Leaves what the query matches in `hits`, and counts it. */
 static void catalog_filter(struct catalog *catalog, const struct catalog_query *query, struct catalog_page *page) {
     char *text = catalog_fold(query->text != NULL ? query->text : "");
+    char *subject = catalog_fold(query->subject != NULL ? query->subject : "");
     uint64_t outcome = query->outcome != NULL ? catalog_hash(slice_of_text(query->outcome)) : 0;
     for (uint32_t i = 0; i < catalog->count; i++) {
         const struct catalog_row *row = &catalog->rows[i];
         if ((query->is_own && !row->is_own) || (query->outcome != NULL && row->outcome != outcome)) continue;
-        if (!catalog_id_begins(&row->id, text) && strstr(row->words, text) == NULL) continue;
+        if (!catalog_id_begins(&row->id, text) && strstr(row->words, text) == NULL && !catalog_is_about(row, subject))
+            continue;
         page->by_status[row->status]++;
         if (!query->has_status || row->status == query->status)
             catalog->hits[page->matched++] = catalog_hit_of(catalog, i, query->order);
     }
     free(text);
+    free(subject);
 }
 
 /* Pages. A cursor is {index, key, 1} of the last hit of the page before. */

@@ -5,6 +5,7 @@
 #include <strings.h>
 
 #include "cmd/screen.h"
+#include "exchange/subject.h"
 
 /* How well a text names a question: the best that there is counts. */
 enum fit { FIT_NONE, FIT_PART, FIT_TITLE, FIT_ID, FITS }; /* the title, or the subject */
@@ -13,6 +14,7 @@ enum { NAMED_MAX = 5, LINE_BYTES = 160, LIMIT = 1000 };
 
 struct search {
     const char *text;
+    struct subject subject;
     uint64_t counts[FITS];
     char found[FITS][QUESTION_TEXT_BYTES];   /* the first of each */
     char named[FITS][NAMED_MAX][LINE_BYTES]; /* the first few */
@@ -21,7 +23,8 @@ struct search {
 static enum fit fit_of(const struct search *search, const char *id, const json_t *belief) {
     if (strncasecmp(id, search->text, strlen(search->text)) == 0) return FIT_ID;
     bool is_title = strcasecmp(reply_text(belief, "title", ""), search->text) == 0;
-    return is_title || strcasecmp(reply_text(belief, "subject", ""), search->text) == 0 ? FIT_TITLE : FIT_PART;
+    return is_title || strcasecmp(reply_text(belief, "subject", ""), search->subject.text) == 0 ? FIT_TITLE
+                                                                                                : FIT_PART;
 }
 
 static void take(struct search *search, const json_t *belief) {
@@ -72,6 +75,7 @@ int find_question(const struct invocation *invocation, const char *text, char re
     int code = client_open(invocation, invocation->arguments[0], false, &client);
     if (code != COMMAND_DONE) return code;
     search = (struct search){.text = text};
+    subject_of(slice_of_text(text), &search.subject);
     code = collect(client, &search);
     client_close(client);
     if (code != COMMAND_DONE) return code;

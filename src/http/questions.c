@@ -3,6 +3,7 @@
 
 #include "api/render.h"
 #include "base/check.h"
+#include "exchange/subject.h"
 #include "http/state.h"
 
 static void questions_catalog(struct http *http, uint64_t index, const struct record_belief *belief) {
@@ -34,7 +35,13 @@ void questions_handle_list(struct request *request) {
     struct notes notes = http_notes(http);
     struct catalog_page page;
     struct text text = {0};
-    catalog_select(&http->catalog, &request->questions, &request->from, (uint32_t)request->limit, &page);
+    struct catalog_query query = request->questions;
+    struct subject subject;
+    if (query.text != NULL) {
+        subject_of(slice_of_text(query.text), &subject);
+        query.subject = subject.text;
+    }
+    catalog_select(&http->catalog, &query, &request->from, (uint32_t)request->limit, &page);
     text_put_text(&text, "{\"questions\": [");
     for (uint32_t i = 0; i < page.count; i++) {
         struct record_belief belief;

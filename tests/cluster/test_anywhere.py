@@ -128,6 +128,8 @@ def still_open(cluster: Cluster) -> None:
     """An open question, found by its subject, says what it lacks in its own figures. The lead is never rounded up."""
     m0, m1, m2 = (member.directory for member in cluster.members[:3])
     ask(cluster, "Phishing?", m0, "--about", "bait.example", "--min-margin", "4", "--cap", "10")
+    for spelling in ("BAIT.example.", "bait[.]example", "bait.example:443"):
+        assert "Phishing?" in cluster.run("show", m0, spelling)
     for member, llr, lacks in (
         (m0, "0", "1 of 4 members has reported, 3 are needed; the lead is 1 to 1"),
         (m1, "1.833", "2 of 4 members have reported, 3 are needed; the lead is 6.2 to 1"),
