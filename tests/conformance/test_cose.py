@@ -5,6 +5,7 @@ import sys
 
 import cbor2
 import cwt
+
 from cluster import Cluster
 
 sys.path.insert(0, str(pathlib.Path(__file__).parent.parent / "oracle"))

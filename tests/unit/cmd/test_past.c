@@ -103,13 +103,16 @@ static void a_report_that_moved_is_found_where_it_was(void **state) {
 
 static void what_an_id_stood_for_is_known(void **state) {
     char subject[SUBJECT_BYTES_MAX + 1];
+    struct report_traits traits;
     (void)state;
     struct past *past = open_past(&chain);
-    assert_false(past_thing(past, slice_of_text("indicator--1"), subject));
-    past_set_thing(past, slice_of_text("indicator--1"), slice_of_text("a.example"));
-    past_set_thing(past, slice_of_text("indicator--1"), slice_of_text("b.example"));
-    assert_true(past_thing(past, slice_of_text("indicator--1"), subject));
+    assert_false(past_thing(past, slice_of_text("indicator--1"), subject, &traits));
+    past_set_thing(past, slice_of_text("indicator--1"), slice_of_text("a.example"), (struct report_traits){0});
+    past_set_thing(past, slice_of_text("indicator--1"), slice_of_text("b.example"),
+                   (struct report_traits){true, MARKING_RED});
+    assert_true(past_thing(past, slice_of_text("indicator--1"), subject, &traits));
     assert_string_equal(subject, "b.example");
+    assert_true(traits.is_benign && traits.marking == MARKING_RED);
     past_close(past);
 }
 
