@@ -56,6 +56,8 @@ static void only_what_is_kept_is_there_the_next_time(void **state) {
     struct past *past = open_past(&chain);
     note(past, "a", 3, true, PAST_NEVER);
     past_keep(past);
+    past_close(past);
+    past = open_past(&chain);
     note(past, "b", 4, true, PAST_NEVER);
     assert_int_equal(heard(past), 7);
     past_close(past);
