@@ -17,7 +17,8 @@ HOLDS, INVALID, MISUSE, UNEXPECTED = 0, 1, 2, 3
 # What a program that verifies has anyway: pure functions of libc, arithmetic of the compiler, and two hash and signature libraries.
 ALLOWED = re.compile(r"mem(cpy|move|set|cmp|chr)|str(len|nlen|cmp|ncmp)|__mem(cpy|set|move)_chk|__stack_chk_fail|_GLOBAL_OFFSET_TABLE_"
                      r"|__u?(div|mod|divmod|mul)ti[34]|__popcountdi2|__popcountsi2|SHA256_(Init|Update|Final)"
-                     r"|crypto_(sign|core|scalarmult)_ed25519_\w+|sodium_mem(cmp|zero)")
+                     r"|crypto_(sign|core|scalarmult)_ed25519_\w+|sodium_mem(cmp|zero)"
+                     r"|crypto_hash_sha512_\w+|__x86_get_cpuid_feature_leaf")
 
 
 def run(*command, expect=0, **more):
