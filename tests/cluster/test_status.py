@@ -46,9 +46,8 @@ def main() -> None:
             lambda: readiness(others[2])[0] == 503 and "memory_lost" in readiness(others[2])[1], "they know it, too"
         )
         said = cluster.run("status", first.directory, "--cluster")
-        assert "TOO MANY FORGOT AT ONCE\n    m0: 2 members forgot" in said and "others that forgot: m2, m3\n" in said, (
-            said
-        )
+        assert "TOO MANY FORGOT AT ONCE\n    m0: 2 members have lost track" in said, said
+        assert "others that forgot: m2, m3\n" in said, said
         print("members and memory are named, with the way out")
 
 
