@@ -6,6 +6,7 @@
 
 #include "base/canary.h"
 #include "base/check.h"
+#include "base/prng.h"
 #include "quorum/tally.h"
 
 struct lane_run {
@@ -109,8 +110,8 @@ static void permute(struct machine_batch *batches, size_t count, uint32_t *order
 
 /* A canary: where a table that is hashed by addresses would begin, which is another place for each member. */
 static uint32_t bucket(const struct ordering *ordering) {
-    uint64_t hash = (uintptr_t)ordering->batches * UINT64_C(0x9e3779b97f4a7c15) >> 32;
-    uint32_t start = (uint32_t)(hash % MEMBERS_MIN);
+    struct prng mixed = prng_seeded((uintptr_t)ordering->batches);
+    uint32_t start = (uint32_t)prng_below(&mixed, MEMBERS_MIN);
     return member_set_next(&ordering->ready, start) < MEMBERS_MAX ? start : 0;
 }
 
