@@ -151,7 +151,8 @@ enum status node_look_at_replica(struct node *node) {
     struct replica_status status;
     replica_status(node->replica, &status);
     if (!status.lane_closed) return STATUS_OK;
-    node_log(LOG_WARNING, "%s", status_text(STATUS_LANE_CLOSED));
+    node_log(LOG_WARNING,
+             "this member lost track of what it signed, so it sends no evidence until its lane is reopened");
     if (node->forgetful) return STATUS_OK; /* the marks are there, and told */
     node->forgetful = status.forgetful;
     return leave_amnesia_marks(node);
@@ -189,5 +190,5 @@ void node_lane_follow(struct node *node) {
     node->lane_moved = !node_mark_amnesia(node);
     if (status.lane_closed) return;
     if (is_marked) remove_mark(node, LANE_CLOSED_FILE);
-    if (is_marked || has_moved) node_log(LOG_INFO, "this member's lane has reopened: accepting evidence again");
+    if (is_marked || has_moved) node_log(LOG_INFO, "this member's lane has reopened: sending evidence again");
 }
