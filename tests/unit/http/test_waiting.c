@@ -221,6 +221,7 @@ static void server_closes_while_they_wait_then_each_has_an_answer(void **state) 
     for (unsigned i = 0; i < WAITERS; i++) streams[i] = send_read("/v1/events?question=%s", one);
     send_waiters(&waiters, one, other, 4000);
     wait_for_waiting(2 * WAITERS);
+    tell("committed", one, 4900); /* by then the writes before it are durable */
     world_stop(world);
     for (unsigned i = 0; i < WAITERS; i++) {
         expect_answered(waiters.reads[i], "read");
