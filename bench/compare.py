@@ -16,6 +16,7 @@ from groups import Cluster, Group
 
 SINGLES = 100
 SYNC_DELAY_MS = 50
+SYNC_PAUSE_S = 1.5  # until the slowed group is at rest again
 Figures = dict[str, float]
 
 
@@ -54,7 +55,7 @@ def slowed_latency_ms(group: Group, delay_ms: int, numbers: range) -> float:
             time.sleep(0.5)
             if tracer.poll() is not None:
                 return float("nan")
-            return statistics.median(latencies_ms(group, numbers, 0.1 + delay_ms * 30 / 1000))
+            return statistics.median(latencies_ms(group, numbers, SYNC_PAUSE_S))
         finally:
             tracer.terminate()
 
@@ -63,7 +64,7 @@ def syncs(group: Group) -> Figures:
     """Makes every sync slower by a known time, and counts how often that time shows in the latency."""
     if shutil.which("strace") is None:
         return {}
-    added = slowed_latency_ms(group, SYNC_DELAY_MS, range(10, 18)) - slowed_latency_ms(group, 0, range(20, 28))
+    added = slowed_latency_ms(group, SYNC_DELAY_MS, range(10, 15)) - slowed_latency_ms(group, 0, range(20, 25))
     return {"one item: syncs in a row": added / SYNC_DELAY_MS}
 
 
