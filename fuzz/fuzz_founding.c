@@ -5,7 +5,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include "cmd/card.h"
+#include "cmd/group/card.h"
 #include "fuzz_wire.h"
 #include "node/group_file.h"
 

@@ -3,7 +3,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include "cmd/labels.h"
+#include "cmd/try/labels.h"
 #include "fuzz_exchange.h"
 
 enum { LABELS_PATH_BYTES = 32 };

@@ -6,7 +6,7 @@
 #include <stdio.h>
 
 #include "base/check.h"
-#include "cmd/screen.h"
+#include "cmd/terminal/screen.h"
 
 enum { SENTENCE_BYTES = 4096 };
 

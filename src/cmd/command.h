@@ -54,7 +54,7 @@ struct invocation {
 /* Every subcommand; ends with one whose name is NULL. */
 extern const struct command *const commands[];
 
-/* The commands, one a file (cmd/<name>.c). */
+/* The commands, one a file (cmd/<folder>/<name>.c). */
 extern const struct command command_demo;
 extern const struct command command_quorum;
 extern const struct command command_key_new;

@@ -6,7 +6,7 @@
 
 #include "cmd/command.h"
 #include "cmd/options.h"
-#include "cmd/screen.h"
+#include "cmd/terminal/screen.h"
 #include "cmd/typo.h"
 
 /* How many of the arguments are the name of the command: 1, 2, or 0 when they are another. */

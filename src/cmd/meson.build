@@ -1,12 +1,38 @@
 # The one binary. Everything but main is a library, so that tests can call the commands.
-cmd_library_sources = files('ask.c', 'backup.c', 'card.c', 'causes.c', 'certificate.c', 'client.c', 'close.c', 'command.c', 'commands.c', 'convert.c', 'completion.c', 'config.c', 'copying.c', 'debug.c', 'demo.c', 'demo_group.c', 'demo_story.c', 'describe.c', 'erase.c', 'evidence.c', 'family.c', 'find_question.c', 'fingerprint.c', 'group.c', 'group_about.c', 'joining.c',
-  'export.c', 'import.c', 'interrupt.c', 'key.c', 'lab.c', 'labels.c', 'last_state.c', 'leftovers.c', 'log.c', 'member.c', 'member_learn.c', 'members.c', 'memory_disk.c', 'number_view.c', 'options.c', 'output.c', 'pager.c', 'pinned.c', 'processes.c', 'progress.c', 'proof.c', 'questions.c', 'quorum.c', 'reach.c', 'redact.c', 'refound.c', 'restore.c', 'retract.c', 'reveal.c', 'roster.c', 'rules.c', 'screen.c', 'show.c', 'signers.c', 'sim.c', 'snapshot_case.c', 'snapshot_restore.c', 'snapshot_save.c', 'snapshot_verify.c', 'start.c',
-  'status.c', 'succession.c', 'tar.c', 'tell.c', 'token.c', 'trouble.c', 'typo.c', 'undecided.c', 'testnet.c', 'testnet_up.c', 'upload.c', 'verify.c')
-cmd_deps = [compiler.find_library('m', required: false), base_dep, crypto_dep, codec_dep, quorum_dep, wire_dep, verifier_dep, machine_dep, ledger_dep, node_dep, sim_dep, lab_dep, exchange_dep, jansson, curl, libuv, transport_dep]
-# What imports need.
-cmd_library_sources += files('convert_options.c', 'deliver.c', 'evidence_row.c', 'feed.c', 'feed_misp.c', 'feed_run.c', 'feed_server.c',
-  'feed_taxii.c', 'past.c', 'tally.c', 'telling.c', 'topics.c')
-cmd_deps += [sqlite]
+cmd_library_sources = files(
+  # The table of commands and the command line.
+  'command.c', 'commands.c', 'completion.c', 'options.c', 'typo.c',
+  # Shared: the screen, output files, Ctrl-C.
+  'terminal/interrupt.c', 'terminal/output.c', 'terminal/pager.c', 'terminal/progress.c', 'terminal/screen.c',
+  # Shared: the client of a member's API.
+  'client/client.c', 'client/evidence.c', 'client/find_question.c', 'client/rules.c', 'client/succession.c',
+  # Try it on one machine.
+  'try/demo.c', 'try/demo_group.c', 'try/demo_story.c', 'try/lab.c', 'try/labels.c', 'try/memory_disk.c',
+  'try/processes.c', 'try/quorum.c', 'try/sim.c', 'try/testnet.c', 'try/testnet_up.c',
+  # Found a group and change its members.
+  'group/card.c', 'group/fingerprint.c', 'group/group.c', 'group/group_about.c', 'group/joining.c', 'group/key.c',
+  'group/member.c', 'group/member_learn.c',
+  # Run a member and diagnose it.
+  'operate/causes.c', 'operate/config.c', 'operate/debug.c', 'operate/reach.c', 'operate/redact.c', 'operate/start.c',
+  'operate/status.c', 'operate/tar.c', 'operate/token.c', 'operate/trouble.c',
+  # Ask, tell, and read the answers.
+  'ask/ask.c', 'ask/close.c', 'ask/family.c', 'ask/members.c', 'ask/number_view.c', 'ask/questions.c',
+  'ask/retract.c', 'ask/reveal.c', 'ask/show.c', 'ask/tell.c', 'ask/undecided.c',
+  # Import files, follow feeds, export.
+  'import/convert.c', 'import/convert_options.c', 'import/deliver.c', 'import/evidence_row.c', 'import/export.c',
+  'import/feed.c', 'import/feed_misp.c', 'import/feed_run.c', 'import/feed_server.c', 'import/feed_taxii.c',
+  'import/import.c', 'import/past.c', 'import/tally.c', 'import/telling.c', 'import/topics.c', 'import/upload.c',
+  # Fetch certificates and proofs, and verify them offline.
+  'verify/certificate.c', 'verify/pinned.c', 'verify/proof.c', 'verify/roster.c', 'verify/signers.c',
+  'verify/verify.c',
+  # Read, back up, restore and refound a ledger.
+  'recover/backup.c', 'recover/copying.c', 'recover/describe.c', 'recover/erase.c', 'recover/last_state.c',
+  'recover/leftovers.c', 'recover/log.c', 'recover/refound.c', 'recover/restore.c', 'recover/snapshot_case.c',
+  'recover/snapshot_restore.c', 'recover/snapshot_save.c', 'recover/snapshot_verify.c',
+)
+cmd_deps = [compiler.find_library('m', required: false), base_dep, crypto_dep, codec_dep, quorum_dep, wire_dep,
+  verifier_dep, machine_dep, ledger_dep, node_dep, sim_dep, lab_dep, exchange_dep, jansson, curl, libuv,
+  transport_dep, sqlite]
 cmd_lib = static_library('cmd', cmd_library_sources, include_directories: source_root, dependencies: cmd_deps,
   c_args: '-DCREDIMUS_VERSION="' + meson.project_version() + '"')
 cmd_dep = declare_dependency(link_with: cmd_lib, include_directories: source_root, dependencies: cmd_deps)

@@ -10,7 +10,7 @@
 #include "base/check.h"
 #include "base/decimal.h"
 #include "base/num.h"
-#include "cmd/screen.h"
+#include "cmd/terminal/screen.h"
 #include "cmd/typo.h"
 
 enum {

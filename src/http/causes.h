@@ -19,7 +19,7 @@
  *     behind        it catches up with the others
  *
  * Invariant: a cause is what was seen, never a guess at what is behind it; what to do about it is said by the command
- * line (cmd/status.c) and docs/operations.md. */
+ * line (cmd/operate/status.c) and docs/operations.md. */
 #ifndef HTTP_CAUSES_H
 #define HTTP_CAUSES_H
 

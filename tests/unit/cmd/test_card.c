@@ -1,5 +1,5 @@
-/* Tests of cmd/card.h and cmd/fingerprint.h. The expected texts were made by another program, with Python's hashlib. */
-#include "cmd/card.h"
+/* Tests of cmd/group/card.h and cmd/group/fingerprint.h. The expected texts were made by another program, with Python's hashlib. */
+#include "cmd/group/card.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "cmd/fingerprint.h"
+#include "cmd/group/fingerprint.h"
 
 #define KEY "000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f"
 static const char alpha[] = "credimus-member:alpha/alpha.example:7100/" KEY "d6d93ae0";

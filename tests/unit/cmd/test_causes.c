@@ -1,5 +1,5 @@
 /* What is wrong in a group, as its members say it: shown once, with the way out, and against whom it is. */
-#include "cmd/causes.h"
+#include "cmd/operate/causes.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "cmd/client.h"
+#include "cmd/client/client.h"
 
 static int parse(const char *text, char ret_path[FAMILY_PATH_BYTES]) {
     static const struct command command = {.name = "family"};

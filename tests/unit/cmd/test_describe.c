@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "cmd/describe.h"
+#include "cmd/recover/describe.h"
 #include "crypto/ed25519.h"
 #include "wire/renewal.h"
 

@@ -11,7 +11,7 @@
 
 #include <cmocka.h>
 
-#include "cmd/labels.h"
+#include "cmd/try/labels.h"
 
 static const struct command command = {.name = "sample", .arguments = "", .help = "A sample"};
 static const struct invocation invocation = {.command = &command};

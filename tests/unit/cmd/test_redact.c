@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "cmd/redact.h"
+#include "cmd/operate/redact.h"
 
 /* Bytes whose base64 has '+' and '/', and whose hex has letters. */
 static const uint8_t secret[32] = {0xfb, 0xef, 0xbe, 0xff, 0xff, 0xff, 6,  7,  8,  9,  10, 11, 12, 13, 14,   15,

@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "cmd/screen.h"
+#include "cmd/terminal/screen.h"
 
 static void check_clean(const char *text, const char *expected) {
     char copy[64];

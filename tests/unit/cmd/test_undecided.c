@@ -1,5 +1,5 @@
 /* What an open question lacks, in words. */
-#include "cmd/undecided.h"
+#include "cmd/ask/undecided.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

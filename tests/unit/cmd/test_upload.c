@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "cmd/upload.h"
+#include "cmd/import/upload.h"
 
 static char sent[2048];
 static struct blame blame;

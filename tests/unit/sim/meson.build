@@ -1,5 +1,5 @@
 foreach name : ['replay', 'attacks', 'certificates', 'crash_points', 'canary', 'traffic']
   test(name, executable('test_sim_' + name, 'test_' + name + '.c',
-    meson.project_source_root() / 'src' / 'cmd' / 'memory_disk.c',
+    meson.project_source_root() / 'src' / 'cmd' / 'try/memory_disk.c',
     include_directories: source_root, dependencies: [sim_dep, ledger_dep, cmocka]), suite: 'sim')
 endforeach

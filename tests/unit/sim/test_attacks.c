@@ -8,7 +8,7 @@
 
 #include <string.h>
 
-#include "cmd/memory_disk.h"
+#include "cmd/try/memory_disk.h"
 #include "sim/sim.h"
 
 static struct sim_report run(const char *attack, uint32_t members, uint32_t byzantine, uint64_t seed) {

@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "cmd/memory_disk.h"
+#include "cmd/try/memory_disk.h"
 #include "sim/sim.h"
 
 enum { SEEDS = 60 };

@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "cmd/memory_disk.h"
+#include "cmd/try/memory_disk.h"
 #include "sim/sim.h"
 #include "wire/record.h"
 

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "cmd/memory_disk.h"
+#include "cmd/try/memory_disk.h"
 #include "sim/sim.h"
 
 /* Writes of one member in two seconds of four members that all submit: every kind of write is among them. */

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "cmd/memory_disk.h"
+#include "cmd/try/memory_disk.h"
 #include "sim/sim.h"
 
 static struct sim_report run(uint64_t seed, const struct sim_fault *schedule, uint32_t count) {

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "cmd/memory_disk.h"
+#include "cmd/try/memory_disk.h"
 #include "sim/sim.h"
 
 /* With ten submissions a second of all members together. */

@@ -1,0 +1,218 @@
+/* credimus ask: puts a question before the group. Its id is a function of its content. */
+#include <stdio.h>
+#include <string.h>
+
+#include "base/check.h"
+#include "cmd/client/evidence.h"
+#include "cmd/command.h"
+#include "cmd/options.h"
+
+enum {
+    OPTION_TITLE,
+    OPTION_HYPOTHESES,
+    OPTION_PRIOR,
+    OPTION_EVIDENCE,
+    OPTION_MODE,
+    OPTION_CAP,
+    OPTION_RHO,
+    OPTION_DECIDE_AT,
+    OPTION_MIN_MARGIN,
+    OPTION_WINDOW,
+    OPTION_DEADLINE,
+    OPTION_CANARY,
+    OPTION_FAMILY,
+    OPTION_ABOUT,
+    OPTION_STANDING,
+    OPTION_LIFETIME,
+    OPTION_TOLERANCE,
+    OPTION_UNIT,
+    OPTION_DECIMALS,
+    OPTION_ACK,
+};
+
+static const struct option_spec options[] = {
+    {"title", "TEXT", "the question", 0},
+    {"hypotheses", "A,B,...", "2 to 64 answers, exactly one of which is true", 0},
+    {"prior", "P,...", "their probabilities before any evidence (default: equal)", 0},
+    {"evidence", "same|own", "whether members judge the same thing or each bring their own evidence", 0},
+    {"mode", "panel|pool", "another way to say --evidence: panel is same, pool is own", 0},
+    {"cap", "NATS",
+     "the most that one member's evidence can count (default 2; with own evidence, half of --decide-at)", 0},
+    {"rho", "SHARE", "with own evidence: how much the members' sources overlap, 0 to 1 (default 0)", 0},
+    {"decide-at", "NATS", "the lead needed for a decision (default 4.595, or 99 to 1)", 0},
+    {"min-margin", "M",
+     "the margin needed for a decision (default: more than a third of the members; with own evidence, a sixth)", 0},
+    {"window", "TIME", "with the same evidence: how long an observation stays open (default 1h)", 0},
+    {"deadline", "TIME", "close the question after this long, decided or not, like 2h (default: never)", 0},
+    {"canary", "HYPOTHESIS", "test the members: the answer you know to be true, kept secret until `credimus reveal`",
+     0},
+    {"family", "NAME", "add it to a set of similar questions, from which each member's skill is learnt", 0},
+    {"about", "THING",
+     "its subject, such as a domain, address or file hash; everyone asking about it shares one question", 0},
+    {"standing", NULL, "keep the question open, so that its verdict follows the evidence", 0},
+    {"lifetime", "TIME", "with --standing: how long evidence counts, like 30d, 12h, 90m (default: forever)", 0},
+    {"tolerance", "AMOUNT", "ask for a number; answers within this distance count as agreeing", 0},
+    {"unit", "UNIT", "the number's unit", 0},
+    {"decimals", "N", "the number's decimal places (default: the same as the tolerance)", 0},
+    {"ack", "local|available|committed|final", "the acknowledgement to wait for (default committed)", 0},
+    {0},
+};
+
+/* What people know about their evidence, as the rule for it. */
+static const char *mode_of(const struct invocation *invocation) {
+    if (option_given(invocation, OPTION_TOLERANCE)) return "number";
+    const char *evidence = option_text(invocation, OPTION_EVIDENCE, NULL);
+    if (evidence == NULL) return option_text(invocation, OPTION_MODE, NULL);
+    return strcmp(evidence, "own") == 0 ? "pool" : "panel";
+}
+
+/* 0.25 has two. */
+static void set_decimals(const struct invocation *invocation, json_t *question) {
+    const char *tolerance = option_text(invocation, OPTION_TOLERANCE, NULL);
+    const char *decimals = option_text(invocation, OPTION_DECIMALS, NULL);
+    const char *point = tolerance != NULL ? strchr(tolerance, '.') : NULL;
+    evidence_set_text(question, "decimals", decimals);
+    if (decimals == NULL && point != NULL)
+        CHECK(json_object_set_new(question, "decimals", json_integer((json_int_t)strlen(point + 1))) == 0);
+}
+
+static json_t *question_of(const struct invocation *invocation) {
+    static const struct {
+        uint32_t option;
+        const char *name;
+    } texts[] = {
+        {OPTION_TITLE, "title"},
+        {OPTION_CAP, "cap"},
+        {OPTION_RHO, "rho"},
+        {OPTION_DECIDE_AT, "decide_at"},
+        {OPTION_MIN_MARGIN, "min_margin"},
+        {OPTION_CANARY, "canary"},
+        {OPTION_FAMILY, "family"},
+        {OPTION_ABOUT, "subject"},
+        {OPTION_TOLERANCE, "tolerance"},
+        {OPTION_UNIT, "unit"},
+    };
+    json_t *question = json_object();
+    evidence_set_text(question, "mode", mode_of(invocation));
+    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+        evidence_set_text(question, texts[i].name, option_text(invocation, texts[i].option, NULL));
+    }
+    evidence_set_duration(question, "window", option_text(invocation, OPTION_WINDOW, NULL));
+    evidence_set_duration(question, "deadline", option_text(invocation, OPTION_DEADLINE, NULL));
+    evidence_set_duration(question, "lifetime", option_text(invocation, OPTION_LIFETIME, NULL));
+    if (option_given(invocation, OPTION_STANDING)) CHECK(json_object_set_new(question, "standing", json_true()) == 0);
+    set_decimals(invocation, question);
+    json_t *hypotheses = evidence_list(option_text(invocation, OPTION_HYPOTHESES, NULL), ',');
+    json_t *prior = evidence_list(option_text(invocation, OPTION_PRIOR, NULL), ',');
+    if (hypotheses != NULL) CHECK(json_object_set_new(question, "hypotheses", hypotheses) == 0);
+    if (prior != NULL) CHECK(json_object_set_new(question, "prior", prior) == 0);
+    return question;
+}
+
+/* The id alone on standard output, so that a script can take it; anything else goes to standard error. */
+static int print_asked(const struct invocation *invocation, const struct reply *reply, const char *ack) {
+    const char *reached = reply_text(reply->json, "ack", "local");
+    bool enough = evidence_ack_reached(reached, ack);
+    if (invocation->json) {
+        (void)json_dumpf(reply->json, stdout, 0);
+        (void)putchar('\n');
+    } else {
+        (void)printf("%s\n", reply_text(reply->json, "question", "?"));
+        if (json_is_true(json_object_get(reply->json, "exists"))) {
+            (void)fprintf(stderr, "credimus ask: this question has already been asked; nothing changed\n");
+        }
+        if (!enough)
+            (void)fprintf(stderr,
+                          "credimus ask: the question is saved but not %s yet; there is no need to ask again\n", ack);
+    }
+    return enough ? COMMAND_DONE : COMMAND_REFUSED;
+}
+
+static int post(const struct invocation *invocation, const char *ack) {
+    char path[64];
+    struct client *client;
+    struct reply reply;
+    int code = client_open(invocation, invocation->arguments[0], true, &client);
+    if (code != COMMAND_DONE) return code;
+    (void)snprintf(path, sizeof path, "/v1/questions?ack=%s", ack);
+    json_t *question = question_of(invocation);
+    code = evidence_post(client, path, question, &reply);
+    json_decref(question);
+    if (code == COMMAND_DONE) {
+        code = print_asked(invocation, &reply, ack);
+        reply_free(&reply);
+    }
+    client_close(client);
+    return code;
+}
+
+/* Members who tell a number always look at the same thing. */
+static int check_number(const struct invocation *invocation) {
+    static const uint32_t strange[] = {OPTION_HYPOTHESES, OPTION_PRIOR,  OPTION_EVIDENCE, OPTION_MODE,
+                                       OPTION_RHO,        OPTION_CANARY, OPTION_FAMILY,   OPTION_DECIDE_AT};
+    for (size_t i = 0; i < sizeof strange / sizeof strange[0]; i++)
+        if (option_given(invocation, strange[i]))
+            return command_misuse(invocation, "--%s can't be used with --tolerance, which asks for a number",
+                                  options[strange[i]].name);
+    return COMMAND_DONE;
+}
+
+static int check_evidence(const struct invocation *invocation) {
+    static const char *const kinds[] = {"same", "own", NULL};
+    static const char *const modes[] = {"panel", "pool", NULL};
+    const char *word;
+    if (option_given(invocation, OPTION_TOLERANCE)) return check_number(invocation);
+    if (option_given(invocation, OPTION_EVIDENCE) && option_given(invocation, OPTION_MODE))
+        return command_misuse(invocation, "use either --evidence or --mode, not both");
+    if (option_given(invocation, OPTION_MODE)) return option_word(invocation, OPTION_MODE, modes, NULL, &word);
+    if (option_given(invocation, OPTION_EVIDENCE))
+        return option_word(invocation, OPTION_EVIDENCE, kinds, NULL, &word);
+    return command_misuse(invocation, "missing option: --evidence same (all members judge the same thing) or "
+                                      "--evidence own (each brings its own evidence)");
+}
+
+/* The member would refuse these too, but it only knows about seconds. */
+static int ask_check_durations(const struct invocation *invocation) {
+    static const uint32_t durations[] = {OPTION_WINDOW, OPTION_DEADLINE, OPTION_LIFETIME};
+    for (size_t i = 0; i < sizeof durations / sizeof durations[0]; i++) {
+        uint64_t duration_us;
+        const char *text = option_text(invocation, durations[i], "0");
+        enum status status = options_duration(text, &duration_us);
+        if (status != STATUS_OK)
+            return command_refuse(invocation, status_name(status), OPTIONS_DURATION_REFUSAL,
+                                  options[durations[i]].name, text);
+    }
+    return COMMAND_DONE;
+}
+
+static int run(const struct invocation *invocation) {
+    const char *ack;
+    if (!option_given(invocation, OPTION_TITLE)) return command_misuse(invocation, "missing option: --title TEXT");
+    if (!option_given(invocation, OPTION_HYPOTHESES) && !option_given(invocation, OPTION_TOLERANCE))
+        return command_misuse(invocation,
+                              "missing option: --hypotheses A,B (or --tolerance AMOUNT to ask for a number)");
+    int code = check_evidence(invocation);
+    if (code == COMMAND_DONE) code = option_word(invocation, OPTION_ACK, evidence_acks, "committed", &ack);
+    if (code == COMMAND_DONE) code = ask_check_durations(invocation);
+    return code == COMMAND_DONE ? post(invocation, ack) : code;
+}
+
+const struct command command_ask = {
+    .name = "ask",
+    .arguments = "MEMBER_DIR",
+    .help = "Ask the group a question and print its id",
+    .more =
+        "The id depends only on the question's content, so asking twice changes nothing.\n"
+        "With --evidence same, members who judge one thing (a picture, say) report it under the same --observation, "
+        "and it counts once. With --evidence own their evidence adds up; if their sources overlap, add --rho 0.2.\n"
+        "With --tolerance, members report a --value, and liars can't move the group's number far.\n"
+        "A canary looks like any other question until you reveal it; give each one a different title.\n"
+        "A family belongs to the member that asks its first question. All its questions need --evidence same and the "
+        "same number of hypotheses.",
+    .options = options,
+    .arguments_min = 1,
+    .arguments_max = 1,
+    .json = true,
+    .remote = true,
+    .run = run,
+};

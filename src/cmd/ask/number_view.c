@@ -1,0 +1,128 @@
+#include "cmd/ask/number_view.h"
+
+#include <math.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "cmd/client/client.h"
+#include "cmd/terminal/screen.h"
+#include "node/config.h"
+
+enum { TEXT_BYTES = 256, FAR_NAMED = 5 };
+
+static const json_t *number_of(const json_t *belief) { return json_object_get(belief, "number"); }
+
+bool number_view_is(const json_t *belief) { return json_is_object(number_of(belief)); }
+
+/* A value and its unit. */
+static const char *amount(const json_t *belief, const char *value, char text[TEXT_BYTES]) {
+    char unit[TEXT_BYTES / 2];
+    const char *said = reply_text(number_of(belief), "unit", "");
+    (void)snprintf(text, TEXT_BYTES, "%.40s%s%s", value, *said != '\0' ? " " : "",
+                   screen_cleaned(said, unit, sizeof unit));
+    return text;
+}
+
+bool number_view_text(const json_t *belief, char *ret_text, size_t bytes) {
+    char text[TEXT_BYTES];
+    const char *value = reply_text(belief, "outcome", reply_text(number_of(belief), "value", NULL));
+    if (value == NULL) return false;
+    (void)snprintf(ret_text, bytes, "%s", amount(belief, value, text));
+    return true;
+}
+
+static void print_range(const json_t *belief, const char *name) {
+    char low[TEXT_BYTES], high[TEXT_BYTES];
+    const json_t *range = json_object_get(json_object_get(number_of(belief), "ranges"), name);
+    long long members = reply_whole(range, "members");
+    const char *least = reply_text(range, "low", NULL), *most = reply_text(range, "high", NULL);
+    if (members == 0) return;
+    (void)printf("  Whatever any %lld member%s, ", members, members == 1 ? " says" : "s say");
+    if (least == NULL || most == NULL)
+        (void)printf("it could be anything: that is half of those who reported.\n");
+    else
+        (void)printf("it stays between %s and %s.\n", amount(belief, least, low), amount(belief, most, high));
+}
+
+/* Two names for one number of members would say the same thing twice. */
+static void print_ranges(const json_t *belief) {
+    const json_t *ranges = json_object_get(number_of(belief), "ranges");
+    print_range(belief, "live");
+    if (reply_whole(json_object_get(ranges, "live"), "members") !=
+        reply_whole(json_object_get(ranges, "safe"), "members"))
+        print_range(belief, "safe");
+}
+
+static double decimal_of(const json_t *object, const char *name) {
+    return strtod(reply_text(object, name, "0"), NULL);
+}
+
+/* Who told something else: a broken sensor, or a lie. */
+static void print_far(const json_t *belief) {
+    char text[TEXT_BYTES], name[TEXT_BYTES];
+    double value = decimal_of(number_of(belief), "value"), tolerance = decimal_of(number_of(belief), "tolerance");
+    const json_t *readings = json_object_get(belief, "readings");
+    size_t far = 0;
+    for (size_t i = 0; i < json_array_size(readings); i++) {
+        const json_t *reading = json_array_get(readings, i);
+        if (fabs(decimal_of(reading, "value") - value) <= tolerance || far++ >= FAR_NAMED) continue;
+        (void)printf("%s%s reported %s", far == 1 ? "  Outliers: " : ", ",
+                     screen_cleaned(reply_text(reading, "name", "?"), name, sizeof name),
+                     amount(belief, reply_text(reading, "value", "?"), text));
+    }
+    if (far > FAR_NAMED) (void)printf(" and %zu more", far - FAR_NAMED);
+    if (far > 0) (void)printf(".\n");
+}
+
+void number_view_print(const json_t *belief, unsigned members) {
+    char text[TEXT_BYTES], tolerance[TEXT_BYTES];
+    const char *value = reply_text(number_of(belief), "value", NULL);
+    if (value == NULL) {
+        (void)printf("  No number yet.\n\n");
+        return;
+    }
+    (void)printf("  %s\n\n", amount(belief, value, text));
+    (void)printf("  %lld of %u members would have to lie to move this by more than %s.\n",
+                 reply_whole(belief, "flip_margin"), members,
+                 amount(belief, reply_text(number_of(belief), "tolerance", "?"), tolerance));
+    print_ranges(belief);
+    print_far(belief);
+}
+
+/* "30 days", "90 seconds": the largest unit that says it exactly. */
+static void print_duration(double seconds) {
+    static const struct {
+        long long seconds;
+        const char *name;
+    } units[] = {{86400, "day"}, {3600, "hour"}, {60, "minute"}, {1, "second"}};
+    for (size_t i = 0; i < sizeof units / sizeof units[0]; i++) {
+        long long whole = (long long)seconds;
+        if ((double)whole != seconds || whole % units[i].seconds != 0) continue;
+        whole /= units[i].seconds;
+        (void)printf("%lld %s%s", whole, units[i].name, whole == 1 ? "" : "s");
+        return;
+    }
+    (void)printf("%g seconds", seconds);
+}
+
+void number_view_print_life(const json_t *belief) {
+    char time[CONFIG_TIME_BYTES];
+    const json_t *standing = json_object_get(belief, "standing");
+    const json_t *lifetime = json_object_get(standing, "lifetime");
+    if (!json_is_object(standing)) return;
+    if (json_is_true(json_object_get(standing, "closed"))) {
+        (void)printf("  It has been closed and takes no more evidence.\n");
+        return;
+    }
+    (void)printf("  It stays open");
+    if (reply_whole(standing, "since_height") > 0) {
+        config_time_put((uint64_t)reply_whole(standing, "since_us"), time);
+        (void)printf("; unchanged since %s", time);
+    }
+    if (json_is_number(lifetime)) {
+        (void)printf("; evidence counts for ");
+        print_duration(json_number_value(lifetime));
+    }
+    (void)printf(".\n");
+}

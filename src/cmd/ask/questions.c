@@ -1,0 +1,197 @@
+/* The list of questions (cmd/ask/questions.h). It is printed page by page, but for the newest ones, which come in the other order. */
+#include "cmd/ask/questions.h"
+
+#include <math.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/check.h"
+#include "base/num.h"
+#include "cmd/ask/number_view.h"
+#include "cmd/terminal/pager.h"
+#include "cmd/terminal/screen.h"
+
+enum { PAGE = 1000, TEXT_BYTES = 1024 };
+
+/* Columns of the parts of a row; where there is no terminal, what scripts have always been given. */
+struct layout {
+    size_t id;
+    size_t title;
+    size_t standing;
+};
+enum { ID_COLUMNS = 32, ID_COLUMNS_SHORT = 10, TITLE_COLUMNS = 48, TITLE_COLUMNS_MIN = 16, STANDING_COLUMNS = 28 };
+/* Between the columns, and those of the numbers and the finality. */
+enum { REST_COLUMNS = 2 + 2 + 9 + 2 + 10 + 2 + 11 };
+
+static struct layout layout_of(size_t width) {
+    struct layout layout = {ID_COLUMNS, TITLE_COLUMNS, STANDING_COLUMNS};
+    if (width == 0 || width >= ID_COLUMNS + TITLE_COLUMNS + STANDING_COLUMNS + REST_COLUMNS) {
+        if (width > 0) layout.title = width - ID_COLUMNS - STANDING_COLUMNS - REST_COLUMNS;
+        return layout;
+    }
+    layout.id = ID_COLUMNS_SHORT;
+    size_t left = width > ID_COLUMNS_SHORT + REST_COLUMNS ? width - ID_COLUMNS_SHORT - REST_COLUMNS : 0;
+    layout.standing = num_min_size(STANDING_COLUMNS, left / 3 > TITLE_COLUMNS_MIN ? left / 3 : TITLE_COLUMNS_MIN);
+    layout.title = left > layout.standing + TITLE_COLUMNS_MIN ? left - layout.standing : TITLE_COLUMNS_MIN;
+    return layout;
+}
+
+/* The hypothesis that leads, by itself; NULL: none does. */
+static const char *leading(const json_t *belief) {
+    double top = 0;
+    const char *name = NULL;
+    json_t *posterior = json_object_get(belief, "posterior");
+    for (size_t i = 0; i < json_array_size(posterior); i++) {
+        double share = json_number_value(json_array_get(posterior, i));
+        if (share >= top)
+            name = share > top ? json_string_value(json_array_get(json_object_get(belief, "hypotheses"), i)) : NULL;
+        top = fmax(top, share);
+    }
+    return name;
+}
+
+/* A share says nothing without the hypothesis that has it, so an open question names the one that leads. */
+void questions_standing(const json_t *belief, char *ret_text, size_t bytes) {
+    char outcome[512];
+    const char *status = reply_text(belief, "status", "?");
+    const char *decided = reply_text(belief, "outcome", NULL);
+    char number[512];
+    if (number_view_is(belief)) decided = number_view_text(belief, number, sizeof number) ? number : NULL;
+    if (decided == NULL && strcmp(status, "open") == 0 && !number_view_is(belief)) decided = leading(belief);
+    (void)snprintf(ret_text, bytes, "%s%s%s", status, decided != NULL ? ": " : "",
+                   decided != NULL ? screen_cleaned(decided, outcome, sizeof outcome) : "");
+}
+
+struct listing {
+    const struct invocation *invocation;
+    struct client *client;
+    const struct questions_filter *filter;
+    struct layout layout;
+    uint32_t members;
+    uint64_t rows;
+};
+
+static void print_heading(const struct layout *layout) {
+    (void)printf("%-*s  %-*s  %-*s%9s  %10s  %s\n", (int)layout->id, "QUESTION", (int)layout->title, "TITLE",
+                 (int)layout->standing, "STANDING", "TOP", "MARGIN", "FINALITY");
+}
+
+static void print_row(struct listing *listing, const json_t *belief) {
+    char text[TEXT_BYTES];
+    double top = 0;
+    const struct layout *layout = &listing->layout;
+    json_t *posterior = json_object_get(belief, "posterior");
+    const char *id = reply_text(belief, "question", "?");
+    const char *title = screen_cleaned(reply_text(belief, "title", "?"), text, sizeof text);
+    if (listing->filter->ids) {
+        (void)printf("%s\t%s\n", id, title);
+        return;
+    }
+    if (listing->rows++ == 0) print_heading(layout);
+    for (size_t i = 0; i < json_array_size(posterior); i++)
+        top = fmax(top, json_number_value(json_array_get(posterior, i)));
+    (void)printf("%-*.*s  ", (int)layout->id, (int)layout->id, id);
+    screen_print_fitted(stdout, title, layout->title);
+    (void)printf("  ");
+    questions_standing(belief, text, sizeof text);
+    screen_print_cell(stdout, text, layout->standing);
+    if (number_view_is(belief))
+        (void)printf("%9s", "");
+    else
+        screen_print_percent(stdout, top);
+    (void)printf("  %3lld of %-3u  %s\n", reply_whole(belief, "flip_margin"), listing->members,
+                 reply_text(belief, "finality", "?"));
+}
+
+/* The query but for the cursor. */
+static void put_query(const struct questions_filter *filter, char *ret_query, size_t bytes) {
+    char text[3 * TITLE_BYTES_MAX + 1] = "";
+    if (filter->text != NULL) path_escape(filter->text, text);
+    const char *order = filter->order == NULL && filter->limit > 0 ? "newest" : filter->order;
+    uint64_t page = filter->limit > 0 ? num_min_u64(filter->limit, PAGE) : PAGE;
+    (void)snprintf(ret_query, bytes, "/v1/questions?limit=%llu%s%s%s%s%s%s%s", (unsigned long long)page,
+                   filter->status != NULL ? "&status=" : "", filter->status != NULL ? filter->status : "",
+                   text[0] != '\0' ? "&text=" : "", text, filter->is_own ? "&own=true" : "",
+                   order != NULL ? "&order=" : "", order != NULL ? order : "");
+}
+
+/* Hands each page to `take` until there is none, or it says that it has enough. */
+static int walk(struct listing *listing, bool (*take)(struct listing *listing, json_t *questions, json_t *list),
+                json_t *list) {
+    char query[3 * TITLE_BYTES_MAX + 256], path[sizeof query + 96], cursor[64] = "";
+    put_query(listing->filter, query, sizeof query);
+    for (;;) {
+        struct reply reply;
+        (void)snprintf(path, sizeof path, "%s%s%s", query, cursor[0] != '\0' ? "&cursor=" : "", cursor);
+        int code = client_demand(listing->client, path, slice_of(NULL, 0), NULL, &reply);
+        if (code != COMMAND_DONE) return code;
+        bool wants_more = take(listing, json_object_get(reply.json, "questions"), list);
+        (void)snprintf(cursor, sizeof cursor, "%s", reply_text(reply.json, "next", ""));
+        reply_free(&reply);
+        if (!wants_more || cursor[0] == '\0') return COMMAND_DONE;
+    }
+}
+
+static bool take_rows(struct listing *listing, json_t *questions, json_t *list) {
+    (void)list;
+    for (size_t i = 0; i < json_array_size(questions); i++) print_row(listing, json_array_get(questions, i));
+    return ferror(stdout) == 0;
+}
+
+static bool take_list(struct listing *listing, json_t *questions, json_t *list) {
+    uint64_t limit = listing->filter->limit;
+    for (size_t i = 0; i < json_array_size(questions) && (limit == 0 || json_array_size(list) < limit); i++)
+        CHECK(json_array_append(list, json_array_get(questions, i)) == 0);
+    return limit == 0 || json_array_size(list) < limit;
+}
+
+/* The newest last, as in the whole list. */
+static void reverse(json_t *list) {
+    size_t count = json_array_size(list);
+    for (size_t i = 0; i < count; i++) {
+        json_t *last = json_incref(json_array_get(list, count - 1));
+        CHECK(json_array_remove(list, count - 1) == 0 && json_array_insert_new(list, i, last) == 0);
+    }
+}
+
+static int show_list(struct listing *listing) {
+    json_t *list = json_array();
+    int code = walk(listing, take_list, list);
+    if (listing->filter->limit > 0 && listing->filter->order == NULL) reverse(list);
+    if (code == COMMAND_DONE && listing->invocation->json) {
+        (void)json_dumpf(list, stdout, 0);
+        (void)putchar('\n');
+    } else if (code == COMMAND_DONE) {
+        (void)take_rows(listing, list, NULL);
+    }
+    json_decref(list);
+    return code;
+}
+
+int questions_count_members(struct client *client, uint32_t *ret_members) {
+    struct reply reply;
+    int code = client_demand(client, "/v1/members?limit=1", slice_of(NULL, 0), NULL, &reply);
+    if (code != COMMAND_DONE) return code;
+    *ret_members = (uint32_t)reply_whole(reply.json, "heads");
+    reply_free(&reply);
+    return COMMAND_DONE;
+}
+
+static bool is_filtered(const struct questions_filter *filter) {
+    return filter->status != NULL || filter->text != NULL || filter->is_own;
+}
+
+int questions_show(const struct invocation *invocation, struct client *client,
+                   const struct questions_filter *filter) {
+    struct listing listing = {invocation, client, filter, layout_of(screen_width()), 0, 0};
+    int code = questions_count_members(client, &listing.members);
+    if (code != COMMAND_DONE) return code;
+    if (!invocation->json && !filter->ids) pager_begin();
+    code = invocation->json || filter->limit > 0 ? show_list(&listing) : walk(&listing, take_rows, NULL);
+    if (code == COMMAND_DONE && listing.rows == 0 && !invocation->json && !filter->ids)
+        (void)printf(is_filtered(filter) ? "No questions match.\n"
+                                         : "No questions yet. Ask one with: credimus ask\n");
+    pager_end();
+    return code;
+}

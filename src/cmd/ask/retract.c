@@ -1,0 +1,31 @@
+/* credimus retract: takes back what this member told, while the question is open. It stays in the log, as taken back. */
+#include "cmd/client/evidence.h"
+#include "cmd/command.h"
+#include "cmd/options.h"
+
+enum { OPTION_ACK };
+
+static const struct option_spec options[] = {
+    {"ack", "local|available|committed|final", "the acknowledgement to wait for (default committed)", 0},
+    {0},
+};
+
+static int run(const struct invocation *invocation) {
+    json_t *retract = json_object();
+    evidence_set_text(retract, "observation", invocation->arguments[2]);
+    return evidence_say(invocation, "retract", OPTION_ACK, retract);
+}
+
+const struct command command_retract = {
+    .name = "retract",
+    .arguments = "MEMBER_DIR QUESTION OBSERVATION",
+    .help = "Withdraw a piece of evidence that this member reported",
+    .more = "It no longer counts, and its observation name can't be reused. A question that is already decided does "
+            "not change.",
+    .options = options,
+    .arguments_min = 3,
+    .arguments_max = 3,
+    .json = true,
+    .remote = true,
+    .run = run,
+};

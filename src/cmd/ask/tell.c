@@ -1,0 +1,127 @@
+/* credimus tell: one piece of evidence, as a log-likelihood ratio, log-likelihoods, or a probability. */
+#include <stdio.h>
+#include <time.h>
+
+#include "cmd/client/evidence.h"
+#include "cmd/command.h"
+#include "cmd/options.h"
+
+enum {
+    OPTION_OBSERVATION,
+    OPTION_LLR,
+    OPTION_LOGLIK,
+    OPTION_PROBABILITY,
+    OPTION_VALUE,
+    OPTION_UNIT,
+    OPTION_CONTENT,
+    OPTION_OBSERVED_AT,
+    OPTION_ACK,
+};
+
+static const struct option_spec options[] = {
+    {"observation", "ID",
+     "a name for what you observed; each counts once (default with --value: \"answer\", or the current minute)", 0},
+    {"llr", "NATS", "for two hypotheses: the log-likelihood ratio; positive favours the first", 0},
+    {"loglik", "X,Y,...", "log-likelihoods in nats, one per hypothesis; only differences count", 0},
+    {"probability", "P", "for two hypotheses: the probability of the first, starting from even odds; not 0 or 1", 0},
+    {"value", "NUMBER", "your answer to a question that asks for a number", 0},
+    {"unit", "UNIT", "the value's unit; refused if the question uses another", 0},
+    {"content", "FILE", "a supporting file, at most 64 KiB; its hash is kept forever", 0},
+    {"observed-at", "TIME", "like 2026-01-02T03:04:05Z", 0},
+    {"ack", "local|available|committed|final", "the acknowledgement to wait for (default local)", 0},
+    {0},
+};
+
+static json_t *tell_of(const struct invocation *invocation, const char *question) {
+    json_t *tell = json_object();
+    evidence_set_text(tell, "question", question);
+    evidence_set_text(tell, "observation", option_text(invocation, OPTION_OBSERVATION, NULL));
+    evidence_set_text(tell, "value", option_text(invocation, OPTION_VALUE, NULL));
+    evidence_set_text(tell, "unit", option_text(invocation, OPTION_UNIT, NULL));
+    evidence_set_text(tell, "llr", option_text(invocation, OPTION_LLR, NULL));
+    evidence_set_text(tell, "probability", option_text(invocation, OPTION_PROBABILITY, NULL));
+    evidence_set_text(tell, "observed_at", option_text(invocation, OPTION_OBSERVED_AT, NULL));
+    json_t *loglik = evidence_list(option_text(invocation, OPTION_LOGLIK, NULL), ',');
+    if (loglik != NULL) (void)json_object_set_new(tell, "loglik", loglik);
+    return tell;
+}
+
+/* A number that is asked for once has one reading; one that is followed has one a minute. */
+static int name_reading(struct client *client, json_t *tell) {
+    char path[64], minute[32] = "answer";
+    struct reply reply;
+    time_t now = time(NULL);
+    struct tm parts;
+    if (json_object_get(tell, "observation") != NULL) return COMMAND_DONE;
+    (void)snprintf(path, sizeof path, "/v1/questions/%s?read=local", reply_text(tell, "question", ""));
+    int code = client_demand(client, path, slice_of(NULL, 0), NULL, &reply);
+    if (code != COMMAND_DONE) return code;
+    if (json_is_object(json_object_get(reply.json, "standing")) && gmtime_r(&now, &parts) != NULL)
+        (void)strftime(minute, sizeof minute, "%Y-%m-%dT%H:%MZ", &parts);
+    reply_free(&reply);
+    evidence_set_text(tell, "observation", minute);
+    return COMMAND_DONE;
+}
+
+static int post(const struct invocation *invocation, json_t *tell, const char *ack) {
+    char path[64];
+    struct client *client;
+    struct reply reply;
+    int code = client_open(invocation, invocation->arguments[0], true, &client);
+    if (code != COMMAND_DONE) return code;
+    (void)snprintf(path, sizeof path, "/v1/evidence?ack=%s", ack);
+    code = name_reading(client, tell);
+    if (code == COMMAND_DONE) code = evidence_post(client, path, tell, &reply);
+    if (code == COMMAND_DONE) {
+        code = evidence_print_accepted(invocation, &reply, ack);
+        reply_free(&reply);
+    }
+    client_close(client);
+    return code;
+}
+
+/* Exactly one of the ways to say how strong it is, or the number. */
+static int judge(const struct invocation *invocation) {
+    int ways = option_given(invocation, OPTION_LLR) + option_given(invocation, OPTION_LOGLIK) +
+               option_given(invocation, OPTION_PROBABILITY) + option_given(invocation, OPTION_VALUE);
+    if (ways != 1)
+        return command_misuse(invocation, "give exactly one of --llr, --loglik, --probability and --value");
+    if (!option_given(invocation, OPTION_OBSERVATION) && !option_given(invocation, OPTION_VALUE))
+        return command_misuse(invocation, "missing option: --observation, a name for what you observed");
+    if (option_given(invocation, OPTION_UNIT) && !option_given(invocation, OPTION_VALUE))
+        return command_misuse(invocation, "--unit can only be used with --value");
+    return COMMAND_DONE;
+}
+
+static int run(const struct invocation *invocation) {
+    char question[QUESTION_TEXT_BYTES];
+    const char *ack;
+    struct config_detail detail;
+    int code = judge(invocation);
+    if (code == COMMAND_DONE) code = question_parse(invocation, invocation->arguments[1], question);
+    if (code == COMMAND_DONE) code = option_word(invocation, OPTION_ACK, evidence_acks, "local", &ack);
+    if (code != COMMAND_DONE) return code;
+    json_t *tell = tell_of(invocation, question);
+    const char *content = option_text(invocation, OPTION_CONTENT, NULL);
+    enum status status = content != NULL ? evidence_set_content(tell, content, &detail) : STATUS_OK;
+    if (status == STATUS_OK) {
+        code = post(invocation, tell, ack);
+    } else {
+        code = command_refuse(invocation, status_name(status), "%s", detail.text);
+    }
+    json_decref(tell);
+    return code;
+}
+
+const struct command command_tell = {
+    .name = "tell",
+    .arguments = "MEMBER_DIR QUESTION",
+    .help = "Report one piece of evidence on a question",
+    .more = "Numbers are read exactly, with up to 9 decimal places. One report can carry at most 50 nats.",
+    .options = options,
+    .arguments_min = 2,
+    .arguments_max = 2,
+    .json = true,
+    .remote = true,
+    .run = run,
+};

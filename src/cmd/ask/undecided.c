@@ -1,0 +1,17 @@
+#include "cmd/ask/undecided.h"
+
+#include "cmd/client/client.h"
+#include "cmd/terminal/screen.h"
+
+bool undecided_print(FILE *out, const json_t *belief) {
+    char text[256];
+    const json_t *lacks = json_object_get(belief, "lacks");
+    if (json_array_size(lacks) == 0) return false;
+    for (size_t i = 0; i < json_array_size(lacks); i++) {
+        const char *detail = reply_text(json_array_get(lacks, i), "detail", "?");
+        (void)fprintf(out, "%s%s", i == 0 ? "  Not enough evidence yet: " : "; ",
+                      screen_cleaned(detail, text, sizeof text));
+    }
+    (void)fputs(".\n", out);
+    return true;
+}

@@ -1,0 +1,91 @@
+#include "cmd/client/find_question.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+#include "cmd/terminal/screen.h"
+#include "exchange/subject.h"
+
+/* How well a text names a question: the best that there is counts. */
+enum fit { FIT_NONE, FIT_PART, FIT_TITLE, FIT_ID, FITS }; /* the title, or the subject */
+
+enum { NAMED_MAX = 5, LINE_BYTES = 160, LIMIT = 1000 };
+
+struct search {
+    const char *text;
+    struct subject subject;
+    uint64_t counts[FITS];
+    char found[FITS][QUESTION_TEXT_BYTES];   /* the first of each */
+    char named[FITS][NAMED_MAX][LINE_BYTES]; /* the first few */
+};
+
+static enum fit fit_of(const struct search *search, const char *id, const json_t *belief) {
+    if (strncasecmp(id, search->text, strlen(search->text)) == 0) return FIT_ID;
+    bool is_title = strcasecmp(reply_text(belief, "title", ""), search->text) == 0;
+    return is_title || strcasecmp(reply_text(belief, "subject", ""), search->subject.text) == 0 ? FIT_TITLE
+                                                                                                : FIT_PART;
+}
+
+static void take(struct search *search, const json_t *belief) {
+    char title[LINE_BYTES];
+    const char *id = reply_text(belief, "question", "");
+    enum fit fit = fit_of(search, id, belief);
+    uint64_t count = search->counts[fit]++;
+    if (count == 0) (void)snprintf(search->found[fit], QUESTION_TEXT_BYTES, "%s", id);
+    if (count >= NAMED_MAX) return;
+    (void)screen_cleaned(reply_text(belief, "title", "?"), title, sizeof title - 16);
+    (void)snprintf(search->named[fit][count], LINE_BYTES, "%.12s  %.140s", id, title);
+}
+
+static int collect(struct client *client, struct search *search) {
+    char text[3 * TITLE_BYTES_MAX + 1], cursor[64] = "", path[sizeof text + 160];
+    path_escape(search->text, text);
+    for (;;) {
+        struct reply reply;
+        (void)snprintf(path, sizeof path, "/v1/questions?text=%s&limit=%d%s%s", text, LIMIT,
+                       cursor[0] != '\0' ? "&cursor=" : "", cursor);
+        int code = client_demand(client, path, slice_of(NULL, 0), NULL, &reply);
+        if (code != COMMAND_DONE) return code;
+        const json_t *questions = json_object_get(reply.json, "questions");
+        for (size_t i = 0; i < json_array_size(questions); i++) take(search, json_array_get(questions, i));
+        (void)snprintf(cursor, sizeof cursor, "%s", reply_text(reply.json, "next", ""));
+        reply_free(&reply);
+        if (cursor[0] == '\0') return COMMAND_DONE;
+    }
+}
+
+static int refuse_several(const struct invocation *invocation, const struct search *search, enum fit fit) {
+    char list[NAMED_MAX * (LINE_BYTES + 4)] = "";
+    for (uint64_t i = 0; i < NAMED_MAX && i < search->counts[fit]; i++) {
+        size_t bytes = strlen(list);
+        (void)snprintf(list + bytes, sizeof list - bytes, "%s%s", i > 0 ? "; " : "", search->named[fit][i]);
+    }
+    return command_refuse(
+        invocation, status_name(STATUS_CONFLICT), "\"%.80s\" matches %llu questions; pick one by its id: %s%s",
+        search->text, (unsigned long long)search->counts[fit], list, search->counts[fit] > NAMED_MAX ? "; ..." : "");
+}
+
+int find_question(const struct invocation *invocation, const char *text, char ret_question[QUESTION_TEXT_BYTES]) {
+    static struct search search;
+    struct client *client;
+    size_t bytes = strlen(text);
+    if (bytes == 0 || bytes > TITLE_BYTES_MAX)
+        return command_misuse(invocation, "give the question's id, the start of its id, its title or its subject");
+    int code = client_open(invocation, invocation->arguments[0], false, &client);
+    if (code != COMMAND_DONE) return code;
+    search = (struct search){.text = text};
+    subject_of(slice_of_text(text), &search.subject);
+    code = collect(client, &search);
+    client_close(client);
+    if (code != COMMAND_DONE) return code;
+    for (enum fit fit = FITS - 1; fit > FIT_NONE; fit--) {
+        if (search.counts[fit] == 0) continue;
+        if (search.counts[fit] > 1) return refuse_several(invocation, &search, fit);
+        memcpy(ret_question, search.found[fit], QUESTION_TEXT_BYTES);
+        return COMMAND_DONE;
+    }
+    return command_refuse(invocation, status_name(STATUS_UNKNOWN_QUESTION),
+                          "no question matches \"%.80s\" by id, title or subject; list them with: credimus show %s",
+                          text, invocation->arguments[0]);
+}

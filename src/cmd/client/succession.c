@@ -1,0 +1,63 @@
+#include "cmd/client/succession.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "wire/handover_file.h"
+
+enum { STATUS_CODE_NOT_FOUND = 404, STATUS_CODE_OK = 200 };
+
+static int take(struct succession *succession, struct slice bytes) {
+    struct roster *roster = &succession->roster;
+    enum status status = handover_read(bytes, &succession->handover);
+    if (status == STATUS_OK) status = handover_verify(&succession->handover, &succession->chain, roster, roster);
+    if (status == STATUS_OK && succession->lines != NULL) {
+        handover_file_put(succession->lines, bytes);
+        status = writer_status(succession->lines);
+    }
+    if (status == STATUS_OK) return COMMAND_DONE;
+    return command_refuse(succession->invocation, status_name(status),
+                          "REFUSED the handover of epoch %" PRIu64 " from %s: %s; ask another member", roster->epoch,
+                          succession->from, status_text(status));
+}
+
+/* The next one; `ret_is_last` when there is none. */
+static int fetch(struct succession *succession, bool *ret_is_last) {
+    struct config_detail detail;
+    struct reply reply;
+    char path[64];
+    (void)snprintf(path, sizeof path, "/v1/handovers/%" PRIu64, succession->roster.epoch);
+    enum status status = client_call(succession->client, path, slice_of(NULL, 0), NULL, &reply, &detail);
+    if (status != STATUS_OK) return command_refuse(succession->invocation, status_name(status), "%s", detail.text);
+    int code = COMMAND_DONE;
+    *ret_is_last = reply.status == STATUS_CODE_NOT_FOUND;
+    if (reply.status == STATUS_CODE_OK)
+        code = take(succession, slice_of(reply.text, reply.bytes));
+    else if (!*ret_is_last)
+        code = client_refuse(succession->invocation, &reply);
+    reply_free(&reply);
+    return code;
+}
+
+/* Of another group there is no handover that would verify; this says so. */
+static int check_chain(const struct succession *succession) {
+    char chain[2 * HASH_BYTES + 1];
+    struct reply reply;
+    int code = client_demand(succession->client, "/v1/status", slice_of(NULL, 0), NULL, &reply);
+    if (code != COMMAND_DONE) return code;
+    bytes_to_hex(succession->chain.bytes, HASH_BYTES, chain);
+    if (strcmp(reply_text(reply.json, "chain", ""), chain) != 0)
+        code = command_refuse(succession->invocation, status_name(STATUS_WRONG_CHAIN),
+                              "the member at %s belongs to another group; use the URL of a member of this group",
+                              succession->from);
+    reply_free(&reply);
+    return code;
+}
+
+int succession_follow(struct succession *succession) {
+    bool is_last = false;
+    int code = check_chain(succession);
+    while (code == COMMAND_DONE && !is_last) code = fetch(succession, &is_last);
+    return code;
+}

@@ -1,0 +1,323 @@
+/* credimus group: the file that founds a group, made of its members' cards, and made anew for whoever joins later. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "base/check.h"
+#include "base/num.h"
+#include "cmd/client/succession.h"
+#include "cmd/group/card.h"
+#include "cmd/group/group_about.h"
+#include "cmd/options.h"
+#include "codec/note.h"
+
+/* A whole day's chat. */
+enum { PASTE_BYTES_MAX = 1 << 20 };
+
+static int tell(const struct invocation *invocation, const struct group_file *group, const char *next,
+                const char *what) {
+    if (invocation->json) {
+        json_t *json = group_about_json(group);
+        (void)json_dumpf(json, stdout, 0);
+        (void)putchar('\n');
+        json_decref(json);
+        return COMMAND_DONE;
+    }
+    group_about_print(stdout, group);
+    group_about_print_fingerprint(stdout, group);
+    if (next != NULL) (void)printf(next, what);
+    return COMMAND_DONE;
+}
+
+/* --- group new --- */
+
+enum { OPTION_NAME, OPTION_THRESHOLD, OPTION_VACANT };
+
+static const struct option_spec new_options[] = {
+    {"name", "NAME", "the group's name (default: the file's name)", 0},
+    {"threshold", "FRACTION", "the share of members that must agree: above 2/3 and at most 1 (default 3/4)", 0},
+    {"vacant", "N", "places for members that join later (default: as many as there are members)", 0},
+    {0},
+};
+
+struct founding {
+    const struct invocation *invocation;
+    struct group_file group;
+    uint32_t count;
+};
+
+/* Who pastes a whole chat has some lines twice. */
+static int add_card(struct founding *founding, const struct card *card) {
+    struct group_file *group = &founding->group;
+    const struct invocation *invocation = founding->invocation;
+    for (uint32_t i = 0; i < founding->count; i++) {
+        bool has_name = strcmp(group->genesis.member_names[i], card->name) == 0;
+        bool has_key = memcmp(group->genesis.keys[i], card->key, KEY_BYTES) == 0;
+        bool has_address = strcmp(group->addresses[i], card->address) == 0;
+        if (has_name && has_key && has_address) return COMMAND_DONE;
+        if (has_name)
+            return command_refuse(
+                invocation, status_name(STATUS_DUPLICATE),
+                "there are two different lines for %s; ask which one is right, and leave out the other", card->name);
+        if (has_key || has_address)
+            return command_refuse(invocation, status_name(STATUS_DUPLICATE), "%s and %s have the same %s",
+                                  group->genesis.member_names[i], card->name, has_key ? "key" : "address");
+    }
+    if (founding->count == MEMBERS_MAX)
+        return command_refuse(invocation, status_name(STATUS_TOO_MANY), "a group can have at most %d members",
+                              MEMBERS_MAX);
+    (void)snprintf(group->genesis.member_names[founding->count], MEMBER_NAME_BYTES_MAX + 1, "%s", card->name);
+    (void)snprintf(group->addresses[founding->count], CONFIG_ADDRESS_BYTES, "%s", card->address);
+    memcpy(group->genesis.keys[founding->count++], card->key, KEY_BYTES);
+    return COMMAND_DONE;
+}
+
+static int add_cards(struct founding *founding, struct slice text) {
+    struct config_detail detail;
+    struct card card;
+    for (;;) {
+        enum status status = card_next(&text, &card, &detail);
+        if (status == STATUS_NOT_FOUND) return COMMAND_DONE;
+        if (status != STATUS_OK) return command_refuse(founding->invocation, status_name(status), "%s", detail.text);
+        int code = add_card(founding, &card);
+        if (code != COMMAND_DONE) return code;
+    }
+}
+
+static int add_pasted(struct founding *founding) {
+    if (isatty(STDIN_FILENO) == 1)
+        (void)fprintf(stderr,
+                      "Paste the lines of all members (anything between them is ignored), then press Ctrl-D:\n");
+    char *text = malloc(PASTE_BYTES_MAX);
+    CHECK(text != NULL);
+    size_t bytes = fread(text, 1, PASTE_BYTES_MAX, stdin);
+    int code =
+        bytes < PASTE_BYTES_MAX
+            ? add_cards(founding, slice_of(text, bytes))
+            : command_refuse(founding->invocation, status_name(STATUS_TOO_LARGE),
+                             "the input is longer than %d bytes; paste only the members' lines", PASTE_BYTES_MAX);
+    free(text);
+    return code;
+}
+
+static int add_all(struct founding *founding) {
+    const struct invocation *invocation = founding->invocation;
+    if (invocation->arguments_count == 1) return add_pasted(founding);
+    for (uint32_t i = 1; i < invocation->arguments_count; i++) {
+        const char *text = invocation->arguments[i];
+        if (!card_is_meant(text))
+            return command_misuse(invocation,
+                                  "\"%.40s\" is not a member's line; `credimus member new` prints one, and it begins "
+                                  "with credimus-member:",
+                                  text);
+        int code = add_cards(founding, slice_of_text(text));
+        if (code != COMMAND_DONE) return code;
+    }
+    return COMMAND_DONE;
+}
+
+/* "there/indicators.json" is a group called indicators. */
+static int name_group(struct founding *founding) {
+    const struct invocation *invocation = founding->invocation;
+    const char *slash = strrchr(invocation->arguments[0], '/');
+    const char *name = slash != NULL ? slash + 1 : invocation->arguments[0];
+    size_t bytes = strcspn(name, ".");
+    if (option_given(invocation, OPTION_NAME)) {
+        name = invocation->values[OPTION_NAME];
+        bytes = strlen(name);
+    }
+    if (!note_name_valid(slice_of(name, bytes)))
+        return command_misuse(
+            invocation, "\"%.*s\" is not a valid group name: use 1 to %d bytes with no spaces or '+' (--name NAME)",
+            (int)num_min_size(bytes, 80), name, MEMBER_NAME_BYTES_MAX);
+    (void)snprintf(founding->group.genesis.name, MEMBER_NAME_BYTES_MAX + 1, "%.*s", (int)bytes, name);
+    return COMMAND_DONE;
+}
+
+static uint64_t wall_us(void) {
+    struct timespec now;
+    CHECK(clock_gettime(CLOCK_REALTIME, &now) == 0);
+    return (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
+}
+
+static int write_group(struct founding *founding, uint32_t vacant) {
+    struct genesis *genesis = &founding->group.genesis;
+    struct config_detail detail;
+    genesis->created_us = wall_us();
+    genesis->members = founding->count + vacant;
+    genesis->vacant = vacant;
+    genesis->state_bytes_max = STATE_BYTES_DEFAULT;
+    genesis->rules = RULES_NEWEST;
+    enum status status = genesis_valid(genesis);
+    if (status != STATUS_OK)
+        return command_refuse(founding->invocation, status_name(status), "these members can't found a group: %s",
+                              status_text(status));
+    genesis_chain(genesis, &founding->group.chain);
+    roster_of(genesis, &founding->group.roster);
+    status = group_file_write(founding->invocation->arguments[0], &founding->group, &detail);
+    if (status != STATUS_OK) return command_refuse(founding->invocation, status_name(status), "%s", detail.text);
+    return tell(founding->invocation, &founding->group,
+                "send %s to all members; each runs: credimus member join DIR FILE\n",
+                founding->invocation->arguments[0]);
+}
+
+static int found(struct founding *founding) {
+    const struct invocation *invocation = founding->invocation;
+    uint64_t vacant;
+    struct stat about;
+    int code = name_group(founding);
+    if (code == COMMAND_DONE)
+        code = option_threshold(invocation, OPTION_THRESHOLD, THRESHOLD_DEFAULT, &founding->group.genesis.threshold);
+    if (code != COMMAND_DONE) return code;
+    /* Before anybody pastes anything. */
+    if (stat(invocation->arguments[0], &about) == 0)
+        return command_refuse(invocation, status_name(STATUS_CONFLICT),
+                              "%s already exists; move it away or choose another name", invocation->arguments[0]);
+    code = add_all(founding);
+    if (code != COMMAND_DONE) return code;
+    if (founding->count == 0)
+        return command_refuse(invocation, status_name(STATUS_NOT_FOUND),
+                              "no member's line found in the input; `credimus member new` prints one, and it begins "
+                              "with credimus-member:");
+    if (founding->count < MEMBERS_MIN)
+        return command_refuse(invocation, status_name(STATUS_BAD_VALUE),
+                              "a group needs at least %d members, but only %u %s given", MEMBERS_MIN, founding->count,
+                              founding->count == 1 ? "line was" : "lines were");
+    uint32_t room = MEMBERS_MAX - founding->count;
+    code = option_number(invocation, OPTION_VACANT, 0, room, num_min_size(founding->count, room), &vacant);
+    return code == COMMAND_DONE ? write_group(founding, (uint32_t)vacant) : code;
+}
+
+static int run_new(const struct invocation *invocation) {
+    struct founding *founding = calloc(1, sizeof *founding);
+    CHECK(founding != NULL);
+    founding->invocation = invocation;
+    int code = found(founding);
+    free(founding);
+    return code;
+}
+
+/* --- group show --- */
+
+/* A file of a group, a genesis, or the directory of a member. */
+static int run_show(const struct invocation *invocation) {
+    char path[CONFIG_PATH_BYTES];
+    struct config_detail detail;
+    struct group_file *group;
+    struct stat about;
+    const char *where = invocation->arguments[0];
+    bool is_directory = stat(where, &about) == 0 && S_ISDIR(about.st_mode);
+    if (is_directory && config_path(where, GENESIS_FILE, path, sizeof path) != STATUS_OK)
+        return command_misuse(invocation, "the directory path is too long");
+    enum status status = group_file_load(is_directory ? path : where, &group, &detail);
+    if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
+    int code = tell(invocation, group, NULL, NULL);
+    group_file_free(group);
+    return code;
+}
+
+/* --- group save --- */
+
+struct saving {
+    struct succession succession;
+    struct group_file group;
+    char text[HANDOVER_FILE_BYTES_MAX];
+    struct writer lines; /* into `text` */
+};
+
+/* A member knows where the others are by its configuration, and by what they said when they linked. */
+static int take_addresses(struct saving *saving) {
+    struct reply reply;
+    const struct node_config *config = client_config(saving->succession.client);
+    struct group_file *group = &saving->group;
+    for (uint32_t i = 0; i < group->genesis.members; i++)
+        if (roster_has(&group->roster, i)) memcpy(group->addresses[i], config->peers[i], CONFIG_ADDRESS_BYTES);
+    int code = client_demand(saving->succession.client, "/v1/status", slice_of(NULL, 0), NULL, &reply);
+    if (code != COMMAND_DONE) return code;
+    const json_t *peers = json_object_get(reply.json, "peers");
+    for (size_t i = 0; i < json_array_size(peers); i++) {
+        const json_t *peer = json_array_get(peers, i);
+        const char *address = reply_text(peer, "address", NULL);
+        long long place = reply_whole(peer, "member");
+        if (address != NULL && place >= 0 && place < group->genesis.members && strlen(address) < CONFIG_ADDRESS_BYTES)
+            (void)snprintf(group->addresses[place], CONFIG_ADDRESS_BYTES, "%s", address);
+    }
+    reply_free(&reply);
+    return COMMAND_DONE;
+}
+
+static int save(struct saving *saving) {
+    const struct invocation *invocation = saving->succession.invocation;
+    struct config_detail detail;
+    struct group_file *group = &saving->group;
+    const struct node_config *config = client_config(saving->succession.client);
+    /* One byte stays: the text ends with a NUL. */
+    saving->lines = writer_of(saving->text, sizeof saving->text - 1);
+    saving->succession.lines = &saving->lines;
+    saving->succession.from = config->api;
+    saving->succession.chain = group->chain = config->chain;
+    group->genesis = config->genesis;
+    roster_of(&config->genesis, &saving->succession.roster);
+    int code = succession_follow(&saving->succession);
+    if (code != COMMAND_DONE) return code;
+    group->roster = saving->succession.roster;
+    group->handovers = saving->text;
+    code = take_addresses(saving);
+    if (code != COMMAND_DONE) return code;
+    enum status status = group_file_write(invocation->arguments[1], group, &detail);
+    if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
+    return tell(invocation, group, "send %s to the new member, who runs: credimus member join DIR FILE\n",
+                invocation->arguments[1]);
+}
+
+static int run_save(const struct invocation *invocation) {
+    struct saving *saving = calloc(1, sizeof *saving);
+    CHECK(saving != NULL);
+    saving->succession.invocation = invocation;
+    int code = client_open(invocation, invocation->arguments[0], false, &saving->succession.client);
+    if (code == COMMAND_DONE) code = client_meet(saving->succession.client);
+    if (code == COMMAND_DONE) code = save(saving);
+    client_close(saving->succession.client);
+    free(saving);
+    return code;
+}
+
+const struct command command_group_new = {
+    .name = "group new",
+    .arguments = "FILE [CARD...]",
+    .help = "Found a group from the lines that its members sent you",
+    .more = "Each CARD is a line printed by `credimus member new`; you need at least 4. With no CARD, the lines are "
+            "read from standard input: paste the whole chat, and everything else in it is ignored.\n"
+            "Send FILE to every member. It contains no secrets.",
+    .options = new_options,
+    .arguments_min = 1,
+    .arguments_max = COMMAND_ARGUMENTS_MAX,
+    .json = true,
+    .run = run_new,
+};
+
+const struct command command_group_show = {
+    .name = "group show",
+    .arguments = "FILE",
+    .help = "Show who founded a group, and its fingerprint",
+    .more = "FILE can be the output of `credimus group new`, a genesis.json or a member's directory.",
+    .arguments_min = 1,
+    .arguments_max = 1,
+    .json = true,
+    .run = run_show,
+};
+
+const struct command command_group_save = {
+    .name = "group save",
+    .arguments = "MEMBER_DIR FILE",
+    .help = "Save the file that a new member needs to join a running group",
+    .more = "The file holds the genesis, the current members with proof of each change, and their addresses.",
+    .arguments_min = 2,
+    .arguments_max = 2,
+    .json = true,
+    .remote = true,
+    .run = run_save,
+};

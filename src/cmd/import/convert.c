@@ -1,0 +1,406 @@
+/* Files of sharing platforms as evidence (cmd/import/convert.h). */
+#include "cmd/import/convert.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "base/check.h"
+#include "cmd/client/evidence.h"
+#include "cmd/import/telling.h"
+#include "cmd/import/upload.h"
+#include "cmd/options.h"
+#include "cmd/terminal/screen.h"
+#include "exchange/exchange.h"
+
+/* From these on questions may be about a subject, and stay open (docs/formats.md). */
+enum { RULES_SUBJECTS = 3 };
+
+struct work {
+    const struct convert *convert;
+    struct tokens *tokens;
+    struct model *model;
+    struct reports reports;
+    struct past *past;
+    int64_t now_s;
+    struct topics topics;
+    struct telling telling;
+    uint32_t asks;   /* questions to be asked */
+    long long rules; /* that the group goes by */
+};
+
+/* Files. */
+
+struct file {
+    int descriptor;
+    struct progress progress;
+};
+
+static enum status read_file(void *context, uint8_t *data, size_t capacity, size_t *ret_bytes) {
+    struct file *file = context;
+    ssize_t bytes;
+    do {
+        bytes = read(file->descriptor, data, capacity);
+    } while (bytes < 0 && errno == EINTR);
+    if (bytes < 0) return STATUS_IO;
+    progress_step(&file->progress, (size_t)bytes);
+    *ret_bytes = (size_t)bytes;
+    return STATUS_OK;
+}
+
+static int convert_refuse(const struct invocation *invocation, const char *file, enum status status,
+                          const struct blame *blame) {
+    char line[32] = "";
+    const char *colon = blame->path[0] != '\0' ? ": " : "";
+    if (blame->line > 0) (void)snprintf(line, sizeof line, ":%llu", (unsigned long long)blame->line);
+    return command_refuse(invocation, status_name(status), "%s%s: %s%s%s; nothing was submitted", file, line,
+                          blame->path, colon, blame->text);
+}
+
+typedef enum status reading(struct work *work);
+
+/* Runs `read` over the file; the source is the tokens'. */
+static int read_with(struct work *work, const char *path, const char *what, reading *read) {
+    const struct invocation *invocation = work->convert->invocation;
+    struct stat about = {0};
+    struct file file = {.descriptor = open(path, O_RDONLY | O_CLOEXEC)};
+    if (file.descriptor < 0 || fstat(file.descriptor, &about) != 0 || S_ISDIR(about.st_mode)) {
+        int error = file.descriptor >= 0 && S_ISDIR(about.st_mode) ? EISDIR : errno;
+        if (file.descriptor >= 0) (void)close(file.descriptor);
+        return command_refuse(invocation, status_name(error == ENOENT ? STATUS_NOT_FOUND : STATUS_IO), "%s: %s", path,
+                              strerror(error));
+    }
+    if (about.st_size > 0 && (uint64_t)about.st_size > TOKENS_BYTES_MAX) {
+        (void)close(file.descriptor);
+        return command_refuse(invocation, status_name(STATUS_TOO_LARGE),
+                              "%s is larger than 256 MiB; split it; nothing was submitted", path);
+    }
+    file.progress = progress_begin(what, about.st_size > 0 ? (size_t)about.st_size : 0);
+    tokens_init(work->tokens, (struct source){read_file, &file});
+    enum status status = read(work);
+    progress_end(&file.progress);
+    (void)close(file.descriptor);
+    return status == STATUS_OK ? COMMAND_DONE : convert_refuse(invocation, path, status, &work->tokens->blame);
+}
+
+static enum status read_model(struct work *work) { return model_read(work->tokens, work->model); }
+
+static enum status read_reports(struct work *work) {
+    if (strcmp(work->convert->format, "misp") == 0) return exchange_read_misp(work->tokens, &work->reports);
+    return exchange_read_stix(work->tokens, &work->reports);
+}
+
+/* Tables are read whole: the header shows which character stands between fields. */
+static int read_table(struct work *work) {
+    const struct convert *convert = work->convert;
+    char *text;
+    size_t bytes;
+    int code = upload_read_file(convert->invocation, convert->file, &text, &bytes);
+    if (code != COMMAND_DONE) return code;
+    enum status status = exchange_read_table(text, bytes, &work->reports, &work->tokens->blame);
+    free(text);
+    return status == STATUS_OK ? COMMAND_DONE
+                               : convert_refuse(convert->invocation, convert->file, status, &work->tokens->blame);
+}
+
+static int convert_read_page(struct work *work) {
+    const struct convert *convert = work->convert;
+    struct slice rest = convert->page;
+    work->reports.is_page = true;
+    tokens_init(work->tokens, source_of_slice(&rest));
+    enum status status = read_reports(work);
+    return status == STATUS_OK ? COMMAND_DONE
+                               : convert_refuse(convert->invocation, convert->file, status, &work->tokens->blame);
+}
+
+static bool explain(void *context, struct slice id, char *ret_subject, struct report_traits *ret_traits) {
+    return past_thing(context, id, ret_subject, ret_traits);
+}
+
+static int read_all(struct work *work) {
+    const struct convert *convert = work->convert;
+    int code = COMMAND_DONE;
+    work->reports.now_us = (uint64_t)work->now_s * 1000000;
+    work->reports.widest = convert->widest;
+    work->reports.explain = explain;
+    work->reports.explain_context = work->past;
+    if (convert->model == NULL) {
+        model_default(work->model);
+    } else {
+        code = read_with(work, convert->model, "reading the model", read_model);
+    }
+    if (code != COMMAND_DONE) return code;
+    if (convert->page.bytes > 0) return convert_read_page(work);
+    return strcmp(convert->format, "csv") == 0 ? read_table(work)
+                                               : read_with(work, convert->file, "reading", read_reports);
+}
+
+/* Sightings of the next file may name only the id. */
+static void remember_things(struct work *work) {
+    const struct reports *reports = &work->reports;
+    for (uint32_t i = 0; i < reports->subjects_count; i++) {
+        const struct report_subject *row = &reports->subjects[i];
+        past_set_thing(work->past, reports_text(reports, row->id), reports_text(reports, row->subject), row->traits);
+    }
+}
+
+/* Questions. */
+
+/* A question that was used before is the first choice as long as nothing new is said; then nobody need look for it. */
+static bool is_all_known(struct work *work) {
+    bool is_all = true;
+    for (uint32_t i = 0; i < work->topics.count; i++) {
+        struct topic *topic = &work->topics.list[i];
+        topic->is_known =
+            past_question(work->past, topic->subject, topic->question) && telling_is_known(&work->telling, topic);
+        if (!topic->is_known) topic->question[0] = '\0';
+        is_all = is_all && topic->is_known;
+    }
+    return is_all;
+}
+
+static int find_questions(struct work *work) {
+    if (work->convert->question != NULL) return topics_use_question(&work->topics, work->convert->question);
+    if (work->model->questions_count > 0) {
+        int code = topics_use_model(&work->topics);
+        return code == COMMAND_DONE ? topics_use_titles(&work->topics) : code;
+    }
+    return is_all_known(work) ? COMMAND_DONE : topics_use_titles(&work->topics);
+}
+
+/* An id that nothing explains is no name for anybody else. */
+static bool is_explained(const struct work *work, const struct topic *topic) {
+    return !work->reports.list[topic->from].is_unexplained;
+}
+
+static int refuse_topic(const struct work *work, const struct topic *topic) {
+    const struct report *report = &work->reports.list[topic->from];
+    char why[200] = "there is no question about this; create one with --ask, "
+                    "name one with --question, or use --skip-unknown";
+    if (!is_explained(work, topic))
+        (void)snprintf(why, sizeof why,
+                       "unknown id; import the indicator or attribute first, or use --question or --skip-unknown");
+    if (topic->other[0] != '\0')
+        (void)snprintf(why, sizeof why,
+                       "the hypotheses of question %s don't match the model; use --ask or another --model",
+                       topic->other);
+    return command_refuse(work->convert->invocation,
+                          status_name(topic->other[0] != '\0' ? STATUS_WRONG_HYPOTHESES : STATUS_UNKNOWN_QUESTION),
+                          "%s:%llu: %.*s: %s; nothing was submitted", work->convert->file,
+                          (unsigned long long)report->line, (int)topic->subject.bytes,
+                          (const char *)topic->subject.data, why);
+}
+
+/* Every topic has a question, is to be asked about, or is passed over; else nothing is asked at all. */
+static int settle(struct work *work) {
+    uint64_t *counts = work->telling.tally.counts;
+    for (uint32_t i = 0; i < work->topics.count; i++) {
+        struct topic *topic = &work->topics.list[i];
+        uint32_t reports = topic->to - topic->from;
+        if (topic->question[0] != '\0') continue;
+        topic->is_skipped = true;
+        if (topic->is_closed) {
+            counts[TALLY_CLOSED] += reports;
+        } else if (!telling_says_something(&work->telling, topic)) {
+            continue;
+        } else if (work->convert->asks && is_explained(work, topic)) {
+            topic->is_skipped = false;
+            topic->is_new = true;
+            work->asks++;
+        } else if (work->convert->skips) {
+            counts[is_explained(work, topic) ? TALLY_UNASKED : TALLY_UNEXPLAINED] += reports;
+        } else {
+            return refuse_topic(work, topic);
+        }
+    }
+    if (work->convert->question == NULL || counts[TALLY_CLOSED] == 0) return COMMAND_DONE;
+    return command_refuse(work->convert->invocation, status_name(STATUS_QUESTION_CLOSED),
+                          "question %s is closed; nothing was submitted", work->convert->question);
+}
+
+/* What was left out. */
+
+static void convert_sum_up(struct work *work) {
+    struct reports *reports = &work->reports;
+    struct tally *tally = &work->telling.tally;
+    tally_add_reports(tally, reports);
+    tally->counts[TALLY_ASKED] = work->asks;
+    tally->counts[TALLY_RETRACTED] = work->telling.taken_count;
+    for (uint32_t i = 0; i < work->telling.count; i++)
+        tally->counts[TALLY_ITEMS] += !work->telling.list[i].is_dropped;
+    if (work->convert->invocation->json || reports->is_page) return;
+    screen_clean(reports->further);
+    if (reports->further[0] != '\0')
+        (void)fprintf(stderr, "credimus import: ignored columns: %s\n", reports->further);
+    if (reports->has_more)
+        (void)fputs("credimus import: this is one page, and the server has more; `credimus feed` fetches them all\n",
+                    stderr);
+    tally_print_notes(tally, work->convert->invocation);
+}
+
+static uint64_t convert_skipped(const struct work *work) {
+    return work->telling.tally.counts[TALLY_UNASKED] + work->telling.tally.counts[TALLY_UNEXPLAINED];
+}
+
+void convert_add_about(const struct reports *reports, uint32_t index, json_t *ids) {
+    char id[OBSERVATION_BYTES_MAX + 1];
+    struct slice about = reports_text(reports, reports->list[index].about);
+    (void)snprintf(id, sizeof id, "%.*s", (int)about.bytes, (const char *)about.data);
+    if (id[0] != '\0') (void)json_object_set_new(ids, id, json_null());
+}
+
+static bool convert_finds_unknown(const struct work *work) {
+    static const char type[] = "indicator--";
+    const struct reports *reports = &work->reports;
+    for (uint32_t i = 0; i < reports->count && work->convert->unknown != NULL; i++) {
+        struct slice about = reports_text(reports, reports->list[i].about);
+        if (reports->list[i].is_unexplained && about.bytes > strlen(type) &&
+            memcmp(about.data, type, strlen(type)) == 0)
+            convert_add_about(reports, i, work->convert->unknown);
+    }
+    return json_object_size(work->convert->unknown) > 0;
+}
+
+/* Together. */
+
+static int print_dry(const struct work *work) {
+    const struct telling *telling = &work->telling;
+    const uint64_t *counts = telling->tally.counts;
+    uint32_t questions = telling_questions(telling);
+    if (!work->convert->invocation->json) telling_print(telling);
+    if (telling->is_page) return COMMAND_DONE;
+    if (work->convert->invocation->json) {
+        (void)printf("{\"dry_run\": true, \"questions\": %u, \"skipped\": %" PRIu64, questions,
+                     convert_skipped(work) + counts[TALLY_CLOSED]);
+        tally_print_fields(&telling->tally);
+        (void)puts("}");
+        return COMMAND_DONE;
+    }
+    (void)fflush(stdout);
+    (void)fprintf(stderr, "credimus import: dry run: would submit %" PRIu64 " item%s on %u question%s",
+                  counts[TALLY_ITEMS], tally_plural(counts[TALLY_ITEMS]), questions, tally_plural(questions));
+    if (work->asks > 0) (void)fprintf(stderr, " (%u new, shown with an id of zeros)", work->asks);
+    (void)fputc('\n', stderr);
+    return COMMAND_DONE;
+}
+
+/* A report that has moved to a new subject is retracted from its old question, which may have closed. */
+static int convert_add_new(struct work *work) {
+    int code = work->convert->is_dry ? COMMAND_DONE : telling_ask(&work->telling, work->asks, &work->convert->wish);
+    if (code != COMMAND_DONE) return code;
+    telling_plan(&work->telling, true);
+    return telling_try_retractions(&work->telling);
+}
+
+/* The member judges what is about questions that are there, before any new one is asked. */
+static int tell(struct work *work) {
+    const struct convert *convert = work->convert;
+    struct telling *telling = &work->telling;
+    telling_plan(telling, false);
+    int code = telling_try(telling);
+    if (code == COMMAND_DONE && work->asks > 0) code = convert_add_new(work);
+    if (code != COMMAND_DONE) return code;
+    convert_sum_up(work);
+    if (convert->is_dry) return print_dry(work);
+    code = telling_send(telling);
+    if (code != COMMAND_DONE) return code;
+    remember_things(work);
+    past_keep(work->past);
+    telling->tally.counts[TALLY_LATE] += telling->delivery.refused;
+    return telling->is_page ? COMMAND_DONE : deliver_report(&telling->delivery);
+}
+
+static int ask_rules(struct work *work) {
+    struct reply reply;
+    int code = client_demand(work->convert->client, "/v1/status", slice_of(NULL, 0), NULL, &reply);
+    if (code != COMMAND_DONE) return code;
+    work->rules = reply_whole(reply.json, "rules");
+    reply_free(&reply);
+    return COMMAND_DONE;
+}
+
+static int run(struct work *work) {
+    const struct convert *convert = work->convert;
+    work->now_s = time(NULL);
+    past_forget_aged(work->past, work->now_s);
+    int code = read_all(work);
+    if (code != COMMAND_DONE || convert_finds_unknown(work)) return code;
+    code = ask_rules(work);
+    if (code != COMMAND_DONE) return code;
+    work->topics = (struct topics){.invocation = convert->invocation,
+                                   .client = convert->client,
+                                   .model = work->model,
+                                   .reports = &work->reports,
+                                   .past = work->past,
+                                   .knows_subjects = work->rules >= RULES_SUBJECTS};
+    work->telling = (struct telling){.file = convert->file,
+                                     .format = convert->format,
+                                     .topics = &work->topics,
+                                     .reports = &work->reports,
+                                     .model = work->model,
+                                     .past = work->past,
+                                     .is_page = work->reports.is_page,
+                                     .is_free = convert->question == NULL,
+                                     .now_s = work->now_s,
+                                     .delivery = deliver_begin(convert->invocation, convert->client, convert->ack)};
+    topics_split(&work->topics);
+    code = find_questions(work);
+    if (code == COMMAND_DONE) code = settle(work);
+    if (code == COMMAND_DONE) code = telling_check(&work->telling);
+    if (code != COMMAND_DONE) return code;
+    bool is_passed_over =
+        !work->reports.is_page && work->reports.count > 0 && convert_skipped(work) == work->reports.count;
+    if (!is_passed_over) return tell(work);
+    return command_refuse(
+        convert->invocation, status_name(STATUS_NOT_FOUND),
+        "nothing in %s matches an open question (create questions with --ask); nothing was submitted", convert->file);
+}
+
+int convert_open_past(const struct convert *convert, struct past **ret_past) {
+    const struct node_config *config = client_config(convert->client);
+    const char *member = convert->invocation->arguments[0];
+    char path[PAST_PATH_BYTES] = "";
+    struct hash chain;
+    bool is_kept = true;
+    int code = client_meet(convert->client);
+    if (code != COMMAND_DONE) return code;
+    genesis_chain(&config->genesis, &chain);
+    (void)past_path(options_is_url(member) ? NULL : member, &chain, config->member, path);
+    *ret_past = past_open(path, &chain, &is_kept);
+    if (*ret_past == NULL)
+        return command_refuse(convert->invocation, status_name(STATUS_BUSY),
+                              "another import is running for this member; try again "
+                              "when it has finished; nothing was submitted");
+    if (!is_kept && !convert->invocation->json)
+        (void)fprintf(stderr, "credimus %s: can't write %s, so the next run will start from scratch\n",
+                      convert->invocation->command->name, path);
+    return COMMAND_DONE;
+}
+
+int convert_page(const struct convert *convert, struct tally *tally) {
+    struct work work = {.convert = convert};
+    work.tokens = malloc(sizeof *work.tokens);
+    work.model = malloc(sizeof *work.model);
+    CHECK(work.tokens != NULL && work.model != NULL);
+    int code = convert_open_past(convert, &work.past);
+    if (code == COMMAND_DONE) code = run(&work);
+    if (code == COMMAND_DONE) tally_add(tally, &work.telling.tally);
+    past_close(work.past);
+    telling_free(&work.telling);
+    reports_free(&work.reports);
+    free(work.topics.list);
+    free(work.model);
+    free(work.tokens);
+    return code;
+}
+
+int convert_file(const struct convert *convert) {
+    struct tally printed = {0};
+    return convert_page(convert, &printed);
+}

@@ -1,0 +1,32 @@
+/* Rows of evidence: one piece of it as a file has it, put as the member's API takes it. */
+#ifndef CMD_EVIDENCE_ROW_H
+#define CMD_EVIDENCE_ROW_H
+
+#include "cmd/import/upload.h"
+
+/* The fields of a tell, and "vote": what a judge said, in words or as a probability. */
+enum row_field {
+    ROW_QUESTION,
+    ROW_OBSERVATION,
+    ROW_LLR,
+    ROW_LOGLIK,
+    ROW_PROBABILITY,
+    ROW_VOTE,
+    ROW_CONTENT,
+    ROW_CONTENT_BASE64,
+    ROW_OBSERVED_AT,
+    ROW_FIELDS
+};
+extern const struct sheet_column row_columns[ROW_FIELDS];
+
+struct row {
+    uint64_t line;
+    bool has_decimal_comma;
+    struct slice fields[ROW_FIELDS]; /* empty: not there */
+};
+
+/* Appends it. Refused with a sentence: STATUS_BAD_VALUE, STATUS_BAD_FORMAT, STATUS_TOO_LARGE, STATUS_MISSING. */
+enum status row_put(const struct row *row, struct upload_reading *reading, struct upload *upload,
+                    struct blame *ret_blame) MUST_USE;
+
+#endif

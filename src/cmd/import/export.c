@@ -1,0 +1,401 @@
+/* credimus export: what the group believes, for other tools: STIX 2.1 indicators, CSV, JSON. Reads through the API.
+ *
+ * Invariant: the SHA-256 that goes along with a belief is that of a certificate of this very belief: the belief is read
+ * before and after the certificate, and must be final and unchanged. */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <time.h>
+
+#include "base/check.h"
+#include "cmd/client/client.h"
+#include "cmd/command.h"
+#include "cmd/options.h"
+#include "cmd/terminal/output.h"
+#include "cmd/terminal/progress.h"
+#include "cmd/terminal/screen.h"
+#include "crypto/sha256.h"
+#include "exchange/indicator.h"
+#include "exchange/moment.h"
+#include "exchange/pattern.h"
+
+enum {
+    OPTION_FORMAT,
+    OPTION_OUTPUT,
+    OPTION_CERTIFICATES,
+    OPTION_URL,
+    OPTION_HYPOTHESIS,
+    OPTION_PATTERN,
+    OPTION_UNDECIDED
+};
+
+enum { PAGE = 1000, TRIES = 3, PATH_BYTES = 4096, HEX_BYTES = 65 };
+
+static const struct option_spec options[] = {
+    {"format", "stix|csv|json", "default json", 0},
+    {"output", "FILE", "file to write or overwrite (default: standard output)", 'o'},
+    {"certificates", "DIR", "save each certificate as DIR/ID.cert, creating DIR if needed", 0},
+    {"url", "PREFIX", "stix: link certificates as PREFIX/ID.cert (a member's URL goes in place of MEMBER_DIR)", 0},
+    {"hypothesis", "NAME", "stix: the hypothesis that makes an indicator (default: malicious, hostile or similar)",
+     0},
+    {"pattern", "PATTERN", "stix: pattern to use for a single question (default: from its subject)", 0},
+    {"undecided", NULL, "stix: include undecided questions with a probability above 50 %", 0},
+    {0},
+};
+
+struct export {
+    const struct invocation *invocation;
+    struct client *client;
+    json_t *beliefs; /* as the API gives them, with "certificate_sha256" */
+    const char *chain;
+    json_t *status;
+    uint64_t time_us;
+    char time[MOMENT_TEXT_BYTES];
+    FILE *out;
+    struct progress progress;
+    uint32_t passed; /* questions that are not in the output */
+};
+
+/* Collecting. */
+
+static int get(struct export *export, const char *path, struct reply *ret_reply) {
+    return client_demand(export->client, path, slice_of(NULL, 0), NULL, ret_reply);
+}
+
+static int collect_one(struct export *export, const char *text) {
+    char question[QUESTION_TEXT_BYTES];
+    char path[64];
+    struct reply reply;
+    int code = question_parse(export->invocation, text, question);
+    if (code != COMMAND_DONE) return code;
+    (void)snprintf(path, sizeof path, "/v1/questions/%s", question);
+    code = get(export, path, &reply);
+    if (code != COMMAND_DONE) return code;
+    CHECK(json_array_append(export->beliefs, reply.json) == 0);
+    reply_free(&reply);
+    return COMMAND_DONE;
+}
+
+static int collect_all(struct export *export) {
+    char path[160];
+    char cursor[64] = "";
+    do {
+        struct reply reply;
+        (void)snprintf(path, sizeof path, "/v1/questions?limit=%d%s%s", PAGE, cursor[0] != '\0' ? "&cursor=" : "",
+                       cursor);
+        int code = get(export, path, &reply);
+        if (code != COMMAND_DONE) return code;
+        (void)json_array_extend(export->beliefs, json_object_get(reply.json, "questions"));
+        (void)snprintf(cursor, sizeof cursor, "%s", reply_text(reply.json, "next", ""));
+        reply_free(&reply);
+    } while (cursor[0] != '\0');
+    return COMMAND_DONE;
+}
+
+static int collect(struct export *export) {
+    const struct invocation *invocation = export->invocation;
+    int code = COMMAND_DONE;
+    if (invocation->arguments_count == 1) return collect_all(export);
+    for (uint32_t i = 1; i < invocation->arguments_count && code == COMMAND_DONE; i++) {
+        code = collect_one(export, invocation->arguments[i]);
+    }
+    return code;
+}
+
+/* Certificates. */
+
+static void hex_of(struct slice bytes, char ret_hex[HEX_BYTES]) {
+    struct hash hash;
+    sha256_of(bytes, &hash);
+    bytes_to_hex(hash.bytes, HASH_BYTES, ret_hex);
+    ret_hex[HEX_BYTES - 1] = '\0';
+}
+
+static int keep_certificate(const struct export *export, const char *id, const struct reply *certificate) {
+    char path[PATH_BYTES];
+    const char *folder = option_text(export->invocation, OPTION_CERTIFICATES, NULL);
+    if (folder == NULL) return COMMAND_DONE;
+    if (snprintf(path, sizeof path, "%s/%s.cert", folder, id) >= (int)sizeof path)
+        return command_refuse(export->invocation, status_name(STATUS_TOO_LARGE), "%s: the path is too long", folder);
+    return output_write(export->invocation, path, slice_of(certificate->text, certificate->bytes));
+}
+
+/* Reads certificate and belief; `ret_again` when the belief moved meanwhile. A member without the certificate is not
+ * an error: the belief stays without one. */
+static int try_certificate(struct export *export, json_t *belief, bool *ret_again) {
+    char path[64];
+    char hex[HEX_BYTES];
+    struct reply certificate;
+    struct reply now;
+    struct config_detail detail;
+    const char *id = reply_text(belief, "question", "");
+    long long height = reply_whole(belief, "height");
+    *ret_again = false;
+    (void)snprintf(path, sizeof path, "/v1/certificates/%s", id);
+    enum status status = client_call(export->client, path, slice_of(NULL, 0), NULL, &certificate, &detail);
+    if (status != STATUS_OK) return command_refuse(export->invocation, status_name(status), "%s", detail.text);
+    (void)snprintf(path, sizeof path, "/v1/questions/%s", id);
+    int code = get(export, path, &now);
+    if (code == COMMAND_DONE) {
+        *ret_again = reply_whole(now.json, "height") != height;
+        CHECK(json_object_update(belief, now.json) == 0);
+        reply_free(&now);
+    }
+    if (code == COMMAND_DONE && !*ret_again && certificate.status == 200) {
+        hex_of(slice_of(certificate.text, certificate.bytes), hex);
+        CHECK(json_object_set_new(belief, "certificate_sha256", json_string(hex)) == 0);
+        code = keep_certificate(export, reply_text(belief, "question", ""), &certificate);
+    }
+    reply_free(&certificate);
+    return code;
+}
+
+static int add_certificate(struct export *export, json_t *belief) {
+    bool again = true;
+    int code = COMMAND_DONE;
+    CHECK(json_object_set_new(belief, "certificate_sha256", json_null()) == 0);
+    for (int i = 0; i < TRIES && again && code == COMMAND_DONE; i++) {
+        if (strcmp(reply_text(belief, "finality", ""), "final") != 0) break;
+        code = try_certificate(export, belief, &again);
+    }
+    return code;
+}
+
+static int add_certificates(struct export *export) {
+    int code = COMMAND_DONE;
+    size_t count = json_array_size(export->beliefs);
+    export->progress = progress_begin("exporting", count);
+    for (size_t i = 0; i < count && code == COMMAND_DONE; i++) {
+        code = add_certificate(export, json_array_get(export->beliefs, i));
+        progress_step(&export->progress, 1);
+    }
+    progress_end(&export->progress);
+    return code;
+}
+
+/* JSON. */
+
+static int write_json(struct export *export) {
+    json_t *document = json_pack("{s:s, s:s, s:O}", "chain", export->chain, "exported_at", export->time, "questions",
+                                 export->beliefs);
+    CHECK(document != NULL);
+    (void)json_dumpf(document, export->out, JSON_INDENT(2));
+    (void)fputc('\n', export->out);
+    json_decref(document);
+    return COMMAND_DONE;
+}
+
+/* CSV (RFC 4180). */
+
+/* A text that a spreadsheet would take for a formula gets an apostrophe in front, as spreadsheets themselves write
+ * it: titles are anybody's. */
+static void put_cell(FILE *out, const char *text) {
+    (void)fputc('"', out);
+    if (text[0] != '\0' && strchr("=+-@", text[0]) != NULL) (void)fputc('\'', out);
+    for (; *text != '\0'; text++) {
+        if (*text == '"') (void)fputc('"', out);
+        (void)fputc(*text, out);
+    }
+    (void)fputc('"', out);
+}
+
+static void put_row(FILE *out, const json_t *belief, size_t h) {
+    static const char *const texts[] = {"title", "mode", "status", "outcome", "finality"};
+    (void)fputs(reply_text(belief, "question", ""), out);
+    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+        (void)fputc(',', out);
+        put_cell(out, reply_text(belief, texts[i], ""));
+    }
+    const char *name = json_string_value(json_array_get(json_object_get(belief, "hypotheses"), h));
+    const json_t *odds = json_array_get(json_object_get(belief, "log_odds_quanta"), h);
+    (void)fprintf(out, ",%lld,", reply_whole(belief, "height"));
+    put_cell(out, name != NULL ? name : "");
+    (void)fprintf(out, ",%.17g,%lld,%lld,%lld,%lld,%s\r\n",
+                  json_number_value(json_array_get(json_object_get(belief, "posterior"), h)),
+                  (long long)json_integer_value(odds), reply_whole(belief, "flip_margin"),
+                  reply_whole(belief, "contributors"), reply_whole(belief, "items"),
+                  reply_text(belief, "certificate_sha256", ""));
+}
+
+static int write_csv(struct export *export) {
+    size_t i;
+    json_t *belief;
+    (void)fputs("question,title,mode,status,outcome,finality,height,hypothesis,posterior,log_odds_quanta,flip_margin,"
+                "contributors,items,certificate_sha256\r\n",
+                export->out);
+    json_array_foreach(export->beliefs, i, belief) {
+        size_t count = json_array_size(json_object_get(belief, "hypotheses"));
+        for (size_t h = 0; h < count; h++) put_row(export->out, belief, h);
+    }
+    return COMMAND_DONE;
+}
+
+/* STIX 2.1. */
+
+static struct indicator_verdict export_verdict(const struct export *export, const json_t *belief) {
+    const json_t *names = json_object_get(belief, "hypotheses");
+    struct indicator_verdict verdict = {
+        .chain = export->chain,
+        .question = reply_text(belief, "question", ""),
+        .title = slice_of_text(reply_text(belief, "title", "")),
+        .subject = slice_of_text(reply_text(belief, "subject", "")),
+        .is_decided = strcmp(reply_text(belief, "status", ""), "decided") == 0,
+        .flip_margin = (uint32_t)reply_whole(belief, "flip_margin"),
+        .contributors = (uint32_t)reply_whole(belief, "contributors"),
+        .height = (uint64_t)reply_whole(belief, "height"),
+        .certificate_sha256 = reply_text(belief, "certificate_sha256", NULL),
+    };
+    for (uint32_t h = 0; h < HYPOTHESES_MAX && json_is_string(json_array_get(names, h)); h++) {
+        verdict.hypotheses[verdict.hypotheses_count++] = slice_of_text(json_string_value(json_array_get(names, h)));
+        verdict.posterior[h] = json_number_value(json_array_get(json_object_get(belief, "posterior"), h));
+    }
+    return verdict;
+}
+
+/* Appends the belief's indicator and returns NULL, or returns why it has none. */
+static const char *export_indicator(const struct export *export, const json_t *belief, json_t *objects) {
+    static const char *const objections[] = {
+        [INDICATOR_NO_HYPOTHESIS] = "no hypothesis names a threat or matches --hypothesis",
+        [INDICATOR_NO_PATTERN] = "STIX has no pattern for its subject (give one with --pattern)",
+        [INDICATOR_NOT_BELIEVED] = "the group does not believe it",
+        [INDICATOR_UNDECIDED] = "it is not decided (include it with --undecided)",
+    };
+    char id[INDICATOR_ID_BYTES];
+    const char *prefix = option_text(export->invocation, OPTION_URL, NULL);
+    struct indicator_options chosen = {.hypothesis = option_text(export->invocation, OPTION_HYPOTHESIS, NULL),
+                                       .pattern = option_text(export->invocation, OPTION_PATTERN, NULL),
+                                       .takes_undecided = option_given(export->invocation, OPTION_UNDECIDED)};
+    struct indicator_version version = {.id = id, .created_us = export->time_us, .modified_us = export->time_us};
+    struct indicator_verdict verdict = export_verdict(export, belief);
+    if (verdict.certificate_sha256 == NULL) return "it has no certificate yet";
+    enum indicator_objection objection = indicator_judge(&verdict, &chosen);
+    if (objection != INDICATOR_FITS) return objections[objection];
+    json_t *url = prefix != NULL ? json_sprintf("%s/%s.cert", prefix, verdict.question) : NULL;
+    verdict.certificate_url = json_string_value(url);
+    indicator_id("indicator", export->chain, verdict.question, export->time, id);
+    CHECK(json_array_append_new(objects, indicator_of(&verdict, &chosen, &version)) == 0);
+    json_decref(url);
+    return NULL;
+}
+
+static void pass_over(struct export *export, const json_t *belief, const char *why) {
+    char title[256];
+    export->passed++;
+    if (export->invocation->json) return;
+    (void)fprintf(stderr, "credimus export: %s is not exported: %s: %s\n", reply_text(belief, "question", ""), why,
+                  screen_cleaned(reply_text(belief, "title", ""), title, sizeof title));
+}
+
+static int write_stix(struct export *export) {
+    size_t i;
+    json_t *belief;
+    char id[INDICATOR_ID_BYTES];
+    json_t *objects = json_pack("[o]", indicator_identity(export->chain));
+    json_array_foreach(export->beliefs, i, belief) {
+        const char *why = export_indicator(export, belief, objects);
+        if (why != NULL) pass_over(export, belief, why);
+    }
+    size_t count = json_array_size(objects);
+    indicator_id("bundle", export->chain, "", export->time, id);
+    json_t *bundle = json_pack("{s:s, s:s, s:o}", "type", "bundle", "id", id, "objects", objects);
+    CHECK(bundle != NULL);
+    (void)json_dumpf(bundle, export->out, JSON_INDENT(2));
+    (void)fputc('\n', export->out);
+    json_decref(bundle);
+    if (count > 1) return COMMAND_DONE;
+    return command_refuse(export->invocation, status_name(STATUS_NOT_FOUND),
+                          "no question qualifies as an indicator, so nothing was written");
+}
+
+/* The command. */
+
+static void read_clock(struct export *export) {
+    struct timespec now;
+    CHECK(clock_gettime(CLOCK_REALTIME, &now) == 0);
+    export->time_us = (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
+    moment_to_rfc3339(export->time_us, export->time);
+}
+
+static int deliver(struct export *export, int (*write)(struct export *export)) {
+    char *text = NULL;
+    size_t bytes = 0;
+    const char *output = option_text(export->invocation, OPTION_OUTPUT, NULL);
+    export->out = open_memstream(&text, &bytes);
+    CHECK(export->out != NULL);
+    int code = write(export);
+    CHECK(fclose(export->out) == 0);
+    if (code == COMMAND_DONE && output != NULL)
+        code = output_write(export->invocation, output, slice_of(text, bytes));
+    if (code == COMMAND_DONE && output == NULL) (void)fwrite(text, 1, bytes, stdout);
+    if (code == COMMAND_DONE && output != NULL && export->invocation->json)
+        (void)printf("{\"questions\": %zu, \"passed\": %u, \"bytes\": %zu}\n", json_array_size(export->beliefs),
+                     export->passed, bytes);
+    free(text);
+    return code;
+}
+
+static int read_group(struct export *export) {
+    struct reply reply;
+    int code = get(export, "/v1/status", &reply);
+    if (code != COMMAND_DONE) return code;
+    export->status = json_incref(reply.json);
+    export->chain = reply_text(export->status, "chain", "");
+    reply_free(&reply);
+    return COMMAND_DONE;
+}
+
+/* Before anything is read, so that a folder that cannot be made costs nothing. */
+static int make_folder(const struct invocation *invocation) {
+    const char *folder = option_text(invocation, OPTION_CERTIFICATES, NULL);
+    if (folder == NULL || mkdir(folder, 0777) == 0 || errno == EEXIST) return COMMAND_DONE;
+    return command_refuse(invocation, status_name(STATUS_IO), "can't create the directory %s: %s", folder,
+                          strerror(errno));
+}
+
+static int run(const struct invocation *invocation) {
+    static const char *const formats[] = {"stix", "csv", "json", NULL};
+    static int (*const writers[])(struct export * export) = {write_stix, write_csv, write_json};
+    struct export export = {.invocation = invocation};
+    const char *format;
+    size_t index = 0;
+    int code = option_word(invocation, OPTION_FORMAT, formats, "json", &format);
+    if (code != COMMAND_DONE) return code;
+    const char *pattern = option_text(invocation, OPTION_PATTERN, NULL);
+    if (pattern != NULL && !pattern_is_valid(slice_of_text(pattern)))
+        return command_misuse(invocation,
+                              "--pattern takes a STIX pattern such as [domain-name:value = 'example.org']");
+    if (pattern != NULL && invocation->arguments_count != 2)
+        return command_misuse(invocation, "--pattern needs exactly one question");
+    while (index < 2 && strcmp(formats[index], format) != 0) index++;
+    code = make_folder(invocation);
+    if (code != COMMAND_DONE) return code;
+    code = client_open(invocation, invocation->arguments[0], false, &export.client);
+    if (code != COMMAND_DONE) return code;
+    export.beliefs = json_array();
+    read_clock(&export);
+    code = read_group(&export);
+    if (code == COMMAND_DONE) code = collect(&export);
+    if (code == COMMAND_DONE) code = add_certificates(&export);
+    if (code == COMMAND_DONE) code = deliver(&export, writers[index]);
+    client_close(export.client);
+    json_decref(export.beliefs);
+    json_decref(export.status);
+    return code;
+}
+
+const struct command command_export = {
+    .name = "export",
+    .arguments = "MEMBER_DIR [QUESTION [QUESTION [QUESTION]]]",
+    .help = "Export the group's verdicts as STIX, CSV or JSON",
+    .more = "Exports all questions unless you name some. In STIX, a question becomes an indicator if it is "
+            "certified, decided as a threat, and about a domain, address, URL, file hash or pattern. Its "
+            "confidence is the probability, and it carries the SHA-256 of its certificate.",
+    .options = options,
+    .arguments_min = 1,
+    .arguments_max = 4,
+    .json = true,
+    .remote = true,
+    .run = run,
+};

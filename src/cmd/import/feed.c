@@ -1,0 +1,189 @@
+/* credimus feed: keeps a member in step with a TAXII 2.1 collection or a MISP server (docs/feeds.md). */
+#include <stdlib.h>
+
+#include "base/check.h"
+#include "base/num.h"
+#include "cmd/import/convert_options.h"
+#include "cmd/import/feed_run.h"
+#include "cmd/options.h"
+#include "cmd/terminal/interrupt.h"
+#include "crypto/sha256.h"
+
+enum {
+    FEED_TAXII = CONVERT_OPTIONS,
+    FEED_MISP,
+    FEED_FILTER,
+    FEED_AUTH,
+    FEED_USER,
+    FEED_CA,
+    FEED_CERT,
+    FEED_ALLOW_HTTP,
+    FEED_EVERY,
+    FEED_SINCE,
+    FEED_RESCAN,
+    FEED_PAGE_SIZE,
+    FEED_MAX_PAGES,
+    FEED_TIMEOUT,
+    FEED_RETRIES,
+};
+
+enum { FEED_DAY_S = 86400, FEED_WEEK_S = 7 * FEED_DAY_S };
+
+static const struct option_spec feed_options[] = {
+    CONVERT_OPTION_SPECS,
+    {"taxii", "URL", "read this TAXII 2.1 collection: https://HOST/ROOT/collections/ID/", 0},
+    {"misp", "URL", "read the published events of this MISP server: https://HOST/", 0},
+    {"filter", "JSON", "with --misp: extra restSearch conditions, such as tags or org", 0},
+    {"auth", "FILE", "file with the server's bearer token, MISP key or password (mode 0600)", 0},
+    {"user", "NAME", "use HTTP Basic authentication with this user name", 0},
+    {"ca", "FILE", "trust these CA certificates instead of the system's (PEM)", 0},
+    {"cert", "FILE", "client certificate and its key (PEM)", 0},
+    {"allow-http", NULL, "accept an http:// URL, which sends credentials unencrypted", 0},
+    {"every", "TIME", "keep running, and poll at this interval (default: run once)", 0},
+    {"since", "TIME", "ignore what was added longer ago than this, like 30d (default: read everything)", 0},
+    {"rescan", "TIME", "how often to read the whole feed again; 0 is every run (default 7d)", 0},
+    {"page-size", "N", "objects per request (default 1000)", 0},
+    {"max-pages", "N", "stop a run after this many pages (default 1000)", 0},
+    {"timeout", "TIME", "limit for each request (default 2m)", 0},
+    {"retries", "N", "how often to repeat a failed request (default 5)", 0},
+    {0},
+};
+
+static bool feed_url_has(CURLU *url, CURLUPart part, const char *word) {
+    char *text;
+    if (curl_url_get(url, part, &text, 0) != CURLUE_OK) return false;
+    const char *found = strstr(text, word);
+    bool goes_on = found != NULL && found[strlen(word)] != '\0';
+    curl_free(text);
+    return goes_on;
+}
+
+static int feed_read_url(const struct invocation *invocation, const char *url, struct feed *feed) {
+    if (!options_is_url(url) || curl_url_set(feed->url, CURLUPART_URL, url, 0) != CURLUE_OK)
+        return command_misuse(invocation, "the feed's address must be a URL that starts with https://");
+    if (feed_url_has(feed->url, CURLUPART_USER, "") || feed_url_has(feed->url, CURLUPART_PASSWORD, ""))
+        return command_misuse(invocation, "other users can see credentials in a URL; use --user NAME --auth FILE");
+    if (strncmp(url, "https://", 8) != 0 && !option_given(invocation, FEED_ALLOW_HTTP))
+        return command_misuse(invocation, "http:// is not encrypted; use https://, or add --allow-http");
+    if (feed->protocol == &feed_taxii && !feed_url_has(feed->url, CURLUPART_PATH, "/collections/"))
+        return command_misuse(invocation,
+                              "--taxii takes the URL of one collection, https://HOST/ROOT/collections/ID/; "
+                              "the server lists the ids at ROOT/collections/");
+    return COMMAND_DONE;
+}
+
+static int feed_read_filter(const struct invocation *invocation, struct feed *feed) {
+    static const char *const reserved[] = {"page",    "limit", "order",       "published", "publish_timestamp",
+                                           "deleted", "uuid",  "returnFormat"};
+    if (option_given(invocation, FEED_FILTER) && feed->protocol != &feed_misp)
+        return command_misuse(invocation,
+                              "--filter needs --misp; TAXII filters go in the URL: ?match[type]=indicator");
+    feed->filter = json_loads(option_text(invocation, FEED_FILTER, "{}"), JSON_REJECT_DUPLICATES, NULL);
+    if (!json_is_object(feed->filter))
+        return command_misuse(invocation, "--filter takes a JSON object, like '{\"tags\": [\"phishing\"]}'");
+    for (size_t i = 0; i < sizeof reserved / sizeof reserved[0]; i++)
+        if (json_object_get(feed->filter, reserved[i]) != NULL)
+            return command_misuse(invocation, "--filter can't set \"%s\": the feed sets it itself", reserved[i]);
+    return COMMAND_DONE;
+}
+
+static int feed_read_access(const struct invocation *invocation, struct feed_access *access) {
+    *access = (struct feed_access){.secret_file = option_text(invocation, FEED_AUTH, NULL),
+                                   .user = option_text(invocation, FEED_USER, NULL),
+                                   .ca_file = option_text(invocation, FEED_CA, NULL),
+                                   .certificate_file = option_text(invocation, FEED_CERT, NULL)};
+    if (access->user != NULL && access->secret_file == NULL)
+        return command_misuse(invocation, "--user needs --auth FILE with the password");
+    int code = convert_option_seconds(invocation, FEED_TIMEOUT, 120, &access->timeout_s);
+    if (code != COMMAND_DONE) return code;
+    if (access->timeout_s == 0 || access->timeout_s > FEED_DAY_S)
+        return command_misuse(invocation, "--timeout must be between 1s and 1d");
+    return option_number(invocation, FEED_RETRIES, 0, 100, 5, &access->retries);
+}
+
+/* Evidence is renewed in the second half of its lifetime, so a rescan has to fall within that half. */
+static int feed_read_pace(const struct invocation *invocation, struct feed *feed) {
+    uint64_t lifetime_s = feed->convert.wish.lifetime_s;
+    uint64_t rescan_s = lifetime_s > 0 ? num_min_u64(FEED_WEEK_S, lifetime_s / 4) : FEED_WEEK_S;
+    int code = convert_option_seconds(invocation, FEED_RESCAN, rescan_s, &feed->rescan_s);
+    if (code == COMMAND_DONE) code = convert_option_seconds(invocation, FEED_SINCE, 0, &feed->since_s);
+    if (code == COMMAND_DONE) code = convert_option_seconds(invocation, FEED_EVERY, 0, &feed->every_s);
+    if (code == COMMAND_DONE) code = option_number(invocation, FEED_PAGE_SIZE, 1, 10000, 1000, &feed->page_size);
+    if (code == COMMAND_DONE) code = option_number(invocation, FEED_MAX_PAGES, 1, 1000000, 1000, &feed->pages_max);
+    return code;
+}
+
+/* Changing an option that selects or weighs reports starts the feed afresh. */
+static void feed_name_bookmark(const struct invocation *invocation, struct feed *feed) {
+    static const uint32_t selecting[] = {FEED_TAXII, FEED_MISP,   FEED_FILTER,   FEED_USER,
+                                         FEED_SINCE, CONVERT_ASK, CONVERT_MODEL, CONVERT_TLP};
+    struct sha256 sha256;
+    struct hash hash;
+    sha256_begin(&sha256);
+    for (size_t i = 0; i < sizeof selecting / sizeof selecting[0]; i++) {
+        const char *value = option_text(invocation, selecting[i], "\n");
+        sha256_add(&sha256, value, strlen(value) + 1);
+    }
+    sha256_end(&sha256, &hash);
+    bytes_to_hex(hash.bytes, HASH_BYTES, feed->key);
+}
+
+static int feed_read_options(const struct invocation *invocation, struct feed *feed) {
+    bool is_taxii = option_given(invocation, FEED_TAXII);
+    const char *url = option_text(invocation, is_taxii ? FEED_TAXII : FEED_MISP, "");
+    feed->protocol = is_taxii ? &feed_taxii : &feed_misp;
+    if (is_taxii == option_given(invocation, FEED_MISP))
+        return command_misuse(invocation, "give either --taxii URL or --misp URL");
+    int code = convert_options_read(invocation, &feed->convert);
+    if (code == COMMAND_DONE) code = feed_read_url(invocation, url, feed);
+    if (code == COMMAND_DONE) code = feed_read_filter(invocation, feed);
+    if (code == COMMAND_DONE) code = feed_read_access(invocation, &feed->access);
+    if (code == COMMAND_DONE) code = feed_read_pace(invocation, feed);
+    (void)snprintf(feed->name, sizeof feed->name, "%.*s", (int)strcspn(url, "?#"), url);
+    feed->convert.file = feed->name;
+    feed->convert.format = feed->protocol->format;
+    feed->convert.skips = true;
+    /* The next page may replace or retract what this one says, and must not outrun the group. */
+    feed->convert.ack = "committed";
+    feed_name_bookmark(invocation, feed);
+    return code;
+}
+
+/* With --every, a failed run is reported and the next one resumes it. */
+static int feed_follow(const struct feed *feed) {
+    uint64_t pause_s;
+    interrupt_catch();
+    do {
+        int code = feed_run(feed, &pause_s);
+        if (feed->every_s == 0) return code;
+    } while (feed_sleep(num_max_u64(feed->every_s, num_min_u64(pause_s, FEED_DAY_S))));
+    return COMMAND_DONE;
+}
+
+static int feed_main(const struct invocation *invocation) {
+    struct feed feed = {.url = curl_url()};
+    CHECK(feed.url != NULL);
+    int code = feed_read_options(invocation, &feed);
+    if (code == COMMAND_DONE) code = client_open(invocation, invocation->arguments[0], true, &feed.convert.client);
+    if (code == COMMAND_DONE) code = feed_follow(&feed);
+    client_close(feed.convert.client);
+    json_decref(feed.filter);
+    curl_url_cleanup(feed.url);
+    return code;
+}
+
+const struct command command_feed = {
+    .name = "feed",
+    .arguments = "MEMBER_DIR",
+    .help = "Keep a member in step with a TAXII 2.1 collection or a MISP server",
+    .more = "Give --taxii or --misp. Each run fetches what is new and imports it page by page, as `credimus import` "
+            "would. "
+            "A run that is stopped resumes where it left off. Without --ask, only subjects that already have a "
+            "question are imported.",
+    .options = feed_options,
+    .arguments_min = 1,
+    .arguments_max = 1,
+    .json = true,
+    .remote = true,
+    .run = feed_main,
+};

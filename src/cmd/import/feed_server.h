@@ -1,0 +1,74 @@
+/* The server of a feed, over libcurl: credentials, TLS, limits and back-off.
+ *
+ * Invariants: credentials go to the given URL's host only, because no redirect is followed. A page that is handed out
+ * arrived whole, in time and within the size limit, and is a well-formed envelope. */
+#ifndef CMD_FEED_SERVER_H
+#define CMD_FEED_SERVER_H
+
+#include "cmd/command.h"
+#include "exchange/envelope.h"
+
+/* After decompression. A thousand objects take 1 to 5 MiB. */
+#define FEED_PAGE_BYTES_MAX ((size_t)32 << 20)
+
+enum { FEED_TIME_BYTES = 48, FEED_WHY_BYTES = 1024 };
+
+/* How to talk to one kind of server. */
+struct feed_dialect {
+    const char *headers[3]; /* up to a NULL */
+    const char *scheme;     /* precedes a token in the Authorization header */
+    envelope_reader *read;
+};
+
+/* Texts that are NULL were not given. */
+struct feed_access {
+    const char *secret_file; /* a token, or the user's password */
+    const char *user;
+    const char *ca_file;
+    const char *certificate_file;
+    uint64_t timeout_s;
+    uint64_t retries;
+};
+
+struct feed_request {
+    const char *url;
+    const char *body;   /* JSON to post; NULL: GET */
+    bool is_single_use; /* the server may move on when it answers, so it is repeated only after a 429 */
+};
+
+struct feed_page {
+    char *text;
+    size_t bytes;
+    size_t header_bytes;
+    struct envelope envelope;
+    int64_t date_s;                   /* the server's clock; ours if it sends none or is ahead */
+    char added_last[FEED_TIME_BYTES]; /* X-TAXII-Date-Added-Last; empty: none */
+};
+
+struct feed_failure {
+    enum status status; /* STATUS_UNAVAILABLE and STATUS_TOO_OFTEN are worth another try */
+    uint64_t retry_after_s;
+    char why[FEED_WHY_BYTES];
+};
+
+/* Sets status and reason; returns false. */
+bool feed_fail(struct feed_failure *failure, enum status status, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+
+struct feed_server;
+
+/* Reads the secret. COMMAND_DONE, or what to return after the reason was printed. The arguments outlive the server. */
+int feed_server_open(const struct invocation *invocation, const struct feed_dialect *dialect,
+                     const struct feed_access *access, struct feed_server **ret_server);
+void feed_server_close(struct feed_server *server);
+
+/* Fetches a page, with retries. Its text is the caller's to free. False: there is no page, and `ret_failure` says why. */
+bool feed_server_fetch(struct feed_server *server, const struct feed_request *request, struct feed_page *ret_page,
+                       struct feed_failure *ret_failure);
+/* Announces and waits out the pause after `retried` earlier retries. False: it is time to give up. */
+bool feed_server_back_off(const struct feed_server *server, const struct feed_failure *failure, uint64_t retried);
+
+/* False when a signal cut it short (cmd/terminal/interrupt.h). */
+bool feed_sleep(uint64_t duration_s);
+
+#endif

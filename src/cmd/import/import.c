@@ -1,0 +1,394 @@
+/* credimus import: a file of evidence, whole or not at all unless it is asked to be otherwise. */
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "api/form.h"
+#include "base/check.h"
+#include "base/decimal.h"
+#include "cmd/client/evidence.h"
+#include "cmd/command.h"
+#include "cmd/import/convert_options.h"
+#include "cmd/import/deliver.h"
+#include "cmd/import/upload.h"
+#include "cmd/options.h"
+#include "cmd/terminal/progress.h"
+#include "cmd/terminal/screen.h"
+#include "codec/encoding.h"
+#include "exchange/sniff.h"
+#include "http/http.h"
+#include "node/keys.h"
+
+enum {
+    OPTION_FORMAT = CONVERT_OPTIONS,
+    OPTION_QUESTION,
+    OPTION_SKIP_UNKNOWN,
+    OPTION_CERTAIN,
+    OPTION_NO_ATOMIC,
+    OPTION_ACK
+};
+
+enum {
+    /* What goes in one request when the file need not go as a whole: large enough to fill batches, small enough for the
+     * bar to move. */
+    CHUNK_BYTES = 1 << 20,
+    CHUNK_LINES = 8192,
+};
+
+/* Nobody is right always; a judge who has no doubts is seldom better than this. */
+#define CERTAIN_DEFAULT "0.9"
+enum { CERTAIN_SCALE = 9, CERTAIN_ONE = 1000000000 };
+
+static const struct option_spec options[] = {
+    CONVERT_OPTION_SPECS,
+    {"format", "jsonl|csv|stix|misp", "format of the file (default: detected)", 0},
+    {"question", "ID", "question for all reports, or for evidence that names none", 0},
+    {"skip-unknown", NULL, "skip subjects without a question instead of refusing the file", 0},
+    {"certain", "P", "how often a 0/1 or pass/fail vote is right (default 0.9)", 0},
+    {"no-atomic", NULL, "send evidence in pieces, and keep the lines before a refused one", 0},
+    {"ack", "local|available|committed|final", "acknowledgement to wait for (default local)", 0},
+    {0},
+};
+
+struct import {
+    const struct invocation *invocation;
+    const char *file;
+    const char *ack;
+    bool atomic;
+    bool is_dry;
+    bool is_converted; /* STIX or MISP */
+    struct upload upload;
+    struct client *client;
+    json_t *asked; /* the question that was looked up last; may be NULL */
+    struct delivery delivery;
+};
+
+/* FILE:LINE of a line of the request, which began with line `from` of the upload. */
+static uint64_t file_line(const struct import *import, size_t from, long long line) {
+    size_t index = from + (size_t)(line > 0 ? line - 1 : 0);
+    return index < import->upload.count ? import->upload.lines[index].line : 0;
+}
+
+/* What was kept, so that nobody has to guess. */
+static int refuse(struct import *import, const struct reply *reply, size_t from) {
+    char kept[128] = "; nothing was submitted";
+    long long line = reply_whole(reply->json, "line");
+    uint64_t accepted = import->delivery.accepted + (uint64_t)reply_whole(reply->json, "accepted");
+    progress_end(&import->delivery.progress);
+    if (!import->atomic) {
+        (void)snprintf(kept, sizeof kept, "; earlier lines that were accepted and kept: %llu",
+                       (unsigned long long)accepted);
+    }
+    if (line <= 0) {
+        return command_refuse(import->invocation, reply_error(reply), "%s: %s%s", import->file, reply_detail(reply),
+                              kept);
+    }
+    return command_refuse(import->invocation, reply_error(reply), "%s:%llu: %s%s", import->file,
+                          (unsigned long long)file_line(import, from, line), reply_detail(reply), kept);
+}
+
+static int send_lines(struct import *import, size_t from, size_t to) {
+    char path[96];
+    struct reply reply;
+    size_t begin = upload_begin(&import->upload, from);
+    size_t bytes = import->upload.lines[to - 1].end - begin;
+    (void)snprintf(path, sizeof path, "evidence?ack=%s&atomic=%s%s", import->ack, import->atomic ? "true" : "false",
+                   import->is_dry ? "&dry_run=true" : "");
+    int code = deliver_post(&import->delivery, path, slice_of(import->upload.text + begin, bytes), &reply);
+    if (code != COMMAND_DONE) return code;
+    if (deliver_is_taken(&reply)) {
+        deliver_count(&import->delivery, &reply, bytes);
+    } else {
+        code = refuse(import, &reply, from);
+    }
+    reply_free(&reply);
+    return code;
+}
+
+static int refuse_size(const struct import *import, size_t bytes) {
+    return command_refuse(import->invocation, status_name(STATUS_TOO_LARGE),
+                          "%s is %zu bytes, but an atomic import is limited to %zu; "
+                          "split it, or use --no-atomic; nothing was submitted",
+                          import->file, bytes, HTTP_BODY_BYTES_MAX);
+}
+
+static int send_all(struct import *import) {
+    const struct upload *upload = &import->upload;
+    if (import->atomic && upload->bytes > HTTP_BODY_BYTES_MAX) return refuse_size(import, upload->bytes);
+    import->delivery = deliver_begin(import->invocation, import->client, import->ack);
+    import->delivery.progress = progress_begin("importing", upload->bytes);
+    for (size_t from = 0; from < upload->count;) {
+        size_t to = import->atomic ? upload->count : upload_chunk(upload, from, CHUNK_BYTES, CHUNK_LINES);
+        int code = send_lines(import, from, to);
+        if (code != COMMAND_DONE) return code;
+        from = to;
+    }
+    progress_end(&import->delivery.progress);
+    return COMMAND_DONE;
+}
+
+/* The hypotheses of the question that was asked for last. */
+static const json_t *find_hypotheses(void *context, const char *question) {
+    struct import *import = context;
+    char path[64];
+    struct reply reply;
+    struct config_detail detail;
+    if (import->asked != NULL && strcmp(reply_text(import->asked, "question", ""), question) == 0)
+        return json_object_get(import->asked, "hypotheses");
+    if (import->client == NULL && client_open_quietly(import->invocation, import->invocation->arguments[0],
+                                                      &import->client, &detail) != STATUS_OK)
+        return NULL;
+    (void)snprintf(path, sizeof path, "/v1/questions/%.32s", question);
+    if (client_call(import->client, path, slice_of(NULL, 0), NULL, &reply, &detail) != STATUS_OK) return NULL;
+    json_decref(import->asked);
+    import->asked = json_incref(reply.json);
+    reply_free(&reply);
+    return json_object_get(import->asked, "hypotheses");
+}
+
+/* What was passed over is said, so that nobody takes a part for the whole. */
+static void say_passed(const struct import *import, struct upload_reading *reading) {
+    if (import->invocation->json) return;
+    if (reading->titles > 0)
+        (void)fprintf(stderr, "credimus import: lines skipped above the header: %u\n", reading->titles);
+    if (reading->totals > 0) (void)fprintf(stderr, "credimus import: rows of totals skipped: %u\n", reading->totals);
+    screen_clean(reading->further);
+    if (reading->further[0] != '\0') (void)fprintf(stderr, "credimus import: ignored fields: %s\n", reading->further);
+    if (reading->votes > 0)
+        (void)fprintf(stderr,
+                      "credimus import: %u all-or-nothing votes were weighed "
+                      "as right with probability %s (--certain)\n",
+                      reading->votes, reading->certain);
+}
+
+static int read_lines(struct import *import, const char *format, const char *question) {
+    char *text = NULL;
+    size_t bytes = 0;
+    struct blame blame = {.line = 1};
+    struct upload_reading reading = {.question = question,
+                                     .certain = option_text(import->invocation, OPTION_CERTAIN, CERTAIN_DEFAULT),
+                                     .hypotheses = find_hypotheses,
+                                     .context = import};
+    struct stat about;
+    /* Half of a file in UTF-16 is more than its text takes; beyond that lines only grow on their way. */
+    if (import->atomic && !import->is_dry && stat(import->file, &about) == 0 &&
+        about.st_size / 2 > (off_t)HTTP_BODY_BYTES_MAX)
+        return refuse_size(import, (size_t)about.st_size);
+    int code = upload_read_file(import->invocation, import->file, &text, &bytes);
+    if (code != COMMAND_DONE) return code;
+    bool is_csv = strcmp(format, "csv") == 0;
+    enum status status = is_csv ? upload_from_csv(text, bytes, &reading, &import->upload, &blame)
+                                : upload_from_json(text, bytes, &reading, &import->upload, &blame);
+    free(text);
+    if (status != STATUS_OK) {
+        const char *colon = blame.path[0] != '\0' ? ": " : "";
+        bool has_other_columns =
+            is_csv && (status == STATUS_MISSING || status == STATUS_BAD_VALUE) && colon[0] == '\0';
+        return command_refuse(import->invocation, status_name(status), "%s:%llu: %s%s%s%s; nothing was submitted",
+                              import->file, (unsigned long long)blame.line, blame.path, colon, blame.text,
+                              has_other_columns ? "; a table of reports needs --model or --ask" : "");
+    }
+    say_passed(import, &reading);
+    if (import->upload.count > 0) return COMMAND_DONE;
+    return command_refuse(import->invocation, status_name(STATUS_NOT_FOUND), "%s holds no evidence", import->file);
+}
+
+/* --- Dry run --- */
+
+/* Judges each line as the member's API would, but for what only the member knows. */
+static int judge_lines(const struct import *import) {
+    static uint8_t scratch[CONTENT_BYTES_MAX];
+    const struct upload *upload = &import->upload;
+    struct refusal refusal;
+    enum status status = STATUS_OK;
+    uint8_t *copy = malloc(upload->bytes + 1);
+    CHECK(copy != NULL);
+    memcpy(copy, upload->text, upload->bytes);
+    struct form_list list = form_list_of(copy, upload->bytes, form_take_tell, true);
+    while (status == STATUS_OK) {
+        struct draft draft = {.scratch = scratch};
+        status = form_list_next(&list, &draft, &refusal);
+    }
+    free(copy);
+    if (status == STATUS_NOT_FOUND) return COMMAND_DONE;
+    return command_refuse(import->invocation, status_name(status), "%s:%llu: %s; nothing was submitted", import->file,
+                          (unsigned long long)file_line(import, 0, (long long)list.line), refusal.detail);
+}
+
+static int print_dry(const struct import *import) {
+    if (import->invocation->json) {
+        (void)printf(
+            "{\"dry_run\": true, \"items\": %zu, \"questions\": 0, \"asked\": 0, \"skipped\": 0, \"ignored\": 0}\n",
+            import->upload.count);
+        return COMMAND_DONE;
+    }
+    (void)fwrite(import->upload.text, 1, import->upload.bytes, stdout);
+    (void)fflush(stdout);
+    (void)fprintf(stderr, "credimus import: dry run: would submit %zu item%s\n", import->upload.count,
+                  import->upload.count == 1 ? "" : "s");
+    return COMMAND_DONE;
+}
+
+/* The member says what it would do; without one the file can at least be read. */
+static int run_dry(struct import *import) {
+    struct config_detail detail;
+    struct reply reply;
+    int code = judge_lines(import);
+    if (code != COMMAND_DONE) return code;
+    enum status opened =
+        client_open_quietly(import->invocation, import->invocation->arguments[0], &import->client, &detail);
+    bool is_there = opened == STATUS_OK &&
+                    client_call(import->client, "/healthz", slice_of(NULL, 0), NULL, &reply, &detail) == STATUS_OK;
+    if (is_there) {
+        reply_free(&reply);
+        client_close(import->client);
+        import->client = NULL;
+        code = client_open(import->invocation, import->invocation->arguments[0], true, &import->client);
+        if (code == COMMAND_DONE) code = send_all(import);
+    } else if (!import->invocation->json) {
+        (void)fprintf(stderr, "credimus import: the member is unreachable, so only the file was checked: %s\n",
+                      detail.text);
+    }
+    return code == COMMAND_DONE ? print_dry(import) : code;
+}
+
+/* --- The command --- */
+
+/* What the file looks like. Pipes are not looked into: what is read of them is gone. */
+static enum sniffed sniff_file(const char *path) {
+    uint8_t *beginning = malloc(SNIFF_BYTES);
+    struct stat about;
+    ssize_t bytes = 0;
+    CHECK(beginning != NULL);
+    int file = stat(path, &about) == 0 && S_ISREG(about.st_mode) ? open(path, O_RDONLY | O_CLOEXEC) : -1;
+    if (file >= 0) {
+        bytes = read(file, beginning, SNIFF_BYTES);
+        (void)close(file);
+    }
+    enum sniffed sniffed = sniff(slice_of(beginning, bytes > 0 ? (size_t)bytes : 0));
+    free(beginning);
+    return sniffed;
+}
+
+/* The format of the option, else by the file; a file that is none of these is pointed to what makes it one. */
+static int find_format(const struct import *import, const char **ret_format) {
+    static const char *const formats[] = {"jsonl", "csv", "stix", "misp", NULL};
+    static const char *const found[] = {
+        [SNIFFED_EVIDENCE] = "jsonl", [SNIFFED_STIX] = "stix", [SNIFFED_MISP] = "misp", [SNIFFED_TABLE] = "csv"};
+    static const char *const ways_out[] = {
+        [SNIFFED_XML] = "this is XML; convert STIX 1 with: pip install stix2-elevator; stix2_elevator FILE",
+        [SNIFFED_SPREADSHEET] = "this is a spreadsheet or a ZIP archive; save the sheet as CSV",
+        [SNIFFED_COMPRESSED] = "this is compressed; unpack it with gunzip"};
+    struct stat about;
+    bool is_empty = stat(import->file, &about) == 0 && S_ISREG(about.st_mode) && about.st_size == 0;
+    if (is_empty && !option_given(import->invocation, OPTION_FORMAT) && option_given(import->invocation, CONVERT_ASK))
+        return command_refuse(import->invocation, status_name(STATUS_TRUNCATED), "%s is empty", import->file);
+    enum sniffed sniffed = sniff_file(import->file);
+    if (sniffed >= SNIFFED_XML)
+        return command_refuse(import->invocation, status_name(STATUS_BAD_FORMAT), "%s: %s; nothing was submitted",
+                              import->file, ways_out[sniffed]);
+    const char *dot = strrchr(import->file, '.');
+    bool is_table = dot != NULL && strcmp(dot, ".csv") == 0;
+    return option_word(import->invocation, OPTION_FORMAT, formats, is_table ? "csv" : found[sniffed], ret_format);
+}
+
+/* Options of the one family of formats that are given for the other. */
+static int check_options(const struct import *import, const char *format) {
+    static const uint32_t converting[] = {CONVERT_MODEL,       CONVERT_ASK, CONVERT_MODE,    CONVERT_RHO,
+                                          OPTION_SKIP_UNKNOWN, CONVERT_TLP, CONVERT_LIFETIME};
+    const struct invocation *invocation = import->invocation;
+    int64_t certain = 0;
+    if (decimal_parse(slice_of_text(option_text(invocation, OPTION_CERTAIN, CERTAIN_DEFAULT)), CERTAIN_SCALE,
+                      &certain) != STATUS_OK ||
+        certain <= CERTAIN_ONE / 2 || certain >= CERTAIN_ONE)
+        return command_misuse(invocation, "--certain must be a probability above 0.5 and below 1");
+    if (import->is_converted && option_given(invocation, OPTION_CERTAIN))
+        return command_misuse(invocation, "--certain is for jsonl and csv: %s is weighed by a --model", format);
+    for (size_t i = 0; i < sizeof converting / sizeof converting[0] && !import->is_converted; i++) {
+        if (option_given(invocation, converting[i]))
+            return command_misuse(
+                invocation,
+                "--%s is for stix, misp and tables of reports (csv with --model or --ask), and this is %s (--format)",
+                options[converting[i]].name, format);
+    }
+    if (import->is_converted && option_given(invocation, OPTION_NO_ATOMIC))
+        return command_misuse(invocation, "--no-atomic is for jsonl and csv: %s is always checked as a whole",
+                              format);
+    if (option_given(invocation, CONVERT_ASK) && option_given(invocation, OPTION_QUESTION))
+        return command_misuse(invocation, "give either --ask or --question");
+    return COMMAND_DONE;
+}
+
+static int convert(struct import *import, const char *format, const char *question) {
+    const struct invocation *invocation = import->invocation;
+    struct convert convert;
+    int code = convert_options_read(invocation, &convert);
+    if (code == COMMAND_DONE) code = client_open(invocation, invocation->arguments[0], true, &import->client);
+    if (code != COMMAND_DONE) return code;
+    convert.file = import->file;
+    convert.format = format;
+    convert.question = question;
+    convert.ack = import->ack;
+    convert.skips = option_given(invocation, OPTION_SKIP_UNKNOWN);
+    convert.client = import->client;
+    return convert_file(&convert);
+}
+
+static int tell_lines(struct import *import, const char *format, const char *question) {
+    int code = read_lines(import, format, question);
+    if (code != COMMAND_DONE) return code;
+    if (import->is_dry) return run_dry(import);
+    client_close(import->client);
+    import->client = NULL;
+    code = client_open(import->invocation, import->invocation->arguments[0], true, &import->client);
+    if (code == COMMAND_DONE) code = send_all(import);
+    return code == COMMAND_DONE ? deliver_report(&import->delivery) : code;
+}
+
+static int run_with(struct import *import, const char *format, const char *question) {
+    int code = check_options(import, format);
+    if (code == COMMAND_DONE) code = (import->is_converted ? convert : tell_lines)(import, format, question);
+    client_close(import->client);
+    json_decref(import->asked);
+    upload_free(&import->upload);
+    return code;
+}
+
+static int run(const struct invocation *invocation) {
+    struct import import = {.invocation = invocation, .file = invocation->arguments[1]};
+    char question[QUESTION_TEXT_BYTES];
+    const char *format = "";
+    const char *asked = option_text(invocation, OPTION_QUESTION, NULL);
+    import.atomic = !option_given(invocation, OPTION_NO_ATOMIC);
+    import.is_dry = option_given(invocation, CONVERT_DRY_RUN);
+    int code = find_format(&import, &format);
+    if (code == COMMAND_DONE) code = option_word(invocation, OPTION_ACK, evidence_acks, "local", &import.ack);
+    if (code == COMMAND_DONE && asked != NULL) code = question_parse(invocation, asked, question);
+    if (code != COMMAND_DONE) return code;
+    import.is_converted = strcmp(format, "stix") == 0 || strcmp(format, "misp") == 0 ||
+                          (strcmp(format, "csv") == 0 &&
+                           (option_given(invocation, CONVERT_MODEL) || option_given(invocation, CONVERT_ASK)));
+    return run_with(&import, format, asked != NULL ? question : NULL);
+}
+
+const struct command command_import = {
+    .name = "import",
+    .arguments = "MEMBER_DIR FILE",
+    .help = "Submit a file of evidence, STIX, MISP or sensor reports",
+    .more = "Evidence is JSON or CSV with an observation and one of llr, loglik, probability or vote; "
+            "question, content and observed_at are optional.\n"
+            "Reports are STIX 2, MISP or, with --model or --ask, CSV with subject, source, report and time. "
+            "A model weighs each report, which then goes to the open question about its subject.\n"
+            "Importing again submits only what is new or changed. If any part of a file is refused, "
+            "nothing is submitted.",
+    .options = options,
+    .arguments_min = 2,
+    .arguments_max = 2,
+    .json = true,
+    .remote = true,
+    .run = run,
+};

@@ -1,0 +1,589 @@
+/* Telling (cmd/import/telling.h). */
+#include "cmd/import/telling.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/check.h"
+#include "base/decimal.h"
+#include "cmd/client/evidence.h"
+#include "cmd/import/upload.h"
+#include "crypto/sha256.h"
+#include "exchange/subject.h"
+
+enum {
+    NATS_BYTES = 32,
+    NATS_SCALE = 9,
+    /* What goes in one request: large enough to fill batches, small enough for the bar to move. */
+    CHUNK_BYTES = 4 << 20,
+    CHUNK_LINES = 16384,
+    REVISIONS_MAX = 10000,
+    ASK_TRIES = 20,
+    /* A feed that changes its ids would fill the ledger with repetitions that weigh next to nothing. */
+    REISSUES_MAX = 8,
+};
+
+/* What stands for the question of a subject that nobody has asked about yet. */
+static const char nobody[] = "00000000000000000000000000000000";
+
+void telling_free(struct telling *telling) {
+    free(telling->list);
+    free(telling->taken);
+}
+
+/* Weights. */
+
+static enum status weigh(const struct telling *telling, const struct report *report, int64_t quanta[HYPOTHESES_MAX],
+                         uint32_t *ret_count) {
+    return model_weigh(telling->model, telling->reports, report, quanta, ret_count);
+}
+
+/* Whether it tells anything. A withdrawal whose row in the model is even undoes what was told, and no more. */
+static bool speaks(const struct telling *telling, const struct report *report) {
+    int64_t quanta[HYPOTHESES_MAX];
+    uint32_t count = 0;
+    if (report->is_withdrawn || report->kind != REPORT_REVOKED) return !report->is_withdrawn;
+    if (weigh(telling, report, quanta, &count) != STATUS_OK) return false;
+    for (uint32_t i = 0; i < count; i++)
+        if (quanta[i] != 0) return true;
+    return false;
+}
+
+static int refuse_weight(const struct telling *telling, const struct report *report, enum status status) {
+    struct slice source = reports_text(telling->reports, report->source);
+    const struct invocation *invocation = telling->delivery.invocation;
+    if (status == STATUS_NOT_FOUND)
+        return command_refuse(invocation, status_name(STATUS_MISSING),
+                              "%s:%llu: the model has no row for \"%s\"; nothing was submitted", telling->file,
+                              (unsigned long long)report->line, report_kind_name(report->kind));
+    return command_refuse(invocation, status_name(status),
+                          "%s:%llu: \"%s\" by %.*s, %llu times: %s; use a larger \"repeat\" "
+                          "or milder probabilities in the model; nothing was submitted",
+                          telling->file, (unsigned long long)report->line, report_kind_name(report->kind),
+                          (int)source.bytes, (const char *)source.data, (unsigned long long)report->count,
+                          status_text(status));
+}
+
+int telling_check(const struct telling *telling) {
+    int64_t quanta[HYPOTHESES_MAX];
+    uint32_t count;
+    for (uint32_t i = 0; i < telling->reports->count; i++) {
+        const struct report *report = &telling->reports->list[i];
+        bool needs_row = !report->is_withdrawn && report->kind != REPORT_REVOKED;
+        enum status status = weigh(telling, report, quanta, &count);
+        if (status != STATUS_OK && (needs_row || status != STATUS_NOT_FOUND))
+            return refuse_weight(telling, report, status);
+    }
+    return COMMAND_DONE;
+}
+
+/* What was told. */
+
+static uint64_t first_bytes(struct sha256 *sha256) {
+    struct hash hash;
+    uint64_t number = 0;
+    sha256_end(sha256, &hash);
+    for (int i = 0; i < 8; i++) number = number << 8 | hash.bytes[i];
+    return number;
+}
+
+static void add_number(struct sha256 *sha256, uint64_t number) {
+    uint8_t bytes[8];
+    struct writer writer = writer_of(bytes, sizeof bytes);
+    writer_put_u64(&writer, number);
+    sha256_add(sha256, bytes, sizeof bytes);
+}
+
+/* Its source and kind: what one of them repeats counts less and less. */
+static uint64_t voice_of(const struct telling *telling, const struct report *report) {
+    struct sha256 sha256;
+    struct slice source = reports_text(telling->reports, report->source);
+    sha256_begin(&sha256);
+    add_number(&sha256, (uint64_t)report->kind);
+    sha256_add(&sha256, source.data, source.bytes);
+    return first_bytes(&sha256);
+}
+
+/* All that it says, and what the model makes of that when nothing comes before it. */
+static uint64_t digest_of(const struct telling *telling, const struct report *report) {
+    struct sha256 sha256;
+    struct report alone = *report;
+    int64_t quanta[HYPOTHESES_MAX];
+    uint32_t count = 0;
+    alone.before = 0;
+    sha256_begin(&sha256);
+    add_number(&sha256, voice_of(telling, report));
+    add_number(&sha256, speaks(telling, report));
+    add_number(&sha256, report->count);
+    add_number(&sha256, report->confidence);
+    if (speaks(telling, report) && weigh(telling, &alone, quanta, &count) == STATUS_OK)
+        for (uint32_t i = 0; i < count; i++) add_number(&sha256, (uint64_t)quanta[i]);
+    return first_bytes(&sha256);
+}
+
+bool telling_is_known(const struct telling *telling, const struct topic *topic) {
+    struct past_report before;
+    for (uint32_t i = topic->from; i < topic->to; i++) {
+        const struct report *report = &telling->reports->list[i];
+        bool is_known =
+            past_find(telling->past, topic->question, reports_text(telling->reports, report->id), &before) &&
+            before.digest == digest_of(telling, report) && before.again_s > telling->now_s;
+        if (!is_known) return false;
+    }
+    return true;
+}
+
+bool telling_says_something(const struct telling *telling, const struct topic *topic) {
+    for (uint32_t i = topic->from; i < topic->to; i++)
+        if (speaks(telling, &telling->reports->list[i])) return true;
+    return false;
+}
+
+/* Planning. */
+
+/* In a standing pool a member's newest word about an observation counts. Elsewhere what it said stands for good: it can be taken back, and then the same name is
+ * not taken again. So there what changed is told under the next name. */
+static void name_revision(struct slice id, uint32_t revision, char ret_name[OBSERVATION_BYTES_MAX + 1]) {
+    char suffix[16] = "";
+    if (revision > 0) (void)snprintf(suffix, sizeof suffix, "~%u", (unsigned)revision + 1);
+    int room = OBSERVATION_BYTES_MAX - (int)strlen(suffix);
+    int bytes = id.bytes < (size_t)room ? (int)id.bytes : room;
+    (void)snprintf(ret_name, OBSERVATION_BYTES_MAX + 1, "%.*s%s", bytes, (const char *)id.data, suffix);
+}
+
+static void take_back(struct telling *telling, const char *question, struct slice id, uint32_t revision,
+                      uint32_t item) {
+    if (telling->taken_count == telling->taken_capacity) {
+        telling->taken_capacity = 2 * telling->taken_capacity + 64;
+        telling->taken = realloc(telling->taken, telling->taken_capacity * sizeof *telling->taken);
+        CHECK(telling->taken != NULL);
+    }
+    struct telling_taken *taken = &telling->taken[telling->taken_count++];
+    (void)snprintf(taken->question, sizeof taken->question, "%s", question);
+    name_revision(id, revision, taken->observation);
+    taken->item = item;
+}
+
+static void add_item(struct telling *telling, struct telling_item item) {
+    if (telling->count == telling->capacity) {
+        telling->capacity = 2 * telling->capacity + 256;
+        telling->list = realloc(telling->list, telling->capacity * sizeof *telling->list);
+        CHECK(telling->list != NULL);
+    }
+    telling->list[telling->count++] = item;
+}
+
+/* The source has changed what the report is about: what it said of the other thing holds no longer. */
+static void leave_elsewhere(struct telling *telling, const struct topic *topic, const char *question,
+                            struct slice id) {
+    char other[QUESTION_TEXT_BYTES];
+    struct past_report there;
+    while (past_find_elsewhere(telling->past, id, topic->subject, question, other, &there)) {
+        take_back(telling, other, id, there.revision, UINT32_MAX);
+        there.is_told = false;
+        there.digest = 0; /* so that it is news if the source changes it back */
+        past_note(telling->past, other, id, &there);
+    }
+}
+
+/* A summary does not count beside the sightings that it sums up, whichever file or page brings them first. */
+static void telling_settle_summaries(struct telling *telling, const char *question, struct report *report) {
+    char id[OBSERVATION_BYTES_MAX + 1];
+    struct past_report summary;
+    if (report->kind != REPORT_SEEN || report->is_withdrawn) return;
+    if (report->is_summary) {
+        report->is_withdrawn = past_has_single(telling->past, question);
+        telling->tally.counts[TALLY_IGNORED] += report->is_withdrawn;
+        if (!report->is_withdrawn)
+            past_add_sighting(telling->past, question, reports_text(telling->reports, report->id));
+        return;
+    }
+    past_add_sighting(telling->past, question, slice_of_text(""));
+    while (past_pop_summary(telling->past, question, id)) {
+        if (slice_equal(slice_of_text(id), reports_text(telling->reports, report->id))) continue;
+        if (!past_find(telling->past, question, slice_of_text(id), &summary) || !summary.is_told) continue;
+        take_back(telling, question, slice_of_text(id), summary.revision, UINT32_MAX);
+        summary.is_told = false;
+        past_note(telling->past, question, slice_of_text(id), &summary);
+    }
+}
+
+/* How many repetitions come before it. A report that is renewed keeps its place, and so its weight. */
+static uint64_t telling_place(const struct telling *telling, const char *question, const struct past_report *before,
+                              const struct past_report *now) {
+    bool is_counted = before->is_told && before->voice == now->voice;
+    if (is_counted && before->count == now->count && before->before != UINT64_MAX) return before->before;
+    return past_heard(telling->past, question, now->voice) - (is_counted ? before->count : 0);
+}
+
+static bool telling_is_reissue(const struct telling *telling, const struct report *report) {
+    return telling->is_page && report_kind_channel(report->kind) == CHANNEL_PUBLICATION &&
+           report->before >= REISSUES_MAX;
+}
+
+static void plan_report(struct telling *telling, uint32_t topic_index, uint32_t index, const char *question) {
+    const struct topic *topic = &telling->topics->list[topic_index];
+    struct report *report = &telling->reports->list[index];
+    struct slice id = reports_text(telling->reports, report->id);
+    struct past_report before = {.is_told = false};
+    struct past_report now = {.digest = digest_of(telling, report),
+                              .voice = voice_of(telling, report),
+                              .count = report->count,
+                              .is_told = speaks(telling, report)};
+    bool is_repeated = past_find(telling->past, question, id, &before);
+    bool is_same = is_repeated && before.digest == now.digest;
+    if (is_same && before.again_s > telling->now_s) {
+        telling->tally.counts[TALLY_KNOWN]++;
+        return;
+    }
+    /* A row of a table is named after its source and time, which rows about other subjects share. */
+    if (telling->is_free && strcmp(telling->format, "csv") != 0) leave_elsewhere(telling, topic, question, id);
+    report->before = now.before = telling_place(telling, question, &before, &now);
+    if (!is_repeated && now.is_told && telling_is_reissue(telling, report)) {
+        telling->tally.counts[TALLY_REISSUED]++;
+        return;
+    }
+    bool is_replaced = topic->replaces && now.is_told;
+    if (before.is_told && !is_replaced)
+        take_back(telling, question, id, before.revision, now.is_told ? telling->count : UINT32_MAX);
+    now.revision = is_repeated ? before.revision + (now.is_told && !is_replaced ? 1 : 0) : 0;
+    now.again_s = now.ends_s = PAST_NEVER;
+    if (topic->lifetime_s > 0 && now.is_told) {
+        now.again_s = telling->now_s + topic->lifetime_s / 2;
+        now.ends_s = telling->now_s + topic->lifetime_s;
+    }
+    if (is_repeated || now.is_told) past_note(telling->past, question, id, &now);
+    if (now.is_told) add_item(telling, (struct telling_item){topic_index, index, now.revision, false});
+    telling->tally.counts[TALLY_REPLACED] += is_replaced && before.is_told && !is_same;
+}
+
+void telling_plan(struct telling *telling, bool is_new) {
+    for (uint32_t i = 0; i < telling->topics->count; i++) {
+        const struct topic *topic = &telling->topics->list[i];
+        char key[SUBJECT_BYTES_MAX + 1];
+        if (topic->is_skipped || topic->is_new != is_new) continue;
+        if (topic->is_known) {
+            telling->tally.counts[TALLY_KNOWN] += topic->to - topic->from;
+            continue;
+        }
+        /* A dry run has no question yet, only what it would be about. */
+        (void)snprintf(key, sizeof key, "%.*s", (int)topic->subject.bytes, (const char *)topic->subject.data);
+        const char *question = topic->question[0] != '\0' ? topic->question : key;
+        if (telling->is_free) past_set_question(telling->past, topic->subject, question);
+        for (uint32_t r = topic->from; r < topic->to; r++) {
+            telling_settle_summaries(telling, question, &telling->reports->list[r]);
+            plan_report(telling, i, r, question);
+        }
+    }
+}
+
+/* Lines. */
+
+static void nats_put(int64_t quanta, char ret_text[NATS_BYTES]) {
+    struct writer writer = writer_of(ret_text, NATS_BYTES - 1);
+    decimal_put(&writer, quanta, NATS_SCALE);
+    ret_text[writer.bytes] = '\0';
+}
+
+static void set_loglik(json_t *line, const int64_t *quanta, uint32_t count, bool is_reversed) {
+    char text[NATS_BYTES];
+    json_t *list = json_array();
+    for (uint32_t i = 0; i < count; i++) {
+        nats_put(is_reversed ? -quanta[i] : quanta[i], text);
+        CHECK(json_array_append_new(list, json_string(text)) == 0);
+    }
+    if (count > 1) {
+        CHECK(json_object_set_new(line, "loglik", list) == 0);
+        return;
+    }
+    json_decref(list);
+    evidence_set_text(line, "llr", text);
+}
+
+/* What the number was made of, for whoever reads the ledger. */
+static void set_content(const struct telling *telling, json_t *line, const struct report *report) {
+    char text[1024];
+    struct slice about = reports_text(telling->reports, report->about.bytes > 0 ? report->about : report->subject);
+    struct slice source = reports_text(telling->reports, report->source);
+    (void)snprintf(text, sizeof text, "%s: %s, count %llu after %llu, confidence %u%s%.*s by %.*s", telling->format,
+                   report_kind_name(report->kind), (unsigned long long)report->count,
+                   (unsigned long long)report->before, report->confidence, about.bytes > 0 ? ", of " : ",",
+                   (int)about.bytes, (const char *)about.data, (int)source.bytes, (const char *)source.data);
+    evidence_set_text(line, "content", text);
+}
+
+static void add_line(const struct telling *telling, const struct telling_item *item, struct upload *upload) {
+    char name[OBSERVATION_BYTES_MAX + 1];
+    int64_t quanta[HYPOTHESES_MAX];
+    uint32_t count = 0;
+    const struct topic *topic = &telling->topics->list[item->topic];
+    const struct report *report = &telling->reports->list[item->report];
+    json_t *line = json_object();
+    enum status weighed = weigh(telling, report, quanta, &count);
+    CHECK(weighed == STATUS_OK);
+    name_revision(reports_text(telling->reports, report->id), item->revision, name);
+    evidence_set_text(line, "question", topic->question[0] != '\0' ? topic->question : nobody);
+    evidence_set_text(line, "observation", name);
+    set_loglik(line, quanta, count, topic->is_reversed);
+    set_content(telling, line, report);
+    /* The member refuses a time in the future, such as that of an expiration or of a source whose clock is wrong. */
+    if (report->at_us > 0 && report->at_us / 1000000 <= (uint64_t)telling->now_s)
+        CHECK(json_object_set_new(line, "observed_at", json_integer((json_int_t)report->at_us)) == 0);
+    upload_add(upload, line, report->line);
+    json_decref(line);
+}
+
+/* Lines from `from` on, as many as go into one request. Returns behind which item they end. */
+static uint32_t fill_items(const struct telling *telling, uint32_t from, struct upload *ret_upload) {
+    *ret_upload = (struct upload){0};
+    uint32_t to = from;
+    for (; to < telling->count && ret_upload->count < CHUNK_LINES && ret_upload->bytes < CHUNK_BYTES; to++)
+        if (!telling->list[to].is_dropped) add_line(telling, &telling->list[to], ret_upload);
+    return to;
+}
+
+static uint32_t fill_taken(const struct telling *telling, uint32_t from, struct upload *ret_upload) {
+    *ret_upload = (struct upload){0};
+    uint32_t to = from;
+    for (; to < telling->taken_count && ret_upload->count < CHUNK_LINES; to++) {
+        json_t *line = json_object();
+        evidence_set_text(line, "question", telling->taken[to].question);
+        evidence_set_text(line, "observation", telling->taken[to].observation);
+        upload_add(ret_upload, line, to);
+        json_decref(line);
+    }
+    return to;
+}
+
+void telling_print(const struct telling *telling) {
+    struct upload upload;
+    for (uint32_t from = 0; from < telling->count;) {
+        from = fill_items(telling, from, &upload);
+        (void)fwrite(upload.text, 1, upload.bytes, stdout);
+        upload_free(&upload);
+    }
+}
+
+uint32_t telling_questions(const struct telling *telling) {
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < telling->count; i++)
+        count += i == 0 || telling->list[i].topic != telling->list[i - 1].topic;
+    return count;
+}
+
+/* Requests. */
+
+typedef uint32_t filling(const struct telling *telling, uint32_t from, struct upload *ret_upload);
+
+/* Posts what fits into one request from `from` on. */
+static int post(struct telling *telling, const char *path, filling *fill, uint32_t from, uint32_t *ret_to,
+                struct reply *ret_reply, size_t *ret_bytes) {
+    struct upload upload;
+    *ret_to = fill(telling, from, &upload);
+    *ret_bytes = upload.bytes;
+    int code = COMMAND_DONE;
+    *ret_reply = (struct reply){.status = 200};
+    if (upload.count > 0)
+        code = deliver_post(&telling->delivery, path, slice_of(upload.text, upload.bytes), ret_reply);
+    upload_free(&upload);
+    return code;
+}
+
+static bool is_error(const struct reply *reply, enum status status) {
+    return strcmp(reply_error(reply), status_name(status)) == 0;
+}
+
+static int refuse(struct telling *telling, const struct reply *reply, uint64_t line, const char *more) {
+    char place[24] = "";
+    progress_end(&telling->delivery.progress);
+    if (line > 0 && !telling->is_page) (void)snprintf(place, sizeof place, ":%llu", (unsigned long long)line);
+    const char *why = deliver_is_taken(reply) ? "the group has not committed the new questions (see: credimus status)"
+                                              : reply_detail(reply);
+    return command_refuse(telling->delivery.invocation, reply_error(reply), "%s%s: %s; %s", telling->file, place, why,
+                          telling->is_page ? "the next run resumes from this page" : more);
+}
+
+/* The item that the member refused: the n-th of those that were not dropped. */
+static uint32_t item_at(const struct telling *telling, uint32_t from, uint64_t n) {
+    for (; from < telling->count; from++)
+        if (!telling->list[from].is_dropped && n-- == 0) return from;
+    return from;
+}
+
+/* What is decided, or sealed in a panel, takes nothing more: this comes too late, and the rest of the file does not. */
+static bool is_too_late(const struct reply *reply) {
+    return is_error(reply, STATUS_SEALED) || is_error(reply, STATUS_QUESTION_CLOSED);
+}
+
+/* The member knows better than imports.db what it told: by hand, or before there was one. */
+static void rename_item(struct telling *telling, uint32_t index) {
+    struct telling_item *item = &telling->list[index];
+    const struct topic *topic = &telling->topics->list[item->topic];
+    const struct report *report = &telling->reports->list[item->report];
+    struct slice id = reports_text(telling->reports, report->id);
+    struct past_report now;
+    take_back(telling, topic->question, id, item->revision++, index);
+    if (!past_find(telling->past, topic->question, id, &now)) return;
+    now.revision = item->revision;
+    past_note(telling->past, topic->question, id, &now);
+}
+
+static int try_items(struct telling *telling) {
+    for (uint32_t from = 0; from < telling->count;) {
+        struct reply reply;
+        uint32_t to;
+        size_t bytes;
+        int code = post(telling, "evidence?dry_run=true", fill_items, from, &to, &reply, &bytes);
+        if (code != COMMAND_DONE) return code;
+        uint32_t bad = item_at(telling, from, (uint64_t)reply_whole(reply.json, "index"));
+        bool is_taken = deliver_is_taken(&reply);
+        bool is_told = !is_taken && bad < to && is_error(&reply, STATUS_DUPLICATE_OBSERVATION) &&
+                       telling->list[bad].revision < REVISIONS_MAX;
+        bool is_late = !is_taken && bad < to && is_too_late(&reply);
+        bool is_full = telling->is_page && bad < to && is_error(&reply, STATUS_OVER_TOTAL_LIMIT);
+        if (is_told) rename_item(telling, bad);
+        if (is_late || is_full) telling->list[bad].is_dropped = true;
+        telling->tally.counts[TALLY_FULL] += is_full;
+        telling->tally.counts[TALLY_LATE] += is_late;
+        if (!is_taken && !is_told && !is_late && !is_full)
+            code = refuse(telling, &reply, bad < to ? telling->reports->list[telling->list[bad].report].line : 0,
+                          "nothing was submitted");
+        reply_free(&reply);
+        if (code != COMMAND_DONE) return code;
+        from = is_taken ? to : bad;
+    }
+    return COMMAND_DONE;
+}
+
+/* One that can't be taken back. It was already, or its question is decided: fine. A panel may have sealed it: then it stands, and nothing replaces it. */
+static bool drop_taken(struct telling *telling, uint32_t index, const struct reply *reply) {
+    struct telling_taken *taken = &telling->taken[index];
+    bool is_sealed = is_error(reply, STATUS_SEALED);
+    if (!is_sealed && !is_error(reply, STATUS_UNKNOWN_OBSERVATION) && !is_error(reply, STATUS_QUESTION_CLOSED) &&
+        !is_error(reply, STATUS_UNKNOWN_QUESTION))
+        return false;
+    if (is_sealed && taken->item != UINT32_MAX) telling->list[taken->item].is_dropped = true;
+    telling->tally.counts[TALLY_LATE] += is_sealed;
+    *taken = telling->taken[--telling->taken_count];
+    return true;
+}
+
+int telling_try_retractions(struct telling *telling) {
+    for (uint32_t from = 0; from < telling->taken_count;) {
+        struct reply reply;
+        uint32_t to;
+        size_t bytes;
+        int code = post(telling, "retract?dry_run=true", fill_taken, from, &to, &reply, &bytes);
+        if (code != COMMAND_DONE) return code;
+        uint32_t bad = from + (uint32_t)reply_whole(reply.json, "index");
+        bool is_taken = deliver_is_taken(&reply);
+        if (!is_taken && (bad >= to || !drop_taken(telling, bad, &reply)))
+            code = refuse(telling, &reply, 0, "nothing was submitted");
+        reply_free(&reply);
+        if (code != COMMAND_DONE) return code;
+        from = is_taken ? to : bad;
+    }
+    return COMMAND_DONE;
+}
+
+int telling_try(struct telling *telling) {
+    int code = try_items(telling);
+    return code == COMMAND_DONE ? telling_try_retractions(telling) : code;
+}
+
+static int send(struct telling *telling, const char *path, filling *fill, uint32_t count) {
+    for (uint32_t from = 0; from < count;) {
+        struct reply reply;
+        uint32_t to;
+        size_t bytes;
+        int code = post(telling, path, fill, from, &to, &reply, &bytes);
+        if (code != COMMAND_DONE) return code;
+        if (!deliver_is_taken(&reply))
+            code = refuse(telling, &reply, 0,
+                          from == 0 ? "nothing was submitted"
+                                    : "part of the file was submitted; import it again for the rest");
+        if (code == COMMAND_DONE && fill == fill_items) deliver_count(&telling->delivery, &reply, to - from);
+        reply_free(&reply);
+        if (code != COMMAND_DONE) return code;
+        from = to;
+    }
+    return COMMAND_DONE;
+}
+
+int telling_send(struct telling *telling) {
+    char path[64];
+    telling->delivery.progress = progress_begin("importing", telling->count);
+    int code = send(telling, "retract", fill_taken, telling->taken_count);
+    (void)snprintf(path, sizeof path, "evidence?ack=%s", telling->delivery.ack);
+    if (code == COMMAND_DONE) code = send(telling, path, fill_items, telling->count);
+    progress_end(&telling->delivery.progress);
+    return code;
+}
+
+/* Asking. */
+
+/* Lines for new topics from `from` on; each stands for its topic. */
+static uint32_t fill_asks(const struct telling *telling, uint32_t from, const struct topics_wish *wish,
+                          struct upload *ret_upload) {
+    const struct topics *topics = telling->topics;
+    *ret_upload = (struct upload){0};
+    for (; from < topics->count && ret_upload->count < CHUNK_LINES && ret_upload->bytes < CHUNK_BYTES; from++) {
+        if (!topics->list[from].is_new) continue;
+        json_t *question = topics_question(topics, &topics->list[from], wish);
+        upload_add(ret_upload, question, from);
+        json_decref(question);
+    }
+    return from;
+}
+
+/* The ids are what every other command wants to know; of many nobody reads them. */
+static void take_ids(struct telling *telling, const struct upload *upload, const json_t *questions,
+                     const struct topics_wish *wish, bool says) {
+    for (size_t i = 0; i < upload->count; i++) {
+        struct topic *topic = &telling->topics->list[upload->lines[i].line];
+        (void)snprintf(topic->question, sizeof topic->question, "%s",
+                       reply_text(json_array_get(questions, i), "question", ""));
+        topics_settle(telling->topics, topic, wish);
+        if (says)
+            (void)fprintf(stderr, "credimus import: asked %s: %.*s\n", topic->question, (int)topic->subject.bytes,
+                          (const char *)topic->subject.data);
+    }
+}
+
+/* The same questions again until they are in order: evidence about them is refused before. */
+static int ask_chunk(struct telling *telling, const struct upload *upload, const struct topics_wish *wish,
+                     bool says) {
+    for (unsigned tries = 0;; tries++) {
+        struct reply reply;
+        int code = deliver_post(&telling->delivery, "questions?ack=committed", slice_of(upload->text, upload->bytes),
+                                &reply);
+        if (code != COMMAND_DONE) return code;
+        bool is_done =
+            deliver_is_taken(&reply) && evidence_ack_reached(reply_text(reply.json, "ack", "none"), "committed");
+        bool is_given_up = !deliver_is_taken(&reply) || tries == ASK_TRIES;
+        if (is_done) take_ids(telling, upload, json_object_get(reply.json, "questions"), wish, says);
+        if (!is_done && is_given_up) code = refuse(telling, &reply, 0, "nothing was submitted");
+        reply_free(&reply);
+        if (is_done || is_given_up) return code;
+    }
+}
+
+int telling_ask(struct telling *telling, uint32_t asks, const struct topics_wish *wish) {
+    enum { SAID_MAX = 20 };
+    bool is_quiet = telling->is_page || telling->delivery.invocation->json;
+    bool says = asks <= SAID_MAX && !is_quiet;
+    int code = COMMAND_DONE;
+    telling->delivery.progress = progress_begin("asking", asks);
+    for (uint32_t from = 0; from < telling->topics->count && code == COMMAND_DONE;) {
+        struct upload upload;
+        from = fill_asks(telling, from, wish, &upload);
+        if (upload.count > 0) code = ask_chunk(telling, &upload, wish, says);
+        progress_step(&telling->delivery.progress, upload.count);
+        upload_free(&upload);
+    }
+    progress_end(&telling->delivery.progress);
+    if (code == COMMAND_DONE && !says && !is_quiet)
+        (void)fprintf(stderr, "credimus import: asked %u questions\n", (unsigned)asks);
+    return code;
+}

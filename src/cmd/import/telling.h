@@ -1,0 +1,70 @@
+/* Telling: the reports of a file as evidence. What the group knows already is left out, what changed replaces what was told, and the member judges
+ * all of it before anything stays. */
+#ifndef CMD_TELLING_H
+#define CMD_TELLING_H
+
+#include "base/limits.h"
+#include "cmd/import/deliver.h"
+#include "cmd/import/tally.h"
+#include "cmd/import/topics.h"
+
+/* One piece of evidence that is to be told. */
+struct telling_item {
+    uint32_t topic;
+    uint32_t report;
+    uint32_t revision; /* of its name */
+    bool is_dropped;   /* what it would replace can't be changed any more */
+};
+
+/* One that is to be taken back. */
+struct telling_taken {
+    char question[QUESTION_TEXT_BYTES];
+    char observation[OBSERVATION_BYTES_MAX + 1];
+    uint32_t item; /* that replaces it; UINT32_MAX: none */
+};
+
+struct telling {
+    const char *file;
+    const char *format; /* "stix", "misp": for the content */
+    struct topics *topics;
+    struct reports *reports;
+    const struct model *model;
+    struct past *past;
+    bool is_free; /* the questions follow from what things are: what became something else moves to another one */
+    int64_t now_s;
+    struct delivery delivery;
+    struct telling_item *list;
+    uint32_t count;
+    uint32_t capacity;
+    struct telling_taken *taken;
+    uint32_t taken_count;
+    uint32_t taken_capacity;
+    bool is_page; /* of a feed, which one report must not hold up */
+    struct tally tally;
+};
+
+void telling_free(struct telling *telling);
+
+/* Whether the model can weigh all reports. */
+int telling_check(const struct telling *telling);
+/* Whether the topic's question has all that the file says of it, in the same words. */
+bool telling_is_known(const struct telling *telling, const struct topic *topic);
+/* Whether any report says something: one that takes back what nobody told is no reason to ask. */
+bool telling_says_something(const struct telling *telling, const struct topic *topic);
+
+/* Adds what is to be told and taken back on questions that are there, or on those that are new. */
+void telling_plan(struct telling *telling, bool is_new);
+/* Has the member judge it; nothing is kept. */
+int telling_try(struct telling *telling);
+/* Only its retractions; those that are no longer possible are dropped. */
+int telling_try_retractions(struct telling *telling);
+/* Asks the new questions, all or none. */
+int telling_ask(struct telling *telling, uint32_t asks, const struct topics_wish *wish);
+int telling_send(struct telling *telling);
+
+/* As JSON Lines, on standard output. */
+void telling_print(const struct telling *telling);
+/* How many questions it is about. */
+uint32_t telling_questions(const struct telling *telling);
+
+#endif

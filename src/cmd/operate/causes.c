@@ -1,0 +1,164 @@
+/* The table of causes: a way out for each. */
+#include "cmd/operate/causes.h"
+
+#include <stdbool.h>
+#include <string.h>
+
+#include "base/limits.h"
+#include "cmd/client/client.h"
+#include "cmd/terminal/screen.h"
+
+enum { TEXT_BYTES = 256, NAMED_MAX = 8 };
+
+/* In the order in which they are shown. A member of an earlier release has no causes, but says some of them as a field of
+ * the same name. */
+static const struct {
+    const char *cause;
+    const char *title;
+    const char *way_out;
+    const char *members; /* what the members are whom it names; NULL: it names none */
+} table[] = {
+    {"diverged", "STOPPED: STATE DIVERGED",
+     "Leave its directory untouched. Compare the members' versions, then check this host's memory and disk.", NULL},
+    {"outdated", "NEEDS A NEWER RELEASE",
+     "Upgrade credimus on this host and restart the member. It will resume from its ledger.", NULL},
+    {"rules_ahead", "WILL NEED A NEWER RELEASE",
+     "Upgrade credimus on this host before the others adopt these rules. It keeps working until then.", NULL},
+    {"disk_full", "DISK FULL", "Free some space and it will resume. Never delete the ledger or the files next to it.",
+     NULL},
+    {"disk_low", "DISK NEARLY FULL", "Free some space and it will accept evidence again.", NULL},
+    {"key_copied", "KEY IN USE ELSEWHERE",
+     "Look for a second process running from a copy of its directory, and stop one of them. If you have none, the "
+     "key has been stolen: replace it (credimus key next).",
+     NULL},
+    {"memory_lost", "TOO MANY FORGOT AT ONCE",
+     "There is no way to tell what they signed, so this group can't continue. Move its evidence to a new group with "
+     "credimus refound (docs/backup.md). Keep every remaining ledger.",
+     "others that forgot"},
+    {"recovering", "FORGOT WHAT IT SIGNED",
+     "Start the missing members. It will resume once enough of them have answered.", "no answer from"},
+    {"no_quorum", "TOO FEW MEMBERS",
+     "Start the other members, or repair the network between them. Everything acknowledged is safe.",
+     "not heard from"},
+    {"votes_later", "NOT VOTING YET",
+     "Just wait. Under rules 1, sending evidence to the other members shortens the wait.", NULL},
+    {"lane_forked", "SIGNED CONFLICTING BATCHES",
+     "Check whether two processes are using its key (credimus proof list), then replace the key (credimus key next).",
+     NULL},
+    {"lane_closed", "LANE CLOSED",
+     "It reopens in a few seconds. Under rules 1 it stays closed until the group moves to newer rules: credimus "
+     "member propose DIR rules 2.",
+     NULL},
+    {"clock_ahead", "CLOCK AHEAD", "Synchronise the clock with NTP. Pending evidence is then resent automatically.",
+     NULL},
+    {"lane_waiting", "EVIDENCE IS NOT ACCEPTED",
+     "Compare its clock with the other members', and synchronise them all with NTP.", NULL},
+    {"not_ordered", "EVIDENCE IS NOT ORDERED",
+     "Too few members are voting. Run credimus status on the others to see why.", NULL},
+    {"behind", "CATCHING UP", "Just wait.", NULL},
+};
+enum { CAUSES = sizeof table / sizeof table[0] };
+
+static const json_t *find_cause(const json_t *status, const char *name) {
+    const json_t *causes = json_object_get(status, "causes");
+    for (size_t i = 0; i < json_array_size(causes); i++)
+        if (strcmp(reply_text(json_array_get(causes, i), "cause", ""), name) == 0) return json_array_get(causes, i);
+    return NULL;
+}
+
+static bool holds(const json_t *status, const char *name) {
+    if (json_object_get(status, "causes") == NULL) return json_is_true(json_object_get(status, name));
+    return find_cause(status, name) != NULL;
+}
+
+/* "    m1: what it says; not heard: m2, m3 and 4 more" */
+static void print_witness(FILE *out, const struct causes_witness *witness, const json_t *cause, const char *named) {
+    char text[TEXT_BYTES];
+    const json_t *members = json_object_get(cause, "members");
+    size_t count = json_array_size(members);
+    (void)fprintf(out, "    %s", screen_cleaned(witness->name, text, sizeof text));
+    if (cause != NULL)
+        (void)fprintf(out, ": %s", screen_cleaned(reply_text(cause, "detail", "?"), text, sizeof text));
+    for (size_t i = 0; i < count && i < NAMED_MAX; i++) {
+        const char *name = reply_text(json_array_get(members, i), "name", "?");
+        if (i == 0) (void)fprintf(out, "; %s: ", named);
+        (void)fprintf(out, "%s%s", i > 0 ? ", " : "", screen_cleaned(name, text, sizeof text));
+    }
+    if (count > NAMED_MAX) (void)fprintf(out, " and %zu more", count - NAMED_MAX);
+    (void)fprintf(out, "\n");
+}
+
+static void print_known(FILE *out, const struct causes_witness *witnesses, size_t count, unsigned row) {
+    bool is_any = false;
+    for (size_t i = 0; i < count; i++) {
+        if (!holds(witnesses[i].status, table[row].cause)) continue;
+        if (!is_any) (void)fprintf(out, "  %s\n", table[row].title);
+        is_any = true;
+        print_witness(out, &witnesses[i], find_cause(witnesses[i].status, table[row].cause), table[row].members);
+    }
+    if (is_any) (void)fprintf(out, "    -> %s\n", table[row].way_out);
+}
+
+static bool is_known(const char *name) {
+    for (unsigned row = 0; row < CAUSES; row++)
+        if (strcmp(table[row].cause, name) == 0) return true;
+    return false;
+}
+
+/* A later release may know more of them. */
+static void print_unknown(FILE *out, const struct causes_witness *witness) {
+    const json_t *causes = json_object_get(witness->status, "causes");
+    for (size_t i = 0; i < json_array_size(causes); i++) {
+        const json_t *cause = json_array_get(causes, i);
+        char text[TEXT_BYTES];
+        const char *name = reply_text(cause, "cause", "?");
+        if (is_known(name)) continue;
+        (void)fprintf(out, "  %s\n", screen_cleaned(name, text, sizeof text));
+        print_witness(out, witness, cause, "members");
+    }
+}
+
+void causes_print(FILE *out, const struct causes_witness *witnesses, size_t count) {
+    for (unsigned row = 0; row < CAUSES; row++) print_known(out, witnesses, count, row);
+    for (size_t i = 0; i < count; i++) print_unknown(out, &witnesses[i]);
+}
+
+/* Misbehaviour. */
+
+static const json_t *find_accused(const json_t *status, long long member) {
+    const json_t *list = json_object_get(status, "misbehaviour");
+    for (size_t i = 0; i < json_array_size(list); i++)
+        if (reply_whole(json_array_get(list, i), "member") == member) return json_array_get(list, i);
+    return NULL;
+}
+
+/* What the log alone proves is one more. */
+static long long count_proofs(const json_t *accused) {
+    const char *proof = reply_text(accused, "proof", "");
+    return reply_whole(accused, "proofs") + (strcmp(proof, "answer") == 0 || strcmp(proof, "reveal") == 0);
+}
+
+static const json_t *find_most_proofs(const struct causes_witness *witnesses, size_t count, long long member) {
+    const json_t *most = NULL;
+    for (size_t i = 0; i < count; i++) {
+        const json_t *accused = find_accused(witnesses[i].status, member);
+        if (accused != NULL && (most == NULL || count_proofs(accused) > count_proofs(most))) most = accused;
+    }
+    return most;
+}
+
+long long causes_proofs_against(const struct causes_witness *witnesses, size_t count, long long member) {
+    const json_t *accused = find_most_proofs(witnesses, count, member);
+    return accused != NULL ? count_proofs(accused) : 0;
+}
+
+void causes_print_misbehaviour(FILE *out, const struct causes_witness *witnesses, size_t count) {
+    for (long long member = 0; member < MEMBERS_MAX; member++) {
+        char text[TEXT_BYTES];
+        const json_t *accused = find_most_proofs(witnesses, count, member);
+        if (accused == NULL) continue;
+        (void)fprintf(out, "  MISBEHAVIOUR: %lld proof%s against %s\n", count_proofs(accused),
+                      count_proofs(accused) == 1 ? "" : "s",
+                      screen_cleaned(reply_text(accused, "name", "?"), text, sizeof text));
+    }
+}

@@ -1,0 +1,186 @@
+/* Finding the others (cmd/operate/reach.h). The trial is the transport itself, with the member's own key and no word to say, so it finds what a start
+ * would find. Only a member that doesn't run is tried for: two with one key would take each other's links. */
+#include "cmd/operate/reach.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <uv.h>
+
+#include "base/check.h"
+#include "cmd/client/client.h"
+#include "cmd/terminal/screen.h"
+#include "node/acquaintance.h"
+#include "node/directory.h"
+
+/* A handshake has 5 s; who is to be dialled by the other is dialled after 30 of the shortest waits. */
+enum { PATIENCE_MS = 7000, LOOK_EVERY_MS = 50, RECONNECT_MIN_MS = 10, RECONNECT_MAX_MS = 1000 };
+
+static void put_clock(int64_t ahead_us, char ret_text[TROUBLE_TEXT_BYTES]) {
+    int64_t apart_us = ahead_us < 0 ? -ahead_us : ahead_us;
+    ret_text[0] = '\0';
+    if (apart_us <= ACQUAINTANCE_APART_US) return;
+    (void)snprintf(ret_text, TROUBLE_TEXT_BYTES,
+                   "its clock is %" PRId64 " s %s this one's: synchronise both with NTP, or evidence will be delayed",
+                   (apart_us + 500000) / 1000000, ahead_us < 0 ? "behind" : "ahead of");
+}
+
+/* --- a member that runs --- */
+
+static void take_peer(const struct node_config *config, const json_t *peer, struct reach_row *row) {
+    long long place = reply_whole(peer, "member");
+    const char *word = reply_text(peer, "trouble", NULL);
+    const json_t *clock = json_object_get(peer, "clock_ahead_ms");
+    const char *address = place >= 0 && place < MEMBERS_MAX ? config->peers[place] : "";
+    (void)screen_cleaned(reply_text(peer, "name", "?"), row->name, sizeof row->name);
+    row->problem[0] = '\0';
+    if (word != NULL)
+        trouble_put(word, address, row->problem);
+    else if (!json_is_true(json_object_get(peer, "link")))
+        (void)snprintf(row->problem, sizeof row->problem, "not connected yet; try again in a few seconds");
+    else if (json_is_integer(clock))
+        put_clock(json_integer_value(clock) * 1000, row->problem);
+}
+
+static int ask(const struct invocation *invocation, const char *directory, struct reach_row *rows,
+               uint32_t *ret_count) {
+    struct client *client;
+    struct reply reply;
+    int code = client_open(invocation, directory, false, &client);
+    if (code != COMMAND_DONE) return code;
+    code = client_demand(client, "/v1/status", slice_of(NULL, 0), NULL, &reply);
+    if (code == COMMAND_DONE) {
+        const json_t *peers = json_object_get(reply.json, "peers");
+        uint32_t count = 0;
+        for (size_t i = 0; i < json_array_size(peers) && count < MEMBERS_MAX; i++)
+            take_peer(client_config(client), json_array_get(peers, i), &rows[count++]);
+        *ret_count = count;
+        reply_free(&reply);
+    }
+    client_close(client);
+    return code;
+}
+
+/* --- one that doesn't --- */
+
+struct trial {
+    struct node_config config;
+    uv_loop_t loop;
+    uv_timer_t timer;
+    struct transport *transport;
+    struct transport_member members[MEMBERS_MAX];
+    char hosts[MEMBERS_MAX][CONFIG_ADDRESS_BYTES];
+    size_t count;
+    uint32_t looks;
+};
+
+static void list_members(struct trial *trial) {
+    const struct node_config *config = &trial->config;
+    const struct roster *roster = &config->learned;
+    for (uint32_t i = 0; i < roster->members; i++) {
+        if (i == config->member || !roster_has(roster, i)) continue;
+        struct transport_member *member = &trial->members[trial->count++];
+        bool has_address = config_address_split(config->peers[i], trial->hosts[i], &member->port) == STATUS_OK;
+        member->number = i;
+        member->host = has_address ? trial->hosts[i] : NULL;
+        memcpy(member->key, roster->keys[i], KEY_BYTES);
+    }
+}
+
+static bool is_settled(const struct trial *trial) {
+    for (size_t i = 0; i < trial->count; i++) {
+        struct transport_acquaintance acquaintance;
+        uint32_t number = trial->members[i].number;
+        transport_acquaintance(trial->transport, number, &acquaintance);
+        if (!transport_link_up(trial->transport, number) && acquaintance.trouble == TROUBLE_NONE) return false;
+    }
+    return true;
+}
+
+static void on_look(uv_timer_t *timer) {
+    struct trial *trial = timer->data;
+    trial->looks++;
+    if (is_settled(trial) || trial->looks * LOOK_EVERY_MS >= PATIENCE_MS) uv_stop(&trial->loop);
+}
+
+static void take_rows(const struct trial *trial, struct reach_row *rows) {
+    for (size_t i = 0; i < trial->count; i++) {
+        struct transport_acquaintance acquaintance;
+        uint32_t number = trial->members[i].number;
+        const char *address = trial->config.peers[number];
+        transport_acquaintance(trial->transport, number, &acquaintance);
+        const char *word = acquaintance_trouble(&acquaintance, &trial->config.chain);
+        if (word == NULL && !transport_link_up(trial->transport, number)) word = "silent";
+        (void)screen_cleaned(trial->config.learned.names[number], rows[i].name, sizeof rows[i].name);
+        rows[i].problem[0] = '\0';
+        if (word != NULL)
+            trouble_put(word, address, rows[i].problem);
+        else if (acquaintance.has_words)
+            put_clock(acquaintance.ahead_us, rows[i].problem);
+    }
+}
+
+static enum status open_transport(struct trial *trial, char detail[TRANSPORT_DETAIL_BYTES]) {
+    char words[TRANSPORT_WORDS_BYTES];
+    acquaintance_words(&trial->config, words);
+    const struct transport_config config = {.loop = &trial->loop,
+                                            .self = trial->config.member,
+                                            .secret = trial->config.secret,
+                                            .members = trial->members,
+                                            .members_count = trial->count,
+                                            .listen_host = "127.0.0.1",
+                                            .words = words,
+                                            .reconnect_min_ms = RECONNECT_MIN_MS,
+                                            .reconnect_max_ms = RECONNECT_MAX_MS};
+    return transport_open(&config, &trial->transport, detail, TRANSPORT_DETAIL_BYTES);
+}
+
+static int run_trial(const struct invocation *invocation, struct trial *trial, struct reach_row *rows) {
+    char detail[TRANSPORT_DETAIL_BYTES];
+    CHECK(uv_loop_init(&trial->loop) == 0 && uv_timer_init(&trial->loop, &trial->timer) == 0);
+    trial->timer.data = trial;
+    enum status status = open_transport(trial, detail);
+    if (status == STATUS_OK) {
+        CHECK(uv_timer_start(&trial->timer, on_look, LOOK_EVERY_MS, LOOK_EVERY_MS) == 0);
+        (void)uv_run(&trial->loop, UV_RUN_DEFAULT);
+        take_rows(trial, rows);
+        transport_close(trial->transport, NULL, NULL);
+    }
+    uv_close((uv_handle_t *)&trial->timer, NULL);
+    (void)uv_run(&trial->loop, UV_RUN_DEFAULT);
+    CHECK(uv_loop_close(&trial->loop) == 0);
+    if (status == STATUS_OK) return COMMAND_DONE;
+    return command_refuse(invocation, status_name(status), "can't test the connections: %s", detail);
+}
+
+static int try_others(const struct invocation *invocation, const char *directory, struct reach_row *rows,
+                      uint32_t *ret_count) {
+    struct config_detail detail;
+    struct trial *trial = calloc(1, sizeof *trial);
+    CHECK(trial != NULL);
+    enum status status = node_config_load(directory, &trial->config, &detail);
+    int code = COMMAND_DONE;
+    if (status == STATUS_OK) {
+        list_members(trial);
+        code = run_trial(invocation, trial, rows);
+        *ret_count = (uint32_t)trial->count;
+    } else {
+        code = command_refuse(invocation, status_name(status), "%s", detail.text);
+    }
+    node_config_wipe(&trial->config);
+    free(trial);
+    return code;
+}
+
+int reach_look(const struct invocation *invocation, const char *directory, struct reach_row *ret_rows,
+               uint32_t *ret_count) {
+    struct config_detail detail;
+    int hold;
+    enum status status = directory_hold(directory, &hold, &detail);
+    if (status == STATUS_LOCKED) return ask(invocation, directory, ret_rows, ret_count);
+    if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
+    int code = try_others(invocation, directory, ret_rows, ret_count);
+    directory_release(hold);
+    return code;
+}

@@ -1,0 +1,361 @@
+/* credimus status: where a member stands, what it knows of its peers; with --cluster all members of this machine. */
+#include <dirent.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/check.h"
+#include "base/num.h"
+#include "cmd/client/client.h"
+#include "cmd/client/rules.h"
+#include "cmd/command.h"
+#include "cmd/operate/causes.h"
+#include "cmd/operate/trouble.h"
+#include "cmd/options.h"
+#include "cmd/terminal/screen.h"
+#include "cmd/try/testnet.h"
+
+enum { OPTION_CLUSTER };
+enum { NAME_BYTES = 128 };
+
+static const struct option_spec options[] = {
+    {"cluster", NULL, "show every member whose directory is next to this one", 0},
+    {0},
+};
+
+static const char status_path[] = "/v1/status";
+
+static size_t links_up(const json_t *status) {
+    size_t up = 0;
+    json_t *peers = json_object_get(status, "peers");
+    for (size_t i = 0; i < json_array_size(peers); i++)
+        up += json_is_true(json_object_get(json_array_get(peers, i), "link"));
+    return up;
+}
+
+/* What this member sees, then what the group has agreed on. */
+static void print_partition(const json_t *status) {
+    const json_t *unreachable = json_object_get(status, "unreachable");
+    long long apart = reply_whole(status, "apart");
+    (void)printf("  %s for %lld s", reply_text(status, "level", "?"), reply_whole(status, "level_ms") / 1000);
+    for (size_t i = 0; i < json_array_size(unreachable); i++) {
+        char text[NAME_BYTES];
+        const char *name = reply_text(json_array_get(unreachable, i), "name", "?");
+        (void)printf("%s%s", i > 0 ? ", " : ", does not hear ", screen_cleaned(name, text, sizeof text));
+    }
+    (void)printf("\n");
+    if (apart > 0) (void)printf("  %lld members report a partition\n", apart);
+    if (strcmp(reply_text(status, "threshold", ""), reply_text(status, "base_threshold", "")) != 0)
+        (void)printf("  the threshold is raised from %s: verdicts are provisional until enough members have signed\n",
+                     reply_text(status, "base_threshold", "?"));
+    if (json_is_true(json_object_get(status, "enhanced"))) (void)printf("  enhanced monitoring\n");
+}
+
+static void print_member(const struct client *client, const json_t *status) {
+    char name[NAME_BYTES];
+    bool is_member = json_is_true(json_object_get(status, "is_member"));
+    (void)printf("%s%s%lld, %lld members at %lld places, API http://%s\n",
+                 is_member ? screen_cleaned(reply_text(status, "name", "?"), name, sizeof name) : "",
+                 is_member ? ", place " : "place ", reply_whole(status, "member"), reply_whole(status, "heads"),
+                 reply_whole(status, "places"), client_config(client)->api);
+    if (!is_member)
+        (void)printf(
+            "  NOT A MEMBER in this epoch: its key is not in the roster, so it follows the log but signs nothing\n");
+    (void)printf("  chain %s\n", reply_text(status, "chain", "?"));
+    (void)printf("  epoch %lld, view %lld, height %lld, certified %lld at threshold %s\n",
+                 reply_whole(status, "epoch"), reply_whole(status, "view"), reply_whole(status, "height"),
+                 reply_whole(status, "final_height"), reply_text(status, "threshold", "?"));
+    (void)printf("  root  %s\n", reply_text(status, "root", "?"));
+    print_partition(status);
+    (void)printf("  %lld questions, %lld verdicts provisional, %lld own batches waiting\n",
+                 reply_whole(status, "questions"), reply_whole(status, "provisional"),
+                 reply_whole(status, "outstanding_batches"));
+}
+
+/* Vacant places have none. */
+static const json_t *find_lane(const json_t *lanes, long long member) {
+    for (size_t i = 0; i < json_array_size(lanes); i++)
+        if (reply_whole(json_array_get(lanes, i), "member") == member) return json_array_get(lanes, i);
+    return NULL;
+}
+
+/* With another key a lane begins again at a multiple of 2^32 (docs/protocol.md 8): the batches since. */
+static long long batches_of(const json_t *lane, const char *name) { return reply_whole(lane, name) & UINT32_MAX; }
+
+/* Why it has no link to some of them. */
+static void print_troubles(const struct client *client, const json_t *status) {
+    const json_t *peers = json_object_get(status, "peers");
+    for (size_t i = 0; i < json_array_size(peers); i++) {
+        char text[TROUBLE_TEXT_BYTES], name[NAME_BYTES];
+        const json_t *peer = json_array_get(peers, i);
+        const char *word = reply_text(peer, "trouble", NULL);
+        long long place = reply_whole(peer, "member");
+        if (word == NULL || place < 0 || place >= MEMBERS_MAX) continue;
+        trouble_put(word, client_config(client)->peers[place], text);
+        (void)printf("  %s: %s\n", screen_cleaned(reply_text(peer, "name", "?"), name, sizeof name), text);
+    }
+}
+
+static void print_peers(const json_t *status) {
+    json_t *peers = json_object_get(status, "peers");
+    json_t *lanes = json_object_get(status, "lanes");
+    (void)printf("  %-20s %-6s %8s %8s %8s  %s\n", "PEER", "LINK", "HEARD", "HEIGHT", "FINAL", "LANE");
+    for (size_t i = 0; i < json_array_size(peers); i++) {
+        const json_t *peer = json_array_get(peers, i);
+        const json_t *lane = find_lane(lanes, reply_whole(peer, "member"));
+        const json_t *heard = json_object_get(peer, "heard_ms_ago");
+        char name[NAME_BYTES];
+        (void)printf("  ");
+        screen_print_cell(stdout, screen_cleaned(reply_text(peer, "name", "?"), name, sizeof name), 20);
+        (void)printf(" %-6s ", json_is_true(json_object_get(peer, "link")) ? "up" : "down");
+        if (json_is_integer(heard)) {
+            (void)printf("%5lld ms", (long long)json_integer_value(heard));
+        } else {
+            (void)printf("%8s", "never");
+        }
+        (void)printf(" %8lld %8lld  %lld of %lld executed%s\n", reply_whole(peer, "height"),
+                     reply_whole(peer, "final_height"), batches_of(lane, "committed_seq"), batches_of(lane, "seq"),
+                     json_is_true(json_object_get(lane, "forked")) ? ", forked" : "");
+    }
+}
+
+static void print_one(const struct client *client, const json_t *status) {
+    const struct causes_witness witness = {reply_text(status, "name", "?"), status};
+    print_member(client, status);
+    causes_print(stdout, &witness, 1);
+    (void)printf("\n");
+    print_peers(status);
+    print_troubles(client, status);
+    causes_print_misbehaviour(stdout, &witness, 1);
+}
+
+static int show_one(const struct invocation *invocation) {
+    struct client *client;
+    struct reply reply;
+    int code = client_open(invocation, invocation->arguments[0], false, &client);
+    if (code != COMMAND_DONE) return code;
+    code = client_demand(client, status_path, slice_of(NULL, 0), NULL, &reply);
+    if (code == COMMAND_DONE) {
+        if (invocation->json) {
+            (void)json_dumpf(reply.json, stdout, 0);
+            (void)putchar('\n');
+        } else {
+            print_one(client, reply.json);
+        }
+        reply_free(&reply);
+    }
+    client_close(client);
+    return code;
+}
+
+/* --- The whole group --- */
+
+/* Long enough for a busy member, and short enough to wait for one that hangs. */
+enum { PATIENCE_S = 10 };
+
+struct row {
+    char name[NAME_BYTES];
+    char api[CONFIG_ADDRESS_BYTES];
+    uint32_t member;
+    struct reply reply;
+    struct config_detail problem; /* when it does not answer */
+};
+
+struct cluster {
+    struct row *rows; /* as many as there are places */
+    uint32_t count;
+    struct causes_witness *witnesses; /* those who answer */
+    uint32_t reached;
+};
+
+/* What one member's directory or silence is worth is a row of the table, not the end of it. */
+static void ask_member(const struct invocation *invocation, const char *directory, struct cluster *cluster,
+                       struct row *row) {
+    struct client *client = NULL;
+    enum status status = client_open_quietly(invocation, directory, &client, &row->problem);
+    if (status == STATUS_OK) {
+        (void)snprintf(row->api, sizeof row->api, "%s", client_config(client)->api);
+        client_set_timeout(client, PATIENCE_S);
+        status = client_call(client, status_path, slice_of(NULL, 0), NULL, &row->reply, &row->problem);
+    }
+    if (status == STATUS_OK && (row->reply.status != 200 || row->reply.json == NULL)) {
+        config_detail_set(&row->problem, "%s", reply_detail(&row->reply));
+        status = STATUS_UNAVAILABLE;
+    }
+    if (status == STATUS_OK) {
+        cluster->witnesses[cluster->reached++] = (struct causes_witness){row->name, row->reply.json};
+    } else {
+        screen_clean(row->problem.text);
+        reply_free(&row->reply);
+    }
+    client_close(client);
+}
+
+static void print_rows(const struct cluster *cluster) {
+    (void)printf("%-16s %-21s %8s %8s %8s  %-16s  %s  %-10s %s\n", "MEMBER", "API", "VIEW", "HEIGHT", "FINAL", "ROOT",
+                 "LINKS ", "LEVEL", "MISBEHAVED");
+    for (uint32_t i = 0; i < cluster->count; i++) {
+        const struct row *row = &cluster->rows[i];
+        const json_t *status = row->reply.json;
+        (void)printf("%-16.16s ", row->name);
+        if (status == NULL) {
+            (void)printf("%s\n", row->problem.text);
+            continue;
+        }
+        (void)printf("%-21s %8lld %8lld %8lld  %-16.16s  %zu of %zu  %-10s %lld\n", row->api,
+                     reply_whole(status, "view"), reply_whole(status, "height"), reply_whole(status, "final_height"),
+                     reply_text(status, "root", "?"), links_up(status),
+                     json_array_size(json_object_get(status, "peers")), reply_text(status, "level", "?"),
+                     causes_proofs_against(cluster->witnesses, cluster->reached, row->member));
+    }
+}
+
+/* Each says of itself what it knows. */
+static void print_rules(const struct cluster *cluster) {
+    json_t *members = json_array();
+    const json_t *newest = NULL;
+    for (uint32_t i = 0; i < cluster->count; i++) {
+        const json_t *status = cluster->rows[i].reply.json;
+        if (status == NULL) continue;
+        if (newest == NULL || reply_whole(status, "epoch") > reply_whole(newest, "epoch")) newest = status;
+        json_t *known = json_pack("{s:s, s:I}", "name", cluster->rows[i].name, "rules_known", rules_known_of(status));
+        CHECK(known != NULL && json_array_append_new(members, known) == 0);
+    }
+    if (newest != NULL) rules_print(newest, members);
+    json_decref(members);
+}
+
+static void print_json(const struct cluster *cluster) {
+    json_t *rows = json_array();
+    for (uint32_t i = 0; i < cluster->count; i++) {
+        const struct row *row = &cluster->rows[i];
+        json_t *json = row->reply.json != NULL ? json_incref(row->reply.json)
+                                               : json_pack("{s:s, s:s, s:s}", "name", row->name, "error",
+                                                           "UNAVAILABLE", "detail", row->problem.text);
+        CHECK(json_array_append_new(rows, json) == 0);
+    }
+    (void)json_dumpf(rows, stdout, 0);
+    (void)putchar('\n');
+    json_decref(rows);
+}
+
+/* The directory that the member's own stands in. */
+static void directory_around(const char *directory, char ret_around[CONFIG_PATH_BYTES]) {
+    size_t bytes = strlen(directory);
+    while (bytes > 1 && directory[bytes - 1] == '/') bytes--;
+    size_t name = bytes;
+    while (name > 0 && directory[name - 1] != '/') name--;
+    /* "." and ".." name no place in their parent, so the way goes up from there. */
+    bool is_dots = bytes > 0 && directory[bytes - 1] == '.' && bytes - name <= 2;
+    if (is_dots || bytes + 4 > CONFIG_PATH_BYTES) {
+        (void)snprintf(ret_around, CONFIG_PATH_BYTES, "%.*s/..", (int)num_min_size(bytes, CONFIG_PATH_BYTES - 4),
+                       directory);
+    } else {
+        while (name > 1 && directory[name - 1] == '/') name--;
+        (void)snprintf(ret_around, CONFIG_PATH_BYTES, "%.*s", name > 0 ? (int)name : 1, name > 0 ? directory : ".");
+    }
+}
+
+/* Where the members of this machine are, by their places; empty: not here. */
+struct neighbours {
+    char directories[MEMBERS_MAX][CONFIG_PATH_BYTES];
+};
+
+static void take_neighbour(const struct node_config *config, const char *directory, struct neighbours *neighbours) {
+    struct config_detail detail;
+    struct node_config *other = calloc(1, sizeof *other);
+    CHECK(other != NULL);
+    if (node_config_load_public(directory, other, &detail) == STATUS_OK &&
+        hash_equal(&other->chain, &config->chain) && neighbours->directories[other->member][0] == '\0')
+        (void)snprintf(neighbours->directories[other->member], CONFIG_PATH_BYTES, "%s", directory);
+    free(other);
+}
+
+/* Whatever they are called: a directory beside this one with a configuration of the same group is one of its members. There may be copies, so the
+ * usual names come first. */
+static void find_neighbours(const struct node_config *config, struct neighbours *neighbours) {
+    char around[CONFIG_PATH_BYTES], path[CONFIG_PATH_BYTES], file[CONFIG_PATH_BYTES];
+    take_neighbour(config, config->directory, neighbours);
+    directory_around(config->directory, around);
+    for (uint32_t i = 0; i < config->genesis.members; i++)
+        if (testnet_member_directory(around, i, path, sizeof path) == STATUS_OK && access(path, F_OK) == 0)
+            take_neighbour(config, path, neighbours);
+    DIR *directory = opendir(around);
+    for (struct dirent *entry; directory != NULL && (entry = readdir(directory)) != NULL;) {
+        bool is_path = entry->d_name[0] != '.' &&
+                       config_path(around, entry->d_name, path, sizeof path) == STATUS_OK &&
+                       config_path(path, CONFIG_FILE, file, sizeof file) == STATUS_OK;
+        if (is_path && access(file, F_OK) == 0) take_neighbour(config, path, neighbours);
+    }
+    if (directory != NULL) (void)closedir(directory);
+}
+
+static void ask_all(const struct invocation *invocation, const struct node_config *config, struct cluster *cluster) {
+    struct neighbours *neighbours = calloc(1, sizeof *neighbours);
+    CHECK(neighbours != NULL);
+    find_neighbours(config, neighbours);
+    for (uint32_t i = 0; i < config->genesis.members; i++) {
+        const char *directory = neighbours->directories[i];
+        bool is_here = directory[0] != '\0';
+        /* Who was added later has no name in the genesis. */
+        bool is_later = !genesis_has(&config->genesis, i);
+        if (is_later && !is_here) continue;
+        struct row *row = &cluster->rows[cluster->count++];
+        row->member = i;
+        (void)snprintf(row->name, sizeof row->name, "m%u", i);
+        if (!is_later) (void)screen_cleaned(config->genesis.member_names[i], row->name, sizeof row->name);
+        if (is_here)
+            ask_member(invocation, directory, cluster, row);
+        else
+            config_detail_set(&row->problem, "has no directory next to this one: is it on another host?");
+    }
+    free(neighbours);
+}
+
+static int show_cluster(const struct invocation *invocation, const struct node_config *config) {
+    struct cluster cluster = {.rows = calloc(config->genesis.members, sizeof *cluster.rows),
+                              .witnesses = calloc(config->genesis.members, sizeof *cluster.witnesses)};
+    CHECK(cluster.rows != NULL && cluster.witnesses != NULL);
+    ask_all(invocation, config, &cluster);
+    if (invocation->json) {
+        print_json(&cluster);
+    } else {
+        print_rows(&cluster);
+        print_rules(&cluster);
+        causes_print(stdout, cluster.witnesses, cluster.reached);
+        causes_print_misbehaviour(stdout, cluster.witnesses, cluster.reached);
+    }
+    for (uint32_t i = 0; i < cluster.count; i++) reply_free(&cluster.rows[i].reply);
+    free(cluster.witnesses);
+    free(cluster.rows);
+    return cluster.reached == cluster.count ? COMMAND_DONE : COMMAND_REFUSED;
+}
+
+static int run(const struct invocation *invocation) {
+    if (!option_given(invocation, OPTION_CLUSTER)) return show_one(invocation);
+    if (options_is_url(invocation->arguments[0]))
+        return command_misuse(
+            invocation, "--cluster needs a member's directory, not a URL: it looks for the other members next to it");
+    struct config_detail detail;
+    struct node_config *config = calloc(1, sizeof *config);
+    CHECK(config != NULL);
+    enum status status = node_config_load_public(invocation->arguments[0], config, &detail);
+    int code = status == STATUS_OK ? show_cluster(invocation, config)
+                                   : command_refuse(invocation, status_name(status), "%s", detail.text);
+    free(config);
+    return code;
+}
+
+const struct command command_status = {
+    .name = "status",
+    .arguments = "MEMBER_DIR",
+    .help = "Show a member's health, progress and connections",
+    .more = "--cluster prints one row per member, and exits with status 1 if any of them does not answer.",
+    .options = options,
+    .arguments_min = 1,
+    .arguments_max = 1,
+    .json = true,
+    .remote = true,
+    .run = run,
+};

@@ -1,0 +1,156 @@
+#include "cmd/recover/last_state.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "base/check.h"
+#include "base/region.h"
+#include "ledger/snapshot.h"
+#include "replica/replica.h"
+#include "wire/roster.h"
+
+static int refuse(const struct last_state *state, const char *what, uint64_t height, enum status status) {
+    return command_refuse(state->invocation, status_name(status),
+                          "REFUSED %s: height %" PRIu64
+                          " can't be carried over: %s. Use another member's ledger, backup or snapshot",
+                          what, height, status_text(status));
+}
+
+static int take_memory(struct last_state *state, size_t bytes) {
+    last_state_free(state);
+    state->memory = region_take(bytes);
+    state->memory_bytes = bytes;
+    if (state->memory != NULL) return COMMAND_DONE;
+    return command_refuse(state->invocation, status_name(STATUS_NO_SPACE),
+                          "can't reserve %zu GiB of address space (mostly never used): raise the limit (ulimit -v)",
+                          bytes >> 30);
+}
+
+void last_state_free(struct last_state *state) {
+    region_give(state->memory, state->memory_bytes);
+    state->memory = NULL;
+    state->machine = NULL;
+}
+
+/* --- a replica that executes and says nothing --- */
+
+static void no_send(void *context, uint32_t to, struct slice frame) {
+    (void)context;
+    (void)to;
+    (void)frame;
+}
+
+static void no_event(void *context, const struct replica_event *event) {
+    (void)context;
+    (void)event;
+}
+
+/* With a key that is nobody's it signs nothing. */
+static int make_replica(struct last_state *state, struct ledger *ledger, uint32_t member,
+                        struct replica **ret_replica) {
+    static const uint8_t nobody[SECRET_BYTES];
+    const struct replica_config config = {.genesis = state->genesis, .self = member, .secret = nobody};
+    const struct replica_ports ports = {.storage = ledger_storage(ledger), .send = no_send, .event = no_event};
+    int code = take_memory(state, replica_bytes(&config));
+    if (code != COMMAND_DONE) return code;
+    *ret_replica = replica_init(state->memory, state->memory_bytes, &config, &ports);
+    state->machine = replica_machine(*ret_replica);
+    return COMMAND_DONE;
+}
+
+static enum status load_snapshot(struct ledger *ledger, struct replica *replica,
+                                 const struct record_snapshot *record) {
+    struct slice block, finalization;
+    uint8_t *bytes;
+    TRY(ledger_load_snapshot(ledger, record, NULL, NULL, &bytes));
+    if (ledger_read_height(ledger, record->height, &block, &finalization) != STATUS_OK)
+        finalization = slice_of(NULL, 0);
+    enum status status = replica_restore_snapshot(replica, slice_of(bytes, record->bytes), record, finalization);
+    free(bytes);
+    if (status == STATUS_OK && ledger_base(ledger) <= 1) replica_restore_past(replica);
+    return status;
+}
+
+/* --- up to the height that is wanted --- */
+
+struct going {
+    struct replica *replica;
+    uint64_t until;
+};
+
+static enum status on_height(void *context, uint64_t height, struct slice block, struct slice finalization,
+                             const struct checkpoint *checkpoint) {
+    const struct going *going = context;
+    if (height > going->until) return STATUS_NOT_FOUND; /* ends the visit */
+    return replica_restore_height(going->replica, height, block, finalization, checkpoint);
+}
+
+static enum status go(struct last_state *state, struct ledger *ledger, struct replica *replica, uint64_t until) {
+    struct record_snapshot record = {.height = 0};
+    struct going going = {replica, until};
+    const struct ledger_visitor visitor = {.context = &going, .height = on_height};
+    enum status status = ledger_start_snapshot(ledger, until + 1, &record);
+    if (status == STATUS_NOT_FOUND && ledger_base(ledger) > 1) status = ledger_base_snapshot(ledger, &record);
+    if (status == STATUS_OK) status = load_snapshot(ledger, replica, &record);
+    if (status != STATUS_OK && (status != STATUS_NOT_FOUND || ledger_base(ledger) > 1)) return status;
+    if (machine_height(state->machine) < until)
+        status = ledger_visit_heights(ledger, machine_height(state->machine) + 1, &visitor);
+    if (status != STATUS_OK && status != STATUS_NOT_FOUND) return status;
+    return machine_height(state->machine) == until ? STATUS_OK : STATUS_CORRUPT;
+}
+
+/* --- what is signed --- */
+
+/* The members of the epoch that the state is of have to have signed just this state. */
+static enum status check_certified(const struct last_state *state, const struct checkpoint *certified,
+                                   const struct checkpoint_signature *signatures, uint32_t count) {
+    const struct roster *roster = machine_roster(state->machine);
+    struct checkpoint own;
+    struct member_set seen = {0};
+    machine_checkpoint(state->machine, &own);
+    if (!checkpoint_equal(&own, certified)) return STATUS_CONFLICT;
+    for (uint32_t i = 0; i < count; i++) {
+        uint32_t member = signatures[i].member;
+        if (!roster_has(roster, member)) return STATUS_UNKNOWN_MEMBER;
+        TRY(checkpoint_verify(&own, machine_chain(state->machine), roster->keys[member], signatures[i].signature));
+        member_set_add(&seen, member);
+    }
+    return member_set_quorum(&seen, roster_heads(roster), own.threshold) ? STATUS_OK : STATUS_BELOW_THRESHOLD;
+}
+
+int last_state_of_ledger(struct last_state *state, const char *what, struct ledger *ledger, uint32_t member,
+                         bool uncertified) {
+    struct checkpoint certified = {.height = 0};
+    struct checkpoint_signature signatures[MEMBERS_MAX];
+    struct replica *replica;
+    uint32_t count = 0;
+    enum status status = ledger_read_certified(ledger, &certified, signatures, &count);
+    if (status != STATUS_OK && status != STATUS_NOT_FOUND) return refuse(state, what, 0, status);
+    state->newest = ledger_height(ledger);
+    if (state->newest == 0)
+        return command_refuse(state->invocation, status_name(STATUS_NOT_FOUND),
+                              "REFUSED %s: it contains no blocks, so there is nothing to carry over", what);
+    if (certified.height == 0 && !uncertified)
+        return command_refuse(state->invocation, status_name(STATUS_BELOW_THRESHOLD),
+                              "REFUSED %s: it contains no certified state. Add --uncertified to use its newest state "
+                              "anyway, trusting this ledger alone",
+                              what);
+    uint64_t until = uncertified ? state->newest : certified.height;
+    if (member >= state->genesis->members || until > state->newest) return refuse(state, what, until, STATUS_CORRUPT);
+    int code = make_replica(state, ledger, member, &replica);
+    if (code != COMMAND_DONE) return code;
+    status = go(state, ledger, replica, until);
+    if (status == STATUS_OK && !uncertified) status = check_certified(state, &certified, signatures, count);
+    return status == STATUS_OK ? COMMAND_DONE : refuse(state, what, until, status);
+}
+
+int last_state_of_snapshot(struct last_state *state, const struct snapshot_case *judged) {
+    int code = take_memory(state, machine_bytes(state->genesis));
+    if (code != COMMAND_DONE) return code;
+    state->machine = machine_init(state->memory, state->memory_bytes, state->genesis);
+    state->newest = judged->head.height;
+    enum status status =
+        machine_load_proven(state->machine, &judged->result.parameters.snapshot, snapshot_case_bytes(judged));
+    return status == STATUS_OK ? COMMAND_DONE
+                               : refuse(state, state->invocation->arguments[0], judged->head.height, status);
+}

@@ -1,0 +1,182 @@
+#include "cmd/recover/leftovers.h"
+
+#include <jansson.h>
+#include <stdlib.h>
+
+#include "base/check.h"
+#include "base/decimal.h"
+#include "codec/base64.h"
+#include "node/config.h"
+#include "wire/frame.h"
+
+enum { NATS_SCALE = 9, NUMBER_BYTES = 32 };
+
+struct collecting {
+    struct leftovers *leftovers;
+    struct ledger *ledger;
+    const struct machine *machine;
+    uint32_t member;
+    struct header header;
+};
+
+static json_t *nats_of(int64_t quanta) {
+    uint8_t text[NUMBER_BYTES];
+    struct writer writer = writer_of(text, sizeof text);
+    decimal_put(&writer, quanta, NATS_SCALE);
+    CHECK(writer_status(&writer) == STATUS_OK);
+    return json_stringn((const char *)text, writer.bytes);
+}
+
+static json_t *content_of(struct slice content) {
+    size_t bytes = base64_encoded_bytes(content.bytes);
+    char *text = malloc(bytes + 1);
+    CHECK(text != NULL);
+    base64_encode(content, text);
+    json_t *json = json_stringn(text, bytes);
+    free(text);
+    return json;
+}
+
+/* In a ledger a question with two hypotheses has one number. */
+static json_t *evidence_of(const struct item_tell *tell, struct slice content) {
+    char question[2 * sizeof tell->question + 1], time[CONFIG_TIME_BYTES];
+    bytes_to_hex((const uint8_t *)&tell->question, sizeof tell->question, question);
+    json_t *json = json_pack("{s:s, s:s%}", "question", question, "observation", (const char *)tell->observation.data,
+                             tell->observation.bytes);
+    CHECK(json != NULL);
+    if (tell->loglik_count == 1) {
+        CHECK(json_object_set_new(json, "llr", nats_of(tell->loglik[0])) == 0);
+    } else {
+        json_t *list = json_array();
+        for (uint32_t i = 0; i < tell->loglik_count; i++)
+            CHECK(json_array_append_new(list, nats_of(tell->loglik[i])) == 0);
+        CHECK(json_object_set_new(json, "loglik", list) == 0);
+    }
+    if (content.bytes > 0) CHECK(json_object_set_new(json, "content_base64", content_of(content)) == 0);
+    if (tell->observed_us > 0) {
+        config_time_put(tell->observed_us, time);
+        CHECK(json_object_set_new(json, "observed_at", json_string(time)) == 0);
+    }
+    return json;
+}
+
+static void take_item(struct leftovers *leftovers, uint32_t member, const struct item *item, struct slice content) {
+    leftovers->questions[member] += item->kind == ITEM_ASK;
+    if (item->kind != ITEM_TELL) return;
+    leftovers->evidence[member]++;
+    if (leftovers->files[member] == NULL && leftovers->open != NULL)
+        leftovers->files[member] = leftovers->open(leftovers->context, member);
+    if (leftovers->files[member] == NULL) return;
+    json_t *json = evidence_of(&item->tell, content);
+    (void)json_dumpf(json, leftovers->files[member], JSON_COMPACT);
+    (void)fputc('\n', leftovers->files[member]);
+    json_decref(json);
+}
+
+/* One that was erased is not there. `index` is that of the next content. */
+struct contents {
+    struct frame_contents rest;
+    uint32_t index;
+    struct slice content;
+};
+
+static void move_on(struct contents *contents) {
+    if (frame_contents_next(&contents->rest, &contents->index, &contents->content) != STATUS_OK)
+        contents->index = UINT32_MAX;
+}
+
+static struct slice content_at(struct contents *contents, uint32_t index) {
+    if (contents->index != index) return slice_of(NULL, 0);
+    struct slice content = contents->content;
+    move_on(contents);
+    return content;
+}
+
+static enum status take_items(struct collecting *collecting, struct slice body, struct slice contents_bytes) {
+    const struct header *header = &collecting->header;
+    struct contents contents;
+    struct item_cursor cursor;
+    struct slice bytes;
+    struct item item;
+    TRY(frame_contents_open(contents_bytes, &contents.rest));
+    move_on(&contents);
+    TRY(items_open(body, header->count, &cursor));
+    for (uint32_t i = 0;; i++) {
+        enum status status = items_next(&cursor, &item, &bytes);
+        if (status == STATUS_NOT_FOUND) return STATUS_OK;
+        TRY(status);
+        take_item(collecting->leftovers, header->member, &item, content_at(&contents, i));
+    }
+}
+
+/* Several ledgers may have the same batch. */
+static bool is_new(struct leftovers *leftovers, const struct hash *hash) {
+    for (size_t i = 0; i < leftovers->batches_count; i++)
+        if (hash_equal(&leftovers->batches[i], hash)) return false;
+    if ((leftovers->batches_count & (leftovers->batches_count + 1)) == 0) {
+        size_t room = 2 * (leftovers->batches_count + 1);
+        leftovers->batches = realloc(leftovers->batches, room * sizeof *leftovers->batches);
+        CHECK(leftovers->batches != NULL);
+    }
+    leftovers->batches[leftovers->batches_count++] = *hash;
+    return true;
+}
+
+/* What is in the state already comes with its lane. */
+static enum status take_batch(void *context, struct slice bytes, struct slice body, struct slice contents) {
+    struct collecting *collecting = context;
+    struct header *header = &collecting->header;
+    struct machine_lane lane;
+    struct hash hash;
+    TRY(header_read(bytes, machine_chain(collecting->machine), header, &hash));
+    if (header->member >= machine_members(collecting->machine)) return STATUS_CORRUPT;
+    machine_lane(collecting->machine, header->member, &lane);
+    if (header->seq <= lane.seq || !is_new(collecting->leftovers, &hash)) return STATUS_OK;
+    return take_items(collecting, body, contents);
+}
+
+static enum status take_waiting(void *context, uint64_t number, const struct hash *hash, struct slice bytes,
+                                struct slice content) {
+    struct collecting *collecting = context;
+    struct reader reader = reader_of(bytes);
+    struct item item;
+    (void)number;
+    (void)hash;
+    TRY(item_take(&reader, &item, NULL));
+    take_item(collecting->leftovers, collecting->member, &item, content);
+    return STATUS_OK;
+}
+
+/* Batches of a lane that this ledger has executed, and the state has not. */
+static enum status take_lane(struct collecting *collecting, uint32_t member) {
+    struct ledger *ledger = collecting->ledger;
+    struct machine_lane lane;
+    machine_lane(collecting->machine, member, &lane);
+    uint64_t seq = lane.seq;
+    while (ledger_read_next(ledger, member, seq, &seq) == STATUS_OK) {
+        struct slice header, body, contents;
+        struct hash hash;
+        TRY(ledger_read_lane(ledger, member, seq, &hash));
+        TRY(ledger_read_batch(ledger, &hash, &header, &body, &contents));
+        TRY(take_batch(collecting, header, body, contents));
+    }
+    return STATUS_OK;
+}
+
+enum status leftovers_collect(struct leftovers *leftovers, struct ledger *ledger, uint32_t member,
+                              const struct machine *machine) {
+    struct collecting *collecting = calloc(1, sizeof *collecting);
+    CHECK(collecting != NULL);
+    *collecting = (struct collecting){.leftovers = leftovers, .ledger = ledger, .machine = machine, .member = member};
+    const struct ledger_visitor visitor = {.context = collecting, .batch = take_batch, .waiting = take_waiting};
+    enum status status = STATUS_OK;
+    for (uint32_t m = 0; status == STATUS_OK && m < machine_members(machine); m++) status = take_lane(collecting, m);
+    if (status == STATUS_OK) status = ledger_visit(ledger, &visitor);
+    free(collecting);
+    return status;
+}
+
+void leftovers_free(struct leftovers *leftovers) {
+    free(leftovers->batches);
+    leftovers->batches = NULL;
+}

@@ -1,0 +1,168 @@
+/* credimus roster: who the members are by now, in a file that verifiers can trust instead of the genesis. From then on keys that
+ * were replaced before mean nothing to them, whoever has got hold of these (docs/THREATS.md). */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "base/check.h"
+#include "cmd/client/succession.h"
+#include "cmd/options.h"
+#include "cmd/terminal/output.h"
+#include "cmd/terminal/screen.h"
+#include "cmd/verify/pinned.h"
+#include "crypto/sha256.h"
+
+/* What people compare: that of the whole file, so that any other tool says the same. */
+static void fingerprint_of(const struct hash *chain, const struct roster *roster, char ret_hex[2 * HASH_BYTES + 1]) {
+    uint8_t text[ROSTER_FILE_BYTES_MAX];
+    struct writer writer = writer_of(text, sizeof text);
+    struct hash hash;
+    roster_file_put(&writer, chain, roster);
+    CHECK(writer_status(&writer) == STATUS_OK);
+    sha256_of(writer_slice(&writer), &hash);
+    bytes_to_hex(hash.bytes, HASH_BYTES, ret_hex);
+}
+
+static json_t *members_json(const struct roster *roster) {
+    json_t *members = json_array();
+    for (uint32_t m = 0; m < roster->members; m++) {
+        char key[2 * KEY_BYTES + 1];
+        if (!roster_has(roster, m)) continue;
+        bytes_to_hex(roster->keys[m], KEY_BYTES, key);
+        json_t *member = json_pack("{s:i, s:s, s:s}", "member", (int)m, "name", roster->names[m], "key", key);
+        CHECK(member != NULL && json_array_append_new(members, member) == 0);
+    }
+    return members;
+}
+
+static void print_json(const struct hash *chain, const struct roster *roster) {
+    char fingerprint[2 * HASH_BYTES + 1];
+    char threshold[32];
+    fingerprint_of(chain, roster, fingerprint);
+    (void)snprintf(threshold, sizeof threshold, "%u/%u", roster->threshold.numerator, roster->threshold.denominator);
+    json_t *json = json_pack("{s:I, s:I, s:s, s:i, s:o, s:s}", "epoch", (json_int_t)roster->epoch, "height",
+                             (json_int_t)roster->height, "threshold", threshold, "rules", (int)roster->rules,
+                             "members", members_json(roster), "sha256", fingerprint);
+    CHECK(json != NULL);
+    (void)json_dumpf(json, stdout, 0);
+    (void)putchar('\n');
+    json_decref(json);
+}
+
+static void print(const struct hash *chain, const struct roster *roster) {
+    char hex[2 * HASH_BYTES + 1];
+    (void)printf("the members of epoch %" PRIu64 ", after height %" PRIu64 ": %u, threshold %u/%u, rules %u\n",
+                 roster->epoch, roster->height, roster_heads(roster), roster->threshold.numerator,
+                 roster->threshold.denominator, roster->rules);
+    for (uint32_t m = 0; m < roster->members; m++) {
+        if (!roster_has(roster, m)) continue;
+        bytes_to_hex(roster->keys[m], KEY_BYTES, hex);
+        (void)printf("  %s  %s\n", hex, screen_name(roster->names[m]));
+    }
+    fingerprint_of(chain, roster, hex);
+    (void)printf("SHA-256 of the file, to compare with other members:\n  %s\n", hex);
+}
+
+static void tell(const struct invocation *invocation, const struct hash *chain, const struct roster *roster) {
+    if (invocation->json)
+        print_json(chain, roster);
+    else
+        print(chain, roster);
+}
+
+/* --- save --- */
+
+enum { OPTION_OUTPUT };
+
+static const struct option_spec save_options[] = {{"output", "FILE", "the file to write", 'o'}, {0}};
+
+static int write_file(const struct succession *succession, const char *path) {
+    const struct invocation *invocation = succession->invocation;
+    uint8_t text[ROSTER_FILE_BYTES_MAX];
+    struct writer writer = writer_of(text, sizeof text);
+    if (succession->roster.epoch == 0)
+        return command_refuse(
+            invocation, status_name(STATUS_NOT_FOUND),
+            "the members have not changed since the genesis, so no roster is needed: verify with --genesis alone");
+    roster_file_put(&writer, &succession->chain, &succession->roster);
+    CHECK(writer_status(&writer) == STATUS_OK);
+    int code = output_write(invocation, path, writer_slice(&writer));
+    if (code == COMMAND_DONE) tell(invocation, &succession->chain, &succession->roster);
+    return code;
+}
+
+static int save(const struct invocation *invocation) {
+    const char *path = option_text(invocation, OPTION_OUTPUT, NULL);
+    if (path == NULL) return command_misuse(invocation, "missing option: -o FILE");
+    struct succession *succession = calloc(1, sizeof *succession);
+    CHECK(succession != NULL);
+    int code = client_open(invocation, invocation->arguments[0], false, &succession->client);
+    if (code == COMMAND_DONE) code = client_meet(succession->client);
+    if (code == COMMAND_DONE) {
+        const struct node_config *config = client_config(succession->client);
+        succession->invocation = invocation;
+        succession->from = config->api;
+        succession->chain = config->chain;
+        roster_of(&config->genesis, &succession->roster);
+        code = succession_follow(succession);
+        if (code == COMMAND_DONE) code = write_file(succession, path);
+    }
+    client_close(succession->client);
+    free(succession);
+    return code;
+}
+
+/* --- check --- */
+
+enum { OPTION_GENESIS };
+
+static const struct option_spec check_options[] = {
+    {"genesis", "FILE", "the group's genesis.json, from a source you trust", 0},
+    {0},
+};
+
+static int check(const struct invocation *invocation) {
+    static struct genesis genesis;
+    static struct roster roster;
+    struct config_detail detail;
+    struct hash chain;
+    if (!option_given(invocation, OPTION_GENESIS))
+        return command_misuse(invocation, "missing option: --genesis FILE, the group's genesis.json");
+    enum status status = genesis_load(option_text(invocation, OPTION_GENESIS, ""), &genesis, &detail);
+    if (status != STATUS_OK) {
+        (void)command_refuse(invocation, status_name(status), "%s", detail.text);
+        return COMMAND_USAGE;
+    }
+    int code = pinned_read(invocation, invocation->arguments[0], &genesis, &roster);
+    if (code != COMMAND_DONE) return code;
+    genesis_chain(&genesis, &chain);
+    tell(invocation, &chain, &roster);
+    return COMMAND_DONE;
+}
+
+const struct command command_roster_save = {
+    .name = "roster save",
+    .arguments = "MEMBER_DIR -o FILE",
+    .help = "Save the current list of members, for offline verification",
+    .more = "Give the file to anyone who verifies this group's certificates. With --roster FILE they trust the "
+            "current members and reject keys that have been replaced. Save a new roster after every key change.",
+    .options = save_options,
+    .arguments_min = 1,
+    .arguments_max = 1,
+    .json = true,
+    .remote = true,
+    .run = save,
+};
+
+const struct command command_roster_check = {
+    .name = "roster check",
+    .arguments = "FILE --genesis FILE",
+    .help = "Show the members listed in a roster file",
+    .more = "This does not prove that the file is genuine. Get it from a source you trust, or compare its SHA-256 "
+            "with several members.",
+    .options = check_options,
+    .arguments_min = 1,
+    .arguments_max = 1,
+    .json = true,
+    .run = check,
+};
