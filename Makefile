@@ -86,9 +86,10 @@ demo: all ## show the whole story on this machine: eight members, liars, a cut, 
 bench: all ## measure; docs/PERFORMANCE.md says what and how
 	@scripts/bench
 
-lint: ## everything that can be said without running: both compilers, format, clang-tidy, floors, text, scripts
+lint: ## everything that can be said without running: both compilers, format, clang-tidy, floors, text, docs, scripts
 	$(ENSURE) lint
 	@scripts/lint-text
+	@scripts/lint-docs
 	@scripts/lint-scripts
 	@scripts/lint-web $(BUILD)/browser
 	@scripts/lint-python $(BUILD)-lint

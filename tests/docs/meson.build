@@ -1,3 +1,5 @@
 # The pages for new users, run as they stand. With the cluster tests: they start real members.
 test('docs quickstarts', find_program('python3'), args: [files('test_quickstarts.py'), meson.project_source_root()],
   env: {'CREDIMUS': credimus.full_path()}, suite: ['docs', 'cluster'], is_parallel: false, depends: credimus)
+
+test('docs lint', find_program('python3'), args: files('test_lint_docs.py'), suite: 'docs')
