@@ -1,9 +1,10 @@
 /* Reading path variables and query arguments (http/arguments.h). */
 #include "http/arguments.h"
 
+#include "api/events.h"
 #include "base/decimal.h"
 #include "codec/utf8.h"
-#include "http/state.h"
+#include "http/resource.h"
 
 /* Path variables. */
 

@@ -19,7 +19,7 @@ const struct cached *cache_find(struct http *http, const struct question_id *id)
     const struct cached *cached = slot_of(http, id);
     /* Notes are made from what is read back. */
     bool is_it = cached->ready != NULL && recall_is_whole(http) && question_id_equal(&cached->id, id) &&
-                 cached->height == machine_height(replica_machine(http_replica(http))) &&
+                 cached->height == machine_height(http_machine(http)) &&
                  cached->certified_height == http->certified_height;
     return is_it ? cached : NULL;
 }
@@ -34,7 +34,7 @@ bool cache_answer(struct request *request, struct text *text, bool is_final) {
     }
     drop(cached);
     cached->id = request->id;
-    cached->height = machine_height(replica_machine(http_replica(http)));
+    cached->height = machine_height(http_machine(http));
     cached->certified_height = http->certified_height;
     cached->is_final = is_final;
     answer_tag(slice_of(text->data, text->bytes), tag);

@@ -3,7 +3,7 @@
 #include <inttypes.h>
 
 #include "api/render.h"
-#include "http/state.h"
+#include "http/resource.h"
 
 static void answer_file(struct request *request, struct slice file) {
     struct text text = {0};
@@ -27,8 +27,8 @@ void certificates_answer_failed(struct request *request, enum status status) {
 }
 
 void certificates_handle_question(struct request *request) {
-    const struct http_backend *backend = &request->http->backend;
-    struct machine *machine = replica_machine(http_replica(request->http));
+    const struct http_backend *backend = http_backend(request->http);
+    struct machine *machine = http_machine(request->http);
     struct slice file;
     uint64_t index;
     enum status status = machine_find_question(machine, &request->id, &index);
@@ -43,7 +43,7 @@ void certificates_handle_question(struct request *request) {
 
 /* The index of the family that the path names, once it is closed. */
 static enum status find_closed(struct request *request, uint32_t *ret_index, struct refusal *ret_refusal) {
-    const struct machine *machine = replica_machine(http_replica(request->http));
+    const struct machine *machine = http_machine(request->http);
     struct machine_family family;
     enum status status = machine_find_family(machine, slice_of(request->family, request->family_bytes), ret_index);
     if (status == STATUS_OK) status = machine_family_at(machine, *ret_index, &family);
@@ -54,7 +54,7 @@ static enum status find_closed(struct request *request, uint32_t *ret_index, str
 }
 
 void certificates_handle_family(struct request *request) {
-    const struct http_backend *backend = &request->http->backend;
+    const struct http_backend *backend = http_backend(request->http);
     struct refusal refusal;
     struct slice file;
     uint32_t index;
@@ -74,7 +74,7 @@ void certificates_handle_family(struct request *request) {
 /* The list. A ledger keeps the newest certificate only, so what came before is known since the start. */
 
 void certificates_note(struct http *http) {
-    struct certified *certified = &http->certified;
+    struct certified *certified = http_certified(http);
     struct checkpoint checkpoint;
     struct checkpoint_signature signatures[MEMBERS_MAX];
     uint32_t count;
@@ -94,13 +94,14 @@ static void put_checkpoint(struct text *text, const struct checkpoint *checkpoin
 
 /* Newest first; a cursor is the height that comes next. Heights that are not durable are left out. */
 void certificates_handle_list(struct request *request) {
-    const struct certified *certified = &request->http->certified;
-    uint64_t highest = request->http->certified_height;
+    const struct certified *certified = http_certified(request->http);
+    uint64_t highest = http_certified_height(request->http);
     struct cursor next = {0};
     struct text text = {0};
     uint64_t put = 0;
     if (request->from.major != 0 && request->from.major < highest) highest = request->from.major;
-    text_format(&text, "{\"certified_height\": %" PRIu64 ", \"certificates\": [", request->http->certified_height);
+    text_format(&text, "{\"certified_height\": %" PRIu64 ", \"certificates\": [",
+                http_certified_height(request->http));
     for (uint64_t i = certified->count; i > 0 && i + CERTIFIED_KEPT > certified->count; i--) {
         const struct checkpoint *checkpoint = &certified->ring[(i - 1) % CERTIFIED_KEPT].checkpoint;
         if (checkpoint->height > highest) continue;

@@ -3,7 +3,7 @@
 
 #include "base/check.h"
 #include "base/decimal.h"
-#include "http/state.h"
+#include "http/resource.h"
 
 const char *head_value(const struct request *request, const char *name) {
     return MHD_lookup_connection_value(request->connection, MHD_HEADER_KIND, name);
@@ -45,7 +45,7 @@ static enum status head_check_framing(struct request *request, const char *versi
 
 static enum status head_check_length(const struct request *request, struct refusal *ret_refusal) {
     const char *text = head_value(request, MHD_HTTP_HEADER_CONTENT_LENGTH);
-    size_t most = request->http->body_bytes_max;
+    size_t most = http_body_bytes_max(request->http);
     int64_t length;
     if (text == NULL) return STATUS_OK;
     if (decimal_parse(slice_of_text(text), 0, &length) == STATUS_OK && length >= 0 && (uint64_t)length <= most)

@@ -9,7 +9,7 @@
 #include "api/purpose.h"
 #include "api/render.h"
 #include "base/check.h"
-#include "http/state.h"
+#include "http/resource.h"
 
 /* What one request looks at: about twenty milliseconds of reading. */
 enum { BATCHES_LOOKED_AT = 2048, HEIGHTS_LOOKED_AT = 512 };
@@ -115,17 +115,12 @@ static bool put_batch(struct page *page, const struct header *header, struct sli
     return true;
 }
 
-static enum status read_header(struct http *http, uint32_t member, uint64_t seq, struct replica_batch *ret_batch) {
-    struct hash hash;
-    TRY(replica_batch(http_replica(http), member, seq, ret_batch));
-    return header_read(ret_batch->header, machine_chain(replica_machine(http_replica(http))), &http->header, &hash);
-}
-
 /* The rest of a lane. False when the page ends inside of it. */
 static bool put_lane(struct page *page) {
     struct http *http = page->request->http;
     struct replica_lane lane;
     struct replica_batch batch;
+    struct header header;
     uint32_t member = (uint32_t)page->at.major;
     replica_lane(http_replica(http), member, &lane);
     uint64_t next = replica_next_batch(http_replica(http), member, page->at.minor > 0 ? page->at.minor - 1 : 0);
@@ -133,13 +128,13 @@ static bool put_lane(struct page *page) {
         if (next != page->at.minor) page->at.least = 0;
         page->at.minor = next;
         if (page->batches++ == BATCHES_LOOKED_AT || page->bytes > BODY_BYTES_LOOKED_AT) return false;
-        enum status read = read_header(http, member, next, &batch);
+        enum status read = http_read_batch(http, member, next, &batch, &header);
         page->is_damaged = read == STATUS_CORRUPT;
         if (page->is_damaged) return false;
         if (read != STATUS_OK) continue; /* pruned */
         page->bytes += batch.body.bytes;
         page->is_executed = page->at.minor <= lane.committed_seq;
-        if (!put_batch(page, &http->header, batch.body)) return false;
+        if (!put_batch(page, &header, batch.body)) return false;
     }
     return true;
 }
@@ -176,7 +171,7 @@ static void history_put_counted(struct text *text, const struct machine *machine
 }
 
 void history_handle_evidence(struct request *request) {
-    const struct machine *machine = replica_machine(http_replica(request->http));
+    const struct machine *machine = http_machine(request->http);
     struct page page = {.request = request, .at = request->from};
     struct record_belief belief;
     uint64_t question;
@@ -269,14 +264,15 @@ static bool put_newest(struct request *request, struct text *text, uint32_t memb
     struct http *http = request->http;
     struct replica_lane lane;
     struct replica_batch batch;
+    struct header header;
     replica_lane(http_replica(http), member, &lane);
     for (uint64_t i = 0; i < request->limit && i < lane.tip.seq && *bytes < BODY_BYTES_LOOKED_AT; i++) {
         uint64_t seq = lane.tip.seq - i;
         uint64_t height = height_of(heights, lane.committed_seq, seq);
-        if (read_header(http, member, seq, &batch) != STATUS_OK) break;
+        if (http_read_batch(http, member, seq, &batch, &header) != STATUS_OK) break;
         *bytes += batch.header.bytes + batch.body.bytes;
         if (i > 0) text_put_text(text, ", ");
-        put_header(text, &http->header, &batch.hash);
+        put_header(text, &header, &batch.hash);
         if (height > 0) {
             text_format(text, ", \"executed\": %" PRIu64 "}", height);
         } else {

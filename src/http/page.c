@@ -7,7 +7,7 @@
 #include <time.h>
 
 #include "base/check.h"
-#include "http/state.h"
+#include "http/resource.h"
 
 static const char policy[] =
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
@@ -103,6 +103,6 @@ void page_handle_file(struct request *request) { answer_page_file(request, reque
 
 void page_handle_genesis(struct request *request) {
     struct text text = {0};
-    page_put_genesis(&text, machine_genesis(replica_machine(http_replica(request->http))));
+    page_put_genesis(&text, machine_genesis(http_machine(request->http)));
     answer_json(request, MHD_HTTP_OK, &text);
 }

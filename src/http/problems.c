@@ -1,5 +1,5 @@
 /* Kinds of problems (RFC 9457, section 3.1.1): where the `type` of a refusal leads. */
-#include "http/state.h"
+#include "http/resource.h"
 
 void problems_handle(struct request *request) {
     const char *name = status_name(request->problem);

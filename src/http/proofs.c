@@ -5,7 +5,7 @@
 #include "api/render.h"
 #include "base/check.h"
 #include "codec/base64.h"
-#include "http/state.h"
+#include "http/resource.h"
 #include "wire/proof.h"
 
 static void put_base64(struct text *text, struct slice bytes) {
@@ -33,7 +33,7 @@ static void put_proof(struct text *text, const struct machine *machine, uint32_t
 /* By member, then in the order in which they became known. */
 void proofs_handle_list(struct request *request) {
     const struct replica *replica = http_replica(request->http);
-    const struct machine *machine = replica_machine(http_replica(request->http));
+    const struct machine *machine = http_machine(request->http);
     struct cursor at = request->from;
     struct text text = {0};
     struct slice bytes;

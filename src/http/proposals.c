@@ -3,7 +3,7 @@
 
 #include "api/proposal.h"
 #include "api/render.h"
-#include "http/state.h"
+#include "http/resource.h"
 
 enum status proposals_draft(struct request *request, struct draft *draft, struct refusal *ret_refusal) {
     struct json json = json_of(request->body, request->body_bytes);
@@ -113,7 +113,7 @@ static void put_proposals(struct text *text, const struct machine *machine, cons
 
 /* When the last block ended the epoch its proposals have lapsed, and those of the next are still to come. */
 void proposals_handle_list(struct request *request) {
-    const struct machine *machine = replica_machine(http_replica(request->http));
+    const struct machine *machine = http_machine(request->http);
     const struct roster *roster = replica_roster(http_replica(request->http));
     uint32_t needed = quorum_size(roster_heads(roster), roster->threshold);
     struct text text = {0};

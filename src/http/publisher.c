@@ -20,7 +20,7 @@ static const struct indicator_options publisher_options;
 /* The verdict as the log has it, which is the same at every member however the evidence has moved since. A member
  * that started from a snapshot may lack that leaf, and takes the current belief. */
 static void publisher_read_verdict(struct http *http, uint32_t index, struct record_belief *ret_belief) {
-    const struct machine *machine = replica_machine(http_replica(http));
+    const struct machine *machine = http_machine(http);
     const struct http_backend *backend = &http->backend;
     struct machine_question question = machine_question(machine, index);
     enum record_kind kind;
@@ -141,5 +141,5 @@ uint64_t publisher_request(struct publisher *publisher) {
 
 void publisher_init(struct http *http, const char *directory) {
     sidecar_init(&http->publisher.collection, &collection_layout, directory);
-    bytes_to_hex(machine_chain(replica_machine(http_replica(http)))->bytes, HASH_BYTES, http->publisher.chain);
+    bytes_to_hex(machine_chain(http_machine(http))->bytes, HASH_BYTES, http->publisher.chain);
 }

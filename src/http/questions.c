@@ -4,30 +4,32 @@
 #include "api/render.h"
 #include "base/check.h"
 #include "exchange/subject.h"
-#include "http/state.h"
+#include "http/resource.h"
+#include "http/timeline.h"
 
 static void questions_catalog(struct http *http, uint64_t index, const struct record_belief *belief) {
-    const struct machine *machine = replica_machine(http_replica(http));
-    catalog_note(&http->catalog, (uint32_t)index, belief, machine_question(machine, index).asker == http->self);
+    const struct machine *machine = http_machine(http);
+    catalog_note(http_catalog(http), (uint32_t)index, belief,
+                 machine_question(machine, index).asker == http_self(http));
 }
 
 void questions_load(struct http *http) {
-    const struct machine *machine = replica_machine(http_replica(http));
+    const struct machine *machine = http_machine(http);
     struct record_belief belief;
     for (uint64_t i = 0; machine_belief_at(machine, i, &belief) == STATUS_OK; i++)
         questions_catalog(http, i, &belief);
 }
 
 void questions_note(struct http *http, const struct record_belief *belief) {
-    const struct machine *machine = replica_machine(http_replica(http));
+    const struct machine *machine = http_machine(http);
     uint64_t index;
     CHECK(machine_find_question(machine, &belief->question, &index) == STATUS_OK);
     questions_catalog(http, index, belief);
     /* What room is left on the disk is the ledger's. */
     if (http_disk(http) != HTTP_DISK_ROOM) return;
-    timeline_add(&http->timeline, (uint32_t)index, belief, machine_time_us(machine));
-    if (http->catalog.rows[index].changes % TIMELINE_THIN_EVERY == 0)
-        timeline_thin(&http->timeline, (uint32_t)index, belief);
+    timeline_add(http_timeline(http), (uint32_t)index, belief, machine_time_us(machine));
+    if (http_catalog(http)->rows[index].changes % TIMELINE_THIN_EVERY == 0)
+        timeline_thin(http_timeline(http), (uint32_t)index, belief);
 }
 
 void questions_handle_list(struct request *request) {
@@ -41,15 +43,15 @@ void questions_handle_list(struct request *request) {
         subject_of(slice_of_text(query.text), &subject);
         query.subject = subject.text;
     }
-    catalog_select(&http->catalog, &query, &request->from, (uint32_t)request->limit, &page);
+    catalog_select(http_catalog(http), &query, &request->from, (uint32_t)request->limit, &page);
     text_put_text(&text, "{\"questions\": [");
     for (uint32_t i = 0; i < page.count; i++) {
         struct record_belief belief;
         CHECK(machine_belief_at(notes.machine, page.questions[i], &belief) == STATUS_OK);
         if (i > 0) text_put_text(&text, ", ");
-        render_belief(&text, &notes, &belief, render_finality(&belief, false, http->certified_height));
+        render_belief(&text, &notes, &belief, render_finality(&belief, false, http_certified_height(http)));
     }
-    text_format(&text, "], \"total\": %" PRIu32 ", \"matched\": %" PRIu32, http->catalog.count, page.matched);
+    text_format(&text, "], \"total\": %" PRIu32 ", \"matched\": %" PRIu32, http_catalog(http)->count, page.matched);
     text_format(&text, ", \"counts\": {\"open\": %" PRIu32 ", \"decided\": %" PRIu32 ", \"undecided\": %" PRIu32 "}",
                 page.by_status[QUESTION_OPEN], page.by_status[QUESTION_DECIDED], page.by_status[QUESTION_UNDECIDED]);
     text_put_text(&text, ", \"next\": ");
@@ -59,7 +61,7 @@ void questions_handle_list(struct request *request) {
 }
 
 bool questions_find(struct request *request, uint64_t *ret_index, struct record_belief *ret_belief) {
-    const struct machine *machine = replica_machine(http_replica(request->http));
+    const struct machine *machine = http_machine(request->http);
     enum status status = machine_find_question(machine, &request->id, ret_index);
     if (status == STATUS_OK) status = machine_belief_at(machine, *ret_index, ret_belief);
     if (status != STATUS_OK) answer_status(request, status, NULL);
@@ -74,7 +76,7 @@ void questions_handle_history(struct request *request) {
     text_put_text(&text, "{\"question\": ");
     text_put_hex(&text, request->id.bytes, QUESTION_ID_BYTES);
     text_put_text(&text, ", \"points\": ");
-    timeline_put(&request->http->timeline, (uint32_t)index, &belief, &text);
+    timeline_put(http_timeline(request->http), (uint32_t)index, &belief, &text);
     text_put_text(&text, "}\n");
     answer_json(request, MHD_HTTP_OK, &text);
 }

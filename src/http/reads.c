@@ -4,7 +4,8 @@
 
 #include "api/render.h"
 #include "base/num.h"
-#include "http/state.h"
+#include "http/metrics.h"
+#include "http/resource.h"
 
 /* Whoever forgot what it signed takes part again after a moment: it is ready then, so that members can be replaced one after the other. Under
  * rules 1 that moment may never come. */
@@ -15,7 +16,7 @@ static bool takes_part(struct http *http, const struct replica_status *status) {
 }
 
 static bool is_ready(struct request *request, enum status *ret_why) {
-    const struct http_backend *backend = &request->http->backend;
+    const struct http_backend *backend = http_backend(request->http);
     struct replica_status status;
     replica_status(http_replica(request->http), &status);
     *ret_why = status.diverged ? STATUS_DIVERGED : STATUS_BUSY;
@@ -64,27 +65,19 @@ void reads_handle_metrics(struct request *request) {
     struct http *http = request->http;
     struct http_kept kept = http_kept(http);
     struct text text = {0};
-    http->metrics.waiting = http->waiting_count;
-    http->metrics.body_bytes = http->bodies_bytes;
-    http->metrics.disk = http_disk(http);
-    http->metrics.connections = http->guard.count;
-    http->metrics.connections_ended = http->guard.ended;
-    http->metrics.requests_limited = http->guard.limited;
-    http->metrics.streams = http->streams.count;
-    http->metrics.lane_waits_us = http_lane_waits_us(http);
-    metrics_put(&text, http_replica(http), http_now(http), &http->metrics, &kept);
+    metrics_put(&text, http_replica(http), http_now(http), http_metrics(http), &kept);
     answer_text(request, MHD_HTTP_OK, "text/plain; version=0.0.4; charset=utf-8", &text);
 }
 
 void reads_handle_families(struct request *request) {
     struct text text = {0};
-    render_families(&text, replica_machine(http_replica(request->http)), request->from.major, request->limit,
-                    request->http->certified_height);
+    render_families(&text, http_machine(request->http), request->from.major, request->limit,
+                    http_certified_height(request->http));
     answer_json(request, MHD_HTTP_OK, &text);
 }
 
 void reads_handle_family(struct request *request) {
-    const struct machine *machine = replica_machine(http_replica(request->http));
+    const struct machine *machine = http_machine(request->http);
     struct text text = {0};
     uint32_t index;
     enum status status = machine_find_family(machine, slice_of(request->family, request->family_bytes), &index);
@@ -92,7 +85,7 @@ void reads_handle_family(struct request *request) {
         answer_status(request, status, NULL);
         return;
     }
-    render_family(&text, machine, index, request->from.major, request->limit, request->http->certified_height);
+    render_family(&text, machine, index, request->from.major, request->limit, http_certified_height(request->http));
     answer_json(request, MHD_HTTP_OK, &text);
 }
 
@@ -119,7 +112,7 @@ static void answer_belief(struct request *request, const struct record_belief *b
 }
 
 static enum status committed_belief(struct request *request, struct record_belief *ret_belief) {
-    struct machine *machine = replica_machine(http_replica(request->http));
+    struct machine *machine = http_machine(request->http);
     uint64_t index;
     TRY(machine_find_question(machine, &request->id, &index));
     return machine_belief_at(machine, index, ret_belief);
@@ -145,7 +138,7 @@ static void handle_local(struct request *request) {
         return;
     }
     bool is_local = committed_belief(request, &committed) != STATUS_OK || !beliefs_equal(&local, &committed);
-    answer_belief(request, &local, render_finality(&local, is_local, request->http->certified_height));
+    answer_belief(request, &local, render_finality(&local, is_local, http_certified_height(request->http)));
 }
 
 /* The first few of those who have not signed: "; missing: m6, m7 and 3 more". Cut off where it does not fit. */
@@ -205,7 +198,7 @@ void reads_handle_question(struct request *request) {
         answer_status(request, status, NULL);
         return;
     }
-    uint64_t certified = request->http->certified_height;
+    uint64_t certified = http_certified_height(request->http);
     enum finality finality = render_finality(&belief, false, certified);
     if (request->read == READ_COMMITTED || finality == FINALITY_FINAL) {
         answer_committed(request, &belief, finality);

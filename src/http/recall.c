@@ -48,21 +48,16 @@ static void end_batch(struct http *http) {
 static void begin_batch(struct http *http) {
     struct recall *recall = &http->recall;
     struct replica_batch batch;
-    struct hash hash;
-    const struct hash *chain = machine_chain(replica_machine(http_replica(http)));
-    if (replica_batch(http_replica(http), http->self, recall->seq, &batch) != STATUS_OK) {
-        go_on(http); /* pruned */
-        return;
-    }
-    if (header_read(batch.header, chain, &http->header, &hash) != STATUS_OK || http->header.count == 0) {
-        end_batch(http);
+    struct header header;
+    if (http_read_batch(http, http->self, recall->seq, &batch, &header) != STATUS_OK || header.count == 0) {
+        go_on(http); /* pruned or empty */
         return;
     }
     recall->body = malloc(batch.body.bytes);
     CHECK(recall->body != NULL);
     memcpy(recall->body, batch.body.data, batch.body.bytes);
     recall->index = 0;
-    enum status opened = items_open(slice_of(recall->body, batch.body.bytes), http->header.count, &recall->cursor);
+    enum status opened = items_open(slice_of(recall->body, batch.body.bytes), header.count, &recall->cursor);
     if (opened != STATUS_OK) end_batch(http);
 }
 

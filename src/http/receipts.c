@@ -1,7 +1,7 @@
 /* Receipts: reads what is asked for, and hands out what the backend makes of it. */
 #include "http/receipts.h"
 
-#include "http/state.h"
+#include "http/resource.h"
 
 /* RFC 9052, section 2: a tagged object says by itself that it is a COSE_Sign1. */
 static const char receipt_type[] = "application/cose; cose-type=\"cose-sign1\"";
@@ -63,7 +63,7 @@ static void refuse(struct request *request, enum status status) {
 }
 
 void receipts_handle(struct request *request) {
-    const struct http_backend *backend = &request->http->backend;
+    const struct http_backend *backend = http_backend(request->http);
     const struct receipts_wanted *wanted = &request->receipt;
     struct slice receipt;
     struct slice entry;

@@ -43,11 +43,9 @@ static void look_up(struct http *http, const struct refused_item *refused, size_
     struct item_cursor cursor;
     struct item item;
     struct slice bytes;
-    struct hash hash;
-    const struct hash *chain = machine_chain(replica_machine(http_replica(http)));
-    if (replica_batch(http_replica(http), http->self, refused->seq, &batch) != STATUS_OK) return;
-    if (header_read(batch.header, chain, &http->header, &hash) != STATUS_OK) return;
-    if (items_open(batch.body, http->header.count, &cursor) != STATUS_OK) return;
+    struct header header;
+    if (http_read_batch(http, http->self, refused->seq, &batch, &header) != STATUS_OK) return;
+    if (items_open(batch.body, header.count, &cursor) != STATUS_OK) return;
     for (uint32_t i = 0; count > 0 && items_next(&cursor, &item, &bytes) == STATUS_OK; i++) {
         if (i != refused->index) continue;
         add(http, &item, refused, height);

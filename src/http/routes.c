@@ -1,6 +1,6 @@
 /* The table of routes (http/router.h). A test compares it with web/openapi.yaml. */
 #include "http/arguments.h"
-#include "http/state.h"
+#include "http/resource.h"
 
 /* clang-format off */
 #define ROUTE_ACK(fallback) {"ack", &argument_ack, fallback}

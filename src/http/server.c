@@ -27,30 +27,6 @@ enum { BODY_BYTES_FIRST = 16 * 1024 };
 /* Runs of libmicrohttpd while closing: enough to write answers that fit the sockets' buffers. */
 enum { PUMPS_AT_END = 4 };
 
-struct replica *http_replica(const struct http *http) {
-    return http->backend.replica(http->backend.context);
-}
-
-struct replica_time http_now(const struct http *http) {
-    struct replica_time now;
-    http->backend.now(http->backend.context, &now);
-    return now;
-}
-
-enum http_disk http_disk(const struct http *http) {
-    return http->backend.disk != NULL ? http->backend.disk(http->backend.context) : HTTP_DISK_ROOM;
-}
-
-struct http_kept http_kept(const struct http *http) {
-    struct http_kept kept = {.from = 1};
-    if (http->backend.kept != NULL) http->backend.kept(http->backend.context, &kept);
-    return kept;
-}
-
-struct notes http_notes(const struct http *http) {
-    return (struct notes){replica_machine(http_replica(http)), http->self, &http->recent, &http->vain};
-}
-
 /* Bodies. */
 
 static void free_body(struct request *request) {

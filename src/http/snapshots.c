@@ -3,7 +3,7 @@
 
 #include <inttypes.h>
 
-#include "http/state.h"
+#include "http/resource.h"
 
 static enum status read_parts(struct slice key, struct snapshots_wanted *ret_wanted) {
     const uint8_t *slash = memchr(key.data, '/', key.bytes);
@@ -31,7 +31,7 @@ static void answer_bytes(struct request *request, const char *type, struct slice
 }
 
 void snapshots_handle_certificate(struct request *request) {
-    const struct http_backend *backend = &request->http->backend;
+    const struct http_backend *backend = http_backend(request->http);
     struct refusal refusal;
     struct slice file;
     enum status status = STATUS_NOT_FOUND;
@@ -48,7 +48,7 @@ void snapshots_handle_certificate(struct request *request) {
 }
 
 void snapshots_handle_chunk(struct request *request) {
-    const struct http_backend *backend = &request->http->backend;
+    const struct http_backend *backend = http_backend(request->http);
     const struct snapshots_wanted *wanted = &request->chunk;
     struct refusal refusal;
     struct slice chunk;

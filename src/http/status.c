@@ -2,7 +2,7 @@
 #include <inttypes.h>
 
 #include "api/render.h"
-#include "http/state.h"
+#include "http/resource.h"
 
 static const char *status_bool(bool value) { return value ? "true" : "false"; }
 
@@ -180,6 +180,6 @@ void status_handle(struct request *request) {
     struct http_kept kept = http_kept(request->http);
     struct situation situation;
     http_look(request->http, &situation);
-    status_put(&text, http_replica(request->http), &situation, &kept, &request->http->backend);
+    status_put(&text, http_replica(request->http), &situation, &kept, http_backend(request->http));
     answer_json(request, MHD_HTTP_OK, &text);
 }

@@ -6,7 +6,8 @@
 
 #include "api/render.h"
 #include "exchange/moment.h"
-#include "http/state.h"
+#include "http/publisher.h"
+#include "http/resource.h"
 
 #define TAXII_ALIAS "verdicts"
 /* How long a request waits for the publisher: less than the 30 s after which many clients give up. */
@@ -49,9 +50,9 @@ void taxii_handle_discovery(struct request *request) {
 void taxii_handle_root(struct request *request) {
     struct text text = {0};
     text_put_text(&text, "{\"title\": ");
-    text_put_string(&text, slice_of_text(machine_genesis(replica_machine(http_replica(request->http)))->name));
+    text_put_string(&text, slice_of_text(machine_genesis(http_machine(request->http))->name));
     text_format(&text, ", \"versions\": [\"" TAXII_MEDIA_TYPE "\"], \"max_content_length\": %zu",
-                request->http->body_bytes_max);
+                http_body_bytes_max(request->http));
     taxii_answer(request, &text);
 }
 
@@ -59,7 +60,7 @@ void taxii_handle_root(struct request *request) {
 
 /* The same at every member of the group; it points into `buffer`. */
 static const char *taxii_collection_id(const struct request *request, char buffer[INDICATOR_ID_BYTES]) {
-    indicator_id("collection", request->http->publisher.chain, "", "", buffer);
+    indicator_id("collection", http_publisher(request->http)->chain, "", "", buffer);
     return buffer + strlen("collection--");
 }
 
@@ -174,7 +175,7 @@ static void taxii_answer_failure(struct request *request, int error) {
 
 /* Whether the collection has all that was certified when the request came. If not, it waits or is answered. */
 static bool taxii_is_current(struct request *request) {
-    struct publisher *publisher = &request->http->publisher;
+    struct publisher *publisher = http_publisher(request->http);
     if (request->taxii.pass == 0) {
         request->taxii.pass = publisher_request(publisher);
         http_hurry(request->http);
@@ -191,7 +192,7 @@ static bool taxii_lacks_object(struct sidecar *collection, const char *id) {
 }
 
 static void taxii_serve(struct request *request, struct taxii_page page) {
-    struct sidecar *collection = &request->http->publisher.collection;
+    struct sidecar *collection = &http_publisher(request->http)->collection;
     if (!taxii_find_collection(request) || !taxii_is_current(request)) return;
     bool is_found = sidecar_begin(collection) && !taxii_lacks_object(collection, request->taxii.object);
     bool has_more =

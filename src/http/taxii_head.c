@@ -1,11 +1,12 @@
 /* TAXII requests before they reach an endpoint: media types, filters and refusals (http/taxii.h). */
+#include "api/form.h"
 #include "http/taxii.h"
 
 #include <strings.h>
 
 #include "api/number.h"
 #include "exchange/moment.h"
-#include "http/state.h"
+#include "http/request.h"
 
 /* This includes /taxii/, where clients of TAXII 2.0 look. */
 bool taxii_owns(const char *path) { return strncmp(path, "/taxii", strlen("/taxii")) == 0; }

@@ -86,7 +86,7 @@ static void note_place(struct submission *s, struct told_place place) {
 static void note_evidence(struct request *request, const struct item *item) {
     struct http *http = request->http;
     struct submission *s = &request->submission;
-    const struct machine *machine = replica_machine(http_replica(http));
+    const struct machine *machine = http_machine(http);
     if (item->kind != ITEM_TELL) return;
     recent_add(&http->recent, item);
     if (s->vain.status == STATUS_OK) (void)late_is_weightless(machine, http->self, &s->vain);
@@ -117,7 +117,7 @@ static enum status submit_item(struct request *request, struct replica_time now,
 /* Of evidence that comes too late the question says why. */
 static enum status refuse_draft(const struct request *request, const struct draft *draft, enum status why,
                                 struct refusal *ret_refusal) {
-    const struct machine *machine = replica_machine(http_replica(request->http));
+    const struct machine *machine = http_machine(request->http);
     if (why == STATUS_QUESTION_CLOSED || why == STATUS_SEALED) {
         if (draft->item.kind == ITEM_TELL)
             return late_explain(machine, &draft->item.tell.question, false, why, ret_refusal);
@@ -142,7 +142,7 @@ static bool is_said_again(const struct http *http, uint64_t seq) {
 
 /* What was told in time does not count either when too few others did. */
 static void note_void(struct request *request, const struct draft *draft, enum status why) {
-    const struct machine *machine = replica_machine(http_replica(request->http));
+    const struct machine *machine = http_machine(request->http);
     struct record_belief belief;
     uint64_t index;
     if (draft->item.kind != ITEM_TELL || request->submission.vain.status != STATUS_OK) return;
@@ -216,7 +216,7 @@ static enum status judge_repeated(struct request *request, const struct draft *d
 
 static bool find_question(struct request *request) {
     struct submission *s = &request->submission;
-    struct machine *machine = replica_machine(http_replica(request->http));
+    struct machine *machine = http_machine(request->http);
     struct record_belief belief;
     uint64_t index;
     if (machine_find_question(machine, &s->question, &index) != STATUS_OK) return false;
@@ -331,7 +331,7 @@ static void await(struct request *request) {
     if (s->accepted == 0 && s->seq <= lane.committed_seq) {
         /* At this height or before. */
         s->is_executed = true;
-        s->height = machine_height(replica_machine(http_replica(request->http)));
+        s->height = machine_height(http_machine(request->http));
     }
     if (s->accepted == 0) writes_resume(request);
     if (request->is_answered || waiting_add(request, HTTP_WRITE_WAIT_MS)) return;
@@ -418,7 +418,7 @@ static bool is_blank(const struct request *request) {
 /* When this member's key does not open it, execution's own reasons come first: it is another's question, or open
  * already. */
 static enum status explain_closed(struct request *request, struct draft *draft, struct refusal *ret_refusal) {
-    const struct machine *machine = replica_machine(http_replica(request->http));
+    const struct machine *machine = http_machine(request->http);
     memset(draft->item.reveal.salt, 0, COMMITMENT_SALT_BYTES);
     draft->item.reveal.hypothesis = OPENING_ORDINARY;
     enum status status = machine_check_item(machine, request->http->self, &draft->item, slice_of(NULL, 0));
@@ -430,7 +430,7 @@ static enum status explain_closed(struct request *request, struct draft *draft, 
 
 static enum status draft_reveal(struct request *request, struct draft *draft, struct refusal *ret_refusal) {
     const struct http_backend *backend = &request->http->backend;
-    struct machine *machine = replica_machine(http_replica(request->http));
+    struct machine *machine = http_machine(request->http);
     struct record_belief belief;
     uint64_t index;
     draft->item.reveal.question = request->id;
@@ -549,7 +549,7 @@ static void explain_refused(const struct request *request, uint64_t i, struct re
     if (item == NULL) {
         (void)refusal_of(ret_refusal, s->refused[i].why, NULL);
     } else {
-        (void)late_explain(replica_machine(http_replica(http)), &id, item->is_retract, item->why, ret_refusal);
+        (void)late_explain(http_machine(http), &id, item->is_retract, item->why, ret_refusal);
     }
 }
 

@@ -1,0 +1,152 @@
+/* One request: what was asked, and how it is answered. Private to this room. */
+#ifndef HTTP_REQUEST_H
+#define HTTP_REQUEST_H
+
+#include <microhttpd.h>
+
+#include "api/catalog.h"
+#include "api/cursor.h"
+#include "http/http.h"
+#include "http/page.h"
+#include "http/ready.h"
+#include "http/receipts.h"
+#include "http/router.h"
+#include "http/snapshots.h"
+#include "http/taxii.h"
+
+/* What an acknowledgement means, each including the ones before (docs/protocol.md 2). */
+enum ack { ACK_NONE, ACK_LOCAL, ACK_AVAILABLE, ACK_COMMITTED, ACK_FINAL };
+enum read { READ_LOCAL, READ_COMMITTED, READ_FINAL };
+
+/* Refused items that an answer names one by one; the rest is counted. */
+enum { REFUSALS_NAMED = 16 };
+
+/* Headers that a handler can add to its answer. */
+enum { ANSWER_HEADERS_MAX = 3, ANSWER_HEADER_BYTES = 48 };
+
+/* Where the items of one request went: from (first_seq, first_index) to (seq, index) in the own lane. */
+struct submission {
+    uint64_t accepted;
+    uint64_t duplicates; /* said before, word for word */
+    bool is_placed;      /* there is at least one of either, and so the places below */
+    uint64_t first_seq;
+    uint64_t seq;
+    uint32_t first_index;
+    uint32_t index;
+    bool is_ask;
+    bool is_void; /* the lane began again before they were executed */
+    bool is_executed;
+    uint64_t height; /* of the block that executed the last of them, when is_executed */
+    uint64_t refused_count;
+    struct {
+        uint64_t seq;
+        uint32_t index;
+        enum status why;
+    } refused[REFUSALS_NAMED];
+    struct question_id question; /* of an ask */
+    bool existed;                /* the question was there before */
+    struct text asked;           /* of a list of asks: the questions, as JSON */
+    bool is_cut_short;           /* an item was refused; those before it were kept */
+    struct refusal refusal;      /* why, at `line` and `position` */
+    struct refusal vain;         /* why something of it was taken and does not count; STATUS_OK: it does */
+    uint64_t line;
+    uint64_t position;
+};
+
+/* http/ready.h says what it may refer to. */
+struct request {
+    struct http *http;
+    struct MHD_Connection *connection;
+    const struct route *route;        /* NULL: none was found */
+    struct question_id id;            /* of routes with a question */
+    uint8_t family[FAMILY_BYTES_MAX]; /* of routes with a family: its name */
+    uint32_t family_bytes;
+    bool is_proxied;      /* it came by way of a proxy (http/origin.h) */
+    bool ends_connection; /* it is answered without reading the body */
+    uint32_t member;      /* of routes with a proof: against whom, */
+    uint32_t proof;       /* and which one */
+    enum status problem;  /* of routes with a kind of problem */
+    uint64_t epoch;       /* of routes with an epoch */
+    /* Of routes with a file of the page. */
+    const struct page_file *page_file;
+    bool is_packed;                 /* the answer, by gzip */
+    struct receipts_wanted receipt; /* of the route of receipts */
+    struct snapshots_wanted chunk;  /* of the route of chunks */
+    bool is_taxii;
+    struct taxii_wanted taxii;
+    enum ack ack;
+    enum read read;
+    bool may_be_partial; /* items before a refused one are kept */
+    bool is_dry;         /* judged as ever, and nothing of it is kept */
+    bool is_lines;
+    struct cursor from;
+    uint64_t limit;
+    struct catalog_query questions;
+    uint32_t types; /* of events that are wanted: a set of enum event_type; 0: all */
+    bool is_of_question;
+    char instance[REFUSAL_INSTANCE_BYTES]; /* the path, for problems */
+
+    uint8_t *body;
+    size_t body_bytes;
+    size_t body_capacity;
+    size_t discarded; /* bytes of a body that is not wanted any more */
+
+    bool is_answered;
+    unsigned code;
+    bool is_temporary; /* refused for now only: the answer says when to come again */
+    const char *type;  /* of the answer's content */
+    struct text text;
+    struct {
+        const char *name;
+        char value[ANSWER_HEADER_BYTES];
+    } headers[ANSWER_HEADERS_MAX];
+    unsigned headers_count;
+    char tag[ANSWER_TAG_BYTES]; /* of the answer; empty: none */
+    struct ready *ready;        /* instead of the text: an answer that others may have as well, or a stream's; held */
+    struct stream *stream;      /* NULL but for events */
+    struct link *link;          /* the connection it came on */
+
+    /* While it waits. */
+    bool is_waiting;
+    bool is_late; /* the time is up: it must be answered now */
+    uint64_t deadline_ms;
+    struct request *next;
+    struct request *previous;
+    struct submission submission;
+};
+
+/* answer.c: each request is answered once. */
+void answer_text(struct request *request, unsigned code, const char *type, struct text *text);
+/* `name` is static; `value` is copied. */
+void answer_header(struct request *request, const char *name, const char *value);
+void answer_json(struct request *request, unsigned code, struct text *text);
+/* Takes the problem that the text holds (refusal_open). */
+void answer_problem(struct request *request, const struct refusal *refusal, struct text *text);
+/* The request holds it from now on; its other holders keep it. */
+void answer_ready(struct request *request, struct ready *ready);
+/* Made from the text, which is taken over; NULL when memory runs out. */
+struct MHD_Response *answer_response(struct text *text, const char *type, const char *tag);
+void answer_tag(struct slice text, char ret_tag[ANSWER_TAG_BYTES]);
+void answer_refusal(struct request *request, const struct refusal *refusal);
+void answer_status(struct request *request, enum status status, const char *what);
+/* A refusal in these words instead of those of its status. */
+void answer_sentence(struct request *request, enum status status, const char *sentence);
+enum MHD_Result answer_send(struct request *request);
+
+/* head.c */
+/* Reads everything about a request but its body. Answers it when it is refused. */
+void head_read(struct request *request, const char *method, const char *path, const char *version);
+/* A header of the request, or NULL. */
+const char *head_value(const struct request *request, const char *name);
+
+/* access.c */
+enum status access_check(const struct request *request, struct refusal *ret_refusal) MUST_USE;
+enum status access_check_rate(const struct request *request, struct refusal *ret_refusal) MUST_USE;
+/* It says so, or it comes from a service of this machine. */
+bool access_may_be_proxied(const struct request *request);
+void access_handle_token(struct request *request);
+
+/* waiting.c: suspends the request until there is news. False if it is late or too many are waiting: answer it now. */
+bool waiting_add(struct request *request, uint64_t wait_ms);
+
+#endif

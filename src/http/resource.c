@@ -1,0 +1,67 @@
+/* What resources may ask of the server. */
+#include "http/resource.h"
+
+#include "http/state.h"
+
+const struct http_backend *http_backend(const struct http *http) { return &http->backend; }
+struct machine *http_machine(const struct http *http) {
+    return replica_machine(http_replica(http));
+}
+uint32_t http_self(const struct http *http) { return http->self; }
+uint64_t http_certified_height(const struct http *http) { return http->certified_height; }
+size_t http_body_bytes_max(const struct http *http) { return http->body_bytes_max; }
+struct catalog *http_catalog(struct http *http) {
+    return &http->catalog;
+}
+struct sidecar *http_timeline(struct http *http) {
+    return &http->timeline;
+}
+struct certified *http_certified(struct http *http) {
+    return &http->certified;
+}
+struct publisher *http_publisher(struct http *http) {
+    return &http->publisher;
+}
+
+struct replica *http_replica(const struct http *http) {
+    return http->backend.replica(http->backend.context);
+}
+
+struct replica_time http_now(const struct http *http) {
+    struct replica_time now;
+    http->backend.now(http->backend.context, &now);
+    return now;
+}
+
+enum http_disk http_disk(const struct http *http) {
+    return http->backend.disk != NULL ? http->backend.disk(http->backend.context) : HTTP_DISK_ROOM;
+}
+
+struct http_kept http_kept(const struct http *http) {
+    struct http_kept kept = {.from = 1};
+    if (http->backend.kept != NULL) http->backend.kept(http->backend.context, &kept);
+    return kept;
+}
+
+struct notes http_notes(const struct http *http) {
+    return (struct notes){http_machine(http), http->self, &http->recent, &http->vain};
+}
+
+enum status http_read_batch(const struct http *http, uint32_t member, uint64_t seq, struct replica_batch *ret_batch,
+                            struct header *ret_header) {
+    struct hash hash;
+    TRY(replica_batch(http_replica(http), member, seq, ret_batch));
+    return header_read(ret_batch->header, machine_chain(http_machine(http)), ret_header, &hash);
+}
+
+const struct metrics_http *http_metrics(struct http *http) {
+    http->metrics.waiting = http->waiting_count;
+    http->metrics.body_bytes = http->bodies_bytes;
+    http->metrics.disk = http_disk(http);
+    http->metrics.connections = http->guard.count;
+    http->metrics.connections_ended = http->guard.ended;
+    http->metrics.requests_limited = http->guard.limited;
+    http->metrics.streams = http->streams.count;
+    http->metrics.lane_waits_us = http_lane_waits_us(http);
+    return &http->metrics;
+}

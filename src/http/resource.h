@@ -1,0 +1,126 @@
+/* The resources of the API, and all they may ask of the server; struct http is opaque to them. Private to this room. */
+#ifndef HTTP_RESOURCE_H
+#define HTTP_RESOURCE_H
+
+#include "api/form.h"
+#include "api/notes.h"
+#include "http/causes.h"
+#include "http/request.h"
+
+/* Batches of each lane that one answer shows at most. */
+enum { HISTORY_BATCHES_MAX = 64 };
+
+/* Certificates since the start, by their checkpoints. */
+enum { CERTIFIED_KEPT = 256 };
+struct certified {
+    uint64_t count; /* ever; the newest is at (count - 1) modulo CERTIFIED_KEPT */
+    struct {
+        struct checkpoint checkpoint;
+        uint32_t signers;
+    } ring[CERTIFIED_KEPT];
+};
+
+/* The member. */
+const struct http_backend *http_backend(const struct http *http);
+struct machine *http_machine(const struct http *http);
+uint32_t http_self(const struct http *http);
+/* The newest certified height that is durable. */
+uint64_t http_certified_height(const struct http *http);
+/* A batch, borrowed until the next call of the replica, and its decoded header. */
+enum status http_read_batch(const struct http *http, uint32_t member, uint64_t seq, struct replica_batch *ret_batch,
+                            struct header *ret_header) MUST_USE;
+struct replica *http_replica(const struct http *http);
+enum http_disk http_disk(const struct http *http);
+struct http_kept http_kept(const struct http *http);
+struct notes http_notes(const struct http *http);
+struct replica_time http_now(const struct http *http);
+/* situation.c: what causes are judged by. */
+void http_look(struct http *http, struct situation *ret_situation);
+
+/* The server, and the parts of it that belong to one resource each. */
+size_t http_body_bytes_max(const struct http *http);
+const struct metrics_http *http_metrics(struct http *http);
+struct catalog *http_catalog(struct http *http);
+struct sidecar *http_timeline(struct http *http);
+struct certified *http_certified(struct http *http);
+struct publisher *http_publisher(struct http *http);
+/* There is something to be done in portions. */
+void http_hurry(struct http *http);
+
+/* cache.c: the answer about a question as it is committed, made once a height. */
+struct cached {
+    struct question_id id;
+    uint64_t height;
+    uint64_t certified_height;
+    bool is_final;
+    struct ready *ready; /* held; NULL: the slot is free */
+};
+/* NULL: it has to be made. Borrowed until the next cache_answer. */
+const struct cached *cache_find(struct http *http, const struct question_id *id);
+/* Takes the text over; false when there is no memory for it. */
+bool cache_answer(struct request *request, struct text *text, bool is_final);
+void cache_free(struct http *http);
+
+/* questions.c */
+void questions_load(struct http *http);
+/* The block that is being executed has changed this belief. */
+void questions_note(struct http *http, const struct record_belief *belief);
+/* The question that the path names. False: there is none, and the request is answered. */
+bool questions_find(struct request *request, uint64_t *ret_index, struct record_belief *ret_belief);
+void questions_handle_list(struct request *request);
+void questions_handle_history(struct request *request);
+
+/* reads.c */
+void reads_handle_question(struct request *request);
+void reads_handle_families(struct request *request);
+void reads_handle_family(struct request *request);
+void reads_handle_members(struct request *request);
+void reads_handle_metrics(struct request *request);
+void reads_handle_health(struct request *request);
+void reads_handle_ready(struct request *request);
+
+/* certificates.c, history.c, problems.c, proofs.c, stream.c: the reads of their resources. */
+void certificates_handle_question(struct request *request);
+void certificates_handle_family(struct request *request);
+void certificates_handle_list(struct request *request);
+/* Says why there is no certificate. */
+void certificates_answer_failed(struct request *request, enum status status);
+/* The replica has a newer certificate. */
+void certificates_note(struct http *http);
+void history_handle_evidence(struct request *request);
+void history_handle_lanes(struct request *request);
+void status_handle(struct request *request);
+void problems_handle(struct request *request);
+void page_handle(struct request *request);
+void page_handle_file(struct request *request);
+void page_handle_genesis(struct request *request);
+
+/* proposals.c */
+/* The change that the body asks for. */
+enum status proposals_draft(struct request *request, struct draft *draft, struct refusal *ret_refusal) MUST_USE;
+/* Why this change is refused: a sentence about the members as they are. Returns `status`. */
+enum status proposals_explain(struct http *http, const struct reconfigure *change, enum status status,
+                              struct refusal *ret_refusal);
+void proposals_handle_list(struct request *request);
+void proposals_handle_handover(struct request *request);
+/* Whether too few have signed the handover of the epoch that ended last, without which nothing can be certified. */
+bool proposals_lack_handover(struct http *http, uint64_t *ret_epoch);
+
+/* receipts.c, snapshots.c */
+void receipts_handle(struct request *request);
+void snapshots_handle_certificate(struct request *request);
+void snapshots_handle_chunk(struct request *request);
+void proofs_handle_list(struct request *request);
+void proofs_handle_one(struct request *request);
+void stream_handle(struct request *request);
+
+/* writes.c */
+void writes_handle_ask(struct request *request);
+void writes_handle_tell(struct request *request);
+void writes_handle_retract(struct request *request);
+void writes_handle_close(struct request *request);
+void writes_handle_reveal(struct request *request);
+void writes_handle_close_family(struct request *request);
+void writes_handle_proposal(struct request *request);
+
+#endif
