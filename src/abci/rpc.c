@@ -41,7 +41,7 @@ static void rpc_on_closed(uv_handle_t *handle) { free(handle->data); }
 static void rpc_begin(struct abci_rpc *rpc) {
     rpc->reply = writer_of(rpc->reply_room, sizeof rpc->reply_room);
     (void)curl_easy_setopt(rpc->easy, CURLOPT_POSTFIELDSIZE, (long)rpc->first->bytes);
-    (void)curl_easy_setopt(rpc->easy, CURLOPT_POSTFIELDS, rpc->first->body);
+    (void)curl_easy_setopt(rpc->easy, CURLOPT_POSTFIELDS, &rpc->first->body[0]);
     (void)curl_multi_add_handle(rpc->multi, rpc->easy);
 }
 

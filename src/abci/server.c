@@ -52,6 +52,7 @@ static void abci_socket_init(uv_loop_t *loop, union abci_socket *socket, bool tc
     (void)(tcp ? uv_tcp_init(loop, &socket->tcp) : uv_pipe_init(loop, &socket->pipe, 0));
     if (tcp) (void)uv_tcp_nodelay(&socket->tcp, 1);
     socket->handle.data = owner;
+    uv_unref(&socket->handle);
 }
 
 static void abci_connection_on_closed(uv_handle_t *handle) {

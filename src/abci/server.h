@@ -1,7 +1,8 @@
 /* The socket on which a CometBFT node calls its application: length-prefixed requests in, responses out in the same order.
  *
  * Responses are held back until abci_server_release, so that the node never hears of anything that is not durable. ABCI has no
- * authentication: the socket is a file that only its owner may use, or a port on loopback. */
+ * authentication: the socket is a file that only its owner may use, or a port on loopback. The server does not keep the loop running, so it
+ * can outlive a restart of its owner. */
 #ifndef ABCI_SERVER_H
 #define ABCI_SERVER_H
 
