@@ -73,6 +73,7 @@ void page_put_genesis(struct text *text, const struct genesis *genesis) {
     /* As in genesis.json, which leaves out no vacant place, and rules 1. */
     if (genesis->vacant > 0) text_format(text, ", \"vacant\": %" PRIu32, genesis->vacant);
     if (genesis->rules > RULES_FIRST) text_format(text, ", \"rules\": %" PRIu32, genesis->rules);
+    if (genesis->engine != ENGINE_NATIVE) text_format(text, ", \"engine\": \"%s\"", engine_name(genesis->engine));
     if (genesis_succeeds(genesis)) put_predecessor(text, &genesis->after);
     text_put_text(text, "}\n");
 }

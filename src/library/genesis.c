@@ -338,7 +338,13 @@ static enum status field_after(struct reader *json, struct genesis *genesis) {
     return genesis->after.height > 0 ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
-/* The last three may be missing. */
+static enum status field_engine(struct reader *json, struct genesis *genesis) {
+    struct text text;
+    TRY(take_text(json, &text));
+    return engine_parse(slice_of(text.data, text.bytes), &genesis->engine);
+}
+
+/* The last four may be missing. */
 static const struct {
     const char *name;
     enum status (*take)(struct reader *json, struct genesis *genesis);
@@ -346,8 +352,9 @@ static const struct {
     {"credimus", field_version},    {"name", field_name},       {"created", field_created},
     {"threshold", field_threshold}, {"members", field_members}, {"state_bytes_max", field_state_bytes},
     {"vacant", field_vacant},       {"rules", field_rules},     {"after", field_after},
+    {"engine", field_engine},
 };
-enum { FIELDS = sizeof fields / sizeof fields[0], FIELDS_NEEDED = FIELDS - 3 };
+enum { FIELDS = sizeof fields / sizeof fields[0], FIELDS_NEEDED = FIELDS - 4 };
 
 /* `seen` has a bit for each field that came already. */
 static enum status take_field(struct reader *json, struct genesis *genesis, uint32_t *seen) {

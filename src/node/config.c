@@ -11,6 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "abci/address.h"
 #include "base/check.h"
 #include "crypto/secret.h"
 #include "ledger/ledger.h"
@@ -209,6 +210,57 @@ static enum status readers_take(const struct source *source, const json_t *value
     return STATUS_BAD_VALUE;
 }
 
+#define CONFIG_COMETBFT_EXAMPLE "{\"abci\": \"unix://abci.sock\", \"rpc\": \"tcp://127.0.0.1:26657\"}"
+
+static enum status config_take_socket(const struct source *source, const char *text,
+                                      char ret_address[CONFIG_ADDRESS_BYTES], struct config_detail *ret_detail) {
+    struct abci_address address;
+    char why[CONFIG_PATH_BYTES];
+    enum status status = abci_address_parse(text, &address, why, sizeof why);
+    if (status == STATUS_OK)
+        (void)snprintf(ret_address, CONFIG_ADDRESS_BYTES, "%s", text);
+    else
+        config_detail_set(ret_detail, "%s, line %u: \"cometbft\": %s", source->path, source->line, why);
+    return status;
+}
+
+static enum status config_take_cometbft(const struct source *source, const json_t *value, struct node_config *config,
+                                        struct config_detail *ret_detail) {
+    const char *abci = json_string_value(json_object_get(value, "abci"));
+    const char *rpc = json_string_value(json_object_get(value, "rpc"));
+    if (abci == NULL || rpc == NULL || json_object_size(value) != 2) {
+        config_detail_set(ret_detail, "%s, line %u: \"cometbft\" must look like " CONFIG_COMETBFT_EXAMPLE,
+                          source->path, source->line);
+        return STATUS_BAD_FORMAT;
+    }
+    TRY(config_take_socket(source, abci, config->cometbft.abci, ret_detail));
+    return config_take_socket(source, rpc, config->cometbft.rpc, ret_detail);
+}
+
+void config_socket_resolve(const struct node_config *config, const char *address,
+                           char ret_address[CONFIG_SOCKET_BYTES]) {
+    static const char scheme[] = "unix://";
+    size_t path = sizeof scheme - 1;
+    if (strncmp(address, scheme, path) == 0 && address[path] != '/')
+        (void)snprintf(ret_address, CONFIG_SOCKET_BYTES, "%s%s/%s", scheme, config->directory, address + path);
+    else
+        (void)snprintf(ret_address, CONFIG_SOCKET_BYTES, "%s", address);
+}
+
+static enum status config_check_engine(const char *path, const struct node_config *config,
+                                       struct config_detail *ret_detail) {
+    uint32_t line = config->lines[CONFIG_COMETBFT];
+    if ((line != 0) == (config->genesis.engine == ENGINE_COMETBFT)) return STATUS_OK;
+    if (line != 0)
+        config_detail_set(ret_detail,
+                          "%s, line %u: \"cometbft\" is set, but the group's genesis uses the native engine", path,
+                          line);
+    else
+        config_detail_set(ret_detail, "%s: the group runs on CometBFT: add \"cometbft\": " CONFIG_COMETBFT_EXAMPLE,
+                          path);
+    return STATUS_CONFLICT;
+}
+
 const struct config_key_about config_keys[CONFIG_KEYS] = {
     [CONFIG_MEMBER] = {"member", true, true},
     [CONFIG_LISTEN] = {"listen", true, true},
@@ -219,12 +271,20 @@ const struct config_key_about config_keys[CONFIG_KEYS] = {
     [CONFIG_REQUESTS] = {"requests_per_second", false, false},
     [CONFIG_RETAIN] = {"retain", false, false},
     [CONFIG_READERS] = {"reads_without_token", false, false},
+    [CONFIG_COMETBFT] = {"cometbft", false, true},
 };
 
 static take_value *const takers[CONFIG_KEYS] = {
-    [CONFIG_MEMBER] = member_take,     [CONFIG_LISTEN] = listen_take,       [CONFIG_API] = api_take,
-    [CONFIG_PEERS] = peers_take,       [CONFIG_LOG_LEVEL] = log_level_take, [CONFIG_LOG_FORMAT] = log_format_take,
-    [CONFIG_REQUESTS] = requests_take, [CONFIG_RETAIN] = retain_take,       [CONFIG_READERS] = readers_take,
+    [CONFIG_MEMBER] = member_take,
+    [CONFIG_LISTEN] = listen_take,
+    [CONFIG_API] = api_take,
+    [CONFIG_PEERS] = peers_take,
+    [CONFIG_LOG_LEVEL] = log_level_take,
+    [CONFIG_LOG_FORMAT] = log_format_take,
+    [CONFIG_REQUESTS] = requests_take,
+    [CONFIG_RETAIN] = retain_take,
+    [CONFIG_READERS] = readers_take,
+    [CONFIG_COMETBFT] = config_take_cometbft,
 };
 
 /* The end of the string that begins with the quote at `at`, in text that is known to be JSON. */
@@ -297,7 +357,7 @@ static enum status config_from_json(struct source *source, json_t *json, struct 
         config->lines[key] = source->line;
         TRY(takers[key](source, value, config, ret_detail));
     }
-    return STATUS_OK;
+    return config_check_engine(source->path, config, ret_detail);
 }
 
 static enum status config_file_load(const char *path, struct node_config *config, struct config_detail *ret_detail) {
@@ -523,6 +583,11 @@ enum status node_config_write(const struct node_config *config, struct config_de
     if (config->lines[CONFIG_READERS] != 0)
         CHECK(json_object_set_new(json, "reads_without_token", json_string(config_readers_name(config->readers))) ==
               0);
+    if (config->cometbft.abci[0] != '\0') {
+        json_t *cometbft = json_pack("{s:s, s:s}", "abci", config->cometbft.abci, "rpc", config->cometbft.rpc);
+        int failed = json_object_set_new(json, "cometbft", cometbft);
+        CHECK(failed == 0);
+    }
     char *text = json_dumps(json, JSON_INDENT(2));
     CHECK(text != NULL);
     json_decref(json);

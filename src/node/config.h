@@ -18,6 +18,8 @@
  *      "log_level": "info", "log_format": "text",               may be left out: debug, info, warning, error; text, json
  *      "requests_per_second": 0,                                may be left out: of one address, http/http.h
  *      "retain": 0,                                             may be left out: so many blocks are kept at least; 0: all
+ *      "cometbft": {"abci": "unix://abci.sock",                 exactly when the genesis names that engine
+ *                   "rpc": "tcp://127.0.0.1:26657"},
  *      "reads_without_token": "people"}                         may be left out: people, machine, nobody
  *
  * A running member that gets SIGHUP reads all of it again and takes what can change while it runs (config_keys).
@@ -72,6 +74,7 @@ enum config_key {
     CONFIG_REQUESTS,
     CONFIG_RETAIN,
     CONFIG_READERS,
+    CONFIG_COMETBFT,
     CONFIG_KEYS
 };
 /* Their names, and whether a change takes a restart. */
@@ -85,6 +88,12 @@ extern const struct config_key_about config_keys[CONFIG_KEYS];
 /* As http/http.h has them, in the same order. */
 enum config_readers { CONFIG_READERS_PEOPLE, CONFIG_READERS_MACHINE, CONFIG_READERS_NOBODY, CONFIG_READERS_COUNT };
 const char *config_readers_name(enum config_readers readers);
+
+/* How a member and its CometBFT node reach each other. Empty with the native engine. */
+struct config_cometbft {
+    char abci[CONFIG_ADDRESS_BYTES]; /* unix://PATH, relative to the member's directory, or tcp://LOOPBACK:PORT */
+    char rpc[CONFIG_ADDRESS_BYTES];  /* likewise */
+};
 
 /* About 100 KiB: hold it on the heap or statically, not on the stack. */
 struct node_config {
@@ -105,6 +114,7 @@ struct node_config {
     char listen[CONFIG_ADDRESS_BYTES];             /* for the other members */
     char api[CONFIG_ADDRESS_BYTES];                /* for clients of this machine */
     char peers[MEMBERS_MAX][CONFIG_ADDRESS_BYTES]; /* empty: none is known */
+    struct config_cometbft cometbft;
     enum log_level log_level;
     enum log_format log_format;
     uint32_t requests_per_second; /* 0 .. CONFIG_REQUESTS_MAX; 0: what http/http.h says */
@@ -173,6 +183,11 @@ void config_time_put(uint64_t time_us, char *ret_text);
 /* The same back, years 1970 .. 9999; 0 to 6 decimals. STATUS_BAD_FORMAT for anything else, STATUS_BAD_VALUE for a day or a time
  * that does not exist. */
 enum status config_time_parse(struct slice text, uint64_t *ret_time_us) MUST_USE;
+
+/* One of the addresses in `cometbft`, with the member's directory in front of a relative path. */
+enum { CONFIG_SOCKET_BYTES = CONFIG_PATH_BYTES + CONFIG_ADDRESS_BYTES + 8 };
+void config_socket_resolve(const struct node_config *config, const char *address,
+                           char ret_address[CONFIG_SOCKET_BYTES]);
 
 /* directory/name. STATUS_TOO_LARGE when it is longer than `path_bytes`. */
 enum status config_path(const char *directory, const char *name, char *ret_path, size_t path_bytes) MUST_USE;

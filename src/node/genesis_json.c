@@ -179,6 +179,14 @@ static enum status rules_from_json(const char *path, json_int_t rules, struct ge
     return STATUS_NEWER_RULES;
 }
 
+static enum status engine_from_json(const char *path, const char *name, struct genesis *genesis,
+                                    struct config_detail *ret_detail) {
+    if (engine_parse(slice_of_text(name), &genesis->engine) != STATUS_OK)
+        return refuse(path, "\"engine\" must be \"native\" or \"cometbft\"", STATUS_BAD_VALUE, ret_detail);
+    if (genesis->engine == ENGINE_NATIVE || genesis->rules >= ENGINE_RULES_MIN) return STATUS_OK;
+    return refuse(path, "this \"engine\" needs \"rules\" 3 or higher", STATUS_BAD_VALUE, ret_detail);
+}
+
 /* What a successor goes on from; without the key there is nothing. */
 static enum status after_from_json(const char *path, json_t *json, struct predecessor *after,
                                    struct config_detail *ret_detail) {
@@ -214,11 +222,12 @@ static enum status genesis_from_json(const char *path, json_t *json, struct gene
     size_t bytes[3];
     json_t *members;
     json_t *after = NULL;
+    const char *engine = engine_name(ENGINE_NATIVE);
     json_error_t error;
-    if (json_unpack_ex(json, &error, 0, "{s:I, s:s%, s:s%, s:s%, s:I, s:o, s?I, s?I, s?o !}", "credimus", &version,
-                       "name", &texts[0], &bytes[0], "created", &texts[1], &bytes[1], "threshold", &texts[2],
-                       &bytes[2], "state_bytes_max", &state_bytes, "members", &members, "vacant", &vacant, "rules",
-                       &rules, "after", &after) != 0) {
+    if (json_unpack_ex(json, &error, 0, "{s:I, s:s%, s:s%, s:s%, s:I, s:o, s?I, s?I, s?o, s?s !}", "credimus",
+                       &version, "name", &texts[0], &bytes[0], "created", &texts[1], &bytes[1], "threshold",
+                       &texts[2], &bytes[2], "state_bytes_max", &state_bytes, "members", &members, "vacant", &vacant,
+                       "rules", &rules, "after", &after, "engine", &engine) != 0) {
         return refuse(path, error.text, STATUS_BAD_FORMAT, ret_detail);
     }
     if (version != GENESIS_JSON_VERSION) return refuse(path, "\"credimus\" must be 1", STATUS_VERSION, ret_detail);
@@ -238,6 +247,7 @@ static enum status genesis_from_json(const char *path, json_t *json, struct gene
     }
     genesis->state_bytes_max = (uint64_t)state_bytes;
     TRY(rules_from_json(path, rules, genesis, ret_detail));
+    TRY(engine_from_json(path, engine, genesis, ret_detail));
     TRY(after_from_json(path, after, &genesis->after, ret_detail));
     TRY(members_from_json(path, members, genesis, ret_detail));
     return vacant_from_json(path, vacant, genesis, ret_detail);
@@ -317,6 +327,10 @@ json_t *genesis_json(const struct genesis *genesis) {
     CHECK(json != NULL);
     if (genesis->vacant > 0) CHECK(json_object_set_new(json, "vacant", json_integer(genesis->vacant)) == 0);
     if (genesis->rules > RULES_FIRST) CHECK(json_object_set_new(json, "rules", json_integer(genesis->rules)) == 0);
+    if (genesis->engine != ENGINE_NATIVE) {
+        int failed = json_object_set_new(json, "engine", json_string(engine_name(genesis->engine)));
+        CHECK(failed == 0);
+    }
     if (genesis_succeeds(genesis)) CHECK(json_object_set_new(json, "after", after_to_json(&genesis->after)) == 0);
     return json;
 }

@@ -5,9 +5,9 @@ node_log_dep = declare_dependency(link_with: node_log_lib, include_directories: 
   dependencies: [base_dep, codec_dep])
 # Configuration and keys stand alone: the client commands need them, and not the rest of a running member.
 node_config_lib = static_library('node_config', 'config.c', 'directory.c', 'genesis_json.c', 'group_file.c', 'keys.c', 'salts.c',
-  include_directories: source_root, dependencies: [node_log_dep, base_dep, crypto_dep, wire_dep, jansson, sodium, sqlite])
+  include_directories: source_root, dependencies: [node_log_dep, base_dep, crypto_dep, wire_dep, abci_dep, jansson, sodium, sqlite])
 node_config_dep = declare_dependency(link_with: node_config_lib, include_directories: source_root,
-  dependencies: [node_log_dep, base_dep, crypto_dep, wire_dep, jansson, sodium])
+  dependencies: [node_log_dep, base_dep, crypto_dep, wire_dep, abci_dep, jansson, sodium])
 # The turn stands alone as well: it needs a replica and whoever owns it.
 node_turn_lib = static_library('node_turn', 'turn.c', include_directories: source_root,
   dependencies: [base_dep, replica_dep])

@@ -21,6 +21,7 @@ static bool has_changed(const struct node_config *old, const struct node_config 
     case CONFIG_REQUESTS: return old->requests_per_second != fresh->requests_per_second;
     case CONFIG_RETAIN: return old->retain != fresh->retain;
     case CONFIG_READERS: return old->readers != fresh->readers;
+    case CONFIG_COMETBFT: return memcmp(&old->cometbft, &fresh->cometbft, sizeof old->cometbft) != 0;
     case CONFIG_KEYS: break;
     }
     return false;

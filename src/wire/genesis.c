@@ -12,14 +12,27 @@ enum {
     VERSION_UNNUMBERED = 1, /* rules 1, and vacant places only if there are any */
     VERSION_NUMBERED = 2,   /* vacant places and rules are always there */
     VERSION_SUCCESSOR = 3,  /* so is the predecessor */
+    VERSION_ENGINE = 4,     /* so is the engine; the predecessor may be null */
     FIELDS_COMMON = 7,
     FIELDS_NUMBERED = FIELDS_COMMON + 2,
     FIELDS_SUCCESSOR = FIELDS_NUMBERED + 1,
+    FIELDS_ENGINE = FIELDS_SUCCESSOR + 1,
     FIELDS_PREDECESSOR = 5,
 };
 
 /* What numbers of JSON hold exactly wherever it is read. */
 #define HEIGHT_MAX ((UINT64_C(1) << 53) - 1)
+
+const char *engine_name(enum engine engine) { return engine == ENGINE_COMETBFT ? "cometbft" : "native"; }
+
+enum status engine_parse(struct slice name, enum engine *ret_engine) {
+    for (enum engine engine = ENGINE_NATIVE; engine < ENGINE_COUNT; engine++) {
+        if (!slice_equal(name, slice_of_text(engine_name(engine)))) continue;
+        *ret_engine = engine;
+        return STATUS_OK;
+    }
+    return STATUS_BAD_VALUE;
+}
 
 /* The text up to its NUL; a text without one has one byte more than any name may have, and is refused for that. */
 static struct slice name_slice(const char name[MEMBER_NAME_BYTES_MAX + 1]) {
@@ -72,6 +85,7 @@ static enum status form_valid(const struct genesis *genesis) {
     if (!members_distinct(genesis)) return STATUS_DUPLICATE;
     if (!rules_known(genesis->rules)) return genesis->rules == 0 ? STATUS_BAD_VALUE : STATUS_NEWER_RULES;
     TRY(predecessor_valid(genesis));
+    if (genesis->engine != ENGINE_NATIVE && genesis->rules < ENGINE_RULES_MIN) return STATUS_BAD_VALUE;
     bool within = genesis->state_bytes_max >= STATE_BYTES_MIN && genesis->state_bytes_max <= STATE_BYTES_MAX;
     return within ? STATUS_OK : STATUS_BAD_VALUE;
 }
@@ -83,16 +97,26 @@ enum status genesis_valid(const struct genesis *genesis) {
     return STATUS_OK;
 }
 
+static uint64_t genesis_field_count(const struct genesis *genesis) {
+    if (genesis->engine != ENGINE_NATIVE) return FIELDS_ENGINE;
+    if (genesis_succeeds(genesis)) return FIELDS_SUCCESSOR;
+    return genesis->rules > RULES_FIRST ? FIELDS_NUMBERED : FIELDS_COMMON + (genesis->vacant > 0);
+}
+
+static uint64_t genesis_version_of(uint64_t fields) {
+    switch (fields) {
+    case FIELDS_ENGINE: return VERSION_ENGINE;
+    case FIELDS_SUCCESSOR: return VERSION_SUCCESSOR;
+    case FIELDS_NUMBERED: return VERSION_NUMBERED;
+    default: return VERSION_UNNUMBERED;
+    }
+}
+
 static void put_prefix(struct writer *writer, const struct genesis *genesis) {
-    bool is_numbered = genesis->rules > RULES_FIRST;
-    uint64_t fields = genesis_succeeds(genesis) ? FIELDS_SUCCESSOR
-                      : is_numbered             ? FIELDS_NUMBERED
-                                                : FIELDS_COMMON + (genesis->vacant > 0);
+    uint64_t fields = genesis_field_count(genesis);
     cbor_put_array(writer, fields);
     cbor_put_uint(writer, 0);
-    cbor_put_uint(writer, genesis_succeeds(genesis) ? VERSION_SUCCESSOR
-                          : is_numbered             ? VERSION_NUMBERED
-                                                    : VERSION_UNNUMBERED);
+    cbor_put_uint(writer, genesis_version_of(fields));
 }
 
 static void put_member(struct writer *writer, const struct genesis *genesis, uint32_t place) {
@@ -127,6 +151,9 @@ void genesis_put(struct writer *writer, const struct genesis *genesis) {
     if (genesis->vacant > 0 || genesis->rules > RULES_FIRST) cbor_put_uint(writer, genesis->vacant);
     if (genesis->rules > RULES_FIRST) cbor_put_uint(writer, genesis->rules);
     if (genesis_succeeds(genesis)) put_predecessor(writer, &genesis->after);
+    if (genesis->engine == ENGINE_NATIVE) return;
+    if (!genesis_succeeds(genesis)) cbor_put_null(writer);
+    cbor_put_uint(writer, genesis->engine);
 }
 
 /* NUL is a control character, so a name that is accepted here ends where its text does. */
@@ -143,15 +170,12 @@ static enum status take_prefix(struct reader *reader, uint64_t *ret_fields) {
     uint64_t kind;
     uint64_t version;
     TRY(cbor_take_array(reader, ret_fields));
-    if (*ret_fields < FIELDS_COMMON || *ret_fields > FIELDS_SUCCESSOR) return STATUS_BAD_VALUE;
+    if (*ret_fields < FIELDS_COMMON || *ret_fields > FIELDS_ENGINE) return STATUS_BAD_VALUE;
     TRY(cbor_take_uint(reader, &kind));
     if (kind != 0) return STATUS_BAD_VALUE;
     TRY(cbor_take_uint(reader, &version));
-    if (version < VERSION_UNNUMBERED || version > VERSION_SUCCESSOR) return STATUS_VERSION;
-    uint64_t expected = *ret_fields == FIELDS_SUCCESSOR  ? VERSION_SUCCESSOR
-                        : *ret_fields == FIELDS_NUMBERED ? VERSION_NUMBERED
-                                                         : VERSION_UNNUMBERED;
-    return version == expected ? STATUS_OK : STATUS_BAD_VALUE;
+    if (version < VERSION_UNNUMBERED || version > VERSION_ENGINE) return STATUS_VERSION;
+    return version == genesis_version_of(*ret_fields) ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
 /* That a null is out of place is said by genesis_valid. */
@@ -179,6 +203,14 @@ static enum status take_predecessor(struct reader *reader, struct predecessor *r
     return ret_after->height > 0 ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
+static enum status genesis_take_engine(struct reader *reader, struct genesis *ret_genesis) {
+    uint32_t engine;
+    TRY(cbor_next_is_null(reader) ? cbor_take_null(reader) : take_predecessor(reader, &ret_genesis->after));
+    TRY(field_take_u32(reader, ENGINE_COUNT - 1, &engine));
+    ret_genesis->engine = (enum engine)engine;
+    return engine != ENGINE_NATIVE ? STATUS_OK : STATUS_NOT_CANONICAL;
+}
+
 /* What stands behind the common fields. Version 1 says that no place is vacant by leaving the field out, and is the only
  * one for rules 1. */
 static enum status take_rest(struct reader *reader, uint64_t fields, struct genesis *ret_genesis) {
@@ -189,6 +221,7 @@ static enum status take_rest(struct reader *reader, uint64_t fields, struct gene
     if (fields < FIELDS_NUMBERED) return ret_genesis->vacant > 0 ? STATUS_OK : STATUS_NOT_CANONICAL;
     TRY(field_take_u32(reader, UINT32_MAX, &ret_genesis->rules));
     if (ret_genesis->rules == RULES_FIRST) return STATUS_NOT_CANONICAL;
+    if (fields == FIELDS_ENGINE) return genesis_take_engine(reader, ret_genesis);
     return fields == FIELDS_SUCCESSOR ? take_predecessor(reader, &ret_genesis->after) : STATUS_OK;
 }
 

@@ -11,7 +11,10 @@
  * A group that succeeds one that can't go on (docs/protocol.md 9) has version 3, which says where that one ended and with
  * which state this one begins. Places are as they were there, so there may be a vacant one among the members: null.
  *     [0, 3, name, created_us, [numerator, denominator], [[name, key] or null ...], state_bytes_max, vacant, rules,
- *      [chain, height, root, state_bytes, state]] */
+ *      [chain, height, root, state_bytes, state]]
+ *
+ * A group whose blocks are ordered by another engine than the native one has version 4:
+ *     [0, 4, ... as in version 3 ..., predecessor or null, engine] */
 #ifndef WIRE_GENESIS_H
 #define WIRE_GENESIS_H
 
@@ -32,6 +35,15 @@ struct predecessor {
     struct hash state;    /* its root, as that of a snapshot (wire/snapshot.h) */
 };
 
+/* What orders the group's blocks. */
+enum engine { ENGINE_NATIVE, ENGINE_COMETBFT, ENGINE_COUNT };
+/* The first rules under which there is a choice. */
+enum { ENGINE_RULES_MIN = 3 };
+/* "native" or "cometbft". */
+const char *engine_name(enum engine engine);
+/* STATUS_BAD_VALUE for any other name. */
+enum status engine_parse(struct slice name, enum engine *ret_engine) MUST_USE;
+
 struct genesis {
     char name[MEMBER_NAME_BYTES_MAX + 1]; /* of the group */
     uint64_t created_us;
@@ -42,6 +54,7 @@ struct genesis {
     uint8_t keys[MEMBERS_MAX][KEY_BYTES];
     uint64_t state_bytes_max; /* budget of the replicated state: STATE_BYTES_MIN .. STATE_BYTES_MAX */
     uint32_t rules;           /* of the first epoch */
+    enum engine engine;
     struct predecessor after;
 };
 

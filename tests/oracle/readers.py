@@ -89,7 +89,11 @@ def genesis_of(text):
     if after:
         rest.append([bytes.fromhex(after["chain"]), after["height"], bytes.fromhex(after["root"]), after["state_bytes"],
                      bytes.fromhex(after["state"])])
-    canonical = cbor.encode([0, 3 if after else 2 if rules > 1 else 1, genesis["name"], created, [numerator, denominator], members,
+    engine = ["native", "cometbft"].index(genesis.get("engine", "native"))
+    if engine:
+        rest += [engine] if after else [None, engine]
+    version = 4 if engine else 3 if after else 2 if rules > 1 else 1
+    canonical = cbor.encode([0, version, genesis["name"], created, [numerator, denominator], members,
                              genesis["state_bytes_max"], *rest])
     return {"members": members, "threshold": fractions.Fraction(numerator, denominator), "canonical": canonical,
             "chain": sha256(canonical), "places": members + [None] * vacant, "rules": rules}

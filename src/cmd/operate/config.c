@@ -250,6 +250,7 @@ static void value_of(const struct node_config *config, enum config_key key, char
     case CONFIG_RETAIN: (void)snprintf(ret_value, VALUE_BYTES, "%u", config->retain); return;
     case CONFIG_READERS: (void)snprintf(ret_value, VALUE_BYTES, "%s", config_readers_name(config->readers)); return;
     case CONFIG_PEERS:
+    case CONFIG_COMETBFT:
     case CONFIG_KEYS: break;
     }
     ret_value[0] = '\0';
@@ -265,6 +266,12 @@ static void show_peers(struct shown *shown, const char *origin) {
     }
 }
 
+static void config_show_cometbft(struct shown *shown, const char *origin) {
+    if (shown->config->genesis.engine != ENGINE_COMETBFT) return;
+    show_row(shown, "cometbft.abci", origin, true, "%s", shown->config->cometbft.abci);
+    show_row(shown, "cometbft.rpc", origin, true, "%s", shown->config->cometbft.rpc);
+}
+
 static void show_keys(struct shown *shown) {
     const struct node_config *config = shown->config;
     for (unsigned key = 0; key < CONFIG_KEYS; key++) {
@@ -273,6 +280,10 @@ static void show_keys(struct shown *shown) {
         if (config->lines[key] != 0) (void)snprintf(origin, sizeof origin, "%s:%u", CONFIG_FILE, config->lines[key]);
         if (key == CONFIG_PEERS) {
             show_peers(shown, origin);
+            continue;
+        }
+        if (key == CONFIG_COMETBFT) {
+            config_show_cometbft(shown, origin);
             continue;
         }
         value_of(config, (enum config_key)key, value);

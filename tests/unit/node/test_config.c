@@ -282,6 +282,33 @@ static void faults_are_refused_by_name(void **state) {
     folder_delete(&folder);
 }
 
+static enum status config_load_with_abci(struct folder *folder, const char *abci) {
+    char text[1024];
+    (void)snprintf(text, sizeof text, "{\"cometbft\": {\"abci\": \"%s\", \"rpc\": \"tcp://127.0.0.1:26657\"}, %s",
+                   abci, sample_config + 1);
+    folder_put(folder, "config.json", text, 0600);
+    return node_config_load(folder->path, &config, &detail);
+}
+
+static void engines_must_match_and_abci_must_be_local(void **state) {
+    struct folder folder = member_folder();
+    (void)state;
+    assert_int_equal(node_config_load(folder.path, &config, &detail), STATUS_OK);
+    assert_int_equal(config_load_with_abci(&folder, "unix://abci.sock"), STATUS_CONFLICT);
+    assert_non_null(strstr(detail.text, "native engine"));
+    config.genesis.engine = ENGINE_COMETBFT;
+    assert_int_equal(unlink(folder_file(&folder, "genesis.json")), 0);
+    assert_int_equal(genesis_write(folder.file, &config.genesis, &detail), STATUS_OK);
+    assert_int_equal(config_load_with_abci(&folder, "unix://abci.sock"), STATUS_OK);
+    assert_int_equal(config_load_with_abci(&folder, "tcp://127.0.0.1:26658"), STATUS_OK);
+    assert_int_equal(config_load_with_abci(&folder, "tcp://[::1]:26658"), STATUS_OK);
+    assert_int_equal(config_load_with_abci(&folder, "tcp://0.0.0.0:26658"), STATUS_NOT_ALLOWED);
+    folder_put(&folder, "config.json", sample_config, 0600);
+    assert_int_equal(node_config_load(folder.path, &config, &detail), STATUS_CONFLICT);
+    assert_non_null(strstr(detail.text, "runs on CometBFT"));
+    folder_delete(&folder);
+}
+
 static void addresses_split_into_host_and_port(void **state) {
     static const struct {
         const char *address;
@@ -320,6 +347,7 @@ int main(void) {
         cmocka_unit_test(keys_beside_the_key_load_when_they_are_there),
         cmocka_unit_test(keys_are_found_on_their_lines),
         cmocka_unit_test(faults_are_refused_by_name),
+        cmocka_unit_test(engines_must_match_and_abci_must_be_local),
         cmocka_unit_test(addresses_split_into_host_and_port),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

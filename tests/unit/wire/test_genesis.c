@@ -100,6 +100,32 @@ static void genesis_with_newer_rules_put_then_the_pinned_bytes_and_chain(void **
     }
 }
 
+static void another_engine_has_version_4_and_the_native_one_never(void **state) {
+    (void)state;
+    uint8_t buffer[1024];
+    struct genesis genesis, read;
+    size_t bytes = put_numbered(0, buffer, &genesis);
+    buffer[0] = 0x8b;
+    buffer[2] = 4;
+    buffer[bytes++] = 0xf6;
+    buffer[bytes++] = ENGINE_COMETBFT;
+    assert_int_equal(genesis_read(slice_of(buffer, bytes), &read), STATUS_BAD_VALUE);
+    buffer[bytes - 3] = ENGINE_RULES_MIN;
+    assert_int_equal(genesis_read(slice_of(buffer, bytes), &read), STATUS_OK);
+    assert_int_equal(read.engine, ENGINE_COMETBFT);
+    sample_check_strict(slice_of(buffer, bytes), rewrite, NULL);
+    buffer[bytes - 1] = ENGINE_NATIVE;
+    assert_int_equal(genesis_read(slice_of(buffer, bytes), &genesis), STATUS_NOT_CANONICAL);
+    buffer[bytes - 1] = ENGINE_COUNT;
+    assert_int_equal(genesis_read(slice_of(buffer, bytes), &genesis), STATUS_BAD_VALUE);
+
+    struct writer writer = writer_of(buffer, sizeof buffer);
+    read.after = (struct predecessor){.height = 9, .state_bytes = 70000};
+    genesis_put(&writer, &read);
+    assert_int_equal(genesis_read(writer_slice(&writer), &genesis), STATUS_OK);
+    assert_memory_equal(&read, &genesis, sizeof read);
+}
+
 static void rules_in_the_wrong_form_or_unknown_then_refused(void **state) {
     (void)state;
     uint8_t buffer[1024];
@@ -116,7 +142,7 @@ static void rules_in_the_wrong_form_or_unknown_then_refused(void **state) {
     assert_int_equal(genesis_read(slice_of(buffer, bytes), &genesis), STATUS_BAD_VALUE);
     buffer[2] = 3;
     assert_int_equal(genesis_read(slice_of(buffer, bytes), &genesis), STATUS_BAD_VALUE);
-    buffer[2] = 4;
+    buffer[2] = 5;
     assert_int_equal(genesis_read(slice_of(buffer, bytes), &genesis), STATUS_VERSION);
     buffer[0] = 0x88;
     buffer[2] = 2;
@@ -356,7 +382,7 @@ static void name_longer_than_its_limit_in_the_bytes_then_not_read(void **state) 
     struct genesis genesis;
     memset(buffer + 5, 'x', sizeof buffer - 5);
     assert_int_equal(genesis_read(slice_of(buffer, sizeof buffer), &genesis), STATUS_BAD_FORMAT);
-    buffer[2] = 4;
+    buffer[2] = 5;
     assert_int_equal(genesis_read(slice_of(buffer, sizeof buffer), &genesis), STATUS_VERSION);
     buffer[1] = 1;
     assert_int_equal(genesis_read(slice_of(buffer, sizeof buffer), &genesis), STATUS_BAD_VALUE);
@@ -367,6 +393,7 @@ int main(void) {
         cmocka_unit_test(genesis_put_then_the_pinned_bytes_and_chain),
         cmocka_unit_test(genesis_with_vacant_places_put_then_the_pinned_bytes_and_chain),
         cmocka_unit_test(genesis_with_newer_rules_put_then_the_pinned_bytes_and_chain),
+        cmocka_unit_test(another_engine_has_version_4_and_the_native_one_never),
         cmocka_unit_test(rules_in_the_wrong_form_or_unknown_then_refused),
         cmocka_unit_test(vacant_places_beyond_what_there_may_be_then_refused),
         cmocka_unit_test(successor_then_read_as_it_was_put_and_strict),
