@@ -101,9 +101,10 @@ void checkpoint_sign(const struct checkpoint *checkpoint, const struct hash *cha
 
 enum status checkpoint_verify(const struct checkpoint *checkpoint, const struct hash *chain,
                               const uint8_t key[KEY_BYTES], const uint8_t signature[SIGNATURE_BYTES]) {
-    TRY(threshold_check(checkpoint->threshold));
-    uint8_t buffer[CHECKPOINT_TEXT_BYTES_MAX];
-    return ed25519_verify(key, text_of(checkpoint, chain, buffer), signature);
+    uint8_t keys[1][KEY_BYTES];
+    memcpy(keys[0], key, KEY_BYTES);
+    const struct keyring alone = {.keys = (const uint8_t(*)[KEY_BYTES])keys, .members = 1};
+    return checkpoint_verify_member(checkpoint, chain, &alone, 0, signature);
 }
 
 enum status checkpoint_verify_member(const struct checkpoint *checkpoint, const struct hash *chain,
