@@ -50,7 +50,6 @@ struct http {
     uint64_t certified_height;    /* durable */
     uint64_t available_seq;
     uint64_t executed_seq;
-    uint64_t executed_height;
     /* Batches that the own lane left behind when it began again: what they said is said again, in batches up to `until`. */
     struct {
         uint64_t first;

@@ -98,7 +98,6 @@ static void note_refused(struct http *http, const struct replica_event *event) {
 /* The first event at or behind the last item tells its height. */
 static void note_executed(struct http *http, const struct replica_event *event) {
     if (event->seq > http->executed_seq) http->executed_seq = event->seq;
-    http->executed_height = event->height;
     for (struct request *request = http->waiting; request != NULL; request = request->next) {
         struct submission *s = &request->submission;
         if (!s->is_placed || s->is_executed || event->seq < s->seq) continue;

@@ -58,7 +58,6 @@ struct group {
 
     struct heap leaves;  /* bytes of all leaves of the log */
     struct heap offsets; /* size_t: where each ends */
-    uint64_t items_said;
 };
 
 /* Memory. */
@@ -132,7 +131,6 @@ void group_free(struct group *group) {
 
 void group_listen(struct group *group, struct group_ears ears) { group->ears = ears; }
 const struct machine *group_machine(const struct group *group) { return group->machine; }
-uint64_t group_items(const struct group *group) { return group->items_said; }
 
 /* Batches. */
 
@@ -145,7 +143,6 @@ struct question_id group_say(struct group *group, uint32_t member, const struct 
     group->items.bytes = before + writer.bytes;
     if (item->kind == ITEM_ASK) item_question_id(member, writer_slice(&writer), &id);
     group->items_count++;
-    group->items_said++;
     return id;
 }
 

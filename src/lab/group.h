@@ -31,7 +31,4 @@ void group_seal(struct group *group, uint32_t member, uint64_t wall_us, bool see
 /* Executes the batches since the last call as one block. */
 void group_block(struct group *group);
 
-/* Reports accepted or not, items of all kinds, since the beginning. */
-uint64_t group_items(const struct group *group);
-
 #endif

@@ -41,7 +41,6 @@ struct run {
     struct report reports[MEMBERS_MAX];
     struct asking asking;
     uint64_t first_alarm[MEMBERS_MAX]; /* observations until then; UINT64_MAX: none */
-    bool answered_first;               /* a challenge answer was given in the round */
 };
 
 /* asking.c */

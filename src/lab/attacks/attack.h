@@ -31,8 +31,6 @@ struct scene {
     uint64_t offset_us[256]; /* when each honest member will speak, from the beginning of the window */
 };
 
-enum { ATTACK_FLOOD_MAX = 64 };
-
 /* What a member says. It comes filled in honestly, and is then the liar's to change. */
 struct report {
     int64_t loglik[HYPOTHESES_MAX]; /* quanta */

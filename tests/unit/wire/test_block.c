@@ -76,14 +76,7 @@ static void block_of_another_chain_or_version_then_refused(void **state) {
 }
 
 /* Where things stand in the pinned bytes. */
-enum {
-    AT_VIEW = 37,
-    AT_HEIGHT = 38,
-    AT_FIRST_MEMBER = 75,
-    AT_FIRST_SEQ = 76,
-    AT_SECOND_MEMBER = 112,
-    AT_PROOF = 151
-};
+enum { AT_VIEW = 37, AT_HEIGHT = 38, AT_FIRST_MEMBER = 75, AT_FIRST_SEQ = 76, AT_SECOND_MEMBER = 112 };
 
 static void fields_beyond_their_limits_then_refused(void **state) {
     (void)state;
