@@ -23,6 +23,7 @@
 #include "ledger/snapshot.h"
 #include "node/config.h"
 #include "replica/replica.h"
+#include "replica/silent.h"
 #include "wire/frame.h"
 
 enum { MEMBERS = 4, TELLERS = 3, TELLS = 3000, ROUNDS = 3 };
@@ -48,12 +49,6 @@ struct history {
     uint8_t frame[FRAME_BYTES_MAX];
     struct frame out;
 };
-
-static void no_send(void *context, uint32_t to, struct slice frame) {
-    (void)context;
-    (void)to;
-    (void)frame;
-}
 
 static void on_event(void *context, const struct replica_event *event) {
     (void)context;
@@ -260,7 +255,7 @@ static void make_member(char *credimus, char *directory, uint64_t pieces, uint64
     const struct node_config *own = h->configs[0];
     CHECK(ledger_open(own->ledger_path, &own->chain, 0, &h->ledger, detail, sizeof detail) == STATUS_OK);
     const struct replica_config config = {.genesis = &own->genesis, .secret = own->secret};
-    const struct replica_ports ports = {.storage = ledger_storage(h->ledger), .send = no_send, .event = on_event};
+    const struct replica_ports ports = {.storage = ledger_storage(h->ledger), .send = silent_send, .event = on_event};
     size_t bytes = replica_bytes(&config);
     void *memory = region_take(bytes);
     CHECK(memory != NULL);

@@ -4,11 +4,19 @@
 #include <jansson.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <time.h>
 
 #include "base/check.h"
 #include "cmd/terminal/screen.h"
 
 enum { SENTENCE_BYTES = 4096 };
+
+void command_print_json(json_t *json, size_t flags) {
+    CHECK(json != NULL);
+    (void)json_dumpf(json, stdout, flags);
+    (void)putchar('\n');
+    json_decref(json);
+}
 
 /* Sentences quote what users, files and members said; cleaned, they are UTF-8 and harmless to a terminal. */
 static void say(const struct invocation *invocation, const char *error, char *sentence, const char *hint) {
@@ -19,10 +27,7 @@ static void say(const struct invocation *invocation, const char *error, char *se
         return;
     }
     json_t *json = json_pack("{s:s, s:s}", "error", error, "detail", sentence);
-    CHECK(json != NULL);
-    (void)json_dumpf(json, stdout, JSON_COMPACT);
-    (void)putchar('\n');
-    json_decref(json);
+    command_print_json(json, JSON_COMPACT);
 }
 
 int command_refuse(const struct invocation *invocation, const char *error, const char *format, ...) {
@@ -45,4 +50,10 @@ int command_misuse(const struct invocation *invocation, const char *format, ...)
     (void)snprintf(hint, sizeof hint, " (see: credimus %s --help)", invocation->command->name);
     say(invocation, status_name(STATUS_USAGE), sentence, hint);
     return COMMAND_USAGE;
+}
+
+uint64_t command_wall_us(void) {
+    struct timespec now;
+    CHECK(clock_gettime(CLOCK_REALTIME, &now) == 0);
+    return (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
 }

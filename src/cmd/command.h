@@ -4,6 +4,7 @@
 #ifndef CMD_COMMAND_H
 #define CMD_COMMAND_H
 
+#include <jansson.h>
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -107,6 +108,8 @@ extern const struct command command_config_show;
 extern const struct command command_debug_bundle;
 extern const struct command command_completion;
 
+/* Prints `json`, which must not be NULL, on one line and releases it. `flags` are those of json_dumpf. */
+void command_print_json(json_t *json, size_t flags);
 /* Says why nothing was done; `error` is the stable name (status_name), the sentence says what happened, to what, and
  * what to do next. Returns COMMAND_REFUSED. */
 int command_refuse(const struct invocation *invocation, const char *error, const char *format, ...)
@@ -114,5 +117,8 @@ int command_refuse(const struct invocation *invocation, const char *error, const
 /* As command_refuse for a command line that does not make sense; points to --help. Returns COMMAND_USAGE. */
 int command_misuse(const struct invocation *invocation, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
+
+/* Microseconds since the Unix epoch. */
+uint64_t command_wall_us(void);
 
 #endif

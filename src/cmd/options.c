@@ -163,7 +163,7 @@ bool options_is_url(const char *text) {
     return strncmp(text, "http://", 7) == 0 || strncmp(text, "https://", 8) == 0;
 }
 
-static bool is_directory(const char *path) {
+bool options_is_directory(const char *path) {
     struct stat about;
     return stat(path, &about) == 0 && S_ISDIR(about.st_mode);
 }
@@ -178,7 +178,7 @@ static const char *member_of(const struct invocation *invocation, int count, cha
     if (!options_takes_member(invocation->command)) return NULL;
     if (invocation->url != NULL) return invocation->url;
     if (usual == NULL || *usual == '\0' || count >= (int)invocation->command->arguments_max) return NULL;
-    bool is_given = count > 0 && (options_is_url(arguments[0]) || is_directory(arguments[0]));
+    bool is_given = count > 0 && (options_is_url(arguments[0]) || options_is_directory(arguments[0]));
     return is_given ? NULL : usual;
 }
 

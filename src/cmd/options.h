@@ -63,4 +63,6 @@ int option_threshold(const struct invocation *invocation, uint32_t option, struc
 int option_word(const struct invocation *invocation, uint32_t option, const char *const *words, const char *otherwise,
                 const char **ret_word);
 
+bool options_is_directory(const char *path);
+
 #endif

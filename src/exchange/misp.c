@@ -98,12 +98,6 @@ static bool is_said(const struct value *value) {
     return (value->kind == VALUE_TEXT || value->kind == VALUE_NUMBER) && value->bytes > 0;
 }
 
-static enum status keep(struct misp *misp, struct slice text, struct report_text *ret_text) {
-    enum status status = reports_keep(misp->reports, text, ret_text);
-    if (status == STATUS_OK) return STATUS_OK;
-    return tokens_blame(misp->tokens, status, "the texts of all reports take more than 256 MiB; split the file");
-}
-
 /* Keeps a field's text with something before it; a number is a name here, too. */
 static enum status keep_field(struct misp *misp, const char *name, const char *before, const struct value *value,
                               struct report_text *ret_text) {
@@ -112,7 +106,7 @@ static enum status keep_field(struct misp *misp, const char *name, const char *b
     judged.kind = VALUE_TEXT;
     TRY(value_as_text(misp->tokens, name, &judged, TEXT_BYTES_MAX));
     int bytes = snprintf(text, sizeof text, "%s%.*s", before, (int)value->bytes, value->text);
-    return keep(misp, slice_of(text, (size_t)bytes), ret_text);
+    return value_keep(misp->tokens, misp->reports, slice_of(text, (size_t)bytes), ret_text);
 }
 
 static enum status take_kind(struct misp *misp, const struct value *type, enum report_kind *ret_kind) {
@@ -141,7 +135,7 @@ static enum status take_source(struct misp *misp, const struct frame *frame, str
         return keep_field(misp, "Organisation.uuid", "", &frame->organisation, ret_source);
     if (is_said(&frame->fields[ORG_ID]))
         return keep_field(misp, "org_id", "org-", &frame->fields[ORG_ID], ret_source);
-    return keep(misp, slice_of_text("unknown"), ret_source);
+    return value_keep(misp->tokens, misp->reports, slice_of_text("unknown"), ret_source);
 }
 
 static enum status take_id(struct misp *misp, const struct frame *frame, struct report_text *ret_id) {
@@ -158,7 +152,7 @@ static enum status take_thing(struct misp *misp, const struct value *type, const
     CHECK(subject != NULL);
     misp_value_subject(type != NULL && type->kind == VALUE_TEXT ? value_text(type) : slice_of(NULL, 0),
                        value_text(value), subject);
-    enum status status = keep(misp, subject_text(subject), &row.subject);
+    enum status status = value_keep(misp->tokens, misp->reports, subject_text(subject), &row.subject);
     free(subject);
     TRY(status);
     *ret_subject = row.subject;
@@ -202,7 +196,7 @@ static enum status derive_id(struct misp *misp, struct report *report) {
     sha256_add(&sha256, reports_text(misp->reports, report->source).data, report->source.bytes);
     sha256_end(&sha256, &hash);
     bytes_to_hex(hash.bytes, DERIVED_BYTES, hex);
-    return keep(misp, slice_of(hex, sizeof hex - 1), &report->id);
+    return value_keep(misp->tokens, misp->reports, slice_of(hex, sizeof hex - 1), &report->id);
 }
 
 static bool is_in_attribute(const struct misp *misp) {
@@ -324,7 +318,7 @@ static enum status misp_hand_down(struct misp *misp, const struct frame *frame) 
 
 static enum status name_sources(struct misp *misp) {
     struct report_text unknown;
-    TRY(keep(misp, slice_of_text("unknown"), &unknown));
+    TRY(value_keep(misp->tokens, misp->reports, slice_of_text("unknown"), &unknown));
     for (uint32_t i = 0; i < misp->reports->count; i++)
         if (misp->reports->list[i].source.bytes == 0) misp->reports->list[i].source = unknown;
     return STATUS_OK;

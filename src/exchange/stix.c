@@ -283,12 +283,6 @@ static enum status take_common(struct stix *stix, struct report *report, bool *r
     return STATUS_OK;
 }
 
-static enum status keep(struct stix *stix, struct slice text, struct report_text *ret_text) {
-    enum status status = reports_keep(stix->reports, text, ret_text);
-    if (status == STATUS_OK) return STATUS_OK;
-    return tokens_blame(stix->tokens, status, "the texts of all reports take more than 256 MiB; split the file");
-}
-
 /* The object's report number `index` about something that has an id. */
 static enum status add(struct stix *stix, struct report *report, struct slice about, struct slice source,
                        uint32_t index) {
@@ -296,9 +290,9 @@ static enum status add(struct stix *stix, struct report *report, struct slice ab
     const struct value *own = field_of(stix, ID);
     int bytes =
         snprintf(id, sizeof id, index > 0 ? "%.*s#%u" : "%.*s", (int)own->bytes, own->text, (unsigned)index + 1);
-    TRY(keep(stix, slice_of(id, (size_t)bytes), &report->id));
-    TRY(keep(stix, about, &report->about));
-    TRY(keep(stix, source, &report->source));
+    TRY(value_keep(stix->tokens, stix->reports, slice_of(id, (size_t)bytes), &report->id));
+    TRY(value_keep(stix->tokens, stix->reports, about, &report->about));
+    TRY(value_keep(stix->tokens, stix->reports, source, &report->source));
     enum status status = reports_add(stix->reports, report);
     if (status == STATUS_OK) return STATUS_OK;
     return tokens_blame(stix->tokens, status, "more than %d reports in one file; split it", REPORTS_MAX);
@@ -315,10 +309,10 @@ static enum status add_subject(struct stix *stix, struct slice text, uint64_t ve
     struct subject *subject = malloc(sizeof *subject);
     CHECK(subject != NULL);
     subject_of(text, subject);
-    enum status status = keep(stix, subject_text(subject), &row.subject);
+    enum status status = value_keep(stix->tokens, stix->reports, subject_text(subject), &row.subject);
     free(subject);
     TRY(status);
-    TRY(keep(stix, value_text(field_of(stix, ID)), &row.id));
+    TRY(value_keep(stix->tokens, stix->reports, value_text(field_of(stix, ID)), &row.id));
     if (row.subject.bytes > 0) status = reports_add_subject(stix->reports, &row);
     if (status == STATUS_OK) return STATUS_OK;
     return tokens_blame(stix->tokens, status, "more than %u subjects in one file; split it", REPORTS_MAX);

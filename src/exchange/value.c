@@ -87,3 +87,10 @@ enum status value_as_text(struct tokens *tokens, const char *name, const struct 
     if (field_text_valid(value_text(value), most)) return STATUS_OK;
     return value_blame(tokens, name, value, STATUS_BAD_FORMAT, "a string without control characters was expected");
 }
+
+enum status value_keep(struct tokens *tokens, struct reports *reports, struct slice text,
+                       struct report_text *ret_text) {
+    enum status status = reports_keep(reports, text, ret_text);
+    if (status == STATUS_OK) return STATUS_OK;
+    return tokens_blame(tokens, status, "the texts of all reports take more than 256 MiB; split the file");
+}

@@ -3,6 +3,7 @@
 #ifndef EXCHANGE_VALUE_H
 #define EXCHANGE_VALUE_H
 
+#include "exchange/report.h"
 #include "exchange/tokens.h"
 
 enum { VALUE_TEXT_BYTES_MAX = 2048 };
@@ -40,5 +41,9 @@ enum status value_as_moment(struct tokens *tokens, const char *name, const struc
                             uint64_t *ret_us) MUST_USE;
 /* A text of 1 to `most` bytes that may be shown (wire/field.h). */
 enum status value_as_text(struct tokens *tokens, const char *name, const struct value *value, size_t most) MUST_USE;
+
+/* reports_keep, blaming the file when there is no room left. */
+enum status value_keep(struct tokens *tokens, struct reports *reports, struct slice text,
+                       struct report_text *ret_text) MUST_USE;
 
 #endif

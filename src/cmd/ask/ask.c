@@ -114,8 +114,7 @@ static int print_asked(const struct invocation *invocation, const struct reply *
     const char *reached = reply_text(reply->json, "ack", "local");
     bool enough = evidence_ack_reached(reached, ack);
     if (invocation->json) {
-        (void)json_dumpf(reply->json, stdout, 0);
-        (void)putchar('\n');
+        reply_print(reply->json);
     } else {
         (void)printf("%s\n", reply_text(reply->json, "question", "?"));
         if (json_is_true(json_object_get(reply->json, "exists"))) {

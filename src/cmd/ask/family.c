@@ -144,7 +144,7 @@ static int collect(struct client *client, const char *path, const char *list, js
         struct reply reply;
         size_t from = json_array_size(json_object_get(whole, list));
         (void)snprintf(page_path, sizeof page_path, "%s?from=%zu&limit=%d", path, from, PAGE);
-        int code = client_demand(client, page_path, slice_of(NULL, 0), NULL, &reply);
+        int code = client_get(client, page_path, &reply);
         if (code != COMMAND_DONE) {
             json_decref(whole);
             return code;
@@ -164,11 +164,6 @@ static int collect(struct client *client, const char *path, const char *list, js
     return COMMAND_DONE;
 }
 
-static void print_json(const json_t *json) {
-    (void)json_dumpf(json, stdout, 0);
-    (void)putchar('\n');
-}
-
 static int show_one(const struct invocation *invocation, struct client *client, const char *name) {
     char path[FAMILY_PATH_BYTES + 32];
     json_t *family;
@@ -176,7 +171,7 @@ static int show_one(const struct invocation *invocation, struct client *client, 
     int code = collect(client, path, "questions", &family);
     if (code != COMMAND_DONE) return code;
     if (invocation->json) {
-        print_json(family);
+        reply_print(family);
     } else {
         print_family(family);
     }
@@ -203,7 +198,7 @@ static int show_all(const struct invocation *invocation, struct client *client) 
     if (code != COMMAND_DONE) return code;
     const json_t *families = json_object_get(answer, "families");
     if (invocation->json) {
-        print_json(families);
+        reply_print(families);
     } else if (json_array_size(families) == 0) {
         (void)printf("No families yet. Start one with: credimus ask --family NAME\n");
     } else {

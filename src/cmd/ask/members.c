@@ -85,11 +85,10 @@ static int run(const struct invocation *invocation) {
     struct reply reply;
     int code = client_open(invocation, invocation->arguments[0], false, &client);
     if (code != COMMAND_DONE) return code;
-    code = client_demand(client, "/v1/members", slice_of(NULL, 0), NULL, &reply);
+    code = client_get(client, "/v1/members", &reply);
     if (code == COMMAND_DONE) {
         if (invocation->json) {
-            (void)json_dumpf(reply.json, stdout, 0);
-            (void)putchar('\n');
+            reply_print(reply.json);
         } else {
             print_table(reply.json);
         }

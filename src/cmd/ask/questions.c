@@ -124,7 +124,7 @@ static int walk(struct listing *listing, bool (*take)(struct listing *listing, j
     for (;;) {
         struct reply reply;
         (void)snprintf(path, sizeof path, "%s%s%s", query, cursor[0] != '\0' ? "&cursor=" : "", cursor);
-        int code = client_demand(listing->client, path, slice_of(NULL, 0), NULL, &reply);
+        int code = client_get(listing->client, path, &reply);
         if (code != COMMAND_DONE) return code;
         bool wants_more = take(listing, json_object_get(reply.json, "questions"), list);
         (void)snprintf(cursor, sizeof cursor, "%s", reply_text(reply.json, "next", ""));
@@ -160,8 +160,7 @@ static int show_list(struct listing *listing) {
     int code = walk(listing, take_list, list);
     if (listing->filter->limit > 0 && listing->filter->order == NULL) reverse(list);
     if (code == COMMAND_DONE && listing->invocation->json) {
-        (void)json_dumpf(list, stdout, 0);
-        (void)putchar('\n');
+        reply_print(list);
     } else if (code == COMMAND_DONE) {
         (void)take_rows(listing, list, NULL);
     }
@@ -171,7 +170,7 @@ static int show_list(struct listing *listing) {
 
 int questions_count_members(struct client *client, uint32_t *ret_members) {
     struct reply reply;
-    int code = client_demand(client, "/v1/members?limit=1", slice_of(NULL, 0), NULL, &reply);
+    int code = client_get(client, "/v1/members?limit=1", &reply);
     if (code != COMMAND_DONE) return code;
     *ret_members = (uint32_t)reply_whole(reply.json, "heads");
     reply_free(&reply);

@@ -20,7 +20,7 @@ static int print_opening(struct client *client, const char *question) {
     char text[512];
     struct reply reply;
     (void)snprintf(path, sizeof path, "/v1/questions/%s", question);
-    int code = client_demand(client, path, slice_of(NULL, 0), NULL, &reply);
+    int code = client_get(client, path, &reply);
     if (code != COMMAND_DONE) return code;
     const char *canary = reply_text(reply.json, "canary", NULL);
     if (canary != NULL) {

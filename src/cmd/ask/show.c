@@ -245,16 +245,11 @@ static void print_not_final(const json_t *answer, uint32_t members) {
     print_missing(json_object_get(answer, "missing"));
 }
 
-static void print_json(const json_t *json) {
-    (void)json_dumpf(json, stdout, 0);
-    (void)putchar('\n');
-}
-
 /* A refusal that brings a provisional answer with it is more than its sentence. */
 static int explain_refusal(const struct invocation *invocation, const struct reply *reply, uint32_t members) {
     bool has_answer = json_is_object(json_object_get(reply->json, "provisional"));
     if (has_answer && invocation->json) {
-        print_json(reply->json);
+        reply_print(reply->json);
         return COMMAND_REFUSED;
     }
     if (has_answer) print_not_final(reply->json, members);
@@ -275,7 +270,7 @@ static int show_one(const struct invocation *invocation, struct client *client, 
     if (reply.status < 200 || reply.status > 299) {
         code = explain_refusal(invocation, &reply, members);
     } else if (invocation->json) {
-        print_json(reply.json);
+        reply_print(reply.json);
     } else {
         print_belief(reply.json, members);
     }

@@ -54,7 +54,7 @@ static int name_reading(struct client *client, json_t *tell) {
     struct tm parts;
     if (json_object_get(tell, "observation") != NULL) return COMMAND_DONE;
     (void)snprintf(path, sizeof path, "/v1/questions/%s?read=local", reply_text(tell, "question", ""));
-    int code = client_demand(client, path, slice_of(NULL, 0), NULL, &reply);
+    int code = client_get(client, path, &reply);
     if (code != COMMAND_DONE) return code;
     if (json_is_object(json_object_get(reply.json, "standing")) && gmtime_r(&now, &parts) != NULL)
         (void)strftime(minute, sizeof minute, "%Y-%m-%dT%H:%MZ", &parts);

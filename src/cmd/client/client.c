@@ -29,17 +29,20 @@ struct client {
     bool has_met;
 };
 
+size_t reply_append(char **text, size_t *bytes, size_t bytes_max, struct slice piece) {
+    if (piece.bytes > bytes_max - *bytes) return 0;
+    char *grown = realloc(*text, *bytes + piece.bytes + 1);
+    CHECK(grown != NULL);
+    memcpy(grown + *bytes, piece.data, piece.bytes);
+    *bytes += piece.bytes;
+    grown[*bytes] = '\0';
+    *text = grown;
+    return piece.bytes;
+}
+
 static size_t take_reply(char *data, size_t size, size_t count, void *context) {
     struct reply *reply = context;
-    size_t bytes = size * count;
-    if (bytes > CLIENT_REPLY_BYTES_MAX - reply->bytes) return 0;
-    char *text = realloc(reply->text, reply->bytes + bytes + 1);
-    CHECK(text != NULL);
-    memcpy(text + reply->bytes, data, bytes);
-    reply->text = text;
-    reply->bytes += bytes;
-    reply->text[reply->bytes] = '\0';
-    return bytes;
+    return reply_append(&reply->text, &reply->bytes, CLIENT_REPLY_BYTES_MAX, slice_of(data, size * count));
 }
 
 static int report_progress(void *context, curl_off_t down_total, curl_off_t down, curl_off_t up_total,
@@ -313,16 +316,25 @@ int client_demand(struct client *client, const char *path, struct slice body, co
     return code;
 }
 
+int client_get(struct client *client, const char *path, struct reply *ret_reply) {
+    return client_demand(client, path, slice_of(NULL, 0), NULL, ret_reply);
+}
+
+void reply_print(const json_t *json) {
+    (void)json_dumpf(json, stdout, 0);
+    (void)putchar('\n');
+}
+
 static int take_member(struct client *client) {
     struct config_detail detail;
     struct reply reply = {0};
-    int code = client_demand(client, "/v1/genesis", slice_of(NULL, 0), NULL, &reply);
+    int code = client_get(client, "/v1/genesis", &reply);
     if (code != COMMAND_DONE) return code;
     enum status status = genesis_take(client->base, reply.json, &client->config.genesis, &detail);
     reply_free(&reply);
     if (status != STATUS_OK) return command_refuse(client->invocation, status_name(status), "%s", detail.text);
     genesis_chain(&client->config.genesis, &client->config.chain);
-    code = client_demand(client, "/v1/status", slice_of(NULL, 0), NULL, &reply);
+    code = client_get(client, "/v1/status", &reply);
     if (code != COMMAND_DONE) return code;
     client->config.member = (uint32_t)reply_whole(reply.json, "member");
     reply_free(&reply);

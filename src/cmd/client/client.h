@@ -53,9 +53,16 @@ enum status client_call(struct client *client, const char *path, struct slice bo
  * nothing left to free. */
 int client_demand(struct client *client, const char *path, struct slice body, const char *content_type,
                   struct reply *ret_reply);
+/* client_demand without a body. */
+int client_get(struct client *client, const char *path, struct reply *ret_reply);
 /* Says a member's refusal, with the next step on the command line where there is one. Returns COMMAND_REFUSED. */
 int client_refuse(const struct invocation *invocation, const struct reply *reply);
 void reply_free(struct reply *reply);
+/* Prints a member's answer on one line. */
+void reply_print(const json_t *json);
+/* For libcurl's write callbacks: appends `piece` and a NUL to a body on the heap. Returns the bytes taken, or 0 if the
+ * body would exceed `bytes_max`. */
+size_t reply_append(char **text, size_t *bytes, size_t bytes_max, struct slice piece);
 
 /* The refusal's own words; stand-ins when the answer has none. */
 const char *reply_error(const struct reply *reply);

@@ -90,8 +90,7 @@ int evidence_print_accepted(const struct invocation *invocation, const struct re
     const char *reached = reply_text(reply->json, "ack", "local");
     bool enough = evidence_ack_reached(reached, wanted);
     if (invocation->json) {
-        (void)json_dumpf(reply->json, stdout, 0);
-        (void)putchar('\n');
+        reply_print(reply->json);
     } else {
         (void)printf("accepted: %s, batch %lld item %lld\n", evidence_ack_text(reached),
                      reply_whole(reply->json, "seq"), reply_whole(reply->json, "index"));

@@ -45,7 +45,7 @@ static int collect(struct client *client, struct search *search) {
         struct reply reply;
         (void)snprintf(path, sizeof path, "/v1/questions?text=%s&limit=%d%s%s", text, LIMIT,
                        cursor[0] != '\0' ? "&cursor=" : "", cursor);
-        int code = client_demand(client, path, slice_of(NULL, 0), NULL, &reply);
+        int code = client_get(client, path, &reply);
         if (code != COMMAND_DONE) return code;
         const json_t *questions = json_object_get(reply.json, "questions");
         for (size_t i = 0; i < json_array_size(questions); i++) take(search, json_array_get(questions, i));

@@ -44,7 +44,7 @@ static int fetch(struct succession *succession, bool *ret_is_last) {
 static int check_chain(const struct succession *succession) {
     char chain[2 * HASH_BYTES + 1];
     struct reply reply;
-    int code = client_demand(succession->client, "/v1/status", slice_of(NULL, 0), NULL, &reply);
+    int code = client_get(succession->client, "/v1/status", &reply);
     if (code != COMMAND_DONE) return code;
     bytes_to_hex(succession->chain.bytes, HASH_BYTES, chain);
     if (strcmp(reply_text(reply.json, "chain", ""), chain) != 0)

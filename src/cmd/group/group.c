@@ -3,7 +3,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "base/check.h"
@@ -21,9 +20,7 @@ static int tell(const struct invocation *invocation, const struct group_file *gr
                 const char *what) {
     if (invocation->json) {
         json_t *json = group_about_json(group);
-        (void)json_dumpf(json, stdout, 0);
-        (void)putchar('\n');
-        json_decref(json);
+        command_print_json(json, 0);
         return COMMAND_DONE;
     }
     group_about_print(stdout, group);
@@ -137,16 +134,10 @@ static int name_group(struct founding *founding) {
     return COMMAND_DONE;
 }
 
-static uint64_t wall_us(void) {
-    struct timespec now;
-    CHECK(clock_gettime(CLOCK_REALTIME, &now) == 0);
-    return (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
-}
-
 static int write_group(struct founding *founding, uint32_t vacant) {
     struct genesis *genesis = &founding->group.genesis;
     struct config_detail detail;
-    genesis->created_us = wall_us();
+    genesis->created_us = command_wall_us();
     genesis->members = founding->count + vacant;
     genesis->vacant = vacant;
     genesis->state_bytes_max = STATE_BYTES_DEFAULT;
@@ -235,7 +226,7 @@ static int take_addresses(struct saving *saving) {
     struct group_file *group = &saving->group;
     for (uint32_t i = 0; i < group->genesis.members; i++)
         if (roster_has(&group->roster, i)) memcpy(group->addresses[i], config->peers[i], CONFIG_ADDRESS_BYTES);
-    int code = client_demand(saving->succession.client, "/v1/status", slice_of(NULL, 0), NULL, &reply);
+    int code = client_get(saving->succession.client, "/v1/status", &reply);
     if (code != COMMAND_DONE) return code;
     const json_t *peers = json_object_get(reply.json, "peers");
     for (size_t i = 0; i < json_array_size(peers); i++) {

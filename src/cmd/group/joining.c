@@ -303,9 +303,7 @@ static int tell(const struct joining *joining) {
     if (invocation->json) {
         json_t *json = group_about_json(joining->group);
         CHECK(json_object_set_new(json, "member", json_integer(joining->config.member)) == 0);
-        (void)json_dumpf(json, stdout, 0);
-        (void)putchar('\n');
-        json_decref(json);
+        command_print_json(json, 0);
         return COMMAND_DONE;
     }
     (void)printf("%s has joined ", joining->newcomer.card.name);

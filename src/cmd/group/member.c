@@ -17,12 +17,7 @@ enum { NAME_COLUMNS = 20, TEXT_BYTES = 512 };
 static const char proposals_path[] = "/v1/proposals";
 
 static int get(struct client *client, const char *path, struct reply *ret_reply) {
-    return client_demand(client, path, slice_of(NULL, 0), NULL, ret_reply);
-}
-
-static void print_json(const json_t *json) {
-    (void)json_dumpf(json, stdout, 0);
-    (void)putchar('\n');
+    return client_get(client, path, ret_reply);
 }
 
 /* --- What is proposed --- */
@@ -104,7 +99,7 @@ static int list(const struct invocation *invocation, struct client *client) {
     if (code == COMMAND_DONE && invocation->json) {
         json_t *json = json_pack("{s:O, s:O}", "members", members.json, "proposals", proposals.json);
         CHECK(json != NULL);
-        print_json(json);
+        reply_print(json);
         json_decref(json);
     } else if (code == COMMAND_DONE) {
         print_members(members.json);
@@ -248,7 +243,7 @@ static int show_outcome(const struct invocation *invocation, struct client *clie
             "{s:O, s:I, s:b, s:I, s:O?}", "written", written, "epoch", reply_whole(reply.json, "epoch"), "decided",
             reply_whole(reply.json, "epoch") > epoch, "needed", reply_whole(reply.json, "needed"), "proposal", own);
         CHECK(json != NULL);
-        print_json(json);
+        reply_print(json);
         json_decref(json);
     } else {
         print_outcome(reply.json, own, epoch);

@@ -41,10 +41,7 @@ static void print(const struct learning *learning, bool is_new) {
     if (learning->invocation->json) {
         json_t *json = json_pack("{s:I, s:i, s:b}", "epoch", (json_int_t)epoch, "members",
                                  (int)roster_heads(&learning->succession.roster), "new", is_new);
-        CHECK(json != NULL);
-        (void)json_dumpf(json, stdout, JSON_COMPACT);
-        (void)putchar('\n');
-        json_decref(json);
+        command_print_json(json, JSON_COMPACT);
     } else if (epoch == 0) {
         (void)printf("the members have not changed since the genesis, according to %s\n", learning->url);
     } else if (!is_new) {

@@ -318,7 +318,7 @@ static int tell(struct work *work) {
 
 static int ask_rules(struct work *work) {
     struct reply reply;
-    int code = client_demand(work->convert->client, "/v1/status", slice_of(NULL, 0), NULL, &reply);
+    int code = client_get(work->convert->client, "/v1/status", &reply);
     if (code != COMMAND_DONE) return code;
     work->rules = reply_whole(reply.json, "rules");
     reply_free(&reply);

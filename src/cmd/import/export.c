@@ -61,7 +61,7 @@ struct export {
 /* Collecting. */
 
 static int get(struct export *export, const char *path, struct reply *ret_reply) {
-    return client_demand(export->client, path, slice_of(NULL, 0), NULL, ret_reply);
+    return client_get(export->client, path, ret_reply);
 }
 
 static int collect_one(struct export *export, const char *text) {

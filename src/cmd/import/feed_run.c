@@ -120,8 +120,7 @@ static bool feed_note_scan(struct feed_run *run) {
 /* A member that is down is reported before anything is downloaded, also when the feed has no news. */
 static bool feed_greet_member(const struct feed *feed) {
     struct reply reply;
-    if (client_demand(feed->convert.client, "/v1/status", slice_of(NULL, 0), NULL, &reply) != COMMAND_DONE)
-        return false;
+    if (client_get(feed->convert.client, "/v1/status", &reply) != COMMAND_DONE) return false;
     reply_free(&reply);
     return true;
 }

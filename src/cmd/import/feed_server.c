@@ -11,6 +11,7 @@
 
 #include "base/check.h"
 #include "base/num.h"
+#include "cmd/client/client.h"
 #include "cmd/terminal/interrupt.h"
 #include "cmd/terminal/screen.h"
 #include "crypto/secret.h"
@@ -38,14 +39,7 @@ struct feed_server {
 
 static size_t feed_take_body(char *data, size_t size, size_t count, void *context) {
     struct feed_page *page = context;
-    size_t bytes = size * count;
-    if (bytes > FEED_PAGE_BYTES_MAX - page->bytes) return 0;
-    char *text = realloc(page->text, page->bytes + bytes + 1);
-    CHECK(text != NULL);
-    memcpy(text + page->bytes, data, bytes);
-    page->text = text;
-    page->bytes += bytes;
-    return bytes;
+    return reply_append(&page->text, &page->bytes, FEED_PAGE_BYTES_MAX, slice_of(data, size * count));
 }
 
 /* Copies the value if the line is the header `name`, which includes the colon. */

@@ -102,7 +102,7 @@ static int look_up(const struct topics *topics, const char *id, struct topic *to
     char path[64];
     struct reply reply;
     (void)snprintf(path, sizeof path, "/v1/questions/%s", id);
-    int code = client_demand(topics->client, path, slice_of(NULL, 0), NULL, &reply);
+    int code = client_get(topics->client, path, &reply);
     if (code != COMMAND_DONE) return code;
     if (take_question(topics, topic, reply.json) == FIT_NONE) code = refuse_model(topics, id);
     reply_free(&reply);
@@ -186,7 +186,7 @@ static int topics_read_range(const struct topics *topics, uint64_t from, uint64_
         struct reply reply;
         (void)snprintf(path, sizeof path, "/v1/questions?from=%" PRIu64 "&limit=%" PRIu64, from,
                        num_min_u64(to - from, PAGE));
-        int code = client_demand(topics->client, path, slice_of(NULL, 0), NULL, &reply);
+        int code = client_get(topics->client, path, &reply);
         if (code != COMMAND_DONE) return code;
         const json_t *questions = json_object_get(reply.json, "questions");
         for (size_t i = 0; i < json_array_size(questions); i++)

@@ -304,10 +304,7 @@ static int write_bundle(struct bundle *bundle) {
     if (bundle->invocation->json) {
         json_t *json = json_pack("{s:s, s:I, s:I}", "file", output, "bytes", (json_int_t)bundle->tar.bytes,
                                  "redacted", (json_int_t)bundle->redacted);
-        CHECK(json != NULL);
-        (void)json_dumpf(json, stdout, 0);
-        (void)putchar('\n');
-        json_decref(json);
+        command_print_json(json, 0);
     } else {
         (void)printf("%s: %zu bytes; secrets found and redacted: %" PRIu64 "\n", output, bundle->tar.bytes,
                      bundle->redacted);

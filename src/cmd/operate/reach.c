@@ -49,7 +49,7 @@ static int ask(const struct invocation *invocation, const char *directory, struc
     struct reply reply;
     int code = client_open(invocation, directory, false, &client);
     if (code != COMMAND_DONE) return code;
-    code = client_demand(client, "/v1/status", slice_of(NULL, 0), NULL, &reply);
+    code = client_get(client, "/v1/status", &reply);
     if (code == COMMAND_DONE) {
         const json_t *peers = json_object_get(reply.json, "peers");
         uint32_t count = 0;

@@ -135,11 +135,10 @@ static int show_one(const struct invocation *invocation) {
     struct reply reply;
     int code = client_open(invocation, invocation->arguments[0], false, &client);
     if (code != COMMAND_DONE) return code;
-    code = client_demand(client, status_path, slice_of(NULL, 0), NULL, &reply);
+    code = client_get(client, status_path, &reply);
     if (code == COMMAND_DONE) {
         if (invocation->json) {
-            (void)json_dumpf(reply.json, stdout, 0);
-            (void)putchar('\n');
+            reply_print(reply.json);
         } else {
             print_one(client, reply.json);
         }
@@ -235,9 +234,7 @@ static void print_json(const struct cluster *cluster) {
                                                            "UNAVAILABLE", "detail", row->problem.text);
         CHECK(json_array_append_new(rows, json) == 0);
     }
-    (void)json_dumpf(rows, stdout, 0);
-    (void)putchar('\n');
-    json_decref(rows);
+    command_print_json(rows, 0);
 }
 
 /* The directory that the member's own stands in. */

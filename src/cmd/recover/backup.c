@@ -23,10 +23,7 @@ static void print(const struct invocation *invocation, const struct ledger_copie
                              (json_int_t)copied->height, "bytes", (json_int_t)copied->bytes, "batches",
                              (json_int_t)copied->checked.batches, "leaves", (json_int_t)copied->checked.leaves,
                              "contents", (json_int_t)copied->checked.contents);
-    CHECK(json != NULL);
-    (void)json_dumpf(json, stdout, JSON_COMPACT);
-    (void)putchar('\n');
-    json_decref(json);
+    command_print_json(json, JSON_COMPACT);
 }
 
 static int run_on(const struct invocation *invocation, struct node_config *config) {

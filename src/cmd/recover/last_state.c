@@ -7,6 +7,7 @@
 #include "base/region.h"
 #include "ledger/snapshot.h"
 #include "replica/replica.h"
+#include "replica/silent.h"
 #include "wire/roster.h"
 
 static int refuse(const struct last_state *state, const char *what, uint64_t height, enum status status) {
@@ -34,23 +35,13 @@ void last_state_free(struct last_state *state) {
 
 /* --- a replica that executes and says nothing --- */
 
-static void no_send(void *context, uint32_t to, struct slice frame) {
-    (void)context;
-    (void)to;
-    (void)frame;
-}
-
-static void no_event(void *context, const struct replica_event *event) {
-    (void)context;
-    (void)event;
-}
-
 /* With a key that is nobody's it signs nothing. */
 static int make_replica(struct last_state *state, struct ledger *ledger, uint32_t member,
                         struct replica **ret_replica) {
     static const uint8_t nobody[SECRET_BYTES];
     const struct replica_config config = {.genesis = state->genesis, .self = member, .secret = nobody};
-    const struct replica_ports ports = {.storage = ledger_storage(ledger), .send = no_send, .event = no_event};
+    const struct replica_ports ports = {
+        .storage = ledger_storage(ledger), .send = silent_send, .event = silent_event};
     int code = take_memory(state, replica_bytes(&config));
     if (code != COMMAND_DONE) return code;
     *ret_replica = replica_init(state->memory, state->memory_bytes, &config, &ports);

@@ -160,10 +160,7 @@ static void print_height(const struct walk *walk, const struct checkpoint *check
             json_pack("{s:I, s:s, s:I, s:I, s:s, s:O, s:O}", "height", (json_int_t)checkpoint->height, "time", time,
                       "view", (json_int_t)walk->block.view, "leaves", (json_int_t)checkpoint->size, "root", root,
                       "batches", walk->batches, "records", walk->records);
-        CHECK(json != NULL);
-        (void)json_dumpf(json, stdout, 0);
-        (void)putchar('\n');
-        json_decref(json);
+        command_print_json(json, 0);
     } else {
         (void)printf("height %" PRIu64 ", view %" PRIu64 ", %s, log of %" PRIu64 " leaves, root %.16s\n",
                      checkpoint->height, walk->block.view, time, checkpoint->size, root);

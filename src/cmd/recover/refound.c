@@ -84,17 +84,12 @@ static void copy_close(struct copy *copy) {
     copying_remove_leftovers(copy->path);
 }
 
-static bool is_directory(const char *path) {
-    struct stat found;
-    return stat(path, &found) == 0 && S_ISDIR(found.st_mode);
-}
-
 /* A directory is held until it is read, so that its member does not run meanwhile. */
 static int with_ledger(struct refounding *refounding, const char *place,
                        int (*look)(struct refounding *refounding, const char *place, struct copy *copy)) {
     struct copy copy;
     int hold = -1, code = COMMAND_DONE;
-    bool is_member = is_directory(place);
+    bool is_member = options_is_directory(place);
     if (is_member) code = copying_hold(refounding->invocation, place, &refounding->config, &hold);
     if (code != COMMAND_DONE) return code;
     code = copy_open(refounding, is_member ? refounding->config.ledger_path : place,
@@ -154,7 +149,7 @@ static int load_genesis(struct refounding *refounding) {
     const char *given = option_text(invocation, OPTION_GENESIS, NULL);
     char path[CONFIG_PATH_BYTES];
     struct config_detail detail;
-    bool is_member = is_directory(refounding->source);
+    bool is_member = options_is_directory(refounding->source);
     if (given == NULL && access(refounding->source, F_OK) != 0)
         return command_misuse(
             invocation, "there is no file or directory %s; SOURCE is a member's directory, a backup or a snapshot",
@@ -193,7 +188,7 @@ static int take_snapshot(struct refounding *refounding) {
 
 static int take_source(struct refounding *refounding) {
     refounding->state = (struct last_state){.invocation = refounding->invocation, .genesis = &refounding->genesis};
-    bool is_file = !is_directory(refounding->source);
+    bool is_file = !options_is_directory(refounding->source);
     if (is_file && is_snapshot(refounding->source)) return take_snapshot(refounding);
     return with_ledger(refounding, refounding->source, take_ledger);
 }
@@ -376,10 +371,7 @@ static void print(const struct refounding *refounding) {
         json_t *json = json_pack("{s:s, s:s, s:i, s:{s:s, s:I}, s:o}", "directory", refounding->directory, "chain",
                                  new, "members", (int)genesis_count(heir), "after", "chain", old, "height",
                                  (json_int_t)heir->after.height, "lost", lost_json(refounding));
-        CHECK(json != NULL);
-        (void)json_dumpf(json, stdout, JSON_COMPACT);
-        (void)putchar('\n');
-        json_decref(json);
+        command_print_json(json, JSON_COMPACT);
         return;
     }
     (void)printf("%s: %s continues from height %" PRIu64 " of chain %.16s as chain %.16s, with %u members\n",

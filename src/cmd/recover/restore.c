@@ -36,10 +36,7 @@ static void print(const struct restoring *restoring, const struct ledger_copied 
     }
     json_t *json = json_pack("{s:s, s:s, s:I, s:I}", "file", restoring->config.ledger_path, "name", name, "height",
                              (json_int_t)copied->height, "bytes", (json_int_t)copied->bytes);
-    CHECK(json != NULL);
-    (void)json_dumpf(json, stdout, JSON_COMPACT);
-    (void)putchar('\n');
-    json_decref(json);
+    command_print_json(json, JSON_COMPACT);
 }
 
 static int copy_in(struct restoring *restoring) {

@@ -77,7 +77,7 @@ static int check_url(const struct restoring *restoring) {
     if (url == NULL) return COMMAND_DONE;
     int code = client_open_url(invocation, url, option_text(invocation, OPTION_TOKEN, NULL), &client);
     if (code != COMMAND_DONE) return code;
-    code = client_demand(client, "/v1/status", slice_of(NULL, 0), NULL, &reply);
+    code = client_get(client, "/v1/status", &reply);
     if (code == COMMAND_DONE) {
         code = judge_status(restoring, reply.json, url);
         reply_free(&reply);
@@ -208,10 +208,7 @@ static void print(const struct restoring *restoring) {
     if (restoring->invocation->json) {
         json_t *json = json_pack("{s:s, s:i, s:I, s:b}", "file", config->ledger_path, "member", (int)config->member,
                                  "height", (json_int_t)height, "forgetful", must_ask);
-        CHECK(json != NULL);
-        (void)json_dumpf(json, stdout, JSON_COMPACT);
-        (void)putchar('\n');
-        json_decref(json);
+        command_print_json(json, JSON_COMPACT);
         return;
     }
     (void)printf("%s: a ledger that begins after height %" PRIu64 ", all verified. %s; start it with: credimus start "

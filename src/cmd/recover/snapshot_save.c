@@ -39,7 +39,7 @@ struct saving {
 
 static int fetch_certificate(struct saving *saving) {
     struct reply reply;
-    int code = client_demand(saving->client, "/v1/snapshot", slice_of(NULL, 0), NULL, &reply);
+    int code = client_get(saving->client, "/v1/snapshot", &reply);
     if (code != COMMAND_DONE) return code;
     code = snapshot_case_certify(saving->invocation, saving->from, slice_of(reply.text, reply.bytes), saving->judged);
     reply_free(&reply);
@@ -115,10 +115,7 @@ static void print(const struct saving *saving) {
     }
     json_t *json = json_pack("{s:s, s:I, s:I}", "file", path, "height", (json_int_t)named->height, "bytes",
                              (json_int_t)saving->judged->file_bytes);
-    CHECK(json != NULL);
-    (void)json_dumpf(json, stdout, JSON_COMPACT);
-    (void)putchar('\n');
-    json_decref(json);
+    command_print_json(json, JSON_COMPACT);
 }
 
 static int open_client(struct saving *saving) {

@@ -47,9 +47,7 @@ static void print_json(const struct snapshot_case *judged) {
                              (json_int_t)named->height, "epoch", (json_int_t)judged->head.epoch, "time", words.time,
                              "bytes", (json_int_t)named->bytes, "root", words.root);
     signers_add(json, &judged->result);
-    (void)json_dumpf(json, stdout, 0);
-    (void)putchar('\n');
-    json_decref(json);
+    command_print_json(json, 0);
 }
 
 static int judge(const struct invocation *invocation, struct snapshot_case *judged) {

@@ -2,7 +2,6 @@
 #include <jansson.h>
 #include <stdio.h>
 
-#include "base/check.h"
 #include "base/limits.h"
 #include "cmd/command.h"
 #include "cmd/options.h"
@@ -21,10 +20,7 @@ static int print_json(uint32_t n, struct threshold threshold) {
     json_t *json = json_pack("{s:i, s:s, s:i, s:i, s:i}", "n", (int)n, "threshold", text, "quorum",
                              (int)quorum_size(n, threshold), "safe", (int)quorum_safe(n, threshold), "live",
                              (int)quorum_live(n, threshold));
-    CHECK(json != NULL);
-    (void)json_dumpf(json, stdout, 0);
-    (void)putchar('\n');
-    json_decref(json);
+    command_print_json(json, 0);
     return COMMAND_DONE;
 }
 

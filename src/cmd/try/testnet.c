@@ -7,7 +7,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <time.h>
 
 #include "base/check.h"
 #include "cmd/options.h"
@@ -101,16 +100,10 @@ static enum status write_member(struct node_config *config, const struct testnet
     return node_config_write(config, ret_detail);
 }
 
-static uint64_t wall_us(void) {
-    struct timespec now;
-    CHECK(clock_gettime(CLOCK_REALTIME, &now) == 0);
-    return (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
-}
-
 static void plan_genesis(const struct testnet_plan *plan, struct node_config *config) {
     struct genesis *genesis = &config->genesis;
     (void)snprintf(genesis->name, sizeof genesis->name, "testnet");
-    genesis->created_us = wall_us();
+    genesis->created_us = command_wall_us();
     genesis->threshold = plan->threshold;
     genesis->members = plan->members + plan->vacant;
     genesis->vacant = plan->vacant;

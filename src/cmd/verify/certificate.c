@@ -2,7 +2,6 @@
  * offline. */
 #include <stdio.h>
 
-#include "base/check.h"
 #include "cmd/client/client.h"
 #include "cmd/command.h"
 #include "cmd/options.h"
@@ -20,10 +19,7 @@ static void print_json(const struct invocation *invocation, const char *question
     const char *family = option_text(invocation, OPTION_FAMILY, NULL);
     json_t *json = json_pack("{s:s, s:I}", question != NULL ? "question" : "family",
                              question != NULL ? question : family, "bytes", (json_int_t)bytes);
-    CHECK(json != NULL);
-    (void)json_dumpf(json, stdout, 0);
-    (void)putchar('\n');
-    json_decref(json);
+    command_print_json(json, 0);
 }
 
 /* `id` is a question's, or NULL for a family. */
@@ -32,7 +28,7 @@ static int fetch(const struct invocation *invocation, const char *path, const ch
     struct reply reply;
     int code = client_open(invocation, invocation->arguments[0], false, &client);
     if (code != COMMAND_DONE) return code;
-    code = client_demand(client, path, slice_of(NULL, 0), NULL, &reply);
+    code = client_get(client, path, &reply);
     if (code == COMMAND_DONE) {
         code = output_write(invocation, output, slice_of(reply.text, reply.bytes));
         const char *directory = client_config(client)->directory;

@@ -30,7 +30,7 @@ static int fetch(const struct invocation *invocation, struct reply *ret_reply) {
     struct client *client;
     int code = client_open(invocation, invocation->arguments[0], false, &client);
     if (code != COMMAND_DONE) return code;
-    code = client_demand(client, "/v1/proofs", slice_of(NULL, 0), NULL, ret_reply);
+    code = client_get(client, "/v1/proofs", ret_reply);
     client_close(client);
     return code;
 }

@@ -43,10 +43,7 @@ static void print_json(const struct hash *chain, const struct roster *roster) {
     json_t *json = json_pack("{s:I, s:I, s:s, s:i, s:o, s:s}", "epoch", (json_int_t)roster->epoch, "height",
                              (json_int_t)roster->height, "threshold", threshold, "rules", (int)roster->rules,
                              "members", members_json(roster), "sha256", fingerprint);
-    CHECK(json != NULL);
-    (void)json_dumpf(json, stdout, 0);
-    (void)putchar('\n');
-    json_decref(json);
+    command_print_json(json, 0);
 }
 
 static void print(const struct hash *chain, const struct roster *roster) {

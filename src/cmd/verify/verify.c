@@ -83,13 +83,6 @@ static double shown_probability(const struct record_belief *belief) {
     return 1 / sum;
 }
 
-static int print_and_free(json_t *json) {
-    (void)json_dumpf(json, stdout, 0);
-    (void)putchar('\n');
-    json_decref(json);
-    return COMMAND_DONE;
-}
-
 static json_t *skills_json(const struct case_file *file) {
     json_t *skills = json_array();
     for (uint32_t m = 0; m < file->result.calibration.members; m++) {
@@ -115,7 +108,8 @@ static int print_calibration_json(const struct case_file *file) {
                   (int)calibration->canaries, "leak", calibration->leak, "alarm", calibration->alarm, "version",
                   (json_int_t)calibration->version, "results", results, "skills", skills_json(file));
     signers_add(json, &file->result);
-    return print_and_free(json);
+    command_print_json(json, 0);
+    return COMMAND_DONE;
 }
 
 /* What a number has instead of a probability, which stands there as 0. */
@@ -142,7 +136,8 @@ static int print_json(const struct case_file *file) {
                   belief->about.is_number ? 0 : shown_probability(belief), "flip_margin", (int)belief->flip_margin);
     add_number(json, belief);
     signers_add(json, &file->result);
-    return print_and_free(json);
+    command_print_json(json, 0);
+    return COMMAND_DONE;
 }
 
 static int print_calibration_report(const struct case_file *file) {
