@@ -5,6 +5,7 @@
 
 #include <stdlib.h>
 
+#include "../tests/unit/exchange/pieces.h"
 #include "base/num.h"
 #include "exchange/exchange.h"
 #include "exchange/model.h"
@@ -15,28 +16,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);
 
 static inline void require(bool holds) {
     if (!holds) abort();
-}
-
-struct pieces {
-    const uint8_t *at;
-    size_t left;
-    size_t piece;
-};
-
-static inline enum status pieces_read(void *context, uint8_t *data, size_t capacity, size_t *ret_bytes) {
-    struct pieces *pieces = context;
-    size_t bytes = num_min_size(num_min_size(pieces->left, pieces->piece), capacity);
-    if (bytes > 0) memcpy(data, pieces->at, bytes);
-    pieces->at += bytes;
-    pieces->left -= bytes;
-    *ret_bytes = bytes;
-    return STATUS_OK;
-}
-
-static inline void begin(struct tokens *tokens, struct pieces *pieces, const uint8_t *data, size_t bytes,
-                         size_t piece) {
-    *pieces = (struct pieces){data, bytes, piece};
-    tokens_init(tokens, (struct source){pieces_read, pieces});
 }
 
 static inline bool is_printable(const char *text) {
@@ -82,16 +61,16 @@ static inline int fuzz_reader(const uint8_t *data, size_t bytes,
     static struct model model;
     struct reports first = {.is_page = bytes % 2 == 1};
     struct reports second = first;
-    struct pieces pieces;
+    struct text_source pieces;
     if (model.hypotheses_count == 0) model_default(&model);
-    begin(&whole, &pieces, data, bytes, SIZE_MAX);
+    tokens_of(&whole, &pieces, slice_of(data, bytes), SIZE_MAX);
     enum status status = read(&whole, &first);
     if (status == STATUS_OK) {
         check_reports(&first, &model);
     } else {
         check_blame(&whole, bytes);
     }
-    begin(&bitwise, &pieces, data, bytes, 1);
+    tokens_of(&bitwise, &pieces, slice_of(data, bytes), 1);
     require(read(&bitwise, &second) == status && first.count == second.count && first.ignored == second.ignored);
     require(strcmp(whole.blame.path, bitwise.blame.path) == 0 && whole.blame.line == bitwise.blame.line);
     reports_free(&first);

@@ -23,8 +23,8 @@ static void check_model(const struct model *model) {
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     static struct tokens tokens;
     static struct model model;
-    struct pieces pieces;
-    begin(&tokens, &pieces, data, bytes, SIZE_MAX);
+    struct text_source pieces;
+    tokens_of(&tokens, &pieces, slice_of(data, bytes), SIZE_MAX);
     if (model_read(&tokens, &model) == STATUS_OK) {
         check_model(&model);
     } else {

@@ -18,9 +18,9 @@ static bool is_plain(const uint8_t *data, size_t bytes) {
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     static struct tokens tokens;
-    struct pieces pieces;
+    struct text_source pieces;
     json_error_t error;
-    begin(&tokens, &pieces, data, bytes, 3);
+    tokens_of(&tokens, &pieces, slice_of(data, bytes), 3);
     enum status status = walk(&tokens);
     json_t *json = json_loadb((const char *)data, bytes, JSON_DECODE_ANY | JSON_REJECT_DUPLICATES, &error);
     if (status != STATUS_OK) check_blame(&tokens, bytes);

@@ -2,29 +2,7 @@
 #include "oracle.h"
 
 #include "base/prng.h"
-#include "belief/question.h"
-
-#define NAT QUANTA_PER_NAT
-
-static _Alignas(16) uint8_t region[16 << 20];
-static struct pool pool;
-
-static const uint32_t full[] = {65536, 65536, 65536, 65536, 65536, 65536, 65536, 65536};
-static const struct question_context four = {.members = 4, .heads = 4, .quorum = 3, .weights = full};
-
-static int fresh_pool(void **state) {
-    (void)state;
-    pool_init(&pool, region, sizeof region);
-    return 0;
-}
-
-static struct hash name(uint64_t number) { return (struct hash){{(uint8_t)number, 1}}; }
-
-static struct question *ask(const struct question_parameters *parameters) {
-    struct question *question = NULL;
-    assert_int_equal(question_create(&pool, parameters, 1000, &question), STATUS_OK);
-    return question;
-}
+#include "fixture.h"
 
 static enum status tell(struct question *question, const struct question_context *context, uint32_t member,
                         const struct hash *observation, const int64_t *loglik) {

@@ -3,34 +3,7 @@
 #include <string.h>
 
 #include "base/prng.h"
-#include "belief/question.h"
-
-#define NAT QUANTA_PER_NAT
-
-/* A pool large enough for every test here. */
-static _Alignas(16) uint8_t region[64 << 20];
-static struct pool pool;
-
-static const uint32_t full[] = {65536, 65536, 65536, 65536, 65536, 65536, 65536, 65536};
-static const struct question_context four = {.members = 4, .heads = 4, .quorum = 3, .weights = full};
-
-static int fresh_pool(void **state) {
-    (void)state;
-    pool_init(&pool, region, sizeof region);
-    return 0;
-}
-
-static struct hash name(uint64_t number) {
-    struct hash hash = {{0}};
-    for (size_t i = 0; i < 8; i++) hash.bytes[i] = (uint8_t)(number >> (8 * i));
-    return hash;
-}
-
-static struct question *ask(const struct question_parameters *parameters) {
-    struct question *question = NULL;
-    assert_int_equal(question_create(&pool, parameters, 1000, &question), STATUS_OK);
-    return question;
-}
+#include "fixture.h"
 
 static struct question *ask_default(uint32_t mode) {
     struct question_parameters parameters = question_parameters_default(2, mode);

@@ -2,10 +2,9 @@
 #include "exchange/exchange.h"
 #include "exchange/misp_value.h"
 
-#include "text_source.h"
+#include "fixture.h"
 
 static struct tokens tokens;
-static struct reports reports;
 
 static enum status read_pieces(struct slice text, size_t piece) {
     struct text_source source;
@@ -15,16 +14,6 @@ static enum status read_pieces(struct slice text, size_t piece) {
 }
 
 static enum status read_text(const char *text) { return read_pieces(slice_of_text(text), SIZE_MAX); }
-
-static int tear_down(void **state) {
-    (void)state;
-    reports_free(&reports);
-    return 0;
-}
-
-static bool text_is(struct report_text text, const char *expected) {
-    return slice_equal(reports_text(&reports, text), slice_of_text(expected));
-}
 
 #define BODY                                                                                                         \
     "\"uuid\":\"s-1\",\"date_sighting\":\"1603642925\",\"type\":\"1\",\"org_id\":\"3\",\"attribute_uuid\":\"a-1\""

@@ -1,10 +1,9 @@
 /* STIX bundles: what becomes of each object, and what is refused, with line and path. */
 #include "exchange/exchange.h"
 
-#include "text_source.h"
+#include "fixture.h"
 
 static struct tokens tokens;
-static struct reports reports;
 static uint64_t now_us;
 static enum marking widest;
 
@@ -33,16 +32,6 @@ static enum status read_object(const char *fields) {
     memcpy(first, "  ", 2);
     *strchr(first, ',') = ' ';
     return read_pieces(slice_of_text(text), SIZE_MAX);
-}
-
-static int tear_down(void **state) {
-    (void)state;
-    reports_free(&reports);
-    return 0;
-}
-
-static bool text_is(struct report_text text, const char *expected) {
-    return slice_equal(reports_text(&reports, text), slice_of_text(expected));
 }
 
 static void example_bundle_becomes_its_reports_in_pieces_of_any_size(void **state) {

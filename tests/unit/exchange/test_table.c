@@ -1,9 +1,8 @@
 /* Tables of reports, as loggers and lists of indicators write them. */
 #include "exchange/exchange.h"
 
-#include "text_source.h"
+#include "fixture.h"
 
-static struct reports reports;
 static struct blame blame;
 
 static enum status read_text(const char *text) {
@@ -13,16 +12,6 @@ static enum status read_text(const char *text) {
     enum status status = exchange_read_table(copy, strlen(text), &reports, &blame);
     free(copy);
     return status;
-}
-
-static int tear_down(void **state) {
-    (void)state;
-    reports_free(&reports);
-    return 0;
-}
-
-static bool text_is(struct report_text text, const char *expected) {
-    return slice_equal(reports_text(&reports, text), slice_of_text(expected));
 }
 
 static void alarms_of_a_logger_become_reports(void **state) {

@@ -1,46 +1,12 @@
 /* Canaries, families and members over real sockets: member 0 of four, on a thread of their own. */
 #include "http/http.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-#include <cmocka.h>
-
-#include "client.h"
-#include "world.h"
-
-#define AUTH "Authorization: Bearer " WORLD_TOKEN "\r\n"
+#include "fixture.h"
 
 enum { TARGET_BYTES = 256 };
-
-static struct world *world;
-
-static int start(void **state) {
-    (void)state;
-    world = world_start(0);
-    return 0;
-}
-
-static int stop(void **state) {
-    (void)state;
-    world_stop(world);
-    return 0;
-}
-
-static struct answer get(const char *target) { return client_request(world_port(world), "GET", target, "", NULL, 0); }
-
-static struct answer post(const char *target, const char *body) {
-    return client_request(world_port(world), "POST", target, AUTH, body, strlen(body));
-}
-
-static void expect_refusal(struct answer answer, unsigned code, const char *error) {
-    expect_code(&answer, code);
-    assert_string_equal(text_of(answer.json, "error"), error);
-    assert_true(strlen(text_of(answer.json, "detail")) > 0);
-    client_free(&answer);
-}
 
 /* Asks with `more` behind the fields that all have; the title is a new one of the same length each time. */
 static struct answer ask_with(const char *more) {
@@ -52,23 +18,12 @@ static struct answer ask_with(const char *more) {
     return post("/v1/questions", body);
 }
 
-static void ask(const char *more, char ret_id[40]) {
-    struct answer answer = ask_with(more);
-    expect_code(&answer, 201);
-    (void)snprintf(ret_id, 40, "%s", text_of(answer.json, "question"));
-    client_free(&answer);
-}
+static void ask(const char *more, char ret_id[40]) { expect_asked(ask_with(more), ret_id); }
 
 static struct answer reveal(const char *id, const char *body) {
     char target[TARGET_BYTES];
     (void)snprintf(target, sizeof target, "/v1/questions/%s/reveal", id);
     return post(target, body);
-}
-
-static void close_question(const char *id) {
-    char body[128];
-    (void)snprintf(body, sizeof body, "{\"question\": \"%s\"}", id);
-    expect_done(post("/v1/close?ack=committed", body));
 }
 
 static struct answer show(const char *id) {

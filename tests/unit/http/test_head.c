@@ -1,27 +1,13 @@
 /* The head of a request, as bytes on a connection: framing, methods, tokens. */
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>
 
-#include <cmocka.h>
-
-#include "client.h"
-#include "world.h"
-
-static int start(void **state) {
-    *state = world_start(0);
-    return 0;
-}
-
-static int stop(void **state) {
-    world_stop(*state);
-    return 0;
-}
+#include "fixture.h"
 
 /* The body is five bytes and also an empty chunked one. A second request follows on the same connection. */
 static void ambiguous_framing_then_refused_and_the_connection_ends(void **state) {
+    (void)state;
     static const struct {
         const char *headers;
         bool is_clear;
@@ -43,7 +29,7 @@ static void ambiguous_framing_then_refused_and_the_connection_ends(void **state)
                        "GET /v1/token HTTP/1.1\r\nHost: localhost\r\n%s\r\n\r\n0\r\n\r\n"
                        "GET /healthz HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n",
                        rows[i].headers);
-        struct answer answer = client_raw(world_port(*state), bytes, strlen(bytes));
+        struct answer answer = client_raw(world_port(world), bytes, strlen(bytes));
         expect_code(&answer, rows[i].is_clear ? 200 : 400);
         assert_int_equal(strstr(answer.text, "healthy") != NULL, rows[i].is_clear);
         client_free(&answer);
@@ -51,6 +37,7 @@ static void ambiguous_framing_then_refused_and_the_connection_ends(void **state)
 }
 
 static void head_then_the_answer_says_what_is_wrong_or_who_asks(void **state) {
+    (void)state;
     static const struct {
         const char *method, *target, *headers;
         unsigned code;
@@ -65,7 +52,7 @@ static void head_then_the_answer_says_what_is_wrong_or_who_asks(void **state) {
     };
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         struct answer answer =
-            client_request(world_port(*state), rows[i].method, rows[i].target, rows[i].headers, NULL, 0);
+            client_request(world_port(world), rows[i].method, rows[i].target, rows[i].headers, NULL, 0);
         expect_code(&answer, rows[i].code);
         assert_non_null(strstr(answer.text, rows[i].words));
         client_free(&answer);

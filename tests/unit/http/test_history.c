@@ -1,48 +1,18 @@
 /* What members said, read back: evidence, lanes, certificates, proofs. */
 #include "http/http.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
-#include <cmocka.h>
-
 #include "base/check.h"
-#include "client.h"
-#include "world.h"
-
-#define AUTH "Authorization: Bearer " WORLD_TOKEN "\r\n"
-
-static struct world *world;
-
-static int start(void **state) {
-    (void)state;
-    world = world_start(0);
-    return 0;
-}
-
-static int stop(void **state) {
-    (void)state;
-    world_stop(world);
-    return 0;
-}
-
-static struct answer get(const char *target) { return client_request(world_port(world), "GET", target, "", NULL, 0); }
-
-static struct answer post(const char *target, const char *body) {
-    return client_request(world_port(world), "POST", target, AUTH, body, strlen(body));
-}
+#include "fixture.h"
 
 static void ask(const char *title, char ret_id[40]) {
     char body[256];
     (void)snprintf(body, sizeof body, "{\"title\":\"%s\",\"hypotheses\":[\"a\",\"b\",\"c\"],\"mode\":\"panel\"}",
                    title);
-    struct answer answer = post("/v1/questions?ack=final", body);
-    expect_code(&answer, 201);
-    (void)snprintf(ret_id, 40, "%s", text_of(answer.json, "question"));
-    client_free(&answer);
+    expect_asked(post("/v1/questions?ack=final", body), ret_id);
 }
 
 static void tell(const char *id, int number, const char *more) {

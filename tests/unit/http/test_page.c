@@ -1,34 +1,12 @@
 /* The live page: its files, what they may do, and the genesis that it verifies with. */
 #include "http/page.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-#include <cmocka.h>
 #include <jansson.h>
 
-#include "client.h"
-#include "world.h"
-
-static struct world *world;
-
-static int start(void **state) {
-    (void)state;
-    world = world_start(0);
-    return 0;
-}
-
-static int stop(void **state) {
-    (void)state;
-    world_stop(world);
-    return 0;
-}
-
-static struct answer get(const char *target, const char *headers) {
-    return client_request(world_port(world), "GET", target, headers, NULL, 0);
-}
+#include "fixture.h"
 
 static void name_of_a_file_then_it_and_another_name_then_none(void **state) {
     (void)state;
@@ -67,14 +45,14 @@ static void browser_that_unpacks_then_the_packed_file(void **state) {
     static const char *const plain[] = {"", "Accept-Encoding: br\r\n", "Accept-Encoding: gzip;q=0, br\r\n"};
     const struct page_file *file;
     assert_int_equal(page_find(slice_of_text("app.js"), &file), STATUS_OK);
-    struct answer answer = get("/web/app.js", "Accept-Encoding: gzip, deflate, br\r\n");
+    struct answer answer = get_as("/web/app.js", "Accept-Encoding: gzip, deflate, br\r\n");
     assert_non_null(strstr(answer.text, "Content-Encoding: gzip\r\n"));
     assert_memory_equal(answer.body, file->packed.data, file->packed.bytes);
     const uint8_t *end = file->packed.data + file->packed.bytes;
     assert_int_equal(end[-4] | end[-3] << 8 | end[-2] << 16 | end[-1] << 24, file->content.bytes);
     client_free(&answer);
     for (size_t i = 0; i < sizeof plain / sizeof plain[0]; i++) {
-        answer = get("/web/app.js", plain[i]);
+        answer = get_as("/web/app.js", plain[i]);
         assert_null(strstr(answer.text, "Content-Encoding"));
         assert_memory_equal(answer.body, file->content.data, file->content.bytes);
         client_free(&answer);
@@ -129,7 +107,7 @@ static void genesis_then_as_people_write_it(void **state) {
 
 static void page_asked_for_then_every_file_with_its_type_and_the_policy(void **state) {
     (void)state;
-    struct answer answer = get("/", "");
+    struct answer answer = get("/");
     assert_int_equal(answer.code, 200);
     assert_non_null(strstr(answer.text, "Content-Security-Policy: default-src 'none'; script-src 'self'"));
     assert_non_null(strstr(answer.text, "X-Content-Type-Options: nosniff"));
@@ -138,7 +116,7 @@ static void page_asked_for_then_every_file_with_its_type_and_the_policy(void **s
         char target[128], type[128];
         (void)snprintf(target, sizeof target, "/web/%s", page_files[i].name);
         (void)snprintf(type, sizeof type, "Content-Type: %s\r\n", page_files[i].type);
-        answer = get(target, "");
+        answer = get(target);
         assert_int_equal(answer.code, 200);
         assert_non_null(strstr(answer.text, type));
         assert_memory_equal(answer.body, page_files[i].content.data, page_files[i].content.bytes);
@@ -152,11 +130,11 @@ static void path_that_is_no_file_of_the_page_then_refused(void **state) {
         "/web/",           "/web",        "/web/x.js", "/web/../config.json", "/web/%2e%2e/token",
         "/web/sub/app.js", "/index.html", "//",        "/web/app.js%00"};
     for (size_t i = 0; i < sizeof targets / sizeof targets[0]; i++) {
-        struct answer answer = get(targets[i], "");
+        struct answer answer = get(targets[i]);
         assert_int_equal(answer.code, 404);
         client_free(&answer);
     }
-    struct answer answer = get("/?x=1", "");
+    struct answer answer = get("/?x=1");
     assert_int_equal(answer.code, 422);
     client_free(&answer);
     answer = client_request(world_port(world), "POST", "/", "", "{}", 2);
@@ -176,7 +154,7 @@ static void stranger_then_the_page_but_not_the_genesis(void **state) {
     answer = client_raw(world_port(world), genesis, sizeof genesis - 1);
     assert_int_equal(answer.code, 403);
     client_free(&answer);
-    answer = get("/v1/genesis", "");
+    answer = get("/v1/genesis");
     assert_int_equal(answer.code, 200);
     assert_string_equal(json_string_value(json_object_get(answer.json, "name")), "sensors");
     client_free(&answer);

@@ -1,31 +1,17 @@
 /* Changes of the members over HTTP: proposed, decided by a quorum, seen in every answer; and what is refused. */
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
 
-#include <cmocka.h>
-
 #include "base/bytes.h"
-#include "client.h"
 #include "crypto/ed25519.h"
+#include "fixture.h"
 #include "http/http.h"
 #include "wire/handover.h"
-#include "world.h"
 
-#define AUTH       "Authorization: Bearer " WORLD_TOKEN "\r\n"
 #define AUTH_WRITE "Authorization: Bearer " WORLD_TOKEN_WRITE "\r\n"
 /* Ten seconds, for what takes a few milliseconds. */
 enum { TRIES = 1000, PAUSE_NS = 10000000 };
-
-static struct world *world;
-
-static int stop(void **state) {
-    (void)state;
-    world_stop(world);
-    return 0;
-}
 
 static int start_four_and_two_places(void **state) {
     (void)state;
@@ -39,21 +25,11 @@ static int start_five(void **state) {
     return 0;
 }
 
-static struct answer get(const char *target) { return client_request(world_port(world), "GET", target, "", NULL, 0); }
-
 static struct answer propose_as(const char *headers, const char *body) {
     return client_request(world_port(world), "POST", "/v1/proposals", headers, body, strlen(body));
 }
 
 static struct answer propose(const char *body) { return propose_as(AUTH, body); }
-
-static void expect_refusal(struct answer answer, unsigned code, const char *error, const char *said) {
-    expect_code(&answer, code);
-    assert_string_equal(text_of(answer.json, "error"), error);
-    if (strstr(text_of(answer.json, "detail"), said) == NULL) print_error("%s\n", answer.body);
-    assert_non_null(strstr(text_of(answer.json, "detail"), said));
-    client_free(&answer);
-}
 
 static void key_text(uint8_t seed_byte, char ret_text[2 * KEY_BYTES + 1]) {
     uint8_t seed[ED25519_SEED_BYTES];
@@ -124,7 +100,7 @@ static void proposal_of_one_then_listed_until_enough_have_seconded_it(void **sta
     assert_int_equal(json_array_size(json_object_get(proposal, "proposers")), 1);
     assert_int_equal(json_array_size(json_object_get(proposal, "others")), 3);
     client_free(&answer);
-    expect_refusal(get("/v1/handovers/0"), 404, "NOT_FOUND", "has not ended");
+    expect_refusal_saying(get("/v1/handovers/0"), 404, "NOT_FOUND", "has not ended");
 
     world_second(world, 2);
     wait_for_epoch(1);
@@ -136,9 +112,10 @@ static void proposal_of_one_then_listed_until_enough_have_seconded_it(void **sta
     assert_int_equal(number_of(answer.json, "epoch"), 1);
     assert_string_equal(text_of(answer.json, "base_threshold"), "4/5");
     client_free(&answer);
-    expect_refusal(propose("{\"change\": \"threshold\", \"threshold\": \"8/10\"}"), 409, "DUPLICATE", "already 4/5");
-    expect_refusal(propose("{\"change\": \"threshold\", \"threshold\": \"9/10\", \"epoch\": 0}"), 409, "WRONG_EPOCH",
-                   "epoch 1");
+    expect_refusal_saying(propose("{\"change\": \"threshold\", \"threshold\": \"8/10\"}"), 409, "DUPLICATE",
+                          "already 4/5");
+    expect_refusal_saying(propose("{\"change\": \"threshold\", \"threshold\": \"9/10\", \"epoch\": 0}"), 409,
+                          "WRONG_EPOCH", "epoch 1");
 }
 
 static void epoch_that_ended_then_its_handover_and_certificates_go_on(void **state) {
@@ -160,9 +137,9 @@ static void epoch_that_ended_then_its_handover_and_certificates_go_on(void **sta
     assert_int_equal(handover.checkpoint.epoch, 0);
     assert_true(handover.count >= 3);
     client_free(&answer);
-    expect_refusal(get("/v1/handovers/1"), 404, "NOT_FOUND", "epoch 1");
-    expect_refusal(get("/v1/handovers/x"), 400, "BAD_FORMAT", "number");
-    expect_refusal(get("/v1/handovers/-1"), 400, "BAD_FORMAT", "number");
+    expect_refusal_saying(get("/v1/handovers/1"), 404, "NOT_FOUND", "epoch 1");
+    expect_refusal_saying(get("/v1/handovers/x"), 400, "BAD_FORMAT", "number");
+    expect_refusal_saying(get("/v1/handovers/-1"), 400, "BAD_FORMAT", "number");
 }
 
 static void signatures_that_are_missing_then_the_handover_is_not_there(void **state) {
@@ -173,14 +150,14 @@ static void signatures_that_are_missing_then_the_handover_is_not_there(void **st
     expect_code(&answer, 200);
     client_free(&answer);
     wait_for_epoch(1);
-    expect_refusal(get("/v1/handovers/0"), 404, "NOT_FOUND", "too few of its members have signed");
+    expect_refusal_saying(get("/v1/handovers/0"), 404, "NOT_FOUND", "too few of its members have signed");
     static const char ask[] = "{\"title\": \"q\", \"hypotheses\": [\"a\", \"b\"], \"mode\": \"pool\"}";
     answer = client_request(world_port(world), "POST", "/v1/questions", AUTH, ask, strlen(ask));
     expect_code(&answer, 201);
     char target[128];
     (void)snprintf(target, sizeof target, "/v1/certificates/%s", text_of(answer.json, "question"));
     client_free(&answer);
-    expect_refusal(get(target), 503, "NOT_FINAL", "epoch 0 ended");
+    expect_refusal_saying(get(target), 503, "NOT_FINAL", "epoch 0 ended");
 }
 
 static void member_that_is_added_then_in_the_lists(void **state) {
@@ -242,17 +219,20 @@ static void member_that_is_added_then_in_the_lists(void **state) {
 
 static void key_that_was_used_then_refused_for_good(void **state) {
     (void)state;
-    expect_refusal(propose_key("\"change\": \"add\", \"name\": \"new\"", 2), 409, "DUPLICATE", "key of member-1");
-    expect_refusal(propose_key("\"change\": \"add\", \"name\": \"member-2\"", 77), 409, "DUPLICATE", "at place 2");
-    expect_refusal(propose_key("\"change\": \"add\", \"name\": \"new\", \"place\": 1", 77), 409, "CONFLICT",
-                   "member-1");
-    expect_refusal(propose("{\"change\": \"remove\", \"member\": \"member-1\"}"), 422, "BAD_VALUE", "4 members");
+    expect_refusal_saying(propose_key("\"change\": \"add\", \"name\": \"new\"", 2), 409, "DUPLICATE",
+                          "key of member-1");
+    expect_refusal_saying(propose_key("\"change\": \"add\", \"name\": \"member-2\"", 77), 409, "DUPLICATE",
+                          "at place 2");
+    expect_refusal_saying(propose_key("\"change\": \"add\", \"name\": \"new\", \"place\": 1", 77), 409, "CONFLICT",
+                          "member-1");
+    expect_refusal_saying(propose("{\"change\": \"remove\", \"member\": \"member-1\"}"), 422, "BAD_VALUE",
+                          "4 members");
     world_second(world, 2);
     struct answer answer = propose_key("\"change\": \"key\", \"member\": \"member-3\"", 77);
     expect_code(&answer, 200);
     client_free(&answer);
     wait_for_epoch(1);
-    expect_refusal(propose_key("\"change\": \"key\", \"member\": \"member-3\"", 4), 409, "KEY_USED", "key");
+    expect_refusal_saying(propose_key("\"change\": \"key\", \"member\": \"member-3\"", 4), 409, "KEY_USED", "key");
 }
 
 static void member_that_is_removed_then_in_no_list_and_the_rest_go_on(void **state) {
@@ -276,7 +256,8 @@ static void member_that_is_removed_then_in_no_list_and_the_rest_go_on(void **sta
     expect_code(&answer, 201);
     assert_string_equal(text_of(answer.json, "ack"), "final");
     client_free(&answer);
-    expect_refusal(propose("{\"change\": \"remove\", \"member\": \"member-1\"}"), 404, "UNKNOWN_MEMBER", "member-1");
+    expect_refusal_saying(propose("{\"change\": \"remove\", \"member\": \"member-1\"}"), 404, "UNKNOWN_MEMBER",
+                          "member-1");
 }
 
 static void own_removal_then_nothing_is_taken_any_more(void **state) {
@@ -290,14 +271,11 @@ static void own_removal_then_nothing_is_taken_any_more(void **state) {
     assert_true(json_is_false(json_object_get(answer.json, "is_member")));
     assert_string_equal(text_of(answer.json, "name"), "place 0");
     client_free(&answer);
-    expect_refusal(propose("{\"change\": \"threshold\", \"threshold\": \"4/5\"}"), 403, "NOT_ALLOWED", "epoch 1");
+    expect_refusal_saying(propose("{\"change\": \"threshold\", \"threshold\": \"4/5\"}"), 403, "NOT_ALLOWED",
+                          "epoch 1");
     static const char ask[] = "{\"title\": \"q\", \"hypotheses\": [\"a\", \"b\"], \"mode\": \"pool\"}";
-    expect_refusal(client_request(world_port(world), "POST", "/v1/questions", AUTH, ask, strlen(ask)), 403,
-                   "NOT_ALLOWED", "roster of epoch 1");
-}
-
-static struct answer post(const char *target, const char *body) {
-    return client_request(world_port(world), "POST", target, AUTH, body, strlen(body));
+    expect_refusal_saying(client_request(world_port(world), "POST", "/v1/questions", AUTH, ask, strlen(ask)), 403,
+                          "NOT_ALLOWED", "roster of epoch 1");
 }
 
 /* The lane begins again far behind, and what was said before is there still. */
@@ -379,11 +357,11 @@ static void own_key_replaced_while_evidence_waits_then_ask_again(void **state) {
 
 static void token_for_writing_then_refused(void **state) {
     (void)state;
-    expect_refusal(propose_as(AUTH_WRITE, "{\"change\": \"threshold\", \"threshold\": \"4/5\"}"), 403, "NOT_ALLOWED",
-                   "needs the admin token");
-    expect_refusal(propose_as("", "{\"change\": \"threshold\", \"threshold\": \"4/5\"}"), 401, "UNAUTHORIZED",
-                   "token");
-    expect_refusal(propose("[{\"change\": \"threshold\", \"threshold\": \"4/5\"}]"), 400, "BAD_TYPE", "");
+    expect_refusal_saying(propose_as(AUTH_WRITE, "{\"change\": \"threshold\", \"threshold\": \"4/5\"}"), 403,
+                          "NOT_ALLOWED", "needs the admin token");
+    expect_refusal_saying(propose_as("", "{\"change\": \"threshold\", \"threshold\": \"4/5\"}"), 401, "UNAUTHORIZED",
+                          "token");
+    expect_refusal_saying(propose("[{\"change\": \"threshold\", \"threshold\": \"4/5\"}]"), 400, "BAD_TYPE", "");
     assert_int_equal(epoch_now(), 0);
 }
 

@@ -1,29 +1,17 @@
 /* The list of questions with its conditions, page by page, in both orders. */
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include <cmocka.h>
-
-#include "client.h"
+#include "fixture.h"
 #include "http/http.h"
-#include "world.h"
-
-#define AUTH "Authorization: Bearer " WORLD_TOKEN "\r\n"
 
 enum { QUESTIONS = 7, TARGET_BYTES = 256 };
 
-static struct world *world;
 static char ids[QUESTIONS][40];
 
-static struct answer post(const char *target, const char *body) {
-    return client_request(world_port(world), "POST", target, AUTH, body, strlen(body));
-}
-
 /* "red 0", "blue 1", "red 2", ...; number 2 is closed, and 5 is about a subject. */
-static int start(void **state) {
+static int start_with_questions(void **state) {
     char body[256];
     (void)state;
     world = world_start(0);
@@ -31,19 +19,10 @@ static int start(void **state) {
         (void)snprintf(body, sizeof body,
                        "{\"title\": \"%s %d\", \"hypotheses\": [\"no\", \"yes\"], \"mode\": \"panel\"%s}",
                        i % 2 == 0 ? "Red" : "blue", i, i == 5 ? ", \"subject\": \"login.example\"" : "");
-        struct answer answer = post("/v1/questions", body);
-        expect_code(&answer, 201);
-        (void)snprintf(ids[i], sizeof ids[i], "%s", text_of(answer.json, "question"));
-        client_free(&answer);
+        expect_asked(post("/v1/questions", body), ids[i]);
     }
     (void)snprintf(body, sizeof body, "{\"question\": \"%s\"}", ids[2]);
     expect_done(post("/v1/close?ack=committed", body));
-    return 0;
-}
-
-static int stop(void **state) {
-    (void)state;
-    world_stop(world);
     return 0;
 }
 
@@ -122,5 +101,5 @@ int main(void) {
         cmocka_unit_test(beginning_of_an_id_then_that_question),
         cmocka_unit_test(conditions_that_make_no_sense_then_refused),
     };
-    return cmocka_run_group_tests_name("questions", tests, start, stop);
+    return cmocka_run_group_tests_name("questions", tests, start_with_questions, stop);
 }

@@ -1,108 +1,12 @@
 /* The server, asked over real sockets: member 0 of four, on a thread of their own. */
 #include "http/http.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include <cmocka.h>
-
-#include "client.h"
-#include "world.h"
-
-#define AUTH "Authorization: Bearer " WORLD_TOKEN "\r\n"
-enum { BODY_MAX = 256 * 1024 };
-
-static struct world *world;
-
-static int start(void **state) {
-    (void)state;
-    world = world_start(BODY_MAX);
-    return 0;
-}
-
-static int stop(void **state) {
-    (void)state;
-    world_stop(world);
-    return 0;
-}
-
-static struct answer get(const char *target) { return client_request(world_port(world), "GET", target, "", NULL, 0); }
-
-static struct answer post_as(const char *target, const char *headers, const char *body) {
-    return client_request(world_port(world), "POST", target, headers, body, strlen(body));
-}
-
-static struct answer post(const char *target, const char *body) { return post_as(target, AUTH, body); }
-
-/* What every refusal has (RFC 9457), and that it agrees with the head of the answer. */
-static void expect_problem(const struct answer *answer) {
-    char type[64];
-    (void)snprintf(type, sizeof type, "/v1/problems/%s", text_of(answer->json, "error"));
-    assert_string_equal(text_of(answer->json, "type"), type);
-    assert_true(strlen(text_of(answer->json, "title")) > 0);
-    assert_int_equal(number_of(answer->json, "status"), answer->code);
-    assert_int_equal(text_of(answer->json, "instance")[0], '/');
-    assert_non_null(strstr(answer->text, "\r\nContent-Type: application/problem+json\r\n"));
-    assert_non_null(strstr(answer->text, "\r\nCache-Control: no-store\r\n"));
-    bool is_temporary =
-        answer->code == 503 || answer->code == 429 || strcmp(text_of(answer->json, "error"), "BUSY") == 0;
-    assert_true((strstr(answer->text, "\r\nRetry-After: ") != NULL) == is_temporary);
-}
-
-/* The answer is a refusal of this status; frees it. */
-static void expect_refusal(struct answer answer, unsigned code, const char *error) {
-    expect_code(&answer, code);
-    if (strcmp(text_of(answer.json, "error"), error) != 0) print_error("%s\n", answer.body);
-    assert_string_equal(text_of(answer.json, "error"), error);
-    assert_true(strlen(text_of(answer.json, "detail")) > 0);
-    expect_problem(&answer);
-    client_free(&answer);
-}
-
-static bool is_committed(const struct answer *answer) {
-    return strcmp(text_of(answer->json, "ack"), "committed") == 0 ||
-           strcmp(text_of(answer->json, "ack"), "final") == 0;
-}
-
-/* Asks a new question each time. */
-static void ask(const char *mode, char ret_id[40]) {
-    static unsigned count;
-    char body[256];
-    (void)snprintf(body, sizeof body,
-                   "{\"title\": \"question %u\", \"hypotheses\": [\"no\", \"yes\"], \"mode\": \"%s\"}", count++,
-                   mode);
-    struct answer answer = post("/v1/questions", body);
-    expect_code(&answer, 201);
-    assert_true(is_committed(&answer));
-    (void)snprintf(ret_id, 40, "%s", text_of(answer.json, "question"));
-    assert_int_equal(strlen(ret_id), 32);
-    client_free(&answer);
-}
-
-static size_t put_tell(char *to, size_t bytes, const char *id, const char *observation, const char *llr) {
-    return (size_t)snprintf(to, bytes, "{\"question\": \"%s\", \"observation\": \"%s\", \"llr\": %s}\n", id,
-                            observation, llr);
-}
-
-static struct answer tell(const char *target, const char *id, const char *observation, const char *llr) {
-    char body[512];
-    (void)put_tell(body, sizeof body, id, observation, llr);
-    return post(target, body);
-}
-
-static json_int_t items_of(const char *id, const char *read) {
-    char target[128];
-    (void)snprintf(target, sizeof target, "/v1/questions/%s?read=%s", id, read);
-    struct answer answer = get(target);
-    expect_code(&answer, 200);
-    json_int_t items = number_of(answer.json, "items");
-    client_free(&answer);
-    return items;
-}
+#include "writing.h"
 
 /* --- questions --- */
 
@@ -846,5 +750,5 @@ int main(void) {
         cmocka_unit_test(others_fall_silent_then_status_says_whom_it_misses),
         cmocka_unit_test(members_cut_off_then_final_refused_with_a_reason),
     };
-    return cmocka_run_group_tests(tests, start, stop);
+    return cmocka_run_group_tests(tests, start_with_body_max, stop);
 }

@@ -1,43 +1,21 @@
 /* Snapshots over HTTP: which paths name a chunk; what is there is verified as a newcomer does, what is not is refused. */
 #include "http/snapshots.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
 
-#include <cmocka.h>
-
-#include "client.h"
+#include "fixture.h"
 #include "verifier/snapshot.h"
-#include "world.h"
 
-#define AUTH "Authorization: Bearer " WORLD_TOKEN "\r\n"
 /* Ten seconds, for what takes a few milliseconds. */
 enum { TRIES = 1000, PAUSE_NS = 10000000, EVERY = 4, TEXT_BYTES = 2048 };
-
-static struct world *world;
-
-static int stop(void **state) {
-    (void)state;
-    world_stop(world);
-    return 0;
-}
 
 static int start_with_snapshots(void **state) {
     (void)state;
     world = world_start_snapshots(EVERY);
     return 0;
 }
-
-static int start_without(void **state) {
-    (void)state;
-    world = world_start(0);
-    return 0;
-}
-
-static struct answer get(const char *target) { return client_request(world_port(world), "GET", target, "", NULL, 0); }
 
 static json_int_t status_number(const char *name) {
     struct answer answer = get("/v1/status");
@@ -46,15 +24,6 @@ static json_int_t status_number(const char *name) {
     json_int_t value = json_integer_value(number);
     client_free(&answer);
     return value;
-}
-
-static void expect_refusal(const char *target, unsigned code, const char *error, const char *said) {
-    struct answer answer = get(target);
-    if (answer.code != code) print_error("%s: %s\n", target, answer.text);
-    assert_int_equal(answer.code, code);
-    assert_string_equal(text_of(answer.json, "error"), error);
-    assert_non_null(strstr(text_of(answer.json, "detail"), said));
-    client_free(&answer);
 }
 
 /* A question is a block, or several. */
@@ -129,11 +98,11 @@ static void anything_else_then_refused_and_untouched(void **state) {
 
 static void no_snapshot_then_not_found(void **state) {
     (void)state;
-    expect_refusal("/v1/snapshot", 404, "NOT_FOUND", "no snapshot yet");
-    expect_refusal("/v1/snapshot/4/0", 404, "NOT_FOUND", "no chunk 0 of a snapshot of height 4");
-    expect_refusal("/v1/snapshot/0/0", 400, "BAD_FORMAT", "HEIGHT/CHUNK");
-    expect_refusal("/v1/snapshot/4", 400, "BAD_FORMAT", "HEIGHT/CHUNK");
-    expect_refusal("/v1/snapshot/", 404, "NOT_FOUND", "no such path");
+    expect_refusal_saying(get("/v1/snapshot"), 404, "NOT_FOUND", "no snapshot yet");
+    expect_refusal_saying(get("/v1/snapshot/4/0"), 404, "NOT_FOUND", "no chunk 0 of a snapshot of height 4");
+    expect_refusal_saying(get("/v1/snapshot/0/0"), 400, "BAD_FORMAT", "HEIGHT/CHUNK");
+    expect_refusal_saying(get("/v1/snapshot/4"), 400, "BAD_FORMAT", "HEIGHT/CHUNK");
+    expect_refusal_saying(get("/v1/snapshot/"), 404, "NOT_FOUND", "no such path");
     assert_int_equal(status_number("snapshot_height"), 0);
     assert_int_equal(status_number("kept_from"), 1);
 }
@@ -165,9 +134,9 @@ static void snapshot_named_then_verified_from_the_genesis_alone(void **state) {
     assert_non_null(strstr(chunk.text, "application/octet-stream"));
     assert_int_equal(verify_snapshot(result, world_genesis(world), body_of(&chunk, named->bytes), &head), STATUS_OK);
     (void)snprintf(target, sizeof target, "/v1/snapshot/%llu/1", (unsigned long long)named->height);
-    expect_refusal(target, 404, "NOT_FOUND", "no chunk 1");
+    expect_refusal_saying(get(target), 404, "NOT_FOUND", "no chunk 1");
     (void)snprintf(target, sizeof target, "/v1/snapshot/%llu/0", (unsigned long long)named->height + EVERY);
-    expect_refusal(target, 404, "NOT_FOUND", "GET /v1/snapshot names");
+    expect_refusal_saying(get(target), 404, "NOT_FOUND", "GET /v1/snapshot names");
     client_free(&chunk);
     client_free(&certificate);
     free(scratch);
@@ -179,21 +148,21 @@ static void snapshot_not_kept_then_its_certificate_is_not_handed_out(void **stat
     struct answer certificate = fetch_certificate();
     client_free(&certificate);
     world_forget_snapshots(world, true);
-    expect_refusal("/v1/snapshot", 404, "NOT_FOUND", "no snapshot yet");
+    expect_refusal_saying(get("/v1/snapshot"), 404, "NOT_FOUND", "no snapshot yet");
 }
 
 static void nothing_certified_then_not_now(void **state) {
     (void)state;
     world_silence_attestations(world, true);
     for (unsigned i = 0; status_number("height") < EVERY; i++) ask(i, "/v1/questions?ack=committed");
-    expect_refusal("/v1/snapshot", 503, "NOT_FINAL", "not certified");
+    expect_refusal_saying(get("/v1/snapshot"), 503, "NOT_FINAL", "not certified");
 }
 
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(height_and_number_then_a_chunk),
         cmocka_unit_test(anything_else_then_refused_and_untouched),
-        cmocka_unit_test_setup_teardown(no_snapshot_then_not_found, start_without, stop),
+        cmocka_unit_test_setup_teardown(no_snapshot_then_not_found, start, stop),
         cmocka_unit_test_setup_teardown(snapshot_named_then_verified_from_the_genesis_alone, start_with_snapshots,
                                         stop),
         cmocka_unit_test_setup_teardown(snapshot_not_kept_then_its_certificate_is_not_handed_out,

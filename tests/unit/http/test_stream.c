@@ -2,34 +2,13 @@
 #include "api/events.h"
 #include "http/http.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include <cmocka.h>
-
 #include "base/check.h"
-#include "client.h"
-#include "world.h"
-
-#define AUTH "Authorization: Bearer " WORLD_TOKEN "\r\n"
-
-static struct world *world;
-
-static int start(void **state) {
-    (void)state;
-    world = world_start(0);
-    return 0;
-}
-
-static int stop(void **state) {
-    (void)state;
-    world_stop(world);
-    return 0;
-}
+#include "fixture.h"
 
 /* --- a reader of events --- */
 
@@ -139,31 +118,16 @@ static unsigned long long number_in(const char *id) {
 
 /* --- what happens meanwhile --- */
 
-static struct answer post(const char *target, const char *body) {
-    return client_request(world_port(world), "POST", target, AUTH, body, strlen(body));
-}
-
 static void ask(const char *title, char ret_id[40]) {
     char body[256];
     (void)snprintf(body, sizeof body, "{\"title\":\"%s\",\"hypotheses\":[\"a\",\"b\"],\"mode\":\"pool\"}", title);
-    struct answer answer = post("/v1/questions?ack=final", body);
-    assert_int_equal(answer.code, 201);
-    (void)snprintf(ret_id, 40, "%s", text_of(answer.json, "question"));
-    client_free(&answer);
+    expect_asked(post("/v1/questions?ack=final", body), ret_id);
 }
 
 static void tell(const char *id, unsigned number) {
     char body[256];
     (void)snprintf(body, sizeof body, "{\"question\":\"%s\",\"observation\":\"o%u\",\"llr\":0.25}", id, number);
     struct answer answer = post("/v1/evidence?ack=committed", body);
-    assert_int_equal(answer.code, 200);
-    client_free(&answer);
-}
-
-static void close_question(const char *id) {
-    char body[128];
-    (void)snprintf(body, sizeof body, "{\"question\":\"%s\"}", id);
-    struct answer answer = post("/v1/close?ack=committed", body);
     assert_int_equal(answer.code, 200);
     client_free(&answer);
 }
@@ -312,10 +276,7 @@ static void ask_wide(unsigned number, char ret_id[40]) {
     for (unsigned i = 0; i < WIDE_HYPOTHESES; i++)
         bytes += (size_t)snprintf(body + bytes, sizeof body - bytes, "%s\"h%u\"", i > 0 ? "," : "", i);
     (void)snprintf(body + bytes, sizeof body - bytes, "]}");
-    struct answer answer = post("/v1/questions?ack=local", body);
-    assert_int_equal(answer.code, 201);
-    (void)snprintf(ret_id, 40, "%s", text_of(answer.json, "question"));
-    client_free(&answer);
+    expect_asked(post("/v1/questions?ack=local", body), ret_id);
 }
 
 static void tell_all(char ids[][40], unsigned round) {

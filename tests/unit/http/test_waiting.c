@@ -2,39 +2,18 @@
  * closes. What they refer to must live as long as they do; AddressSanitizer sees the rest (make asan). */
 #include "http/http.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
-#include <cmocka.h>
-
-#include "client.h"
+#include "fixture.h"
 #include "http/state.h"
-#include "world.h"
-
-#define AUTH "Authorization: Bearer " WORLD_TOKEN "\r\n"
 
 enum { ID_TEXT_BYTES = 2 * QUESTION_ID_BYTES + 1 };
 /* Of each kind. */
 enum { WAITERS = 24 };
 /* Enough for two of them to share a slot of the cache; a third of it finds some as a rule. */
 enum { QUESTIONS_MOST = 256 };
-
-static struct world *world;
-
-static int start(void **state) {
-    (void)state;
-    world = world_start(0);
-    return 0;
-}
-
-static int stop(void **state) {
-    (void)state;
-    world_stop(world);
-    return 0;
-}
 
 /* --- what is asked, and read later --- */
 

@@ -1,90 +1,10 @@
 /* Writes that come again: the same words are answered as the first time, other words are refused, and a list is taken
  * whole. */
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-#include <cmocka.h>
-
-#include "client.h"
 #include "http/http.h"
-#include "world.h"
-
-#define AUTH "Authorization: Bearer " WORLD_TOKEN "\r\n"
-enum { BODY_MAX = 256 * 1024 };
-
-static struct world *world;
-
-static int start(void **state) {
-    (void)state;
-    world = world_start(BODY_MAX);
-    return 0;
-}
-
-static int stop(void **state) {
-    (void)state;
-    world_stop(world);
-    return 0;
-}
-
-static struct answer get(const char *target) { return client_request(world_port(world), "GET", target, "", NULL, 0); }
-
-static struct answer post_as(const char *target, const char *headers, const char *body) {
-    return client_request(world_port(world), "POST", target, headers, body, strlen(body));
-}
-
-static struct answer post(const char *target, const char *body) { return post_as(target, AUTH, body); }
-
-/* The answer is a refusal of this status; frees it. */
-static void expect_refusal(struct answer answer, unsigned code, const char *error) {
-    expect_code(&answer, code);
-    if (strcmp(text_of(answer.json, "error"), error) != 0) print_error("%s\n", answer.body);
-    assert_string_equal(text_of(answer.json, "error"), error);
-    assert_true(strlen(text_of(answer.json, "detail")) > 0);
-    client_free(&answer);
-}
-
-static bool is_committed(const struct answer *answer) {
-    return strcmp(text_of(answer->json, "ack"), "committed") == 0 ||
-           strcmp(text_of(answer->json, "ack"), "final") == 0;
-}
-
-/* Asks a new question each time. */
-static void ask(const char *mode, char ret_id[40]) {
-    static unsigned count;
-    char body[256];
-    (void)snprintf(body, sizeof body,
-                   "{\"title\": \"question %u\", \"hypotheses\": [\"no\", \"yes\"], \"mode\": \"%s\"}", count++,
-                   mode);
-    struct answer answer = post("/v1/questions", body);
-    expect_code(&answer, 201);
-    assert_true(is_committed(&answer));
-    (void)snprintf(ret_id, 40, "%s", text_of(answer.json, "question"));
-    assert_int_equal(strlen(ret_id), 32);
-    client_free(&answer);
-}
-
-static size_t put_tell(char *to, size_t bytes, const char *id, const char *observation, const char *llr) {
-    return (size_t)snprintf(to, bytes, "{\"question\": \"%s\", \"observation\": \"%s\", \"llr\": %s}\n", id,
-                            observation, llr);
-}
-
-static struct answer tell(const char *target, const char *id, const char *observation, const char *llr) {
-    char body[512];
-    (void)put_tell(body, sizeof body, id, observation, llr);
-    return post(target, body);
-}
-
-static json_int_t items_of(const char *id, const char *read) {
-    char target[128];
-    (void)snprintf(target, sizeof target, "/v1/questions/%s?read=%s", id, read);
-    struct answer answer = get(target);
-    expect_code(&answer, 200);
-    json_int_t items = number_of(answer.json, "items");
-    client_free(&answer);
-    return items;
-}
+#include "writing.h"
 
 /* The second answer says where the first item went. */
 static void expect_repetition(struct answer again, const struct answer *first) {
@@ -291,5 +211,5 @@ int main(void) {
         cmocka_unit_test(list_with_a_bad_question_then_none_is_asked),
         cmocka_unit_test(pool_without_a_cap_then_one_voice_is_half_of_what_decides),
     };
-    return cmocka_run_group_tests(tests, start, stop);
+    return cmocka_run_group_tests(tests, start_with_body_max, stop);
 }

@@ -12,25 +12,16 @@
 
 #include <cmocka.h>
 
-#include "files.h"
+#include "bench.h"
 #include "ledger/check.h"
 #include "ledger/database.h"
 
 enum { BATCHES = 40, TEXT_BYTES = 64 };
 
-struct bench {
-    char path[PATH_BYTES];
-    struct sample sample;
-    struct ledger *ledger;
-};
-
 /* Ten batches of each member, executed in ten heights; enough rows for pages to have been split, with pieces left behind. */
 static int set_up(void **state) {
-    struct bench *bench = calloc(1, sizeof *bench);
-    assert_non_null(bench);
-    file_make(bench->path);
-    sample_init(&bench->sample);
-    bench->ledger = file_open(bench->path, &bench->sample.chain);
+    (void)set_up_empty(state);
+    struct bench *bench = *state;
     struct replica_storage storage = ledger_storage(bench->ledger);
     struct sample_batch batches[SAMPLE_MEMBERS];
     sample_persist_genesis(&bench->sample, &storage);
@@ -43,15 +34,6 @@ static int set_up(void **state) {
         sample_persist_height(&bench->sample, &storage, batches, SAMPLE_MEMBERS, true);
     }
     assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
-    *state = bench;
-    return 0;
-}
-
-static int tear_down(void **state) {
-    struct bench *bench = *state;
-    ledger_close(bench->ledger);
-    file_remove(bench->path);
-    free(bench);
     return 0;
 }
 

@@ -13,35 +13,9 @@
 
 #include <cmocka.h>
 
-#include "files.h"
+#include "bench.h"
 #include "ledger/database.h"
 #include "sample.h"
-
-struct bench {
-    char path[PATH_BYTES];
-    struct sample sample;
-    struct ledger *ledger;
-    struct replica_storage storage;
-};
-
-static int set_up(void **state) {
-    struct bench *bench = calloc(1, sizeof *bench);
-    assert_non_null(bench);
-    file_make(bench->path);
-    sample_init(&bench->sample);
-    bench->ledger = file_open(bench->path, &bench->sample.chain);
-    bench->storage = ledger_storage(bench->ledger);
-    *state = bench;
-    return 0;
-}
-
-static int tear_down(void **state) {
-    struct bench *bench = *state;
-    ledger_close(bench->ledger);
-    file_remove(bench->path);
-    free(bench);
-    return 0;
-}
 
 static void reopen(struct bench *bench) {
     ledger_close(bench->ledger);
@@ -621,7 +595,7 @@ static void auditor_then_the_views_say_what_happened(void **state) {
     assert_int_equal(number, 4);
 }
 
-#define CASE(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
+#define CASE(name) cmocka_unit_test_setup_teardown(name, set_up_empty, tear_down)
 
 int main(void) {
     const struct CMUnitTest tests[] = {

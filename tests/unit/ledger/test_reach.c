@@ -7,36 +7,12 @@
 #include <cmocka.h>
 
 #include "base/prng.h"
-#include "files.h"
-
-struct bench {
-    char path[PATH_BYTES];
-    struct sample sample;
-    struct ledger *ledger;
-    struct replica_storage storage;
-};
-
-static void open_bench(struct bench *bench) {
-    bench->ledger = file_open(bench->path, &bench->sample.chain);
-    bench->storage = ledger_storage(bench->ledger);
-}
+#include "bench.h"
 
 static int set_up(void **state) {
-    struct bench *bench = calloc(1, sizeof *bench);
-    assert_non_null(bench);
-    file_make(bench->path);
-    sample_init(&bench->sample);
-    open_bench(bench);
-    sample_persist_genesis(&bench->sample, &bench->storage);
-    *state = bench;
-    return 0;
-}
-
-static int tear_down(void **state) {
+    (void)set_up_empty(state);
     struct bench *bench = *state;
-    ledger_close(bench->ledger);
-    file_remove(bench->path);
-    free(bench);
+    sample_persist_genesis(&bench->sample, &bench->storage);
     return 0;
 }
 

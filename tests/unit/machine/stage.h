@@ -24,4 +24,14 @@ void empty_block(struct stage *stage, uint32_t member);
 /* Blocks with empty batches of member 0 until the machine is at `height`. */
 void empty_blocks_until(struct stage *stage, uint64_t height);
 
+static inline struct standing_member standing_of(const struct stage *stage, uint32_t member) {
+    struct standing_member standing;
+    machine_standing(machine_of(stage), member, &standing);
+    return standing;
+}
+
+static inline uint32_t weight_of(const struct stage *stage, uint32_t member) {
+    return machine_weight(machine_of(stage), member);
+}
+
 #endif

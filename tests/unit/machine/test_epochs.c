@@ -52,16 +52,6 @@ static struct item threshold_of(const struct stage *stage, uint32_t numerator, u
     return item;
 }
 
-static struct standing_member standing_of(const struct stage *stage, uint32_t member) {
-    struct standing_member standing;
-    machine_standing(machine_of(stage), member, &standing);
-    return standing;
-}
-
-static uint32_t weight_of(const struct stage *stage, uint32_t member) {
-    return machine_weight(machine_of(stage), member);
-}
-
 static struct record_belief belief_of(const struct stage *stage, struct question_id id) {
     struct record_belief belief;
     uint64_t index;

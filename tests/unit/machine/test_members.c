@@ -25,16 +25,6 @@ static void panel(struct stage *stage, struct question_id id, const char *observ
     assert_int_equal(world_last_refusal(stage->world), STATUS_OK);
 }
 
-static struct standing_member standing_of(const struct stage *stage, uint32_t member) {
-    struct standing_member standing;
-    machine_standing(machine_of(stage), member, &standing);
-    return standing;
-}
-
-static uint32_t weight_of(const struct stage *stage, uint32_t member) {
-    return machine_weight(machine_of(stage), member);
-}
-
 /* Challenges. */
 
 static struct item answer_of(const struct stage *stage, uint32_t member) {

@@ -125,4 +125,11 @@ void forge(const struct cluster *cluster, uint32_t member, const struct replica_
            struct question_id question, const char *text, struct forged *ret_forged);
 void forge_sign(const struct cluster *cluster, struct forged *forged);
 
+/* The member crashes and starts again with nothing but its key. */
+static inline void cluster_lose_ledger(struct cluster *cluster, uint32_t member) {
+    cluster_crash(cluster, member);
+    cluster_forget(cluster, member);
+    cluster_start(cluster, member, MEMORY_LOST);
+}
+
 #endif

@@ -184,9 +184,7 @@ static void newcomer_that_told_nothing_forgets_then_the_others_answer(void **sta
     agree_on(cluster, add_of(4, "newcomer"), 3);
     cluster_start(cluster, 4, MEMORY_WHOLE);
     cluster_settle(cluster, 60000000);
-    cluster_crash(cluster, 4);
-    cluster_forget(cluster, 4);
-    cluster_start(cluster, 4, MEMORY_LOST);
+    cluster_lose_ledger(cluster, 4);
     cluster_run(cluster, 10000000);
     assert_false(cluster_status(cluster, 4).recovering);
     assert_false(cluster_status(cluster, 4).lane_closed);
@@ -373,9 +371,7 @@ static void another_key_while_it_asks_what_it_signed_then_it_answers_others(void
     cluster_settle(cluster, 20000000);
     expect_epoch(cluster, 1);
     cluster->carries = NULL;
-    cluster_crash(cluster, 2);
-    cluster_forget(cluster, 2);
-    cluster_start(cluster, 2, MEMORY_LOST);
+    cluster_lose_ledger(cluster, 2);
     assert_true(cluster_status(cluster, 2).recovering);
     cluster_run(cluster, 20000000);
     assert_false(cluster_status(cluster, 2).recovering);
@@ -391,9 +387,7 @@ static void amnesia_in_a_later_epoch_then_it_is_told_of_that_one_and_once(void *
     agree_on(cluster, threshold_of(7, 10), 3);
     assert_int_equal(cluster_tell(cluster, 2, question, "in epoch 1"), STATUS_OK);
     cluster_settle(cluster, 20000000);
-    cluster_crash(cluster, 1);
-    cluster_forget(cluster, 1);
-    cluster_start(cluster, 1, MEMORY_LOST);
+    cluster_lose_ledger(cluster, 1);
     assert_true(cluster_status(cluster, 1).recovering);
     cluster_settle(cluster, 60000000);
     expect_epoch(cluster, 1);
@@ -422,19 +416,13 @@ static void tell_and_settle(struct cluster *cluster, uint32_t member, struct que
     }
 }
 
-static void forget_and_start(struct cluster *cluster, uint32_t member) {
-    cluster_crash(cluster, member);
-    cluster_forget(cluster, member);
-    cluster_start(cluster, member, MEMORY_LOST);
-}
-
 /* Member 1 was told what it had signed, and its lane is still closed, when it is restarted. Had it to be told again, it and the one that has just
  * forgotten would wait for each other for ever. */
 static void expect_another_may_forget(uint32_t epochs_before, uint32_t epochs_meanwhile) {
     struct cluster *cluster = cluster_new_by(1);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     for (uint32_t i = 0; i < epochs_before; i++) agree_on(cluster, threshold_of(7 + i % 2, 10 + i % 2), 3);
-    forget_and_start(cluster, 1);
+    cluster_lose_ledger(cluster, 1);
     cluster_settle(cluster, 60000000);
     tell_and_settle(cluster, 0, question, 4);
     assert_true(cluster_status(cluster, 1).lane_closed);
@@ -445,7 +433,7 @@ static void expect_another_may_forget(uint32_t epochs_before, uint32_t epochs_me
             if (m != 1) assert_int_equal(propose(cluster, m, threshold_of(7, 10)), STATUS_OK);
         cluster_settle(cluster, 60000000);
     }
-    forget_and_start(cluster, 2);
+    cluster_lose_ledger(cluster, 2);
     cluster_start(cluster, 1, MEMORY_LANE_LOST);
     cluster_settle(cluster, 60000000);
     expect_epoch(cluster, epochs_before + epochs_meanwhile);
@@ -474,9 +462,7 @@ static void lanes_of_two_closed_when_an_epoch_ends_then_the_group_goes_on(void *
     for (uint32_t m = 1; m <= 2; m++) {
         assert_int_equal(propose(cluster, m, threshold_of(7, 10)), STATUS_OK);
         cluster_settle(cluster, 20000000);
-        cluster_crash(cluster, m);
-        cluster_forget(cluster, m);
-        cluster_start(cluster, m, MEMORY_LOST);
+        cluster_lose_ledger(cluster, m);
         cluster_settle(cluster, 60000000);
         for (int i = 0; i < 4; i++) {
             char text[32];
@@ -572,9 +558,7 @@ static void added_again_then_ledger_lost_then_its_lane_begins_elsewhere(void **s
     cluster_settle(cluster, 60000000);
     assert_int_equal(cluster_tell(cluster, 4, question, "back"), STATUS_OK);
     cluster_settle(cluster, 20000000);
-    cluster_crash(cluster, 4);
-    cluster_forget(cluster, 4);
-    cluster_start(cluster, 4, MEMORY_LOST);
+    cluster_lose_ledger(cluster, 4);
     cluster_settle(cluster, 60000000);
     expect_epoch(cluster, 2);
     assert_true(cluster_status(cluster, 4).lane_closed);

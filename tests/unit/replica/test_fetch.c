@@ -115,9 +115,7 @@ static void caught_up_member_then_others_can_catch_up_from_it(void **state) {
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     many_heights(cluster, question, 100);
     cluster_settle(cluster, 5000000);
-    cluster_crash(cluster, 3);
-    cluster_forget(cluster, 3);
-    cluster_start(cluster, 3, MEMORY_LOST);
+    cluster_lose_ledger(cluster, 3);
     cluster_settle(cluster, 10000000);
     cluster_crash(cluster, 2);
     cluster_forget(cluster, 2);
@@ -322,9 +320,7 @@ static void first_batch_of_a_life_waits_in_a_forked_lane_then_the_next_is_asked_
     static struct forged first;
     struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
-    cluster_crash(cluster, 3);
-    cluster_forget(cluster, 3);
-    cluster_start(cluster, 3, MEMORY_LOST);
+    cluster_lose_ledger(cluster, 3);
     cluster_run(cluster, 6000000);
     const struct replica_lane lane = cluster_lane(cluster, 0, 3);
     assert_true(lane.begun > 0 && hash_is_zero(&lane.tip.hash));

@@ -95,9 +95,7 @@ static void group_of_rules_1_then_the_lane_stays_closed(void **state) {
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     assert_int_equal(cluster_tell(cluster, 1, question, "before"), STATUS_OK);
     cluster_settle(cluster, 20000000);
-    cluster_crash(cluster, 1);
-    cluster_forget(cluster, 1);
-    cluster_start(cluster, 1, MEMORY_LOST);
+    cluster_lose_ledger(cluster, 1);
     cluster_run(cluster, 10000000);
     for (int life = 0; life < 2; life++) {
         assert_false(cluster_status(cluster, 1).recovering);
@@ -273,9 +271,7 @@ static void ledger_lost_at_any_time_then_no_second_vote_and_no_fork(void **state
         for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++)
             assert_int_equal(cluster_tell(cluster, m, question, "seen"), STATUS_OK);
         cluster_run(cluster, 1000 + after_us);
-        cluster_crash(cluster, 1);
-        cluster_forget(cluster, 1);
-        cluster_start(cluster, 1, MEMORY_LOST);
+        cluster_lose_ledger(cluster, 1);
         cluster_settle(cluster, 60000000);
         assert_int_equal(cluster_tell(cluster, 0, question, "seen later"), STATUS_OK);
         cluster_settle(cluster, 20000000);
@@ -334,9 +330,7 @@ static void lane_closed_and_its_ledger_is_an_old_copy_then_that_is_amnesia_again
     (void)state;
     struct cluster *cluster = cluster_new_by(1);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
-    cluster_crash(cluster, 1);
-    cluster_forget(cluster, 1);
-    cluster_start(cluster, 1, MEMORY_LOST);
+    cluster_lose_ledger(cluster, 1);
     for (int i = 0; i < 4; i++) {
         char text[32];
         snprintf(text, sizeof text, "later %d", i);

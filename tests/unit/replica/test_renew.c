@@ -25,12 +25,6 @@ static void tell_and_expect_order(struct cluster *cluster, uint32_t member, stru
     assert_int_equal(cluster_items(cluster, 0, question), items + 1);
 }
 
-static void lose_ledger(struct cluster *cluster, uint32_t member) {
-    cluster_crash(cluster, member);
-    cluster_forget(cluster, member);
-    cluster_start(cluster, member, MEMORY_LOST);
-}
-
 static void ledgers_lost_in_turn_in_an_idle_group_then_it_goes_on(void **state) {
     (void)state;
     struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
@@ -38,7 +32,7 @@ static void ledgers_lost_in_turn_in_an_idle_group_then_it_goes_on(void **state) 
     uint64_t lives[CLUSTER_MEMBERS] = {0};
     for (uint32_t i = 0; i < 3 * CLUSTER_MEMBERS; i++) {
         uint32_t member = (3 * i + i / CLUSTER_MEMBERS) % CLUSTER_MEMBERS;
-        lose_ledger(cluster, member);
+        cluster_lose_ledger(cluster, member);
         cluster_run(cluster, 6 * SECONDS);
         struct replica_status status = cluster_status(cluster, member);
         assert_false(status.recovering || status.lane_closed);
@@ -125,7 +119,7 @@ static void leftover_in_the_ledger_then_its_signature_has_to_hold(void **state) 
     (void)state;
     struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
-    lose_ledger(cluster, 1);
+    cluster_lose_ledger(cluster, 1);
     cluster_run(cluster, 6 * SECONDS);
     struct replica_lane tip = cluster_lane(cluster, 0, 1);
     assert_true(tip.begun > 2);

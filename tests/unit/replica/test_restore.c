@@ -8,6 +8,7 @@
 
 #include "base/region.h"
 #include "cluster.h"
+#include "replica/silent.h"
 
 /* Evidence of everybody, with member 1 crashing at its `at`-th commit, before or after it; it comes back at once.
  * What leaves anybody is watched by the cluster: no two votes and no two batches may contradict each other. */
@@ -189,17 +190,6 @@ static void certificate_of_the_ledger_is_checked(void **state) {
     cluster_free(cluster);
 }
 
-static void no_send(void *context, uint32_t to, struct slice frame) {
-    (void)context;
-    (void)to;
-    (void)frame;
-}
-
-static void no_event(void *context, const struct replica_event *event) {
-    (void)context;
-    (void)event;
-}
-
 /* A bit in the epoch of a block whose finalization is a later one's: nothing but the number itself says so. */
 static void height_of_another_epoch_then_the_ledger_is_corrupt(void **state) {
     (void)state;
@@ -224,7 +214,7 @@ static void height_of_another_epoch_then_the_ledger_is_corrupt(void **state) {
     config.self = 1;
     config.secret = cluster->nodes[1].secret;
     struct replica_ports ports = {
-        .storage = memory_ledger_storage(cluster->nodes[0].ledger), .send = no_send, .event = no_event};
+        .storage = memory_ledger_storage(cluster->nodes[0].ledger), .send = silent_send, .event = silent_event};
     struct replica *replica = replica_init(memory, cluster->replica_bytes, &config, &ports);
     struct checkpoint checkpoint = {.height = 1};
     assert_int_equal(replica_restore_height(replica, 1, writer_slice(&writer), slice_of(NULL, 0), &checkpoint),

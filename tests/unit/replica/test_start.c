@@ -12,6 +12,7 @@
 #include "base/region.h"
 #include "cluster.h"
 #include "ledger/restorer.h"
+#include "replica/silent.h"
 #include "replica/state.h"
 
 enum { INTERVAL = 8, QUESTIONS = 3, STEPS = 60 };
@@ -27,22 +28,12 @@ struct started {
     uint64_t height; /* of the snapshot that it began with; 0: none */
 };
 
-static void no_send(void *context, uint32_t to, struct slice frame) {
-    (void)context;
-    (void)to;
-    (void)frame;
-}
-
-static void no_event(void *context, const struct replica_event *event) {
-    (void)context;
-    (void)event;
-}
-
 static struct started start(struct cluster *cluster, uint32_t member, struct memory_ledger *ledger, bool is_quick) {
     const struct node *node = &cluster->nodes[member];
     struct started started = {.memory = region_take(cluster->replica_bytes)};
     struct replica_config config = cluster->config;
-    struct replica_ports ports = {.storage = memory_ledger_storage(ledger), .send = no_send, .event = no_event};
+    struct replica_ports ports = {
+        .storage = memory_ledger_storage(ledger), .send = silent_send, .event = silent_event};
     assert_non_null(started.memory);
     config.self = member;
     config.secret = node->secret;
@@ -185,9 +176,7 @@ static void lose_ledger(struct story *story) {
     uint32_t member = anybody(story);
     for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++)
         if (cluster_status(story->cluster, m).forgetful) return;
-    cluster_crash(story->cluster, member);
-    cluster_forget(story->cluster, member);
-    cluster_start(story->cluster, member, MEMORY_LOST);
+    cluster_lose_ledger(story->cluster, member);
     cluster_run(story->cluster, 4 * SECONDS);
 }
 

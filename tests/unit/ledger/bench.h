@@ -1,0 +1,45 @@
+/* An open ledger file and the sample that fills it, as the state of a test. */
+#ifndef TESTS_UNIT_LEDGER_BENCH_H
+#define TESTS_UNIT_LEDGER_BENCH_H
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "files.h"
+
+struct bench {
+    char path[PATH_BYTES];
+    struct sample sample;
+    struct ledger *ledger;
+    struct replica_storage storage;
+};
+
+static inline void open_bench(struct bench *bench) {
+    bench->ledger = file_open(bench->path, &bench->sample.chain);
+    bench->storage = ledger_storage(bench->ledger);
+}
+
+static inline int set_up_empty(void **state) {
+    struct bench *bench = calloc(1, sizeof *bench);
+    assert_non_null(bench);
+    file_make(bench->path);
+    sample_init(&bench->sample);
+    open_bench(bench);
+    *state = bench;
+    return 0;
+}
+
+static inline int tear_down(void **state) {
+    struct bench *bench = *state;
+    ledger_close(bench->ledger);
+    file_remove(bench->path);
+    free(bench);
+    return 0;
+}
+
+#endif
