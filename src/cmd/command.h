@@ -65,6 +65,8 @@ extern const struct command command_token_new;
 extern const struct command command_testnet_new;
 extern const struct command command_testnet_up;
 extern const struct command command_start;
+extern const struct command command_cometbft_init;
+extern const struct command command_cometbft_start;
 extern const struct command command_ask;
 extern const struct command command_tell;
 extern const struct command command_import;

@@ -20,6 +20,8 @@ const struct command *const commands[] = {
     &command_testnet_new,
     &command_testnet_up,
     &command_start,
+    &command_cometbft_init,
+    &command_cometbft_start,
     &command_ask,
     &command_tell,
     &command_import,

@@ -15,6 +15,8 @@ cmd_library_sources = files(
   # Run a member and diagnose it.
   'operate/causes.c', 'operate/config.c', 'operate/debug.c', 'operate/reach.c', 'operate/redact.c', 'operate/start.c',
   'operate/status.c', 'operate/tar.c', 'operate/token.c', 'operate/trouble.c',
+  # Set up and run a member's CometBFT node.
+  'cometbft/home.c', 'cometbft/program.c', 'cometbft/settings.c', 'cometbft/supervisor.c',
   # Ask, tell, and read the answers.
   'ask/ask.c', 'ask/close.c', 'ask/family.c', 'ask/members.c', 'ask/number_view.c', 'ask/questions.c',
   'ask/retract.c', 'ask/reveal.c', 'ask/show.c', 'ask/tell.c', 'ask/undecided.c',
@@ -32,7 +34,7 @@ cmd_library_sources = files(
 )
 cmd_deps = [compiler.find_library('m', required: false), base_dep, crypto_dep, codec_dep, quorum_dep, wire_dep,
   verifier_dep, machine_dep, ledger_dep, node_dep, sim_dep, lab_dep, exchange_dep, jansson, curl, libuv,
-  transport_dep, sqlite]
+  transport_dep, abci_dep, sqlite]
 cmd_lib = static_library('cmd', cmd_library_sources, include_directories: source_root, dependencies: cmd_deps,
   c_args: '-DCREDIMUS_VERSION="' + meson.project_version() + '"')
 cmd_dep = declare_dependency(link_with: cmd_lib, include_directories: source_root, dependencies: cmd_deps)

@@ -346,6 +346,12 @@ int option_threshold(const struct invocation *invocation, uint32_t option, struc
                           invocation->command->options[option].name, text);
 }
 
+int option_engine(const struct invocation *invocation, uint32_t option, enum engine *ret_engine) {
+    const char *text = option_text(invocation, option, engine_name(ENGINE_NATIVE));
+    if (engine_parse(slice_of_text(text), ret_engine) == STATUS_OK) return COMMAND_DONE;
+    return command_misuse(invocation, "--engine must be native or cometbft, not \"%s\"", text);
+}
+
 int option_word(const struct invocation *invocation, uint32_t option, const char *const *words, const char *otherwise,
                 const char **ret_word) {
     char list[128] = "";

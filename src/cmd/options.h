@@ -59,6 +59,8 @@ int option_number(const struct invocation *invocation, uint32_t option, uint64_t
 /* The option as a threshold, or `otherwise`; as above. */
 int option_threshold(const struct invocation *invocation, uint32_t option, struct threshold otherwise,
                      struct threshold *ret_threshold);
+/* The option as an engine, or the native one; as above. */
+int option_engine(const struct invocation *invocation, uint32_t option, enum engine *ret_engine);
 /* One of the words, which end with NULL; as above. `ret_word` gets the word of the list, or `otherwise`. */
 int option_word(const struct invocation *invocation, uint32_t option, const char *const *words, const char *otherwise,
                 const char **ret_word);

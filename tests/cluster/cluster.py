@@ -11,7 +11,10 @@ import sys
 import tempfile
 import time
 
+from cometbft import Node
+
 SKIPPED = 77  # what Meson takes for a skipped test
+ENGINE = os.environ.get("CREDIMUS_ENGINE", "native")  # of every cluster that does not name its own
 
 
 # Abstract sockets, named after ports: they keep other tests off those ports until this process ends.
@@ -33,12 +36,13 @@ def reserve_port(port: int) -> bool:
 
 
 def free_base_port(members: int) -> int:
-    """A base port P such that P .. P+members-1 and P+1000 .. are free, and stay so while a member restarts: other tests
-    respect the reservation, and the system gives no port below 32768 to outgoing connections."""
+    """A base port P such that P .. P+members-1 and the same from P+500, P+1000 and P+1500 are free, and stay so
+    while a member restarts: other tests respect the reservation, and the system gives no port
+    below 32768 to outgoing connections."""
     bases = range(19000, 31000, members)
     start = os.getpid() % len(bases)
     for base in (*bases[start:], *bases[:start]):
-        if all(reserve_port(base + offset + i) for offset in (0, 1000) for i in range(members)):
+        if all(reserve_port(base + offset + i) for offset in (0, 500, 1000, 1500) for i in range(members)):
             return base
     raise RuntimeError("no free ports")
 
@@ -54,7 +58,7 @@ def listing(directory, but=()):
     """What stands in a directory, but for these names."""
     found = {}
     for name in sorted(os.listdir(directory)):
-        if name not in but and not name.startswith("history.db"):  # a running member saves that by the clock
+        if name not in but and not name.startswith(("history.db", "cometbft", "abci.sock")):  # these live by themselves
             with open(os.path.join(directory, name), "rb") as file:
                 found[name] = file.read()
     return found
@@ -78,6 +82,7 @@ class Member:
             self.token = file.read().strip()
         self.process = None
         self.log = None
+        self.node = Node(cluster.binary, self.directory) if "cometbft" in self.config else None
 
     def configure(self, **changes):
         """What config.json says from now on; the member reads it at its next start, or with SIGHUP."""
@@ -89,8 +94,12 @@ class Member:
         self.log = open(os.path.join(self.directory, "log"), "ab")
         self.process = subprocess.Popen(self.cluster.command(self, *options), stderr=self.log, stdout=self.log,
                                         env=self.cluster.environment(self))
+        if self.node is not None:
+            self.node.start()
 
-    def kill(self, number=signal.SIGKILL):
+    def kill(self, number=signal.SIGKILL, with_node=True):
+        if self.node is not None and with_node:
+            self.node.stop()
         if self.process is not None:
             self.process.send_signal(number)
             self.process.wait(30)
@@ -142,13 +151,14 @@ class Member:
 
 
 class Cluster:
-    def __init__(self, members, binary=None, vacant=0, rules=None):
+    def __init__(self, members, binary=None, vacant=0, rules=None, engine=ENGINE):
         self.binary = binary or os.environ.get("CREDIMUS") or os.path.join(os.getcwd(), "build", "credimus")
         self.directory = tempfile.mkdtemp(prefix="credimus-cluster-")
         self.failed = False
         self.damages = False  # a test that harms ledgers says so; in all others no member may doubt its own
         self.run("testnet", "new", self.directory, "--members", str(members), "--vacant", str(vacant), "--base-port",
-                 str(free_base_port(members + vacant)), *(["--rules", str(rules)] if rules else []))
+                 str(free_base_port(members + vacant)), *(["--rules", str(rules)] if rules else []),
+                 *(["--engine", engine] if engine != "native" else []))
         self.members = [Member(self, i) for i in range(members)]
         self.genesis = os.path.join(self.directory, "genesis.json")
 
@@ -167,6 +177,8 @@ class Cluster:
             for member in have_run:
                 with open(os.path.join(member.directory, "log"), errors="replace") as log:
                     print(f"--- m{member.number}\n" + "".join(log.readlines()[-15:]), file=sys.stderr)
+                if member.node is not None:
+                    print(f"--- node of m{member.number}\n{member.node.said()[-1500:]}", file=sys.stderr)
         else:
             for member in () if self.damages else have_run:
                 with open(os.path.join(member.directory, "log"), errors="replace") as log:

@@ -31,12 +31,13 @@ static int tell(const struct invocation *invocation, const struct group_file *gr
 
 /* --- group new --- */
 
-enum { OPTION_NAME, OPTION_THRESHOLD, OPTION_VACANT };
+enum { OPTION_NAME, OPTION_THRESHOLD, OPTION_VACANT, OPTION_ENGINE };
 
 static const struct option_spec new_options[] = {
     {"name", "NAME", "the group's name (default: the file's name)", 0},
     {"threshold", "FRACTION", "the share of members that must agree: above 2/3 and at most 1 (default 3/4)", 0},
     {"vacant", "N", "places for members that join later (default: as many as there are members)", 0},
+    {"engine", "native|cometbft", "what orders the blocks (default native)", 0},
     {0},
 };
 
@@ -162,6 +163,7 @@ static int found(struct founding *founding) {
     int code = name_group(founding);
     if (code == COMMAND_DONE)
         code = option_threshold(invocation, OPTION_THRESHOLD, THRESHOLD_DEFAULT, &founding->group.genesis.threshold);
+    if (code == COMMAND_DONE) code = option_engine(invocation, OPTION_ENGINE, &founding->group.genesis.engine);
     if (code != COMMAND_DONE) return code;
     /* Before anybody pastes anything. */
     if (stat(invocation->arguments[0], &about) == 0)

@@ -20,8 +20,9 @@ void group_about_print(FILE *out, const struct group_file *group) {
     const struct roster *roster = &group->roster;
     uint32_t heads = roster_heads(roster);
     size_t columns = name_columns(roster);
-    (void)fprintf(out, "group \"%s\": %u members, room for %u more\n",
-                  screen_cleaned(group->genesis.name, text, sizeof text), heads, roster->members - heads);
+    (void)fprintf(out, "group \"%s\": %u members, room for %u more%s\n",
+                  screen_cleaned(group->genesis.name, text, sizeof text), heads, roster->members - heads,
+                  group->genesis.engine == ENGINE_COMETBFT ? ", on CometBFT" : "");
     for (uint32_t i = 0; i < roster->members; i++) {
         const char *address = group->addresses[i][0] != '\0' ? group->addresses[i] : "no address known";
         if (!roster_has(roster, i)) continue;
@@ -51,9 +52,10 @@ json_t *group_about_json(const struct group_file *group) {
     }
     fingerprint_of(&group->chain, fingerprint);
     bytes_to_hex(group->chain.bytes, HASH_BYTES, chain);
-    json_t *json = json_pack("{s:s, s:s, s:s, s:I, s:i, s:o}", "name", group->genesis.name, "chain", chain,
-                             "fingerprint", fingerprint, "epoch", (json_int_t)roster->epoch, "vacant",
-                             (int)(roster->members - roster_heads(roster)), "members", members);
+    json_t *json =
+        json_pack("{s:s, s:s, s:s, s:s, s:I, s:i, s:o}", "name", group->genesis.name, "chain", chain, "fingerprint",
+                  fingerprint, "engine", engine_name(group->genesis.engine), "epoch", (json_int_t)roster->epoch,
+                  "vacant", (int)(roster->members - roster_heads(roster)), "members", members);
     CHECK(json != NULL);
     return json;
 }

@@ -9,6 +9,7 @@
 
 #include "base/check.h"
 #include "base/num.h"
+#include "cmd/cometbft/settings.h"
 #include "cmd/group/card.h"
 #include "cmd/group/group_about.h"
 #include "cmd/options.h"
@@ -292,6 +293,7 @@ static int write_config(struct joining *joining) {
     (void)snprintf(config->directory, sizeof config->directory, "%s", joining->invocation->arguments[0]);
     (void)snprintf(config->listen, sizeof config->listen, "%s", joining->newcomer.listen);
     (void)snprintf(config->api, sizeof config->api, "%s", joining->newcomer.api);
+    cometbft_settings_choose(config);
     memcpy(config->peers, joining->group->addresses, sizeof config->peers);
     (void)snprintf(config->peers[config->member], CONFIG_ADDRESS_BYTES, "%s", joining->newcomer.card.address);
     enum status status = node_config_write(config, &detail);
@@ -310,6 +312,8 @@ static int tell(const struct joining *joining) {
     group_about_print(stdout, joining->group);
     group_about_print_fingerprint(stdout, joining->group);
     (void)printf("if the fingerprints match, start the member: credimus start %s\n", invocation->arguments[0]);
+    if (joining->config.genesis.engine == ENGINE_COMETBFT)
+        (void)printf("and beside it, its node: credimus cometbft start %s\n", invocation->arguments[0]);
     return COMMAND_DONE;
 }
 

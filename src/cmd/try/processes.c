@@ -43,31 +43,43 @@ static bool write_number(const char *directory) {
     return fclose(file) == 0 && is_written;
 }
 
-/* In the child: its output to its log, then the same binary again. Returns only when that fails. */
-static void become_member(const struct processes *processes, const char *directory, pid_t parent) {
+static bool processes_log_into(const char *directory) {
     char log[CONFIG_PATH_BYTES];
-    CHECK(config_path(directory, "log", log, sizeof log) == STATUS_OK);
+    if (config_path(directory, "log", log, sizeof log) != STATUS_OK) return false;
     int file = open(log, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
-    int nothing = open("/dev/null", O_RDONLY | O_CLOEXEC);
-    if (file < 0 || nothing < 0) return;
-    if (dup2(nothing, STDIN_FILENO) < 0 || dup2(file, STDOUT_FILENO) < 0 || dup2(file, STDERR_FILENO) < 0) return;
-    if (setpgid(0, 0) != 0 || prctl(PR_SET_PDEATHSIG, processes->parent_signal) != 0 || getppid() != parent) return;
-    if (!write_number(directory)) return;
-    processes_restore_signals(processes);
-    (void)execl("/proc/self/exe", "credimus", "start", directory, (char *)NULL);
+    return file >= 0 && dup2(file, STDOUT_FILENO) >= 0 && dup2(file, STDERR_FILENO) >= 0 && write_number(directory);
 }
 
-bool processes_start(struct processes *processes, uint32_t place, const char *directory) {
+/* In the child. Returns only when it fails. */
+static void processes_become(const struct processes *processes, const struct process_plan *plan, pid_t parent) {
+    const char *const *words = plan->arguments;
+    int nothing = open("/dev/null", O_RDONLY | O_CLOEXEC);
+    if (nothing < 0 || dup2(nothing, STDIN_FILENO) < 0) return;
+    if (setpgid(0, 0) != 0 || prctl(PR_SET_PDEATHSIG, processes->parent_signal) != 0 || getppid() != parent) return;
+    if (plan->log_directory != NULL && !processes_log_into(plan->log_directory)) return;
+    if (plan->working_directory != NULL && chdir(plan->working_directory) != 0) return;
+    processes_restore_signals(processes);
+    (void)execl(plan->program != NULL ? plan->program : "/proc/self/exe", words[0], words[1], words[2], words[3],
+                (char *)NULL);
+}
+
+bool processes_spawn(struct processes *processes, uint32_t place, const struct process_plan *plan) {
     CHECK(place < PROCESSES_MAX && processes->ids[place] == 0);
     pid_t parent = getpid();
     (void)fflush(NULL);
     pid_t process = fork();
     if (process == 0) {
-        become_member(processes, directory, parent);
+        processes_become(processes, plan, parent);
+        perror(plan->arguments[0]);
         _exit(COMMAND_REFUSED);
     }
     if (process > 0) processes->ids[place] = process;
     return process > 0;
+}
+
+bool processes_start(struct processes *processes, uint32_t place, const char *directory) {
+    const struct process_plan plan = {.arguments = {"credimus", "start", directory}, .log_directory = directory};
+    return processes_spawn(processes, place, &plan);
 }
 
 bool processes_reap(struct processes *processes, uint32_t *ret_place, int *ret_how) {

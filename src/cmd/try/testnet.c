@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 
 #include "base/check.h"
+#include "cmd/cometbft/settings.h"
 #include "cmd/options.h"
 #include "codec/note.h"
 #include "node/keys.h"
@@ -95,6 +96,7 @@ static enum status write_member(struct node_config *config, const struct testnet
     TRY(testnet_member_directory(plan->directory, member, config->directory, sizeof config->directory));
     (void)snprintf(config->listen, sizeof config->listen, "127.0.0.1:%u", port);
     (void)snprintf(config->api, sizeof config->api, "127.0.0.1:%u", port + TESTNET_API_PORT_OFFSET);
+    cometbft_settings_choose(config);
     TRY(path_of(config->directory, GENESIS_FILE, path, ret_detail));
     TRY(genesis_write(path, &config->genesis, ret_detail));
     return node_config_write(config, ret_detail);
@@ -108,6 +110,7 @@ static void plan_genesis(const struct testnet_plan *plan, struct node_config *co
     genesis->members = plan->members + plan->vacant;
     genesis->vacant = plan->vacant;
     genesis->state_bytes_max = STATE_BYTES_DEFAULT;
+    genesis->engine = plan->engine;
     genesis->rules = plan->rules != 0 ? plan->rules : RULES_NEWEST;
     for (uint32_t i = 0; i < plan->members; i++) {
         (void)snprintf(config->peers[i], sizeof config->peers[i], "127.0.0.1:%u", plan->base_port + i);
@@ -163,7 +166,7 @@ int testnet_plan_from(const struct invocation *invocation, uint32_t members_opti
     return COMMAND_DONE;
 }
 
-enum { OPTION_MEMBERS, OPTION_THRESHOLD, OPTION_BASE_PORT, OPTION_NAMES, OPTION_VACANT, OPTION_RULES };
+enum { OPTION_MEMBERS, OPTION_THRESHOLD, OPTION_BASE_PORT, OPTION_NAMES, OPTION_VACANT, OPTION_RULES, OPTION_ENGINE };
 
 static const struct option_spec options[] = {
     {"members", "N", "4 to 256 (default 4)", 0},
@@ -173,6 +176,7 @@ static const struct option_spec options[] = {
     {"vacant", "N", "places for members that are added later (default 0)", 0},
     {"rules", "N", "the version of the rules to start with (default: the newest; 1 for members on the first release)",
      0},
+    {"engine", "native|cometbft", "what orders the blocks (default native)", 0},
     {0},
 };
 
@@ -193,7 +197,10 @@ static int run(const struct invocation *invocation) {
     if (code != COMMAND_DONE) return code;
     plan.vacant = (uint32_t)vacant;
     uint64_t rules;
-    code = option_number(invocation, OPTION_RULES, RULES_FIRST, RULES_NEWEST, RULES_NEWEST, &rules);
+    code = option_engine(invocation, OPTION_ENGINE, &plan.engine);
+    if (code != COMMAND_DONE) return code;
+    uint64_t rules_min = plan.engine == ENGINE_NATIVE ? RULES_FIRST : ENGINE_RULES_MIN;
+    code = option_number(invocation, OPTION_RULES, rules_min, RULES_NEWEST, RULES_NEWEST, &rules);
     if (code != COMMAND_DONE) return code;
     plan.rules = (uint32_t)rules;
     enum status status = testnet_create(&plan, &detail);

@@ -12,6 +12,7 @@ struct testnet_plan {
     uint32_t members;
     uint32_t vacant; /* places behind them, for members to come */
     struct threshold threshold;
+    enum engine engine;
     uint32_t rules;     /* by which it begins (base/rules.h); 0: the newest */
     uint16_t base_port; /* member i listens on base_port + i, its API on base_port + 1000 + i */
     const char *names;  /* "a,b,c,d", or NULL for m0, m1, ... */

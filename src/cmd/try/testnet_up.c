@@ -8,13 +8,15 @@
 #include <sys/wait.h>
 
 #include "base/check.h"
+#include "cmd/cometbft/home.h"
+#include "cmd/cometbft/program.h"
 #include "cmd/command.h"
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
 #include "cmd/try/processes.h"
 #include "cmd/try/testnet.h"
 
-enum { OPTION_MEMBERS, OPTION_THRESHOLD, OPTION_BASE_PORT };
+enum { OPTION_MEMBERS, OPTION_THRESHOLD, OPTION_BASE_PORT, OPTION_ENGINE };
 
 enum { READY_ROUNDS = 150, ROUND_MS = 200 };
 
@@ -22,6 +24,7 @@ static const struct option_spec options[] = {
     {"members", "N", "for a new group: the number of members (default 4)", 0},
     {"threshold", "FRACTION", "for a new group: the share of members that must agree (default 3/4)", 0},
     {"base-port", "P", "for a new group: the first port (default 7100)", 0},
+    {"engine", "native|cometbft", "for a new group: what orders the blocks (default native)", 0},
     {0},
 };
 
@@ -29,28 +32,45 @@ struct testnet {
     const struct invocation *invocation;
     const char *directory;
     uint32_t members;
+    uint32_t places; /* of processes: the members, then their CometBFT nodes, if any */
     struct processes processes;
     bool ready[MEMBERS_MAX];
     char apis[MEMBERS_MAX][CONFIG_ADDRESS_BYTES];
+    char rpcs[MEMBERS_MAX][CONFIG_SOCKET_BYTES];
     struct genesis genesis;
     struct hash chain;
 };
 
-static int start_member(struct testnet *net, uint32_t member) {
-    char directory[CONFIG_PATH_BYTES];
-    CHECK(testnet_member_directory(net->directory, member, directory, sizeof directory) == STATUS_OK);
-    if (processes_start(&net->processes, member, directory)) return COMMAND_DONE;
+static void testnet_log_directory(const struct testnet *net, uint32_t place, char ret_path[CONFIG_PATH_BYTES]) {
+    (void)snprintf(ret_path, CONFIG_PATH_BYTES, "%s/m%u%s", net->directory, place % net->members,
+                   place < net->members ? "" : "/" COMETBFT_HOME);
+}
+
+static int testnet_start_place(struct testnet *net, uint32_t place) {
+    char directory[CONFIG_PATH_BYTES], logs[CONFIG_PATH_BYTES];
+    uint32_t member = place % net->members;
+    testnet_log_directory(net, member, directory);
+    testnet_log_directory(net, place, logs);
+    const struct process_plan node = {.arguments = {"credimus", "cometbft", "start", directory},
+                                      .log_directory = logs};
+    (void)mkdir(logs, 0700);
+    if (place == member ? processes_start(&net->processes, place, directory)
+                        : processes_spawn(&net->processes, place, &node))
+        return COMMAND_DONE;
     return command_refuse(net->invocation, status_name(STATUS_IO), "m%u cannot be started: %s", member,
                           strerror(errno));
 }
 
-static void report_end(const struct testnet *net, uint32_t member, int how) {
+static void report_end(const struct testnet *net, uint32_t place, int how) {
+    uint32_t member = place % net->members;
+    (void)fprintf(stderr, "%sm%u ", place == member ? "" : "the node of ", member);
     if (WIFSIGNALED(how)) {
-        (void)fprintf(stderr, "m%u was killed by signal %d", member, WTERMSIG(how));
+        (void)fprintf(stderr, "was killed by signal %d", WTERMSIG(how));
     } else {
-        (void)fprintf(stderr, "m%u exited with status %d", member, WEXITSTATUS(how));
+        (void)fprintf(stderr, "exited with status %d", WEXITSTATUS(how));
     }
-    (void)fprintf(stderr, "; start it again: credimus start %s/m%u\n", net->directory, member);
+    (void)fprintf(stderr, "; start it again: credimus %sstart %s/m%u\n", place == member ? "" : "cometbft ",
+                  net->directory, member);
 }
 
 /* Takes note of every member that ended; true when there was one. */
@@ -68,6 +88,7 @@ static bool reap(struct testnet *net, bool report) {
 static bool is_ready(const struct testnet *net, uint32_t member) {
     char directory[CONFIG_PATH_BYTES];
     CHECK(testnet_member_directory(net->directory, member, directory, sizeof directory) == STATUS_OK);
+    if (net->genesis.engine == ENGINE_COMETBFT && !cometbft_program_listens(net->rpcs[member])) return false;
     return processes_is_ready(net->invocation, directory, &net->chain, member);
 }
 
@@ -82,9 +103,9 @@ static bool all_ready(struct testnet *net) {
 
 /* A member that ends now never was up: its log says why. */
 static int give_up(struct testnet *net, const char *why) {
-    for (uint32_t i = 0; i < net->members; i++) {
+    for (uint32_t i = 0; i < net->places; i++) {
         char directory[CONFIG_PATH_BYTES];
-        CHECK(testnet_member_directory(net->directory, i, directory, sizeof directory) == STATUS_OK);
+        testnet_log_directory(net, i, directory);
         if (net->processes.ids[i] == 0) processes_print_log_end(directory);
     }
     processes_stop_all(&net->processes);
@@ -108,7 +129,8 @@ static void print_table(const struct testnet *net) {
         (void)printf("%-16s http://%-17s %s/m%u\n", screen_name(net->genesis.member_names[i]), net->apis[i],
                      net->directory, i);
     }
-    (void)printf("\nall %u members are running; Ctrl-C stops them\n", net->members);
+    (void)printf("\nall %u members are running%s; Ctrl-C stops them\n", net->members,
+                 net->genesis.engine == ENGINE_COMETBFT ? " on CometBFT" : "");
     (void)fflush(stdout);
 }
 
@@ -131,23 +153,31 @@ static int load_members(struct testnet *net) {
     CHECK(config != NULL);
     enum status status = STATUS_OK;
     net->members = genesis_heads(&net->genesis);
+    net->places = net->genesis.engine == ENGINE_COMETBFT ? 2 * net->members : net->members;
     genesis_chain(&net->genesis, &net->chain);
     for (uint32_t i = 0; i < net->members && status == STATUS_OK; i++) {
         char directory[CONFIG_PATH_BYTES];
         CHECK(testnet_member_directory(net->directory, i, directory, sizeof directory) == STATUS_OK);
         status = node_config_load_public(directory, config, &detail);
         if (status == STATUS_OK) (void)snprintf(net->apis[i], sizeof net->apis[i], "%s", config->api);
+        if (status == STATUS_OK) config_socket_resolve(config, config->cometbft.rpc, net->rpcs[i]);
     }
     free(config);
     return status == STATUS_OK ? COMMAND_DONE
                                : command_refuse(net->invocation, status_name(status), "%s", detail.text);
 }
 
+static int testnet_require_engine(const struct testnet *net, enum engine engine) {
+    char program[PATH_MAX];
+    return engine == ENGINE_COMETBFT ? cometbft_program_find(net->invocation, program) : COMMAND_DONE;
+}
+
 static int run_all(struct testnet *net) {
     int code = load_members(net);
+    if (code == COMMAND_DONE) code = testnet_require_engine(net, net->genesis.engine);
     if (code != COMMAND_DONE) return code;
     processes_begin(&net->processes, SIGTERM);
-    for (uint32_t i = 0; i < net->members && code == COMMAND_DONE; i++) code = start_member(net, i);
+    for (uint32_t i = 0; i < net->places && code == COMMAND_DONE; i++) code = testnet_start_place(net, i);
     if (code != COMMAND_DONE) {
         processes_stop_all(&net->processes);
         return code;
@@ -166,6 +196,8 @@ static int find_or_make(struct testnet *net) {
     struct testnet_plan plan;
     const struct invocation *invocation = net->invocation;
     int code = testnet_plan_from(invocation, OPTION_MEMBERS, OPTION_THRESHOLD, OPTION_BASE_PORT, &plan);
+    if (code == COMMAND_DONE) code = option_engine(invocation, OPTION_ENGINE, &plan.engine);
+    if (code == COMMAND_DONE) code = testnet_require_engine(net, plan.engine);
     if (code != COMMAND_DONE) return code;
     if (config_path(net->directory, GENESIS_FILE, path, sizeof path) != STATUS_OK ||
         strlen(net->directory) > CONFIG_PATH_BYTES - 64) {
@@ -175,6 +207,12 @@ static int find_or_make(struct testnet *net) {
     enum status status = exists ? STATUS_OK : testnet_create(&plan, &detail);
     if (status == STATUS_OK) status = genesis_load(path, &net->genesis, &detail);
     if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
+    if (option_given(invocation, OPTION_ENGINE) && plan.engine != net->genesis.engine) {
+        return command_refuse(
+            invocation, status_name(STATUS_CONFLICT),
+            "%s already holds a group on the %s engine; leave out --engine, or choose another directory",
+            net->directory, engine_name(net->genesis.engine));
+    }
     bool differs = (option_given(invocation, OPTION_MEMBERS) && plan.members != genesis_heads(&net->genesis)) ||
                    (option_given(invocation, OPTION_THRESHOLD) &&
                     threshold_compare(plan.threshold, net->genesis.threshold) != 0);
@@ -201,8 +239,8 @@ const struct command command_testnet_up = {
     .name = "testnet up",
     .arguments = "DIR",
     .help = "Run a test group on this machine, creating it if needed",
-    .more =
-        "Each member is a separate process, with its pid and log in DIR/m0, DIR/m1 and so on. Ctrl-C stops them all.",
+    .more = "Each member is a separate process, with its pid and log in DIR/m0, DIR/m1 and so on. With CometBFT, "
+            "each also has a node, with its files in DIR/m0/cometbft and so on. Ctrl-C stops them all.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,

@@ -1,0 +1,14 @@
+/* The home of a member's CometBFT node: MEMBER_DIR/cometbft. Everything in it follows from the member's directory, so the members have
+ * nothing more to exchange than they do with the native engine. */
+#ifndef CMD_COMETBFT_HOME_H
+#define CMD_COMETBFT_HOME_H
+
+#include "node/config.h"
+
+#define COMETBFT_HOME "cometbft"
+
+/* Creates the home, or updates its keys and the marked lines of its config.toml. `config` has the member's secret. Blocks and the
+ * record of what the validator has signed are never touched. STATUS_WRONG_CHAIN for the home of another group, STATUS_IO. */
+enum status cometbft_home_write(const struct node_config *config, struct config_detail *ret_detail) MUST_USE;
+
+#endif

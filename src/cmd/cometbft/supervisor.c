@@ -1,0 +1,246 @@
+/* credimus cometbft init and start. CometBFT exits when it loses its application and reads its keys only once, so `start` stays beside the
+ * node and starts it again whenever the member is back or has a new key. */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/wait.h>
+
+#include "base/check.h"
+#include "cmd/client/client.h"
+#include "cmd/cometbft/home.h"
+#include "cmd/cometbft/program.h"
+#include "cmd/try/processes.h"
+#include "crypto/secret.h"
+#include "node/directory.h"
+#include "node/keys.h"
+
+enum {
+    SUPERVISOR_ROUND_MS = 250,
+    SUPERVISOR_ANSWER_SECONDS = 5,
+    /* A node that fails this often in a row before it listens, beside a running member, needs its operator. */
+    SUPERVISOR_FAILURES_MAX = 3,
+};
+
+struct supervisor {
+    const struct invocation *invocation;
+    struct node_config config;
+    uint8_t key[KEY_BYTES]; /* the public half of the one in the home */
+    char program[PATH_MAX];
+    char home[CONFIG_PATH_BYTES + sizeof COMETBFT_HOME];
+    struct processes processes;
+    uint32_t failures;
+    bool member_runs;
+    bool stopping;
+};
+
+/* NULL if the member does not answer. */
+static json_t *supervisor_ask(struct client *client, const char *path) {
+    struct config_detail detail;
+    struct reply reply;
+    if (client_call(client, path, slice_of(NULL, 0), NULL, &reply, &detail) != STATUS_OK) return NULL;
+    json_t *json = reply.status == 200 ? json_incref(reply.json) : NULL;
+    reply_free(&reply);
+    return json;
+}
+
+static void supervisor_take_roster(struct roster *roster, const json_t *answer) {
+    const json_t *members = json_object_get(answer, "members");
+    if (reply_whole(answer, "epoch") <= (long long)roster->epoch) return;
+    for (uint32_t i = 0; i < roster->members; i++) (void)member_set_add(&roster->absent, i);
+    for (size_t i = 0; i < json_array_size(members); i++) {
+        const json_t *member = json_array_get(members, i);
+        uint32_t place = (uint32_t)reply_whole(member, "member");
+        struct slice key = slice_of_text(reply_text(member, "key", ""));
+        if (place < roster->members && bytes_from_hex(key, roster->keys[place], KEY_BYTES) == STATUS_OK) {
+            member_set_remove(&roster->absent, place);
+        }
+    }
+}
+
+static void supervisor_take_addresses(struct node_config *config, const json_t *peers) {
+    for (size_t i = 0; i < json_array_size(peers); i++) {
+        char host[CONFIG_ADDRESS_BYTES];
+        uint16_t port;
+        uint32_t place = (uint32_t)reply_whole(json_array_get(peers, i), "member");
+        const char *address = reply_text(json_array_get(peers, i), "address", "");
+        if (place >= MEMBERS_MAX || config_address_split(address, host, &port) != STATUS_OK) continue;
+        (void)snprintf(config->peers[place], CONFIG_ADDRESS_BYTES, "%s", address);
+    }
+}
+
+/* A running member knows the others better than its files do. */
+static int supervisor_consult_member(struct supervisor *supervisor) {
+    struct client *client;
+    int code = client_open(supervisor->invocation, supervisor->config.directory, false, &client);
+    if (code != COMMAND_DONE) return code;
+    client_set_timeout(client, SUPERVISOR_ANSWER_SECONDS);
+    json_t *members = supervisor_ask(client, "/v1/members");
+    json_t *status = members != NULL ? supervisor_ask(client, "/v1/status") : NULL;
+    supervisor->member_runs = status != NULL;
+    supervisor_take_roster(&supervisor->config.learned, members);
+    supervisor_take_addresses(&supervisor->config, json_object_get(status, "peers"));
+    json_decref(members);
+    json_decref(status);
+    client_close(client);
+    return COMMAND_DONE;
+}
+
+static int supervisor_write_home(struct supervisor *supervisor) {
+    const struct invocation *invocation = supervisor->invocation;
+    struct node_config *config = &supervisor->config;
+    struct config_detail detail;
+    enum status status = node_config_load(invocation->arguments[0], config, &detail);
+    if (status == STATUS_OK && config->genesis.engine != ENGINE_COMETBFT) {
+        config_detail_set(&detail,
+                          "the group of %s uses the native engine; the engine is chosen when a group is founded "
+                          "(--engine cometbft)",
+                          config->directory);
+        status = STATUS_CONFLICT;
+    }
+    int code = status == STATUS_OK ? supervisor_consult_member(supervisor) : COMMAND_REFUSED;
+    if (code == COMMAND_DONE) status = cometbft_home_write(config, &detail);
+    memcpy(supervisor->key, config->secret + SECRET_BYTES - KEY_BYTES, KEY_BYTES);
+    node_config_wipe(config);
+    (void)snprintf(supervisor->home, sizeof supervisor->home, "%s/" COMETBFT_HOME, config->directory);
+    return status == STATUS_OK ? code : command_refuse(invocation, status_name(status), "%s", detail.text);
+}
+
+static bool supervisor_key_changed(const struct supervisor *supervisor) {
+    char path[CONFIG_PATH_BYTES];
+    uint8_t secret[SECRET_BYTES], key[KEY_BYTES];
+    struct config_detail detail;
+    enum status status = config_path(supervisor->config.directory, KEY_FILE, path, sizeof path);
+    if (status == STATUS_OK) status = key_load(path, secret, key, &detail);
+    crypto_wipe(secret, sizeof secret);
+    return status == STATUS_OK && memcmp(key, supervisor->key, KEY_BYTES) != 0;
+}
+
+/* False once a signal has asked to stop. */
+static bool supervisor_pause(struct supervisor *supervisor) {
+    int taken = supervisor->stopping ? 0 : processes_next_signal(&supervisor->processes, SUPERVISOR_ROUND_MS);
+    if (taken != 0 && taken != SIGCHLD) supervisor->stopping = true;
+    return !supervisor->stopping;
+}
+
+static void supervisor_say(const char *news) { (void)fprintf(stderr, "credimus cometbft start: %s\n", news); }
+
+/* Returns when the node has ended. */
+static void supervisor_watch_node(struct supervisor *supervisor) {
+    uint32_t place;
+    int how;
+    char rpc[CONFIG_SOCKET_BYTES];
+    config_socket_resolve(&supervisor->config, supervisor->config.cometbft.rpc, rpc);
+    bool port_was_free = !cometbft_program_listens(rpc);
+    supervisor->failures++;
+    while (supervisor_pause(supervisor)) {
+        if (processes_reap(&supervisor->processes, &place, &how)) {
+            if (WIFSIGNALED(how) && WTERMSIG(how) == SIGKILL) supervisor->failures = 0;
+            supervisor_say("the node has exited");
+            return;
+        }
+        if (supervisor->failures > 0 && port_was_free && cometbft_program_listens(rpc)) supervisor->failures = 0;
+        if (supervisor_key_changed(supervisor)) {
+            supervisor_say("the member has a new key; restarting the node with it");
+            break;
+        }
+    }
+    processes_stop_all(&supervisor->processes);
+}
+
+static int supervisor_run_node(struct supervisor *supervisor) {
+    const struct process_plan plan = {.program = supervisor->program,
+                                      .arguments = {"cometbft", "start", "--home", COMETBFT_HOME},
+                                      .working_directory = supervisor->config.directory};
+    if (supervisor->failures == SUPERVISOR_FAILURES_MAX) {
+        return command_refuse(supervisor->invocation, status_name(STATUS_UNAVAILABLE),
+                              "the node failed to start %d times in a row; its messages above say why",
+                              SUPERVISOR_FAILURES_MAX);
+    }
+    if (!processes_spawn(&supervisor->processes, 0, &plan)) {
+        return command_refuse(supervisor->invocation, status_name(STATUS_IO), "%s cannot be started: %s",
+                              plan.program, strerror(errno));
+    }
+    supervisor_watch_node(supervisor);
+    return COMMAND_DONE;
+}
+
+static int supervisor_await_member(struct supervisor *supervisor) {
+    int code = COMMAND_DONE;
+    supervisor_say("waiting for the member (credimus start)");
+    supervisor->failures = 0;
+    while (code == COMMAND_DONE && !supervisor->member_runs && supervisor_pause(supervisor)) {
+        code = supervisor_consult_member(supervisor);
+    }
+    return code;
+}
+
+static int supervisor_serve(struct supervisor *supervisor) {
+    struct config_detail detail;
+    int hold;
+    int code = cometbft_program_find(supervisor->invocation, supervisor->program);
+    if (code != COMMAND_DONE) return code;
+    enum status status = directory_hold(supervisor->home, &hold, &detail);
+    if (status == STATUS_LOCKED) config_detail_set(&detail, "the node in %s is already running", supervisor->home);
+    if (status != STATUS_OK) return command_refuse(supervisor->invocation, status_name(status), "%s", detail.text);
+    /* These would override --home. */
+    (void)unsetenv("CMTHOME");
+    (void)unsetenv("TMHOME");
+    processes_begin(&supervisor->processes, SIGKILL);
+    while (code == COMMAND_DONE && !supervisor->stopping) {
+        code = supervisor->member_runs ? supervisor_run_node(supervisor) : supervisor_await_member(supervisor);
+        if (code == COMMAND_DONE && !supervisor->stopping) code = supervisor_write_home(supervisor);
+    }
+    directory_release(hold);
+    return code;
+}
+
+static int supervisor_report_home(struct supervisor *supervisor) {
+    (void)printf("%s is ready; start the node: credimus cometbft start %s\n", supervisor->home,
+                 supervisor->config.directory);
+    return COMMAND_DONE;
+}
+
+static int supervisor_with_home(const struct invocation *invocation, int (*then)(struct supervisor *supervisor)) {
+    struct supervisor *supervisor = calloc(1, sizeof *supervisor);
+    CHECK(supervisor != NULL);
+    supervisor->invocation = invocation;
+    int code = supervisor_write_home(supervisor);
+    if (code == COMMAND_DONE) code = then(supervisor);
+    free(supervisor);
+    return code;
+}
+
+static int supervisor_run_init(const struct invocation *invocation) {
+    return supervisor_with_home(invocation, supervisor_report_home);
+}
+
+static int supervisor_run_start(const struct invocation *invocation) {
+    return supervisor_with_home(invocation, supervisor_serve);
+}
+
+const struct command command_cometbft_init = {
+    .name = "cometbft init",
+    .arguments = "MEMBER_DIR",
+    .help = "Write the home of a member's CometBFT node",
+    .more = "Creates MEMBER_DIR/cometbft with the node's genesis, keys and config.toml. Run again, it updates the "
+            "keys and the marked "
+            "lines of config.toml, and keeps everything else. You need it only to edit config.toml before the first "
+            "start, or to run "
+            "CometBFT yourself.",
+    .arguments_min = 1,
+    .arguments_max = 1,
+    .run = supervisor_run_init,
+};
+
+const struct command command_cometbft_start = {
+    .name = "cometbft start",
+    .arguments = "MEMBER_DIR",
+    .help = "Run a member's CometBFT node in the foreground",
+    .more = "Run it beside `credimus start`, in either order. It does what `credimus cometbft init` does, and "
+            "restarts the node after "
+            "the member has restarted or changed its key. The program is $COMETBFT, or cometbft on the PATH or in "
+            "~/go/bin.",
+    .arguments_min = 1,
+    .arguments_max = 1,
+    .run = supervisor_run_start,
+};
