@@ -9,7 +9,7 @@
  * The file of node/witness.h stands beside them.
  *
  * The last two hold the key that they are about, in hex; with any other text they count for every key.
- * docs/protocol.md 2 "Making sure" says what they do. */
+ * docs/protocol.md, "Restarts and amnesia", says what they do. */
 #ifndef NODE_DIRECTORY_H
 #define NODE_DIRECTORY_H
 
