@@ -12,6 +12,7 @@
  *
  * Room: a cap is below 2^46, weights add up to at most 2^24 full ones' parts, rho is below 2^10. With `unit` = 1000 * cap no product below passes 2^126. */
 #include "base/check.h"
+#include "belief/heap.h"
 #include "belief/huber.h"
 #include "belief/state.h"
 
@@ -133,22 +134,13 @@ static struct contest contest_of(const struct crowd *crowd, uint32_t a, uint32_t
     return contest;
 }
 
-static void sift_down(struct losses *losses, uint32_t root) {
-    struct loss moved = losses->heap[root];
-    for (uint32_t child = 2 * root + 1; child < losses->count; child = 2 * root + 1) {
-        if (child + 1 < losses->count && losses->heap[child + 1].size > losses->heap[child].size) child++;
-        if (losses->heap[child].size <= moved.size) break;
-        losses->heap[root] = losses->heap[child];
-        root = child;
-    }
-    losses->heap[root] = moved;
+static bool loss_less(const void *a, const void *b) {
+    return ((const struct loss *)a)->size < ((const struct loss *)b)->size;
 }
 
 static struct loss take_largest(struct losses *losses) {
-    struct loss largest = losses->heap[0];
-    losses->heap[0] = losses->heap[--losses->count];
-    if (losses->count > 0) sift_down(losses, 0);
-    return largest;
+    heap_pop(losses->heap, losses->count, sizeof *losses->heap, loss_less);
+    return losses->heap[--losses->count];
 }
 
 /* What each member takes from the difference to u when it turns; `shared` is u * rho. */
@@ -162,7 +154,7 @@ static void weigh_losses(const struct contest *contest, int64_t shared, struct l
         int128 size = (int128)(contest->support[i] + cap) * crowd->unit + (int128)shared * (cap - crowd->strength[i]);
         ret_losses->heap[ret_losses->count++] = (struct loss){weight * size, i};
     }
-    for (uint32_t root = ret_losses->count / 2; root-- > 0;) sift_down(ret_losses, root);
+    heap_build(ret_losses->heap, ret_losses->count, sizeof *ret_losses->heap, loss_less);
 }
 
 /* The fewest members who can bring the lead below `lead`; one more than there are if all can't. */

@@ -1,6 +1,7 @@
 #include "belief/huber.h"
 
 #include "base/check.h"
+#include "belief/heap.h"
 
 int ratio_compare(struct ratio a, struct ratio b) {
     int128 left = a.numerator * b.denominator;
@@ -24,26 +25,9 @@ int128 ratio_round(struct ratio value, int64_t multiplier, int64_t divisor) {
     return numerator < 0 ? quotient - 1 : quotient + 1;
 }
 
-static void sift_down(struct huber_point *points, size_t root, size_t count) {
-    struct huber_point moved = points[root];
-    for (size_t child = 2 * root + 1; child < count; child = 2 * root + 1) {
-        if (child + 1 < count && points[child + 1].value > points[child].value) child++;
-        if (points[child].value <= moved.value) break;
-        points[root] = points[child];
-        root = child;
-    }
-    points[root] = moved;
-}
-
-/* Heapsort: in place and O(n log n) whatever the values. The order among equal values has no influence on F. */
-static void sort_points(struct huber_point *points, size_t count) {
-    for (size_t root = count / 2; root-- > 0;) sift_down(points, root, count);
-    for (size_t last = count; last-- > 1;) {
-        struct huber_point largest = points[0];
-        points[0] = points[last];
-        points[last] = largest;
-        sift_down(points, 0, last);
-    }
+/* The order among equal values has no influence on F. */
+static bool huber_point_less(const void *a, const void *b) {
+    return ((const struct huber_point *)a)->value < ((const struct huber_point *)b)->value;
 }
 
 struct huber_sample huber_sample_of(const int64_t *x, const uint32_t *w, size_t n, int64_t cap,
@@ -59,7 +43,7 @@ struct huber_sample huber_sample_of(const int64_t *x, const uint32_t *w, size_t 
         sample.weight += w[i];
         if (w[i] != points[0].weight) sample.equal_weights = false;
     }
-    sort_points(points, sample.count);
+    heap_sort(points, sample.count, sizeof *points, huber_point_less);
     return sample;
 }
 

@@ -38,7 +38,7 @@ static enum status load_parameters(struct reader *reader, struct question_parame
 }
 
 static enum status load_members(struct reader *reader, uint32_t members, struct member_set *ret_set) {
-    TRY(reader_u64s(reader, UINT64_MAX, ret_set->words, MEMBER_WORDS));
+    TRY(reader_u64s(reader, UINT64_MAX, ret_set->words, MEMBER_SET_WORDS));
     for (uint32_t m = members; m < MEMBERS_MAX; m++)
         if (member_set_has(ret_set, m)) return STATUS_BAD_VALUE;
     return STATUS_OK;
@@ -282,7 +282,7 @@ static enum status load_tellers(const struct load *load) {
     panel->tellers = panel->contributors;
     if (!panel_hears_few(load->question)) return STATUS_OK;
     TRY(load_members(load->reader, load->members, &panel->tellers));
-    for (uint32_t i = 0; i < MEMBER_WORDS; i++)
+    for (uint32_t i = 0; i < MEMBER_SET_WORDS; i++)
         if ((panel->contributors.words[i] & ~panel->tellers.words[i]) != 0) return STATUS_BAD_VALUE;
     return STATUS_OK;
 }

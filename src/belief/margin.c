@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "belief/heap.h"
 
 /* How much turning a point lowers F at some t, with t's denominator multiplied out. */
 struct gain {
@@ -12,31 +13,11 @@ struct gain {
 };
 
 /* Whether a comes before b: the larger gain first, then the larger tie, then the larger value (points ascend). */
-static bool gain_before(const struct gain *a, const struct gain *b) {
+static bool gain_before(const void *left, const void *right) {
+    const struct gain *a = left, *b = right;
     if (a->key != b->key) return a->key > b->key;
     if (a->tie != b->tie) return a->tie > b->tie;
     return a->index > b->index;
-}
-
-static void gain_sift_down(struct gain *gains, size_t root, size_t count) {
-    struct gain moved = gains[root];
-    for (size_t child = 2 * root + 1; child < count; child = 2 * root + 1) {
-        if (child + 1 < count && gain_before(&gains[child], &gains[child + 1])) child++;
-        if (!gain_before(&moved, &gains[child])) break;
-        gains[root] = gains[child];
-        root = child;
-    }
-    gains[root] = moved;
-}
-
-static void gain_sort(struct gain *gains, size_t count) {
-    for (size_t root = count / 2; root-- > 0;) gain_sift_down(gains, root, count);
-    for (size_t last = count; last-- > 1;) {
-        struct gain first = gains[0];
-        gains[0] = gains[last];
-        gains[last] = first;
-        gain_sift_down(gains, 0, last);
-    }
 }
 
 /* Moves the `wanted` first gains to the front, in any order among themselves (Hoare's quickselect). */
@@ -126,7 +107,7 @@ uint32_t margin_flip(const struct huber_sample *sample, const struct margin_boun
         force += point->weight * residual;
         gains[i] = (struct gain){point->weight * (residual + full), 0, i};
     }
-    gain_sort(gains, sample->count);
+    heap_sort(gains, sample->count, sizeof *gains, gain_before);
     for (uint32_t size = 1; size < sample->count; size++) {
         force -= gains[size - 1].key;
         if (force < 0) return size;
@@ -182,7 +163,7 @@ static bool low_of_equals(const struct huber_sample *sample, uint32_t turned, st
 static uint32_t bounded_sizes(const struct huber_sample *sample) {
     struct gain gains[MEMBERS_MAX];
     for (uint32_t i = 0; i < sample->count; i++) gains[i] = (struct gain){sample->points[i].weight, 0, i};
-    gain_sort(gains, sample->count);
+    heap_sort(gains, sample->count, sizeof *gains, gain_before);
     int128 weight = 0;
     for (uint32_t size = 0; size < sample->count; size++) {
         weight += gains[size].key;

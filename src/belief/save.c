@@ -44,7 +44,7 @@ static void save_report(const struct report *report, uint32_t hypotheses, struct
 }
 
 static void save_reports(const struct question *question, struct reports *reports, struct outlet *outlet) {
-    outlet_put_u64s(outlet, reports->spoken.words, MEMBER_WORDS);
+    outlet_put_u64s(outlet, reports->spoken.words, MEMBER_SET_WORDS);
     outlet_put_u32(outlet, reports->capacity);
     outlet_put_u32(outlet, reports->count);
     for (uint32_t i = 0; i < reports->count; i++)
@@ -132,8 +132,8 @@ static void save_panel(const struct question *question, struct outlet *outlet) {
     outlet_put_i64s(outlet, panel->sum, k);
     outlet_put_i64s(outlet, panel->low, (size_t)panel->levels * k);
     outlet_put_i64s(outlet, panel->high, (size_t)panel->levels * k);
-    outlet_put_u64s(outlet, panel->contributors.words, MEMBER_WORDS);
-    if (panel_hears_few(question)) outlet_put_u64s(outlet, panel->tellers.words, MEMBER_WORDS);
+    outlet_put_u64s(outlet, panel->contributors.words, MEMBER_SET_WORDS);
+    if (panel_hears_few(question)) outlet_put_u64s(outlet, panel->tellers.words, MEMBER_SET_WORDS);
     for (uint32_t m = 0; m < panel->members; m++)
         if (member_set_has(&panel->tellers, m)) outlet_put_i64s(outlet, panel->told + (size_t)m * k, k);
 }

@@ -5,28 +5,7 @@
 #include "belief/question.h"
 #include "belief/queue.h"
 #include "belief/table.h"
-
-enum { MEMBER_WORDS = MEMBERS_MAX / 64 };
-
-/* A set of member numbers. */
-struct member_set {
-    uint64_t words[MEMBER_WORDS];
-};
-
-static inline bool member_set_has(const struct member_set *set, uint32_t member) {
-    return (set->words[member / 64] >> (member % 64) & 1) != 0;
-}
-static inline void member_set_add(struct member_set *set, uint32_t member) {
-    set->words[member / 64] |= UINT64_C(1) << (member % 64);
-}
-static inline void member_set_remove(struct member_set *set, uint32_t member) {
-    set->words[member / 64] &= ~(UINT64_C(1) << (member % 64));
-}
-static inline uint32_t member_set_count(const struct member_set *set) {
-    uint32_t count = 0;
-    for (uint32_t i = 0; i < MEMBER_WORDS; i++) count += (uint32_t)__builtin_popcountll(set->words[i]);
-    return count;
-}
+#include "quorum/tally.h"
 
 /* Ends of a sum of bounds that is not bounded any more. */
 #define BOUND_BELOW_ALL INT64_MIN
