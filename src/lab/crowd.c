@@ -6,6 +6,7 @@
 #include "base/check.h"
 #include "base/prng.h"
 #include "calibration/calibration.h"
+#include "lab/evidence.h"
 #include "lab/family.h"
 #include "machine/families.h"
 
@@ -44,21 +45,11 @@ static void *room(size_t count, size_t bytes) {
     return piece;
 }
 
-static void shuffle(uint32_t *order, uint32_t count, struct prng *prng) {
-    for (uint32_t i = 0; i < count; i++) order[i] = i;
-    for (uint32_t i = count; i > 1; i--) {
-        uint32_t other = (uint32_t)prng_below(prng, i);
-        uint32_t swapped = order[i - 1];
-        order[i - 1] = order[other];
-        order[other] = swapped;
-    }
-}
-
 static void replace_people(struct stage *stage, uint32_t liars, struct prng *prng) {
     const struct crowd *crowd = &stage->crowd;
     uint32_t order[MEMBERS_MAX] = {0};
     CHECK(crowd->people <= MEMBERS_MAX && liars <= crowd->people);
-    shuffle(order, crowd->people, prng);
+    evidence_permutation(prng, crowd->people, order);
     for (uint32_t t = 0; t < crowd->tasks; t++) {
         uint32_t off = 1 + (uint32_t)prng_below(prng, crowd->labels - 1);
         uint8_t story = crowd->truth[t];
@@ -73,7 +64,7 @@ static void replace_people(struct stage *stage, uint32_t liars, struct prng *prn
 static void choose_canaries(struct stage *stage, uint32_t percent, struct prng *prng) {
     uint32_t tasks = stage->crowd.tasks;
     uint32_t *order = room(tasks, sizeof *order);
-    shuffle(order, tasks, prng);
+    evidence_permutation(prng, tasks, order);
     uint32_t count = (uint32_t)((uint64_t)tasks * percent / 100);
     for (uint32_t i = 0; i < count; i++) stage->is_canary[order[i]] = true;
     free(order);

@@ -67,3 +67,13 @@ void evidence_draw(struct prng *prng, enum evidence_kind kind, uint32_t members,
         }
     }
 }
+
+void evidence_permutation(struct prng *prng, uint32_t count, uint32_t *ret_order) {
+    for (uint32_t i = 0; i < count; i++) ret_order[i] = i;
+    for (uint32_t i = count; i > 1; i--) {
+        uint32_t other = (uint32_t)prng_below(prng, i);
+        uint32_t swapped = ret_order[i - 1];
+        ret_order[i - 1] = ret_order[other];
+        ret_order[other] = swapped;
+    }
+}

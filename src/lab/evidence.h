@@ -24,4 +24,7 @@ int64_t evidence_signal(enum evidence_kind kind);
 void evidence_draw(struct prng *prng, enum evidence_kind kind, uint32_t members, uint32_t hypotheses, uint32_t truth,
                    int64_t *ret_loglik);
 
+/* A uniform permutation of 0 .. count - 1 (Fisher-Yates). */
+void evidence_permutation(struct prng *prng, uint32_t count, uint32_t *ret_order);
+
 #endif

@@ -13,13 +13,7 @@
 static void choose_liars(struct run *run, struct prng *prng) {
     uint32_t n = run->config.members;
     uint32_t order[MEMBERS_MAX] = {0};
-    for (uint32_t i = 0; i < n; i++) order[i] = i;
-    for (uint32_t i = n; i > 1; i--) {
-        uint32_t other = (uint32_t)prng_below(prng, i);
-        uint32_t swapped = order[i - 1];
-        order[i - 1] = order[other];
-        order[other] = swapped;
-    }
+    evidence_permutation(prng, n, order);
     uint32_t liars = run->config.attack == NULL ? 0 : lab_liars(n, run->config.percent);
     for (uint32_t i = 0; i < liars; i++) run->is_liar[order[i]] = true;
     run->asker = order[n - 1];
