@@ -28,7 +28,5 @@ enum status number_take_many(struct json *json, uint32_t scale, uint32_t most, i
 /* A time as microseconds since the Unix epoch: a whole number of them, or RFC 3339 ("2026-03-01T12:00:00.5Z") with at
  * most microseconds; without leap seconds. */
 enum status number_take_time(struct json *json, uint64_t *ret_us) MUST_USE;
-/* RFC 3339 with any offset, from 1970 on. STATUS_BAD_FORMAT, STATUS_BAD_VALUE. */
-enum status number_read_rfc3339(struct slice text, uint64_t *ret_us) MUST_USE;
 
 #endif

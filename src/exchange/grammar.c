@@ -2,7 +2,7 @@
  * counted and nothing recurses. Each function consumes what it recognises. */
 #include "exchange/grammar.h"
 
-#include "exchange/moment.h"
+#include "codec/rfc3339.h"
 
 #define GRAMMAR_DIGITS  "0123456789"
 #define GRAMMAR_LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
@@ -46,7 +46,7 @@ static bool grammar_timestamp(struct slice *rest) {
     const uint8_t *from = rest->data;
     uint64_t time_us;
     size_t bytes = grammar_span(rest, GRAMMAR_DIGITS "-:.TZ");
-    return moment_from_rfc3339(slice_of(from, bytes), &time_us) == STATUS_OK && grammar_take(rest, "'");
+    return rfc3339_read_utc(slice_of(from, bytes), &time_us) == STATUS_OK && grammar_take(rest, "'");
 }
 
 static bool grammar_whole(struct slice *rest) {

@@ -5,8 +5,8 @@
 #include <stdio.h>
 
 #include "base/check.h"
+#include "codec/rfc3339.h"
 #include "crypto/sha256.h"
-#include "exchange/moment.h"
 #include "exchange/subject.h"
 #include "exchange/words.h"
 
@@ -90,8 +90,8 @@ static void indicator_set(json_t *object, const char *key, json_t *value) {
 }
 
 static json_t *indicator_time(uint64_t time_us) {
-    char text[MOMENT_TEXT_BYTES];
-    moment_to_rfc3339(time_us, text);
+    char text[RFC3339_BYTES];
+    rfc3339_put(time_us, RFC3339_MILLIS, text);
     return json_string(text);
 }
 

@@ -6,6 +6,7 @@
 
 #include "base/decimal.h"
 #include "base/num.h"
+#include "codec/rfc3339.h"
 #include "exchange/moment.h"
 #include "wire/field.h"
 
@@ -72,7 +73,7 @@ enum status value_as_moment(struct tokens *tokens, const char *name, const struc
     if (!value_is_there(value)) return STATUS_OK;
     if (value->kind != VALUE_TEXT)
         return value_blame(tokens, name, value, STATUS_BAD_TYPE, "a timestamp string was expected");
-    if (moment_from_rfc3339(value_text(value), ret_us) == STATUS_OK) return STATUS_OK;
+    if (rfc3339_read_utc(value_text(value), ret_us) == STATUS_OK) return STATUS_OK;
     /* Programs that should write Z write +00:00, or a blank for the T. */
     bool is_year_first = value->bytes > 4 && value->text[4] == '-';
     if (is_year_first && moment_from_text(value_text(value), ret_us) == STATUS_OK) return STATUS_OK;

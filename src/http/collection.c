@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "base/check.h"
-#include "exchange/moment.h"
+#include "codec/rfc3339.h"
 
 enum { COLLECTION_INSERT, COLLECTION_SUPERSEDE, COLLECTION_LATEST };
 
@@ -34,7 +34,7 @@ static struct slice collection_text(sqlite3_stmt *row, int column) {
 uint64_t collection_version_us(const json_t *object) {
     const char *modified = json_string_value(json_object_get(object, "modified"));
     uint64_t time_us;
-    return modified != NULL && moment_from_rfc3339(slice_of_text(modified), &time_us) == STATUS_OK ? time_us : 0;
+    return modified != NULL && rfc3339_read_utc(slice_of_text(modified), &time_us) == STATUS_OK ? time_us : 0;
 }
 
 /* With id and version bound. */
@@ -99,7 +99,7 @@ bool collection_versions_valid(const char *versions) {
         struct slice value = collection_next_value(&versions);
         uint64_t time_us;
         if (collection_lists(versions, value)) return false;
-        if (!collection_lists("first,last", value) && moment_from_rfc3339(value, &time_us) != STATUS_OK) return false;
+        if (!collection_lists("first,last", value) && rfc3339_read_utc(value, &time_us) != STATUS_OK) return false;
     }
     return true;
 }
@@ -120,7 +120,7 @@ static void collection_where_version(sqlite3_str *sql, const char *versions) {
                         collection_allows(versions, "first") ? "is_first OR " : "",
                         collection_allows(versions, "last") ? "is_last OR " : "");
     for (uint64_t time_us; versions != NULL;)
-        if (moment_from_rfc3339(collection_next_value(&versions), &time_us) == STATUS_OK)
+        if (rfc3339_read_utc(collection_next_value(&versions), &time_us) == STATUS_OK)
             sqlite3_str_appendf(sql, ", %lld", (long long)time_us);
     sqlite3_str_appendall(sql, "))");
 }

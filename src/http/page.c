@@ -4,9 +4,9 @@
 
 #include <inttypes.h>
 #include <string.h>
-#include <time.h>
 
 #include "base/check.h"
+#include "codec/rfc3339.h"
 #include "http/resource.h"
 
 static const char policy[] =
@@ -27,12 +27,8 @@ const char *page_policy(const char *type) { return strncmp(type, "text/html", 9)
 
 /* With just six decimals, as the formats say. */
 static void put_time(struct text *text, uint64_t us) {
-    char seconds[40];
-    struct tm parts;
-    time_t time = (time_t)(us / 1000000);
-    CHECK(gmtime_r(&time, &parts) != NULL);
-    CHECK(strftime(seconds, sizeof seconds, "%Y-%m-%dT%H:%M:%S", &parts) > 0);
-    text_format(text, "\"%s.%06" PRIu64 "Z\"", seconds, us % 1000000);
+    char time[RFC3339_BYTES];
+    text_format(text, "\"%s\"", rfc3339_put(us, RFC3339_MICROS, time));
 }
 
 static void put_member(struct text *text, const struct genesis *genesis, uint32_t place) {

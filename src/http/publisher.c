@@ -6,8 +6,8 @@
 
 #include "api/render.h"
 #include "base/check.h"
+#include "codec/rfc3339.h"
 #include "exchange/indicator.h"
-#include "exchange/moment.h"
 #include "http/state.h"
 
 /* Verdicts in one turn of the loop, and in one commit. */
@@ -57,9 +57,9 @@ static json_t *publisher_indicator(const struct indicator_verdict *verdict, cons
 static json_t *publisher_revocation(json_t *indicator, const struct record_belief *belief) {
     const char *why = belief->status == QUESTION_DECIDED ? "the group has decided otherwise"
                                                          : "the evidence no longer supports a verdict";
-    char time[MOMENT_TEXT_BYTES];
-    moment_to_rfc3339(
-        num_max_u64(belief->verdict_time_us, collection_version_us(indicator) + PUBLISHER_VERSION_STEP_US), time);
+    char time[RFC3339_BYTES];
+    rfc3339_put(num_max_u64(belief->verdict_time_us, collection_version_us(indicator) + PUBLISHER_VERSION_STEP_US),
+                RFC3339_MILLIS, time);
     json_t *changes =
         json_pack("{s:s, s:s, s:b, s:i, s:o}", "modified", time, "valid_until", time, "revoked", true, "confidence",
                   0, "description", json_sprintf("Revoked at height %" PRIu64 ": %s.", belief->verdict_height, why));

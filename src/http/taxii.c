@@ -5,7 +5,7 @@
 #include <stdio.h>
 
 #include "api/render.h"
-#include "exchange/moment.h"
+#include "codec/rfc3339.h"
 #include "http/publisher.h"
 #include "http/resource.h"
 
@@ -107,29 +107,21 @@ void taxii_handle_write(struct request *request) {
 
 /* Pages of objects, manifest records and versions. */
 
-/* With the microseconds that TAXII demands (2), where STIX has milliseconds. */
-static const char *taxii_time(uint64_t time_us, char buffer[MOMENT_TEXT_BYTES]) {
-    moment_to_rfc3339(time_us, buffer);
-    size_t zone = strlen(buffer) - 1;
-    (void)snprintf(buffer + zone, MOMENT_TEXT_BYTES - zone, "%03uZ", (unsigned)(time_us % 1000));
-    return buffer;
-}
-
 static void taxii_put_object(struct text *text, const struct collection_entry *entry) {
     text_put(text, entry->json.data, entry->json.bytes);
 }
 
 static void taxii_put_version(struct text *text, const struct collection_entry *entry) {
-    char time[MOMENT_TEXT_BYTES];
-    moment_to_rfc3339(entry->version_us, time);
+    char time[RFC3339_BYTES];
+    rfc3339_put(entry->version_us, RFC3339_MILLIS, time);
     text_put_string(text, slice_of_text(time));
 }
 
 static void taxii_put_record(struct text *text, const struct collection_entry *entry) {
-    char time[MOMENT_TEXT_BYTES];
+    char time[RFC3339_BYTES];
     text_put_text(text, "{\"id\": ");
     text_put_string(text, entry->id);
-    text_format(text, ", \"date_added\": \"%s\", \"version\": ", taxii_time(entry->added_us, time));
+    text_format(text, ", \"date_added\": \"%s\", \"version\": ", rfc3339_put(entry->added_us, RFC3339_MICROS, time));
     taxii_put_version(text, entry);
     text_put_text(text, ", \"media_type\": \"" TAXII_STIX_TYPE "\"}");
 }
@@ -156,12 +148,12 @@ static void taxii_add_to_page(void *context, const struct collection_entry *entr
 
 /* Empty lists are forbidden (2). */
 static void taxii_answer_page(struct request *request, struct taxii_page *page, bool has_more) {
-    char time[MOMENT_TEXT_BYTES];
+    char time[RFC3339_BYTES];
     text_format(&page->text, "%s\"more\": %s", page->first_us > 0 ? "], " : "{", has_more ? "true" : "false");
     if (has_more) text_format(&page->text, ", \"next\": \"%" PRIu64 "\"", page->last_us);
     if (page->first_us > 0) {
-        answer_header(request, "X-TAXII-Date-Added-First", taxii_time(page->first_us, time));
-        answer_header(request, "X-TAXII-Date-Added-Last", taxii_time(page->last_us, time));
+        answer_header(request, "X-TAXII-Date-Added-First", rfc3339_put(page->first_us, RFC3339_MICROS, time));
+        answer_header(request, "X-TAXII-Date-Added-Last", rfc3339_put(page->last_us, RFC3339_MICROS, time));
     }
     taxii_answer(request, &page->text);
 }

@@ -1,11 +1,10 @@
 /* TAXII requests before they reach an endpoint: media types, filters and refusals (http/taxii.h). */
-#include "api/form.h"
 #include "http/taxii.h"
 
 #include <strings.h>
 
-#include "api/number.h"
-#include "exchange/moment.h"
+#include "api/form.h"
+#include "codec/rfc3339.h"
 #include "http/request.h"
 
 /* This includes /taxii/, where clients of TAXII 2.0 look. */
@@ -115,8 +114,8 @@ static enum status taxii_take_added_after(struct request *request, const char *v
     bool is_before_1970 = strspn(value, "0123456789") == 4 && value[4] == '-' && strcmp(value, "1970") < 0;
     if (is_before_1970) return STATUS_OK;
     /* The first cuts digits beyond microseconds; the second takes offsets. Clients send both. */
-    if (moment_from_rfc3339(slice_of_text(value), &time_us) != STATUS_OK)
-        TRY(number_read_rfc3339(slice_of_text(value), &time_us));
+    if (rfc3339_read_utc(slice_of_text(value), &time_us) != STATUS_OK)
+        TRY(rfc3339_read(slice_of_text(value), &time_us));
     return taxii_skip_to(request, time_us);
 }
 

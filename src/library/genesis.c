@@ -5,10 +5,11 @@
  * to eight known fields in any order, none of them twice, one of them an array of objects of two. */
 #include "wire/genesis.h"
 #include "base/num.h"
+#include "codec/rfc3339.h"
 #include "codec/utf8.h"
 #include "credimus/verify.h"
 
-enum { JSON_VERSION = 1, MICROSECONDS = 1000000, DAY_SECONDS = 86400, TEXT_BYTES_MAX = 2 * KEY_BYTES };
+enum { JSON_VERSION = 1, TEXT_BYTES_MAX = 2 * KEY_BYTES };
 _Static_assert(TEXT_BYTES_MAX >= MEMBER_NAME_BYTES_MAX, "the longest text is a key in hex");
 
 /* A text of the file with its escapes resolved. */
@@ -124,72 +125,6 @@ static enum status take_number(struct reader *json, uint64_t *ret_number) {
     return STATUS_OK;
 }
 
-/* --- Times: 2026-01-02T03:04:05.000006Z --- */
-
-static bool take_digits(struct reader *text, uint32_t count, uint32_t *ret_number) {
-    uint32_t number = 0;
-    struct slice digits;
-    if (reader_take(text, count, &digits) != STATUS_OK) return false;
-    for (uint32_t i = 0; i < count; i++) {
-        if (digits.data[i] < '0' || digits.data[i] > '9') return false;
-        number = number * 10 + (uint32_t)(digits.data[i] - '0');
-    }
-    *ret_number = number;
-    return true;
-}
-
-static bool take_mark(struct reader *text, char mark) {
-    uint8_t byte;
-    return reader_u8(text, &byte) == STATUS_OK && byte == (uint8_t)mark;
-}
-
-/* Nothing, or a point and one to six digits. */
-static bool take_fraction(struct reader *text, uint32_t *ret_micros) {
-    uint32_t micros = 0;
-    uint32_t places = 0;
-    if (text->bytes > 1) {
-        if (!take_mark(text, '.')) return false;
-        for (uint32_t digit; places < 6 && text->bytes > 1; places++) {
-            if (!take_digits(text, 1, &digit)) return false;
-            micros = micros * 10 + digit;
-        }
-        if (places == 0) return false;
-    }
-    for (; places < 6; places++) micros *= 10;
-    *ret_micros = micros;
-    return take_mark(text, 'Z') && text->bytes == 0;
-}
-
-/* Days from 1970-01-01, counting years from March, so that the leap day is the last of its year. */
-static uint64_t days_of(uint32_t year, uint32_t month, uint32_t day) {
-    uint64_t y = month > 2 ? year : year - 1;
-    uint64_t m = month > 2 ? month - 3 : month + 9;
-    return y * 365 + y / 4 - y / 100 + y / 400 + (153 * m + 2) / 5 + day - 719469;
-}
-
-static enum status take_time(struct slice text, uint64_t *ret_time_us) {
-    struct reader at = reader_of(text);
-    uint32_t year;
-    uint32_t month;
-    uint32_t day;
-    uint32_t hour;
-    uint32_t minute;
-    uint32_t second;
-    uint32_t micros;
-    bool date = take_digits(&at, 4, &year) && take_mark(&at, '-') && take_digits(&at, 2, &month) &&
-                take_mark(&at, '-') && take_digits(&at, 2, &day) && take_mark(&at, 'T');
-    bool clock = date && take_digits(&at, 2, &hour) && take_mark(&at, ':') && take_digits(&at, 2, &minute) &&
-                 take_mark(&at, ':') && take_digits(&at, 2, &second) && take_fraction(&at, &micros);
-    if (!clock) return STATUS_BAD_FORMAT;
-    if (year < 1970 || month < 1 || month > 12 || day < 1) return STATUS_BAD_VALUE;
-    uint64_t days = days_of(year, month, day);
-    uint64_t next = month == 12 ? days_of(year + 1, 1, 1) : days_of(year, month + 1, 1);
-    if (days >= next || hour > 23 || minute > 59 || second > 59) return STATUS_BAD_VALUE;
-    *ret_time_us =
-        (days * DAY_SECONDS + hour * UINT64_C(3600) + minute * UINT64_C(60) + second) * MICROSECONDS + micros;
-    return STATUS_OK;
-}
-
 /* --- Fields --- */
 
 static enum status take_name(struct reader *json, char ret_name[MEMBER_NAME_BYTES_MAX + 1]) {
@@ -213,7 +148,7 @@ static enum status field_name(struct reader *json, struct genesis *genesis) { re
 static enum status field_created(struct reader *json, struct genesis *genesis) {
     struct text text;
     TRY(take_text(json, &text));
-    return take_time(slice_of(text.data, text.bytes), &genesis->created_us);
+    return rfc3339_read_strict(slice_of(text.data, text.bytes), &genesis->created_us);
 }
 
 static enum status field_threshold(struct reader *json, struct genesis *genesis) {

@@ -177,13 +177,6 @@ enum status genesis_write(const char *path, const struct genesis *genesis, struc
  * CONFIG_ADDRESS_BYTES. */
 enum status config_address_split(const char *address, char *ret_host, uint16_t *ret_port) MUST_USE;
 
-/* "2026-01-02T03:04:05.000006Z", in UTC with exactly six decimals: `ret_text` holds CONFIG_TIME_BYTES. */
-enum { CONFIG_TIME_BYTES = 32 };
-void config_time_put(uint64_t time_us, char *ret_text);
-/* The same back, years 1970 .. 9999; 0 to 6 decimals. STATUS_BAD_FORMAT for anything else, STATUS_BAD_VALUE for a day or a time
- * that does not exist. */
-enum status config_time_parse(struct slice text, uint64_t *ret_time_us) MUST_USE;
-
 /* One of the addresses in `cometbft`, with the member's directory in front of a relative path. */
 enum { CONFIG_SOCKET_BYTES = CONFIG_PATH_BYTES + CONFIG_ADDRESS_BYTES + 8 };
 void config_socket_resolve(const struct node_config *config, const char *address,

@@ -1,4 +1,4 @@
-/* The genesis and its times as people write them (node/config.h). JSON is only the way in and out: what counts, is
+/* The genesis as people write it (node/config.h). JSON is only the way in and out: what counts, is
  * hashed and names the chain is the canonical form of wire/genesis.h, so spaces and the order of keys do not matter. */
 #include <jansson.h>
 #include <stdio.h>
@@ -6,97 +6,12 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "codec/rfc3339.h"
 #include "node/config.h"
 #include "node/group_file.h"
 #include "node/keys.h"
 
-enum {
-    GENESIS_JSON_VERSION = 1,
-    MICROSECONDS = 1000000,
-    DAY_SECONDS = 86400,
-};
-
-/* --- Times --- */
-
-static bool is_leap(uint32_t year) { return year % 4 == 0 && (year % 100 != 0 || year % 400 == 0); }
-
-static uint32_t month_days(uint32_t year, uint32_t month) {
-    static const uint8_t days[] = {31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31};
-    return month == 2 && is_leap(year) ? 29 : days[month - 1];
-}
-
-/* Days from 1970-01-01 to the first of January of `year`, which is 1970 or later. */
-static uint64_t year_days(uint32_t year) {
-    uint64_t before = (uint64_t)year - 1;
-    return before * 365 + before / 4 - before / 100 + before / 400 - 719162;
-}
-
-/* `digits` decimal digits at `text`. */
-static bool take_digits(const char *text, uint32_t digits, uint32_t *ret_number) {
-    uint32_t number = 0;
-    for (uint32_t i = 0; i < digits; i++) {
-        if (text[i] < '0' || text[i] > '9') return false;
-        number = number * 10 + (uint32_t)(text[i] - '0');
-    }
-    *ret_number = number;
-    return true;
-}
-
-struct moment {
-    uint32_t year, month, day, hour, minute, second, micros;
-};
-
-/* ".5" is 500000 millionths; nothing is 0. */
-static bool take_fraction(struct slice text, uint32_t *ret_micros) {
-    if (text.bytes == 0) {
-        *ret_micros = 0;
-        return true;
-    }
-    char digits[7] = "000000";
-    if (text.data[0] != '.' || text.bytes < 2 || text.bytes > 7) return false;
-    memcpy(digits, text.data + 1, text.bytes - 1);
-    return take_digits(digits, 6, ret_micros);
-}
-
-static bool moment_parse(struct slice text, struct moment *ret_moment) {
-    const char *at = (const char *)text.data;
-    if (text.bytes < 20 || at[text.bytes - 1] != 'Z') return false;
-    if (at[4] != '-' || at[7] != '-' || at[10] != 'T' || at[13] != ':' || at[16] != ':') return false;
-    return take_digits(at, 4, &ret_moment->year) && take_digits(at + 5, 2, &ret_moment->month) &&
-           take_digits(at + 8, 2, &ret_moment->day) && take_digits(at + 11, 2, &ret_moment->hour) &&
-           take_digits(at + 14, 2, &ret_moment->minute) && take_digits(at + 17, 2, &ret_moment->second) &&
-           take_fraction(slice_of(at + 19, text.bytes - 20), &ret_moment->micros);
-}
-
-static bool moment_exists(const struct moment *moment) {
-    if (moment->year < 1970 || moment->month < 1 || moment->month > 12) return false;
-    if (moment->day < 1 || moment->day > month_days(moment->year, moment->month)) return false;
-    return moment->hour < 24 && moment->minute < 60 && moment->second < 60;
-}
-
-enum status config_time_parse(struct slice text, uint64_t *ret_time_us) {
-    struct moment moment;
-    if (!moment_parse(text, &moment)) return STATUS_BAD_FORMAT;
-    if (!moment_exists(&moment)) return STATUS_BAD_VALUE;
-    uint64_t days = year_days(moment.year) + moment.day - 1;
-    for (uint32_t month = 1; month < moment.month; month++) days += month_days(moment.year, month);
-    uint64_t seconds = days * DAY_SECONDS + moment.hour * 3600 + moment.minute * 60 + moment.second;
-    *ret_time_us = seconds * MICROSECONDS + moment.micros;
-    return STATUS_OK;
-}
-
-void config_time_put(uint64_t time_us, char *ret_text) {
-    uint64_t seconds = time_us / MICROSECONDS;
-    uint64_t days = seconds / DAY_SECONDS;
-    uint32_t year = (uint32_t)(1970 + days / 366);
-    while (year_days(year + 1) <= days) year++;
-    uint32_t day = (uint32_t)(days - year_days(year));
-    uint32_t month = 1;
-    while (day >= month_days(year, month)) day -= month_days(year, month++);
-    uint32_t clock = (uint32_t)(seconds % DAY_SECONDS);
-    (void)snprintf(ret_text, CONFIG_TIME_BYTES, "%04u-%02u-%02uT%02u:%02u:%02u.%06uZ", year, month, day + 1,
-                   clock / 3600, clock / 60 % 60, clock % 60, (uint32_t)(time_us % MICROSECONDS));
-}
+enum { GENESIS_JSON_VERSION = 1 };
 
 /* --- Reading --- */
 
@@ -234,7 +149,7 @@ static enum status genesis_from_json(const char *path, json_t *json, struct gene
     if (copy_name(texts[0], bytes[0], genesis->name) != STATUS_OK) {
         return refuse(path, "the name is longer than 64 bytes", STATUS_TOO_LARGE, ret_detail);
     }
-    enum status status = config_time_parse(slice_of(texts[1], bytes[1]), &genesis->created_us);
+    enum status status = rfc3339_read_strict(slice_of(texts[1], bytes[1]), &genesis->created_us);
     if (status != STATUS_OK) {
         return refuse(path, "\"created\" must be a time like 2026-01-02T03:04:05.000006Z", status, ret_detail);
     }
@@ -316,9 +231,9 @@ static json_t *after_to_json(const struct predecessor *after) {
 }
 
 json_t *genesis_json(const struct genesis *genesis) {
-    char created[CONFIG_TIME_BYTES];
+    char created[RFC3339_BYTES];
     char threshold[24];
-    config_time_put(genesis->created_us, created);
+    rfc3339_put(genesis->created_us, RFC3339_MICROS, created);
     (void)snprintf(threshold, sizeof threshold, "%u/%u", genesis->threshold.numerator,
                    genesis->threshold.denominator);
     json_t *json = json_pack("{s:i, s:s, s:s, s:s, s:I, s:o}", "credimus", GENESIS_JSON_VERSION, "name",

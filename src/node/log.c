@@ -8,9 +8,10 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "codec/rfc3339.h"
 #include "codec/utf8.h"
 
-enum { TIME_BYTES = 64, UTF8_BYTES_MAX = 4 };
+enum { UTF8_BYTES_MAX = 4 };
 
 static const char *const level_names[LOG_LEVELS] = {"debug", "info", "warning", "error"};
 static const char *const format_names[LOG_FORMATS] = {"text", "json"};
@@ -88,20 +89,11 @@ static size_t put_character(enum log_format format, const char *at, size_t bytes
     return escape + bytes;
 }
 
-static void time_text(uint64_t time_us, char ret_text[TIME_BYTES]) {
-    time_t seconds = (time_t)(time_us / 1000000);
-    struct tm utc;
-    char day[32];
-    CHECK(gmtime_r(&seconds, &utc) != NULL);
-    CHECK(strftime(day, sizeof day, "%Y-%m-%dT%H:%M:%S", &utc) != 0);
-    (void)snprintf(ret_text, TIME_BYTES, "%s.%03uZ", day, (unsigned)(time_us / 1000 % 1000));
-}
-
 size_t log_line(enum log_format format, enum log_level level, uint64_t time_us, const char *message,
                 char ret_line[LOG_LINE_BYTES]) {
-    char when[TIME_BYTES];
+    char when[RFC3339_BYTES];
     const char *end = format == LOG_JSON ? "\"}\n" : "\n";
-    time_text(time_us, when);
+    rfc3339_put(time_us, RFC3339_MILLIS, when);
     int head = snprintf(ret_line, LOG_LINE_BYTES,
                         format == LOG_JSON ? "{\"time\":\"%s\",\"level\":\"%s\",\"message\":\"" : "%s %-7s ", when,
                         log_level_name(level));

@@ -7,6 +7,7 @@
 
 #include "cmd/client/client.h"
 #include "cmd/terminal/screen.h"
+#include "codec/rfc3339.h"
 #include "node/config.h"
 
 enum { TEXT_BYTES = 256, FAR_NAMED = 5 };
@@ -107,7 +108,7 @@ static void print_duration(double seconds) {
 }
 
 void number_view_print_life(const json_t *belief) {
-    char time[CONFIG_TIME_BYTES];
+    char time[RFC3339_BYTES];
     const json_t *standing = json_object_get(belief, "standing");
     const json_t *lifetime = json_object_get(standing, "lifetime");
     if (!json_is_object(standing)) return;
@@ -117,7 +118,7 @@ void number_view_print_life(const json_t *belief) {
     }
     (void)printf("  It stays open");
     if (reply_whole(standing, "since_height") > 0) {
-        config_time_put((uint64_t)reply_whole(standing, "since_us"), time);
+        rfc3339_put((uint64_t)reply_whole(standing, "since_us"), RFC3339_MICROS, time);
         (void)printf("; unchanged since %s", time);
     }
     if (json_is_number(lifetime)) {

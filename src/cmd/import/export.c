@@ -16,9 +16,9 @@
 #include "cmd/terminal/output.h"
 #include "cmd/terminal/progress.h"
 #include "cmd/terminal/screen.h"
+#include "codec/rfc3339.h"
 #include "crypto/sha256.h"
 #include "exchange/indicator.h"
-#include "exchange/moment.h"
 #include "exchange/pattern.h"
 
 enum {
@@ -52,7 +52,7 @@ struct export {
     const char *chain;
     json_t *status;
     uint64_t time_us;
-    char time[MOMENT_TEXT_BYTES];
+    char time[RFC3339_BYTES];
     FILE *out;
     struct progress progress;
     uint32_t passed; /* questions that are not in the output */
@@ -312,10 +312,8 @@ static int write_stix(struct export *export) {
 /* The command. */
 
 static void read_clock(struct export *export) {
-    struct timespec now;
-    CHECK(clock_gettime(CLOCK_REALTIME, &now) == 0);
-    export->time_us = (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
-    moment_to_rfc3339(export->time_us, export->time);
+    export->time_us = command_wall_us();
+    rfc3339_put(export->time_us, RFC3339_MILLIS, export->time);
 }
 
 static int deliver(struct export *export, int (*write)(struct export *export)) {

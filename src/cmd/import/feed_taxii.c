@@ -8,7 +8,7 @@
 
 #include "base/check.h"
 #include "cmd/import/feed_run.h"
-#include "exchange/moment.h"
+#include "codec/rfc3339.h"
 
 /* Ids in one match[id]: keeps a request line below the 4 KiB that small servers accept. */
 enum { TAXII_IDS_MAX = 40 };
@@ -62,15 +62,15 @@ static bool taxii_import(struct feed_run *run, const struct feed_page *page) {
 /* Objects added at one instant may span pages, so until the last page the bookmark stays just before that instant.
  * A time in the future would hide everything that is added until then. */
 static bool taxii_save(struct feed_run *run, const struct feed_page *page, uint64_t last_us) {
-    char before[MOMENT_TEXT_BYTES];
+    char before[RFC3339_BYTES];
     if (last_us < 1000 || (int64_t)(last_us / 1000000) > time(NULL) + 1) return true;
-    moment_to_rfc3339(last_us - 1000, before);
+    rfc3339_put(last_us - 1000, RFC3339_MILLIS, before);
     return feed_save(run, json_pack("{s:s}", "after", page->envelope.has_more ? before : page->added_last));
 }
 
 static bool taxii_advance(struct feed_run *run, const struct feed_page *page, struct taxii_position *position) {
     uint64_t last_us = 0;
-    bool has_time = moment_from_rfc3339(slice_of_text(page->added_last), &last_us) == STATUS_OK;
+    bool has_time = rfc3339_read_utc(slice_of_text(page->added_last), &last_us) == STATUS_OK;
     if (has_time && !taxii_save(run, page, last_us)) return false;
     position->has_more = page->envelope.has_more;
     memcpy(position->next, page->envelope.next, sizeof position->next);
@@ -96,8 +96,8 @@ static bool taxii_read_page(struct feed_run *run, struct taxii_position *positio
 
 static struct taxii_position taxii_resume(const struct feed_run *run) {
     struct taxii_position position = {.has_more = true};
-    char start[MOMENT_TEXT_BYTES] = "";
-    if (run->start_s > 0) moment_to_rfc3339((uint64_t)run->start_s * 1000000, start);
+    char start[RFC3339_BYTES] = "";
+    if (run->start_s > 0) rfc3339_put((uint64_t)run->start_s * 1000000, RFC3339_MILLIS, start);
     (void)snprintf(position.after, sizeof position.after, "%s", reply_text(run->bookmark, "after", start));
     return position;
 }

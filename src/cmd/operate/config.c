@@ -15,6 +15,7 @@
 #include "cmd/operate/reach.h"
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
+#include "codec/rfc3339.h"
 #include "crypto/secret.h"
 #include "ledger/ledger.h"
 #include "node/config.h"
@@ -294,9 +295,9 @@ static void show_keys(struct shown *shown) {
 static void show_genesis(struct shown *shown) {
     const struct genesis *genesis = &shown->config->genesis;
     char chain[2 * HASH_BYTES + 1];
-    char created[CONFIG_TIME_BYTES];
+    char created[RFC3339_BYTES];
     bytes_to_hex(shown->config->chain.bytes, HASH_BYTES, chain);
-    config_time_put(genesis->created_us, created);
+    rfc3339_put(genesis->created_us, RFC3339_MICROS, created);
     show_row(shown, "group", GENESIS_FILE, true, "%s", genesis->name);
     show_row(shown, "chain", GENESIS_FILE, true, "%s", chain);
     show_row(shown, "created", GENESIS_FILE, true, "%s", created);

@@ -24,6 +24,7 @@
 #include "cmd/operate/redact.h"
 #include "cmd/operate/tar.h"
 #include "cmd/options.h"
+#include "codec/rfc3339.h"
 #include "crypto/secret.h"
 #include "ledger/check.h"
 #include "node/keys.h"
@@ -121,11 +122,8 @@ static void learn_secrets(struct bundle *bundle) {
 /* --- what goes in --- */
 
 static void print_time(FILE *out, time_t time_s) {
-    char text[32];
-    struct tm utc;
-    CHECK(gmtime_r(&time_s, &utc) != NULL);
-    CHECK(strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%SZ", &utc) > 0);
-    (void)fputs(text, out);
+    char text[RFC3339_BYTES];
+    (void)fputs(rfc3339_put((uint64_t)time_s * 1000000, RFC3339_SECONDS, text), out);
 }
 
 static void print_limit(FILE *out, const char *name, const struct rlimit *limit) {

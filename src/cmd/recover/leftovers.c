@@ -6,6 +6,7 @@
 #include "base/check.h"
 #include "base/decimal.h"
 #include "codec/base64.h"
+#include "codec/rfc3339.h"
 #include "node/config.h"
 #include "wire/frame.h"
 
@@ -39,7 +40,7 @@ static json_t *content_of(struct slice content) {
 
 /* In a ledger a question with two hypotheses has one number. */
 static json_t *evidence_of(const struct item_tell *tell, struct slice content) {
-    char question[2 * sizeof tell->question + 1], time[CONFIG_TIME_BYTES];
+    char question[2 * sizeof tell->question + 1], time[RFC3339_BYTES];
     bytes_to_hex((const uint8_t *)&tell->question, sizeof tell->question, question);
     json_t *json = json_pack("{s:s, s:s%}", "question", question, "observation", (const char *)tell->observation.data,
                              tell->observation.bytes);
@@ -54,7 +55,7 @@ static json_t *evidence_of(const struct item_tell *tell, struct slice content) {
     }
     if (content.bytes > 0) CHECK(json_object_set_new(json, "content_base64", content_of(content)) == 0);
     if (tell->observed_us > 0) {
-        config_time_put(tell->observed_us, time);
+        rfc3339_put(tell->observed_us, RFC3339_MICROS, time);
         CHECK(json_object_set_new(json, "observed_at", json_string(time)) == 0);
     }
     return json;

@@ -10,6 +10,7 @@
 #include "cmd/options.h"
 #include "cmd/recover/describe.h"
 #include "cmd/terminal/screen.h"
+#include "codec/rfc3339.h"
 #include "ledger/check.h"
 #include "ledger/ledger.h"
 #include "ledger/snapshot.h"
@@ -68,8 +69,8 @@ static enum status show_items(struct walk *walk, struct slice body, json_t *list
 
 static void print_batch(const struct walk *walk) {
     const struct header *header = &walk->header;
-    char time[CONFIG_TIME_BYTES];
-    config_time_put(header->wall_us, time);
+    char time[RFC3339_BYTES];
+    rfc3339_put(header->wall_us, RFC3339_MICROS, time);
     (void)printf("    %s batch %" PRIu64 ", %s, %u items, %u bytes, %u dependencies\n",
                  roster_has(&walk->roster, header->member) ? screen_name(walk->roster.names[header->member]) : "?",
                  header->seq, time, header->count, header->bytes, header->deps_count);
@@ -152,9 +153,9 @@ static enum status take_roster(struct walk *walk, uint64_t height) {
 
 static void print_height(const struct walk *walk, const struct checkpoint *checkpoint, uint64_t time_us) {
     char root[2 * HASH_BYTES + 1];
-    char time[CONFIG_TIME_BYTES];
+    char time[RFC3339_BYTES];
     bytes_to_hex(checkpoint->root.bytes, HASH_BYTES, root);
-    config_time_put(time_us, time);
+    rfc3339_put(time_us, RFC3339_MICROS, time);
     if (walk->invocation->json) {
         json_t *json =
             json_pack("{s:I, s:s, s:I, s:I, s:s, s:O, s:O}", "height", (json_int_t)checkpoint->height, "time", time,

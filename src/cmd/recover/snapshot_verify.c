@@ -7,6 +7,7 @@
 #include "cmd/options.h"
 #include "cmd/recover/snapshot_case.h"
 #include "cmd/verify/signers.h"
+#include "codec/rfc3339.h"
 #include "node/config.h"
 
 enum { OPTION_GENESIS, OPTION_ROSTER };
@@ -18,13 +19,13 @@ static const struct option_spec options[] = {
 };
 
 struct words {
-    char time[CONFIG_TIME_BYTES];
+    char time[RFC3339_BYTES];
     char root[2 * HASH_BYTES + 1];
 };
 
 static struct words words_of(const struct snapshot_case *judged) {
     struct words words;
-    config_time_put(judged->head.time_us, words.time);
+    rfc3339_put(judged->head.time_us, RFC3339_MICROS, words.time);
     bytes_to_hex(judged->result.parameters.snapshot.root.bytes, HASH_BYTES, words.root);
     return words;
 }

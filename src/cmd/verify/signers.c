@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "base/check.h"
+#include "codec/rfc3339.h"
 #include "node/config.h"
 
 static json_t *signers_json(const struct verify_result *result) {
@@ -32,8 +33,8 @@ void signers_add(json_t *json, const struct verify_result *result) {
 }
 
 void signers_print(const struct verify_result *result) {
-    char time[CONFIG_TIME_BYTES];
-    config_time_put(result->state.time_us, time);
+    char time[RFC3339_BYTES];
+    rfc3339_put(result->state.time_us, RFC3339_MICROS, time);
     (void)printf("  signed by %u of %u members (%u needed), %.0f %% of the weight:", result->signers,
                  roster_heads(&result->roster), result->needed,
                  result->weight_total > 0 ? 100.0 * (double)result->weight / (double)result->weight_total : 0.0);

@@ -19,6 +19,8 @@
 #include "verifier/probability.h"
 #include "verifier/verify.h"
 
+#include "codec/rfc3339.h"
+
 enum {
     OPTION_GENESIS,
     OPTION_EXPECT,
@@ -187,9 +189,9 @@ static void print_leading(const struct record_belief *belief) {
 
 /* Whoever reads the file later has to know that there may be another verdict since. */
 static void print_standing(const struct record_belief *belief) {
-    char time[CONFIG_TIME_BYTES];
+    char time[RFC3339_BYTES];
     if (belief->about.lifetime_us == 0 || belief->is_closed) return;
-    config_time_put(belief->verdict_time_us, time);
+    rfc3339_put(belief->verdict_time_us, RFC3339_MICROS, time);
     if (belief->verdict_height > 0)
         (void)printf("  the question stays open: this verdict has stood since %s, height %llu, and may change\n",
                      time, (unsigned long long)belief->verdict_height);
@@ -285,13 +287,13 @@ static int check_title(const struct invocation *invocation, const struct case_fi
 /* By this machine's clock; a certificate from its future is as fresh as can be. */
 static int check_age(const struct invocation *invocation, const struct case_file *file) {
     uint64_t most_us, now_us = (uint64_t)time(NULL) * 1000000;
-    char text[CONFIG_TIME_BYTES];
+    char text[RFC3339_BYTES];
     const char *age = option_text(invocation, OPTION_MAX_AGE, NULL);
     if (age == NULL) return COMMAND_DONE;
     if (options_duration(age, &most_us) != STATUS_OK)
         return command_misuse(invocation, OPTIONS_DURATION_REFUSAL, "max-age", age);
     if (most_us >= now_us || file->result.state.time_us >= now_us - most_us) return COMMAND_DONE;
-    config_time_put(file->result.state.time_us, text);
+    rfc3339_put(file->result.state.time_us, RFC3339_MICROS, text);
     (void)command_refuse(invocation, status_name(STATUS_STALE),
                          "NOT AS ASKED %s: valid, but older than --max-age allows: it dates from %s",
                          invocation->arguments[0], text);

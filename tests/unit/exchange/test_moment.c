@@ -1,11 +1,10 @@
 /* Times. The expected numbers are from `date -u -d ... +%s`. */
 #include "exchange/moment.h"
 
+#include "codec/rfc3339.h"
 #include "text_source.h"
 
-static enum status rfc(const char *text, uint64_t *ret_us) {
-    return moment_from_rfc3339(slice_of_text(text), ret_us);
-}
+static enum status rfc(const char *text, uint64_t *ret_us) { return rfc3339_read_utc(slice_of_text(text), ret_us); }
 static enum status epoch(const char *text, uint64_t *ret_us) {
     return moment_from_epoch(slice_of_text(text), ret_us);
 }

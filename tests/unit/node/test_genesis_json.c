@@ -6,6 +6,7 @@
 
 #include <cmocka.h>
 
+#include "codec/rfc3339.h"
 #include "crypto/ed25519.h"
 #include "folder.h"
 #include "node/config.h"
@@ -178,17 +179,17 @@ static void times_are_those_of_the_calendar(void **state) {
         {"2100-03-01T00:00:00.000000Z", 4107542400000000},
         {"9999-12-31T23:59:59.000000Z", 253402300799000000},
     };
-    char text[CONFIG_TIME_BYTES];
+    char text[RFC3339_BYTES];
     uint64_t time_us;
     (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-        assert_int_equal(config_time_parse(slice_of_text(cases[i].text), &time_us), STATUS_OK);
+        assert_int_equal(rfc3339_read_strict(slice_of_text(cases[i].text), &time_us), STATUS_OK);
         assert_int_equal(time_us, cases[i].time_us);
-        config_time_put(cases[i].time_us, text);
+        rfc3339_put(cases[i].time_us, RFC3339_MICROS, text);
         assert_string_equal(text, cases[i].text);
     }
-    assert_int_equal(config_time_parse(slice_of_text("1970-01-01T00:00:00Z"), &time_us), STATUS_OK);
-    assert_int_equal(config_time_parse(slice_of_text("1970-01-01T00:00:00.5Z"), &time_us), STATUS_OK);
+    assert_int_equal(rfc3339_read_strict(slice_of_text("1970-01-01T00:00:00Z"), &time_us), STATUS_OK);
+    assert_int_equal(rfc3339_read_strict(slice_of_text("1970-01-01T00:00:00.5Z"), &time_us), STATUS_OK);
     assert_int_equal(time_us, 500000);
 }
 
@@ -216,7 +217,7 @@ static void times_that_do_not_exist_are_refused(void **state) {
     uint64_t time_us = 7;
     (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-        assert_int_equal(config_time_parse(slice_of_text(cases[i].text), &time_us), cases[i].status);
+        assert_int_equal(rfc3339_read_strict(slice_of_text(cases[i].text), &time_us), cases[i].status);
         assert_int_equal(time_us, 7);
     }
 }
