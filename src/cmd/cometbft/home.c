@@ -9,6 +9,7 @@
 #include "base/check.h"
 #include "cmd/cometbft/settings.h"
 #include "codec/base64.h"
+#include "codec/rfc3339.h"
 #include "crypto/secret.h"
 #include "node/cometbft_terms.h"
 #include "node/group_file.h"
@@ -76,11 +77,11 @@ static const char home_parameters[] =
 /* The signing record is created with the genesis only: a node that has lost it must not start as if it had never voted. */
 static enum status home_found(const struct node_config *config, const char *path, const char *chain_id,
                               struct config_detail *ret_detail) {
-    char created[CONFIG_TIME_BYTES];
+    char created[RFC3339_BYTES];
     struct home_path record = home_path_of(config, "/data/priv_validator_state.json");
     struct slice unsigned_yet = slice_of_text("{\"height\": \"0\", \"round\": 0, \"step\": 0}\n");
     if (access(record.text, F_OK) != 0) TRY(home_replace(config, record.text, unsigned_yet, ret_detail));
-    config_time_put(config->genesis.created_us, created);
+    rfc3339_put(config->genesis.created_us, RFC3339_MICROS, created);
     json_t *genesis = json_pack("{s:s, s:s, s:s, s:o, s:o}", "genesis_time", created, "chain_id", chain_id,
                                 "initial_height", "1", "consensus_params", json_loads(home_parameters, 0, NULL),
                                 "validators", home_validators(&config->genesis));
