@@ -1,5 +1,5 @@
-/* Copying a ledger (ledger/backup.h): hold the lock, copy the file, copy the log behind it, let go; then put both together, check, and
- * give the copy its name.
+/* Copying a ledger (ledger/backup.h): hold the lock, copy the file, copy the log behind it, put both together, add the bodies that are in
+ * segments, let go; then check, and give the copy its name.
  *
  * The log is begun anew in its own file once it is folded as a whole. That can happen at most once while the lock is held, for a fold
  * that was complete before; the header then has new salts, and the log is copied again. */
@@ -7,7 +7,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <libgen.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/file.h>
@@ -17,6 +17,7 @@
 
 #include "ledger/database.h"
 #include "ledger/detail.h"
+#include "ledger/folder.h"
 
 enum {
     STEP_BYTES = 1024 * 1024,
@@ -256,6 +257,54 @@ static enum status check_owner(const struct copying *copying, uint32_t *ret_memb
     return detail_say(copying->detail, STATUS_WRONG_CHAIN, "it is the ledger of another member");
 }
 
+#define BACKUP_IN_SEGMENTS "FROM body d JOIN batch b ON b.id = d.batch WHERE typeof(d.items) = 'integer'"
+
+/* One body at a time, so that progress shows and the copy can be interrupted. */
+static enum status backup_absorb_bodies(struct copying *copying, sqlite3 *database) {
+    static const char NEXT[] =
+        "UPDATE body SET items = segment_body(items, (SELECT bytes FROM batch WHERE id = batch)) "
+        "WHERE batch = (SELECT d.batch " BACKUP_IN_SEGMENTS " AND d.batch > ?1 ORDER BY d.batch) "
+        "RETURNING batch, length(items)";
+    sqlite3_stmt *next = NULL;
+    uint64_t bytes = 0, batch = 0;
+    TRY(database_number(database, "SELECT total(b.bytes) " BACKUP_IN_SEGMENTS, &bytes));
+    copying->total_bytes += bytes;
+    enum status status = database_status(database, sqlite3_prepare_v2(database, NEXT, -1, &next, NULL));
+    while (status == STATUS_OK) {
+        database_bind_number(next, 1, batch);
+        status = database_row(next);
+        batch = column_number(next, 0);
+        if (status == STATUS_OK) status = announce(copying, column_number(next, 1));
+        (void)sqlite3_reset(next);
+    }
+    (void)sqlite3_finalize(next);
+    return status == STATUS_NOT_FOUND ? STATUS_OK : status;
+}
+
+static enum status backup_absorb_into(struct copying *copying, sqlite3 *database) {
+    char source[PATH_MAX];
+    uint64_t version = 0;
+    TRY(database_number(database, "PRAGMA user_version", &version));
+    if (version != SCHEMA_VERSION_SEGMENTS) return STATUS_OK;
+    if (realpath(copying->copy->source, source) == NULL) return explain_errno(copying, "reading the ledger", errno);
+    TRY(segment_attach(database, source));
+    TRY(database_execute(database, "PRAGMA cell_size_check = ON; PRAGMA journal_mode = OFF; BEGIN"));
+    TRY(backup_absorb_bodies(copying, database));
+    TRY(database_set_version(database, SCHEMA_VERSION_WAITING));
+    return database_execute(database, "COMMIT");
+}
+
+/* A copy stands alone, so the bodies of the source's segments move into their rows. Its tables were checked: no trigger runs. */
+static enum status backup_absorb_segments(struct copying *copying) {
+    sqlite3 *database = NULL;
+    int code = sqlite3_open_v2(copying->name, &database, SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX, NULL);
+    enum status status = database_status(database, code);
+    if (status == STATUS_OK) status = backup_absorb_into(copying, database);
+    status = detail_explain(copying->detail, status, "copying the large batches", sqlite3_errmsg(database));
+    (void)sqlite3_close(database);
+    return status;
+}
+
 /* The first thing that is wrong is what people are told. */
 static void take_finding(void *context, const char *table, int64_t row, const char *what) {
     char text[512];
@@ -264,21 +313,10 @@ static void take_finding(void *context, const char *table, int64_t row, const ch
 }
 
 static enum status check_copy(struct copying *copying, struct ledger_copied *copied) {
-    TRY(check_owner(copying, &copied->member));
     enum status status = ledger_check(copying->name, copying->copy->chain, take_finding, copying, &copied->checked);
     if (status == STATUS_WRONG_CHAIN)
         return detail_say(copying->detail, status, "it is of another chain: its chain id is not that of the genesis");
     return detail_explain(copying->detail, status, "checking the copy", "");
-}
-
-static int sync_directory(const char *path) {
-    char name[NAME_BYTES];
-    (void)snprintf(name, sizeof name, "%s", path);
-    int directory = open(dirname(name), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (directory < 0) return errno;
-    int error = fsync(directory) == 0 ? 0 : errno;
-    (void)close(directory);
-    return error;
 }
 
 /* A link never replaces what is there; a rename would. */
@@ -290,7 +328,7 @@ static enum status give_name(const struct copying *copying) {
         if (errno == EEXIST) return detail_say(copying->detail, STATUS_CONFLICT, EXISTS);
         return explain_errno(copying, "naming the copy", errno);
     }
-    int error = sync_directory(copy->path);
+    int error = folder_sync(copy->path);
     if (error == 0) return STATUS_OK;
     (void)unlink(copy->path);
     return explain_errno(copying, "naming the copy", error);
@@ -299,9 +337,11 @@ static enum status give_name(const struct copying *copying) {
 static enum status make(struct copying *copying, struct ledger_copied *copied) {
     TRY(hold(copying));
     enum status status = copy_both(copying);
+    if (status == STATUS_OK) status = fold_copy(copying, copied);
+    if (status == STATUS_OK) status = check_owner(copying, &copied->member);
+    if (status == STATUS_OK) status = backup_absorb_segments(copying);
     (void)flock(copying->source, LOCK_UN);
     TRY(status);
-    TRY(fold_copy(copying, copied));
     TRY(check_copy(copying, copied));
     TRY(announce(copying, 0));
     if (fsync(copying->target) != 0) return explain_errno(copying, "writing the copy", errno);

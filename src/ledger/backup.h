@@ -21,7 +21,7 @@ struct ledger_copy {
     const struct hash *chain; /* what the source has to be of */
     uint32_t member;          /* likewise; MEMBERS_MAX: of any */
     void *context;
-    /* After every step of at most 1 MiB; false ends the copying. May be NULL. */
+    /* After every step of at most 1 MiB or one batch; false ends the copying. May be NULL. */
     bool (*copied)(void *context, uint64_t done_bytes, uint64_t total_bytes);
     /* When the copy is whole and checked, right before it gets its name; another status than STATUS_OK ends it. May be
      * NULL. */

@@ -339,6 +339,7 @@ static enum status open_to_read(struct checking *checking, const char *path) {
     if (access(path, F_OK) != 0) return STATUS_NOT_FOUND;
     int code = sqlite3_open_v2(path, &checking->database, SQLITE_OPEN_READONLY | SQLITE_OPEN_NOMUTEX, NULL);
     TRY(database_status(checking->database, code));
+    TRY(segment_attach(checking->database, sqlite3_db_filename(checking->database, "main")));
     TRY(database_execute(checking->database, "PRAGMA trusted_schema = OFF; PRAGMA cell_size_check = ON; BEGIN"));
     uint64_t application = 0;
     TRY(database_number(checking->database, "PRAGMA application_id", &application));

@@ -9,8 +9,9 @@
 /* Columns of the walk over the batches. */
 enum { ID, PREFIX, HASH, MEMBER, SEQ, WALL_US, ITEMS, BYTES, HEADER, BODY };
 
-static const char BATCHES[] = "SELECT b.id, b.prefix, b.hash, b.member, b.seq, b.wall_us, b.items, b.bytes, "
-                              "d.header, d.items FROM batch b LEFT JOIN body d ON d.batch = b.id ORDER BY b.id";
+static const char BATCHES[] =
+    "SELECT b.id, b.prefix, b.hash, b.member, b.seq, b.wall_us, b.items, b.bytes, "
+    "d.header, " SEGMENT_ITEMS " FROM batch b LEFT JOIN body d ON d.batch = b.id ORDER BY b.id";
 
 static bool columns_match(sqlite3_stmt *statement, const struct header *header, const struct hash *hash) {
     struct hash kept;
@@ -79,6 +80,9 @@ static void check_signature(struct checking *checking, uint64_t id, struct slice
 
 static bool check_items(struct checking *checking, uint64_t id, struct slice body, const struct header *header) {
     struct hash root;
+    if (!checking_require(checking, "body", id, body.bytes > 0,
+                          "the items are missing: is a -bodies file lost or cut short?"))
+        return false;
     enum status status = body.bytes == header->bytes ? items_check(body, header->count, &root) : STATUS_TRUNCATED;
     if (!checking_expect(checking, "body", id, status, "the items")) return false;
     return checking_require(checking, "body", id, hash_equal(&root, &header->root),

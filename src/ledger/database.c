@@ -95,9 +95,15 @@ enum status database_number(sqlite3 *database, const char *text, uint64_t *ret_n
 enum status database_version(sqlite3 *database, bool *ret_has_waiting) {
     uint64_t version = 0;
     TRY(database_number(database, "PRAGMA user_version", &version));
-    if (version != SCHEMA_VERSION && version != SCHEMA_VERSION_WAITING) return STATUS_VERSION;
-    *ret_has_waiting = version == SCHEMA_VERSION_WAITING;
+    if (version < SCHEMA_VERSION || version > SCHEMA_VERSION_SEGMENTS) return STATUS_VERSION;
+    *ret_has_waiting = version >= SCHEMA_VERSION_WAITING;
     return STATUS_OK;
+}
+
+enum status database_set_version(sqlite3 *database, int version) {
+    char text[64];
+    (void)snprintf(text, sizeof text, "PRAGMA user_version = %d", version);
+    return database_execute(database, text);
 }
 
 uint64_t column_number(sqlite3_stmt *statement, int column) {

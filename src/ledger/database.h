@@ -13,6 +13,7 @@
 #include "ledger/patrol.h"
 #include "ledger/pending.h"
 #include "ledger/schema.h"
+#include "ledger/segment.h"
 #include "wire/checkpoint.h"
 
 enum { LEDGER_ERROR_BYTES = 256 };
@@ -24,6 +25,7 @@ struct ledger_position {
     struct merkle_frontier frontier;
     struct ledger_reach reach; /* but for the height */
     bool has_waiting;          /* the table */
+    bool has_segments;         /* this run has set the version that says so */
 };
 
 /* Encoded contents, put together from their rows. */
@@ -55,6 +57,8 @@ struct ledger {
     struct patrol patrol;
     struct pending pending;
     struct cache cache;
+    struct segment segment;
+    bool owes_sweep; /* of the segments, after pruning */
 };
 
 /* The status of an SQLite result code (primary or extended) of this connection. */
@@ -83,6 +87,7 @@ enum status database_number(sqlite3 *database, const char *text, uint64_t *ret_n
 
 /* What the tables are: those of ledger/schema.c, with or without the one for items that wait. STATUS_VERSION. */
 enum status database_version(sqlite3 *database, bool *ret_has_waiting) MUST_USE;
+enum status database_set_version(sqlite3 *database, int version) MUST_USE;
 
 uint64_t column_number(sqlite3_stmt *statement, int column);
 /* Valid until the statement moves on. */

@@ -94,7 +94,7 @@ static enum status look_through_all(struct search *search) {
         const char *text;
         enum status (*row)(struct search *search, sqlite3_stmt *row);
     } TABLES[PLACES] = {
-        [IN_BATCH] = {"SELECT b.id, b.member, b.items, d.items FROM batch b JOIN body d ON d.batch = b.id",
+        [IN_BATCH] = {"SELECT b.id, b.member, b.items, " SEGMENT_ITEMS " FROM batch b JOIN body d ON d.batch = b.id",
                       look_through_batch},
         [WAITING] = {"SELECT id, item FROM waiting", look_at_waiting},
     };

@@ -6,7 +6,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <libgen.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -15,6 +14,7 @@
 #include "ledger/database.h"
 #include "ledger/detail.h"
 #include "ledger/fold.h"
+#include "ledger/folder.h"
 #include "ledger/mend.h"
 #include "ledger/reach.h"
 #include "ledger/tree.h"
@@ -43,24 +43,12 @@ static enum status explain_errno(const struct detail *detail, const char *what, 
     return detail_explain(detail, full ? STATUS_DISK_FULL : STATUS_IO, what, strerror(error));
 }
 
-/* A name in a directory is durable once the directory is. */
-static int sync_directory(const char *path) {
-    char copy[4096];
-    if (strlen(path) >= sizeof copy) return ENAMETOOLONG;
-    (void)snprintf(copy, sizeof copy, "%s", path);
-    int directory = open(dirname(copy), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (directory < 0) return errno;
-    int error = fsync(directory) == 0 ? 0 : errno;
-    (void)close(directory);
-    return error;
-}
-
 /* SQLite would create the file for everybody to read; its log takes over the mode of the file. */
 static enum status create_file(const char *path, const struct detail *detail) {
     int file = open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600);
     if (file < 0) return errno == EEXIST ? STATUS_OK : explain_errno(detail, "creating the ledger", errno);
     (void)close(file);
-    int error = sync_directory(path);
+    int error = folder_sync(path);
     return error == 0 ? STATUS_OK : explain_errno(detail, "creating the ledger", error);
 }
 
@@ -77,6 +65,8 @@ static enum status connect_database(struct ledger *ledger, const char *path, con
     (void)sqlite3_busy_timeout(ledger->database, BUSY_TIMEOUT_MS);
     enum status status = database_status(ledger->database, code);
     if (status == STATUS_OK) status = database_execute(ledger->database, SETTINGS);
+    segment_init(&ledger->segment, sqlite3_db_filename(ledger->database, "main"));
+    if (status == STATUS_OK) status = segment_attach(ledger->database, ledger->segment.ledger_path);
     fold_attend(ledger);
     return detail_explain(detail, status, "opening the ledger", sqlite3_errmsg(ledger->database));
 }
@@ -245,7 +235,7 @@ enum status ledger_open(const char *path, const struct hash *chain, uint32_t mem
     if (ledger == NULL) return detail_explain(&detail, STATUS_IO, "opening the ledger", "out of memory");
     ledger->chain = *chain;
     ledger->member = member;
-    ledger->file = -1;
+    ledger->file = ledger->segment.file = -1;
     enum status status = create_file(path, &detail);
     if (status == STATUS_OK) status = open_lock(ledger, path, &detail);
     if (status == STATUS_OK) status = connect_database(ledger, path, &detail);
@@ -267,6 +257,7 @@ enum status ledger_open(const char *path, const struct hash *chain, uint32_t mem
 void ledger_close(struct ledger *ledger) {
     if (ledger == NULL) return;
     for (size_t i = 0; i < STATEMENT_COUNT; i++) (void)sqlite3_finalize(ledger->statements[i]);
+    segment_close(&ledger->segment);
     fold_before_close(ledger);
     (void)sqlite3_close(ledger->database);
     if (ledger->file >= 0) (void)close(ledger->file);

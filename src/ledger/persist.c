@@ -9,6 +9,7 @@
 
 #include "base/check.h"
 #include "ledger/damage.h"
+#include "ledger/fold.h"
 #include "ledger/snapshot.h"
 #include "ledger/write.h"
 
@@ -238,6 +239,7 @@ void ledger_prune(struct ledger *ledger, uint64_t height) {
 
 void ledger_seed(struct ledger *ledger, const struct ledger_seed *seed) {
     CHECK(ledger->now.height == 0 && ledger->now.frontier.count == 0);
+    ledger->segment.body_bytes_min = SIZE_MAX; /* it is built under another name, and renamed as one file */
     struct slice before = slice_of((const uint8_t *)&seed->before, sizeof seed->before);
     ledger_persist(ledger,
                    &(struct write){.kind = WRITE_SEED,
@@ -260,6 +262,7 @@ static void roll_back(struct ledger *ledger) {
     ledger->height_begun = false;
     ledger->now = ledger->committed;
     cache_clear(&ledger->cache);
+    segment_roll_back(&ledger->segment);
 }
 
 /* A sync that failed is never tried again, whatever it says was wrong: the system may have dropped the pages, and a later one would say
@@ -282,10 +285,19 @@ static enum status put_back(struct ledger *ledger) {
 
 static enum status try_commit(struct ledger *ledger) {
     CHECK(!ledger->height_begun);
-    enum status status = database_run(ledger->statements[STATEMENT_COMMIT]);
+    enum status status = segment_sync(&ledger->segment);
+    if (status == STATUS_OK) status = database_run(ledger->statements[STATEMENT_COMMIT]);
     if (status == STATUS_DISK_FULL && !sync_failed(ledger)) return put_back(ledger);
     if (status != STATUS_OK) ledger_fail(ledger, status, "committing");
     return ledger->failure;
+}
+
+/* A backup under way may still need what was pruned. */
+static void persist_sweep(struct ledger *ledger) {
+    if (!ledger->owes_sweep || !fold_keep_copies_away(ledger)) return;
+    segment_sweep(&ledger->segment, ledger->database);
+    fold_allow_copies(ledger);
+    ledger->owes_sweep = false;
 }
 
 enum status ledger_commit(struct ledger *ledger) {
@@ -301,5 +313,7 @@ enum status ledger_commit(struct ledger *ledger) {
     ledger->error[0] = '\0';
     ledger->writing = false;
     ledger->committed = ledger->now;
+    segment_committed(&ledger->segment);
+    persist_sweep(ledger);
     return STATUS_OK;
 }

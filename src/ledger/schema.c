@@ -7,8 +7,11 @@
  *
  * The statements stay as they are, to the letter: a backup is held against them. So this stands here: `meta` has a row 'doubt' while
  * something is wrong with what the last life left (ledger/mend.h), 'patrol' and 'patrolled' say how far the search for damage has come
- * (ledger/patrol.h), and 'note 0', 'note 1' and so on are what this member wants to remember for itself (ledger_keep_note). */
+ * (ledger/patrol.h), and 'note 0', 'note 1' and so on are what this member wants to remember for itself (ledger_keep_note).
+ * `body.items` of a large batch is an integer, its place in a segment (ledger/segment.h). */
 #include "ledger/schema.h"
+
+#include "ledger/segment.h"
 
 const char *const SCHEMA_TABLES[SCHEMA_TABLES_COUNT] = {
     "CREATE TABLE meta (\n"
@@ -198,7 +201,7 @@ const char *const STATEMENT_TEXTS[STATEMENT_COUNT] = {
          "VALUES (1, ?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)"),
     [STATEMENT_FIND_PROOF] = "SELECT count(*), total(bytes = ?2) FROM proof WHERE member = ?1",
     [STATEMENT_ADD_PROOF] = "INSERT INTO proof (member, n, bytes) VALUES (?1, ?2, ?3)",
-    [STATEMENT_READ_BATCH] = ("SELECT b.id, d.header, d.items, b.member, b.seq "
+    [STATEMENT_READ_BATCH] = ("SELECT b.id, d.header, " SEGMENT_ITEMS ", b.member, b.seq "
                               "FROM batch b JOIN body d ON d.batch = b.id WHERE b.prefix = ?1 AND b.hash = ?2"),
     [STATEMENT_MEASURE_CONTENTS] =
         "SELECT count(*), coalesce(sum(length(bytes)), 0) FROM content WHERE batch = ?1 AND bytes IS NOT NULL",
@@ -206,8 +209,9 @@ const char *const STATEMENT_TEXTS[STATEMENT_COUNT] = {
         "SELECT item, bytes FROM content WHERE batch = ?1 AND bytes IS NOT NULL ORDER BY item",
     [STATEMENT_READ_NEXT] =
         "SELECT seq FROM batch WHERE member = ?1 AND seq > ?2 AND height IS NOT NULL ORDER BY seq LIMIT 1",
-    [STATEMENT_READ_LANE] = ("SELECT b.hash, b.prefix, d.header, d.items FROM batch b JOIN body d ON d.batch = b.id "
-                             "WHERE b.member = ?1 AND b.seq = ?2 AND b.height IS NOT NULL"),
+    [STATEMENT_READ_LANE] =
+        ("SELECT b.hash, b.prefix, d.header, " SEGMENT_ITEMS " FROM batch b JOIN body d ON d.batch = b.id "
+         "WHERE b.member = ?1 AND b.seq = ?2 AND b.height IS NOT NULL"),
     [STATEMENT_READ_HEIGHT] = "SELECT block, finalization, block_hash, size FROM height WHERE height = ?1",
     [STATEMENT_READ_CHECKPOINT] = ("SELECT " CHECKPOINT_COLUMNS ", time_us FROM height WHERE height = ?1"),
     [STATEMENT_ADD_EPOCH] =
@@ -258,9 +262,9 @@ const char *const STATEMENT_TEXTS[STATEMENT_COUNT] = {
 
 const char VISIT_HEIGHTS[] =
     "SELECT " CHECKPOINT_COLUMNS ", block, finalization, block_hash FROM height WHERE height >= ?1 ORDER BY height";
-const char VISIT_BATCHES[] =
-    "SELECT b.id, d.header, d.items, b.hash, b.prefix, b.member, b.seq FROM batch b INDEXED BY batch_pending "
-    "LEFT JOIN body d ON d.batch = b.id WHERE b.height IS NULL ORDER BY b.id";
+const char VISIT_BATCHES[] = "SELECT b.id, d.header, " SEGMENT_ITEMS
+                             ", b.hash, b.prefix, b.member, b.seq FROM batch b INDEXED BY batch_pending "
+                             "LEFT JOIN body d ON d.batch = b.id WHERE b.height IS NULL ORDER BY b.id";
 const char VISIT_WAITING[] = "SELECT id, hash, item, content FROM waiting ORDER BY id";
 const char VISIT_BLOCKS[] = "SELECT hash, bytes FROM block ORDER BY epoch, view";
 const char VISIT_CERTIFICATES[] = "SELECT bytes FROM certificate ORDER BY epoch, view, kind";

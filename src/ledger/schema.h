@@ -7,6 +7,8 @@
 /* The same with one table more. It is made when an item has to wait for the first time: until then the release before, which does not
  * know it, can take the ledger back. */
 #define SCHEMA_VERSION_WAITING 3
+/* The same tables again, from the first body that is in a segment (ledger/segment.h). */
+#define SCHEMA_VERSION_SEGMENTS 4
 /* "cred": how `file` and SQLite tell a ledger from other databases. */
 #define SCHEMA_APPLICATION_ID 0x63726564
 

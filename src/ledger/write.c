@@ -3,8 +3,6 @@
  * found the first time. */
 #include "ledger/write.h"
 
-#include <stdio.h>
-
 #include "base/check.h"
 #include "crypto/sha256.h"
 #include "ledger/database.h"
@@ -46,6 +44,30 @@ static enum status add_contents(struct ledger *ledger, uint64_t batch, struct sl
     return status == STATUS_NOT_FOUND ? STATUS_OK : status;
 }
 
+static enum status make_place_to_wait(struct ledger *ledger) {
+    if (ledger->now.has_waiting) return STATUS_OK;
+    TRY(database_execute(ledger->database, SCHEMA_WAITING));
+    TRY(database_set_version(ledger->database, SCHEMA_VERSION_WAITING));
+    ledger->now.has_waiting = true;
+    /* They are there already when a transaction that made the table was rolled back. */
+    if (ledger->statements[STATEMENT_ADD_WAITING] != NULL) return STATUS_OK;
+    return ledger_prepare(ledger, STATEMENT_ADD_WAITING, STATEMENT_COUNT);
+}
+
+/* Older releases must refuse a ledger with segments, or they would take its large batches for damaged. */
+static enum status write_bind_body(struct ledger *ledger, sqlite3_stmt *statement, int parameter, struct slice body) {
+    uint64_t place;
+    if (!segment_append(&ledger->segment, body, &place)) {
+        database_bind_bytes(statement, parameter, body);
+        return STATUS_OK;
+    }
+    database_bind_number(statement, parameter, place);
+    if (ledger->now.has_segments) return STATUS_OK;
+    ledger->now.has_segments = true;
+    TRY(make_place_to_wait(ledger));
+    return database_set_version(ledger->database, SCHEMA_VERSION_SEGMENTS);
+}
+
 static enum status add_batch(struct ledger *ledger, const struct write *write) {
     const struct write_batch *fields = &write->batch;
     struct slice contents = write->pieces[2];
@@ -61,7 +83,7 @@ static enum status add_batch(struct ledger *ledger, const struct write *write) {
     sqlite3_stmt *bytes = ledger->statements[STATEMENT_ADD_BODY];
     database_bind_number(bytes, 1, id);
     database_bind_bytes(bytes, 2, write->pieces[0]);
-    database_bind_bytes(bytes, 3, write->pieces[1]);
+    TRY(write_bind_body(ledger, bytes, 3, write->pieces[1]));
     TRY(database_run(bytes));
     return contents.bytes > 0 ? add_contents(ledger, id, contents) : STATUS_OK;
 }
@@ -84,18 +106,6 @@ static enum status keep_batch(struct ledger *ledger, const struct write *write) 
     if (contents.bytes == 0) contents = slice_of(NO_CONTENTS, sizeof NO_CONTENTS);
     cache_put(&ledger->cache, &write->batch.hash, write->pieces[0], write->pieces[1], contents);
     return STATUS_OK;
-}
-
-static enum status make_place_to_wait(struct ledger *ledger) {
-    char text[64];
-    if (ledger->now.has_waiting) return STATUS_OK;
-    (void)snprintf(text, sizeof text, "PRAGMA user_version = %d", SCHEMA_VERSION_WAITING);
-    TRY(database_execute(ledger->database, SCHEMA_WAITING));
-    TRY(database_execute(ledger->database, text));
-    ledger->now.has_waiting = true;
-    /* They are there already when a transaction that made the table was rolled back. */
-    if (ledger->statements[STATEMENT_ADD_WAITING] != NULL) return STATUS_OK;
-    return ledger_prepare(ledger, STATEMENT_ADD_WAITING, STATEMENT_COUNT);
 }
 
 /* Without a content both of its columns stay NULL. */
@@ -431,6 +441,7 @@ static enum status prune_heights(struct ledger *ledger, const struct write *writ
     if (record.height != write->below) return STATUS_CONFLICT;
     TRY(run_each(ledger, STATEMENTS, sizeof STATEMENTS / sizeof STATEMENTS[0], write->below));
     ledger->now.base = write->below;
+    ledger->owes_sweep = true;
     return STATUS_OK;
 }
 

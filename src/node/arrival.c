@@ -15,6 +15,7 @@
 #include "base/check.h"
 #include "base/region.h"
 #include "ledger/begin.h"
+#include "ledger/segment.h"
 #include "node/keys.h"
 #include "node/state.h"
 
@@ -133,6 +134,7 @@ void node_remove_ledger(const char *path) {
         (void)snprintf(name, sizeof name, "%s%s", path, ENDS[i]);
         (void)unlink(name);
     }
+    segment_remove_all(path);
 }
 
 static enum status make_ledger(struct node *node, const char *path, const struct machine *machine) {
@@ -174,6 +176,7 @@ static enum status keep_old(const struct node *node, uint64_t height) {
         (void)unlink(name);
         if (link(old, name) != 0 && (errno != ENOENT || i == 1)) return STATUS_IO;
     }
+    TRY(segment_link_all(node->config->ledger_path, name));
     node_log(LOG_INFO, "the ledger up to height %" PRIu64 " is kept as %s", height, name);
     return STATUS_OK;
 }
@@ -186,7 +189,10 @@ static enum status put_in_place(struct node *node, const char *path) {
     if (height > 0) TRY(keep_old(node, height));
     (void)snprintf(log, sizeof log, "%s-wal", node->config->ledger_path);
     (void)unlink(log);
-    return rename(path, node->config->ledger_path) == 0 ? file_sync_name(path) : STATUS_IO;
+    if (rename(path, node->config->ledger_path) != 0) return STATUS_IO;
+    TRY(file_sync_name(path));
+    segment_remove_all(node->config->ledger_path); /* they are the old ledger's: a seeded one has none */
+    return STATUS_OK;
 }
 
 enum status node_begin_again(struct node *node) {

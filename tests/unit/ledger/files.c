@@ -1,5 +1,6 @@
 #include "files.h"
 
+#include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -111,4 +112,22 @@ void file_flip(const char *path, const char *table, const char *column, const ch
     assert_int_equal(sqlite3_changes(database), 1);
     sqlite3_finalize(statement);
     assert_int_equal(sqlite3_close(database), SQLITE_OK);
+}
+
+static ssize_t file_write_nothing(int file, const void *data, size_t bytes, off_t at) {
+    (void)file;
+    (void)data;
+    (void)bytes;
+    (void)at;
+    errno = ENOSPC;
+    return -1;
+}
+
+/* Which of the three SQLite writes with was decided when it was built. */
+void file_fill_disk(bool full) {
+    sqlite3_vfs *vfs = sqlite3_vfs_find(NULL);
+    static const char *const calls[] = {"write", "pwrite", "pwrite64"};
+    for (size_t i = 0; i < sizeof calls / sizeof calls[0]; i++)
+        assert_int_equal(vfs->xSetSystemCall(vfs, calls[i], full ? (sqlite3_syscall_ptr)file_write_nothing : NULL),
+                         SQLITE_OK);
 }

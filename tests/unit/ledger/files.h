@@ -28,5 +28,7 @@ void file_write_log(const char *path, struct file_log log);
 void file_sql(const char *path, const char *text);
 /* Flips one bit of a blob in the first row where `where` holds, of a closed ledger; twice is as before. Bits beyond its end begin again. */
 void file_flip(const char *path, const char *table, const char *column, const char *where, int64_t bit);
+/* While the disk is full, every write of SQLite fails. */
+void file_fill_disk(bool full);
 
 #endif

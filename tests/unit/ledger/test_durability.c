@@ -31,24 +31,6 @@ static int sync_file(long call, int file) {
     return -1;
 }
 
-static ssize_t write_nothing(int file, const void *data, size_t bytes, off_t at) {
-    (void)file;
-    (void)data;
-    (void)bytes;
-    (void)at;
-    errno = ENOSPC;
-    return -1;
-}
-
-/* Which of the three SQLite writes with was decided when it was built. */
-static void fill_disk(bool full) {
-    sqlite3_vfs *vfs = sqlite3_vfs_find(NULL);
-    static const char *const calls[] = {"write", "pwrite", "pwrite64"};
-    for (size_t i = 0; i < sizeof calls / sizeof calls[0]; i++)
-        assert_int_equal(vfs->xSetSystemCall(vfs, calls[i], full ? (sqlite3_syscall_ptr)write_nothing : NULL),
-                         SQLITE_OK);
-}
-
 int fsync(int file) { return sync_file(SYS_fsync, file); }
 int fdatasync(int file) { return sync_file(SYS_fdatasync, file); }
 
@@ -81,7 +63,7 @@ static int set_up(void **state) {
 static int tear_down(void **state) {
     struct bench *bench = *state;
     sync_fails = false;
-    fill_disk(false);
+    file_fill_disk(false);
     ledger_close(bench->ledger);
     file_remove(bench->path);
     free(bench);
@@ -190,7 +172,7 @@ static void disk_full_then_the_same_step_is_taken_when_there_is_room(void **stat
     assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
     persist_step(bench, &second);
     struct sample_digest whole = digest_of(bench);
-    fill_disk(true);
+    file_fill_disk(true);
     for (int i = 0; i < 3; i++) {
         assert_int_equal(ledger_commit(bench->ledger), STATUS_DISK_FULL);
         assert_non_null(strstr(ledger_error_text(bench->ledger), "the disk is full"));
@@ -200,7 +182,7 @@ static void disk_full_then_the_same_step_is_taken_when_there_is_room(void **stat
         struct sample_digest now = digest_of(bench);
         assert_memory_equal(&now, &whole, sizeof now);
     }
-    fill_disk(false);
+    file_fill_disk(false);
     assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
     assert_string_equal(ledger_error_text(bench->ledger), "");
     reopen(bench);
@@ -221,14 +203,14 @@ static void killed_while_the_disk_is_full_then_the_last_commit_is_there(void **s
     struct sample_digest durable = digest_of(bench);
     struct sample sample = bench->sample;
     persist_step(bench, &second);
-    fill_disk(true);
+    file_fill_disk(true);
     assert_int_equal(ledger_commit(bench->ledger), STATUS_DISK_FULL);
     /* Closed and opened again, still without room: what was committed can be read. */
     reopen(bench);
     struct sample_digest found = digest_of(bench);
     assert_memory_equal(&found, &durable, sizeof found);
     assert_int_equal(read_batch(bench, &second), STATUS_NOT_FOUND);
-    fill_disk(false);
+    file_fill_disk(false);
     /* Whatever comes next need not be that step. */
     bench->sample = sample;
     struct sample_batch other;
@@ -241,13 +223,13 @@ static void killed_while_the_disk_is_full_then_the_last_commit_is_there(void **s
 static void more_steps_while_the_disk_is_full_then_all_are_taken(void **state) {
     struct bench *bench = *state;
     struct sample_batch batches[3];
-    fill_disk(true);
+    file_fill_disk(true);
     for (int i = 0; i < 3; i++) {
         persist_step(bench, &batches[i]);
         assert_int_equal(ledger_commit(bench->ledger), STATUS_DISK_FULL);
     }
     struct sample_digest whole = digest_of(bench);
-    fill_disk(false);
+    file_fill_disk(false);
     assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
     reopen(bench);
     struct sample_digest kept = digest_of(bench);
@@ -260,11 +242,11 @@ static void conflict_while_the_disk_is_full_then_failed_for_good(void **state) {
     struct vote vote;
     sample_vote(&bench->sample, 7, VOTE_NOTARIZE, &(struct hash){{1}}, &vote);
     bench->storage.persist_vote(bench->storage.context, &vote);
-    fill_disk(true);
+    file_fill_disk(true);
     assert_int_equal(ledger_commit(bench->ledger), STATUS_DISK_FULL);
     sample_vote(&bench->sample, 7, VOTE_NOTARIZE, &(struct hash){{2}}, &vote);
     bench->storage.persist_vote(bench->storage.context, &vote);
-    fill_disk(false);
+    file_fill_disk(false);
     assert_int_equal(ledger_commit(bench->ledger), STATUS_CONFLICT);
     assert_int_equal(ledger_commit(bench->ledger), STATUS_CONFLICT);
 }

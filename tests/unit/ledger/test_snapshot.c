@@ -10,6 +10,7 @@
 
 #include "files.h"
 #include "ledger/check.h"
+#include "ledger/database.h"
 #include "ledger/patrol.h"
 
 enum { SNAPSHOT_HEIGHT = 4, BYTES = SNAPSHOT_CHUNK_BYTES + 100 };
@@ -296,6 +297,7 @@ static void begun_with_a_snapshot_then_the_log_goes_on(void **state) {
     struct slice genesis, block, finalization;
     struct hash leaf, proof[MERKLE_PROOF_MAX], root;
     size_t count;
+    late->segment.body_bytes_min = 1;
     ledger_seed(late, &bench->seed);
     assert_int_equal(ledger_read_leaf(bench->ledger, 0, &genesis), STATUS_OK);
     merkle_leaf(genesis, &leaf);
@@ -309,6 +311,7 @@ static void begun_with_a_snapshot_then_the_log_goes_on(void **state) {
     bench->sample.parent = bench->seed.block;
     for (int i = 0; i < 5; i++) height(bench, late);
     assert_int_equal(ledger_commit(late), STATUS_OK);
+    assert_false(late->now.has_segments);
     for (int round = 0; round < 2; round++) {
         assert_int_equal(ledger_base(late), SNAPSHOT_HEIGHT + 1);
         assert_int_equal(ledger_read_height(late, SNAPSHOT_HEIGHT, &block, &finalization), STATUS_NOT_FOUND);
