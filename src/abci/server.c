@@ -8,6 +8,7 @@
 
 #include "abci/address.h"
 #include "abci/protobuf.h"
+#include "base/num.h"
 #include "base/region.h"
 
 enum {
@@ -155,9 +156,8 @@ static enum status abci_take_message(struct reader *input, struct slice *ret_mes
 
 static void abci_connection_on_allocate(uv_handle_t *handle, size_t suggested_bytes, uv_buf_t *ret_buffer) {
     struct abci_connection *connection = handle->data;
-    (void)suggested_bytes;
-    *ret_buffer = uv_buf_init((char *)connection->input + connection->input_bytes,
-                              (unsigned int)(ABCI_BUFFER_BYTES - connection->input_bytes));
+    size_t bytes = num_min_size(suggested_bytes, ABCI_BUFFER_BYTES - connection->input_bytes);
+    *ret_buffer = uv_buf_init((char *)connection->input + connection->input_bytes, (unsigned int)bytes);
 }
 
 static void abci_connection_on_read(uv_stream_t *stream, ssize_t bytes, const uv_buf_t *buffer) {
