@@ -54,7 +54,7 @@ enum calibration_rule {
      * gave to the true label, no lower than -4 bits; 8 bits are one threshold. */
     CALIBRATION_WEIGHED = 0,
     /* Half a threshold for each right canary, however sure. With few canaries that liars may know, chance decides more
-     * often: README.md has the figures. */
+     * often: docs/evaluation.md has the figures. */
     CALIBRATION_COUNTED = 1,
 };
 

@@ -1,5 +1,5 @@
-/* Check: what must hold under attack, measured, each figure beside its bound (docs/belief.md, "What the lab
- * measures"). */
+/* Check: what must hold under attack, measured, each figure beside its bound (docs/evaluation.md, "The attack
+ * lab"). */
 #ifndef LAB_CHECK_H
 #define LAB_CHECK_H
 
