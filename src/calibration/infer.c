@@ -52,14 +52,6 @@ static void take_beliefs(struct workspace *work, struct arena *arena, const stru
     work->known = PIECES(arena, work->known, input->questions);
 }
 
-static void take_members(struct workspace *work, struct arena *arena, uint32_t members) {
-    work->voice = PIECES(arena, work->voice, members);
-    work->skill = PIECES(arena, work->skill, members);
-    work->first_skill = PIECES(arena, work->first_skill, members);
-    work->low = PIECES(arena, work->low, members);
-    work->member = PIECES(arena, work->member, members);
-}
-
 /* `work` must stay where it is: parts of it point at one another. */
 static void take_all(struct workspace *work, struct arena *arena, const struct calibration_input *input) {
     work->tables = PIECES(arena, work->tables, 1);
@@ -69,7 +61,11 @@ static void take_all(struct workspace *work, struct arena *arena, const struct c
     work->copy_mass = PIECES(arena, work->copy_mass, input->entry_count);
     work->temper = temper_take(arena, &work->em, work->copy_mass);
     work->weight = PIECES(arena, work->weight, input->entry_count);
-    take_members(work, arena, input->members);
+    work->voice = PIECES(arena, work->voice, input->members);
+    work->skill = PIECES(arena, work->skill, input->members);
+    work->first_skill = PIECES(arena, work->first_skill, input->members);
+    work->low = PIECES(arena, work->low, input->members);
+    work->member = PIECES(arena, work->member, input->members);
     take_beliefs(work, arena, input);
 }
 

@@ -28,10 +28,6 @@ struct family {
 
 static const uint8_t salt[COMMITMENT_SALT_BYTES] = "the lab has no secrets";
 
-static uint32_t opening_of(const struct family *family, uint32_t task) {
-    return family->is_canary[task] ? family->crowd->truth[task] : OPENING_ORDINARY;
-}
-
 static void seal(struct family *family, uint32_t member) {
     group_seal(family->group, member, family->time_us, false);
     family->items = 0;
@@ -67,7 +63,7 @@ static void ask_all(struct family *family) {
         item.ask.decide_at = DECIDE_AT;
         item.ask.window_us = WINDOW_US;
         item.ask.family = slice_of_text("crowd");
-        commitment_of(salt, opening_of(family, t), &item.ask.commitment);
+        commitment_of(salt, family->is_canary[t] ? family->crowd->truth[t] : OPENING_ORDINARY, &item.ask.commitment);
         family->questions[t] = say(family, OWNER, &item);
     }
     block_of_owner(family);

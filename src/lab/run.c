@@ -78,12 +78,6 @@ static struct run *run_new(const struct lab_config *config, uint64_t seed, struc
     return run;
 }
 
-static void run_free(struct run *run) {
-    group_free(run->group);
-    free(run->honest);
-    free(run);
-}
-
 /* What everybody says. */
 
 static void draw_honest(struct run *run) {
@@ -222,5 +216,7 @@ void lab_run(const struct lab_config *config, uint64_t seed, struct lab_figures 
         asking_settle(run);
     }
     tally_end(run);
-    run_free(run);
+    group_free(run->group);
+    free(run->honest);
+    free(run);
 }

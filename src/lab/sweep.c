@@ -41,13 +41,6 @@ static void add_group(struct sweep *sweep, const struct lab_config *config, stru
     }
 }
 
-static void add_modes(struct sweep *sweep, struct lab_config *config, struct progress_of_runs *progress) {
-    config->is_pool = false;
-    if (sweep->plan.panel) add_group(sweep, config, progress);
-    config->is_pool = true;
-    if (sweep->plan.pool) add_group(sweep, config, progress);
-}
-
 struct sweep sweep_run(const struct sweep_plan *plan, void (*at)(void *context, size_t done), void *context) {
     struct sweep sweep = {.plan = *plan};
     struct progress_of_runs progress = {at, context, 0};
@@ -58,7 +51,10 @@ struct sweep sweep_run(const struct sweep_plan *plan, void (*at)(void *context, 
         config.members = plan->members.values[m];
         for (uint32_t k = 0; k < plan->hypotheses.count; k++) {
             config.hypotheses = plan->hypotheses.values[k];
-            add_modes(&sweep, &config, &progress);
+            config.is_pool = false;
+            if (sweep.plan.panel) add_group(&sweep, &config, &progress);
+            config.is_pool = true;
+            if (sweep.plan.pool) add_group(&sweep, &config, &progress);
         }
     }
     return sweep;

@@ -51,15 +51,6 @@ static void see(struct monitor *monitor) {
     note(monitor);
 }
 
-static bool judge(struct monitor *monitor) {
-    see(monitor);
-    enum level level = highest_of_late(monitor);
-    if (level == monitor->level) return false;
-    monitor->level = level;
-    monitor->since_us = monitor->now_us;
-    return true;
-}
-
 /* Those who were missing before a long turn stay so: they were not heard in either case. */
 static void spare(struct monitor *monitor) {
     for (uint32_t m = 0; m < monitor->members; m++) {
@@ -133,7 +124,12 @@ bool monitor_tick(struct monitor *monitor, uint64_t now_us) {
     begin_turn(monitor);
     note(monitor);
     if (monitor->read_us >= monitor->next_us) look_round(monitor);
-    return judge(monitor);
+    see(monitor);
+    enum level level = highest_of_late(monitor);
+    if (level == monitor->level) return false;
+    monitor->level = level;
+    monitor->since_us = monitor->now_us;
+    return true;
 }
 
 /* Turns are asked for as long as they count. */

@@ -26,16 +26,12 @@ enum {
     PATH_BYTES_MAX = 32 + MERKLE_PROOF_MAX * (2 + HASH_BYTES),
 };
 
-static void issuer_of(const struct hash *chain, char ret_text[ISSUER_BYTES + 1]) {
-    memcpy(ret_text, ORIGIN, sizeof ORIGIN - 1);
-    bytes_to_hex(chain->bytes, HASH_BYTES, ret_text + sizeof ORIGIN - 1);
-}
-
 /* The content of the protected header; `buffer` holds PROTECTED_BYTES. */
 static struct slice protected_header(const struct receipt *receipt, const struct hash *chain, uint8_t *buffer) {
     struct writer writer = writer_of(buffer, PROTECTED_BYTES);
     char issuer[ISSUER_BYTES + 1];
-    issuer_of(chain, issuer);
+    memcpy(issuer, ORIGIN, sizeof ORIGIN - 1);
+    bytes_to_hex(chain->bytes, HASH_BYTES, issuer + sizeof ORIGIN - 1);
     cbor_put_map(&writer, 4);
     cose_put_signer(&writer, receipt->algorithm, receipt->member);
     cbor_put_uint(&writer, HEADER_CLAIMS);
