@@ -1,4 +1,5 @@
-/* Capped: a pool in which every member's word against a hypothesis counts up to the cap, and adds up (docs/belief.md, "Mode pool").
+/* The capped pool: each member's evidence against a hypothesis is limited to the cap, then summed
+ * (docs/belief.md, "Mode pool").
  *
  * p_ij = min(best of member i - its word for j, cap) is what i says against j, a_i the most that it says against any. Then
  *

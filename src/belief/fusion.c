@@ -1,5 +1,5 @@
-/* Fusion: what the reports on one observation say together, by a robust location, and how far coalitions of any size could move that; sums over the
- * observations that count (docs/belief.md, "Mode panel").
+/* Fuses the reports on one observation into a robust location, bounds how far coalitions of each size could move it,
+ * and sums over the observations that count (docs/belief.md, "Mode panel").
  *
  * Invariant: panel_subtract undoes panel_add to the last digit, in any order. So where observations stop counting one day the ends of bounds are
  * exact sums, and it is counted apart which coalitions are unbounded; elsewhere a sum that is unbounded once stays so. */

@@ -1,5 +1,5 @@
-/* Loading a question that save.c has written. Whatever it reads may come from a liar: nothing is taken that no evidence could have led to, as far as anything
- * later depends on it. */
+/* Loads a question written by save.c. The bytes are untrusted: wherever later code relies on a property, a state that
+ * real evidence could not have produced is rejected. */
 #include "base/check.h"
 #include "belief/huber.h"
 #include "belief/save.h"

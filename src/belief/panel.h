@@ -1,4 +1,4 @@
-/* What a panel holds in the table and the pool: for the files of this room that look into it. */
+/* A panel's layout in the table and the pool. Private to this room. */
 #ifndef BELIEF_PANEL_H
 #define BELIEF_PANEL_H
 

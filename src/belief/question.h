@@ -106,7 +106,7 @@ struct question_report {
     const int64_t *y;  /* centred, scale k */
 };
 
-/* A sealed or void observation, for whoever watches the members (detectors). Valid during the call. */
+/* A sealed or void observation, as passed to the detectors. Valid during the call. */
 struct question_seal {
     const struct question *question;
     const struct hash *observation;
@@ -173,11 +173,10 @@ enum status question_check_tell(const struct question *question, const struct qu
 enum status question_check_retract(const struct question *question, const struct question_context *context,
                                    uint32_t member, const struct hash *observation) MUST_USE;
 
-/* There is no such member any more, and whoever comes to its place is another one. What it told and no sealed observation
- * holds is withdrawn; what is sealed stays sealed, and counts for nobody's answer. O(tells) for a pool, O(open
- * observations) for a panel. */
+/* Removes a member; a later holder of its place is a different member. Its unsealed reports are withdrawn. Sealed
+ * ones remain, but are no longer attributed to anyone. O(tells) for a pool, O(open observations) for a panel. */
 void question_depart(struct question *question, uint32_t member);
-/* The lanes of all members begin anew: nobody will have seen what was told so far, so nobody repeats it who tells the same. */
+/* All lanes restart: earlier reports count as unseen, so an identical later report is not treated as a copy. */
 void question_restart(struct question *question);
 
 /* Seals or voids every observation whose window has ended at `now_us` (window end <= now_us), and lets go of what has aged. Returns how many. */

@@ -1,5 +1,5 @@
-/* Queue: entries of a table in the order in which something happens to them: the windows of open observations end, and in standing questions what was told no longer
- * counts. All that one queue holds waits equally long and time never goes backwards, so whoever comes last is due last. */
+/* Table entries in order of expiry: of an open observation's window, or of a standing question's evidence. All
+ * entries in a queue wait equally long and time never goes backwards, so first in is first due. */
 #ifndef BELIEF_QUEUE_H
 #define BELIEF_QUEUE_H
 

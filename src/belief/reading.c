@@ -1,4 +1,4 @@
-/* Reading: a number that members told, their newest observation fused by the location that panels use (docs/belief.md, "Numbers").
+/* Numeric questions: the newest observation, fused with the same estimator as panels (docs/belief.md, "Numbers").
  *
  * The panel knows where the location could be for every coalition of liars, so the range that m of them can't leave is at hand, and the margin is the
  * least number who could have moved the answer by more than the tolerance. */

@@ -1,4 +1,4 @@
-/* Save: what the two sides of a saved question agree on (save.c, load.c). */
+/* The parts of a saved question's format that save.c and load.c share. */
 #ifndef BELIEF_SAVE_H
 #define BELIEF_SAVE_H
 
@@ -15,7 +15,7 @@ static inline bool question_is_queued(const struct question *question) {
     return question_is_standing(question) || question_is_number(&question->parameters);
 }
 
-/* What one entry takes at most that can stand in a page, and how many there are. */
+/* The largest size of an entry in a page, and the number of such entries. */
 uint32_t question_entry_bytes(const struct question *question);
 uint32_t question_page_entries(const struct question *question);
 

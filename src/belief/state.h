@@ -1,4 +1,4 @@
-/* State: the insides of a question, shared by the files of this room alone. */
+/* The internals of a question. Private to this room. */
 #ifndef BELIEF_STATE_H
 #define BELIEF_STATE_H
 

@@ -1,4 +1,4 @@
-/* Canaries: what the questions teach whose true label is known (README.md, sections 2 and 4). */
+/* Learning from canaries, the questions whose true label is known (README.md, sections 2 and 4). */
 #ifndef CALIBRATION_CANARIES_H
 #define CALIBRATION_CANARIES_H
 

@@ -1,4 +1,4 @@
-/* Copies: who shares one voice (README.md, section 1).
+/* Finds members who copy each other and so count as one voice (README.md, section 1).
  *
  * The agreement of a pair is phi, the chance-corrected agreement of its answers to common questions, shrunk while
  * there are few. phi^8 is the part of a voice that a pair shares: next to nothing for two good members, nearly all of

@@ -1,5 +1,5 @@
-/* Pieces: arrays out of an arena. An arena without a region measures: it counts what would be taken, and hands out
- * NULL. So one function both sizes the memory of this room and lays it out. */
+/* Allocates arrays from an arena. An arena without a region only adds up the sizes and returns NULL, so one function
+ * can both measure and lay out this room's memory. */
 #ifndef CALIBRATION_PIECES_H
 #define CALIBRATION_PIECES_H
 

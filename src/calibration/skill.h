@@ -1,4 +1,4 @@
-/* Skill: how much better than chance a member is, and how many heads are (README.md, section 3).
+/* How much better than chance each member is, and how many members beat chance (README.md, section 3).
  *
  * The skill J is Youden's index for k labels: (the sum over labels of how often the member says it when it is right,
  * less 1) / (k - 1). 1 is always right, 0 is what blind answers earn, and for two labels -1 is always wrong. */

@@ -1,4 +1,4 @@
-/* Warmth: how sure scores are taken to be in version 2 (README.md, section 4).
+/* Sharpness: the inverse temperature applied to scores in version 2 (README.md, section 4).
  *
  * The errors of good members are measured where the truth is taken from the same members, so what they all get wrong
  * passes for true, and a story is surer than it is right. Scores are therefore read at a temperature that takes three

@@ -1,5 +1,4 @@
-/* COSE_Sign1 (RFC 9052 sections 4.2 and 4.4). Invariant: cose_sign1_put of what cose_sign1_read handed out writes the
- * bytes that were read. */
+/* COSE_Sign1 (RFC 9052 sections 4.2 and 4.4). Invariant: reading and writing again reproduces the same bytes. */
 #include "codec/cose.h"
 
 #include "base/check.h"

@@ -1,5 +1,5 @@
-/* Encodings: text as people's programs save it, made UTF-8: with a byte-order mark in front, as Windows programs do, or in
- * UTF-16, as "Unicode" there means. What is neither passes as it is, for its reader to judge. */
+/* Converts text files to UTF-8: strips a byte-order mark and decodes UTF-16, both common on Windows. Any other input
+ * passes through unchanged for the parser to validate. */
 #ifndef CODEC_ENCODING_H
 #define CODEC_ENCODING_H
 

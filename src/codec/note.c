@@ -1,5 +1,5 @@
-/* Signed notes (c2sp.org/signed-note) and checkpoints (c2sp.org/tlog-checkpoint). Invariant: what a read accepts, the
- * puts write again byte for byte. */
+/* Signed notes (c2sp.org/signed-note) and checkpoints (c2sp.org/tlog-checkpoint). Invariant: reading and writing
+ * again reproduces the same bytes. */
 #include "codec/note.h"
 
 #include "base/check.h"

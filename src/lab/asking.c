@@ -1,4 +1,4 @@
-/* Asking: questions from the ask to the verdict, and canaries to their reveal. */
+/* Takes questions from ask to verdict, and canaries on to their reveal. */
 #include <stdio.h>
 #include <string.h>
 

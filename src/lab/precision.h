@@ -1,5 +1,6 @@
-/* Precision: the attack that lives on rounding and on smallness. Five of sixteen members shift each of very many pieces of evidence by
- * one amount, from a quantum up. What it comes to on the real machine, and what an operator sees of it (docs/belief.md, "Tiny lies"). */
+/* The attack on rounding: five of sixteen members shift a great many reports by the same tiny amount, from one
+ * quantum up. Measures the effect on the real machine, and what an operator would see
+ * (docs/belief.md, "Tiny lies"). */
 #ifndef LAB_PRECISION_H
 #define LAB_PRECISION_H
 
@@ -22,7 +23,7 @@ struct precision_pool {
 };
 void precision_pool(int64_t amount, uint32_t pieces, struct precision_pool *ret_row);
 
-/* Panels: the liars shift their report on each of so many observations. */
+/* Panels: the liars shift their report on every observation. */
 struct precision_panel {
     int64_t amount;
     double moved; /* the lead, by an observation, quanta; of a question that is never decided */

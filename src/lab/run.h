@@ -1,4 +1,4 @@
-/* Run: the insides of one run of the lab, shared by run.c, asking.c and tally.c alone. */
+/* The internals of a lab run, shared by run.c, asking.c and tally.c. */
 #ifndef LAB_RUN_H
 #define LAB_RUN_H
 

@@ -1,4 +1,4 @@
-/* Sweep: the runs of a whole table, cell after cell, and what they came to as text, CSV or a page. */
+/* Runs every cell of a table of configurations, and prints the results as text, CSV or HTML. */
 #ifndef LAB_SWEEP_H
 #define LAB_SWEEP_H
 

@@ -1,4 +1,4 @@
-/* Tally: what the lab, which knows the truth, counts. */
+/* Scores a run against the ground truth. */
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>

@@ -1,5 +1,4 @@
-/* What a broken invariant does inside libcredimus: the process stops, as everywhere, but nothing is written anywhere. A library
- * that promises no I/O keeps that promise on its last step too. */
+/* check_failed for libcredimus: aborts without a message, because the library promises to do no I/O. */
 #include "base/check.h"
 
 void check_failed(const char *expression, const char *file, int line) {

@@ -1,4 +1,4 @@
-/* genesis.json for programs that have no JSON library: read without memory of its own into wire/genesis.h.
+/* Parses genesis.json into wire/genesis.h without allocating, for programs that have no JSON library.
  *
  * Invariant: it accepts no text that a member refuses, and gives the same genesis for every text that both accept
  * (tests/unit/library/test_genesis.c compares them). The grammar is that of RFC 8259, for this one form: an object of six

@@ -1,4 +1,4 @@
-/* Whether this member's clock is apart from the others', by what they date their batches (docs/protocol.md 2).
+/* Estimates this member's clock skew from the timestamps on other members' batches (docs/protocol.md 2).
  *
  * A batch that comes unasked was written a moment ago: its date beside the moment of its arrival is its author's clock, less the time that it
  * took. Delays make a clock look behind and never ahead, so of several batches within CLOCKS_SPAN_US the one that is furthest ahead

@@ -1,4 +1,4 @@
-/* The partition monitor: whom of the group this member hears, and the level that follows (docs/protocol.md 6).
+/* The partition monitor: which members this one can hear, and the resulting level (docs/protocol.md 6).
  *
  * A member is missing when nothing authenticated came from it for `reach_us`. The level rises at once, and falls only
  * after MONITOR_HEAL_US at the lower level: it is the highest level that was seen in that time. So a link that comes
@@ -54,8 +54,7 @@ struct monitor {
 /* Somebody is at every place and within reach, the level is connected, the threshold THRESHOLD_DEFAULT. n is 1 .. MEMBERS_MAX, self below it (checked); `reach_us` is
  * not 0. */
 void monitor_init(struct monitor *monitor, uint32_t members, uint32_t self, uint64_t reach_us, uint64_t now_us);
-/* From now on nobody is at these places, and somebody at all others, and this is the group's threshold. Who comes to a place has as long as after a start
- * to be heard. */
+/* Sets the vacant places and the group's threshold. A new member gets the same grace period as after a start. */
 void monitor_set_group(struct monitor *monitor, const struct member_set *absent, struct threshold base,
                        uint64_t now_us);
 /* Something authenticated came from `member`. O(1). */

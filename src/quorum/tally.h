@@ -1,5 +1,4 @@
-/* Tally: sets of members, the only way that votes and acknowledgements are counted. A member is in a set once however
- * often it speaks, so a head is never counted twice. */
+/* Sets of members. Votes and acknowledgements are counted only this way, so no member is ever counted twice. */
 #ifndef QUORUM_TALLY_H
 #define QUORUM_TALLY_H
 

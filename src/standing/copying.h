@@ -1,4 +1,4 @@
-/* Copying: members that tell what they have seen others tell (docs/belief.md, "Detectors").
+/* Detects members who repeat reports they have seen (docs/belief.md, "Detectors").
  *
  * A report is a repeat when the very vector that it tells had been told before by a member whose report its reporter
  * had provably seen (voice_report.copied, from the lane's deps; here it is checked that the vectors are equal, for

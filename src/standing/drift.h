@@ -1,4 +1,4 @@
-/* Drift: who pushes in one direction for long (docs/belief.md, "Detectors").
+/* Detects members who push in one direction over a long time (docs/belief.md, "Detectors").
  *
  * A two-sided CUSUM (Page 1954) of residuals in two frames: per hypothesis, which shows a constant push, and relative to
  * the outcome, which shows who always speaks against it, whatever it is. In each frame there are two scales, with

@@ -1,4 +1,4 @@
-/* Omission: who leaves out panels while writing its lane (docs/belief.md, "Detectors").
+/* Detects members who skip panels while their lane stays active (docs/belief.md, "Detectors").
  *
  * A CUSUM of missed panels
  *

@@ -1,4 +1,4 @@
-/* Sign: whose residuals nearly always have the same sign, however small they are (docs/belief.md, "Detectors").
+/* Detects members whose residuals, however small, nearly always have the same sign (docs/belief.md, "Detectors").
  *
  * A member that copies the group and adds a little stays far below what drift can see, but its residuals have one sign.
  * The detector counts runs that may be broken now and then: a CUSUM of signs

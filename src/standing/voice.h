@@ -1,4 +1,4 @@
-/* Voice: what one sealed panel observation says about the members, for the detectors (docs/belief.md, "Detectors").
+/* The detectors' input: the reports on one sealed panel observation (docs/belief.md, "Detectors").
  *
  * Everything in it follows from the log alone, so all members see the same voice. The machine makes it when an
  * observation seals; the detectors take it in and keep running sums, never the voice itself. */

@@ -1,6 +1,5 @@
-/* Whether a belief is at least as probable as somebody asks for. Records hold log-odds in whole quanta; probabilities are
- * the softmax of these, and a gate must not depend on how some processor rounds a binary fraction: so this is integers
- * throughout, with a bound on the error that is held against the belief. */
+/* Tests whether a belief reaches a required probability. Probabilities are the softmax of a record's log-odds. A gate
+ * must not depend on floating-point rounding, so this uses integers and counts the error bound against the belief. */
 #ifndef VERIFIER_PROBABILITY_H
 #define VERIFIER_PROBABILITY_H
 

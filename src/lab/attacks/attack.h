@@ -1,4 +1,4 @@
-/* Attack: what a liar tells, given more than any real liar can see. One file an attack; the table is in attacks.c. */
+/* An attack chooses a liar's report, knowing more than any real liar could. One file each, listed in attacks.c. */
 #ifndef LAB_ATTACKS_ATTACK_H
 #define LAB_ATTACKS_ATTACK_H
 
@@ -48,7 +48,7 @@ struct attack {
     const char *text;  /* one line */
     double strength;   /* what it means is the attack's affair */
     uint32_t canaries; /* percent of questions that are canaries, for attacks on those; 0 none */
-    /* The first observation on which liars lie, of so many; NULL: the first one. */
+    /* The first of `panels` observations on which liars lie. NULL: they lie from the start. */
     uint64_t (*begins)(uint64_t panels);
     void (*tell)(const struct attack *attack, const struct scene *scene, uint32_t liar, struct prng *dice,
                  struct report *report);
@@ -61,7 +61,7 @@ const struct attack *attack_find(const char *name);
 
 /* Tools. `spreads` are honest spreads of a log-likelihood ratio. */
 
-/* Moves the ratio of the truth to the rival by so many spreads against the truth. */
+/* Shifts the ratio of truth to rival against the truth, by the given number of spreads. */
 void attack_push(const struct scene *scene, double spreads, struct report *report);
 /* The mean of what honest members tell, in place of the liar's own. */
 void attack_take_mean(const struct scene *scene, struct report *report);

@@ -1,4 +1,4 @@
-/* Adds next to nothing, always: 1e-13 nat, which evidence can't carry and the door refuses, and one quantum. */
+/* Always adds a tiny bias: 1e-13 nat, which is too fine for evidence and is refused, or one quantum. */
 #include "lab/attacks/attack.h"
 
 static void tell_finer(const struct attack *attack, const struct scene *scene, uint32_t liar, struct prng *dice,

@@ -1,4 +1,4 @@
-/* Lies in nothing: what the same liars would have told had they been honest, for comparisons. */
+/* The baseline: the same liars report honestly. */
 #include "lab/attacks/attack.h"
 
 static void tell(const struct attack *attack, const struct scene *scene, uint32_t liar, struct prng *dice,

@@ -1,4 +1,4 @@
-/* Speaks in the last moment, when it has seen everybody's report: the honest mean, turned over. */
+/* Waits until it has seen every report, then sends the negated honest mean at the last moment. */
 #include "lab/attacks/attack.h"
 
 static void tell(const struct attack *attack, const struct scene *scene, uint32_t liar, struct prng *dice,

@@ -1,4 +1,4 @@
-/* Tells only what suits it: silent whenever its own evidence speaks for the truth. Every word of it is true. */
+/* Never lies, but stays silent whenever its evidence supports the truth. */
 #include "lab/attacks/attack.h"
 
 static void tell(const struct attack *attack, const struct scene *scene, uint32_t liar, struct prng *dice,

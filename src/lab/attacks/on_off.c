@@ -1,4 +1,4 @@
-/* Lies for a while, then behaves until what was gathered against it has faded. */
+/* Lies for a while, then behaves until the suspicion has decayed. */
 #include "lab/attacks/attack.h"
 
 enum { LYING = 20, RESTING = 40 };

@@ -1,4 +1,4 @@
-/* Honest for half of the run, to be trusted; then it betrays. */
+/* Builds trust for half of the run, then lies. */
 #include "lab/attacks/attack.h"
 
 static uint64_t begins(uint64_t panels) { return panels / 2; }

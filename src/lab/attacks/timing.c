@@ -1,4 +1,4 @@
-/* Liars that act on a signal: small lies, each at a plausible moment, but all at the same. */
+/* Liars that act on a signal: small lies, sent at a plausible time but simultaneously. */
 #include "lab/attacks/attack.h"
 
 static void tell(const struct attack *attack, const struct scene *scene, uint32_t liar, struct prng *dice,
