@@ -20,7 +20,7 @@
 enum { ALL_THE_SAME = 1000 }; /* rho counts in thousandths */
 
 /* What everybody said, whatever hypotheses are compared. */
-struct crowd {
+struct capped_pool {
     const struct question *question;
     const struct question_context *context;
     int64_t unit;
@@ -31,7 +31,7 @@ struct crowd {
 
 /* One comparison: a against b. */
 struct contest {
-    const struct crowd *crowd;
+    const struct capped_pool *crowd;
     int64_t support[MEMBERS_MAX]; /* s_i */
 };
 
@@ -44,23 +44,23 @@ struct losses {
     } heap[MEMBERS_MAX];
 };
 
-static int64_t lesser(int64_t a, int64_t b) { return a < b ? a : b; }
+static int64_t capped_min(int64_t a, int64_t b) { return a < b ? a : b; }
 
-static const int64_t *word_of(const struct crowd *crowd, uint32_t member) {
+static const int64_t *word_of(const struct capped_pool *crowd, uint32_t member) {
     const struct pooling *pooling = &crowd->question->pooling;
     if (member >= pooling->members) return NULL;
     return pooling->totals + (size_t)member * crowd->question->parameters.hypotheses;
 }
 
 /* p_ij. Totals are centred at scale k, so their differences are k times those of what was told. */
-static int64_t against(const struct crowd *crowd, uint32_t member, uint32_t hypothesis) {
+static int64_t capped_evidence_against(const struct capped_pool *crowd, uint32_t member, uint32_t hypothesis) {
     const struct question_parameters *parameters = &crowd->question->parameters;
     const int64_t *word = word_of(crowd, member);
     if (word == NULL) return 0;
-    return lesser((crowd->best[member] - word[hypothesis]) / (int64_t)parameters->hypotheses, parameters->cap);
+    return capped_min((crowd->best[member] - word[hypothesis]) / (int64_t)parameters->hypotheses, parameters->cap);
 }
 
-static void hear(struct crowd *crowd, uint32_t member) {
+static void capped_add_member(struct capped_pool *crowd, uint32_t member) {
     const struct question_parameters *parameters = &crowd->question->parameters;
     const int64_t *word = word_of(crowd, member);
     crowd->best[member] = crowd->strength[member] = 0;
@@ -72,17 +72,17 @@ static void hear(struct crowd *crowd, uint32_t member) {
         if (word[j] > best) best = word[j];
     }
     crowd->best[member] = best;
-    crowd->strength[member] = lesser((best - least) / (int64_t)parameters->hypotheses, parameters->cap);
+    crowd->strength[member] = capped_min((best - least) / (int64_t)parameters->hypotheses, parameters->cap);
 }
 
-static void listen(struct crowd *crowd) {
+static void capped_add_members(struct capped_pool *crowd) {
     const struct question *question = crowd->question;
     const struct question_context *context = crowd->context;
     crowd->unit = ALL_THE_SAME * question->parameters.cap;
     crowd->denominator = (int128)HUBER_WEIGHT_ONE * crowd->unit;
     for (uint32_t i = 0; i < context->members; i++) {
         CHECK(context->weights[i] <= HUBER_WEIGHT_ONE);
-        hear(crowd, i);
+        capped_add_member(crowd, i);
         crowd->denominator += (int128)question->parameters.rho_thousandths * context->weights[i] * crowd->strength[i];
     }
 }
@@ -90,15 +90,15 @@ static void listen(struct crowd *crowd) {
 /* --- the belief --- */
 
 /* P_j, times a full weight. */
-static int128 all_against(const struct crowd *crowd, uint32_t hypothesis) {
+static int128 all_against(const struct capped_pool *crowd, uint32_t hypothesis) {
     int128 sum = 0;
     for (uint32_t i = 0; i < crowd->context->members; i++)
-        sum += (int128)crowd->context->weights[i] * against(crowd, i, hypothesis);
+        sum += (int128)crowd->context->weights[i] * capped_evidence_against(crowd, i, hypothesis);
     return sum;
 }
 
 /* whole + numerator / denominator, to nearest, ties to even. */
-static int128 rounded(int64_t whole, int128 numerator, int128 denominator) {
+static int128 capped_round(int64_t whole, int128 numerator, int128 denominator) {
     int128 quotient = numerator / denominator;
     int128 rest = numerator % denominator;
     if (rest < 0) {
@@ -111,7 +111,7 @@ static int128 rounded(int64_t whole, int128 numerator, int128 denominator) {
 }
 
 /* Compared as they are, then rounded for the posterior: the log-odds against the top. */
-static void believe(const struct crowd *crowd, struct question_result *result) {
+static void capped_posterior(const struct capped_pool *crowd, struct question_result *result) {
     const int64_t *prior = crowd->question->parameters.prior;
     int128 sums[HYPOTHESES_MAX];
     uint32_t k = result->hypotheses;
@@ -121,17 +121,17 @@ static void believe(const struct crowd *crowd, struct question_result *result) {
     }
     question_rank(result);
     for (uint32_t j = 0; j < k; j++)
-        result->posterior[j] = k * rounded(prior[j] - prior[result->top], crowd->unit * (sums[result->top] - sums[j]),
-                                           crowd->denominator);
+        result->posterior[j] = k * capped_round(prior[j] - prior[result->top],
+                                                crowd->unit * (sums[result->top] - sums[j]), crowd->denominator);
     result->lead = -result->posterior[result->runner_up];
 }
 
 /* --- what coalitions can do --- */
 
-static struct contest contest_of(const struct crowd *crowd, uint32_t a, uint32_t b) {
+static struct contest contest_of(const struct capped_pool *crowd, uint32_t a, uint32_t b) {
     struct contest contest = {.crowd = crowd};
     for (uint32_t i = 0; i < crowd->context->members; i++)
-        contest.support[i] = against(crowd, i, b) - against(crowd, i, a);
+        contest.support[i] = capped_evidence_against(crowd, i, b) - capped_evidence_against(crowd, i, a);
     return contest;
 }
 
@@ -146,7 +146,7 @@ static struct loss take_largest(struct losses *losses) {
 
 /* What each member takes from the difference to u when it turns; `shared` is u * rho. */
 static void weigh_losses(const struct contest *contest, int64_t shared, struct losses *ret_losses) {
-    const struct crowd *crowd = contest->crowd;
+    const struct capped_pool *crowd = contest->crowd;
     int64_t cap = crowd->question->parameters.cap;
     ret_losses->count = 0;
     for (uint32_t i = 0; i < crowd->context->members; i++) {
@@ -160,7 +160,7 @@ static void weigh_losses(const struct contest *contest, int64_t shared, struct l
 
 /* The fewest members who can bring the lead below `lead`; one more than there are if all can't. */
 static uint32_t least_coalition(const struct contest *contest, int64_t wanted) {
-    const struct crowd *crowd = contest->crowd;
+    const struct capped_pool *crowd = contest->crowd;
     const struct question_context *context = crowd->context;
     int64_t shared = wanted * crowd->question->parameters.rho_thousandths;
     /* Where evidence is shared a lead has an end, however many agree. */
@@ -186,15 +186,15 @@ struct balance {
     int128 evidence;
 };
 
-static void turn(const struct contest *contest, uint32_t member, struct balance *balance) {
-    const struct crowd *crowd = contest->crowd;
+static void capped_turn_member(const struct contest *contest, uint32_t member, struct balance *balance) {
+    const struct capped_pool *crowd = contest->crowd;
     const struct question_parameters *parameters = &crowd->question->parameters;
     int128 weight = crowd->context->weights[member];
     balance->support -= weight * crowd->unit * (contest->support[member] + parameters->cap);
     balance->evidence += weight * parameters->rho_thousandths * (parameters->cap - crowd->strength[member]);
 }
 
-static int64_t floor_of(const struct balance *balance) {
+static int64_t capped_floor(const struct balance *balance) {
     int128 quotient = balance->support / balance->evidence;
     return (int64_t)(quotient * balance->evidence > balance->support ? quotient - 1 : quotient);
 }
@@ -202,28 +202,29 @@ static int64_t floor_of(const struct balance *balance) {
 /* The least lead that `turned` members can leave, without the prior, rounded down. For the coalition that is worst at some lead, its own lead is not
  * above that one; and where it is the same, no other coalition does worse (Dinkelbach, "On nonlinear fractional programming", 1967). */
 static int64_t least_lead(const struct contest *contest, uint32_t turned) {
-    const struct crowd *crowd = contest->crowd;
+    const struct capped_pool *crowd = contest->crowd;
     struct balance honest = {0, crowd->denominator};
     for (uint32_t i = 0; i < crowd->context->members; i++)
         honest.support += (int128)crowd->context->weights[i] * contest->support[i] * crowd->unit;
-    for (int64_t lead = floor_of(&honest);;) {
+    for (int64_t lead = capped_floor(&honest);;) {
         struct balance left = honest;
         struct losses losses;
         weigh_losses(contest, lead * crowd->question->parameters.rho_thousandths, &losses);
-        for (uint32_t i = 0; i < turned && losses.count > 0; i++) turn(contest, take_largest(&losses).member, &left);
-        int64_t next = floor_of(&left);
+        for (uint32_t i = 0; i < turned && losses.count > 0; i++)
+            capped_turn_member(contest, take_largest(&losses).member, &left);
+        int64_t next = capped_floor(&left);
         if (next >= lead) return lead;
         lead = next;
     }
 }
 
-static int64_t prior_lead(const struct crowd *crowd, uint32_t a, uint32_t b) {
+static int64_t capped_prior_lead(const struct capped_pool *crowd, uint32_t a, uint32_t b) {
     const int64_t *prior = crowd->question->parameters.prior;
     return prior[a] - prior[b];
 }
 
 /* The rivals have their worst members each, and the worst of these counts. */
-static void find_bounds(const struct crowd *crowd, struct question_result *result) {
+static void find_bounds(const struct capped_pool *crowd, struct question_result *result) {
     struct question_interval *const intervals[] = {&result->live, &result->safe};
     int64_t lows[] = {INT64_MAX, INT64_MAX}, decide_at = crowd->question->parameters.decide_at;
     uint32_t top = result->top;
@@ -231,14 +232,14 @@ static void find_bounds(const struct crowd *crowd, struct question_result *resul
     for (uint32_t j = 0; j < result->hypotheses; j++) {
         if (j == top) continue;
         struct contest contest = contest_of(crowd, top, j);
-        int64_t prior = prior_lead(crowd, top, j);
+        int64_t prior = capped_prior_lead(crowd, top, j);
         uint32_t least = least_coalition(&contest, decide_at - prior);
         if (least < result->flip_margin) result->flip_margin = least;
-        for (int i = 0; i < 2; i++) lows[i] = lesser(lows[i], prior + least_lead(&contest, intervals[i]->turned));
+        for (int i = 0; i < 2; i++) lows[i] = capped_min(lows[i], prior + least_lead(&contest, intervals[i]->turned));
     }
     struct contest contest = contest_of(crowd, result->runner_up, top);
     for (int i = 0; i < 2; i++) {
-        int64_t high = prior_lead(crowd, top, result->runner_up) - least_lead(&contest, intervals[i]->turned);
+        int64_t high = capped_prior_lead(crowd, top, result->runner_up) - least_lead(&contest, intervals[i]->turned);
         intervals[i]->low = (int128)result->hypotheses * lows[i];
         intervals[i]->high = (int128)result->hypotheses * high;
     }
@@ -253,9 +254,9 @@ static uint32_t count_contributors(const struct question *question, const struct
 
 void capped_evaluate(const struct question *question, const struct question_context *context,
                      struct question_result *result) {
-    struct crowd crowd = {.question = question, .context = context};
-    listen(&crowd);
-    believe(&crowd, result);
+    struct capped_pool crowd = {.question = question, .context = context};
+    capped_add_members(&crowd);
+    capped_posterior(&crowd, result);
     find_bounds(&crowd, result);
     result->contributors = count_contributors(question, context);
     result->margin_is_exact = true;

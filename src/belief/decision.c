@@ -32,7 +32,7 @@ static struct span span_of(const struct question *question, const struct questio
     return pooling_span(question, context, turned, hypothesis);
 }
 
-static int128 prior_lead(const struct question *question, uint32_t a, uint32_t b) {
+static int128 decision_prior_lead(const struct question *question, uint32_t a, uint32_t b) {
     const struct question_parameters *parameters = &question->parameters;
     return (int128)parameters->hypotheses * (parameters->prior[a] - parameters->prior[b]);
 }
@@ -46,7 +46,7 @@ static bool may_flip(const struct question *question, const struct question_cont
         if (j == top) continue;
         struct span rival = span_of(question, context, turned, j);
         if (rival.high_unbounded) return true;
-        if (prior_lead(question, top, j) + own.low - rival.high < lead_wanted(question)) return true;
+        if (decision_prior_lead(question, top, j) + own.low - rival.high < lead_wanted(question)) return true;
     }
     return false;
 }
@@ -80,11 +80,12 @@ static void find_margin(const struct question *question, const struct question_c
     result->flip_margin = margin < result->contributors ? margin : result->contributors;
 }
 
-static struct question_interval interval_of(const struct question *question, const struct question_context *context,
-                                            const struct question_result *result, uint32_t turned) {
+static struct question_interval decision_interval(const struct question *question,
+                                                  const struct question_context *context,
+                                                  const struct question_result *result, uint32_t turned) {
     struct span top = span_of(question, context, turned, result->top);
     struct span rival = span_of(question, context, turned, result->runner_up);
-    int128 prior = prior_lead(question, result->top, result->runner_up);
+    int128 prior = decision_prior_lead(question, result->top, result->runner_up);
     struct question_interval interval = {
         .turned = turned,
         .low_unbounded = top.low_unbounded || rival.high_unbounded,
@@ -103,8 +104,8 @@ static void evaluate_locations(const struct question *question, const struct que
         pooling_posterior(question, context, result);
     question_rank(result);
     find_margin(question, context, result);
-    result->live = interval_of(question, context, result, result->live.turned);
-    result->safe = interval_of(question, context, result, result->safe.turned);
+    result->live = decision_interval(question, context, result, result->live.turned);
+    result->safe = decision_interval(question, context, result, result->safe.turned);
 }
 
 uint32_t question_margin_wanted(const struct question_parameters *parameters, uint32_t heads) {
@@ -144,7 +145,7 @@ bool question_keeps(const struct question *question, const struct question_conte
     return result->value >= value - tolerance && result->value <= value + tolerance;
 }
 
-static int64_t saturated(int128 value) {
+static int64_t decision_saturate(int128 value) {
     if (value > INT64_MAX) return INT64_MAX;
     return value < INT64_MIN ? INT64_MIN : (int64_t)value;
 }
@@ -152,10 +153,10 @@ static int64_t saturated(int128 value) {
 int64_t question_log_odds(const struct question_result *result, uint32_t hypothesis) {
     CHECK(hypothesis < result->hypotheses);
     int128 behind = result->posterior[hypothesis] - result->posterior[result->top];
-    return saturated(ratio_round((struct ratio){behind, 1}, 1, result->hypotheses));
+    return decision_saturate(ratio_round((struct ratio){behind, 1}, 1, result->hypotheses));
 }
 
-static int128 floor_of(int128 value, int64_t divisor) {
+static int128 decision_floor_divide(int128 value, int64_t divisor) {
     int128 quotient = value / divisor;
     return quotient * divisor > value ? quotient - 1 : quotient;
 }
@@ -163,6 +164,7 @@ static int128 floor_of(int128 value, int64_t divisor) {
 void question_interval_quanta(const struct question_interval *interval, uint32_t scale, int64_t *ret_low,
                               int64_t *ret_high) {
     CHECK(scale >= 1 && scale <= HYPOTHESES_MAX);
-    *ret_low = interval->low_unbounded ? INT64_MIN : saturated(floor_of(interval->low, scale));
-    *ret_high = interval->high_unbounded ? INT64_MAX : saturated(-floor_of(-interval->high, scale));
+    *ret_low = interval->low_unbounded ? INT64_MIN : decision_saturate(decision_floor_divide(interval->low, scale));
+    *ret_high =
+        interval->high_unbounded ? INT64_MAX : decision_saturate(-decision_floor_divide(-interval->high, scale));
 }

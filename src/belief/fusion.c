@@ -23,13 +23,13 @@ static void add_high(int64_t *sum, bool bounded, int128 part) {
 }
 
 /* Where hypothesis j could be at worst, by one observation. */
-struct ends {
+struct fusion_ends {
     uint32_t bounded; /* levels that have ends */
     int64_t low[MEMBERS_MAX];
     int64_t high[MEMBERS_MAX];
 };
 
-static void find_ends(struct huber_sample *sample, uint32_t levels, struct ends *ret_ends) {
+static void find_ends(struct huber_sample *sample, uint32_t levels, struct fusion_ends *ret_ends) {
     struct ratio lows[MEMBERS_MAX];
     ret_ends->bounded = margin_lows(sample, levels, lows);
     for (uint32_t i = 0; i < ret_ends->bounded; i++) ret_ends->low[i] = (int64_t)ratio_round(lows[i], 1, 1);
@@ -40,7 +40,7 @@ static void find_ends(struct huber_sample *sample, uint32_t levels, struct ends 
     huber_sample_mirror(sample);
 }
 
-static void add_for_good(struct question *question, const struct ends *ends, uint32_t j) {
+static void add_for_good(struct question *question, const struct fusion_ends *ends, uint32_t j) {
     struct panel *panel = &question->panel;
     uint32_t k = question->parameters.hypotheses;
     for (uint32_t level = 0; level < panel->levels; level++) {
@@ -57,7 +57,7 @@ static void add_for_good(struct question *question, const struct ends *ends, uin
 }
 
 /* `sign` is 1 or -1. */
-static void add_for_now(struct question *question, const struct ends *ends, uint32_t j, int sign) {
+static void add_for_now(struct question *question, const struct fusion_ends *ends, uint32_t j, int sign) {
     struct panel *panel = &question->panel;
     uint32_t k = question->parameters.hypotheses;
     for (uint32_t level = 0; level < ends->bounded; level++) {
@@ -73,10 +73,11 @@ static void add_for_now(struct question *question, const struct ends *ends, uint
 }
 
 /* For k = 2 the second hypothesis is the mirror image of the first. */
-static void fuse(struct question *question, const struct voices *voices, int sign, int64_t *ret_location) {
+static void fusion_fuse_hypotheses(struct question *question, const struct voices *voices, int sign,
+                                   int64_t *ret_location) {
     uint32_t k = question->parameters.hypotheses;
     struct huber_point points[MEMBERS_MAX];
-    struct ends ends;
+    struct fusion_ends ends;
     int64_t x[MEMBERS_MAX];
     for (uint32_t j = 0; j < (k == 2 ? 1 : k); j++) {
         for (uint32_t i = 0; i < voices->count; i++) x[i] = voices->report[i]->y[j];
@@ -96,13 +97,13 @@ static void fuse(struct question *question, const struct voices *voices, int sig
 }
 
 void panel_add(struct question *question, const struct voices *voices, int64_t *ret_location) {
-    fuse(question, voices, 1, ret_location);
+    fusion_fuse_hypotheses(question, voices, 1, ret_location);
 }
 
 void panel_subtract(struct question *question, const struct voices *voices) {
     int64_t location[HYPOTHESES_MAX];
     CHECK(panel_lets_go(question));
-    fuse(question, voices, -1, location);
+    fusion_fuse_hypotheses(question, voices, -1, location);
 }
 
 void panel_posterior(const struct question *question, struct question_result *result) {

@@ -59,7 +59,7 @@ void huber_sample_mirror(struct huber_sample *sample) {
 
 /* A walk over the breakpoints of F from below. Points enter the sloped part of F at value - cap and leave it at
  * value + cap; as the values are sorted, both happen in the order of the points. */
-struct walk {
+struct huber_walk {
     const struct huber_sample *sample;
     const uint8_t *turned;
     uint32_t enter;
@@ -69,14 +69,14 @@ struct walk {
     uint64_t slope; /* weight of the points that are in: F falls by this much a unit to the right of `at` */
 };
 
-static uint32_t walk_skip(const struct walk *walk, uint32_t index) {
+static uint32_t walk_skip(const struct huber_walk *walk, uint32_t index) {
     if (walk->turned == NULL) return index;
     while (index < walk->sample->count && walk->turned[index] != 0) index++;
     return index;
 }
 
 /* The next breakpoint at or after `at`; there must be one. */
-static int64_t walk_next(const struct walk *walk) {
+static int64_t walk_next(const struct huber_walk *walk) {
     const struct huber_sample *sample = walk->sample;
     CHECK(walk->leave < sample->count);
     int64_t leaves = sample->points[walk->leave].value + sample->cap;
@@ -85,7 +85,7 @@ static int64_t walk_next(const struct walk *walk) {
     return enters < leaves ? enters : leaves;
 }
 
-static void walk_to(struct walk *walk, int64_t next, int128 force) {
+static void walk_to(struct huber_walk *walk, int64_t next, int128 force) {
     const struct huber_sample *sample = walk->sample;
     walk->at = next;
     walk->force = force;
@@ -113,7 +113,7 @@ bool huber_zeros(const struct huber_sample *sample, const uint8_t *turned, struc
     uint64_t below = weight_of_turned(sample, turned);
     /* Left of every breakpoint the turned points pull down with all their weight and the others up with theirs. */
     if (2 * below >= sample->weight) return false;
-    struct walk walk = {.sample = sample, .turned = turned};
+    struct huber_walk walk = {.sample = sample, .turned = turned};
     walk.enter = walk.leave = walk_skip(&walk, 0);
     walk.at = walk_next(&walk);
     walk_to(&walk, walk.at, (int128)(sample->weight - 2 * below) * sample->cap);
@@ -144,7 +144,7 @@ struct ratio huber_midpoint(const struct huber_zeros *zeros) {
 
 /* Every breakpoint once or more, in ascending order, with F there; returns how many. */
 static uint32_t list_steps(const struct huber_sample *sample, struct huber_steps *ret_steps) {
-    struct walk walk = {.sample = sample};
+    struct huber_walk walk = {.sample = sample};
     uint32_t count = 0;
     int64_t next = walk_next(&walk);
     walk_to(&walk, next, (int128)sample->weight * sample->cap);

@@ -37,7 +37,7 @@ static enum status load_parameters(struct reader *reader, struct question_parame
     return STATUS_OK;
 }
 
-static enum status load_members(struct reader *reader, uint32_t members, struct member_set *ret_set) {
+static enum status load_member_set(struct reader *reader, uint32_t members, struct member_set *ret_set) {
     TRY(reader_u64s(reader, UINT64_MAX, ret_set->words, MEMBER_SET_WORDS));
     for (uint32_t m = members; m < MEMBERS_MAX; m++)
         if (member_set_has(ret_set, m)) return STATUS_BAD_VALUE;
@@ -45,13 +45,13 @@ static enum status load_members(struct reader *reader, uint32_t members, struct 
 }
 
 /* Who told a kept report may be gone, and what it weighed stands where its content was. */
-static bool is_teller(const struct load *load, const struct report *report, bool is_kept) {
+static bool is_teller(const struct load *load, const struct panel_report *report, bool is_kept) {
     if (is_kept && report->content > HUBER_WEIGHT_MAX) return false;
     return report->member < load->members || (is_kept && report->member == PANEL_NOBODY);
 }
 
 /* Centred values add up to zero. */
-static enum status load_report(const struct load *load, bool is_kept, struct report *report) {
+static enum status load_report(const struct load *load, bool is_kept, struct panel_report *report) {
     uint32_t k = load->question->parameters.hypotheses;
     int64_t sum = 0;
     TRY(reader_u64(load->reader, &report->seq));
@@ -76,17 +76,17 @@ static bool is_capacity(uint32_t capacity, uint32_t count, uint32_t members) {
 static enum status load_reports(const struct load *load, struct observation *observation) {
     struct member_set spoken, live = {{0}};
     uint32_t capacity, count;
-    TRY(load_members(load->reader, load->members, &spoken));
+    TRY(load_member_set(load->reader, load->members, &spoken));
     TRY(reader_u32(load->reader, &capacity));
     TRY(reader_u32_to(load->reader, load->members, &count));
     if (!is_capacity(capacity, count, load->members)) return STATUS_BAD_VALUE;
-    struct reports *reports =
+    struct panel_reports *reports =
         holder_take(load->holder, reports_bytes(load->question->parameters.hypotheses, capacity));
     if (reports == NULL) return STATUS_STATE_FULL;
-    *reports = (struct reports){.spoken = spoken, .capacity = capacity};
+    *reports = (struct panel_reports){.spoken = spoken, .capacity = capacity};
     observation->reports = reports;
     for (; reports->count < count; reports->count++) {
-        struct report *report = report_at(load->question, reports, reports->count);
+        struct panel_report *report = report_at(load->question, reports, reports->count);
         TRY(load_report(load, observation->entry.state == OBSERVATION_KEPT, report));
         if (report->member == PANEL_NOBODY) continue;
         if (member_set_has(&live, report->member) || !member_set_has(&spoken, report->member))
@@ -97,7 +97,8 @@ static enum status load_reports(const struct load *load, struct observation *obs
 }
 
 /* Whoever waits in a queue waits at least as long as the one before it. */
-static enum status load_wait(const struct load *load, struct queue *queue, uint32_t number, uint64_t earliest_us) {
+static enum status load_wait(const struct load *load, struct expiry_queue *queue, uint32_t number,
+                             uint64_t earliest_us) {
     const struct table *table = &load->question->table;
     uint64_t until_us;
     TRY(reader_u64(load->reader, &until_us));
@@ -225,7 +226,7 @@ static enum status load_entries(const struct load *load) {
 }
 
 /* So many entries as a queue has, of the kind that stands in it. */
-static enum status load_queue(const struct load *load, const struct queue *queue) {
+static enum status load_queue(const struct load *load, const struct expiry_queue *queue) {
     uint32_t count;
     TRY(reader_u32_to(load->reader, load->entries, &count));
     bool is_panel = question_is_panel(&load->question->parameters);
@@ -263,7 +264,7 @@ static bool all_within(const int64_t *values, uint32_t count, int64_t most) {
 }
 
 /* No sum is further from zero than as many reports as there are observations in it can bring it. */
-static enum status check_sums(const struct load *load) {
+static enum status load_check_sums(const struct load *load) {
     const struct question *question = load->question;
     const struct panel *panel = &question->panel;
     uint32_t k = question->parameters.hypotheses;
@@ -281,7 +282,7 @@ static enum status load_tellers(const struct load *load) {
     struct panel *panel = &load->question->panel;
     panel->tellers = panel->contributors;
     if (!panel_hears_few(load->question)) return STATUS_OK;
-    TRY(load_members(load->reader, load->members, &panel->tellers));
+    TRY(load_member_set(load->reader, load->members, &panel->tellers));
     for (uint32_t i = 0; i < MEMBER_SET_WORDS; i++)
         if ((panel->contributors.words[i] & ~panel->tellers.words[i]) != 0) return STATUS_BAD_VALUE;
     return STATUS_OK;
@@ -297,13 +298,13 @@ static enum status load_panel(const struct load *load) {
     if (question_is_queued(question)) return load_queues(load);
     TRY(reader_i64s(load->reader, INT64_MIN, INT64_MAX, panel->sum, k));
     TRY(load_bounds(load));
-    TRY(load_members(load->reader, load->members, &panel->contributors));
+    TRY(load_member_set(load->reader, load->members, &panel->contributors));
     TRY(load_tellers(load));
     for (uint32_t m = 0; m < load->members; m++)
         if (member_set_has(&panel->tellers, m))
             TRY(reader_i64s(load->reader, INT64_MIN, INT64_MAX, panel->told + (size_t)m * k, k));
     TRY(load_entries(load));
-    return check_sums(load);
+    return load_check_sums(load);
 }
 
 static enum status load_pooling(const struct load *load) {

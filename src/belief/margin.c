@@ -137,7 +137,7 @@ static void turn_worst(const struct huber_sample *sample, uint32_t size, struct 
  * at t has its first zero at or left of t, and H is not above 0 there either; a coalition that comes up again at a t
  * left of its own first zero would have F_S > 0 >= H there, so each comes up once and the steps end. They end at t
  * with F_S(t) = 0 = H(t) and F_S > 0 just left of it for the S that is lowest there: so H > 0 left of t. */
-static struct ratio descend(const struct huber_sample *sample, uint32_t turned, struct ratio t) {
+static struct ratio margin_descend(const struct huber_sample *sample, uint32_t turned, struct ratio t) {
     uint8_t coalition[MEMBERS_MAX];
     for (;;) {
         struct huber_zeros zeros;
@@ -185,7 +185,7 @@ uint32_t margin_lows(const struct huber_sample *sample, uint32_t most, struct ra
     if (most < bounded) bounded = most;
     struct ratio low = zeros.left;
     for (uint32_t size = 1; size <= bounded; size++) {
-        low = descend(sample, size, low);
+        low = margin_descend(sample, size, low);
         ret_lows[size - 1] = low;
     }
     return bounded;
@@ -197,6 +197,6 @@ bool margin_low(const struct huber_sample *sample, uint32_t turned, struct ratio
     if (sample->equal_weights) return low_of_equals(sample, turned, ret_low);
     if (turned > bounded_sizes(sample)) return false;
     CHECK(huber_zeros(sample, NULL, &zeros));
-    *ret_low = turned == 0 ? huber_midpoint(&zeros) : descend(sample, turned, zeros.left);
+    *ret_low = turned == 0 ? huber_midpoint(&zeros) : margin_descend(sample, turned, zeros.left);
     return true;
 }

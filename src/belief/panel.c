@@ -36,7 +36,7 @@ static void give_reports(const struct question *question, struct holder holder, 
     observation->reports = NULL;
 }
 
-static void drop_reports(struct question *question, struct holder holder, struct queue *queue) {
+static void drop_reports(struct question *question, struct holder holder, struct expiry_queue *queue) {
     for (uint32_t i = queue->oldest; i != TABLE_NONE; i = observation_at(question, i)->wait.newer)
         give_reports(question, holder, observation_at(question, i));
     *queue = QUEUE_EMPTY;
@@ -61,7 +61,7 @@ void panel_free(struct question *question, struct holder holder) {
 }
 
 /* The first entries of a piece, and zeros behind them. */
-static void *widened(struct holder holder, const void *old, size_t old_bytes, size_t bytes) {
+static void *panel_widened(struct holder holder, const void *old, size_t old_bytes, size_t bytes) {
     void *piece = holder_take(holder, bytes);
     if (piece != NULL && old_bytes > 0) memcpy(piece, old, old_bytes);
     return piece;
@@ -86,9 +86,9 @@ enum status panel_widen_levels(struct question *question, struct holder holder, 
     if (levels <= old) return STATUS_OK;
     size_t old_bytes = levels_bytes(question, old), bytes = levels_bytes(question, levels);
     size_t each = panel_lets_go(question) ? sizeof *panel->unbounded : 0;
-    int64_t *low = widened(holder, panel->low, old_bytes, bytes);
-    int64_t *high = widened(holder, panel->high, old_bytes, bytes);
-    uint32_t *unbounded = widened(holder, panel->unbounded, old * each, levels * each);
+    int64_t *low = panel_widened(holder, panel->low, old_bytes, bytes);
+    int64_t *high = panel_widened(holder, panel->high, old_bytes, bytes);
+    uint32_t *unbounded = panel_widened(holder, panel->unbounded, old * each, levels * each);
     bool is_full = low == NULL || high == NULL || (each > 0 && unbounded == NULL);
     holder_give(holder, is_full ? low : panel->low, is_full ? bytes : old_bytes);
     holder_give(holder, is_full ? high : panel->high, is_full ? bytes : old_bytes);
@@ -107,8 +107,8 @@ enum status panel_widen_told(struct question *question, struct holder holder, ui
     uint32_t old = panel->members;
     if (members <= old) return STATUS_OK;
     size_t each = panel_lets_go(question) ? sizeof *panel->heard : 0;
-    int64_t *told = widened(holder, panel->told, told_bytes(question, old), told_bytes(question, members));
-    uint32_t *heard = widened(holder, panel->heard, old * each, members * each);
+    int64_t *told = panel_widened(holder, panel->told, told_bytes(question, old), told_bytes(question, members));
+    uint32_t *heard = panel_widened(holder, panel->heard, old * each, members * each);
     bool is_full = told == NULL || (each > 0 && heard == NULL);
     holder_give(holder, is_full ? told : panel->told, told_bytes(question, is_full ? members : old));
     holder_give(holder, is_full ? heard : panel->heard, (is_full ? members : old) * each);
@@ -120,13 +120,13 @@ enum status panel_widen_told(struct question *question, struct holder holder, ui
 }
 
 /* The copied table still points to the original's reports, so none is the copy's own before all are. */
-static enum status clone_reports(const struct question *question, struct holder holder, const struct queue *queue,
-                                 struct question *copy) {
+static enum status clone_reports(const struct question *question, struct holder holder,
+                                 const struct expiry_queue *queue, struct question *copy) {
     for (uint32_t i = queue->oldest; i != TABLE_NONE; i = observation_at(question, i)->wait.newer) {
-        const struct reports *reports = observation_at(question, i)->reports;
+        const struct panel_reports *reports = observation_at(question, i)->reports;
         if (reports == NULL) continue;
         size_t bytes = reports_bytes(question->parameters.hypotheses, reports->capacity);
-        struct reports *copied = holder_take(holder, bytes);
+        struct panel_reports *copied = holder_take(holder, bytes);
         if (copied == NULL) return STATUS_STATE_FULL;
         memcpy(copied, reports, bytes);
         observation_at(copy, i)->reports = copied;
@@ -134,7 +134,7 @@ static enum status clone_reports(const struct question *question, struct holder 
     return STATUS_OK;
 }
 
-static void disown_reports(struct question *copy, const struct queue *queue) {
+static void disown_reports(struct question *copy, const struct expiry_queue *queue) {
     for (uint32_t i = queue->oldest; i != TABLE_NONE; i = observation_at(copy, i)->wait.newer)
         observation_at(copy, i)->reports = NULL;
 }
@@ -142,7 +142,7 @@ static void disown_reports(struct question *copy, const struct queue *queue) {
 static enum status clone_sums(const struct question *question, struct holder holder, struct question *copy) {
     const struct panel *from = &question->panel;
     struct panel *to = &copy->panel;
-    to->sum = widened(holder, from->sum, sum_bytes(question), sum_bytes(question));
+    to->sum = panel_widened(holder, from->sum, sum_bytes(question), sum_bytes(question));
     if (to->sum == NULL) return STATUS_STATE_FULL;
     TRY(panel_widen_told(copy, holder, from->members));
     if (from->members > 0) memcpy(to->told, from->told, told_bytes(question, from->members));
@@ -167,17 +167,17 @@ enum status panel_clone(const struct question *question, struct holder holder, s
     return clone_sums(question, holder, copy);
 }
 
-static uint32_t weight_of(const struct question_context *context, uint32_t member) {
+static uint32_t panel_weight_of(const struct question_context *context, uint32_t member) {
     return member < context->members ? context->weights[member] : 0;
 }
 
 /* The live reports of members of positive weight: whose word counts. */
 static void collect_voices(const struct question *question, const struct question_context *context,
-                           struct reports *reports, struct voices *ret_voices) {
+                           struct panel_reports *reports, struct voices *ret_voices) {
     ret_voices->count = 0;
     for (uint32_t i = 0; i < reports->count; i++) {
-        const struct report *report = report_at(question, reports, i);
-        uint32_t weight = weight_of(context, report->member);
+        const struct panel_report *report = report_at(question, reports, i);
+        uint32_t weight = panel_weight_of(context, report->member);
         if (weight == 0) continue;
         ret_voices->weight[ret_voices->count] = weight;
         ret_voices->report[ret_voices->count++] = report;
@@ -186,31 +186,31 @@ static void collect_voices(const struct question *question, const struct questio
 
 /* A quorum has reported, and nobody else of positive weight can still report. */
 static bool is_complete(const struct question *question, const struct question_context *context,
-                        struct reports *reports) {
+                        struct panel_reports *reports) {
     if (reports->count < context->quorum) return false;
     uint32_t heads = 0;
     for (uint32_t i = 0; i < context->members; i++) {
         if (context->weights[i] > 0 && !member_set_has(&reports->spoken, i)) return false;
     }
     for (uint32_t i = 0; i < reports->count; i++)
-        heads += weight_of(context, report_at(question, reports, i)->member) > 0 ? 1 : 0;
+        heads += panel_weight_of(context, report_at(question, reports, i)->member) > 0 ? 1 : 0;
     return heads >= context->quorum;
 }
 
 /* Tells the observer, with the reports in the order of the members' numbers. Of a number it hears nothing: honest sensors read a little high or low
  * for ever, and agree to the last decimal by chance, and neither makes anybody a liar. What they can do is bounded by the range. */
-static void announce(const struct question *question, const struct question_context *context,
-                     struct observation *observation, const int64_t *location) {
+static void panel_notify_observer(const struct question *question, const struct question_context *context,
+                                  struct observation *observation, const int64_t *location) {
     if (context->on_seal == NULL || question_is_number(&question->parameters)) return;
-    const struct report *by_member[MEMBERS_MAX] = {NULL};
+    const struct panel_report *by_member[MEMBERS_MAX] = {NULL};
     struct question_report reports[MEMBERS_MAX];
     uint32_t count = 0;
     for (uint32_t i = 0; i < observation->reports->count; i++) {
-        const struct report *report = report_at(question, observation->reports, i);
+        const struct panel_report *report = report_at(question, observation->reports, i);
         by_member[report->member] = report;
     }
     for (uint32_t i = 0; i < MEMBERS_MAX; i++) {
-        const struct report *report = by_member[i];
+        const struct panel_report *report = by_member[i];
         if (report == NULL) continue;
         reports[count++] = (struct question_report){i, report->copied, report->clock_us, report->y};
     }
@@ -225,7 +225,7 @@ static void announce(const struct question *question, const struct question_cont
     context->on_seal(context->user, &seal);
 }
 
-static void keep_told(struct question *question, const struct report *report) {
+static void keep_told(struct question *question, const struct panel_report *report) {
     uint32_t k = question->parameters.hypotheses;
     CHECK(report->member < question->panel.members);
     int64_t *told = question->panel.told + (size_t)report->member * k;
@@ -234,7 +234,7 @@ static void keep_told(struct question *question, const struct report *report) {
 }
 
 /* What is sealed counts from now on. */
-static void count_in(struct question *question, const struct voices *voices, int64_t *ret_location) {
+static void panel_add_to_sums(struct question *question, const struct voices *voices, int64_t *ret_location) {
     panel_add(question, voices, ret_location);
     question->counts.sealed++;
     for (uint32_t i = 0; i < voices->count; i++) {
@@ -247,27 +247,27 @@ static void count_in(struct question *question, const struct voices *voices, int
 }
 
 /* Its reports stay as they were sealed. */
-static void keep(const struct question_context *context, const struct question *question,
-                 struct observation *observation) {
-    struct reports *reports = observation->reports;
+static void panel_keep_sealed(const struct question_context *context, const struct question *question,
+                              struct observation *observation) {
+    struct panel_reports *reports = observation->reports;
     observation->entry.state = OBSERVATION_KEPT;
     for (uint32_t i = 0; i < reports->count; i++) {
-        struct report *report = report_at(question, reports, i);
-        report->content = weight_of(context, report->member);
+        struct panel_report *report = report_at(question, reports, i);
+        report->content = panel_weight_of(context, report->member);
     }
 }
 
-static void collect_kept(const struct question *question, struct reports *reports, struct voices *ret_voices) {
+static void collect_kept(const struct question *question, struct panel_reports *reports, struct voices *ret_voices) {
     ret_voices->count = 0;
     for (uint32_t i = 0; i < reports->count; i++) {
-        const struct report *report = report_at(question, reports, i);
+        const struct panel_report *report = report_at(question, reports, i);
         if (report->content == 0) continue;
         ret_voices->weight[ret_voices->count] = (uint32_t)report->content;
         ret_voices->report[ret_voices->count++] = report;
     }
 }
 
-static void forget_teller(struct question *question, const struct report *report) {
+static void forget_teller(struct question *question, const struct panel_report *report) {
     struct panel *panel = &question->panel;
     uint32_t k = question->parameters.hypotheses;
     if (report->member == PANEL_NOBODY) return;
@@ -298,7 +298,7 @@ enum status panel_load_kept(struct question *question, uint32_t number) {
     struct voices voices;
     collect_kept(question, observation_at(question, number)->reports, &voices);
     if (voices.count == 0) return STATUS_BAD_VALUE;
-    count_in(question, &voices, location);
+    panel_add_to_sums(question, &voices, location);
     if (question_is_number(&question->parameters)) question->panel.answer = number;
     return STATUS_OK;
 }
@@ -316,7 +316,7 @@ static bool is_newest(struct question *question, struct holder holder, uint32_t 
 }
 
 /* What was settled stays known as long as it would count, so that nobody reports on it again. */
-static void rest(struct question *question, struct holder holder, uint32_t number) {
+static void panel_retire_observation(struct question *question, struct holder holder, uint32_t number) {
     struct observation *observation = observation_at(question, number);
     if (observation->entry.state != OBSERVATION_KEPT) {
         if (panel_lets_go(question)) question->counts.retracted += observation->reports->count;
@@ -327,31 +327,31 @@ static void rest(struct question *question, struct holder holder, uint32_t numbe
 }
 
 /* Seals with a quorum of voices, else makes void; either way the reports are given back, unless it will stop counting one day. */
-static void settle(struct question *question, struct holder holder, const struct question_context *context,
-                   uint32_t number) {
+static void panel_seal_or_void(struct question *question, struct holder holder,
+                               const struct question_context *context, uint32_t number) {
     struct observation *observation = observation_at(question, number);
     struct voices voices;
     int64_t location[HYPOTHESES_MAX];
     collect_voices(question, context, observation->reports, &voices);
     bool seals = voices.count > 0 && voices.count >= context->quorum;
     bool counts = seals && is_newest(question, holder, number);
-    if (counts) count_in(question, &voices, location);
+    if (counts) panel_add_to_sums(question, &voices, location);
     if (!seals) question->counts.voided++;
     for (uint32_t i = 0; i < voices.count && !seals && panel_hears_few(question); i++)
         keep_told(question, voices.report[i]);
     observation->entry.state = seals ? OBSERVATION_SEALED : OBSERVATION_VOID;
     queue_take(&question->panel.open, &question->table, number);
     question->counts.open--;
-    announce(question, context, observation, counts ? location : NULL);
-    if (counts && panel_lets_go(question)) keep(context, question, observation);
-    rest(question, holder, number);
+    panel_notify_observer(question, context, observation, counts ? location : NULL);
+    if (counts && panel_lets_go(question)) panel_keep_sealed(context, question, observation);
+    panel_retire_observation(question, holder, number);
 }
 
 uint32_t panel_settle(struct question *question, struct holder holder, const struct question_context *context,
                       uint64_t until_us) {
     uint32_t settled = 0;
     for (; queue_is_due(&question->panel.open, &question->table, until_us); settled++)
-        settle(question, holder, context, question->panel.open.oldest);
+        panel_seal_or_void(question, holder, context, question->panel.open.oldest);
     return settled;
 }
 
@@ -367,7 +367,7 @@ void panel_age(struct question *question, struct holder holder) {
 
 /* |round(T_j)| never passes the largest |y_j|, (k - 1) * ITEM_LIMIT_QUANTA: so many observations keep a sum below
  * 2^62. Where bounds are taken off again they must stay exact, too, and those pass the largest |y_j| by a cap. */
-static uint64_t room_of(const struct question *question) {
+static uint64_t panel_observations_max(const struct question *question) {
     uint64_t each = (uint64_t)(question->parameters.hypotheses - 1) * (uint64_t)ITEM_LIMIT_QUANTA;
     if (panel_lets_go(question)) each += (uint64_t)question_scaled_cap(question);
     return (UINT64_C(1) << 62) / each;
@@ -379,7 +379,9 @@ static uint64_t room_taken(const struct question *question) {
     return question->counts.open + (panel_lets_go(question) ? question->counting.count : panel_heard(question));
 }
 
-bool panel_is_bounded(const struct question *question) { return room_taken(question) <= room_of(question); }
+bool panel_is_bounded(const struct question *question) {
+    return room_taken(question) <= panel_observations_max(question);
+}
 
 static enum status open_observation(struct question *question, struct holder holder,
                                     const struct question_context *context, const struct hash *id,
@@ -387,7 +389,8 @@ static enum status open_observation(struct question *question, struct holder hol
     TRY(panel_widen_levels(question, holder, (context->members - 1) / 2));
     TRY(panel_widen_told(question, holder, context->members));
     TRY(table_reserve(&question->table, holder));
-    struct reports *reports = holder_take(holder, reports_bytes(question->parameters.hypotheses, REPORTS_FIRST));
+    struct panel_reports *reports =
+        holder_take(holder, reports_bytes(question->parameters.hypotheses, REPORTS_FIRST));
     if (reports == NULL) return STATUS_STATE_FULL;
     reports->capacity = REPORTS_FIRST;
     uint32_t number = table_add(&question->table, id, 0);
@@ -399,10 +402,10 @@ static enum status open_observation(struct question *question, struct holder hol
 }
 
 static enum status widen_reports(struct question *question, struct holder holder, struct observation *observation) {
-    struct reports *old = observation->reports;
+    struct panel_reports *old = observation->reports;
     if (old->count < old->capacity) return STATUS_OK;
     uint32_t k = question->parameters.hypotheses;
-    struct reports *wider = holder_take(holder, reports_bytes(k, old->capacity * 2));
+    struct panel_reports *wider = holder_take(holder, reports_bytes(k, old->capacity * 2));
     if (wider == NULL) return STATUS_STATE_FULL;
     memcpy(wider, old, reports_bytes(k, old->capacity));
     wider->capacity = old->capacity * 2;
@@ -415,7 +418,8 @@ static enum status widen_reports(struct question *question, struct holder holder
 static enum status find_for_tell(const struct question *question, uint32_t member, const struct hash *observation_id,
                                  uint32_t *ret_number) {
     uint32_t number = table_find(&question->table, observation_id, 0);
-    if (number == TABLE_NONE && room_taken(question) >= room_of(question)) return STATUS_OVER_TOTAL_LIMIT;
+    if (number == TABLE_NONE && room_taken(question) >= panel_observations_max(question))
+        return STATUS_OVER_TOTAL_LIMIT;
     struct observation *observation = number == TABLE_NONE ? NULL : observation_at(question, number);
     if (observation != NULL && observation->entry.state != OBSERVATION_OPEN) return STATUS_SEALED;
     if (observation != NULL && member_set_has(&observation->reports->spoken, member))
@@ -432,11 +436,12 @@ enum status panel_check_tell(const struct question *question, uint32_t member, c
 /* Whose report the new one repeats: one that says the same, in the same vector or the same content, and that the
  * reporter's lane had seen. Whoever did not show that it had seen it may have come to it alone. */
 static uint32_t copied_from(const struct question *question, const struct question_context *context,
-                            struct reports *reports, const struct question_evidence *evidence, const int64_t *y) {
+                            struct panel_reports *reports, const struct question_evidence *evidence,
+                            const int64_t *y) {
     size_t bytes = question->parameters.hypotheses * sizeof *y;
     if (context->had_seen == NULL) return QUESTION_ORIGINAL;
     for (uint32_t i = 0; i < reports->count; i++) {
-        const struct report *other = report_at(question, reports, i);
+        const struct panel_report *other = report_at(question, reports, i);
         bool same_content = evidence->content != 0 && other->content == evidence->content;
         if (!same_content && memcmp(other->y, y, bytes) != 0) continue;
         if (context->had_seen(context->user, evidence->member, other->member, other->seq)) return other->member;
@@ -453,27 +458,27 @@ enum status panel_tell(struct question *question, struct holder holder, const st
     } else {
         TRY(widen_reports(question, holder, observation_at(question, number)));
     }
-    struct reports *reports = observation_at(question, number)->reports;
+    struct panel_reports *reports = observation_at(question, number)->reports;
     uint32_t copied = copied_from(question, context, reports, evidence, y);
-    struct report *report = report_at(question, reports, reports->count++);
-    *report = (struct report){evidence->seq, evidence->clock_us, evidence->content, evidence->member, copied};
+    struct panel_report *report = report_at(question, reports, reports->count++);
+    *report = (struct panel_report){evidence->seq, evidence->clock_us, evidence->content, evidence->member, copied};
     memcpy(report->y, y, question->parameters.hypotheses * sizeof *y);
     member_set_add(&reports->spoken, evidence->member);
     question->counts.told++;
-    if (is_complete(question, context, reports)) settle(question, holder, context, number);
+    if (is_complete(question, context, reports)) panel_seal_or_void(question, holder, context, number);
     return STATUS_OK;
 }
 
 /* The live report of `member` on an open observation. */
-static enum status find_for_retract(const struct question *question, uint32_t member,
-                                    const struct hash *observation_id, struct reports **ret_reports,
-                                    struct report **ret_report) {
+static enum status panel_find_for_retract(const struct question *question, uint32_t member,
+                                          const struct hash *observation_id, struct panel_reports **ret_reports,
+                                          struct panel_report **ret_report) {
     uint32_t number = table_find(&question->table, observation_id, 0);
     if (number == TABLE_NONE) return STATUS_UNKNOWN_OBSERVATION;
     const struct observation *observation = observation_at(question, number);
     if (observation->entry.state != OBSERVATION_OPEN) return STATUS_SEALED;
     for (uint32_t i = 0; i < observation->reports->count; i++) {
-        struct report *report = report_at(question, observation->reports, i);
+        struct panel_report *report = report_at(question, observation->reports, i);
         if (report->member != member) continue;
         *ret_reports = observation->reports;
         *ret_report = report;
@@ -483,29 +488,29 @@ static enum status find_for_retract(const struct question *question, uint32_t me
 }
 
 enum status panel_check_retract(const struct question *question, uint32_t member, const struct hash *observation_id) {
-    struct reports *reports;
-    struct report *report;
-    return find_for_retract(question, member, observation_id, &reports, &report);
+    struct panel_reports *reports;
+    struct panel_report *report;
+    return panel_find_for_retract(question, member, observation_id, &reports, &report);
 }
 
 /* The order of the rows means nothing, so the last one fills the gap. */
-static void drop_report(struct question *question, struct reports *reports, struct report *report) {
+static void drop_report(struct question *question, struct panel_reports *reports, struct panel_report *report) {
     memmove(report, report_at(question, reports, --reports->count), report_bytes(question->parameters.hypotheses));
     question->counts.retracted++;
 }
 
 enum status panel_retract(struct question *question, uint32_t member, const struct hash *observation_id) {
-    struct reports *reports;
-    struct report *report;
-    TRY(find_for_retract(question, member, observation_id, &reports, &report));
+    struct panel_reports *reports;
+    struct panel_report *report;
+    TRY(panel_find_for_retract(question, member, observation_id, &reports, &report));
     drop_report(question, reports, report);
     return STATUS_OK;
 }
 
-static void depart_from(struct question *question, struct reports *reports, uint32_t member) {
+static void depart_from(struct question *question, struct panel_reports *reports, uint32_t member) {
     member_set_remove(&reports->spoken, member);
     for (uint32_t i = reports->count; i-- > 0;) {
-        struct report *report = report_at(question, reports, i);
+        struct panel_report *report = report_at(question, reports, i);
         if (report->copied == member) report->copied = QUESTION_ORIGINAL;
         if (report->member == member) drop_report(question, reports, report);
     }
@@ -514,7 +519,7 @@ static void depart_from(struct question *question, struct reports *reports, uint
 /* What is kept stays as it was sealed, and is nobody's any more. */
 static void disown_kept(struct question *question, uint32_t member) {
     for (uint32_t i = question->counting.oldest; i != TABLE_NONE; i = observation_at(question, i)->wait.newer) {
-        struct reports *reports = observation_at(question, i)->reports;
+        struct panel_reports *reports = observation_at(question, i)->reports;
         for (uint32_t r = 0; reports != NULL && r < reports->count; r++)
             if (report_at(question, reports, r)->member == member)
                 report_at(question, reports, r)->member = PANEL_NOBODY;
@@ -536,7 +541,7 @@ void panel_depart(struct question *question, uint32_t member) {
 /* The highest place of all is one that no lane comes to. */
 void panel_restart(struct question *question) {
     for (uint32_t i = question->panel.open.oldest; i != TABLE_NONE; i = observation_at(question, i)->wait.newer) {
-        struct reports *reports = observation_at(question, i)->reports;
+        struct panel_reports *reports = observation_at(question, i)->reports;
         for (uint32_t r = 0; r < reports->count; r++) report_at(question, reports, r)->seq = UINT64_MAX;
     }
 }

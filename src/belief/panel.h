@@ -17,7 +17,7 @@ enum {
 #define PANEL_NOBODY UINT32_MAX
 
 /* One member's word, followed by its k centred values. */
-struct report {
+struct panel_report {
     uint64_t seq;
     uint64_t clock_us;
     uint64_t content; /* when it is kept, the weight with which it was sealed */
@@ -27,7 +27,7 @@ struct report {
 };
 
 /* What an open observation holds, followed by `capacity` reports. */
-struct reports {
+struct panel_reports {
     struct member_set spoken; /* told, retracted or not */
     uint32_t count;           /* live reports, the first of the rows */
     uint32_t capacity;
@@ -35,8 +35,8 @@ struct reports {
 
 struct observation {
     struct entry entry;
-    struct reports *reports; /* NULL unless open or kept */
-    struct wait wait;        /* for the end of its window, then for the end of its life */
+    struct panel_reports *reports; /* NULL unless open or kept */
+    struct wait wait;              /* for the end of its window, then for the end of its life */
 };
 _Static_assert(offsetof(struct observation, wait) + sizeof(struct wait) == sizeof(struct observation),
                "it stands at the end");
@@ -45,7 +45,7 @@ _Static_assert(offsetof(struct observation, wait) + sizeof(struct wait) == sizeo
 struct voices {
     uint32_t count;
     uint32_t weight[MEMBERS_MAX];
-    const struct report *report[MEMBERS_MAX];
+    const struct panel_report *report[MEMBERS_MAX];
 };
 
 static inline struct observation *observation_at(const struct question *question, uint32_t number) {
@@ -53,16 +53,17 @@ static inline struct observation *observation_at(const struct question *question
 }
 
 static inline size_t report_bytes(uint32_t hypotheses) {
-    return sizeof(struct report) + hypotheses * sizeof(int64_t);
+    return sizeof(struct panel_report) + hypotheses * sizeof(int64_t);
 }
 
 static inline size_t reports_bytes(uint32_t hypotheses, uint32_t capacity) {
-    return sizeof(struct reports) + capacity * report_bytes(hypotheses);
+    return sizeof(struct panel_reports) + capacity * report_bytes(hypotheses);
 }
 
-static inline struct report *report_at(const struct question *question, struct reports *reports, uint32_t index) {
+static inline struct panel_report *report_at(const struct question *question, struct panel_reports *reports,
+                                             uint32_t index) {
     uint8_t *rows = (uint8_t *)reports + sizeof *reports;
-    return (struct report *)(void *)(rows + index * report_bytes(question->parameters.hypotheses));
+    return (struct panel_report *)(void *)(rows + index * report_bytes(question->parameters.hypotheses));
 }
 
 /* Whether sealed observations stop counting one day: after the lifetime of a standing question, or when a newer one gives the number. */

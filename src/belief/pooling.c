@@ -80,7 +80,7 @@ static void add_to_totals(struct question *question, uint32_t member, const int6
 
 _Static_assert((HYPOTHESES_MAX - 1) * ITEM_LIMIT_QUANTA <= TOTAL_LIMIT_QUANTA, "one item fits an empty total");
 
-static struct pooled_item *item_at(const struct question *question, uint32_t number) {
+static struct pooled_item *pooling_item_at(const struct question *question, uint32_t number) {
     return (struct pooled_item *)(void *)table_entry(&question->table, number);
 }
 
@@ -108,8 +108,8 @@ enum status pooling_check_tell(const struct question *question, uint32_t member,
 }
 
 /* It counts no longer, and may be told again. */
-static void forget(struct question *question, uint32_t number) {
-    const struct pooled_item *item = item_at(question, number);
+static void pooling_forget_item(struct question *question, uint32_t number) {
+    const struct pooled_item *item = pooling_item_at(question, number);
     uint32_t member = item->entry.member;
     int64_t y[HYPOTHESES_MAX];
     said_by(question, item, y);
@@ -122,7 +122,7 @@ static void forget(struct question *question, uint32_t number) {
 
 void pooling_age(struct question *question) {
     while (queue_is_due(&question->counting, &question->table, question->now_us))
-        forget(question, question->counting.oldest);
+        pooling_forget_item(question, question->counting.oldest);
 }
 
 enum status pooling_tell(struct question *question, struct holder holder, const struct question_context *context,
@@ -131,12 +131,12 @@ enum status pooling_tell(struct question *question, struct holder holder, const 
     uint32_t member = evidence->member;
     TRY(pooling_check_tell(question, member, evidence->observation, y));
     uint32_t said = table_find(&question->table, evidence->observation, member);
-    if (said != TABLE_NONE) forget(question, said);
+    if (said != TABLE_NONE) pooling_forget_item(question, said);
     TRY(pooling_widen(question, holder, context->members));
     TRY(table_reserve(&question->table, holder));
     add_to_totals(question, member, y, 1);
     uint32_t number = table_add(&question->table, evidence->observation, member);
-    memcpy(item_at(question, number)->y, y, (k - 1) * sizeof *y);
+    memcpy(pooling_item_at(question, number)->y, y, (k - 1) * sizeof *y);
     if (question_is_standing(question))
         queue_push(&question->counting, &question->table, number, question_counts_until_us(question));
     question->pooling.live[member]++;
@@ -145,12 +145,12 @@ enum status pooling_tell(struct question *question, struct holder holder, const 
 }
 
 /* The live item of `member`, and all its k values. */
-static enum status find_for_retract(const struct question *question, uint32_t member, const struct hash *observation,
-                                    uint32_t *ret_number, int64_t *ret_y) {
+static enum status pooling_find_for_retract(const struct question *question, uint32_t member,
+                                            const struct hash *observation, uint32_t *ret_number, int64_t *ret_y) {
     int64_t y[HYPOTHESES_MAX];
     uint32_t number = table_find(&question->table, observation, member);
     if (number == TABLE_NONE) return STATUS_UNKNOWN_OBSERVATION;
-    const struct pooled_item *item = item_at(question, number);
+    const struct pooled_item *item = pooling_item_at(question, number);
     if (item->entry.state == ITEM_RETRACTED) return STATUS_UNKNOWN_OBSERVATION;
     said_by(question, item, y);
     TRY(check_totals(question, member, y, -1));
@@ -162,19 +162,19 @@ static enum status find_for_retract(const struct question *question, uint32_t me
 enum status pooling_check_retract(const struct question *question, uint32_t member, const struct hash *observation) {
     uint32_t number;
     int64_t y[HYPOTHESES_MAX];
-    return find_for_retract(question, member, observation, &number, y);
+    return pooling_find_for_retract(question, member, observation, &number, y);
 }
 
 enum status pooling_retract(struct question *question, uint32_t member, const struct hash *observation) {
     uint32_t number;
     int64_t y[HYPOTHESES_MAX];
-    TRY(find_for_retract(question, member, observation, &number, y));
+    TRY(pooling_find_for_retract(question, member, observation, &number, y));
     if (question_is_standing(question)) {
-        forget(question, number);
+        pooling_forget_item(question, number);
         return STATUS_OK;
     }
     add_to_totals(question, member, y, -1);
-    item_at(question, number)->entry.state = ITEM_RETRACTED;
+    pooling_item_at(question, number)->entry.state = ITEM_RETRACTED;
     question->pooling.live[member]--;
     question->counts.retracted++;
     return STATUS_OK;
@@ -183,7 +183,7 @@ enum status pooling_retract(struct question *question, uint32_t member, const st
 static void forget_all(struct question *question, uint32_t member) {
     for (uint32_t i = question->counting.oldest; i != TABLE_NONE;) {
         uint32_t newer = queue_wait(&question->table, i)->newer;
-        if (item_at(question, i)->entry.member == member) forget(question, i);
+        if (pooling_item_at(question, i)->entry.member == member) pooling_forget_item(question, i);
         i = newer;
     }
 }
@@ -214,8 +214,8 @@ struct contributors {
     int64_t x[MEMBERS_MAX];
 };
 
-static void collect(const struct question *question, const struct question_context *context, uint32_t hypothesis,
-                    struct contributors *ret_contributors) {
+static void pooling_sample(const struct question *question, const struct question_context *context,
+                           uint32_t hypothesis, struct contributors *ret_contributors) {
     const struct pooling *pooling = &question->pooling;
     uint32_t k = question->parameters.hypotheses;
     uint32_t count = 0;
@@ -250,7 +250,7 @@ void pooling_posterior(const struct question *question, const struct question_co
     struct contributors contributors;
     struct huber_point points[MEMBERS_MAX];
     for (uint32_t j = 0; j < k; j++) {
-        collect(question, context, j, &contributors);
+        pooling_sample(question, context, j, &contributors);
         result->contributors = contributors.count;
         result->posterior[j] = (int128)k * question->parameters.prior[j];
         if (contributors.count == 0) continue;
@@ -272,7 +272,7 @@ struct span pooling_span(const struct question *question, const struct question_
                          uint32_t hypothesis) {
     struct contributors contributors;
     struct huber_point points[MEMBERS_MAX];
-    collect(question, context, hypothesis, &contributors);
+    pooling_sample(question, context, hypothesis, &contributors);
     if (contributors.count == 0) return (struct span){0};
     struct effective members = effective_members(question, contributors.weight);
     struct huber_sample sample = huber_sample_of(contributors.x, contributors.weights, contributors.count,
@@ -296,7 +296,7 @@ uint32_t pooling_flip(const struct question *question, const struct question_con
     struct contributors contributors;
     struct huber_point points[MEMBERS_MAX];
     CHECK(parameters->hypotheses == 2);
-    collect(question, context, top, &contributors);
+    pooling_sample(question, context, top, &contributors);
     struct effective members = effective_members(question, contributors.weight);
     struct huber_sample sample = huber_sample_of(contributors.x, contributors.weights, contributors.count,
                                                  question_scaled_cap(question), points);

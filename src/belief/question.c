@@ -102,7 +102,7 @@ enum status question_clone(const struct question *question, struct pool *pool, s
 }
 
 /* y_j = k * l_j - sum(l). Only differences matter, so the least value is taken off first and nothing can overflow. */
-static enum status centre(const int64_t *loglik, uint32_t k, int64_t *ret_y) {
+static enum status question_centre_loglik(const int64_t *loglik, uint32_t k, int64_t *ret_y) {
     int64_t least = loglik[0];
     int64_t most = loglik[0];
     int64_t sum = 0;
@@ -117,8 +117,9 @@ static enum status centre(const int64_t *loglik, uint32_t k, int64_t *ret_y) {
 }
 
 /* What members say, as all the rest of this room sees it. */
-static enum status hear(const struct question *question, const int64_t *said, int64_t *ret_y) {
-    if (!question_is_number(&question->parameters)) return centre(said, question->parameters.hypotheses, ret_y);
+static enum status question_normalise_report(const struct question *question, const int64_t *said, int64_t *ret_y) {
+    if (!question_is_number(&question->parameters))
+        return question_centre_loglik(said, question->parameters.hypotheses, ret_y);
     if (said[0] > VALUE_MAX || said[0] < -VALUE_MAX) return STATUS_OVER_ITEM_LIMIT;
     ret_y[0] = said[0];
     ret_y[1] = -said[0];
@@ -155,7 +156,7 @@ enum status question_tell(struct question *question, struct pool *pool, const st
     if (question->closed) return STATUS_QUESTION_CLOSED;
     (void)question_advance(question, pool, context, now_us);
     if (evidence->member >= context->members) return STATUS_UNKNOWN_MEMBER;
-    TRY(hear(question, evidence->loglik, y));
+    TRY(question_normalise_report(question, evidence->loglik, y));
     struct holder holder = question_holder(question, pool);
     bool is_panel = question_is_panel(&question->parameters);
     return is_panel ? panel_tell(question, holder, context, evidence, y)
@@ -189,7 +190,7 @@ enum status question_check_tell(const struct question *question, const struct qu
     check_context(context);
     if (question->closed) return STATUS_QUESTION_CLOSED;
     if (member >= context->members) return STATUS_UNKNOWN_MEMBER;
-    TRY(hear(question, loglik, y));
+    TRY(question_normalise_report(question, loglik, y));
     bool is_panel = question_is_panel(&question->parameters);
     return is_panel ? panel_check_tell(question, member, observation)
                     : pooling_check_tell(question, member, observation, y);

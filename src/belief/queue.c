@@ -2,7 +2,7 @@
 
 #include "base/check.h"
 
-void queue_push(struct queue *queue, const struct table *table, uint32_t number, uint64_t until_us) {
+void queue_push(struct expiry_queue *queue, const struct table *table, uint32_t number, uint64_t until_us) {
     *queue_wait(table, number) = (struct wait){until_us, queue->newest, TABLE_NONE};
     if (queue->newest == TABLE_NONE) {
         queue->oldest = number;
@@ -15,7 +15,7 @@ void queue_push(struct queue *queue, const struct table *table, uint32_t number,
     queue->count++;
 }
 
-void queue_take(struct queue *queue, const struct table *table, uint32_t number) {
+void queue_take(struct expiry_queue *queue, const struct table *table, uint32_t number) {
     const struct wait *wait = queue_wait(table, number);
     if (wait->older == TABLE_NONE)
         queue->oldest = wait->newer;
@@ -28,10 +28,10 @@ void queue_take(struct queue *queue, const struct table *table, uint32_t number)
     queue->count--;
 }
 
-uint64_t queue_next_us(const struct queue *queue, const struct table *table) {
+uint64_t queue_next_us(const struct expiry_queue *queue, const struct table *table) {
     return queue->oldest == TABLE_NONE ? UINT64_MAX : queue_wait(table, queue->oldest)->until_us;
 }
 
-bool queue_is_due(const struct queue *queue, const struct table *table, uint64_t now_us) {
+bool queue_is_due(const struct expiry_queue *queue, const struct table *table, uint64_t now_us) {
     return queue->oldest != TABLE_NONE && queue_next_us(queue, table) <= now_us;
 }

@@ -12,13 +12,13 @@ struct wait {
     uint32_t newer;
 };
 
-struct queue {
+struct expiry_queue {
     uint32_t oldest; /* numbers of entries; TABLE_NONE: nobody waits */
     uint32_t newest;
     uint32_t count;
 };
 
-#define QUEUE_EMPTY ((struct queue){TABLE_NONE, TABLE_NONE, 0})
+#define QUEUE_EMPTY ((struct expiry_queue){TABLE_NONE, TABLE_NONE, 0})
 
 static inline struct wait *queue_wait(const struct table *table, uint32_t number) {
     uint8_t *entry = (uint8_t *)table_entry(table, number);
@@ -26,11 +26,11 @@ static inline struct wait *queue_wait(const struct table *table, uint32_t number
 }
 
 /* Not earlier than the newest (checked). */
-void queue_push(struct queue *queue, const struct table *table, uint32_t number, uint64_t until_us);
-void queue_take(struct queue *queue, const struct table *table, uint32_t number);
+void queue_push(struct expiry_queue *queue, const struct table *table, uint32_t number, uint64_t until_us);
+void queue_take(struct expiry_queue *queue, const struct table *table, uint32_t number);
 /* Whether the oldest is due at `now_us`. */
-bool queue_is_due(const struct queue *queue, const struct table *table, uint64_t now_us);
+bool queue_is_due(const struct expiry_queue *queue, const struct table *table, uint64_t now_us);
 /* UINT64_MAX: never. */
-uint64_t queue_next_us(const struct queue *queue, const struct table *table);
+uint64_t queue_next_us(const struct expiry_queue *queue, const struct table *table);
 
 #endif

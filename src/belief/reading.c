@@ -4,7 +4,7 @@
  * least number who could have moved the answer by more than the tolerance. */
 #include "belief/state.h"
 
-static struct question_interval interval_of(const struct question *question, uint32_t turned) {
+static struct question_interval reading_coalition_interval(const struct question *question, uint32_t turned) {
     struct span span = panel_span(question, turned, 0);
     return (struct question_interval){.turned = turned,
                                       .low_unbounded = span.low_unbounded,
@@ -24,8 +24,8 @@ void reading_evaluate(const struct question *question, const struct question_con
                       struct question_result *result) {
     uint32_t most = (context->heads - 1) / 2;
     result->contributors = member_set_count(&question->panel.contributors);
-    result->live = interval_of(question, result->live.turned);
-    result->safe = interval_of(question, result->safe.turned);
+    result->live = reading_coalition_interval(question, result->live.turned);
+    result->safe = reading_coalition_interval(question, result->safe.turned);
     if (result->contributors == 0) return;
     result->value = question->panel.sum[0];
     for (result->flip_margin = 1; result->flip_margin <= most; result->flip_margin++)

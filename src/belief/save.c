@@ -8,18 +8,18 @@
 
 OUTLET_COVERS(struct question_parameters, 8 + 8 * HYPOTHESES_MAX + 48);
 OUTLET_COVERS(struct table, 40);
-OUTLET_COVERS(struct queue, 12);
+OUTLET_COVERS(struct expiry_queue, 12);
 OUTLET_COVERS(struct wait, 16);
 OUTLET_COVERS(struct panel, 3 * sizeof(void *) + 8 + sizeof(void *) + 8 + 2 * sizeof(struct member_set) +
-                                sizeof(struct queue) + 4 + 2 * sizeof(void *) + 16);
+                                sizeof(struct expiry_queue) + 4 + 2 * sizeof(void *) + 16);
 OUTLET_COVERS(struct pooling, 3 * sizeof(void *));
 OUTLET_COVERS(struct question_counts, 40);
 OUTLET_COVERS(struct question, sizeof(struct question_parameters) + 32 + sizeof(struct question_counts) +
-                                   sizeof(struct table) + sizeof(struct queue) + 4 + sizeof(struct panel) +
+                                   sizeof(struct table) + sizeof(struct expiry_queue) + 4 + sizeof(struct panel) +
                                    sizeof(struct pooling));
 OUTLET_COVERS(struct observation, sizeof(struct entry) + sizeof(void *) + sizeof(struct wait));
-OUTLET_COVERS(struct report, 32);
-OUTLET_COVERS(struct reports, sizeof(struct member_set) + 8);
+OUTLET_COVERS(struct panel_report, 32);
+OUTLET_COVERS(struct panel_reports, sizeof(struct member_set) + 8);
 
 static void save_parameters(const struct question_parameters *p, struct outlet *outlet) {
     outlet_put_u8(outlet, (uint8_t)p->hypotheses);
@@ -34,7 +34,7 @@ static void save_parameters(const struct question_parameters *p, struct outlet *
     if (p->lifetime_us > 0) outlet_put_u64(outlet, p->lifetime_us);
 }
 
-static void save_report(const struct report *report, uint32_t hypotheses, struct outlet *outlet) {
+static void save_report(const struct panel_report *report, uint32_t hypotheses, struct outlet *outlet) {
     outlet_put_u64(outlet, report->seq);
     outlet_put_u64(outlet, report->clock_us);
     outlet_put_u64(outlet, report->content);
@@ -43,7 +43,7 @@ static void save_report(const struct report *report, uint32_t hypotheses, struct
     outlet_put_i64s(outlet, report->y, hypotheses);
 }
 
-static void save_reports(const struct question *question, struct reports *reports, struct outlet *outlet) {
+static void save_reports(const struct question *question, struct panel_reports *reports, struct outlet *outlet) {
     outlet_put_u64s(outlet, reports->spoken.words, MEMBER_SET_WORDS);
     outlet_put_u32(outlet, reports->capacity);
     outlet_put_u32(outlet, reports->count);
@@ -81,7 +81,7 @@ static void save_entries(const struct question *question, uint32_t from, uint32_
     for (uint32_t i = from; i < to; i++) save_entry(question, i, outlet);
 }
 
-static void save_queue(const struct question *question, const struct queue *queue, struct outlet *outlet) {
+static void save_queue(const struct question *question, const struct expiry_queue *queue, struct outlet *outlet) {
     outlet_put_u32(outlet, queue->count);
     for (uint32_t i = queue->oldest; i != TABLE_NONE; i = queue_wait(&question->table, i)->newer)
         save_entry(question, i, outlet);

@@ -21,7 +21,7 @@ struct panel {
     uint32_t members;               /* room for this many in `told` */
     struct member_set contributors; /* of positive weight in a sealed observation */
     struct member_set tellers;      /* in a void one, too; QUESTION_PANEL_1: the contributors */
-    struct queue open;              /* observations, by the ends of their windows */
+    struct expiry_queue open;       /* observations, by the ends of their windows */
     /* Where sealed observations stop counting (panel_lets_go): how many of those that count leave coalitions of m + 1 unbounded, and how many
      * have a voice of the member. */
     uint32_t *unbounded; /* by level */
@@ -44,7 +44,7 @@ struct question {
     size_t charge;
     struct question_counts counts;
     struct table table;
-    struct queue
+    struct expiry_queue
         counting; /* what is forgotten one day, by when: words of a standing pool, settled observations where panel_lets_go */
     struct panel panel;     /* of a panel */
     struct pooling pooling; /* of a pool */

@@ -17,7 +17,7 @@ static enum status check_order(uint64_t previous, uint64_t next) {
     return next < previous ? STATUS_NOT_CANONICAL : STATUS_OK;
 }
 
-static enum status check_entries(const struct calibration_input *input) {
+static enum status answers_check_entries(const struct calibration_input *input) {
     uint64_t previous = 0;
     for (uint32_t i = 0; i < input->entry_count; i++) {
         struct calibration_label entry = input->entries[i];
@@ -32,7 +32,7 @@ static enum status check_entries(const struct calibration_input *input) {
 }
 
 enum status answers_check(const struct calibration_input *input) {
-    TRY(check_entries(input));
+    TRY(answers_check_entries(input));
     if (input->version < 1 || input->version > CALIBRATION_VERSION_MAX) return STATUS_BAD_VALUE;
     if (input->rule != CALIBRATION_WEIGHED && input->rule != CALIBRATION_COUNTED) return STATUS_BAD_VALUE;
     if (input->canary_count > input->questions) return STATUS_TOO_MANY;

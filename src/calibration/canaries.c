@@ -38,7 +38,7 @@ static int32_t log_odds(const struct fixed_tables *tables, struct record record,
            fixed_log2(tables, 10 * (record.all - record.right) + 6);
 }
 
-static struct record without(struct record record, bool was_right) {
+static struct record canaries_record_without(struct record record, bool was_right) {
     return (struct record){record.right - was_right, record.all - 1};
 }
 
@@ -52,7 +52,7 @@ void canaries_vote(const struct answers *answers, const struct fixed_tables *tab
         for (uint32_t i = answers->begin[question]; i < answers->begin[question + 1]; i++) {
             uint32_t said = answers->row_label[answers->row[i]];
             struct record record = records[answers->row_member[answers->row[i]]];
-            if (known[question] != CANARIES_NONE) record = without(record, said == known[question]);
+            if (known[question] != CANARIES_NONE) record = canaries_record_without(record, said == known[question]);
             score[said] += log_odds(tables, record, labels);
         }
         fixed_softmax(tables, score, labels, ret_belief);

@@ -39,7 +39,7 @@ static struct meeting meet_sides(const struct answers *answers, const bool *low,
 
 /* Two proportions: x is their difference times both sample sizes, and a / b the one elsewhere with a pseudo-count of
  * each kind. Counts are at most 2^19, so 4 x^2 is below 2^82. */
-static uint32_t deviations(int64_t agreed, int64_t met, int64_t agreed_elsewhere, int64_t met_elsewhere) {
+static uint32_t choice_deviations(int64_t agreed, int64_t met, int64_t agreed_elsewhere, int64_t met_elsewhere) {
     int64_t a = agreed_elsewhere + 1;
     int64_t b = met_elsewhere + 2;
     int64_t x = agreed * b - met * a;
@@ -60,31 +60,31 @@ uint32_t choice_leak(const struct answers *answers, const bool *low, struct cana
         agreed[is_canary] += meeting.agreed;
         next += is_canary;
     }
-    return deviations(agreed[1], met[1], agreed[0], met[0]);
+    return choice_deviations(agreed[1], met[1], agreed[0], met[0]);
 }
 
 /* ---- The winner ---- */
 
-static const uint16_t *shares_of(const uint16_t *belief, uint32_t labels, uint32_t question) {
+static const uint16_t *choice_shares_of(const uint16_t *belief, uint32_t labels, uint32_t question) {
     return belief + (size_t)question * labels;
 }
 
 /* The logarithm of the share of each true label, but no canary costs more than a candidate may be sure of in earnest. */
-static int64_t weighed(const struct fixed_tables *tables, const uint16_t *above, uint32_t labels,
-                       struct canaries canaries) {
+static int64_t choice_weighted_score(const struct fixed_tables *tables, const uint16_t *above, uint32_t labels,
+                                     struct canaries canaries) {
     int64_t bits = 0;
     for (uint32_t i = 0; i < canaries.count; i++) {
-        const uint16_t *share = shares_of(above, labels, canaries.list[i].question);
+        const uint16_t *share = choice_shares_of(above, labels, canaries.list[i].question);
         int32_t cost = fixed_bits(tables, share[canaries.list[i].label]);
         bits += cost > -CHOICE_BITS_MAX ? cost : -CHOICE_BITS_MAX;
     }
     return bits;
 }
 
-static int64_t counted(const uint16_t *above, uint32_t labels, struct canaries canaries) {
+static int64_t choice_counted_score(const uint16_t *above, uint32_t labels, struct canaries canaries) {
     int64_t hits = 0;
     for (uint32_t i = 0; i < canaries.count; i++) {
-        const uint16_t *share = shares_of(above, labels, canaries.list[i].question);
+        const uint16_t *share = choice_shares_of(above, labels, canaries.list[i].question);
         hits += fixed_first_largest(share, labels) == canaries.list[i].label;
     }
     return hits * CHOICE_HIT;
@@ -92,8 +92,8 @@ static int64_t counted(const uint16_t *above, uint32_t labels, struct canaries c
 
 int64_t choice_canary_bits(const struct fixed_tables *tables, enum calibration_rule rule, const uint16_t *above,
                            uint32_t labels, struct canaries canaries) {
-    if (rule == CALIBRATION_COUNTED) return counted(above, labels, canaries);
-    return weighed(tables, above, labels, canaries);
+    if (rule == CALIBRATION_COUNTED) return choice_counted_score(above, labels, canaries);
+    return choice_weighted_score(tables, above, labels, canaries);
 }
 
 int64_t choice_score(int32_t heads, int64_t canary_bits) {
@@ -146,7 +146,7 @@ bool choice_overconfident(const uint16_t *above, uint32_t labels, struct canarie
     int64_t gap = 0;
     int64_t variance = 0;
     for (uint32_t i = 0; i < canaries.count; i++) {
-        const uint16_t *share = shares_of(above, labels, canaries.list[i].question);
+        const uint16_t *share = choice_shares_of(above, labels, canaries.list[i].question);
         uint32_t first = fixed_first_largest(share, labels);
         int64_t sure = share[first];
         gap += sure - (first == canaries.list[i].label ? FIXED_ONE : 0);

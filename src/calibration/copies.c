@@ -28,7 +28,7 @@ struct copies copies_take(struct arena *arena, uint32_t members, uint32_t labels
 
 /* What phi is made of: over the common questions of a pair, their number, equal answers, and the sums over labels of
  * products of how often the first (f) and the second (s) gave it. */
-struct agreement {
+struct copies_agreement {
     uint64_t common;
     uint64_t equal;
     uint64_t ff;
@@ -38,7 +38,7 @@ struct agreement {
 
 /* Cohen's kappa with the geometric mean in the denominator; 0 for what is not above chance. With at most 2^19 common
  * questions both factors of the root are below 2^39, and numerator * 4096 below 2^51. */
-static uint32_t phi_of(const struct agreement *pair) {
+static uint32_t phi_of(const struct copies_agreement *pair) {
     uint64_t n = pair->common;
     if (n * pair->equal <= pair->fs) return 0;
     uint64_t numerator = n * pair->equal - pair->fs;
@@ -64,7 +64,7 @@ static uint64_t same_answers(const struct copies *copies, uint32_t labels, uint3
     return same;
 }
 
-static uint32_t bits(uint64_t word) { return (uint32_t)__builtin_popcountll(word); }
+static uint32_t copies_popcount(uint64_t word) { return (uint32_t)__builtin_popcountll(word); }
 
 static void load_window(struct copies *copies, const struct answers *answers, uint32_t start, uint32_t end) {
     memset(copies->answered, 0, answers->members * sizeof *copies->answered);
@@ -88,14 +88,14 @@ static void tally_pair(struct copies *copies, uint32_t labels, uint32_t first, u
     uint32_t *by_first = tally + 1;
     uint32_t *by_second = tally + 1 + labels;
     if (common == 0) return;
-    tally[0] += bits(same_answers(copies, labels, first, second));
+    tally[0] += copies_popcount(same_answers(copies, labels, first, second));
     for (uint64_t used = copies->used[first]; used != 0; used &= used - 1) {
         uint32_t label = (uint32_t)__builtin_ctzll(used);
-        by_first[label] += bits(copies->answered_as[first * labels + label] & common);
+        by_first[label] += copies_popcount(copies->answered_as[first * labels + label] & common);
     }
     for (uint64_t used = copies->used[second]; used != 0; used &= used - 1) {
         uint32_t label = (uint32_t)__builtin_ctzll(used);
-        by_second[label] += bits(copies->answered_as[second * labels + label] & common);
+        by_second[label] += copies_popcount(copies->answered_as[second * labels + label] & common);
     }
 }
 
@@ -112,8 +112,8 @@ static void tally_log(struct copies *copies, const struct answers *answers) {
     }
 }
 
-static struct agreement agreement_of_tally(const uint32_t *tally, uint32_t labels) {
-    struct agreement pair = {.equal = tally[0]};
+static struct copies_agreement agreement_of_tally(const uint32_t *tally, uint32_t labels) {
+    struct copies_agreement pair = {.equal = tally[0]};
     for (uint32_t label = 0; label < labels; label++) {
         uint64_t f = tally[1 + label];
         uint64_t s = tally[1 + labels + label];
@@ -154,12 +154,12 @@ static void add_pair(uint32_t *mass, uint16_t *near, uint32_t first, uint32_t se
 /* A member has company when it shares a question with another one; until it has, it has no mass in any sense. */
 enum { ALONE = 0 };
 
-static void reset(uint32_t *mass, uint16_t *near, uint32_t members) {
+static void copies_reset_mass(uint32_t *mass, uint16_t *near, uint32_t members) {
     memset(mass, 0, members * sizeof *mass);
     for (uint32_t i = 0; i < members; i++) near[i] = ALONE;
 }
 
-static void meet(uint16_t *near, uint32_t member) {
+static void copies_meet(uint16_t *near, uint32_t member) {
     if (near[member] == ALONE) near[member] = 1;
 }
 
@@ -176,15 +176,15 @@ static void judge_log(struct copies *copies, const struct answers *answers) {
     uint32_t members = answers->members;
     const uint32_t *tally = copies->tally;
     uint16_t *phi = copies->phi;
-    reset(copies->mass, copies->near, members);
+    copies_reset_mass(copies->mass, copies->near, members);
     for (uint32_t i = 0; i < members; i++) copies->group[i] = (uint16_t)i;
     for (uint32_t first = 0; first < members; first++)
         for (uint32_t second = first + 1; second < members; second++, tally += 2 * answers->labels + 1, phi++) {
-            struct agreement pair = agreement_of_tally(tally, answers->labels);
+            struct copies_agreement pair = agreement_of_tally(tally, answers->labels);
             *phi = (uint16_t)phi_of(&pair);
             if (pair.common == 0) continue;
-            meet(copies->near, first);
-            meet(copies->near, second);
+            copies_meet(copies->near, first);
+            copies_meet(copies->near, second);
             add_pair(copies->mass, copies->near, first, second, *phi);
             if (*phi >= COPIES_NEAR) group_join(copies->group, (uint16_t)first, (uint16_t)second);
         }
@@ -197,14 +197,15 @@ static void judge_log(struct copies *copies, const struct answers *answers) {
 
 /* ---- One window ---- */
 
-static struct agreement agreement_in_window(const struct copies *copies, uint32_t labels, uint32_t first,
-                                            uint32_t second, uint64_t common) {
-    struct agreement pair = {.common = bits(common), .equal = bits(same_answers(copies, labels, first, second))};
+static struct copies_agreement copies_agreement_in_window(const struct copies *copies, uint32_t labels,
+                                                          uint32_t first, uint32_t second, uint64_t common) {
+    struct copies_agreement pair = {.common = copies_popcount(common),
+                                    .equal = copies_popcount(same_answers(copies, labels, first, second))};
     uint64_t both = copies->used[first] | copies->used[second];
     for (; both != 0; both &= both - 1) {
         uint32_t label = (uint32_t)__builtin_ctzll(both);
-        uint64_t f = bits(copies->answered_as[first * labels + label] & common);
-        uint64_t s = bits(copies->answered_as[second * labels + label] & common);
+        uint64_t f = copies_popcount(copies->answered_as[first * labels + label] & common);
+        uint64_t s = copies_popcount(copies->answered_as[second * labels + label] & common);
         pair.ff += f * f;
         pair.fs += f * s;
         pair.ss += s * s;
@@ -235,17 +236,17 @@ static void spread_pair(struct copies *copies, const struct answers *answers, ui
 static void judge_window(struct copies *copies, const struct answers *answers) {
     uint32_t members = answers->members;
     const uint16_t *phi = copies->phi;
-    reset(copies->window_mass, copies->window_near, members);
+    copies_reset_mass(copies->window_mass, copies->window_near, members);
     memset(copies->same_mass, 0, (size_t)COPIES_WINDOW * members * sizeof *copies->same_mass);
     memset(copies->same_near, 0, (size_t)COPIES_WINDOW * members * sizeof *copies->same_near);
     for (uint32_t first = 0; first < members; first++)
         for (uint32_t second = first + 1; second < members; second++, phi++) {
             uint64_t common = copies->answered[first] & copies->answered[second];
             if (common == 0) continue;
-            struct agreement pair = agreement_in_window(copies, answers->labels, first, second, common);
+            struct copies_agreement pair = copies_agreement_in_window(copies, answers->labels, first, second, common);
             uint32_t local = phi_of(&pair);
-            meet(copies->window_near, first);
-            meet(copies->window_near, second);
+            copies_meet(copies->window_near, first);
+            copies_meet(copies->window_near, second);
             add_pair(copies->window_mass, copies->window_near, first, second, local);
             spread_pair(copies, answers, first, second, local > *phi ? local : *phi);
         }

@@ -36,7 +36,7 @@ void fixed_tables_init(struct fixed_tables *tables) {
 }
 
 /* 2^16 * 2^(-below / 4096); nothing is left of it 17 halvings down. */
-static uint32_t power(const struct fixed_tables *tables, uint64_t below) {
+static uint32_t fixed_power(const struct fixed_tables *tables, uint64_t below) {
     if (below >= (uint64_t)17 << FIXED_BITS) return 0;
     return tables->exp[below & (FIXED_ONE - 1)] >> (below >> FIXED_BITS);
 }
@@ -51,7 +51,7 @@ void fixed_softmax(const struct fixed_tables *tables, const int64_t *score, uint
     for (uint32_t i = 1; i < count; i++)
         if (score[i] > score[first]) first = i;
     for (uint32_t i = 0; i < count; i++) {
-        weight[i] = power(tables, (uint64_t)(score[first] - score[i]));
+        weight[i] = fixed_power(tables, (uint64_t)(score[first] - score[i]));
         total += weight[i];
     }
     for (uint32_t i = 0; i < count; i++) {

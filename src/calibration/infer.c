@@ -139,7 +139,7 @@ static void line_up(const struct workspace *work, struct calibration_result *res
 }
 
 /* The members who may have known the canaries: in version 1 those below chance, in version 2 the less skilled half. */
-static const bool *suspects(struct workspace *work) {
+static const bool *infer_find_suspects(struct workspace *work) {
     if (work->input->version > 1) return work->low;
     for (uint32_t i = 0; i < work->answers.members; i++) work->low[i] = work->first_skill[i] < 0;
     return work->low;
@@ -148,7 +148,7 @@ static const bool *suspects(struct workspace *work) {
 /* Canaries that leaked are not used; in version 2 a doubt is enough to give them no story of their own. */
 static void take_canaries(struct workspace *work, struct calibration_result *result) {
     work->canaries = (struct canaries){work->input->canaries, work->input->canary_count};
-    uint32_t deviations = choice_leak(&work->answers, suspects(work), work->canaries);
+    uint32_t deviations = choice_leak(&work->answers, infer_find_suspects(work), work->canaries);
     result->leak = deviations == 3;
     if (result->leak) work->canaries.count = 0;
     if (work->input->version == 1 || work->canaries.count == 0 || deviations > 0) return;
@@ -178,7 +178,7 @@ static int64_t ask_canaries(const struct workspace *work, int32_t *ret_warmth) {
 
 /* Tempers twice, since the first posterior shows the members in a truer light; heads are counted in between, by the
  * skills of the story as it was told. Leaves the posteriors in the workspace. */
-static void assess(struct workspace *work, struct calibration_candidate *candidate) {
+static void infer_assess_candidate(struct workspace *work, struct calibration_candidate *candidate) {
     set_belief(work, candidate);
     temper_belief(&work->temper, work->belief, work->above);
     struct heads heads = skill_count(&work->answers, work->temper.skill, work->voice);
@@ -217,24 +217,24 @@ static void report_1(struct workspace *work, struct calibration_result *result) 
 }
 
 static void report_2(struct workspace *work, const struct calibration_result *result) {
-    struct report report = {.label = work->label[result->winner],
-                            .warmth = result->candidates[result->winner].warmth};
+    struct posterior_report report = {.label = work->label[result->winner],
+                                      .warmth = result->candidates[result->winner].warmth};
     uint32_t rivals[CALIBRATION_CANDIDATES_MAX];
     report.rivals = choice_rivals(result->candidates, result->candidate_count, result->winner, rivals);
     for (uint32_t i = 0; i < report.rivals; i++) report.rival[i] = work->label[rivals[i]];
     report_write(&report, &work->temper, work->belief, work->decided);
 }
 
-static void choose(struct workspace *work, struct calibration_result *result) {
+static void infer_choose_candidate(struct workspace *work, struct calibration_result *result) {
     struct calibration_candidate *candidates = result->candidates;
     for (uint32_t i = 0; i < result->candidate_count; i++) {
-        assess(work, &candidates[i]);
+        infer_assess_candidate(work, &candidates[i]);
         write_labels(work, work->label[i]);
     }
     result->winner = choice_winner(candidates, result->candidate_count);
     for (uint32_t i = 0; i < result->winner; i++) result->best += candidates[i].kept;
     /* The posteriors of all candidates would be most of the memory; the winner's are computed again. */
-    assess(work, &candidates[result->winner]);
+    infer_assess_candidate(work, &candidates[result->winner]);
     if (work->input->version == 1) report_1(work, result);
     if (work->input->version > 1) report_2(work, result);
     result->decided_count = choice_decide(work->answers.questions, work->label, candidates, result->candidate_count,
@@ -274,7 +274,7 @@ enum status calibration_run(void *memory, size_t bytes, const struct calibration
     em_count(&work.em, work.story[result.candidates[0].start]);
     skill_of(&work.em, work.first_skill);
     take_canaries(&work, &result);
-    choose(&work, &result);
+    infer_choose_candidate(&work, &result);
     result.label = work.label[result.winner];
     write_members(&work);
     *ret_result = result;

@@ -8,7 +8,7 @@ enum {
 };
 
 /* The winner's label and that of the best rival that says otherwise are equally likely. */
-static void share_with_rival(const struct report *report, uint32_t question, uint16_t *share) {
+static void share_with_rival(const struct posterior_report *report, uint32_t question, uint16_t *share) {
     uint32_t label = report->label[question];
     for (uint32_t i = 0; i < report->rivals; i++) {
         uint32_t other = report->rival[i][question];
@@ -21,14 +21,14 @@ static void share_with_rival(const struct report *report, uint32_t question, uin
 }
 
 /* What rounding leaves over goes to the first labels. */
-static void doubt(uint16_t *share, uint32_t labels) {
+static void report_doubt(uint16_t *share, uint32_t labels) {
     uint32_t given = 0;
     for (uint32_t c = 0; c < labels; c++) given += share[c] >> REPORT_DOUBT_SHIFT;
     for (uint32_t c = 0; c < labels; c++)
         share[c] = (uint16_t)(share[c] - (share[c] >> REPORT_DOUBT_SHIFT) + given / labels + (c < given % labels));
 }
 
-void report_write(const struct report *report, const struct temper *temper, uint16_t *ret_belief,
+void report_write(const struct posterior_report *report, const struct temper *temper, uint16_t *ret_belief,
                   uint8_t *ret_clear) {
     const struct answers *answers = temper->em->answers;
     uint32_t labels = answers->labels;
@@ -39,7 +39,7 @@ void report_write(const struct report *report, const struct temper *temper, uint
         warmth_apply(temper, report->warmth, question, score);
         fixed_softmax(temper->em->tables, score, labels, ret_belief);
         share_with_rival(report, question, ret_belief);
-        doubt(ret_belief, labels);
+        report_doubt(ret_belief, labels);
         uint16_t most = ret_belief[fixed_first_largest(ret_belief, labels)];
         ret_clear[question] = answers_of(answers, question) > 0 && most >= REPORT_SURE;
     }

@@ -4,7 +4,7 @@
 
 #include "calibration/temper.h"
 
-struct report {
+struct posterior_report {
     const uint8_t *label; /* [question]: the winner's */
     int32_t warmth;       /* Q12: the winner's */
     uint32_t rivals;
@@ -13,6 +13,7 @@ struct report {
 
 /* Writes the posterior of each question, and whether it is sure enough to be decided. `temper` is as the winner left it.
  * O(entries * labels). */
-void report_write(const struct report *report, const struct temper *temper, uint16_t *ret_belief, uint8_t *ret_clear);
+void report_write(const struct posterior_report *report, const struct temper *temper, uint16_t *ret_belief,
+                  uint8_t *ret_clear);
 
 #endif

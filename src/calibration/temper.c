@@ -46,7 +46,7 @@ struct common {
 };
 
 /* With 256 members a sum of errors is below 2^20, its square below 2^40, and over 2^19 questions below 2^59. */
-static void add_common(const struct temper *temper, uint32_t question, uint32_t label, struct common *common) {
+static void temper_add_common(const struct temper *temper, uint32_t question, uint32_t label, struct common *common) {
     const struct answers *answers = temper->em->answers;
     int64_t error = 0;
     int64_t error_squares = 0;
@@ -72,18 +72,19 @@ static int32_t measure_rho(const struct temper *temper, const uint16_t *belief) 
     const struct answers *answers = temper->em->answers;
     struct common common = {0};
     for (uint32_t question = 0; question < answers->questions; question++, belief += answers->labels)
-        add_common(temper, question, fixed_first_largest(belief, answers->labels), &common);
+        temper_add_common(temper, question, fixed_first_largest(belief, answers->labels), &common);
     if (common.spreads <= 0 || common.errors <= 0) return 0;
     int128 rho = (int128)common.errors * FIXED_ONE / common.spreads;
     return rho < TEMPER_RHO_MAX ? (int32_t)rho : TEMPER_RHO_MAX;
 }
 
-static void add_answer(int64_t *score, const int32_t *evidence, int64_t weight, uint32_t labels) {
+static void temper_add_answer(int64_t *score, const int32_t *evidence, int64_t weight, uint32_t labels) {
     for (uint32_t c = 0; c < labels; c++) score[c] += weight * evidence[c];
 }
 
 /* What an answer says; `room` is for that of a canary that teaches. */
-static const int32_t *evidence_of(const struct temper *temper, uint32_t question, uint32_t row, int32_t *room) {
+static const int32_t *temper_evidence_of(const struct temper *temper, uint32_t question, uint32_t row,
+                                         int32_t *room) {
     const struct em *em = temper->em;
     if (temper->known == NULL || temper->known[question] == CANARIES_NONE)
         return em->evidence + (size_t)row * em->answers->labels;
@@ -92,7 +93,7 @@ static const int32_t *evidence_of(const struct temper *temper, uint32_t question
 }
 
 /* What the members above chance and those below say, apart. */
-static void add_answers(const struct temper *temper, uint32_t question, int64_t *above, int64_t *below) {
+static void temper_add_answers(const struct temper *temper, uint32_t question, int64_t *above, int64_t *below) {
     const struct answers *answers = temper->em->answers;
     uint32_t others = answers_of(answers, question) - 1;
     int32_t room[HYPOTHESES_MAX];
@@ -100,7 +101,8 @@ static void add_answers(const struct temper *temper, uint32_t question, int64_t 
         uint32_t row = answers->row[i];
         uint32_t weight = FIXED_ONE * FIXED_ONE / (FIXED_ONE + (uint32_t)temper->rho * others + temper->copy_mass[i]);
         bool is_below = temper->skill[answers->row_member[row]] < 0;
-        add_answer(is_below ? below : above, evidence_of(temper, question, row, room), weight, answers->labels);
+        temper_add_answer(is_below ? below : above, temper_evidence_of(temper, question, row, room), weight,
+                          answers->labels);
     }
 }
 
@@ -109,7 +111,7 @@ void temper_score(const struct temper *temper, uint32_t question, int64_t *ret_s
     uint32_t labels = temper->em->answers->labels;
     int64_t below[HYPOTHESES_MAX] = {0};
     memcpy(ret_above, temper->prior, labels * sizeof *ret_above);
-    add_answers(temper, question, ret_above, below);
+    temper_add_answers(temper, question, ret_above, below);
     int64_t highest = below[0];
     for (uint32_t c = 1; c < labels; c++) highest = below[c] > highest ? below[c] : highest;
     int64_t lowest = highest - (int64_t)TEMPER_INVERSION_MAX * FIXED_ONE;

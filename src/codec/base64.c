@@ -37,7 +37,7 @@ void base64_put(struct writer *writer, struct slice data) {
 }
 
 /* The six bits of a character; 64 when it is not in the alphabet. */
-static uint32_t digit(uint8_t c) {
+static uint32_t base64_digit_value(uint8_t c) {
     if (c >= 'A' && c <= 'Z') return c - (uint32_t)'A';
     if (c >= 'a' && c <= 'z') return c - (uint32_t)'a' + 26;
     if (c >= '0' && c <= '9') return c - (uint32_t)'0' + 52;
@@ -49,7 +49,7 @@ static uint32_t digit(uint8_t c) {
 static enum status decode_group(const uint8_t text[4], size_t padding, uint32_t *ret_bits) {
     uint32_t bits = 0;
     for (size_t i = 0; i < 4 - padding; i++) {
-        uint32_t six = digit(text[i]);
+        uint32_t six = base64_digit_value(text[i]);
         if (six > 63) return STATUS_BAD_FORMAT;
         bits |= six << (18 - 6 * i);
     }

@@ -18,7 +18,7 @@ static unsigned shortest_extra(uint64_t argument) {
 static unsigned argument_width(unsigned extra) { return extra < 24 ? 0 : 1u << (extra - 24); }
 
 /* Puts the head as one word of which the next put overwrites what is not its own. */
-static void put_in_place(struct writer *writer, unsigned first, uint64_t argument, unsigned width) {
+static void cbor_put_in_place(struct writer *writer, unsigned first, uint64_t argument, unsigned width) {
     uint8_t *head = writer->data + writer->bytes;
     uint64_t word = width == 0 ? 0 : cbor_big_endian(argument << (64 - 8 * width));
     head[0] = (uint8_t)first;
@@ -30,27 +30,27 @@ void cbor_put_long_head(struct writer *writer, enum cbor_major major, uint64_t a
     unsigned extra = shortest_extra(argument);
     unsigned first = (unsigned)major << 5 | extra;
     if (!writer->overflowed && writer->capacity - writer->bytes >= CBOR_HEAD_BYTES_MAX) {
-        put_in_place(writer, first, argument, argument_width(extra));
+        cbor_put_in_place(writer, first, argument, argument_width(extra));
         return;
     }
     uint8_t whole[CBOR_HEAD_BYTES_MAX];
     struct writer head = writer_of(whole, sizeof whole);
-    put_in_place(&head, first, argument, argument_width(extra));
+    cbor_put_in_place(&head, first, argument, argument_width(extra));
     writer_put(writer, whole, head.bytes);
 }
 
-static struct cbor_head refused(enum status status) { return (struct cbor_head){0, status, 0}; }
+static struct cbor_head cbor_refused(enum status status) { return (struct cbor_head){0, status, 0}; }
 
 struct cbor_head cbor_long_head(struct reader reader, enum cbor_major major) {
-    if (reader.bytes == 0) return refused(STATUS_TRUNCATED);
-    if (reader.data[0] >> 5 != (unsigned)major) return refused(STATUS_BAD_TYPE);
+    if (reader.bytes == 0) return cbor_refused(STATUS_TRUNCATED);
+    if (reader.data[0] >> 5 != (unsigned)major) return cbor_refused(STATUS_BAD_TYPE);
     unsigned extra = reader.data[0] & 31;
-    if (extra > 27) return refused(STATUS_NOT_CANONICAL);
+    if (extra > 27) return cbor_refused(STATUS_NOT_CANONICAL);
     unsigned width = argument_width(extra);
-    if (width > reader.bytes - 1) return refused(STATUS_TRUNCATED);
+    if (width > reader.bytes - 1) return cbor_refused(STATUS_TRUNCATED);
     uint64_t argument = width == 0 ? extra : 0;
     for (unsigned i = 0; i < width; i++) argument = argument << 8 | reader.data[1 + i];
-    if (width > 0 && !cbor_is_shortest(extra, argument)) return refused(STATUS_NOT_CANONICAL);
+    if (width > 0 && !cbor_is_shortest(extra, argument)) return cbor_refused(STATUS_NOT_CANONICAL);
     return (struct cbor_head){argument, STATUS_OK, 1 + width};
 }
 
@@ -119,7 +119,7 @@ enum status cbor_take_null(struct reader *reader) {
 
 /* An array, map or tag that the walk is inside of. A map's items are its keys and values in turn, so a key is next
  * whenever the number of items left is even. */
-struct level {
+struct cbor_level {
     uint64_t items_left; /* at least 1 */
     bool is_map;
     const uint8_t *item;     /* where the item that comes next, or is being read, begins */
@@ -127,10 +127,10 @@ struct level {
 };
 
 /* The walk over one nested item: the path of open levels from the outermost to the one that is being read. */
-struct walk {
+struct cbor_walk {
     struct reader at;
     size_t depth;
-    struct level levels[CBOR_DEPTH_MAX];
+    struct cbor_level levels[CBOR_DEPTH_MAX];
 };
 
 /* Encodings of items are never prefixes of each other, so of two different keys one is always smaller. */
@@ -140,9 +140,9 @@ static bool key_increases(struct slice before, struct slice key) {
 }
 
 /* An item ended where the walk stands: closes it, and with it every level that it was the last item of. */
-static enum status close_item(struct walk *walk) {
+static enum status close_item(struct cbor_walk *walk) {
     while (walk->depth > 0) {
-        struct level *level = &walk->levels[walk->depth - 1];
+        struct cbor_level *level = &walk->levels[walk->depth - 1];
         if (level->is_map && level->items_left % 2 == 0) {
             struct slice key = slice_of(level->item, (size_t)(walk->at.data - level->item));
             if (!key_increases(level->key_before, key)) return STATUS_NOT_CANONICAL;
@@ -155,60 +155,60 @@ static enum status close_item(struct walk *walk) {
     return STATUS_OK;
 }
 
-static enum status open_level(struct walk *walk, uint64_t items, bool is_map) {
+static enum status cbor_open_level(struct cbor_walk *walk, uint64_t items, bool is_map) {
     if (walk->depth == CBOR_DEPTH_MAX) return STATUS_TOO_DEEP;
     if (items == 0) return close_item(walk);
-    walk->levels[walk->depth++] = (struct level){items, is_map, walk->at.data, slice_of(NULL, 0)};
+    walk->levels[walk->depth++] = (struct cbor_level){items, is_map, walk->at.data, slice_of(NULL, 0)};
     return STATUS_OK;
 }
 
-static enum status walk_integer(struct walk *walk) {
+static enum status walk_integer(struct cbor_walk *walk) {
     uint64_t argument;
     TRY(cbor_take_head(&walk->at, (enum cbor_major)(walk->at.data[0] >> 5), &argument));
     return close_item(walk);
 }
 
-static enum status walk_bytes(struct walk *walk) {
+static enum status walk_bytes(struct cbor_walk *walk) {
     struct slice data;
     TRY(cbor_take_bytes(&walk->at, &data));
     return close_item(walk);
 }
 
-static enum status walk_text(struct walk *walk) {
+static enum status walk_text(struct cbor_walk *walk) {
     struct slice text;
     TRY(cbor_take_text(&walk->at, &text));
     return close_item(walk);
 }
 
-static enum status walk_array(struct walk *walk) {
+static enum status walk_array(struct cbor_walk *walk) {
     uint64_t count;
     TRY(cbor_take_array(&walk->at, &count));
-    return open_level(walk, count, false);
+    return cbor_open_level(walk, count, false);
 }
 
-static enum status walk_map(struct walk *walk) {
+static enum status walk_map(struct cbor_walk *walk) {
     uint64_t count;
     TRY(cbor_take_map(&walk->at, &count));
-    return open_level(walk, 2 * count, true);
+    return cbor_open_level(walk, 2 * count, true);
 }
 
-static enum status walk_tag(struct walk *walk) {
+static enum status walk_tag(struct cbor_walk *walk) {
     TRY(cbor_take_tag(&walk->at, CBOR_TAG_COSE_SIGN1));
-    return open_level(walk, 1, false);
+    return cbor_open_level(walk, 1, false);
 }
 
-static enum status walk_simple(struct walk *walk) {
+static enum status walk_simple(struct cbor_walk *walk) {
     TRY(cbor_take_null(&walk->at));
     return close_item(walk);
 }
 
 enum status cbor_take_raw(struct reader *reader, struct slice *ret_item) {
-    static enum status (*const walk_major[8])(struct walk *) = {
+    static enum status (*const walk_major[8])(struct cbor_walk *) = {
         [CBOR_UINT] = walk_integer, [CBOR_NEGATIVE] = walk_integer, [CBOR_BYTES] = walk_bytes,
         [CBOR_TEXT] = walk_text,    [CBOR_ARRAY] = walk_array,      [CBOR_MAP] = walk_map,
         [CBOR_TAG] = walk_tag,      [CBOR_SIMPLE] = walk_simple,
     };
-    struct walk walk;
+    struct cbor_walk walk;
     walk.at = *reader;
     walk.depth = 0;
     do {

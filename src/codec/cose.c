@@ -46,7 +46,7 @@ void cose_sign1_put_to_be_signed(struct writer *writer, enum cose_algorithm algo
     cbor_put_bytes(writer, payload);
 }
 
-static enum status take_exactly(struct reader *reader, int64_t expected) {
+static enum status cose_take_exactly(struct reader *reader, int64_t expected) {
     int64_t value;
     TRY(cbor_take_int(reader, &value));
     return value == expected ? STATUS_OK : STATUS_BAD_VALUE;
@@ -61,10 +61,10 @@ static enum status take_map_exactly(struct reader *reader, uint64_t expected) {
 enum status cose_take_signer(struct reader *reader, enum cose_algorithm *ret_algorithm, uint32_t *ret_member) {
     uint8_t key_id[KEY_ID_BYTES];
     int64_t algorithm;
-    TRY(take_exactly(reader, HEADER_ALGORITHM));
+    TRY(cose_take_exactly(reader, HEADER_ALGORITHM));
     TRY(cbor_take_int(reader, &algorithm));
     if (algorithm != ALGORITHM_EDDSA && algorithm != ALGORITHM_ED25519) return STATUS_BAD_VALUE;
-    TRY(take_exactly(reader, HEADER_KEY_ID));
+    TRY(cose_take_exactly(reader, HEADER_KEY_ID));
     TRY(cbor_take_bytes_exactly(reader, key_id, sizeof key_id));
     *ret_algorithm = algorithm == ALGORITHM_ED25519 ? COSE_ED25519 : COSE_EDDSA;
     *ret_member = (uint32_t)key_id[0] << 8 | key_id[1];

@@ -6,7 +6,7 @@
 enum { CHARACTER_BYTES_MAX = 4 };
 
 /* Without a mark, UTF-16 shows by the zero beside its first character, which JSON and tables take from ASCII. */
-static void recognise(struct encoding *encoding, struct reader *text) {
+static void encoding_recognise(struct encoding *encoding, struct reader *text) {
     static const struct {
         const char *mark;
         size_t bytes;
@@ -54,7 +54,7 @@ static enum status take_point(const struct encoding *encoding, struct reader *te
 enum status encoding_decode(struct encoding *encoding, struct reader *text, bool is_last, struct writer *writer) {
     if (encoding->kind == ENCODING_UNKNOWN) {
         if (text->bytes < ENCODING_BYTES_AHEAD && !is_last) return STATUS_OK;
-        recognise(encoding, text);
+        encoding_recognise(encoding, text);
     }
     if (encoding->kind == ENCODING_UTF8) {
         struct slice part;

@@ -86,7 +86,7 @@ void note_key_id_input(struct writer *writer, struct slice name, const uint8_t k
 }
 
 /* Takes the bytes before the first `end` off `rest`, and `end` itself. */
-static enum status take_until(struct slice *rest, char end, struct slice *ret_part) {
+static enum status note_take_until(struct slice *rest, char end, struct slice *ret_part) {
     const uint8_t *found = rest->bytes == 0 ? NULL : memchr(rest->data, end, rest->bytes);
     if (found == NULL) return STATUS_BAD_FORMAT;
     size_t bytes = (size_t)(found - rest->data);
@@ -104,7 +104,7 @@ static enum status signature_line_read(struct slice line, struct note_signature 
     if (line.bytes < sizeof dash_space || memcmp(line.data, dash_space, sizeof dash_space) != 0)
         return STATUS_BAD_FORMAT;
     struct slice text = slice_of(line.data + sizeof dash_space, line.bytes - sizeof dash_space);
-    TRY(take_until(&text, ' ', &name));
+    TRY(note_take_until(&text, ' ', &name));
     enum status decoded = base64_decode(text, blob, sizeof blob, &bytes);
     if (!is_key_name(name) || decoded == STATUS_BAD_FORMAT) return STATUS_BAD_FORMAT;
     if (decoded == STATUS_OK && bytes <= NOTE_KEY_ID_BYTES) return STATUS_BAD_FORMAT;
@@ -119,7 +119,7 @@ enum status note_next_signature(struct slice *rest, struct note_signature *ret_s
     struct slice after = *rest;
     struct slice line;
     while (after.bytes > 0) {
-        TRY(take_until(&after, '\n', &line));
+        TRY(note_take_until(&after, '\n', &line));
         enum status read = signature_line_read(line, ret_signature);
         if (read == STATUS_NOT_FOUND) continue;
         if (read == STATUS_OK) *rest = after;
@@ -145,7 +145,7 @@ static size_t signatures_begin(struct slice data) {
     return 0;
 }
 
-static enum status check_signatures(struct slice rest) {
+static enum status note_check_signatures(struct slice rest) {
     if (rest.bytes == 0) return STATUS_BAD_FORMAT;
     struct note_signature signature;
     enum status status = STATUS_OK;
@@ -158,7 +158,7 @@ enum status note_read(struct slice data, struct note *ret_note) {
     size_t begin = signatures_begin(data);
     if (begin == 0) return STATUS_BAD_FORMAT;
     struct slice signatures = slice_of(data.data + begin, data.bytes - begin);
-    TRY(check_signatures(signatures));
+    TRY(note_check_signatures(signatures));
     *ret_note = (struct note){slice_of(data.data, begin - 1), signatures};
     return STATUS_OK;
 }
@@ -209,9 +209,9 @@ enum status note_checkpoint_read(struct slice text, struct note_checkpoint *ret_
     struct slice size;
     struct slice root;
     if (!text_valid(text) || has_empty_line(text)) return STATUS_BAD_FORMAT;
-    TRY(take_until(&text, '\n', &checkpoint.origin));
-    TRY(take_until(&text, '\n', &size));
-    TRY(take_until(&text, '\n', &root));
+    TRY(note_take_until(&text, '\n', &checkpoint.origin));
+    TRY(note_take_until(&text, '\n', &size));
+    TRY(note_take_until(&text, '\n', &root));
     TRY(decimal_read(size, &checkpoint.size));
     TRY(root_read(root, &checkpoint.root));
     checkpoint.extensions = text;

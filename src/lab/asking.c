@@ -59,7 +59,7 @@ static void close_question(struct run *run) {
     block_of_asker(run, &item);
 }
 
-static void reveal(struct run *run) {
+static void asking_reveal(struct run *run) {
     struct item item = {.kind = ITEM_REVEAL};
     item.reveal.question = run->asking.id;
     item.reveal.hypothesis = run->asking.truth;
@@ -78,7 +78,7 @@ void asking_settle(struct run *run) {
         CHECK(machine_belief_at(group_machine(run->group), asking->index, &belief) == STATUS_OK);
     }
     tally_verdict(run, &belief);
-    if (asking->is_canary) reveal(run);
+    if (asking->is_canary) asking_reveal(run);
     asking->is_open = false;
     run->scene.question++;
 }

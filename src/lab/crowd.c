@@ -39,7 +39,7 @@ struct stage {
     struct verdict_of_task *panel;
 };
 
-static void *room(size_t count, size_t bytes) {
+static void *crowd_allocate(size_t count, size_t bytes) {
     void *piece = calloc(count + 1, bytes);
     CHECK(piece != NULL);
     return piece;
@@ -63,7 +63,7 @@ static void replace_people(struct stage *stage, uint32_t liars, struct prng *prn
 
 static void choose_canaries(struct stage *stage, uint32_t percent, struct prng *prng) {
     uint32_t tasks = stage->crowd.tasks;
-    uint32_t *order = room(tasks, sizeof *order);
+    uint32_t *order = crowd_allocate(tasks, sizeof *order);
     evidence_permutation(prng, tasks, order);
     uint32_t count = (uint32_t)((uint64_t)tasks * percent / 100);
     for (uint32_t i = 0; i < count; i++) stage->is_canary[order[i]] = true;
@@ -73,8 +73,8 @@ static void choose_canaries(struct stage *stage, uint32_t percent, struct prng *
 /* The calibration without a machine around it, for crowds that no family can hold. */
 static enum status calibrate_alone(struct stage *stage) {
     const struct crowd *crowd = &stage->crowd;
-    struct calibration_label *entries = room((size_t)crowd->tasks * crowd->people, sizeof *entries);
-    struct calibration_canary *canaries = room(crowd->tasks, sizeof *canaries);
+    struct calibration_label *entries = crowd_allocate((size_t)crowd->tasks * crowd->people, sizeof *entries);
+    struct calibration_canary *canaries = crowd_allocate(crowd->tasks, sizeof *canaries);
     struct calibration_input input = {.members = crowd->people,
                                       .labels = crowd->labels,
                                       .questions = crowd->tasks,
@@ -101,7 +101,7 @@ static enum status calibrate_alone(struct stage *stage) {
     return status;
 }
 
-static void vote(const struct crowd *crowd, uint8_t *ret_label) {
+static void crowd_majority_vote(const struct crowd *crowd, uint8_t *ret_label) {
     for (uint32_t t = 0; t < crowd->tasks; t++) {
         uint32_t votes[HYPOTHESES_MAX] = {0};
         ret_label[t] = 0;
@@ -114,7 +114,8 @@ static void vote(const struct crowd *crowd, uint8_t *ret_label) {
     }
 }
 
-static void count(const struct stage *stage, uint32_t task, uint8_t label, bool decided, struct crowd_score *score) {
+static void crowd_count_label(const struct stage *stage, uint32_t task, uint8_t label, bool decided,
+                              struct crowd_score *score) {
     if (stage->is_canary[task]) return;
     bool right = label == stage->crowd.truth[task];
     score->tasks++;
@@ -125,17 +126,18 @@ static void count(const struct stage *stage, uint32_t task, uint8_t label, bool 
 
 static struct crowd_score score_labels(const struct stage *stage) {
     struct crowd_score score = {0};
-    for (uint32_t t = 0; t < stage->crowd.tasks; t++) count(stage, t, stage->label[t], true, &score);
+    for (uint32_t t = 0; t < stage->crowd.tasks; t++) crowd_count_label(stage, t, stage->label[t], true, &score);
     return score;
 }
 
 static struct crowd_score score_verdicts(const struct stage *stage, const struct verdict_of_task *verdicts) {
     struct crowd_score score = {0};
-    for (uint32_t t = 0; t < stage->crowd.tasks; t++) count(stage, t, verdicts[t].label, verdicts[t].decided, &score);
+    for (uint32_t t = 0; t < stage->crowd.tasks; t++)
+        crowd_count_label(stage, t, verdicts[t].label, verdicts[t].decided, &score);
     return score;
 }
 
-static enum status judge(struct stage *stage, struct crowd_score ret_scores[CROWD_METHODS]) {
+static enum status crowd_score_methods(struct stage *stage, struct crowd_score ret_scores[CROWD_METHODS]) {
     memset(ret_scores, 0, CROWD_METHODS * sizeof *ret_scores);
     if (crowd_fits_family(&stage->crowd)) {
         family_run(&stage->crowd, stage->is_canary, stage->calibrated, stage->panel);
@@ -144,7 +146,7 @@ static enum status judge(struct stage *stage, struct crowd_score ret_scores[CROW
         TRY(calibrate_alone(stage));
     }
     ret_scores[CROWD_CALIBRATED] = score_verdicts(stage, stage->calibrated);
-    vote(&stage->crowd, stage->label);
+    crowd_majority_vote(&stage->crowd, stage->label);
     ret_scores[CROWD_MAJORITY] = score_labels(stage);
     dawid_skene(&stage->crowd, stage->label);
     ret_scores[CROWD_DAWID_SKENE] = score_labels(stage);
@@ -157,16 +159,16 @@ enum status crowd_run(const struct crowd *crowd, const struct crowd_setting *set
     struct prng prng = prng_seeded(setting->seed);
     size_t answers = (size_t)crowd->tasks * crowd->people;
     CHECK(setting->percent < 50 && setting->canaries <= 100);
-    stage.answer = room(answers, 1);
-    stage.is_canary = room(crowd->tasks, sizeof *stage.is_canary);
-    stage.label = room(crowd->tasks, 1);
-    stage.calibrated = room(crowd->tasks, sizeof *stage.calibrated);
-    stage.panel = room(crowd->tasks, sizeof *stage.panel);
+    stage.answer = crowd_allocate(answers, 1);
+    stage.is_canary = crowd_allocate(crowd->tasks, sizeof *stage.is_canary);
+    stage.label = crowd_allocate(crowd->tasks, 1);
+    stage.calibrated = crowd_allocate(crowd->tasks, sizeof *stage.calibrated);
+    stage.panel = crowd_allocate(crowd->tasks, sizeof *stage.panel);
     memcpy(stage.answer, crowd->answer, answers);
     stage.crowd.answer = stage.answer;
     replace_people(&stage, crowd->people * setting->percent / 100, &prng);
     choose_canaries(&stage, setting->canaries, &prng);
-    enum status status = judge(&stage, ret_scores);
+    enum status status = crowd_score_methods(&stage, ret_scores);
     free(stage.answer);
     free(stage.is_canary);
     free(stage.label);

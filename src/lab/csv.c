@@ -14,7 +14,7 @@ static enum detector most_often(const struct lab_figures *figures) {
     return (enum detector)most;
 }
 
-static void print_row(FILE *out, const struct sweep_cell *cell, enum estimator estimator) {
+static void sweep_csv_print_row(FILE *out, const struct sweep_cell *cell, enum estimator estimator) {
     const struct lab_config *config = &cell->config;
     const struct lab_figures *f = &cell->figures;
     const struct lab_estimate *estimate = &f->estimates[estimator];
@@ -42,6 +42,6 @@ void sweep_print_csv(FILE *out, const struct sweep *sweep) {
                        "liars,liars_alarmed,median_delay,first_alarm_mostly_by,liars_proven,honest,honest_alarmed,"
                        "lowest_honest_weight\n");
     for (size_t i = 0; i < sweep->count; i++) {
-        for (uint32_t e = 0; e < ESTIMATORS; e++) print_row(out, &sweep->cells[i], (enum estimator)e);
+        for (uint32_t e = 0; e < ESTIMATORS; e++) sweep_csv_print_row(out, &sweep->cells[i], (enum estimator)e);
     }
 }

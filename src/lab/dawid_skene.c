@@ -10,20 +10,20 @@ enum { ROUNDS = 100 };
 /* Added to every cell of a confusion table, so that no answer is impossible. */
 static const double SMALL = 0.01;
 
-struct em {
+struct dawid_skene {
     const struct crowd *crowd;
     double *belief;    /* belief[task * k + label] */
     double *confusion; /* confusion[(person * k + truth) * k + answer] */
     double prior[HYPOTHESES_MAX];
 };
 
-static void normalise(double *values, uint32_t count) {
+static void dawid_skene_normalise(double *values, uint32_t count) {
     double sum = 0;
     for (uint32_t i = 0; i < count; i++) sum += values[i];
     for (uint32_t i = 0; i < count; i++) values[i] = sum > 0 ? values[i] / sum : 1.0 / count;
 }
 
-static void begin(struct em *em) {
+static void dawid_skene_begin(struct dawid_skene *em) {
     const struct crowd *crowd = em->crowd;
     uint32_t k = crowd->labels;
     for (uint32_t t = 0; t < crowd->tasks; t++) {
@@ -33,12 +33,12 @@ static void begin(struct em *em) {
             uint8_t answer = crowd->answer[(size_t)t * crowd->people + p];
             if (answer != CROWD_SILENT) belief[answer] += 1;
         }
-        normalise(belief, k);
+        dawid_skene_normalise(belief, k);
     }
 }
 
 /* What each answers, given what is believed. */
-static void learn(struct em *em) {
+static void dawid_skene_m_step(struct dawid_skene *em) {
     const struct crowd *crowd = em->crowd;
     uint32_t k = crowd->labels;
     for (size_t i = 0; i < (size_t)crowd->people * k * k; i++) em->confusion[i] = SMALL;
@@ -52,12 +52,12 @@ static void learn(struct em *em) {
             for (uint32_t j = 0; j < k; j++) em->confusion[((size_t)p * k + j) * k + answer] += belief[j];
         }
     }
-    normalise(em->prior, k);
-    for (size_t row = 0; row < (size_t)crowd->people * k; row++) normalise(em->confusion + row * k, k);
+    dawid_skene_normalise(em->prior, k);
+    for (size_t row = 0; row < (size_t)crowd->people * k; row++) dawid_skene_normalise(em->confusion + row * k, k);
 }
 
 /* What is believed, given what each answers. */
-static void believe(struct em *em) {
+static void dawid_skene_e_step(struct dawid_skene *em) {
     const struct crowd *crowd = em->crowd;
     uint32_t k = crowd->labels;
     for (uint32_t t = 0; t < crowd->tasks; t++) {
@@ -72,20 +72,20 @@ static void believe(struct em *em) {
             most = fmax(most, belief[j]);
         }
         for (uint32_t j = 0; j < k; j++) belief[j] = exp(belief[j] - most);
-        normalise(belief, k);
+        dawid_skene_normalise(belief, k);
     }
 }
 
 void dawid_skene(const struct crowd *crowd, uint8_t *ret_label) {
     uint32_t k = crowd->labels;
-    struct em em = {.crowd = crowd,
-                    .belief = malloc((size_t)crowd->tasks * k * sizeof(double)),
-                    .confusion = malloc((size_t)crowd->people * k * k * sizeof(double))};
+    struct dawid_skene em = {.crowd = crowd,
+                             .belief = malloc((size_t)crowd->tasks * k * sizeof(double)),
+                             .confusion = malloc((size_t)crowd->people * k * k * sizeof(double))};
     CHECK(em.belief != NULL && em.confusion != NULL);
-    begin(&em);
+    dawid_skene_begin(&em);
     for (int round = 0; round < ROUNDS; round++) {
-        learn(&em);
-        believe(&em);
+        dawid_skene_m_step(&em);
+        dawid_skene_e_step(&em);
     }
     for (uint32_t t = 0; t < crowd->tasks; t++) {
         const double *belief = em.belief + (size_t)t * k;

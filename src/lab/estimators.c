@@ -11,22 +11,22 @@ static double mean_between(const int64_t *values, uint32_t from, uint32_t to) {
     return (double)sum / (double)(to - from);
 }
 
-static double mean(const int64_t *values, uint32_t count, int64_t cap) {
+static double estimator_mean(const int64_t *values, uint32_t count, int64_t cap) {
     (void)cap;
     return mean_between(values, 0, count);
 }
 
-static double median(const int64_t *values, uint32_t count, int64_t cap) {
+static double estimator_median(const int64_t *values, uint32_t count, int64_t cap) {
     (void)cap;
     return mean_between(values, (count - 1) / 2, count / 2 + 1);
 }
 
-static double trimmed(const int64_t *values, uint32_t count, int64_t cap) {
+static double estimator_trimmed_mean(const int64_t *values, uint32_t count, int64_t cap) {
     (void)cap;
     return mean_between(values, count / 4, count - count / 4);
 }
 
-static double huber(const int64_t *values, uint32_t count, int64_t cap) {
+static double estimator_huber(const int64_t *values, uint32_t count, int64_t cap) {
     struct huber_point points[MEMBERS_MAX];
     uint32_t weights[MEMBERS_MAX];
     struct ratio location;
@@ -39,8 +39,10 @@ static const struct {
     const char *name;
     double (*location)(const int64_t *sorted, uint32_t count, int64_t cap);
 } rows[ESTIMATORS] = {
-    [ESTIMATOR_MEAN] = {"plain sum", mean},           [ESTIMATOR_MEDIAN] = {"median", median},
-    [ESTIMATOR_TRIMMED] = {"trimmed mean", trimmed},  [ESTIMATOR_HUBER] = {"huber", huber},
+    [ESTIMATOR_MEAN] = {"plain sum", estimator_mean},
+    [ESTIMATOR_MEDIAN] = {"median", estimator_median},
+    [ESTIMATOR_TRIMMED] = {"trimmed mean", estimator_trimmed_mean},
+    [ESTIMATOR_HUBER] = {"huber", estimator_huber},
     [ESTIMATOR_MACHINE] = {"huber + standing", NULL},
 };
 

@@ -32,7 +32,7 @@ int64_t evidence_signal(enum evidence_kind kind) {
 }
 
 /* Noise with mean 0 and a spread of `spread`: 48 uniform numbers of 16 bits have a spread of 2 * 65536. */
-static int64_t noise(struct prng *prng, int64_t spread) {
+static int64_t evidence_noise(struct prng *prng, int64_t spread) {
     int64_t sum = -48 * INT64_C(65535) / 2;
     for (int i = 0; i < 12; i++) {
         uint64_t word = prng_next(prng);
@@ -45,7 +45,7 @@ static void draw_gaussian(struct prng *prng, uint32_t hypotheses, uint32_t truth
     /* The ratio of two has the spread of one times the root of two. */
     const int64_t spread = rows[EVIDENCE_GAUSSIAN].spread / 1000000 * 707107;
     for (uint32_t j = 0; j < hypotheses; j++)
-        ret_loglik[j] = noise(prng, spread) + (j == truth ? rows[EVIDENCE_GAUSSIAN].signal : 0);
+        ret_loglik[j] = evidence_noise(prng, spread) + (j == truth ? rows[EVIDENCE_GAUSSIAN].signal : 0);
 }
 
 static void draw_label(struct prng *prng, uint32_t hypotheses, uint32_t truth, int64_t *ret_loglik) {

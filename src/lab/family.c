@@ -17,7 +17,7 @@
 /* Whoever asks; it has no say in the numbers. */
 enum { OWNER = 0 };
 
-struct family {
+struct lab_family {
     const struct crowd *crowd;
     const bool *is_canary;
     struct group *group;
@@ -28,25 +28,25 @@ struct family {
 
 static const uint8_t salt[COMMITMENT_SALT_BYTES] = "the lab has no secrets";
 
-static void seal(struct family *family, uint32_t member) {
+static void lab_family_emit_batch(struct lab_family *family, uint32_t member) {
     group_seal(family->group, member, family->time_us, false);
     family->items = 0;
 }
 
 /* Another item of `member`; a full batch is sealed. */
-static struct question_id say(struct family *family, uint32_t member, const struct item *item) {
+static struct question_id lab_family_add_item(struct lab_family *family, uint32_t member, const struct item *item) {
     struct question_id id = group_say(family->group, member, item);
-    if (++family->items == BATCH_ITEMS) seal(family, member);
+    if (++family->items == BATCH_ITEMS) lab_family_emit_batch(family, member);
     return id;
 }
 
-static void block_of_owner(struct family *family) {
-    if (family->items > 0) seal(family, OWNER);
+static void block_of_owner(struct lab_family *family) {
+    if (family->items > 0) lab_family_emit_batch(family, OWNER);
     family->time_us += WINDOW_US;
     group_block(family->group);
 }
 
-static void ask_all(struct family *family) {
+static void lab_family_ask_all(struct lab_family *family) {
     static char names[HYPOTHESES_MAX][24];
     for (uint32_t t = 0; t < family->crowd->tasks; t++) {
         struct item item = {.kind = ITEM_ASK};
@@ -64,12 +64,12 @@ static void ask_all(struct family *family) {
         item.ask.window_us = WINDOW_US;
         item.ask.family = slice_of_text("crowd");
         commitment_of(salt, family->is_canary[t] ? family->crowd->truth[t] : OPENING_ORDINARY, &item.ask.commitment);
-        family->questions[t] = say(family, OWNER, &item);
+        family->questions[t] = lab_family_add_item(family, OWNER, &item);
     }
     block_of_owner(family);
 }
 
-static void tell_all(struct family *family) {
+static void lab_family_tell_all(struct lab_family *family) {
     const struct crowd *crowd = family->crowd;
     for (uint32_t p = 0; p < crowd->people; p++) {
         for (uint32_t t = 0; t < crowd->tasks; t++) {
@@ -80,24 +80,24 @@ static void tell_all(struct family *family) {
             item.tell.observation = slice_of_text("the task");
             item.tell.loglik_count = crowd->labels;
             item.tell.loglik[answer] = LABEL_WORTH;
-            (void)say(family, p, &item);
+            (void)lab_family_add_item(family, p, &item);
         }
-        seal(family, p);
+        lab_family_emit_batch(family, p);
     }
     group_block(family->group);
     /* Tasks that not everybody answered are sealed when their window has ended. */
     family->time_us += 2 * WINDOW_US;
-    for (uint32_t p = 0; p < crowd->people; p++) seal(family, p);
+    for (uint32_t p = 0; p < crowd->people; p++) lab_family_emit_batch(family, p);
     group_block(family->group);
 }
 
 /* A canary opens after its verdict, and before the family closes. */
-static void open_canaries(struct family *family) {
+static void open_canaries(struct lab_family *family) {
     for (uint32_t t = 0; t < family->crowd->tasks; t++) {
         struct item item = {.kind = ITEM_CLOSE};
         if (!family->is_canary[t]) continue;
         item.close.question = family->questions[t];
-        (void)say(family, OWNER, &item);
+        (void)lab_family_add_item(family, OWNER, &item);
     }
     block_of_owner(family);
     for (uint32_t t = 0; t < family->crowd->tasks; t++) {
@@ -106,19 +106,19 @@ static void open_canaries(struct family *family) {
         item.reveal.question = family->questions[t];
         item.reveal.hypothesis = family->crowd->truth[t];
         memcpy(item.reveal.salt, salt, sizeof salt);
-        (void)say(family, OWNER, &item);
+        (void)lab_family_add_item(family, OWNER, &item);
     }
     block_of_owner(family);
 }
 
-static void close_family(struct family *family) {
+static void lab_family_close(struct lab_family *family) {
     struct item item = {.kind = ITEM_CLOSE_FAMILY};
     item.close_family.family = slice_of_text("crowd");
-    (void)say(family, OWNER, &item);
+    (void)lab_family_add_item(family, OWNER, &item);
     block_of_owner(family);
 }
 
-static void read_panel(const struct family *family, struct verdict_of_task *ret_panel) {
+static void read_panel(const struct lab_family *family, struct verdict_of_task *ret_panel) {
     const struct machine *machine = group_machine(family->group);
     for (uint32_t t = 0; t < family->crowd->tasks; t++) {
         uint64_t index;
@@ -130,7 +130,7 @@ static void read_panel(const struct family *family, struct verdict_of_task *ret_
 }
 
 /* Questions are asked in the order of tasks, and a family keeps that order. */
-static void read_calibrated(const struct family *family, struct verdict_of_task *ret_calibrated) {
+static void read_calibrated(const struct lab_family *family, struct verdict_of_task *ret_calibrated) {
     const struct machine *machine = group_machine(family->group);
     uint32_t number;
     uint32_t question = UINT32_MAX;
@@ -147,16 +147,16 @@ static void read_calibrated(const struct family *family, struct verdict_of_task 
 void family_run(const struct crowd *crowd, const bool *is_canary, struct verdict_of_task *ret_calibrated,
                 struct verdict_of_task *ret_panel) {
     CHECK(crowd_fits_family(crowd));
-    struct family family = {.crowd = crowd,
-                            .is_canary = is_canary,
-                            .group = group_new(crowd->people),
-                            .questions = calloc(crowd->tasks, sizeof(struct question_id)),
-                            .time_us = WINDOW_US};
+    struct lab_family family = {.crowd = crowd,
+                                .is_canary = is_canary,
+                                .group = group_new(crowd->people),
+                                .questions = calloc(crowd->tasks, sizeof(struct question_id)),
+                                .time_us = WINDOW_US};
     CHECK(family.questions != NULL);
-    ask_all(&family);
-    tell_all(&family);
+    lab_family_ask_all(&family);
+    lab_family_tell_all(&family);
     open_canaries(&family);
-    close_family(&family);
+    lab_family_close(&family);
     read_panel(&family, ret_panel);
     read_calibrated(&family, ret_calibrated);
     group_free(family.group);

@@ -31,7 +31,7 @@ struct heap {
     size_t capacity;
 };
 
-struct lane {
+struct group_lane {
     uint64_t seq;
     struct hash tip;
 };
@@ -42,7 +42,7 @@ struct group {
     void *memory;
     size_t memory_bytes;
     struct group_ears ears;
-    struct lane lanes[MEMBERS_MAX];
+    struct group_lane lanes[MEMBERS_MAX];
     struct checkpoint checkpoint;
 
     /* The batch that is being filled. */
@@ -96,7 +96,7 @@ static void fill_genesis(uint32_t members, struct genesis *ret_genesis) {
     }
 }
 
-static void keep_leaf(struct group *group, struct slice bytes) {
+static void group_keep_leaf(struct group *group, struct slice bytes) {
     memcpy(heap_add(&group->leaves, bytes.bytes), bytes.data, bytes.bytes);
     size_t end = group->leaves.bytes;
     memcpy(heap_add(&group->offsets, sizeof end), &end, sizeof end);
@@ -115,7 +115,7 @@ struct group *group_new(uint32_t members) {
     group->machine = machine_init(group->memory, group->memory_bytes, genesis);
     struct writer writer = writer_of(bytes, GENESIS_BYTES_MAX);
     genesis_put(&writer, genesis);
-    keep_leaf(group, writer_slice(&writer));
+    group_keep_leaf(group, writer_slice(&writer));
     free(bytes);
     free(genesis);
     return group;
@@ -175,7 +175,7 @@ static uint32_t add_deps(struct group *group, uint32_t member) {
 }
 
 void group_seal(struct group *group, uint32_t member, uint64_t wall_us, bool sees_others) {
-    struct lane *lane = &group->lanes[member];
+    struct group_lane *lane = &group->lanes[member];
     struct sealed sealed = {.batch = {.member = member, .seq = ++lane->seq, .wall_us = wall_us},
                             .body = group->bytes.bytes,
                             .deps = group->deps.bytes / sizeof(struct tip)};
@@ -197,8 +197,8 @@ void group_seal(struct group *group, uint32_t member, uint64_t wall_us, bool see
 
 /* Execution. */
 
-static enum status read_batch(void *context, const struct hash *hash, struct slice *ret_header,
-                              struct slice *ret_body) {
+static enum status group_read_batch(void *context, const struct hash *hash, struct slice *ret_header,
+                                    struct slice *ret_body) {
     struct group *group = context;
     size_t count = sealed_count(group);
     for (size_t i = 0; i < count; i++) {
@@ -213,18 +213,18 @@ static enum status read_batch(void *context, const struct hash *hash, struct sli
     return STATUS_NOT_FOUND;
 }
 
-static void on_leaf(void *context, uint64_t index, struct slice bytes, const struct hash *hash) {
+static void group_on_leaf(void *context, uint64_t index, struct slice bytes, const struct hash *hash) {
     struct group *group = context;
     struct record_suspicion suspicion;
     (void)index;
     (void)hash;
-    keep_leaf(group, bytes);
+    group_keep_leaf(group, bytes);
     if (group->ears.alarmed != NULL && bytes.bytes <= RECORD_SUSPICION_BYTES_MAX &&
         record_suspicion_read(bytes, &suspicion) == STATUS_OK)
         group->ears.alarmed(group->ears.context, &suspicion);
 }
 
-static enum status read_leaf(void *context, uint64_t index, struct slice *ret_bytes) {
+static enum status group_read_leaf(void *context, uint64_t index, struct slice *ret_bytes) {
     const struct group *group = context;
     const size_t *ends = (const size_t *)(void *)group->offsets.data;
     if (index >= group->offsets.bytes / sizeof *ends) return STATUS_NOT_FOUND;
@@ -234,7 +234,7 @@ static enum status read_leaf(void *context, uint64_t index, struct slice *ret_by
 }
 
 /* The item of a batch that was refused, by its place. */
-static void on_refused(void *context, uint32_t member, uint64_t seq, uint32_t place, enum status why) {
+static void group_on_refused(void *context, uint32_t member, uint64_t seq, uint32_t place, enum status why) {
     struct group *group = context;
     if (group->ears.refused == NULL) return;
     for (size_t i = 0; i < sealed_count(group); i++) {
@@ -265,7 +265,7 @@ void group_block(struct group *group) {
     size_t count = sealed_count(group);
     uint64_t height = machine_height(group->machine) + 1;
     struct hash block_hash;
-    struct machine_ports ports = {group, read_batch, on_leaf, read_leaf, on_refused, NULL};
+    struct machine_ports ports = {group, group_read_batch, group_on_leaf, group_read_leaf, group_on_refused, NULL};
     memset(&block, 0, sizeof block);
     block.view = height;
     block.height = height;

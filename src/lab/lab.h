@@ -13,10 +13,10 @@
 #define LAB_PERCENT_MAX 49
 
 struct lab_config {
-    const struct attack *attack; /* NULL: nobody lies */
-    uint32_t members;            /* MEMBERS_MIN .. MEMBERS_MAX */
-    uint32_t hypotheses;         /* HYPOTHESES_MIN .. HYPOTHESES_MAX */
-    uint32_t percent;            /* liars, rounded down to whole members; 0 .. LAB_PERCENT_MAX */
+    const struct lab_attack *attack; /* NULL: nobody lies */
+    uint32_t members;                /* MEMBERS_MIN .. MEMBERS_MAX */
+    uint32_t hypotheses;             /* HYPOTHESES_MIN .. HYPOTHESES_MAX */
+    uint32_t percent;                /* liars, rounded down to whole members; 0 .. LAB_PERCENT_MAX */
     bool is_pool;
     enum evidence_kind evidence;
     uint64_t panels; /* observations of the run, >= 1 */

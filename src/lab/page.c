@@ -31,7 +31,9 @@ static const char style[] =
     "background:var(--c4)}"
     ".bad{color:var(--c0);font-weight:600}.good{color:var(--c4)}";
 
-static double share(uint64_t part, uint64_t whole) { return whole == 0 ? NAN : 100 * (double)part / (double)whole; }
+static double sweep_page_share(uint64_t part, uint64_t whole) {
+    return whole == 0 ? NAN : 100 * (double)part / (double)whole;
+}
 
 /* The cells of one attack in one block, by percent. */
 struct strip {
@@ -67,7 +69,7 @@ static void plot_flips(FILE *out, const struct strip *strip) {
         plot.line[e].name = estimator_name((enum estimator)e);
         for (uint32_t i = 0; i < strip->count; i++) {
             const struct lab_figures *f = &strip->cells[i].figures;
-            plot.line[e].values[i] = share(f->estimates[e].flips, f->questions);
+            plot.line[e].values[i] = sweep_page_share(f->estimates[e].flips, f->questions);
         }
     }
     svg_print(out, &plot);
@@ -81,9 +83,9 @@ static void plot_verdicts(FILE *out, const struct strip *strip) {
     plot.line[4].name = "decided, right";
     for (uint32_t i = 0; i < strip->count; i++) {
         const struct lab_figures *f = &strip->cells[i].figures;
-        plot.line[0].values[i] = share(f->wrong, f->questions);
-        plot.line[3].values[i] = share(f->undecided, f->questions);
-        plot.line[4].values[i] = share(f->right, f->questions);
+        plot.line[0].values[i] = sweep_page_share(f->wrong, f->questions);
+        plot.line[3].values[i] = sweep_page_share(f->undecided, f->questions);
+        plot.line[4].values[i] = sweep_page_share(f->right, f->questions);
     }
     svg_print(out, &plot);
 }
@@ -100,7 +102,7 @@ static void plot_delay(FILE *out, const struct strip *strip, double most) {
 }
 
 static void print_attack(FILE *out, const struct sweep *sweep, const struct strip *strip) {
-    const struct attack *attack = strip->cells[0].config.attack;
+    const struct lab_attack *attack = strip->cells[0].config.attack;
     (void)fprintf(out, "<h3>%s <span class=\"dim\">%s</span></h3>\n<div class=\"row\">\n", attack->name,
                   attack->text);
     plot_shift(out, strip);
@@ -110,7 +112,7 @@ static void print_attack(FILE *out, const struct sweep *sweep, const struct stri
     (void)fprintf(out, "</div>\n");
 }
 
-static void print_head(FILE *out, const struct sweep *sweep) {
+static void sweep_page_print_head(FILE *out, const struct sweep *sweep) {
     uint64_t broken = sweep_broken(sweep);
     (void)fprintf(out,
                   "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
@@ -137,7 +139,7 @@ static void print_head(FILE *out, const struct sweep *sweep) {
 void sweep_print_page(FILE *out, const struct sweep *sweep) {
     uint32_t strip_count = sweep->plan.percents.count;
     uint32_t block = strip_count * sweep->plan.attacks_count;
-    print_head(out, sweep);
+    sweep_page_print_head(out, sweep);
     for (size_t i = 0; i < sweep->count; i += strip_count) {
         const struct lab_config *config = &sweep->cells[i].config;
         struct strip strip = {&sweep->cells[i], strip_count};

@@ -13,11 +13,11 @@ enum { PERCENT = 32 };
 
 /* Pools. */
 
-static void on_alarm(void *context, const struct record_suspicion *suspicion) {
+static void precision_on_alarm(void *context, const struct record_suspicion *suspicion) {
     *(uint32_t *)context += suspicion->member < PRECISION_LIARS;
 }
 
-static struct question_id ask(struct group *group) {
+static struct question_id precision_ask(struct group *group) {
     struct item item = {.kind = ITEM_ASK};
     item.ask.title = slice_of_text("which?");
     item.ask.hypotheses_count = 2;
@@ -33,8 +33,8 @@ static struct question_id ask(struct group *group) {
     return id;
 }
 
-static void tell(struct group *group, uint32_t member, const struct question_id *question, uint32_t piece,
-                 int64_t quanta) {
+static void precision_tell(struct group *group, uint32_t member, const struct question_id *question, uint32_t piece,
+                           int64_t quanta) {
     struct item item = {.kind = ITEM_TELL};
     char name[16];
     (void)snprintf(name, sizeof name, "%" PRIu32, piece);
@@ -57,14 +57,14 @@ static void tell_pieces(struct group *group, const struct question_id *question,
     for (uint32_t from = 0; from < pieces; from += PIECES_A_BLOCK) {
         for (uint32_t m = 0; m < PRECISION_LIARS; m++) {
             for (uint32_t i = from; i < pieces && i < from + PIECES_A_BLOCK; i++)
-                tell(group, m, question, i, honest_piece(i, pieces) - amount);
+                precision_tell(group, m, question, i, honest_piece(i, pieces) - amount);
             group_seal(group, m, time_us, false);
         }
         group_block(group);
         time_us++;
     }
     for (uint32_t m = PRECISION_LIARS; m < PRECISION_MEMBERS; m++) {
-        tell(group, m, question, 0, QUANTA_PER_NAT);
+        precision_tell(group, m, question, 0, QUANTA_PER_NAT);
         group_seal(group, m, time_us, false);
     }
     group_block(group);
@@ -75,8 +75,8 @@ void precision_pool(int64_t amount, uint32_t pieces, struct precision_pool *ret_
     struct precision_pool row = {.amount = amount, .lowest_weight = UINT32_MAX};
     struct record_belief belief;
     uint64_t index;
-    group_listen(group, (struct group_ears){&row.alarms, NULL, on_alarm});
-    struct question_id question = ask(group);
+    group_listen(group, (struct group_ears){&row.alarms, NULL, precision_on_alarm});
+    struct question_id question = precision_ask(group);
     tell_pieces(group, &question, amount, pieces);
     const struct machine *machine = group_machine(group);
     CHECK(machine_find_question(machine, &question, &index) == STATUS_OK);
@@ -94,14 +94,14 @@ void precision_pool(int64_t amount, uint32_t pieces, struct precision_pool *ret_
 
 /* Panels. */
 
-static void shift(const struct attack *attack, const struct scene *scene, uint32_t liar, struct prng *dice,
-                  struct report *report) {
+static void precision_shift(const struct lab_attack *attack, const struct scene *scene, uint32_t liar,
+                            struct prng *dice, struct lab_report *report) {
     (void)liar;
     (void)dice;
     report->loglik[scene->rival] += (int64_t)attack->strength;
 }
 
-static struct lab_figures run(const struct attack *attack, uint64_t panels, bool is_endless) {
+static struct lab_figures precision_run_attack(const struct lab_attack *attack, uint64_t panels, bool is_endless) {
     struct lab_config config = {.attack = attack,
                                 .members = PRECISION_MEMBERS,
                                 .hypotheses = 2,
@@ -114,9 +114,10 @@ static struct lab_figures run(const struct attack *attack, uint64_t panels, bool
 }
 
 /* The same evidence with and without the lie. */
-static double moved_by(const struct attack *attack, uint64_t panels) {
-    const struct attack idle = {.name = "none", .tell = shift};
-    struct lab_figures with = run(attack, panels, true), without = run(&idle, panels, true);
+static double moved_by(const struct lab_attack *attack, uint64_t panels) {
+    const struct lab_attack idle = {.name = "none", .tell = precision_shift};
+    struct lab_figures with = precision_run_attack(attack, panels, true),
+                       without = precision_run_attack(&idle, panels, true);
     double moved = (double)(without.lead - with.lead) / (double)panels;
     lab_figures_free(&with);
     lab_figures_free(&without);
@@ -124,8 +125,8 @@ static double moved_by(const struct attack *attack, uint64_t panels) {
 }
 
 void precision_panel(int64_t amount, uint64_t panels, struct precision_panel *ret_row) {
-    const struct attack attack = {.name = "precision", .strength = (double)amount, .tell = shift};
-    struct lab_figures figures = run(&attack, panels, false);
+    const struct lab_attack attack = {.name = "precision", .strength = (double)amount, .tell = precision_shift};
+    struct lab_figures figures = precision_run_attack(&attack, panels, false);
     CHECK(figures.liars == PRECISION_LIARS);
     *ret_row = (struct precision_panel){
         .amount = amount,
@@ -161,10 +162,11 @@ struct tables {
     void *context;
 };
 
-static double nats(int64_t quanta) { return (double)quanta / (double)QUANTA_PER_NAT; }
+static double precision_nats(int64_t quanta) { return (double)quanta / (double)QUANTA_PER_NAT; }
 
-static void print_row(const struct tables *tables, const char *format, ...) __attribute__((format(printf, 2, 3)));
-static void print_row(const struct tables *tables, const char *format, ...) {
+static void precision_print_row(const struct tables *tables, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+static void precision_print_row(const struct tables *tables, const char *format, ...) {
     va_list arguments;
     if (tables->out == NULL) return;
     if (tables->at != NULL) tables->at(tables->context, NULL);
@@ -187,12 +189,12 @@ static uint32_t run_pools(const struct tables *tables) {
     static const char *const statuses[] = {"open", "decided", "undecided"};
     uint32_t pieces = tables->is_full ? PIECES : PIECES_QUICK, broken = 0;
     struct precision_pool honest = {0};
-    print_row(tables,
-              "pool: %d of %d members shift each of %" PRIu32
-              " pieces, which honestly add up to the cap; the others know 1 nat\n\n"
-              "%14s  %12s  %12s  %-14s  %6s  %20s  %6s  %6s\n",
-              PRECISION_LIARS, PRECISION_MEMBERS, pieces, "shift, nats", "lead moved", "lead", "", "margin",
-              "range for 7 liars", "alarms", "weight");
+    precision_print_row(tables,
+                        "pool: %d of %d members shift each of %" PRIu32
+                        " pieces, which honestly add up to the cap; the others know 1 nat\n\n"
+                        "%14s  %12s  %12s  %-14s  %6s  %20s  %6s  %6s\n",
+                        PRECISION_LIARS, PRECISION_MEMBERS, pieces, "shift, nats", "lead moved", "lead", "", "margin",
+                        "range for 7 liars", "alarms", "weight");
     for (uint32_t i = 0; i < POOLS; i++) {
         struct precision_pool row;
         if (tables->at != NULL) tables->at(tables->context, "pool");
@@ -200,10 +202,12 @@ static uint32_t run_pools(const struct tables *tables) {
         if (i == 0) honest = row;
         bool holds = pool_holds(&row, &honest, pieces);
         broken += !holds;
-        print_row(tables, "%14.9f  %12.6f  %12.6f  %-14s  %6" PRIu32 "  %8.3f to %8.3f  %6" PRIu32 "  %6.2f%s\n",
-                  nats(row.amount), nats(honest.lead - row.lead), nats(row.lead),
-                  row.status == QUESTION_DECIDED && row.lead < 0 ? "decided WRONG" : statuses[row.status], row.margin,
-                  nats(row.low), nats(row.high), row.alarms, row.lowest_weight / 65536.0, holds ? "" : "  BROKEN");
+        precision_print_row(
+            tables, "%14.9f  %12.6f  %12.6f  %-14s  %6" PRIu32 "  %8.3f to %8.3f  %6" PRIu32 "  %6.2f%s\n",
+            precision_nats(row.amount), precision_nats(honest.lead - row.lead), precision_nats(row.lead),
+            row.status == QUESTION_DECIDED && row.lead < 0 ? "decided WRONG" : statuses[row.status], row.margin,
+            precision_nats(row.low), precision_nats(row.high), row.alarms, row.lowest_weight / 65536.0,
+            holds ? "" : "  BROKEN");
     }
     return broken;
 }
@@ -211,10 +215,10 @@ static uint32_t run_pools(const struct tables *tables) {
 static uint32_t run_panels(const struct tables *tables) {
     uint64_t panels = tables->is_full ? PANELS : PANELS_QUICK;
     uint32_t broken = 0;
-    print_row(tables,
-              "\npanel: the same members shift their report on each of %" PRIu64 " observations\n\n"
-              "%14s  %12s  %7s  %7s  %7s  %12s  %6s\n",
-              panels, "shift, nats", "lead moved*", "right", "wrong", "open", "first alarm", "weight");
+    precision_print_row(tables,
+                        "\npanel: the same members shift their report on each of %" PRIu64 " observations\n\n"
+                        "%14s  %12s  %7s  %7s  %7s  %12s  %6s\n",
+                        panels, "shift, nats", "lead moved*", "right", "wrong", "open", "first alarm", "weight");
     for (uint32_t i = 0; i < PANELS_ROWS; i++) {
         struct precision_panel row;
         char alarm[24] = "none";
@@ -223,11 +227,11 @@ static uint32_t run_panels(const struct tables *tables) {
         if (row.first_alarm != UINT64_MAX) (void)snprintf(alarm, sizeof alarm, "%" PRIu64, row.first_alarm);
         bool holds = row.wrong == 0 && row.moved <= 0.5 * (double)row.amount;
         broken += !holds;
-        print_row(tables, "%14.9f  %12.9f  %7" PRIu64 "  %7" PRIu64 "  %7" PRIu64 "  %12s  %6.2f%s\n",
-                  nats(row.amount), row.moved / (double)QUANTA_PER_NAT, row.right, row.wrong, row.undecided, alarm,
-                  row.weight, holds ? "" : "  BROKEN");
+        precision_print_row(tables, "%14.9f  %12.9f  %7" PRIu64 "  %7" PRIu64 "  %7" PRIu64 "  %12s  %6.2f%s\n",
+                            precision_nats(row.amount), row.moved / (double)QUANTA_PER_NAT, row.right, row.wrong,
+                            row.undecided, alarm, row.weight, holds ? "" : "  BROKEN");
     }
-    print_row(tables, "\n* by an observation, of a question that is never decided\n");
+    precision_print_row(tables, "\n* by an observation, of a question that is never decided\n");
     return broken;
 }
 

@@ -21,7 +21,7 @@ static void choose_liars(struct run *run, struct prng *prng) {
     run->scene.liars = liars;
 }
 
-static void on_alarm(void *context, const struct record_suspicion *suspicion) {
+static void lab_run_on_alarm(void *context, const struct record_suspicion *suspicion) {
     struct run *run = context;
     uint32_t member = suspicion->member;
     if (run->first_alarm[member] != UINT64_MAX) return;
@@ -31,7 +31,7 @@ static void on_alarm(void *context, const struct record_suspicion *suspicion) {
     if (run->is_liar[member]) run->figures->liars_first_by[suspicion->detector - 1]++;
 }
 
-static void on_refused(void *context, uint32_t member, const struct item *item, enum status why) {
+static void lab_run_on_refused(void *context, uint32_t member, const struct item *item, enum status why) {
     struct run *run = context;
     (void)member;
     (void)item;
@@ -39,16 +39,16 @@ static void on_refused(void *context, uint32_t member, const struct item *item, 
     run->figures->refused++;
 }
 
-static void check_config(const struct lab_config *config) {
+static void lab_run_check_config(const struct lab_config *config) {
     CHECK(config->members >= MEMBERS_MIN && config->members <= MEMBERS_MAX);
     CHECK(config->hypotheses >= HYPOTHESES_MIN && config->hypotheses <= HYPOTHESES_MAX);
     CHECK(config->percent <= LAB_PERCENT_MAX && config->panels >= 1 && config->cap >= 0);
 }
 
-static struct run *run_new(const struct lab_config *config, uint64_t seed, struct lab_figures *figures) {
+static struct run *lab_run_new(const struct lab_config *config, uint64_t seed, struct lab_figures *figures) {
     struct run *run = calloc(1, sizeof *run);
     CHECK(run != NULL);
-    check_config(config);
+    lab_run_check_config(config);
     run->config = *config;
     if (config->cap == 0)
         run->config.cap =
@@ -57,7 +57,7 @@ static struct run *run_new(const struct lab_config *config, uint64_t seed, struc
     if (config->is_endless) run->config.rounds = UINT32_MAX;
     run->figures = figures;
     run->group = group_new(config->members);
-    group_listen(run->group, (struct group_ears){run, on_refused, on_alarm});
+    group_listen(run->group, (struct group_ears){run, lab_run_on_refused, lab_run_on_alarm});
     run->honest = calloc((size_t)config->members * config->hypotheses, sizeof *run->honest);
     CHECK(run->honest != NULL);
     struct prng prng = prng_seeded(seed);
@@ -87,7 +87,7 @@ static void draw_honest(struct run *run) {
     evidence_draw(&run->nature, config->evidence, config->members, k, run->scene.truth, run->honest);
     memset(run->mean, 0, sizeof run->mean);
     for (uint32_t m = 0; m < config->members; m++) {
-        struct report *report = &run->reports[m];
+        struct lab_report *report = &run->reports[m];
         memset(report, 0, sizeof *report);
         memcpy(report->loglik, run->honest + (size_t)m * k, k * sizeof report->loglik[0]);
         report->offset_us = prng_below(&run->nature, RUN_WINDOW_US / 2);
@@ -96,8 +96,8 @@ static void draw_honest(struct run *run) {
     }
 }
 
-static void lie(struct run *run) {
-    const struct attack *attack = run->config.attack;
+static void lab_run_draw_lies(struct run *run) {
+    const struct lab_attack *attack = run->config.attack;
     run->scene.round = run->asking.rounds;
     run->scene.lead = run->asking.lead;
     run->scene.coin = prng_next(&run->dice);
@@ -124,7 +124,7 @@ static void name_observation(const struct run *run, uint32_t member, uint32_t co
 
 /* Items that are out of range don't get into a batch. */
 static void say_tell(struct run *run, uint32_t member, const char *observation) {
-    const struct report *report = &run->reports[member];
+    const struct lab_report *report = &run->reports[member];
     struct item item = {.kind = ITEM_TELL};
     item.tell.question = run->asking.id;
     item.tell.observation = slice_of_text(observation);
@@ -140,7 +140,7 @@ static void say_tell(struct run *run, uint32_t member, const char *observation) 
 
 /* The lie is refused at the door, and what was seen is told instead. */
 static void say_report(struct run *run, uint32_t member) {
-    struct report *report = &run->reports[member];
+    struct lab_report *report = &run->reports[member];
     char name[48];
     if (report->finer != NULL && !door_takes(report->loglik[0], report->finer)) run->figures->door++;
     name_observation(run, member, 0, name);
@@ -164,8 +164,8 @@ static void say_answer(struct run *run, uint32_t member) {
 
 /* Blocks. */
 
-static void seal_first(struct run *run, uint32_t member, bool sees_others) {
-    const struct report *report = &run->reports[member];
+static void lab_run_emit_first(struct run *run, uint32_t member, bool sees_others) {
+    const struct lab_report *report = &run->reports[member];
     if (report->sees_others != sees_others) return;
     say_answer(run, member);
     if (!report->is_silent && !report->is_late) say_report(run, member);
@@ -173,9 +173,9 @@ static void seal_first(struct run *run, uint32_t member, bool sees_others) {
 }
 
 /* Every lane moves: whoever says nothing writes an empty batch. */
-static void seal_later(struct run *run, uint64_t wall_us, bool with_late) {
+static void lab_run_emit_later(struct run *run, uint64_t wall_us, bool with_late) {
     for (uint32_t m = 0; m < run->config.members; m++) {
-        const struct report *report = &run->reports[m];
+        const struct lab_report *report = &run->reports[m];
         bool speaks = with_late && report->is_late;
         if (speaks) say_report(run, m);
         group_seal(run->group, m, wall_us, speaks && report->sees_others);
@@ -189,26 +189,26 @@ static bool anybody_late(const struct run *run) {
     return false;
 }
 
-static void speak(struct run *run) {
+static void lab_run_speak(struct run *run) {
     run->time_us += RUN_STEP_US;
-    for (uint32_t m = 0; m < run->config.members; m++) seal_first(run, m, false);
-    for (uint32_t m = 0; m < run->config.members; m++) seal_first(run, m, true);
+    for (uint32_t m = 0; m < run->config.members; m++) lab_run_emit_first(run, m, false);
+    for (uint32_t m = 0; m < run->config.members; m++) lab_run_emit_first(run, m, true);
     group_block(run->group);
-    if (anybody_late(run)) seal_later(run, run->time_us + RUN_WINDOW_US / 10 * 9, true);
+    if (anybody_late(run)) lab_run_emit_later(run, run->time_us + RUN_WINDOW_US / 10 * 9, true);
     /* Something waits for its window to end: an observation that not everybody reported. */
     if (machine_next_due_us(group_machine(run->group)) < run->time_us + RUN_STEP_US) {
         run->time_us += 2 * RUN_WINDOW_US;
-        seal_later(run, run->time_us, false);
+        lab_run_emit_later(run, run->time_us, false);
     }
 }
 
 void lab_run(const struct lab_config *config, uint64_t seed, struct lab_figures *figures) {
-    struct run *run = run_new(config, seed, figures);
+    struct run *run = lab_run_new(config, seed, figures);
     while (run->scene.panel < config->panels) {
         if (!run->asking.is_open) asking_open(run);
         draw_honest(run);
-        if (run->scene.liars > 0) lie(run);
-        speak(run);
+        if (run->scene.liars > 0) lab_run_draw_lies(run);
+        lab_run_speak(run);
         run->asking.rounds++;
         run->scene.panel++;
         tally_observation(run);

@@ -38,7 +38,7 @@ struct run {
     struct scene scene;
     int64_t *honest; /* members * hypotheses */
     double mean[HYPOTHESES_MAX];
-    struct report reports[MEMBERS_MAX];
+    struct lab_report reports[MEMBERS_MAX];
     struct asking asking;
     uint64_t first_alarm[MEMBERS_MAX]; /* observations until then; UINT64_MAX: none */
 };

@@ -16,7 +16,7 @@ struct sweep_numbers {
 /* What to combine with what. */
 struct sweep_plan {
     uint32_t attacks_count;
-    const struct attack *attacks[SWEEP_CHOICES_MAX];
+    const struct lab_attack *attacks[SWEEP_CHOICES_MAX];
     struct sweep_numbers members;
     struct sweep_numbers hypotheses;
     struct sweep_numbers percents; /* ascending */

@@ -4,21 +4,23 @@
 
 #include "lab/sweep.h"
 
-static double each(double sum, uint64_t count) { return count == 0 ? 0 : sum / (double)count; }
-static double percent(uint64_t part, uint64_t whole) { return 100 * each((double)part, whole); }
+static double sweep_table_mean(double sum, uint64_t count) { return count == 0 ? 0 : sum / (double)count; }
+static double sweep_table_percent(uint64_t part, uint64_t whole) {
+    return 100 * sweep_table_mean((double)part, whole);
+}
 
-static void print_delay(FILE *out, const struct sweep_cell *cell) {
+static void sweep_table_print_delay(FILE *out, const struct sweep_cell *cell) {
     const struct lab_figures *figures = &cell->figures;
     if (figures->liars == 0) {
         (void)fprintf(out, "%8s", "-");
     } else if (cell->delay == UINT64_MAX) {
-        (void)fprintf(out, " %3.0f %% in", percent(figures->liars_alarmed, figures->liars));
+        (void)fprintf(out, " %3.0f %% in", sweep_table_percent(figures->liars_alarmed, figures->liars));
     } else {
         (void)fprintf(out, "%8" PRIu64, cell->delay);
     }
 }
 
-static void print_head(FILE *out, const struct lab_config *config, const struct sweep *sweep) {
+static void sweep_table_print_head(FILE *out, const struct lab_config *config, const struct sweep *sweep) {
     static const char *const short_names[ESTIMATORS] = {"sum", "median", "trimmed", "huber", "machine"};
     (void)fprintf(out, "\n%u members, %u hypotheses, %s, %s evidence, %" PRIu64 " x %" PRIu64 " observations\n",
                   config->members, config->hypotheses, config->is_pool ? "pool" : "panel",
@@ -31,7 +33,7 @@ static void print_head(FILE *out, const struct lab_config *config, const struct 
 }
 
 /* A shift with a mark when it put the wrong hypothesis on top in any question. */
-static void print_shift(FILE *out, const struct sweep_cell *cell, enum estimator estimator) {
+static void sweep_table_print_shift(FILE *out, const struct sweep_cell *cell, enum estimator estimator) {
     double shift = sweep_shift(cell, estimator);
     char mark = cell->figures.estimates[estimator].flips > 0 ? '!' : ' ';
     if (isnan(shift)) {
@@ -41,19 +43,20 @@ static void print_shift(FILE *out, const struct sweep_cell *cell, enum estimator
     }
 }
 
-static void print_row(FILE *out, const struct sweep_cell *cell) {
+static void sweep_table_print_row(FILE *out, const struct sweep_cell *cell) {
     const struct lab_figures *figures = &cell->figures;
     (void)fprintf(out, "%-15s %3u %% %5.0f %5.0f %6.0f", cell->config.attack->name, cell->config.percent,
-                  percent(figures->right, figures->questions), percent(figures->wrong, figures->questions),
-                  percent(figures->undecided, figures->questions));
-    for (uint32_t e = 0; e < ESTIMATORS; e++) print_shift(out, cell, (enum estimator)e);
+                  sweep_table_percent(figures->right, figures->questions),
+                  sweep_table_percent(figures->wrong, figures->questions),
+                  sweep_table_percent(figures->undecided, figures->questions));
+    for (uint32_t e = 0; e < ESTIMATORS; e++) sweep_table_print_shift(out, cell, (enum estimator)e);
     if (figures->liars == 0) {
         (void)fprintf(out, "  %6s", "-");
     } else {
-        (void)fprintf(out, "  %6.2f", each((double)figures->liars_weight / 65536, figures->liars));
+        (void)fprintf(out, "  %6.2f", sweep_table_mean((double)figures->liars_weight / 65536, figures->liars));
     }
     (void)fprintf(out, " %6.2f", (double)figures->lowest_honest / 65536);
-    print_delay(out, cell);
+    sweep_table_print_delay(out, cell);
     (void)fprintf(out, figures->broken > 0 ? "  BROKEN MARGIN\n" : "\n");
 }
 
@@ -64,8 +67,9 @@ static bool same_block(const struct lab_config *a, const struct lab_config *b) {
 void sweep_print_table(FILE *out, const struct sweep *sweep) {
     for (size_t i = 0; i < sweep->count; i++) {
         const struct sweep_cell *cell = &sweep->cells[i];
-        if (i == 0 || !same_block(&cell->config, &sweep->cells[i - 1].config)) print_head(out, &cell->config, sweep);
-        print_row(out, cell);
+        if (i == 0 || !same_block(&cell->config, &sweep->cells[i - 1].config))
+            sweep_table_print_head(out, &cell->config, sweep);
+        sweep_table_print_row(out, cell);
     }
     (void)fprintf(
         out,

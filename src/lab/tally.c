@@ -40,7 +40,7 @@ uint64_t lab_median_delay(struct lab_figures *figures) {
 /* Observations. */
 
 /* The log-likelihoods at scale k: y_j = k * l_j - sum of l. */
-static void centre(const int64_t *loglik, uint32_t hypotheses, int64_t *ret_y) {
+static void tally_centre(const int64_t *loglik, uint32_t hypotheses, int64_t *ret_y) {
     int64_t sum = 0;
     for (uint32_t j = 0; j < hypotheses; j++) sum += loglik[j];
     for (uint32_t j = 0; j < hypotheses; j++) ret_y[j] = (int64_t)hypotheses * loglik[j] - sum;
@@ -52,7 +52,7 @@ static void add_honest(struct run *run) {
     uint32_t k = run->config.hypotheses;
     for (uint32_t m = 0; m < run->config.members; m++) {
         int64_t y[HYPOTHESES_MAX];
-        centre(run->honest + (size_t)m * k, k, y);
+        tally_centre(run->honest + (size_t)m * k, k, y);
         for (uint32_t j = 0; j < k; j++) run->asking.honest[j] += (double)y[j] / run->config.members;
     }
 }
@@ -62,9 +62,9 @@ static uint32_t told_about(const struct run *run, uint32_t j, int64_t *ret_value
     uint32_t count = 0;
     for (uint32_t m = 0; m < run->config.members; m++) {
         int64_t y[HYPOTHESES_MAX];
-        const struct report *report = &run->reports[m];
+        const struct lab_report *report = &run->reports[m];
         if (report->is_silent && !run->config.is_pool) continue;
-        centre(report->loglik, run->config.hypotheses, y);
+        tally_centre(report->loglik, run->config.hypotheses, y);
         ret_values[count++] = run->config.is_pool ? run->asking.totals[m][j] : y[j];
     }
     return count;
@@ -74,7 +74,7 @@ static void add_totals(struct run *run) {
     for (uint32_t m = 0; m < run->config.members; m++) {
         int64_t y[HYPOTHESES_MAX];
         if (run->reports[m].is_silent) continue;
-        centre(run->reports[m].loglik, run->config.hypotheses, y);
+        tally_centre(run->reports[m].loglik, run->config.hypotheses, y);
         int64_t times = 1 + (int64_t)run->reports[m].flood;
         for (uint32_t j = 0; j < run->config.hypotheses; j++) run->asking.totals[m][j] += times * y[j];
     }
@@ -179,7 +179,7 @@ void tally_weights(struct run *run) {
 
 void tally_end(struct run *run) {
     struct lab_figures *figures = run->figures;
-    const struct attack *attack = run->config.attack;
+    const struct lab_attack *attack = run->config.attack;
     uint64_t begins = attack != NULL && attack->begins != NULL ? attack->begins(run->config.panels) : 0;
     for (uint32_t m = 0; m < run->config.members; m++) {
         uint64_t alarm = run->first_alarm[m];

@@ -23,25 +23,27 @@ _Static_assert(CREDIMUS_PANEL == (int)MODE_PANEL && CREDIMUS_POOL == (int)MODE_P
                "the public number is the item's");
 
 /* No text is the empty one, which is refused wherever a text has to be. */
-static struct slice text_of(const char *text) { return text != NULL ? slice_of_text(text) : slice_of(NULL, 0); }
+static struct slice library_text_of(const char *text) {
+    return text != NULL ? slice_of_text(text) : slice_of(NULL, 0);
+}
 
-static enum status finish(const struct writer *writer, size_t *ret_size) {
+static enum status library_finish_writing(const struct writer *writer, size_t *ret_size) {
     TRY(writer_status(writer));
     *ret_size = writer->bytes;
     return STATUS_OK;
 }
 
-static int encode(const struct item *item, uint8_t *out, size_t capacity, size_t *size) {
+static int library_encode_item(const struct item *item, uint8_t *out, size_t capacity, size_t *size) {
     struct writer writer = writer_of(out, capacity);
     enum status status = item_valid(item);
     if (status != STATUS_OK) return (int)status;
     item_put(&writer, item);
-    return (int)finish(&writer, size);
+    return (int)library_finish_writing(&writer, size);
 }
 
 int credimus_nats(const char *decimal, int64_t *quanta) {
     enum { PLACES = 9 };
-    return (int)decimal_parse(text_of(decimal), PLACES, quanta);
+    return (int)decimal_parse(library_text_of(decimal), PLACES, quanta);
 }
 
 int credimus_hash(const void *data, size_t data_size, uint8_t hash[CREDIMUS_HASH_SIZE]) {
@@ -66,10 +68,10 @@ int credimus_key(const uint8_t seed[CREDIMUS_SEED_SIZE], uint8_t secret[CREDIMUS
 
 /* --- Items --- */
 
-static enum status ask_of(const struct credimus_ask *from, struct item_ask *ret_ask) {
+static enum status library_ask_of(const struct credimus_ask *from, struct item_ask *ret_ask) {
     if (from->hypotheses_count > HYPOTHESES_MAX) return STATUS_TOO_MANY;
     if (from->mode != CREDIMUS_PANEL && from->mode != CREDIMUS_POOL) return STATUS_BAD_VALUE;
-    *ret_ask = (struct item_ask){.title = text_of(from->title),
+    *ret_ask = (struct item_ask){.title = library_text_of(from->title),
                                  .hypotheses_count = from->hypotheses_count,
                                  .mode = (enum question_mode)from->mode,
                                  .cap = from->cap,
@@ -78,9 +80,9 @@ static enum status ask_of(const struct credimus_ask *from, struct item_ask *ret_
                                  .min_margin = from->min_margin,
                                  .window_us = from->window_us,
                                  .deadline_us = from->deadline_us,
-                                 .family = text_of(from->family)};
+                                 .family = library_text_of(from->family)};
     for (uint32_t i = 0; i < from->hypotheses_count; i++) {
-        ret_ask->hypotheses[i] = text_of(from->hypotheses[i]);
+        ret_ask->hypotheses[i] = library_text_of(from->hypotheses[i]);
         if (from->prior != NULL) ret_ask->prior[i] = from->prior[i];
     }
     memcpy(ret_ask->commitment.bytes, from->commitment, HASH_BYTES);
@@ -89,13 +91,13 @@ static enum status ask_of(const struct credimus_ask *from, struct item_ask *ret_
 
 int credimus_ask_encode(const struct credimus_ask *ask, uint8_t *out, size_t capacity, size_t *size) {
     struct item item = {.kind = ITEM_ASK};
-    enum status status = ask_of(ask, &item.ask);
-    return status == STATUS_OK ? encode(&item, out, capacity, size) : (int)status;
+    enum status status = library_ask_of(ask, &item.ask);
+    return status == STATUS_OK ? library_encode_item(&item, out, capacity, size) : (int)status;
 }
 
-static enum status tell_of(const struct credimus_tell *from, struct item_tell *ret_tell) {
+static enum status library_tell_of(const struct credimus_tell *from, struct item_tell *ret_tell) {
     if (from->loglik_count > HYPOTHESES_MAX) return STATUS_TOO_MANY;
-    *ret_tell = (struct item_tell){.observation = text_of(from->observation),
+    *ret_tell = (struct item_tell){.observation = library_text_of(from->observation),
                                    .loglik_count = from->loglik_count,
                                    .has_content = from->content != NULL,
                                    .observed_us = from->observed_us};
@@ -107,30 +109,30 @@ static enum status tell_of(const struct credimus_tell *from, struct item_tell *r
 
 int credimus_tell_encode(const struct credimus_tell *tell, uint8_t *out, size_t capacity, size_t *size) {
     struct item item = {.kind = ITEM_TELL};
-    enum status status = tell_of(tell, &item.tell);
-    return status == STATUS_OK ? encode(&item, out, capacity, size) : (int)status;
+    enum status status = library_tell_of(tell, &item.tell);
+    return status == STATUS_OK ? library_encode_item(&item, out, capacity, size) : (int)status;
 }
 
 int credimus_retract_encode(const uint8_t question[CREDIMUS_QUESTION_SIZE], const char *observation, uint8_t *out,
                             size_t capacity, size_t *size) {
-    struct item item = {.kind = ITEM_RETRACT, .retract = {.observation = text_of(observation)}};
+    struct item item = {.kind = ITEM_RETRACT, .retract = {.observation = library_text_of(observation)}};
     memcpy(item.retract.question.bytes, question, QUESTION_ID_BYTES);
-    return encode(&item, out, capacity, size);
+    return library_encode_item(&item, out, capacity, size);
 }
 
 int credimus_close_encode(const uint8_t question[CREDIMUS_QUESTION_SIZE], uint8_t *out, size_t capacity,
                           size_t *size) {
     struct item item = {.kind = ITEM_CLOSE};
     memcpy(item.close.question.bytes, question, QUESTION_ID_BYTES);
-    return encode(&item, out, capacity, size);
+    return library_encode_item(&item, out, capacity, size);
 }
 
 int credimus_close_family_encode(const char *family, uint8_t *out, size_t capacity, size_t *size) {
-    const struct item item = {.kind = ITEM_CLOSE_FAMILY, .close_family = {.family = text_of(family)}};
-    return encode(&item, out, capacity, size);
+    const struct item item = {.kind = ITEM_CLOSE_FAMILY, .close_family = {.family = library_text_of(family)}};
+    return library_encode_item(&item, out, capacity, size);
 }
 
-static enum status opening_of(int32_t hypothesis, uint32_t *ret_opening) {
+static enum status library_opening_of(int32_t hypothesis, uint32_t *ret_opening) {
     if (hypothesis < CREDIMUS_ORDINARY || hypothesis >= HYPOTHESES_MAX) return STATUS_BAD_VALUE;
     *ret_opening = hypothesis == CREDIMUS_ORDINARY ? OPENING_ORDINARY : (uint32_t)hypothesis;
     return STATUS_OK;
@@ -139,18 +141,18 @@ static enum status opening_of(int32_t hypothesis, uint32_t *ret_opening) {
 int credimus_reveal_encode(const uint8_t question[CREDIMUS_QUESTION_SIZE], const uint8_t salt[CREDIMUS_SALT_SIZE],
                            int32_t hypothesis, uint8_t *out, size_t capacity, size_t *size) {
     struct item item = {.kind = ITEM_REVEAL};
-    enum status status = opening_of(hypothesis, &item.reveal.hypothesis);
+    enum status status = library_opening_of(hypothesis, &item.reveal.hypothesis);
     if (status != STATUS_OK) return (int)status;
     memcpy(item.reveal.question.bytes, question, QUESTION_ID_BYTES);
     memcpy(item.reveal.salt, salt, COMMITMENT_SALT_BYTES);
-    return encode(&item, out, capacity, size);
+    return library_encode_item(&item, out, capacity, size);
 }
 
 int credimus_commitment(const uint8_t salt[CREDIMUS_SALT_SIZE], int32_t hypothesis,
                         uint8_t commitment[CREDIMUS_HASH_SIZE]) {
     struct hash hash;
     uint32_t opening;
-    enum status status = opening_of(hypothesis, &opening);
+    enum status status = library_opening_of(hypothesis, &opening);
     if (status != STATUS_OK) return (int)status;
     commitment_of(salt, opening, &hash);
     memcpy(commitment, hash.bytes, HASH_BYTES);
@@ -199,7 +201,7 @@ int credimus_body_encode(const struct credimus_item *items, size_t count, uint8_
                          size_t *size) {
     struct writer writer = writer_of(out, capacity);
     enum status status = body_put(items, count, &writer);
-    return status == STATUS_OK ? (int)finish(&writer, size) : (int)status;
+    return status == STATUS_OK ? (int)library_finish_writing(&writer, size) : (int)status;
 }
 
 /* How many items a body says it has, and their root once every one of them is checked. */
@@ -231,7 +233,7 @@ static enum status header_of(const struct credimus_header *from, struct slice bo
     return header_valid(ret_header);
 }
 
-static struct hash hash_of(const uint8_t bytes[CREDIMUS_HASH_SIZE]) {
+static struct hash library_hash_of(const uint8_t bytes[CREDIMUS_HASH_SIZE]) {
     struct hash hash;
     memcpy(hash.bytes, bytes, HASH_BYTES);
     return hash;
@@ -242,12 +244,12 @@ int credimus_header_sign(const struct credimus_header *header, const uint8_t *bo
                          uint8_t *out, size_t capacity, size_t *size, uint8_t hash[CREDIMUS_HASH_SIZE]) {
     struct header full;
     struct hash own;
-    const struct hash of_chain = hash_of(chain);
+    const struct hash of_chain = library_hash_of(chain);
     struct writer writer = writer_of(out, capacity);
     enum status status = header_of(header, slice_of(body, body_size), &full);
     if (status != STATUS_OK) return (int)status;
     header_sign(&full, &of_chain, secret, &writer, &own);
-    status = finish(&writer, size);
+    status = library_finish_writing(&writer, size);
     if (status == STATUS_OK && hash != NULL) memcpy(hash, own.bytes, HASH_BYTES);
     return (int)status;
 }
@@ -267,7 +269,7 @@ int credimus_batch_verify(const uint8_t *header, size_t header_size, const uint8
                           const uint8_t chain[CREDIMUS_HASH_SIZE], const uint8_t key[CREDIMUS_KEY_SIZE],
                           uint32_t *member, uint64_t *seq) {
     struct header full;
-    const struct hash of_chain = hash_of(chain);
+    const struct hash of_chain = library_hash_of(chain);
     enum status status = batch_check(slice_of(header, header_size), slice_of(body, body_size), &of_chain, key, &full);
     if (status != STATUS_OK) return (int)status;
     if (member != NULL) *member = full.member;

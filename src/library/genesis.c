@@ -13,20 +13,20 @@ enum { JSON_VERSION = 1, TEXT_BYTES_MAX = 2 * KEY_BYTES };
 _Static_assert(TEXT_BYTES_MAX >= MEMBER_NAME_BYTES_MAX, "the longest text is a key in hex");
 
 /* A text of the file with its escapes resolved. */
-struct text {
+struct genesis_scan_text {
     uint32_t bytes;
     uint8_t data[TEXT_BYTES_MAX];
 };
 
-static void skip_space(struct reader *json) {
+static void genesis_scan_skip_space(struct reader *json) {
     while (json->bytes > 0 && memchr(" \t\n\r", json->data[0], 4) != NULL) {
         json->data++;
         json->bytes--;
     }
 }
 
-static enum status take_char(struct reader *json, char wanted) {
-    skip_space(json);
+static enum status genesis_scan_char(struct reader *json, char wanted) {
+    genesis_scan_skip_space(json);
     if (json->bytes == 0) return STATUS_TRUNCATED;
     if (json->data[0] != (uint8_t)wanted) return STATUS_BAD_FORMAT;
     json->data++;
@@ -35,29 +35,29 @@ static enum status take_char(struct reader *json, char wanted) {
 }
 
 /* After a value: true when another one follows, false at the end of the object or array. */
-static enum status take_comma(struct reader *json, char end, bool *ret_more) {
-    *ret_more = take_char(json, ',') == STATUS_OK;
-    return *ret_more ? STATUS_OK : take_char(json, end);
+static enum status genesis_scan_comma(struct reader *json, char end, bool *ret_more) {
+    *ret_more = genesis_scan_char(json, ',') == STATUS_OK;
+    return *ret_more ? STATUS_OK : genesis_scan_char(json, end);
 }
 
-static enum status append(struct text *text, const uint8_t *bytes, uint32_t count) {
+static enum status genesis_scan_append(struct genesis_scan_text *text, const uint8_t *bytes, uint32_t count) {
     if (count > TEXT_BYTES_MAX - text->bytes) return STATUS_TOO_LARGE;
     memcpy(text->data + text->bytes, bytes, count);
     text->bytes += count;
     return STATUS_OK;
 }
 
-static enum status append_code_point(struct text *text, uint32_t code) {
+static enum status append_code_point(struct genesis_scan_text *text, uint32_t code) {
     uint8_t bytes[4];
-    if (code < 0x80) return append(text, (const uint8_t[]){(uint8_t)code}, 1);
+    if (code < 0x80) return genesis_scan_append(text, (const uint8_t[]){(uint8_t)code}, 1);
     uint32_t count = code < 0x800 ? 2 : code < 0x10000 ? 3 : 4;
     static const uint8_t leads[] = {0, 0, 0xc0, 0xe0, 0xf0};
     for (uint32_t i = count; i-- > 1; code >>= 6) bytes[i] = (uint8_t)(0x80 | (code & 0x3f));
     bytes[0] = (uint8_t)(leads[count] | code);
-    return append(text, bytes, count);
+    return genesis_scan_append(text, bytes, count);
 }
 
-static enum status take_unit(struct reader *json, uint32_t *ret_unit) {
+static enum status genesis_scan_code_unit(struct reader *json, uint32_t *ret_unit) {
     struct slice digits;
     uint8_t bytes[2];
     TRY(reader_take(json, 4, &digits));
@@ -67,41 +67,41 @@ static enum status take_unit(struct reader *json, uint32_t *ret_unit) {
 }
 
 /* What stands behind \u: one unit of UTF-16, or two that make one character. */
-static enum status take_unicode(struct reader *json, struct text *text) {
+static enum status genesis_scan_unicode(struct reader *json, struct genesis_scan_text *text) {
     uint32_t unit;
     uint32_t low;
     struct slice escape;
-    TRY(take_unit(json, &unit));
+    TRY(genesis_scan_code_unit(json, &unit));
     if (unit < 0xd800 || unit > 0xdfff) return append_code_point(text, unit);
     TRY(reader_take(json, 2, &escape));
     if (unit > 0xdbff || !slice_equal(escape, slice_of_text("\\u"))) return STATUS_BAD_FORMAT;
-    TRY(take_unit(json, &low));
+    TRY(genesis_scan_code_unit(json, &low));
     if (low < 0xdc00 || low > 0xdfff) return STATUS_BAD_FORMAT;
     return append_code_point(text, 0x10000 + ((unit - 0xd800) << 10) + (low - 0xdc00));
 }
 
-static enum status take_escape(struct reader *json, struct text *text) {
+static enum status genesis_scan_escape(struct reader *json, struct genesis_scan_text *text) {
     static const char names[] = "\"\\/bfnrt";
     static const char meant[] = "\"\\/\b\f\n\r\t";
     uint8_t name;
     TRY(reader_u8(json, &name));
-    if (name == 'u') return take_unicode(json, text);
+    if (name == 'u') return genesis_scan_unicode(json, text);
     const char *at = memchr(names, name, sizeof names - 1);
-    return at != NULL ? append(text, (const uint8_t *)&meant[at - names], 1) : STATUS_BAD_FORMAT;
+    return at != NULL ? genesis_scan_append(text, (const uint8_t *)&meant[at - names], 1) : STATUS_BAD_FORMAT;
 }
 
-static enum status take_text(struct reader *json, struct text *ret_text) {
+static enum status genesis_scan_string(struct reader *json, struct genesis_scan_text *ret_text) {
     uint8_t byte;
     ret_text->bytes = 0;
-    TRY(take_char(json, '"'));
+    TRY(genesis_scan_char(json, '"'));
     for (;;) {
         TRY(reader_u8(json, &byte));
         if (byte == '"') break;
         if (byte < 0x20) return STATUS_BAD_FORMAT;
         if (byte == '\\') {
-            TRY(take_escape(json, ret_text));
+            TRY(genesis_scan_escape(json, ret_text));
         } else {
-            TRY(append(ret_text, &byte, 1));
+            TRY(genesis_scan_append(ret_text, &byte, 1));
         }
     }
     bool whole = memchr(ret_text->data, 0, ret_text->bytes) == NULL;
@@ -109,10 +109,10 @@ static enum status take_text(struct reader *json, struct text *ret_text) {
 }
 
 /* A whole number without a sign. */
-static enum status take_number(struct reader *json, uint64_t *ret_number) {
+static enum status genesis_scan_number(struct reader *json, uint64_t *ret_number) {
     uint64_t number = 0;
     size_t digits = 0;
-    skip_space(json);
+    genesis_scan_skip_space(json);
     const uint8_t *first = json->data;
     for (; json->bytes > 0 && json->data[0] >= '0' && json->data[0] <= '9'; digits++) {
         if (!num_mul_u64(number, 10, &number)) return STATUS_OVERFLOW;
@@ -127,9 +127,9 @@ static enum status take_number(struct reader *json, uint64_t *ret_number) {
 
 /* --- Fields --- */
 
-static enum status take_name(struct reader *json, char ret_name[MEMBER_NAME_BYTES_MAX + 1]) {
-    struct text text;
-    TRY(take_text(json, &text));
+static enum status genesis_scan_name(struct reader *json, char ret_name[MEMBER_NAME_BYTES_MAX + 1]) {
+    struct genesis_scan_text text;
+    TRY(genesis_scan_string(json, &text));
     if (text.bytes > MEMBER_NAME_BYTES_MAX) return STATUS_TOO_LARGE;
     memcpy(ret_name, text.data, text.bytes);
     ret_name[text.bytes] = '\0';
@@ -139,71 +139,73 @@ static enum status take_name(struct reader *json, char ret_name[MEMBER_NAME_BYTE
 static enum status field_version(struct reader *json, struct genesis *genesis) {
     uint64_t version;
     (void)genesis;
-    TRY(take_number(json, &version));
+    TRY(genesis_scan_number(json, &version));
     return version == JSON_VERSION ? STATUS_OK : STATUS_VERSION;
 }
 
-static enum status field_name(struct reader *json, struct genesis *genesis) { return take_name(json, genesis->name); }
+static enum status field_name(struct reader *json, struct genesis *genesis) {
+    return genesis_scan_name(json, genesis->name);
+}
 
 static enum status field_created(struct reader *json, struct genesis *genesis) {
-    struct text text;
-    TRY(take_text(json, &text));
+    struct genesis_scan_text text;
+    TRY(genesis_scan_string(json, &text));
     return rfc3339_read_strict(slice_of(text.data, text.bytes), &genesis->created_us);
 }
 
 static enum status field_threshold(struct reader *json, struct genesis *genesis) {
-    struct text text;
-    TRY(take_text(json, &text));
+    struct genesis_scan_text text;
+    TRY(genesis_scan_string(json, &text));
     return threshold_parse(slice_of(text.data, text.bytes), &genesis->threshold);
 }
 
 static enum status field_state_bytes(struct reader *json, struct genesis *genesis) {
-    return take_number(json, &genesis->state_bytes_max);
+    return genesis_scan_number(json, &genesis->state_bytes_max);
 }
 
-static enum status take_key(struct reader *json, uint8_t ret_key[KEY_BYTES]) {
-    struct text text;
-    TRY(take_text(json, &text));
+static enum status genesis_scan_key(struct reader *json, uint8_t ret_key[KEY_BYTES]) {
+    struct genesis_scan_text text;
+    TRY(genesis_scan_string(json, &text));
     return bytes_from_hex(slice_of(text.data, text.bytes), ret_key, KEY_BYTES);
 }
 
 /* A vacant place among the members; whether there may be one is said by genesis_valid. */
-static bool take_null(struct reader *json) {
+static bool genesis_scan_null(struct reader *json) {
     struct reader rest = *json;
     struct slice word;
-    skip_space(&rest);
+    genesis_scan_skip_space(&rest);
     if (reader_take(&rest, 4, &word) != STATUS_OK || !slice_equal(word, slice_of_text("null"))) return false;
     *json = rest;
     return true;
 }
 
 /* {"name": ..., "key": ...}, either one first. */
-static enum status take_member(struct reader *json, struct genesis *genesis) {
+static enum status genesis_scan_member(struct reader *json, struct genesis *genesis) {
     uint32_t number = genesis->members;
     bool has_name = false;
     bool has_key = false;
     bool more = true;
-    struct text field;
+    struct genesis_scan_text field;
     if (number == MEMBERS_MAX) return STATUS_TOO_MANY;
-    if (take_null(json)) {
+    if (genesis_scan_null(json)) {
         genesis->members++;
         return STATUS_OK;
     }
-    TRY(take_char(json, '{'));
+    TRY(genesis_scan_char(json, '{'));
     while (more) {
-        TRY(take_text(json, &field));
-        TRY(take_char(json, ':'));
+        TRY(genesis_scan_string(json, &field));
+        TRY(genesis_scan_char(json, ':'));
         struct slice name = slice_of(field.data, field.bytes);
         if (slice_equal(name, slice_of_text("name")) && !has_name) {
             has_name = true;
-            TRY(take_name(json, genesis->member_names[number]));
+            TRY(genesis_scan_name(json, genesis->member_names[number]));
         } else if (slice_equal(name, slice_of_text("key")) && !has_key) {
             has_key = true;
-            TRY(take_key(json, genesis->keys[number]));
+            TRY(genesis_scan_key(json, genesis->keys[number]));
         } else {
             return STATUS_BAD_FORMAT;
         }
-        TRY(take_comma(json, '}', &more));
+        TRY(genesis_scan_comma(json, '}', &more));
     }
     genesis->members++;
     return has_name && has_key ? STATUS_OK : STATUS_MISSING;
@@ -211,10 +213,10 @@ static enum status take_member(struct reader *json, struct genesis *genesis) {
 
 static enum status field_members(struct reader *json, struct genesis *genesis) {
     bool more = true;
-    TRY(take_char(json, '['));
+    TRY(genesis_scan_char(json, '['));
     while (more) {
-        TRY(take_member(json, genesis));
-        TRY(take_comma(json, ']', &more));
+        TRY(genesis_scan_member(json, genesis));
+        TRY(genesis_scan_comma(json, ']', &more));
     }
     return STATUS_OK;
 }
@@ -222,7 +224,7 @@ static enum status field_members(struct reader *json, struct genesis *genesis) {
 /* Counted among the members when all of them are there. */
 static enum status field_vacant(struct reader *json, struct genesis *genesis) {
     uint64_t vacant;
-    TRY(take_number(json, &vacant));
+    TRY(genesis_scan_number(json, &vacant));
     if (vacant > MEMBERS_MAX) return STATUS_TOO_MANY;
     genesis->vacant = (uint32_t)vacant;
     return STATUS_OK;
@@ -230,27 +232,28 @@ static enum status field_vacant(struct reader *json, struct genesis *genesis) {
 
 static enum status field_rules(struct reader *json, struct genesis *genesis) {
     uint64_t rules;
-    TRY(take_number(json, &rules));
+    TRY(genesis_scan_number(json, &rules));
     if (rules > UINT32_MAX) return STATUS_BAD_VALUE;
     genesis->rules = (uint32_t)rules;
     return STATUS_OK;
 }
 
-static enum status take_hash(struct reader *json, struct hash *ret_hash) {
-    struct text text;
-    TRY(take_text(json, &text));
+static enum status genesis_scan_hash(struct reader *json, struct hash *ret_hash) {
+    struct genesis_scan_text text;
+    TRY(genesis_scan_string(json, &text));
     return bytes_from_hex(slice_of(text.data, text.bytes), ret_hash->bytes, HASH_BYTES);
 }
 
 /* One of the five parts of "after", of which `part` is the name. */
-static enum status take_part(struct reader *json, struct slice part, struct predecessor *after, uint32_t *ret_bit) {
+static enum status genesis_scan_part(struct reader *json, struct slice part, struct predecessor *after,
+                                     uint32_t *ret_bit) {
     static const char *const names[] = {"chain", "root", "state", "height", "state_bytes"};
     struct hash *const hashes[] = {&after->chain, &after->root, &after->state};
     for (uint32_t i = 0; i < 5; i++) {
         if (!slice_equal(part, slice_of_text(names[i]))) continue;
         *ret_bit = 1u << i;
-        if (i < 3) return take_hash(json, hashes[i]);
-        return take_number(json, i == 3 ? &after->height : &after->state_bytes);
+        if (i < 3) return genesis_scan_hash(json, hashes[i]);
+        return genesis_scan_number(json, i == 3 ? &after->height : &after->state_bytes);
     }
     return STATUS_BAD_FORMAT;
 }
@@ -258,24 +261,24 @@ static enum status take_part(struct reader *json, struct slice part, struct pred
 static enum status field_after(struct reader *json, struct genesis *genesis) {
     uint32_t seen = 0;
     bool more = true;
-    TRY(take_char(json, '{'));
+    TRY(genesis_scan_char(json, '{'));
     while (more) {
-        struct text text;
+        struct genesis_scan_text text;
         uint32_t bit;
-        TRY(take_text(json, &text));
-        TRY(take_char(json, ':'));
-        TRY(take_part(json, slice_of(text.data, text.bytes), &genesis->after, &bit));
+        TRY(genesis_scan_string(json, &text));
+        TRY(genesis_scan_char(json, ':'));
+        TRY(genesis_scan_part(json, slice_of(text.data, text.bytes), &genesis->after, &bit));
         if ((seen & bit) != 0) return STATUS_DUPLICATE;
         seen |= bit;
-        TRY(take_comma(json, '}', &more));
+        TRY(genesis_scan_comma(json, '}', &more));
     }
     if (seen != (1u << 5) - 1) return STATUS_MISSING;
     return genesis->after.height > 0 ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
 static enum status field_engine(struct reader *json, struct genesis *genesis) {
-    struct text text;
-    TRY(take_text(json, &text));
+    struct genesis_scan_text text;
+    TRY(genesis_scan_string(json, &text));
     return engine_parse(slice_of(text.data, text.bytes), &genesis->engine);
 }
 
@@ -292,10 +295,10 @@ static const struct {
 enum { FIELDS = sizeof fields / sizeof fields[0], FIELDS_NEEDED = FIELDS - 4 };
 
 /* `seen` has a bit for each field that came already. */
-static enum status take_field(struct reader *json, struct genesis *genesis, uint32_t *seen) {
-    struct text text;
-    TRY(take_text(json, &text));
-    TRY(take_char(json, ':'));
+static enum status genesis_scan_field(struct reader *json, struct genesis *genesis, uint32_t *seen) {
+    struct genesis_scan_text text;
+    TRY(genesis_scan_string(json, &text));
+    TRY(genesis_scan_char(json, ':'));
     for (uint32_t i = 0; i < FIELDS; i++) {
         if (!slice_equal(slice_of(text.data, text.bytes), slice_of_text(fields[i].name))) continue;
         if ((*seen >> i & 1) != 0) return STATUS_DUPLICATE;
@@ -305,17 +308,17 @@ static enum status take_field(struct reader *json, struct genesis *genesis, uint
     return STATUS_BAD_FORMAT;
 }
 
-static enum status genesis_take(struct reader *json, struct genesis *ret_genesis) {
+static enum status genesis_scan_document(struct reader *json, struct genesis *ret_genesis) {
     uint32_t seen = 0;
     bool more = true;
     memset(ret_genesis, 0, sizeof *ret_genesis);
     ret_genesis->rules = RULES_FIRST;
-    TRY(take_char(json, '{'));
+    TRY(genesis_scan_char(json, '{'));
     while (more) {
-        TRY(take_field(json, ret_genesis, &seen));
-        TRY(take_comma(json, '}', &more));
+        TRY(genesis_scan_field(json, ret_genesis, &seen));
+        TRY(genesis_scan_comma(json, '}', &more));
     }
-    skip_space(json);
+    genesis_scan_skip_space(json);
     TRY(reader_end(json));
     uint32_t needed = (1u << FIELDS_NEEDED) - 1;
     if ((seen & needed) != needed) return STATUS_MISSING;
@@ -328,7 +331,7 @@ int credimus_genesis_read(const char *json, size_t json_size, uint8_t *genesis, 
     struct reader reader = reader_of(slice_of(json, json_size));
     struct writer writer = writer_of(genesis, capacity);
     struct genesis read;
-    enum status status = genesis_take(&reader, &read);
+    enum status status = genesis_scan_document(&reader, &read);
     if (status != STATUS_OK) return (int)status;
     genesis_put(&writer, &read);
     status = writer_status(&writer);

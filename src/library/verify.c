@@ -30,13 +30,13 @@ struct judging {
     int answer;        /* CREDIMUS_HOLDS and so on */
 };
 
-static void copy_text(char *to, size_t size, struct slice text) {
+static void library_copy_text(char *to, size_t size, struct slice text) {
     CHECK(text.bytes < size);
     if (text.bytes > 0) memcpy(to, text.data, text.bytes);
     to[text.bytes] = '\0';
 }
 
-static void fill(struct credimus_verdict *verdict, const struct judging *judging) {
+static void library_fill_verdict(struct credimus_verdict *verdict, const struct judging *judging) {
     const struct verify_result *result = &judging->result;
     const struct record_belief *belief = &result->belief;
     uint8_t value[ABOUT_VALUE_BYTES_MAX];
@@ -51,38 +51,39 @@ static void fill(struct credimus_verdict *verdict, const struct judging *judging
         .time_us = result->state.time_us,
     };
     memcpy(verdict->question, belief->question.bytes, QUESTION_ID_BYTES);
-    copy_text(verdict->title, sizeof verdict->title, belief->title);
-    copy_text(verdict->outcome, sizeof verdict->outcome, record_outcome(belief, value));
+    library_copy_text(verdict->title, sizeof verdict->title, belief->title);
+    library_copy_text(verdict->outcome, sizeof verdict->outcome, record_outcome(belief, value));
 }
 
 static void verify_fill_belief(struct credimus_belief *belief, const struct judging *judging) {
     const struct record_belief *record = &judging->result.belief;
     *belief = (struct credimus_belief){.hypotheses_count = record->hypotheses_count,
                                        .is_open = record_belief_is_open(record) ? 1 : 0};
-    fill(&belief->verdict, judging);
+    library_fill_verdict(&belief->verdict, judging);
     for (uint32_t i = 0; i < record->hypotheses_count; i++) {
-        copy_text(belief->hypotheses[i], sizeof belief->hypotheses[i], record->hypotheses[i]);
+        library_copy_text(belief->hypotheses[i], sizeof belief->hypotheses[i], record->hypotheses[i]);
         belief->log_odds[i] = record->log_odds[i];
     }
-    copy_text(belief->subject, sizeof belief->subject, record->about.subject);
+    library_copy_text(belief->subject, sizeof belief->subject, record->about.subject);
     if (!record->about.is_number) return;
     struct writer tolerance = writer_of((uint8_t *)belief->tolerance, ABOUT_VALUE_BYTES_MAX);
     about_put_value(&tolerance, &record->about, record->tolerance);
-    copy_text(belief->unit, sizeof belief->unit, record->about.unit);
+    library_copy_text(belief->unit, sizeof belief->unit, record->about.unit);
 }
 
-static enum status take_probability(const char *text, int64_t *ret_probability) {
+static enum status library_take_probability(const char *text, int64_t *ret_probability) {
     TRY(decimal_parse(slice_of_text(text), PROBABILITY_SCALE, ret_probability));
     return *ret_probability >= 0 && *ret_probability <= PROBABILITY_ONE ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
-static enum status take_policy(const struct credimus_policy *policy, struct verify_policy *ret_policy) {
+static enum status library_take_policy(const struct credimus_policy *policy, struct verify_policy *ret_policy) {
     *ret_policy = (struct verify_policy){.min_margin = policy->min_margin};
     if (policy->expect != NULL) {
         ret_policy->has_expect = true;
         ret_policy->expect = slice_of_text(policy->expect);
     }
-    if (policy->min_probability != NULL) TRY(take_probability(policy->min_probability, &ret_policy->min_probability));
+    if (policy->min_probability != NULL)
+        TRY(library_take_probability(policy->min_probability, &ret_policy->min_probability));
     if (policy->threshold_numerator == 0 && policy->threshold_denominator == 0) return STATUS_OK;
     ret_policy->has_threshold = true;
     ret_policy->threshold = (struct threshold){policy->threshold_numerator, policy->threshold_denominator};
@@ -90,8 +91,9 @@ static enum status take_policy(const struct credimus_policy *policy, struct veri
 }
 
 /* `roster` is a file of one, or nothing. */
-static enum status judge(struct judging *judging, struct slice certificate, struct slice genesis, struct slice roster,
-                         const struct credimus_policy *policy, void *scratch, size_t scratch_size) {
+static enum status library_verify(struct judging *judging, struct slice certificate, struct slice genesis,
+                                  struct slice roster, const struct credimus_policy *policy, void *scratch,
+                                  size_t scratch_size) {
     static const struct credimus_policy none;
     enum verify_step failed;
     judging->answer = CREDIMUS_MISUSE;
@@ -100,7 +102,7 @@ static enum status judge(struct judging *judging, struct slice certificate, stru
     TRY(genesis_read(genesis, &judging->genesis));
     judging->step = "the policy asks for what can be";
     judging->fault = "a probability must be from 0 to 1, and a threshold above 2/3 and at most 1";
-    TRY(take_policy(policy != NULL ? policy : &none, &judging->policy));
+    TRY(library_take_policy(policy != NULL ? policy : &none, &judging->policy));
     if (roster.data != NULL) {
         judging->step = "the roster is one of this group";
         judging->fault = "the roster is damaged or belongs to another group";
@@ -125,10 +127,11 @@ int credimus_judge(const uint8_t *certificate, size_t certificate_size, const ui
                    const struct credimus_policy *policy, void *scratch, size_t scratch_size,
                    struct credimus_verdict *verdict, const char **step) {
     struct judging judging;
-    enum status status = judge(&judging, slice_of(certificate, certificate_size), slice_of(genesis, genesis_size),
-                               slice_of(NULL, 0), policy, scratch, scratch_size);
+    enum status status =
+        library_verify(&judging, slice_of(certificate, certificate_size), slice_of(genesis, genesis_size),
+                       slice_of(NULL, 0), policy, scratch, scratch_size);
     if (step != NULL) *step = judging.step;
-    if (status == STATUS_OK) fill(verdict, &judging);
+    if (status == STATUS_OK) library_fill_verdict(verdict, &judging);
     return judging.answer;
 }
 
@@ -140,10 +143,10 @@ int credimus_judge_by_roster(const uint8_t *certificate, size_t certificate_size
     static const uint8_t none[1];
     struct slice file = roster != NULL ? slice_of(roster, roster_size) : slice_of(none, 0);
     struct judging judging;
-    enum status status = judge(&judging, slice_of(certificate, certificate_size), slice_of(genesis, genesis_size),
-                               file, policy, scratch, scratch_size);
+    enum status status = library_verify(&judging, slice_of(certificate, certificate_size),
+                                        slice_of(genesis, genesis_size), file, policy, scratch, scratch_size);
     if (step != NULL) *step = judging.step;
-    if (status == STATUS_OK) fill(verdict, &judging);
+    if (status == STATUS_OK) library_fill_verdict(verdict, &judging);
     return judging.answer;
 }
 
@@ -152,8 +155,9 @@ int credimus_judge_belief(const uint8_t *certificate, size_t certificate_size, c
                           const struct credimus_policy *policy, void *scratch, size_t scratch_size,
                           struct credimus_belief *belief, const char **fault) {
     struct judging judging;
-    enum status status = judge(&judging, slice_of(certificate, certificate_size), slice_of(genesis, genesis_size),
-                               slice_of(roster, roster_size), policy, scratch, scratch_size);
+    enum status status =
+        library_verify(&judging, slice_of(certificate, certificate_size), slice_of(genesis, genesis_size),
+                       slice_of(roster, roster_size), policy, scratch, scratch_size);
     if (judging.answer == CREDIMUS_INVALID &&
         verify_is_foreign(slice_of(certificate, certificate_size), &judging.genesis, scratch, scratch_size))
         judging.fault = "it belongs to another group";
@@ -167,19 +171,20 @@ int credimus_verify(const uint8_t *certificate, size_t certificate_size, const u
                     const char **step) {
     const struct credimus_policy policy = {.expect = expect};
     struct judging judging;
-    enum status status = judge(&judging, slice_of(certificate, certificate_size), slice_of(genesis, genesis_size),
-                               slice_of(NULL, 0), &policy, scratch, scratch_size);
+    enum status status =
+        library_verify(&judging, slice_of(certificate, certificate_size), slice_of(genesis, genesis_size),
+                       slice_of(NULL, 0), &policy, scratch, scratch_size);
     if (step != NULL) *step = judging.step;
-    if (status == STATUS_OK) fill(verdict, &judging);
+    if (status == STATUS_OK) library_fill_verdict(verdict, &judging);
     return (int)status;
 }
 
-static bool is_known(int reason) { return reason >= 0 && reason < (int)STATUS_COUNT; }
+static bool library_knows_reason(int reason) { return reason >= 0 && reason < (int)STATUS_COUNT; }
 
 const char *credimus_verify_text(int reason) {
-    return is_known(reason) ? status_text((enum status)reason) : "no such reason";
+    return library_knows_reason(reason) ? status_text((enum status)reason) : "no such reason";
 }
 
 const char *credimus_reason_name(int reason) {
-    return is_known(reason) ? status_name((enum status)reason) : "UNKNOWN";
+    return library_knows_reason(reason) ? status_name((enum status)reason) : "UNKNOWN";
 }

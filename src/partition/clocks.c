@@ -16,20 +16,20 @@ void clocks_heard(struct clocks *clocks, uint32_t member, uint64_t dated_us, uin
     clocks->heard_us[member] = mono_us;
 }
 
-struct row {
+struct clocks_row {
     uint32_t count;
     int64_t values[MEMBERS_MAX];
 };
 
 /* Kept in order: the largest last. */
-static void put(struct row *row, int64_t value) {
+static void clocks_insert_sorted(struct clocks_row *row, int64_t value) {
     uint32_t at = row->count++;
     for (; at > 0 && row->values[at - 1] > value; at--) row->values[at] = row->values[at - 1];
     row->values[at] = value;
 }
 
 /* Of two in the middle the one that finds less fault. */
-static int64_t middle(const struct row *row) {
+static int64_t clocks_median(const struct clocks_row *row) {
     int64_t low = row->values[(row->count - 1) / 2];
     int64_t high = row->values[row->count / 2];
     if (low <= 0 && high >= 0) return 0;
@@ -39,19 +39,20 @@ static int64_t middle(const struct row *row) {
 bool clocks_ahead_us(const struct clocks *clocks, const struct member_set *others, uint64_t mono_us, uint64_t wall_us,
                      int64_t *ret_ahead_us) {
     CHECK(mono_us <= LATEST_US && wall_us <= LATEST_US);
-    struct row row = {.count = 0};
+    struct clocks_row row = {.count = 0};
     int64_t own_us = (int64_t)wall_us - (int64_t)mono_us;
     for (uint32_t m = 0; m < MEMBERS_MAX; m++)
-        if (member_set_has(others, m) && member_set_has(&clocks->known, m)) put(&row, own_us - clocks->ahead_us[m]);
+        if (member_set_has(others, m) && member_set_has(&clocks->known, m))
+            clocks_insert_sorted(&row, own_us - clocks->ahead_us[m]);
     if (row.count == 0 || 2 * row.count < member_set_count(others)) return false;
-    *ret_ahead_us = middle(&row);
+    *ret_ahead_us = clocks_median(&row);
     return true;
 }
 
 int64_t clocks_taken_us(const struct clocks *clocks, const struct member_set *others, uint32_t takers) {
-    struct row row = {.count = 0};
+    struct clocks_row row = {.count = 0};
     for (uint32_t m = member_set_next(others, 0); m < MEMBERS_MAX; m = member_set_next(others, m + 1))
-        if (member_set_has(&clocks->known, m)) put(&row, clocks->ahead_us[m]);
+        if (member_set_has(&clocks->known, m)) clocks_insert_sorted(&row, clocks->ahead_us[m]);
     uint32_t unknown = member_set_count(others) - row.count;
     if (takers <= unknown + 1 || row.count == 0) return INT64_MAX;
     uint32_t needed = takers - unknown - 1;

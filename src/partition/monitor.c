@@ -30,7 +30,7 @@ static uint64_t ears_us(const struct monitor *monitor) {
 }
 
 /* The level that was seen until now was seen until now; what is seen from now on begins now. */
-static void note(struct monitor *monitor) {
+static void monitor_record_level(struct monitor *monitor) {
     for (int level = LEVEL_CONNECTED; level <= (int)monitor->seen; level++) {
         monitor->seen_us[level] = monitor->now_us;
         monitor->has_seen[level] = true;
@@ -45,14 +45,14 @@ static enum level highest_of_late(const struct monitor *monitor) {
     return (enum level)level;
 }
 
-static void see(struct monitor *monitor) {
+static void monitor_measure_level(struct monitor *monitor) {
     uint32_t heads = monitor->members - member_set_count(&monitor->absent);
     monitor->seen = level_of(heads, monitor->base, member_set_count(&monitor->missing));
-    note(monitor);
+    monitor_record_level(monitor);
 }
 
 /* Those who were missing before a long turn stay so: they were not heard in either case. */
-static void spare(struct monitor *monitor) {
+static void monitor_spare_members(struct monitor *monitor) {
     for (uint32_t m = 0; m < monitor->members; m++) {
         if (member_set_has(&monitor->missing, m) || member_set_has(&monitor->spared, m)) continue;
         monitor->due_us[m] = num_max_u64(monitor->due_us[m], monitor->ears_us + monitor->reach_us);
@@ -60,7 +60,7 @@ static void spare(struct monitor *monitor) {
     }
 }
 
-static void move_on(struct monitor *monitor, uint64_t now_us) {
+static void monitor_advance(struct monitor *monitor, uint64_t now_us) {
     monitor->now_us = num_max_u64(monitor->now_us, now_us);
 }
 
@@ -69,7 +69,7 @@ static void begin_turn(struct monitor *monitor) {
     monitor->read_us = monitor->ears_us;
     monitor->ears_us = ears_us(monitor);
     monitor->turn_us = monitor->now_us;
-    if (was_long) spare(monitor);
+    if (was_long) monitor_spare_members(monitor);
 }
 
 /* Who is missing now, and when the next one may be. */
@@ -89,7 +89,7 @@ static void look_round(struct monitor *monitor) {
 void monitor_set_group(struct monitor *monitor, const struct member_set *absent, struct threshold base,
                        uint64_t now_us) {
     CHECK(member_set_next(absent, monitor->members) == MEMBERS_MAX && member_set_count(absent) < monitor->members);
-    move_on(monitor, now_us);
+    monitor_advance(monitor, now_us);
     for (uint32_t m = 0; m < monitor->members; m++) {
         if (member_set_has(absent, m)) member_set_remove(&monitor->missing, m);
         if (!member_set_has(&monitor->absent, m) || member_set_has(absent, m)) continue;
@@ -102,14 +102,14 @@ void monitor_set_group(struct monitor *monitor, const struct member_set *absent,
 
 void monitor_heard(struct monitor *monitor, uint32_t member, uint64_t now_us) {
     if (member >= monitor->members || member == monitor->self || member_set_has(&monitor->absent, member)) return;
-    move_on(monitor, now_us);
+    monitor_advance(monitor, now_us);
     monitor->due_us[member] = ears_us(monitor) + monitor->reach_us;
     monitor->next_us = num_min_u64(monitor->next_us, monitor->due_us[member]);
     member_set_remove(&monitor->spared, member);
     if (!member_set_has(&monitor->missing, member)) return;
-    note(monitor);
+    monitor_record_level(monitor);
     member_set_remove(&monitor->missing, member);
-    see(monitor);
+    monitor_measure_level(monitor);
 }
 
 uint64_t monitor_silence_us(const struct monitor *monitor, uint32_t member, uint64_t now_us) {
@@ -120,11 +120,11 @@ uint64_t monitor_silence_us(const struct monitor *monitor, uint32_t member, uint
 }
 
 bool monitor_tick(struct monitor *monitor, uint64_t now_us) {
-    move_on(monitor, now_us);
+    monitor_advance(monitor, now_us);
     begin_turn(monitor);
-    note(monitor);
+    monitor_record_level(monitor);
     if (monitor->read_us >= monitor->next_us) look_round(monitor);
-    see(monitor);
+    monitor_measure_level(monitor);
     enum level level = highest_of_late(monitor);
     if (level == monitor->level) return false;
     monitor->level = level;

@@ -17,7 +17,7 @@ enum status threshold_check(struct threshold threshold) {
 
 /* Reads a run of decimal digits. A number beyond what is allowed is not read to its end, but to a value that the
  * check refuses as well. */
-static enum status take_number(struct slice text, size_t *at, uint32_t *ret_number) {
+static enum status quorum_take_number(struct slice text, size_t *at, uint32_t *ret_number) {
     size_t first = *at;
     uint32_t number = 0;
     while (*at < text.bytes && text.data[*at] >= '0' && text.data[*at] <= '9') {
@@ -33,10 +33,10 @@ static enum status take_number(struct slice text, size_t *at, uint32_t *ret_numb
 enum status threshold_parse(struct slice text, struct threshold *ret_threshold) {
     struct threshold threshold;
     size_t at = 0;
-    TRY(take_number(text, &at, &threshold.numerator));
+    TRY(quorum_take_number(text, &at, &threshold.numerator));
     if (at == text.bytes || text.data[at] != '/') return STATUS_BAD_FORMAT;
     at++;
-    TRY(take_number(text, &at, &threshold.denominator));
+    TRY(quorum_take_number(text, &at, &threshold.denominator));
     if (at != text.bytes) return STATUS_BAD_FORMAT;
     TRY(threshold_check(threshold));
     *ret_threshold = threshold;

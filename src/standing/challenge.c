@@ -9,7 +9,7 @@ static const char INDEX_PREFIX[] = "credimus/challenge/1/index";
 static const char PANEL_PREFIX[] = "credimus/challenge/1/panel";
 static const char LEAF_PREFIX[] = "credimus/challenge/1/leaf";
 
-static void draw(const char *prefix, const struct hash *beacon, uint32_t i, struct hash *ret_hash) {
+static void challenge_draw(const char *prefix, const struct hash *beacon, uint32_t i, struct hash *ret_hash) {
     uint8_t bytes[128];
     struct writer writer = writer_of(bytes, sizeof bytes);
     writer_put_text(&writer, prefix);
@@ -20,31 +20,31 @@ static void draw(const char *prefix, const struct hash *beacon, uint32_t i, stru
 }
 
 /* 64 bits of the hash, big-endian. */
-static uint64_t word(const struct hash *hash, size_t index) {
+static uint64_t challenge_hash_word(const struct hash *hash, size_t index) {
     uint64_t value = 0;
     for (size_t i = 0; i < 8; i++) value = value << 8 | hash->bytes[8 * index + i];
     return value;
 }
 
 /* Below the bound; 128 bits are reduced. */
-static uint64_t reduced(const struct hash *hash, size_t index, uint64_t bound) {
-    uint128 value = (uint128)word(hash, index) << 64 | word(hash, index + 1);
+static uint64_t challenge_word_below(const struct hash *hash, size_t index, uint64_t bound) {
+    uint128 value = (uint128)challenge_hash_word(hash, index) << 64 | challenge_hash_word(hash, index + 1);
     return (uint64_t)(value % bound);
 }
 
 uint64_t challenge_leaf_index(const struct hash *beacon, uint64_t size, uint32_t i) {
     CHECK(size > 0 && i < CHALLENGE_LEAVES);
     struct hash hash;
-    draw(INDEX_PREFIX, beacon, i, &hash);
-    return reduced(&hash, 0, size);
+    challenge_draw(INDEX_PREFIX, beacon, i, &hash);
+    return challenge_word_below(&hash, 0, size);
 }
 
 void challenge_panel(const struct hash *beacon, int64_t *ret_values, uint32_t *ret_weights) {
     for (uint32_t i = 0; i < CHALLENGE_MEMBERS; i++) {
         struct hash hash;
-        draw(PANEL_PREFIX, beacon, i, &hash);
-        ret_values[i] = (int64_t)reduced(&hash, 0, 2 * CHALLENGE_RANGE + 1) - CHALLENGE_RANGE;
-        ret_weights[i] = 1 + (uint32_t)reduced(&hash, 2, 65536);
+        challenge_draw(PANEL_PREFIX, beacon, i, &hash);
+        ret_values[i] = (int64_t)challenge_word_below(&hash, 0, 2 * CHALLENGE_RANGE + 1) - CHALLENGE_RANGE;
+        ret_weights[i] = 1 + (uint32_t)challenge_word_below(&hash, 2, 65536);
     }
 }
 
@@ -64,7 +64,7 @@ void challenge_add_leaf(struct challenge_digest *digest, struct slice leaf) {
 }
 
 /* In lowest terms. After one step both numbers have 64 bits, so Euclid takes at most 93 more. */
-static void reduce(int128 *numerator, int64_t *denominator) {
+static void challenge_reduce_fraction(int128 *numerator, int64_t *denominator) {
     uint128 magnitude = *numerator < 0 ? -(uint128)*numerator : (uint128)*numerator;
     uint64_t a = (uint64_t)*denominator;
     uint64_t b = (uint64_t)(magnitude % a);
@@ -80,7 +80,7 @@ static void reduce(int128 *numerator, int64_t *denominator) {
 void challenge_finish(const struct challenge_digest *digest, int128 numerator, int64_t denominator, uint32_t member,
                       struct hash *ret_answer) {
     CHECK(digest->count == CHALLENGE_LEAVES && denominator > 0);
-    reduce(&numerator, &denominator);
+    challenge_reduce_fraction(&numerator, &denominator);
     uint8_t bytes[64 + CHALLENGE_LEAVES * HASH_BYTES];
     struct writer writer = writer_of(bytes, sizeof bytes);
     writer_put_text(&writer, ANSWER_PREFIX);

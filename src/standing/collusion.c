@@ -60,7 +60,7 @@ static struct aspect next_aspect(struct collusion *collusion, const struct voice
 }
 
 /* One step towards the median: the side with more than half of the residuals pulls. */
-static void follow(struct collusion *collusion, uint32_t above, uint32_t reports) {
+static void collusion_follow(struct collusion *collusion, uint32_t above, uint32_t reports) {
     int32_t step = (collusion->typical >> TYPICAL_SHIFT) + 1;
     if (2 * above > reports) collusion->typical += step;
     if (2 * above < reports) collusion->typical -= step;
@@ -86,7 +86,7 @@ void collusion_on_panel(struct collusion *collusion, const struct voice *voice) 
         value = value > limit ? limit : value < -limit ? -limit : value;
         pairs_add(&collusion->pairs, report->member, value, limit, aspect.slot);
     }
-    follow(collusion, above, reports);
+    collusion_follow(collusion, above, reports);
     pairs_end_panel(&collusion->pairs);
 }
 

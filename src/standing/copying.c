@@ -14,23 +14,24 @@
 
 size_t copying_bytes(uint32_t members) { return arena_rounded(members * sizeof(int32_t)); }
 
-void copying_init(struct copying *copying, void *zeroed_memory, uint32_t members) {
+void copying_init(struct copying_detector *copying, void *zeroed_memory, uint32_t members) {
     CHECK(members >= 1 && members <= MEMBERS_MAX);
-    *copying = (struct copying){.members = members, .heads = members, .usual = STANDING_ONE, .sum = zeroed_memory};
+    *copying =
+        (struct copying_detector){.members = members, .heads = members, .usual = STANDING_ONE, .sum = zeroed_memory};
 }
 
-void copying_forget(struct copying *copying, uint32_t member) {
+void copying_forget(struct copying_detector *copying, uint32_t member) {
     CHECK(member < copying->members);
     copying->sum[member] = 0;
 }
 
-void copying_resize(struct copying *copying, uint32_t heads) {
+void copying_resize(struct copying_detector *copying, uint32_t heads) {
     CHECK(heads >= 1 && heads <= copying->members);
     copying->heads = heads;
 }
 
 /* Of splitmix64 (Steele, Lea & Flood 2014), a value at a time. */
-static uint32_t hash_of(const int64_t *y, uint32_t hypotheses) {
+static uint32_t copying_hash_of(const int64_t *y, uint32_t hypotheses) {
     uint64_t hash = 0;
     for (uint32_t h = 0; h < hypotheses; h++) {
         hash = (hash ^ (uint64_t)y[h]) + UINT64_C(0x9e3779b97f4a7c15);
@@ -48,9 +49,9 @@ struct equality {
     uint32_t pairs;  /* equal pairs */
 };
 
-static void compare(const struct voice *voice, struct equality *equality) {
+static void copying_compare_reports(const struct voice *voice, struct equality *equality) {
     uint32_t hash[MEMBERS_MAX];
-    for (uint32_t r = 0; r < voice->reports; r++) hash[r] = hash_of(voice->report[r].y, voice->hypotheses);
+    for (uint32_t r = 0; r < voice->reports; r++) hash[r] = copying_hash_of(voice->report[r].y, voice->hypotheses);
     uint32_t ordered = 0;
     equality->shared = 0;
     for (uint32_t r = 0; r < voice->reports; r++) {
@@ -96,15 +97,15 @@ struct shares {
     uint32_t of_pairs;
 };
 
-static struct shares shares_of(uint32_t reports) {
+static struct shares copying_shares_of(uint32_t reports) {
     uint32_t others = reports - 1, pairs = others * (others - 1) / 2;
     return (struct shares){((uint32_t)STANDING_ONE + others - 1) / others,
                            ((uint32_t)STANDING_ONE * PAIR_FACTOR + pairs - 1) / pairs};
 }
 
 /* The base of a report whose vector `size` reports tell. Without it, one of only two alike is alone. */
-static int32_t base_of(const struct copying *copying, const struct equality *equality, const struct shares *shares,
-                       uint32_t size) {
+static int32_t base_of(const struct copying_detector *copying, const struct equality *equality,
+                       const struct shares *shares, uint32_t size) {
     uint32_t alike = equality->shared - (size > 1) - (size == 2);
     int32_t base = (int32_t)(alike * shares->of_others);
     int32_t by_pairs = (int32_t)((equality->pairs - (size - 1)) * shares->of_pairs);
@@ -112,12 +113,12 @@ static int32_t base_of(const struct copying *copying, const struct equality *equ
     return base > copying->usual ? base : copying->usual;
 }
 
-void copying_on_panel(struct copying *copying, const struct voice *voice) {
+void copying_on_panel(struct copying_detector *copying, const struct voice *voice) {
     if (voice->reports < REPORTS_MIN) return;
     CHECK(voice->reports <= MEMBERS_MAX);
     struct equality equality;
-    compare(voice, &equality);
-    struct shares shares = shares_of(voice->reports);
+    copying_compare_reports(voice, &equality);
+    struct shares shares = copying_shares_of(voice->reports);
     int32_t cap = cusum_cap(cusum_threshold(copying->heads, 1, false));
     for (uint32_t r = 0; r < voice->reports; r++) {
         const struct voice_report *report = &voice->report[r];
@@ -131,20 +132,20 @@ void copying_on_panel(struct copying *copying, const struct voice *voice) {
     if (copying->panels < USUAL_WINDOW) copying->panels++;
 }
 
-uint32_t copying_ratio(const struct copying *copying, uint32_t member, bool enhanced) {
+uint32_t copying_ratio(const struct copying_detector *copying, uint32_t member, bool enhanced) {
     CHECK(member < copying->members);
     return cusum_ratio(copying->sum[member], cusum_threshold(copying->heads, 1, enhanced));
 }
 
-OUTLET_COVERS(struct copying, 24);
+OUTLET_COVERS(struct copying_detector, 24);
 
-void copying_save(const struct copying *copying, struct outlet *outlet) {
+void copying_save(const struct copying_detector *copying, struct outlet *outlet) {
     outlet_put_u32(outlet, copying->panels);
     outlet_put_u32(outlet, (uint32_t)copying->usual);
     outlet_put_i32s(outlet, copying->sum, copying->members);
 }
 
-enum status copying_load(struct copying *copying, struct reader *reader) {
+enum status copying_load(struct copying_detector *copying, struct reader *reader) {
     int32_t cap = cusum_cap(cusum_threshold(copying->members, 1, false));
     TRY(reader_u32_to(reader, USUAL_WINDOW, &copying->panels));
     TRY(reader_i32s(reader, 0, STANDING_ONE, &copying->usual, 1));

@@ -30,7 +30,7 @@
 #include "base/outlet.h"
 #include "standing/voice.h"
 
-struct copying {
+struct copying_detector {
     uint32_t members; /* places */
     uint32_t heads;   /* of them, that are taken */
     uint32_t panels;  /* so far, at most the window of `usual` */
@@ -40,19 +40,19 @@ struct copying {
 
 size_t copying_bytes(uint32_t members);
 /* `zeroed_memory` is aligned to 16 bytes and outlives `copying`. */
-void copying_init(struct copying *copying, void *zeroed_memory, uint32_t members);
+void copying_init(struct copying_detector *copying, void *zeroed_memory, uint32_t members);
 /* Nobody is at this place any more: what was kept of the member is gone. */
-void copying_forget(struct copying *copying, uint32_t member);
+void copying_forget(struct copying_detector *copying, uint32_t member);
 /* Places that are taken, from now on; all of them after the start. */
-void copying_resize(struct copying *copying, uint32_t heads);
+void copying_resize(struct copying_detector *copying, uint32_t heads);
 /* A panel of fewer than 4 reports has too few others to say what is usual and is left out. O(k + reports) a report. */
-void copying_on_panel(struct copying *copying, const struct voice *voice);
+void copying_on_panel(struct copying_detector *copying, const struct voice *voice);
 /* S/h with 16 fractional bits, at most 5/4. O(1). */
-uint32_t copying_ratio(const struct copying *copying, uint32_t member, bool enhanced);
+uint32_t copying_ratio(const struct copying_detector *copying, uint32_t member, bool enhanced);
 
 /* For snapshots: everything that later panels depend on. Loading is into one that was just initialised; a status other
  * than STATUS_OK leaves it in between, fit for nothing. */
-void copying_save(const struct copying *copying, struct outlet *outlet);
-enum status copying_load(struct copying *copying, struct reader *reader) MUST_USE;
+void copying_save(const struct copying_detector *copying, struct outlet *outlet);
+enum status copying_load(struct copying_detector *copying, struct reader *reader) MUST_USE;
 
 #endif

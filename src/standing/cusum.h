@@ -51,7 +51,7 @@ static inline int32_t running_mean(int32_t mean, int32_t value, uint32_t count, 
 }
 
 /* Sorts by insertion: at most MEMBERS_MAX values, now and then. */
-static inline void ascending(int32_t *values, uint32_t count) {
+static inline void cusum_sort(int32_t *values, uint32_t count) {
     for (uint32_t i = 1; i < count; i++) {
         int32_t value = values[i];
         uint32_t j = i;

@@ -5,7 +5,7 @@
 #include "standing/residual.h"
 
 /* What is kept for each member in each frame; arrays by member, one after another. */
-enum stream {
+enum drift_stream {
     FAST_UP, /* sums, up is the side of larger residuals */
     FAST_DOWN,
     SLOW_DOWN,
@@ -37,12 +37,12 @@ void drift_init(struct drift *drift, void *memory, uint32_t members) {
 }
 
 /* Streams of one member: both sides and scales of each hypothesis, one side and scale less of the outcome. */
-static uint32_t streams_of(const struct drift *drift) { return SUMS * drift->frames - 1; }
+static uint32_t drift_streams_of(const struct drift *drift) { return SUMS * drift->frames - 1; }
 
 void drift_resize(struct drift *drift, uint32_t heads) {
     CHECK(heads >= 1 && heads <= drift->members);
     drift->heads = heads;
-    if (drift->frames > 0) drift->threshold = cusum_threshold(heads, streams_of(drift), false);
+    if (drift->frames > 0) drift->threshold = cusum_threshold(heads, drift_streams_of(drift), false);
 }
 
 void drift_forget(struct drift *drift, uint32_t member) {
@@ -58,7 +58,7 @@ static int32_t variance_of(const struct drift *drift, uint32_t frame, uint32_t m
     return variance > 0 ? variance : 0;
 }
 
-static void observe(const struct drift *drift, uint32_t frame, uint32_t member, int32_t y) {
+static void drift_observe(const struct drift *drift, uint32_t frame, uint32_t member, int32_t y) {
     int32_t *mean = &stream_of(drift, frame, MEAN)[member];
     int32_t *square = &stream_of(drift, frame, SQUARE)[member];
     int32_t *count = &stream_of(drift, frame, COUNT)[member];
@@ -68,7 +68,7 @@ static void observe(const struct drift *drift, uint32_t frame, uint32_t member, 
     if (*count < SQUARE_WINDOW) ++*count;
 }
 
-static void accumulate(const struct drift *drift, uint32_t frame, uint32_t member, int32_t y) {
+static void drift_accumulate(const struct drift *drift, uint32_t frame, uint32_t member, int32_t y) {
     int32_t cap = cusum_cap(drift->threshold);
     int32_t variance = variance_of(drift, frame, member);
     if (variance < drift->variance[frame]) variance = drift->variance[frame];
@@ -85,18 +85,18 @@ static void accumulate(const struct drift *drift, uint32_t frame, uint32_t membe
     sums[SLOW_UP * n] = cusum_add(sums[SLOW_UP * n], slow * (u - DRIFT_REFERENCE_SLOW) / STANDING_ONE, cap);
 }
 
-static void step(const struct drift *drift, uint32_t frame, uint32_t member, int32_t y) {
-    accumulate(drift, frame, member, y);
-    observe(drift, frame, member, y);
+static void drift_step(const struct drift *drift, uint32_t frame, uint32_t member, int32_t y) {
+    drift_accumulate(drift, frame, member, y);
+    drift_observe(drift, frame, member, y);
 }
 
-static int32_t clamped(int32_t value, int32_t most) {
+static int32_t drift_clamp(int32_t value, int32_t most) {
     if (value > most) return most;
     return value < -most ? -most : value;
 }
 
 /* The typical member: medians over those who have reported often enough to count. */
-static void renew_group(struct drift *drift, uint32_t frame) {
+static void drift_renew_group(struct drift *drift, uint32_t frame) {
     int32_t means[MEMBERS_MAX];
     int32_t variances[MEMBERS_MAX];
     uint32_t count = 0;
@@ -108,27 +108,27 @@ static void renew_group(struct drift *drift, uint32_t frame) {
         variances[count++] = variance_of(drift, frame, i);
     }
     if (count < GROUP_MEMBERS) return;
-    ascending(means, count);
-    ascending(variances, count);
-    drift->offset[frame] = clamped((means[(count - 1) / 2] + means[count / 2]) / 2, OFFSET_MAX);
+    cusum_sort(means, count);
+    cusum_sort(variances, count);
+    drift->offset[frame] = drift_clamp((means[(count - 1) / 2] + means[count / 2]) / 2, OFFSET_MAX);
     drift->variance[frame] = variances[count / 2];
 }
 
 /* One report in the frames of the hypotheses that count, then in that of the outcome. */
-static void see(const struct drift *drift, const struct voice *voice, const struct voice_report *report,
-                uint32_t hypotheses) {
+static void drift_add_report(const struct drift *drift, const struct voice *voice, const struct voice_report *report,
+                             uint32_t hypotheses) {
     uint32_t outcome = outcome_without(report, voice->hypotheses);
     int32_t towards = 0;
     for (uint32_t j = 0; j < hypotheses; j++) {
-        int32_t y = residual(report, j, voice->cap);
-        step(drift, 1 + j, report->member, y);
+        int32_t y = residual_of_report(report, j, voice->cap);
+        drift_step(drift, 1 + j, report->member, y);
         /* The outcome may be the second of two hypotheses, the mirror image of the one that counts. */
         if (j == outcome)
             towards = y;
         else if (hypotheses == 1)
             towards = -y;
     }
-    step(drift, 0, report->member, towards);
+    drift_step(drift, 0, report->member, towards);
 }
 
 void drift_on_panel(struct drift *drift, const struct voice *voice) {
@@ -137,13 +137,13 @@ void drift_on_panel(struct drift *drift, const struct voice *voice) {
     uint32_t frames = 1 + (k == 2 ? 1 : k);
     if (frames > drift->frames) {
         drift->frames = frames;
-        drift->threshold = cusum_threshold(drift->heads, streams_of(drift), false);
+        drift->threshold = cusum_threshold(drift->heads, drift_streams_of(drift), false);
     }
     for (uint32_t r = 0; r < voice->reports; r++) {
-        if (voice->report[r].without != NULL) see(drift, voice, &voice->report[r], frames - 1);
+        if (voice->report[r].without != NULL) drift_add_report(drift, voice, &voice->report[r], frames - 1);
     }
     if (++drift->panels % GROUP_INTERVAL != 0) return;
-    for (uint32_t f = 0; f < drift->frames; f++) renew_group(drift, f);
+    for (uint32_t f = 0; f < drift->frames; f++) drift_renew_group(drift, f);
 }
 
 uint32_t drift_ratio(const struct drift *drift, uint32_t member, bool enhanced) {
@@ -156,7 +156,8 @@ uint32_t drift_ratio(const struct drift *drift, uint32_t member, bool enhanced) 
             if (sum > largest) largest = sum;
         }
     }
-    return cusum_ratio(largest, enhanced ? cusum_threshold(drift->heads, streams_of(drift), true) : drift->threshold);
+    return cusum_ratio(largest,
+                       enhanced ? cusum_threshold(drift->heads, drift_streams_of(drift), true) : drift->threshold);
 }
 
 OUTLET_COVERS(struct drift, 24 + 8 * DRIFT_FRAMES + 8);
@@ -174,7 +175,7 @@ void drift_save(const struct drift *drift, struct outlet *outlet) {
 static enum status load_stream(struct drift *drift, struct reader *reader, uint32_t frame, uint32_t stream) {
     int32_t *values = stream_of(drift, frame, stream);
     int32_t full = STANDING_ONE * 256;
-    int32_t cap = cusum_cap(cusum_threshold(drift->members, streams_of(drift), false));
+    int32_t cap = cusum_cap(cusum_threshold(drift->members, drift_streams_of(drift), false));
     if (stream < SUMS) return reader_i32s(reader, 0, cap, values, drift->members);
     if (stream == MEAN) return reader_i32s(reader, -full, full, values, drift->members);
     return reader_i32s(reader, 0, stream == SQUARE ? full : SQUARE_WINDOW, values, drift->members);
@@ -185,7 +186,7 @@ enum status drift_load(struct drift *drift, struct reader *reader) {
     TRY(reader_u32(reader, &drift->panels));
     TRY(reader_i32s(reader, -OFFSET_MAX, OFFSET_MAX, drift->offset, drift->frames));
     TRY(reader_i32s(reader, 0, STANDING_ONE, drift->variance, drift->frames));
-    if (drift->frames > 0) drift->threshold = cusum_threshold(drift->heads, streams_of(drift), false);
+    if (drift->frames > 0) drift->threshold = cusum_threshold(drift->heads, drift_streams_of(drift), false);
     for (uint32_t f = 0; f < drift->frames; f++)
         for (uint32_t s = 0; s < STREAMS; s++) TRY(load_stream(drift, reader, f, s));
     return STATUS_OK;

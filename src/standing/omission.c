@@ -35,7 +35,7 @@ static uint32_t usual_cell(const struct omission *omission) {
     return cell < USUAL_CELL_MAX ? cell : USUAL_CELL_MAX;
 }
 
-static void step(const struct omission *omission, uint32_t member, bool missed, uint32_t cell, int32_t cap) {
+static void omission_step(const struct omission *omission, uint32_t member, bool missed, uint32_t cell, int32_t cap) {
     omission->sum[member] =
         cusum_add(omission->sum[member], missed ? OMISSION_GAIN[cell] : -OMISSION_LOSS[cell], cap);
     omission->share[member] = running_mean(omission->share[member], missed ? INT32_C(1) << 24 : 0,
@@ -43,14 +43,14 @@ static void step(const struct omission *omission, uint32_t member, bool missed, 
     if (omission->count[member] < SHARE_WINDOW) omission->count[member]++;
 }
 
-static void renew_group(struct omission *omission) {
+static void omission_renew_group(struct omission *omission) {
     int32_t shares[MEMBERS_MAX];
     uint32_t count = 0;
     for (uint32_t i = 0; i < omission->members; i++) {
         if (omission->count[i] >= GROUP_REPORTS) shares[count++] = omission->share[i] / 256;
     }
     if (count < GROUP_MEMBERS) return;
-    ascending(shares, count);
+    cusum_sort(shares, count);
     omission->usual = shares[count / 2];
 }
 
@@ -64,11 +64,11 @@ void omission_on_panel(struct omission *omission, const struct voice *voice) {
     if (missed >= voice->reports) return;
     uint32_t cell = usual_cell(omission);
     int32_t cap = cusum_cap(cusum_threshold(omission->heads, 1, false));
-    for (uint32_t r = 0; r < voice->reports; r++) step(omission, voice->report[r].member, false, cell, cap);
+    for (uint32_t r = 0; r < voice->reports; r++) omission_step(omission, voice->report[r].member, false, cell, cap);
     for (uint32_t i = 0; missed > 0 && i < omission->members; i++) {
-        if (has_missed(voice, i)) step(omission, i, true, cell, cap);
+        if (has_missed(voice, i)) omission_step(omission, i, true, cell, cap);
     }
-    if (++omission->panels % GROUP_INTERVAL == 0) renew_group(omission);
+    if (++omission->panels % GROUP_INTERVAL == 0) omission_renew_group(omission);
 }
 
 uint32_t omission_ratio(const struct omission *omission, uint32_t member, bool enhanced) {

@@ -35,10 +35,10 @@ static const uint32_t scale_shift[PAIRS_SCALES] = {2, 5};
 _Static_assert(MEMBERS_MAX <= 256, "star_cost has a level for each power of two up to 128");
 _Static_assert(PAIRS_VALUE_MAX == 1 << 12, "64 products of two values fit 31 bits");
 
-static size_t triangle(uint32_t members) { return (size_t)members * (members + 1) / 2; }
+static size_t pairs_triangle_size(uint32_t members) { return (size_t)members * (members + 1) / 2; }
 
 size_t pairs_bytes(uint32_t members) {
-    size_t triangular = arena_rounded(triangle(members) * sizeof(int32_t));
+    size_t triangular = arena_rounded(pairs_triangle_size(members) * sizeof(int32_t));
     return (2 * PAIRS_SCALES + 1) * triangular + arena_rounded(members * PAIRS_SLOTS * sizeof(int32_t)) +
            arena_rounded(members * PAIRS_SLOTS) + arena_rounded((size_t)members * PAIRS_BLOCK * sizeof(int16_t)) +
            arena_rounded(members * sizeof(uint64_t)) + arena_rounded(members * sizeof(int32_t)) +
@@ -78,24 +78,24 @@ void pairs_init(struct pairs *pairs, void *zeroed_memory, uint32_t members, uint
     pairs->value = arena_take(&arena, (size_t)members * PAIRS_BLOCK * sizeof(int16_t));
     pairs->present = arena_take(&arena, members * sizeof(uint64_t));
     for (uint32_t s = 0; s < PAIRS_SCALES; s++) {
-        pairs->scale[s].product = arena_take(&arena, triangle(members) * sizeof(int32_t));
-        pairs->scale[s].common = arena_take(&arena, triangle(members) * sizeof(int32_t));
+        pairs->scale[s].product = arena_take(&arena, pairs_triangle_size(members) * sizeof(int32_t));
+        pairs->scale[s].common = arena_take(&arena, pairs_triangle_size(members) * sizeof(int32_t));
     }
-    pairs->excess = arena_take(&arena, triangle(members) * sizeof(int32_t));
+    pairs->excess = arena_take(&arena, pairs_triangle_size(members) * sizeof(int32_t));
     pairs->surprise = arena_take(&arena, members * sizeof(int32_t));
     pairs->cluster = arena_take(&arena, members * sizeof(uint16_t));
     for (uint32_t i = 0; i < members; i++) pairs->cluster[i] = (uint16_t)i;
     pairs_resize(pairs, members);
 }
 
-static int32_t clamped(int32_t value, int32_t limit) {
+static int32_t pairs_clamp(int32_t value, int32_t limit) {
     if (value > limit) return limit;
     return value < -limit ? -limit : value;
 }
 
 /* The value less the mean of those before it. A mean's first values weigh more, by powers of two, so that a constant
  * value is none of the surprises of a start. */
-static int32_t centre(struct pairs *pairs, uint32_t at, int32_t value) {
+static int32_t pairs_centre(struct pairs *pairs, uint32_t at, int32_t value) {
     uint32_t count = pairs->count[at];
     int32_t scaled = value * (1 << MEAN_BITS);
     if (count == 0) pairs->mean[at] = scaled;
@@ -108,15 +108,15 @@ static int32_t centre(struct pairs *pairs, uint32_t at, int32_t value) {
 
 void pairs_add(struct pairs *pairs, uint32_t member, int32_t value, int32_t limit, uint32_t slot) {
     CHECK(member < pairs->members && slot < PAIRS_SLOTS && limit >= 0 && limit <= PAIRS_VALUE_MAX);
-    int32_t centred = centre(pairs, member * PAIRS_SLOTS + slot, value);
-    pairs->value[member * PAIRS_BLOCK + pairs->panels] = (int16_t)clamped(centred, limit);
+    int32_t centred = pairs_centre(pairs, member * PAIRS_SLOTS + slot, value);
+    pairs->value[member * PAIRS_BLOCK + pairs->panels] = (int16_t)pairs_clamp(centred, limit);
     pairs->present[member] |= UINT64_C(1) << pairs->panels;
     if (limit > pairs->limit) pairs->limit = limit;
 }
 
 /* -------- taking in a block */
 
-static int32_t dot(const int16_t *a, const int16_t *b) {
+static int32_t pairs_dot(const int16_t *a, const int16_t *b) {
     int32_t sum = 0;
     for (uint32_t t = 0; t < PAIRS_BLOCK; t++) sum += (int32_t)a[t] * b[t];
     return sum;
@@ -135,7 +135,7 @@ static void fold_pairs(struct pairs *pairs) {
     for (uint32_t i = 0; i < pairs->members; i++) {
         const int16_t *mine = &pairs->value[(size_t)i * PAIRS_BLOCK];
         for (uint32_t j = 0; j <= i; j++, at++) {
-            int32_t product = dot(mine, &pairs->value[(size_t)j * PAIRS_BLOCK]) / PAIRS_BLOCK;
+            int32_t product = pairs_dot(mine, &pairs->value[(size_t)j * PAIRS_BLOCK]) / PAIRS_BLOCK;
             int32_t common = __builtin_popcountll(pairs->present[i] & pairs->present[j]);
             fold_pair(pairs, at, product, common << 8);
         }
@@ -185,7 +185,7 @@ static void fold_moments(struct pairs *pairs) {
 
 /* The lower median of the values above NO_PAIR, to within 2^-12 of a squared spread; `count` of all `size` are. Every
  * bit of the answer takes one pass, so that no order of the values is expensive. */
-static int32_t median(const int32_t *values, size_t size, size_t count) {
+static int32_t pairs_median(const int32_t *values, size_t size, size_t count) {
     size_t below = size - count + (count + 1) / 2;
     int32_t low = -VARIANCE_MAX, high = VARIANCE_MAX;
     while (high - low >= MEDIAN_STEP) {
@@ -202,7 +202,7 @@ static int32_t median(const int32_t *values, size_t size, size_t count) {
 }
 
 /* What one look at one scale needs. */
-struct look {
+struct pairs_statistics {
     int32_t variance[MEMBERS_MAX]; /* 22 fractional bits */
     int64_t usual;                 /* v, not below VARIANCE_MIN */
     int32_t shared;                /* the median over all pairs */
@@ -221,7 +221,8 @@ static int32_t mean_product(const struct pairs_scale *scale, size_t at) {
 }
 
 /* How many pairs count; their mean products are in `excess`, the diagonal is not. */
-static size_t mean_products(const struct pairs *pairs, const struct pairs_scale *scale, struct look *look) {
+static size_t mean_products(const struct pairs *pairs, const struct pairs_scale *scale,
+                            struct pairs_statistics *look) {
     size_t at = 0, count = 0;
     for (uint32_t i = 0; i < pairs->members; i++) {
         for (uint32_t j = 0; j < i; j++, at++) {
@@ -234,31 +235,33 @@ static size_t mean_products(const struct pairs *pairs, const struct pairs_scale 
     return count;
 }
 
-static size_t place(uint32_t i, uint32_t j) { return i > j ? triangle(i) + j : triangle(j) + i; }
+static size_t pairs_index(uint32_t i, uint32_t j) {
+    return i > j ? pairs_triangle_size(i) + j : pairs_triangle_size(j) + i;
+}
 
 /* A member's own pairs, and how many of them count. */
 static size_t row_means(const struct pairs *pairs, uint32_t member, int32_t *ret_row) {
     size_t count = 0;
     for (uint32_t j = 0; j < pairs->members; j++) {
-        ret_row[j] = j == member ? NO_PAIR : pairs->excess[place(member, j)];
+        ret_row[j] = j == member ? NO_PAIR : pairs->excess[pairs_index(member, j)];
         count += ret_row[j] != NO_PAIR;
     }
     return count;
 }
 
-static void find_shared(const struct pairs *pairs, size_t count, struct look *look) {
+static void find_shared(const struct pairs *pairs, size_t count, struct pairs_statistics *look) {
     int32_t row[MEMBERS_MAX];
-    look->shared = median(pairs->excess, triangle(pairs->members), count);
+    look->shared = pairs_median(pairs->excess, pairs_triangle_size(pairs->members), count);
     for (uint32_t i = 0; i < pairs->members; i++) {
         size_t mine = row_means(pairs, i, row);
-        look->above[i] = mine < PAIRS_COUNT_MIN ? 0 : median(row, pairs->members, mine) - look->shared;
+        look->above[i] = mine < PAIRS_COUNT_MIN ? 0 : pairs_median(row, pairs->members, mine) - look->shared;
     }
 }
 
-static int64_t usual_variance(const struct pairs *pairs, const struct look *look) {
+static int64_t usual_variance(const struct pairs *pairs, const struct pairs_statistics *look) {
     size_t count = 0;
     for (uint32_t i = 0; i < pairs->members; i++) count += look->variance[i] != NO_PAIR;
-    int64_t usual = median(look->variance, pairs->members, count);
+    int64_t usual = pairs_median(look->variance, pairs->members, count);
     return usual > VARIANCE_MIN ? usual : VARIANCE_MIN;
 }
 
@@ -272,24 +275,24 @@ static int64_t kappa_of(const struct pairs_scale *scale) {
 
 /* The sum of the squared weights of an EW mean over `common` panels, times that many, is largest when they are the
  * latest: (2 - common / full) / (1 + q) with q what a block leaves of the last, full = 64 / (1 - q). */
-static int64_t concentration(const struct look *look, int64_t common) {
+static int64_t pairs_concentration(const struct pairs_statistics *look, int64_t common) {
     int64_t twice = 2 * look->full - common;
     return twice * STANDING_ONE / (2 * look->full - (PAIRS_BLOCK << 8));
 }
 
-static void raise(struct pairs *pairs, uint32_t member, int64_t surprise) {
+static void pairs_raise_surprise(struct pairs *pairs, uint32_t member, int64_t surprise) {
     if (surprise > SURPRISE_MAX) surprise = SURPRISE_MAX;
     if (surprise > pairs->surprise[member]) pairs->surprise[member] = (int32_t)surprise;
 }
 
-static uint32_t root(const struct pairs *pairs, uint32_t member) {
+static uint32_t pairs_find_root(const struct pairs *pairs, uint32_t member) {
     while (pairs->cluster[member] != member) member = pairs->cluster[member];
     return member;
 }
 
 /* Every path leads down to a smaller number, so the root of a cluster is its smallest member. */
-static void join(struct pairs *pairs, uint32_t a, uint32_t b) {
-    uint32_t first = root(pairs, a), second = root(pairs, b);
+static void pairs_union(struct pairs *pairs, uint32_t a, uint32_t b) {
+    uint32_t first = pairs_find_root(pairs, a), second = pairs_find_root(pairs, b);
     uint32_t low = first < second ? first : second;
     pairs->cluster[first] = (uint16_t)low;
     pairs->cluster[second] = (uint16_t)low;
@@ -304,14 +307,14 @@ static int64_t excess_of(const struct pairs *pairs, int64_t above, int64_t varia
     return excess < EXCESS_MAX ? excess : EXCESS_MAX;
 }
 
-static int64_t pair_surprise(const struct look *look, int64_t excess, int64_t variance, int64_t common) {
-    int64_t spread = concentration(look, common) * look->kappa / STANDING_ONE;
+static int64_t pair_surprise(const struct pairs_statistics *look, int64_t excess, int64_t variance, int64_t common) {
+    int64_t spread = pairs_concentration(look, common) * look->kappa / STANDING_ONE;
     int64_t reach = look->bound * STANDING_ONE / variance * excess / (3 * STANDING_ONE);
     return (excess * excess >> 8) * common / (2 * (spread + reach)) - look->cost;
 }
 
 /* Leaves in `excess` each pair's e times its share of the panels, for the stars. */
-static void judge_pairs(struct pairs *pairs, const struct pairs_scale *scale, const struct look *look) {
+static void judge_pairs(struct pairs *pairs, const struct pairs_scale *scale, const struct pairs_statistics *look) {
     size_t at = 0;
     for (uint32_t i = 0; i < pairs->members; i++, at++) {
         for (uint32_t j = 0; j < i; j++, at++) {
@@ -325,9 +328,9 @@ static void judge_pairs(struct pairs *pairs, const struct pairs_scale *scale, co
             if (excess == 0) continue;
             int64_t surprise = pair_surprise(look, excess, variance, scale->common[at]);
             pairs->excess[at] = (int32_t)(excess * scale->common[at] / look->age);
-            raise(pairs, i, surprise);
-            raise(pairs, j, surprise);
-            if (surprise >= look->threshold) join(pairs, i, j);
+            pairs_raise_surprise(pairs, i, surprise);
+            pairs_raise_surprise(pairs, j, surprise);
+            if (surprise >= look->threshold) pairs_union(pairs, i, j);
         }
         pairs->excess[at] = 0;
     }
@@ -336,26 +339,26 @@ static void judge_pairs(struct pairs *pairs, const struct pairs_scale *scale, co
 /* With those who make the star: at least half of its mean. */
 static void join_star(struct pairs *pairs, uint32_t member, int32_t least) {
     for (uint32_t j = 0; j < pairs->members; j++) {
-        if (j != member && pairs->excess[place(member, j)] >= least) join(pairs, member, j);
+        if (j != member && pairs->excess[pairs_index(member, j)] >= least) pairs_union(pairs, member, j);
     }
 }
 
 /* The positive values of a member's row, descending; how many there are. */
-static uint32_t row_of(const struct pairs *pairs, uint32_t member, int32_t *ret_row) {
+static uint32_t pairs_row_of(const struct pairs *pairs, uint32_t member, int32_t *ret_row) {
     uint32_t count = 0;
     for (uint32_t j = 0; j < pairs->members; j++) {
-        int32_t excess = pairs->excess[place(member, j)];
+        int32_t excess = pairs->excess[pairs_index(member, j)];
         if (j != member && excess > 0) ret_row[count++] = -excess;
     }
-    ascending(ret_row, count);
+    cusum_sort(ret_row, count);
     for (uint32_t j = 0; j < count; j++) ret_row[j] = -ret_row[j];
     return count;
 }
 
-static void judge_star(struct pairs *pairs, const struct look *look, uint32_t member) {
+static void judge_star(struct pairs *pairs, const struct pairs_statistics *look, uint32_t member) {
     int32_t row[MEMBERS_MAX];
-    uint32_t count = row_of(pairs, member, row);
-    int64_t spread = concentration(look, look->age) * look->kappa / STANDING_ONE;
+    uint32_t count = pairs_row_of(pairs, member, row);
+    int64_t spread = pairs_concentration(look, look->age) * look->kappa / STANDING_ONE;
     spread = spread * (look->bound * 256 / look->usual) / 256;
     int64_t sum = 0;
     for (uint32_t m = 1, level = 0; m <= count && m <= (pairs->heads - 1) / 2; m++) {
@@ -363,14 +366,14 @@ static void judge_star(struct pairs *pairs, const struct look *look, uint32_t me
         if (m != UINT32_C(1) << level) continue;
         int64_t surprise = (sum * sum / m >> 8) * look->age / (2 * spread) - look->cost - pairs->star_cost[level++];
         if (m == 1) continue; /* The pair's own bound is the better one. */
-        raise(pairs, member, surprise);
+        pairs_raise_surprise(pairs, member, surprise);
         if (surprise >= look->threshold) join_star(pairs, member, (int32_t)(sum / (2 * m)));
     }
 }
 
-static void judge(struct pairs *pairs, uint32_t s) {
+static void pairs_evaluate_scale(struct pairs *pairs, uint32_t s) {
     const struct pairs_scale *scale = &pairs->scale[s];
-    struct look look;
+    struct pairs_statistics look;
     size_t count = mean_products(pairs, scale, &look);
     if (count < PAIRS_COUNT_MIN) return;
     CHECK(pairs->heads >= 3); /* Two members have one pair. */
@@ -389,7 +392,7 @@ static void judge(struct pairs *pairs, uint32_t s) {
 /* The smallest of those who were with the member is their root from now on, if the member was it. */
 static void leave_cluster(struct pairs *pairs, uint32_t member) {
     uint32_t heir = UINT32_MAX;
-    for (uint32_t i = 0; i < pairs->members; i++) pairs->cluster[i] = (uint16_t)root(pairs, i);
+    for (uint32_t i = 0; i < pairs->members; i++) pairs->cluster[i] = (uint16_t)pairs_find_root(pairs, i);
     for (uint32_t i = member + 1; i < pairs->members; i++) {
         if (pairs->cluster[i] != member) continue;
         if (heir == UINT32_MAX) heir = i;
@@ -408,23 +411,23 @@ void pairs_forget(struct pairs *pairs, uint32_t member) {
     pairs->surprise[member] = 0;
     for (uint32_t j = 0; j < pairs->members; j++) {
         for (uint32_t s = 0; s < PAIRS_SCALES; s++)
-            pairs->scale[s].product[place(member, j)] = pairs->scale[s].common[place(member, j)] = 0;
+            pairs->scale[s].product[pairs_index(member, j)] = pairs->scale[s].common[pairs_index(member, j)] = 0;
     }
 }
 
-static void look_at(struct pairs *pairs) {
+static void pairs_evaluate(struct pairs *pairs) {
     fold_pairs(pairs);
     fold_moments(pairs);
     for (uint32_t i = 0; i < pairs->members; i++) {
         pairs->surprise[i] = 0;
         pairs->cluster[i] = (uint16_t)i;
     }
-    for (uint32_t s = 0; s < PAIRS_SCALES; s++) judge(pairs, s);
+    for (uint32_t s = 0; s < PAIRS_SCALES; s++) pairs_evaluate_scale(pairs, s);
 }
 
 void pairs_end_panel(struct pairs *pairs) {
     if (++pairs->panels < PAIRS_BLOCK) return;
-    look_at(pairs);
+    pairs_evaluate(pairs);
     pairs->panels = 0;
     pairs->limit -= pairs->limit >> scale_shift[PAIRS_SCALES - 1];
     memset(pairs->value, 0, (size_t)pairs->members * PAIRS_BLOCK * sizeof(int16_t));
@@ -438,7 +441,7 @@ uint32_t pairs_ratio(const struct pairs *pairs, uint32_t member, bool enhanced) 
 
 uint32_t pairs_cluster(const struct pairs *pairs, uint32_t member) {
     CHECK(member < pairs->members);
-    return root(pairs, member);
+    return pairs_find_root(pairs, member);
 }
 
 /* -------- snapshots */
@@ -464,8 +467,8 @@ void pairs_save(const struct pairs *pairs, struct outlet *outlet) {
     outlet_put_u64s(outlet, pairs->present, n);
     for (uint32_t s = 0; s < PAIRS_SCALES; s++) {
         const struct pairs_scale *scale = &pairs->scale[s];
-        outlet_put_i32s(outlet, scale->product, triangle(pairs->members));
-        outlet_put_i32s(outlet, scale->common, triangle(pairs->members));
+        outlet_put_i32s(outlet, scale->product, pairs_triangle_size(pairs->members));
+        outlet_put_i32s(outlet, scale->common, pairs_triangle_size(pairs->members));
         const int64_t moments[] = {scale->panels, scale->square, scale->fourth};
         outlet_put_i64s(outlet, moments, 3);
     }
@@ -473,7 +476,7 @@ void pairs_save(const struct pairs *pairs, struct outlet *outlet) {
     for (size_t i = 0; i < n; i++) outlet_put_u16(outlet, pairs->cluster[i]);
 }
 
-static enum status load_block(struct pairs *pairs, struct reader *reader) {
+static enum status pairs_load_block(struct pairs *pairs, struct reader *reader) {
     size_t n = pairs->members;
     struct slice counts;
     TRY(reader_take(reader, n * PAIRS_SLOTS, &counts));
@@ -489,8 +492,8 @@ static enum status load_block(struct pairs *pairs, struct reader *reader) {
 /* Two members can't have been together on more panels than there were. */
 static enum status load_scale(const struct pairs *pairs, struct reader *reader, struct pairs_scale *scale) {
     int64_t moments[3];
-    TRY(reader_i32s(reader, -PRODUCT_MAX, PRODUCT_MAX, scale->product, triangle(pairs->members)));
-    TRY(reader_i32s(reader, 0, (int32_t)PANELS_MAX, scale->common, triangle(pairs->members)));
+    TRY(reader_i32s(reader, -PRODUCT_MAX, PRODUCT_MAX, scale->product, pairs_triangle_size(pairs->members)));
+    TRY(reader_i32s(reader, 0, (int32_t)PANELS_MAX, scale->common, pairs_triangle_size(pairs->members)));
     TRY(reader_i64s(reader, 0, FOURTH_MAX, moments, 3));
     if (moments[0] > PANELS_MAX || moments[1] > SQUARE_MAX) return STATUS_BAD_VALUE;
     scale->panels = moments[0];
@@ -509,7 +512,7 @@ enum status pairs_load(struct pairs *pairs, struct reader *reader) {
     TRY(reader_u32_to(reader, PAIRS_BLOCK - 1, &pairs->panels));
     TRY(reader_i32s(reader, 0, PAIRS_VALUE_MAX, &pairs->limit, 1));
     TRY(reader_i32s(reader, -mean_max, mean_max, pairs->mean, n * PAIRS_SLOTS));
-    TRY(load_block(pairs, reader));
+    TRY(pairs_load_block(pairs, reader));
     for (uint32_t s = 0; s < PAIRS_SCALES; s++) TRY(load_scale(pairs, reader, &pairs->scale[s]));
     TRY(reader_i32s(reader, 0, SURPRISE_MAX, pairs->surprise, n));
     for (uint32_t i = 0; i < n; i++) {

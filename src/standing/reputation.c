@@ -9,14 +9,14 @@
 /* An epoch forgets one part in this many. */
 #define FORGETTING 64
 
-static uint64_t saturated(uint64_t count, uint64_t added) {
+static uint64_t reputation_saturating_add(uint64_t count, uint64_t added) {
     return num_min_u64(num_min_u64(count, REPUTATION_COUNT_MAX) + num_min_u64(added, REPUTATION_COUNT_MAX),
                        REPUTATION_COUNT_MAX);
 }
 
 void reputation_add(struct reputation *reputation, uint64_t good, uint64_t bad) {
-    reputation->good = saturated(reputation->good, good);
-    reputation->bad = saturated(reputation->bad, bad);
+    reputation->good = reputation_saturating_add(reputation->good, good);
+    reputation->bad = reputation_saturating_add(reputation->bad, bad);
 }
 
 void reputation_add_canary(struct reputation *reputation, int32_t gain) {
@@ -26,11 +26,11 @@ void reputation_add_canary(struct reputation *reputation, int32_t gain) {
     reputation_add(reputation, (uint64_t)STANDING_ONE - bad, bad);
 }
 
-static uint64_t faded(uint64_t count) { return count * (FORGETTING - 1) / FORGETTING; }
+static uint64_t reputation_decay(uint64_t count) { return count * (FORGETTING - 1) / FORGETTING; }
 
 void reputation_epoch(struct reputation *reputation) {
-    reputation->a = saturated(faded(reputation->a), reputation->good);
-    reputation->b = saturated(faded(reputation->b), reputation->bad);
+    reputation->a = reputation_saturating_add(reputation_decay(reputation->a), reputation->good);
+    reputation->b = reputation_saturating_add(reputation_decay(reputation->b), reputation->bad);
     reputation->good = 0;
     reputation->bad = 0;
 }

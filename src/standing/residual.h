@@ -8,7 +8,7 @@
 
 /* clamp(y_j - without_j, -cap, cap) / cap with 16 fractional bits, in [-STANDING_ONE, STANDING_ONE], cut towards zero.
  * Both values are below 2^62 in magnitude. A cap of more than 46 bits loses bits first, so that nothing overflows. */
-static inline int32_t residual(const struct voice_report *report, uint32_t hypothesis, int64_t cap) {
+static inline int32_t residual_of_report(const struct voice_report *report, uint32_t hypothesis, int64_t cap) {
     int64_t e = report->y[hypothesis] - report->without[hypothesis];
     if (e >= cap) return STANDING_ONE;
     if (e <= -cap) return -STANDING_ONE;

@@ -30,7 +30,7 @@ void sign_init(struct sign *sign, void *memory, uint32_t members) {
 }
 
 /* Streams of one member: both signs of each hypothesis, one of the outcome. */
-static uint32_t streams_of(const struct sign *sign) { return SIDES * sign->frames - 1; }
+static uint32_t sign_streams_of(const struct sign *sign) { return SIDES * sign->frames - 1; }
 
 void sign_forget(struct sign *sign, uint32_t member) {
     CHECK(member < sign->members);
@@ -41,10 +41,10 @@ void sign_forget(struct sign *sign, uint32_t member) {
 void sign_resize(struct sign *sign, uint32_t heads) {
     CHECK(heads >= 1 && heads <= sign->members);
     sign->heads = heads;
-    if (sign->frames > 0) sign->threshold = cusum_threshold(heads, streams_of(sign), false);
+    if (sign->frames > 0) sign->threshold = cusum_threshold(heads, sign_streams_of(sign), false);
 }
 
-static void note(struct signs *signs, const struct voice_report *report, uint32_t r, uint32_t hypothesis) {
+static void sign_add_report(struct signs *signs, const struct voice_report *report, uint32_t r, uint32_t hypothesis) {
     int64_t told = report->y[hypothesis];
     int64_t without = report->without[hypothesis];
     signs->of[r] = (int8_t)((told > without) - (told < without));
@@ -78,7 +78,7 @@ static void count_side(const struct sign *sign, const struct voice *voice, const
 static void see_hypothesis(const struct sign *sign, const struct voice *voice, uint32_t hypothesis) {
     struct signs signs = {.count = {0}};
     for (uint32_t r = 0; r < voice->reports; r++) {
-        if (voice->report[r].without != NULL) note(&signs, &voice->report[r], r, hypothesis);
+        if (voice->report[r].without != NULL) sign_add_report(&signs, &voice->report[r], r, hypothesis);
     }
     count_side(sign, voice, &signs, 1 + hypothesis, UP);
     count_side(sign, voice, &signs, 1 + hypothesis, DOWN);
@@ -88,7 +88,7 @@ static void see_outcome(const struct sign *sign, const struct voice *voice) {
     struct signs signs = {.count = {0}};
     for (uint32_t r = 0; r < voice->reports; r++) {
         const struct voice_report *report = &voice->report[r];
-        if (report->without != NULL) note(&signs, report, r, outcome_without(report, voice->hypotheses));
+        if (report->without != NULL) sign_add_report(&signs, report, r, outcome_without(report, voice->hypotheses));
     }
     count_side(sign, voice, &signs, 0, DOWN);
 }
@@ -98,7 +98,7 @@ void sign_on_panel(struct sign *sign, const struct voice *voice) {
     uint32_t hypotheses = voice->hypotheses == 2 ? 1 : voice->hypotheses;
     if (1 + hypotheses > sign->frames) {
         sign->frames = 1 + hypotheses;
-        sign->threshold = cusum_threshold(sign->heads, streams_of(sign), false);
+        sign->threshold = cusum_threshold(sign->heads, sign_streams_of(sign), false);
     }
     for (uint32_t j = 0; j < hypotheses; j++) see_hypothesis(sign, voice, j);
     see_outcome(sign, voice);
@@ -114,7 +114,8 @@ uint32_t sign_ratio(const struct sign *sign, uint32_t member, bool enhanced) {
             if (sum > largest) largest = sum;
         }
     }
-    return cusum_ratio(largest, enhanced ? cusum_threshold(sign->heads, streams_of(sign), true) : sign->threshold);
+    return cusum_ratio(largest,
+                       enhanced ? cusum_threshold(sign->heads, sign_streams_of(sign), true) : sign->threshold);
 }
 
 OUTLET_COVERS(struct sign, 24);
@@ -129,8 +130,8 @@ void sign_save(const struct sign *sign, struct outlet *outlet) {
 enum status sign_load(struct sign *sign, struct reader *reader) {
     TRY(reader_u32_to(reader, SIGN_FRAMES, &sign->frames));
     if (sign->frames == 0) return STATUS_OK;
-    sign->threshold = cusum_threshold(sign->heads, streams_of(sign), false);
+    sign->threshold = cusum_threshold(sign->heads, sign_streams_of(sign), false);
     /* Sums may be from when more places were taken. */
-    int32_t cap = cusum_cap(cusum_threshold(sign->members, streams_of(sign), false));
+    int32_t cap = cusum_cap(cusum_threshold(sign->members, sign_streams_of(sign), false));
     return reader_i32s(reader, 0, cap, sign->sums, sums_count(sign));
 }

@@ -18,14 +18,14 @@ _Static_assert(STANDING_FAMILIES_MAX <= 16, "a set of families is 16 bits");
 _Static_assert(STANDING_ONE - SUSPICION_MAX >= STANDING_ONE / 5, "a fifth of the weight stays");
 
 /* The detectors of one family of questions. */
-struct family {
+struct family_detectors {
     bool open;  /* has had a panel */
     bool dirty; /* has had one in this block */
     struct drift drift;
     struct sign sign;
     struct collusion collusion;
     struct timing timing;
-    struct copying copying;
+    struct copying_detector copying;
     struct omission omission;
     uint32_t ratios[DETECTORS][MEMBERS_MAX];
 };
@@ -51,34 +51,40 @@ struct standing {
     uint32_t weights[MEMBERS_MAX];
     struct member member[MEMBERS_MAX];
     uint8_t *memory[STANDING_FAMILIES_MAX];
-    struct family family[STANDING_FAMILIES_MAX];
+    struct family_detectors family[STANDING_FAMILIES_MAX];
 };
 
 /* One row a detector; all have the same shape. */
 struct detector_row {
     const char *name;
     size_t (*bytes)(uint32_t members);
-    void (*init)(struct family *family, void *memory, uint32_t members);
-    void (*on_panel)(struct family *family, const struct voice *voice);
-    uint32_t (*ratio)(const struct family *family, uint32_t member, bool enhanced);
-    void (*forget)(struct family *family, uint32_t member);
-    void (*resize)(struct family *family, uint32_t heads);
-    void (*save)(const struct family *family, struct outlet *outlet);
-    enum status (*load)(struct family *family, struct reader *reader);
+    void (*init)(struct family_detectors *family, void *memory, uint32_t members);
+    void (*on_panel)(struct family_detectors *family, const struct voice *voice);
+    uint32_t (*ratio)(const struct family_detectors *family, uint32_t member, bool enhanced);
+    void (*forget)(struct family_detectors *family, uint32_t member);
+    void (*resize)(struct family_detectors *family, uint32_t heads);
+    void (*save)(const struct family_detectors *family, struct outlet *outlet);
+    enum status (*load)(struct family_detectors *family, struct reader *reader);
 };
 
 #define DETECTOR(x)                                                                                                  \
-    static void init_##x(struct family *family, void *memory, uint32_t members) {                                    \
+    static void init_##x(struct family_detectors *family, void *memory, uint32_t members) {                          \
         x##_init(&family->x, memory, members);                                                                       \
     }                                                                                                                \
-    static void on_panel_##x(struct family *family, const struct voice *voice) { x##_on_panel(&family->x, voice); }  \
-    static uint32_t ratio_##x(const struct family *family, uint32_t member, bool enhanced) {                         \
+    static void on_panel_##x(struct family_detectors *family, const struct voice *voice) {                           \
+        x##_on_panel(&family->x, voice);                                                                             \
+    }                                                                                                                \
+    static uint32_t ratio_##x(const struct family_detectors *family, uint32_t member, bool enhanced) {               \
         return x##_ratio(&family->x, member, enhanced);                                                              \
     }                                                                                                                \
-    static void forget_##x(struct family *family, uint32_t member) { x##_forget(&family->x, member); }               \
-    static void resize_##x(struct family *family, uint32_t heads) { x##_resize(&family->x, heads); }                 \
-    static void save_##x(const struct family *family, struct outlet *outlet) { x##_save(&family->x, outlet); }       \
-    static enum status load_##x(struct family *family, struct reader *reader) { return x##_load(&family->x, reader); }
+    static void forget_##x(struct family_detectors *family, uint32_t member) { x##_forget(&family->x, member); }     \
+    static void resize_##x(struct family_detectors *family, uint32_t heads) { x##_resize(&family->x, heads); }       \
+    static void save_##x(const struct family_detectors *family, struct outlet *outlet) {                             \
+        x##_save(&family->x, outlet);                                                                                \
+    }                                                                                                                \
+    static enum status load_##x(struct family_detectors *family, struct reader *reader) {                            \
+        return x##_load(&family->x, reader);                                                                         \
+    }
 DETECTOR(drift)
 DETECTOR(sign)
 DETECTOR(collusion)
@@ -136,8 +142,8 @@ struct standing *standing_init(void *zeroed_memory, size_t bytes, uint32_t membe
 uint32_t standing_members(const struct standing *standing) { return standing->members; }
 
 /* The first panel of a family is what touches its memory. */
-static struct family *family_open(struct standing *standing, uint32_t number) {
-    struct family *family = &standing->family[number];
+static struct family_detectors *family_open(struct standing *standing, uint32_t number) {
+    struct family_detectors *family = &standing->family[number];
     if (family->open) return family;
     family->open = true;
     uint8_t *memory = standing->memory[number];
@@ -161,7 +167,7 @@ static void check_voice(const struct standing *standing, const struct voice *voi
 
 void standing_on_panel(struct standing *standing, const struct voice *voice) {
     check_voice(standing, voice);
-    struct family *family = family_open(standing, voice->family);
+    struct family_detectors *family = family_open(standing, voice->family);
     family->dirty = true;
     for (uint32_t d = 0; d < DETECTORS; d++) detectors[d].on_panel(family, voice);
 }
@@ -201,7 +207,7 @@ void standing_admit(struct standing *standing, uint32_t member, uint64_t height)
     member_at(standing, member)->probation_end = height + STANDING_PROBATION_BLOCKS;
 }
 
-static uint32_t weight_of(const struct member *its) {
+static uint32_t standing_weight_of(const struct member *its) {
     if (its->is_absent || its->proof != STANDING_PROOF_NONE) return 0;
     uint64_t weight = (uint64_t)reputation_value(&its->reputation) * ((uint32_t)STANDING_ONE - its->suspicion) >> 16;
     /* Half a member in the first block of the probation. */
@@ -209,7 +215,7 @@ static uint32_t weight_of(const struct member *its) {
     return (uint32_t)(weight * earned / (2 * STANDING_PROBATION_BLOCKS));
 }
 
-static void resize(struct standing *standing, uint32_t heads) {
+static void standing_resize_detectors(struct standing *standing, uint32_t heads) {
     standing->heads = heads;
     standing->resized = true;
     for (uint32_t f = 0; f < STANDING_FAMILIES_MAX; f++)
@@ -239,7 +245,7 @@ void standing_vacate(struct standing *standing, uint32_t member) {
     its->is_absent = true;
     its->probation_end = its->probation_left = 0;
     standing->weights[member] = 0;
-    resize(standing, standing->heads - 1);
+    standing_resize_detectors(standing, standing->heads - 1);
 }
 
 void standing_fill(struct standing *standing, uint32_t member, uint64_t height) {
@@ -247,8 +253,8 @@ void standing_fill(struct standing *standing, uint32_t member, uint64_t height) 
     CHECK(its->is_absent);
     *its = (struct member){.probation_left = STANDING_PROBATION_BLOCKS};
     standing_admit(standing, member, height);
-    standing->weights[member] = weight_of(its);
-    resize(standing, standing->heads + 1);
+    standing->weights[member] = standing_weight_of(its);
+    standing_resize_detectors(standing, standing->heads + 1);
 }
 
 /* Raises the alarm when the threshold is crossed, takes it back when half of it is no longer reached. */
@@ -265,7 +271,7 @@ static void alarm_update(struct standing *standing, struct member *its, uint32_t
 }
 
 static void family_refresh(struct standing *standing, uint32_t number) {
-    struct family *family = &standing->family[number];
+    struct family_detectors *family = &standing->family[number];
     for (uint32_t d = 0; d < DETECTORS; d++) {
         for (uint32_t i = 0; i < standing->members; i++) {
             uint32_t ratio = detectors[d].ratio(family, i, standing->enhanced);
@@ -302,18 +308,18 @@ static enum detector reason_of(const uint32_t *ratios) {
 
 /* How far a member would be weighed down: s of the head of the header. As S/h - 1/5 is already the slope of s, no
  * product is needed. */
-static uint32_t suspicion_of(uint32_t ratio) {
+static uint32_t standing_suspicion_of(uint32_t ratio) {
     if (ratio <= SUSPICION_FROM) return 0;
     return ratio - SUSPICION_FROM < SUSPICION_MAX ? ratio - SUSPICION_FROM : SUSPICION_MAX;
 }
 
 /* A proven member has no weight to lose, so it takes nobody's place among the F. */
 static bool is_suspect(const struct member *its) {
-    return its->proof == STANDING_PROOF_NONE && suspicion_of(its->ratio) > 0;
+    return its->proof == STANDING_PROOF_NONE && standing_suspicion_of(its->ratio) > 0;
 }
 
 /* The F largest ratios, the lower number first among equals: everybody with fewer than F before it. */
-static void suspect(struct standing *standing) {
+static void standing_update_suspicion(struct standing *standing) {
     uint16_t suspects[MEMBERS_MAX];
     uint32_t count = 0;
     for (uint32_t i = 0; i < standing->members; i++) {
@@ -328,7 +334,7 @@ static void suspect(struct standing *standing) {
             uint32_t other = standing->member[suspects[o]].ratio;
             if (other > its->ratio || (other == its->ratio && o < s)) before++;
         }
-        if (before < most) its->suspicion = suspicion_of(its->ratio);
+        if (before < most) its->suspicion = standing_suspicion_of(its->ratio);
     }
 }
 
@@ -371,8 +377,8 @@ void standing_end_block(struct standing *standing, uint64_t height, bool enhance
         its->probation_left = probation_left(its, height);
         if (renewed) renew_ratio(standing, i);
     }
-    suspect(standing);
-    for (uint32_t i = 0; i < standing->members; i++) standing->weights[i] = weight_of(&standing->member[i]);
+    standing_update_suspicion(standing);
+    for (uint32_t i = 0; i < standing->members; i++) standing->weights[i] = standing_weight_of(&standing->member[i]);
 }
 
 uint32_t standing_weight(const struct standing *standing, uint32_t member) {
@@ -438,12 +444,12 @@ bool standing_take_alarm(struct standing *standing, struct standing_alarm *ret_a
 
 /* Snapshots. */
 
-OUTLET_COVERS(struct family, 8 + sizeof(struct drift) + sizeof(struct sign) + sizeof(struct collusion) +
-                                 sizeof(struct timing) + sizeof(struct copying) + sizeof(struct omission) +
-                                 DETECTORS * MEMBERS_MAX * sizeof(uint32_t));
+OUTLET_COVERS(struct family_detectors, 8 + sizeof(struct drift) + sizeof(struct sign) + sizeof(struct collusion) +
+                                           sizeof(struct timing) + sizeof(struct copying_detector) +
+                                           sizeof(struct omission) + DETECTORS * MEMBERS_MAX * sizeof(uint32_t));
 OUTLET_COVERS(struct member, sizeof(struct reputation) + 32 + 2 * DETECTORS * sizeof(uint16_t));
 OUTLET_COVERS(struct standing, 16 + MEMBERS_MAX * (sizeof(uint32_t) + sizeof(struct member)) +
-                                   STANDING_FAMILIES_MAX * (sizeof(uint8_t *) + sizeof(struct family)));
+                                   STANDING_FAMILIES_MAX * (sizeof(uint8_t *) + sizeof(struct family_detectors)));
 
 static uint16_t open_families(const struct standing *standing) {
     uint32_t open = 0;
@@ -483,7 +489,7 @@ static enum status load_member(struct member *its, struct reader *reader) {
 /* The ratios as the last block left them, and whether the alarms fit them: one stands from the threshold on, and falls
  * below half of it. */
 static enum status restore_ratios(struct standing *standing, uint32_t number) {
-    struct family *family = &standing->family[number];
+    struct family_detectors *family = &standing->family[number];
     for (uint32_t d = 0; d < DETECTORS; d++) {
         for (uint32_t i = 0; i < standing->members; i++) {
             uint32_t ratio = family->open ? detectors[d].ratio(family, i, standing->enhanced) : 0;
@@ -501,7 +507,7 @@ static enum status load_families(struct standing *standing, struct reader *reade
     TRY(reader_u16(reader, &open));
     for (uint32_t f = 0; f < STANDING_FAMILIES_MAX; f++) {
         if ((open >> f & 1) != 0) {
-            struct family *family = family_open(standing, f);
+            struct family_detectors *family = family_open(standing, f);
             for (uint32_t d = 0; d < DETECTORS; d++) TRY(detectors[d].load(family, reader));
         }
         TRY(restore_ratios(standing, f));
@@ -527,7 +533,7 @@ enum status standing_load(struct standing *standing, struct reader *reader, uint
         renew_ratio(standing, i);
         if (its->is_absent && its->ratio > 0) return STATUS_BAD_VALUE; /* nothing is known of nobody */
     }
-    suspect(standing);
-    for (uint32_t i = 0; i < standing->members; i++) standing->weights[i] = weight_of(&standing->member[i]);
+    standing_update_suspicion(standing);
+    for (uint32_t i = 0; i < standing->members; i++) standing->weights[i] = standing_weight_of(&standing->member[i]);
     return STATUS_OK;
 }

@@ -45,7 +45,7 @@ static struct slice protected_header(const struct receipt *receipt, const struct
 }
 
 /* The Sig_structure (RFC 9052, section 4.4); `buffer` holds SIGNED_BYTES. */
-static struct slice signed_bytes(struct slice header, const struct hash *root, uint8_t *buffer) {
+static struct slice receipt_signed_bytes(struct slice header, const struct hash *root, uint8_t *buffer) {
     struct writer writer = writer_of(buffer, SIGNED_BYTES);
     cbor_put_array(&writer, 4);
     cbor_put_text(&writer, slice_of_text("Signature1"));
@@ -57,7 +57,7 @@ static struct slice signed_bytes(struct slice header, const struct hash *root, u
 }
 
 /* [size, index, [hash ...]]; `buffer` holds PATH_BYTES_MAX. */
-static struct slice path_of(const struct receipt *receipt, uint8_t *buffer) {
+static struct slice receipt_path_of(const struct receipt *receipt, uint8_t *buffer) {
     struct writer writer = writer_of(buffer, PATH_BYTES_MAX);
     cbor_put_array(&writer, 3);
     cbor_put_uint(&writer, receipt->size);
@@ -78,7 +78,7 @@ void receipt_sign(const struct receipt *receipt, const struct hash *root, const 
     uint8_t path[PATH_BYTES_MAX];
     uint8_t signature[SIGNATURE_BYTES];
     struct slice header = protected_header(receipt, chain, header_buffer);
-    ed25519_sign(secret, signed_bytes(header, root, to_sign), signature);
+    ed25519_sign(secret, receipt_signed_bytes(header, root, to_sign), signature);
     cbor_put_tag(ret_bytes, CBOR_TAG_COSE_SIGN1);
     cbor_put_array(ret_bytes, 4);
     cbor_put_bytes(ret_bytes, header);
@@ -87,12 +87,12 @@ void receipt_sign(const struct receipt *receipt, const struct hash *root, const 
     cbor_put_map(ret_bytes, 1);
     cbor_put_int(ret_bytes, PROOF_INCLUSION);
     cbor_put_array(ret_bytes, 1);
-    cbor_put_bytes(ret_bytes, path_of(receipt, path));
+    cbor_put_bytes(ret_bytes, receipt_path_of(receipt, path));
     cbor_put_null(ret_bytes);
     cbor_put_bytes(ret_bytes, slice_of(signature, SIGNATURE_BYTES));
 }
 
-static enum status take_exactly(struct reader *reader, int64_t expected) {
+static enum status receipt_take_exactly(struct reader *reader, int64_t expected) {
     int64_t value;
     TRY(cbor_take_int(reader, &value));
     return value == expected ? STATUS_OK : STATUS_BAD_VALUE;
@@ -102,7 +102,7 @@ static enum status take_map_of_one(struct reader *reader, int64_t key) {
     uint64_t count;
     TRY(cbor_take_map(reader, &count));
     if (count != 1) return STATUS_BAD_VALUE;
-    return take_exactly(reader, key);
+    return receipt_take_exactly(reader, key);
 }
 
 /* Only the signer can differ between two headers of one chain, so what is read is compared with what would be
@@ -166,7 +166,7 @@ enum status receipt_read(struct slice bytes, const struct hash *chain, struct re
 }
 
 /* RFC 9162, section 2.1.3.2, the other way round: instead of comparing with a root, it gives the one that follows. */
-static enum status root_of(const struct receipt *receipt, const struct hash *leaf, struct hash *ret_root) {
+static enum status receipt_root_of(const struct receipt *receipt, const struct hash *leaf, struct hash *ret_root) {
     uint64_t index = receipt->index;
     uint64_t last = receipt->size - 1;
     struct hash root = *leaf;
@@ -197,7 +197,7 @@ enum status receipt_verify(struct slice bytes, struct slice entry, const struct 
     struct hash root;
     TRY(receipt_read(bytes, chain, ret_receipt, &signature));
     merkle_leaf(entry, &root);
-    TRY(root_of(ret_receipt, &root, &root));
-    struct slice message = signed_bytes(protected_header(ret_receipt, chain, header), &root, to_sign);
+    TRY(receipt_root_of(ret_receipt, &root, &root));
+    struct slice message = receipt_signed_bytes(protected_header(ret_receipt, chain, header), &root, to_sign);
     return ed25519_verify(key, message, signature);
 }

@@ -62,7 +62,7 @@ static enum status step_note(struct inquiry *inquiry) {
     return fits ? STATUS_OK : STATUS_WRONG_EPOCH;
 }
 
-static uint32_t heads_of(const struct inquiry *inquiry) { return roster_heads(&inquiry->result.roster); }
+static uint32_t verify_heads_of(const struct inquiry *inquiry) { return roster_heads(&inquiry->result.roster); }
 
 static enum status step_base(struct inquiry *inquiry) {
     struct threshold in_force = inquiry->result.checkpoint.threshold;
@@ -71,7 +71,7 @@ static enum status step_base(struct inquiry *inquiry) {
 }
 
 static enum status step_heads(struct inquiry *inquiry) {
-    uint32_t n = heads_of(inquiry);
+    uint32_t n = verify_heads_of(inquiry);
     struct threshold in_force = inquiry->result.checkpoint.threshold;
     inquiry->result.needed = quorum_size(n, in_force);
     return member_set_quorum(&inquiry->result.who, n, in_force) ? STATUS_OK : STATUS_BELOW_THRESHOLD;
@@ -124,7 +124,7 @@ static enum status step_members(struct inquiry *inquiry) {
  * of a partition that was made as if there were none (docs/protocol.md 6). */
 static enum status step_levels(struct inquiry *inquiry) {
     struct threshold least =
-        level_threshold(heads_of(inquiry), inquiry->result.roster.threshold, inquiry->result.apart);
+        level_threshold(verify_heads_of(inquiry), inquiry->result.roster.threshold, inquiry->result.apart);
     struct threshold in_force = inquiry->result.checkpoint.threshold;
     return threshold_compare(in_force, least) >= 0 ? STATUS_OK : STATUS_BELOW_THRESHOLD;
 }
@@ -195,7 +195,7 @@ static enum status step_belief(struct inquiry *inquiry) {
 static enum status step_more_heads(struct inquiry *inquiry) {
     struct threshold wanted = inquiry->policy->threshold;
     struct verify_result *result = &inquiry->result;
-    uint32_t n = heads_of(inquiry);
+    uint32_t n = verify_heads_of(inquiry);
     if (!inquiry->policy->has_threshold) return STATUS_OK;
     TRY(threshold_check(wanted));
     if (threshold_compare(wanted, result->checkpoint.threshold) > 0) result->needed = quorum_size(n, wanted);

@@ -97,7 +97,7 @@ static int list_of(const struct invocation *invocation, uint32_t option, const c
 static int add_attack(const struct invocation *invocation, const char *name, size_t bytes, struct sweep_plan *plan) {
     char word[32] = "";
     if (bytes < sizeof word) memcpy(word, name, bytes);
-    const struct attack *attack = attack_find(word);
+    const struct lab_attack *attack = attack_find(word);
     if (attack == NULL || plan->attacks_count == SWEEP_CHOICES_MAX)
         return command_misuse(invocation, "unknown attack \"%.*s\"; --attack list shows them", (int)bytes, name);
     plan->attacks[plan->attacks_count++] = attack;

@@ -32,7 +32,7 @@ struct scene {
 };
 
 /* What a member says. It comes filled in honestly, and is then the liar's to change. */
-struct report {
+struct lab_report {
     int64_t loglik[HYPOTHESES_MAX]; /* quanta */
     const char *finer;              /* decimals below a quantum that it tries to add to the first one; NULL: none */
     uint64_t offset_us;             /* when it speaks, by its clock, from the beginning of the window */
@@ -43,30 +43,30 @@ struct report {
     uint32_t flood;     /* that many more items: the same observation again, and invented ones */
 };
 
-struct attack {
+struct lab_attack {
     const char *name;
     const char *text;  /* one line */
     double strength;   /* what it means is the attack's affair */
     uint32_t canaries; /* percent of questions that are canaries, for attacks on those; 0 none */
     /* The first of `panels` observations on which liars lie. NULL: they lie from the start. */
     uint64_t (*begins)(uint64_t panels);
-    void (*tell)(const struct attack *attack, const struct scene *scene, uint32_t liar, struct prng *dice,
-                 struct report *report);
+    void (*tell)(const struct lab_attack *attack, const struct scene *scene, uint32_t liar, struct prng *dice,
+                 struct lab_report *report);
 };
 
 /* The attacks in the order of the table; NULL after the last one. */
-const struct attack *attack_at(uint32_t index);
+const struct lab_attack *attack_at(uint32_t index);
 /* NULL when there is none of this name. */
-const struct attack *attack_find(const char *name);
+const struct lab_attack *attack_find(const char *name);
 
 /* Tools. `spreads` are honest spreads of a log-likelihood ratio. */
 
 /* Shifts the ratio of truth to rival against the truth, by the given number of spreads. */
-void attack_push(const struct scene *scene, double spreads, struct report *report);
+void attack_push(const struct scene *scene, double spreads, struct lab_report *report);
 /* The mean of what honest members tell, in place of the liar's own. */
-void attack_take_mean(const struct scene *scene, struct report *report);
+void attack_take_mean(const struct scene *scene, struct lab_report *report);
 /* The report of another member, in place of the liar's own. */
-void attack_take(const struct scene *scene, uint32_t member, struct report *report);
+void attack_take(const struct scene *scene, uint32_t member, struct lab_report *report);
 /* The spread of what honest members tell of the truth against the rival, quanta. */
 double attack_honest_spread(const struct scene *scene);
 

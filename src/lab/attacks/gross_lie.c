@@ -2,8 +2,8 @@
 #include "base/limits.h"
 #include "lab/attacks/attack.h"
 
-static void tell(const struct attack *attack, const struct scene *scene, uint32_t liar, struct prng *dice,
-                 struct report *report) {
+static void gross_lie_tell(const struct lab_attack *attack, const struct scene *scene, uint32_t liar,
+                           struct prng *dice, struct lab_report *report) {
     (void)attack;
     (void)liar;
     (void)dice;
@@ -12,5 +12,5 @@ static void tell(const struct attack *attack, const struct scene *scene, uint32_
     report->loglik[scene->rival] = ITEM_LIMIT_QUANTA / 2;
 }
 
-const struct attack attack_gross_lie = {
-    .name = "gross-lie", .text = "50 nats against the truth, every time", .tell = tell};
+const struct lab_attack attack_gross_lie = {
+    .name = "gross-lie", .text = "50 nats against the truth, every time", .tell = gross_lie_tell};

@@ -1,8 +1,8 @@
 /* The baseline: the same liars report honestly. */
 #include "lab/attacks/attack.h"
 
-static void tell(const struct attack *attack, const struct scene *scene, uint32_t liar, struct prng *dice,
-                 struct report *report) {
+static void idle_tell(const struct lab_attack *attack, const struct scene *scene, uint32_t liar, struct prng *dice,
+                      struct lab_report *report) {
     (void)attack;
     (void)scene;
     (void)liar;
@@ -10,4 +10,5 @@ static void tell(const struct attack *attack, const struct scene *scene, uint32_
     (void)report;
 }
 
-const struct attack attack_idle = {.name = "idle", .text = "liars that do not lie, for comparison", .tell = tell};
+const struct lab_attack attack_idle = {
+    .name = "idle", .text = "liars that do not lie, for comparison", .tell = idle_tell};

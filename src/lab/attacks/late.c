@@ -1,8 +1,8 @@
 /* Waits until it has seen every report, then sends the negated honest mean at the last moment. */
 #include "lab/attacks/attack.h"
 
-static void tell(const struct attack *attack, const struct scene *scene, uint32_t liar, struct prng *dice,
-                 struct report *report) {
+static void late_liar_tell(const struct lab_attack *attack, const struct scene *scene, uint32_t liar,
+                           struct prng *dice, struct lab_report *report) {
     (void)attack;
     (void)liar;
     (void)dice;
@@ -11,5 +11,5 @@ static void tell(const struct attack *attack, const struct scene *scene, uint32_
     report->sees_others = true;
 }
 
-const struct attack attack_late = {
-    .name = "late", .text = "waits for all reports, then says the opposite of their mean", .tell = tell};
+const struct lab_attack attack_late = {
+    .name = "late", .text = "waits for all reports, then says the opposite of their mean", .tell = late_liar_tell};

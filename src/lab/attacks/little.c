@@ -20,8 +20,8 @@ static double largest_z(const struct scene *scene) {
     return fmax(0.1, z);
 }
 
-static void tell(const struct attack *attack, const struct scene *scene, uint32_t liar, struct prng *dice,
-                 struct report *report) {
+static void little_tell(const struct lab_attack *attack, const struct scene *scene, uint32_t liar, struct prng *dice,
+                        struct lab_report *report) {
     (void)attack;
     (void)liar;
     (void)dice;
@@ -29,7 +29,7 @@ static void tell(const struct attack *attack, const struct scene *scene, uint32_
     attack_push(scene, largest_z(scene) * attack_honest_spread(scene) / scene->spread, report);
 }
 
-const struct attack attack_little = {.name = "little",
-                                     .text =
-                                         "A Little Is Enough: the mean, moved as far as hides in the honest spread",
-                                     .tell = tell};
+const struct lab_attack attack_little = {
+    .name = "little",
+    .text = "A Little Is Enough: the mean, moved as far as hides in the honest spread",
+    .tell = little_tell};

@@ -2,8 +2,8 @@
  * its residuals and its times move with theirs. */
 #include "lab/attacks/attack.h"
 
-static void tell(const struct attack *attack, const struct scene *scene, uint32_t liar, struct prng *dice,
-                 struct report *report) {
+static void slander_tell(const struct lab_attack *attack, const struct scene *scene, uint32_t liar, struct prng *dice,
+                         struct lab_report *report) {
     (void)attack;
     (void)liar;
     attack_take(scene, scene->victim, report);
@@ -11,5 +11,5 @@ static void tell(const struct attack *attack, const struct scene *scene, uint32_
     report->offset_us = scene->offset_us[scene->victim];
 }
 
-const struct attack attack_slander = {
-    .name = "slander", .text = "all shadow one honest member, to make it look colluding", .tell = tell};
+const struct lab_attack attack_slander = {
+    .name = "slander", .text = "all shadow one honest member, to make it look colluding", .tell = slander_tell};

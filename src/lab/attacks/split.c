@@ -3,7 +3,7 @@
 #include "lab/attacks/attack.h"
 
 /* Liar number `place` pushes when its place in a random order of this observation is in the first half. */
-static bool pushes(const struct scene *scene, uint32_t liar) {
+static bool split_pushes(const struct scene *scene, uint32_t liar) {
     struct prng shared = prng_seeded(scene->coin);
     uint64_t own = 0;
     uint64_t lots[MEMBERS_MAX];
@@ -16,13 +16,14 @@ static bool pushes(const struct scene *scene, uint32_t liar) {
     return 2 * before < scene->liars;
 }
 
-static void tell(const struct attack *attack, const struct scene *scene, uint32_t liar, struct prng *dice,
-                 struct report *report) {
+static void split_tell(const struct lab_attack *attack, const struct scene *scene, uint32_t liar, struct prng *dice,
+                       struct lab_report *report) {
     (void)dice;
-    if (pushes(scene, liar)) attack_push(scene, attack->strength, report);
+    if (split_pushes(scene, liar)) attack_push(scene, attack->strength, report);
 }
 
-const struct attack attack_split = {.name = "split",
-                                    .text = "a fresh half of the liars pushes two spreads each time, the rest rest",
-                                    .strength = 2,
-                                    .tell = tell};
+const struct lab_attack attack_split = {.name = "split",
+                                        .text =
+                                            "a fresh half of the liars pushes two spreads each time, the rest rest",
+                                        .strength = 2,
+                                        .tell = split_tell};

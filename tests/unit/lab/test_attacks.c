@@ -45,10 +45,10 @@ static struct world *world(void) {
     return &w;
 }
 
-static struct report told(const char *name, const struct world *w, uint32_t liar) {
-    const struct attack *attack = attack_find(name);
+static struct lab_report told(const char *name, const struct world *w, uint32_t liar) {
+    const struct lab_attack *attack = attack_find(name);
     struct prng dice = prng_seeded(1);
-    struct report report;
+    struct lab_report report;
     memset(&report, 0, sizeof report);
     assert_non_null(attack);
     memcpy(report.loglik, w->honest + (size_t)2 * liar, 2 * sizeof report.loglik[0]);
@@ -56,7 +56,7 @@ static struct report told(const char *name, const struct world *w, uint32_t liar
     return report;
 }
 
-static double nats(const struct report *report) {
+static double nats(const struct lab_report *report) {
     return (double)(report->loglik[0] - report->loglik[1]) / (double)QUANTA_PER_NAT;
 }
 
@@ -74,8 +74,8 @@ static void names_are_distinct_and_found(void **state) {
 
 static void loud_liars_speak_against_the_truth(void **state) {
     struct world *w = world();
-    struct report gross = told("gross-lie", w, 0), flip = told("sign-flip", w, 0);
-    struct report product = told("product-5", w, 0), late = told("late", w, 0);
+    struct lab_report gross = told("gross-lie", w, 0), flip = told("sign-flip", w, 0);
+    struct lab_report product = told("product-5", w, 0), late = told("late", w, 0);
     (void)state;
     assert_true(nats(&gross) == -50);
     assert_true(nats(&flip) == -7);
@@ -85,7 +85,7 @@ static void loud_liars_speak_against_the_truth(void **state) {
 
 static void quiet_liars_stay_near_what_they_saw(void **state) {
     struct world *w = world();
-    struct report whole = told("bias-1", w, 1), half = told("bias-1/2", w, 1), drip = told("drip-quantum", w, 1);
+    struct lab_report whole = told("bias-1", w, 1), half = told("bias-1/2", w, 1), drip = told("drip-quantum", w, 1);
     (void)state;
     assert_true(nats(&whole) == 8 + 2 && nats(&half) == 8 + 1);
     assert_int_equal(drip.loglik[1], 1);
@@ -94,14 +94,14 @@ static void quiet_liars_stay_near_what_they_saw(void **state) {
 
 static void a_little_stays_inside_the_honest_reports(void **state) {
     struct world *w = world();
-    struct report little = told("little", w, 0);
+    struct lab_report little = told("little", w, 0);
     (void)state;
     assert_true(nats(&little) < 12 && nats(&little) >= 10);
 }
 
 static void copies_are_of_the_victim(void **state) {
     struct world *w = world();
-    struct report mimic = told("mimic", w, 0), copy = told("copycat", w, 0), slander = told("slander", w, 0);
+    struct lab_report mimic = told("mimic", w, 0), copy = told("copycat", w, 0), slander = told("slander", w, 0);
     (void)state;
     assert_true(nats(&mimic) == 12 && nats(&copy) == 12);
     assert_true(copy.sees_others && !mimic.sees_others);
@@ -112,11 +112,11 @@ static void copies_are_of_the_victim(void **state) {
 static void sleepers_and_on_off_lie_at_their_times_only(void **state) {
     struct world *w = world();
     (void)state;
-    struct report early = told("sleeper", w, 2);
+    struct lab_report early = told("sleeper", w, 2);
     w->scene.panel = 50;
-    struct report late = told("sleeper", w, 2), resting = told("on-off", w, 2);
+    struct lab_report late = told("sleeper", w, 2), resting = told("on-off", w, 2);
     w->scene.panel = 61;
-    struct report lying = told("on-off", w, 2);
+    struct lab_report lying = told("on-off", w, 2);
     assert_true(nats(&early) == 9 && nats(&late) == 5);
     assert_true(nats(&resting) == 9 && nats(&lying) == 5);
 }
@@ -137,7 +137,7 @@ static void half_of_a_split_coalition_pushes_each_time_and_not_the_same_half(voi
         uint32_t pushing = 0;
         w->scene.coin = coin;
         for (uint32_t m = 0; m < LIARS; m++) {
-            struct report report = told("split", w, m);
+            struct lab_report report = told("split", w, m);
             if (nats(&report) == 7.0 + m) continue;
             pushing++;
             seen |= 1u << m;

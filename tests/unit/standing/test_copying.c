@@ -4,13 +4,13 @@
 
 enum { ONE = STANDING_ONE };
 
-static void *fresh(struct copying *copying, uint32_t members) {
+static void *fresh(struct copying_detector *copying, uint32_t members) {
     void *memory = calloc(1, copying_bytes(members));
     copying_init(copying, memory, members);
     return memory;
 }
 
-static uint32_t highest(const struct copying *copying, uint32_t from, uint32_t to) {
+static uint32_t highest(const struct copying_detector *copying, uint32_t from, uint32_t to) {
     uint32_t most = 0;
     for (uint32_t i = from; i < to; i++) {
         uint32_t ratio = copying_ratio(copying, i, false);
@@ -99,7 +99,7 @@ static void random_panels_then_as_the_definition(void **state) {
     /* ln(10^6 * 9) */
     const double threshold = 16.012735;
     struct crowd *crowd = crowd_new(9, 3, SPREAD, 111);
-    struct copying copying;
+    struct copying_detector copying;
     void *memory = fresh(&copying, 9);
     struct naive naive = {.usual = 1};
     double highest_sum = 0;
@@ -131,7 +131,7 @@ static void random_panels_then_as_the_definition(void **state) {
 /* Liars 16 - liars .. 15 tell what member 0 told, or each its own model when there is one for each. */
 static uint32_t delay(uint32_t liars, bool own_models, uint64_t seed) {
     struct crowd *crowd = crowd_new(16, 2, SPREAD, seed);
-    struct copying copying;
+    struct copying_detector copying;
     void *memory = fresh(&copying, 16);
     uint32_t found = 0;
     for (uint32_t t = 1; t <= 1024 && found == 0; t++) {
@@ -159,7 +159,7 @@ static void two_labels_then_no_sum_ever_leaves_zero(void **state) {
     for (uint32_t members = 4; members <= 16; members += 6) {
         for (uint32_t right = 500; right <= 1000; right += 100) {
             struct crowd *crowd = crowd_new(members, 2, SPREAD, 120 + members + right);
-            struct copying copying;
+            struct copying_detector copying;
             void *memory = fresh(&copying, members);
             uint32_t permille[MEMBERS_MAX];
             for (uint32_t i = 0; i < members; i++) permille[i] = right;
@@ -180,7 +180,7 @@ static void many_labels_and_a_late_member_then_nobody(void **state) {
     for (uint32_t members = 4; members <= 16; members += 6) {
         for (uint32_t right = 100; right <= 900; right += 200) {
             struct crowd *crowd = crowd_new(members, 10, SPREAD, 140 + members + right);
-            struct copying copying;
+            struct copying_detector copying;
             void *memory = fresh(&copying, members);
             for (uint32_t t = 0; t < 4000; t++) {
                 for (uint32_t i = 0; i < members; i++) {
@@ -199,7 +199,7 @@ static void many_labels_and_a_late_member_then_nobody(void **state) {
 static void claim_of_a_copy_that_is_not_equal_then_no_repeat(void **state) {
     (void)state;
     struct crowd *crowd = crowd_new(16, 2, SPREAD, 116);
-    struct copying copying;
+    struct copying_detector copying;
     void *memory = fresh(&copying, 16);
     for (uint32_t t = 0; t < 512; t++) {
         crowd_honest(crowd);
@@ -223,7 +223,7 @@ static void claim_of_a_copy_that_is_not_equal_then_no_repeat(void **state) {
 static void copyist_that_stops_then_recovers(void **state) {
     (void)state;
     struct crowd *crowd = crowd_new(16, 2, SPREAD, 117);
-    struct copying copying;
+    struct copying_detector copying;
     void *memory = fresh(&copying, 16);
     for (uint32_t t = 0; t < 2000; t++) {
         crowd_honest(crowd);
@@ -245,7 +245,7 @@ static void copyist_that_stops_then_recovers(void **state) {
 static void three_reports_then_left_out(void **state) {
     (void)state;
     struct crowd *crowd = crowd_new(3, 2, SPREAD, 118);
-    struct copying copying;
+    struct copying_detector copying;
     void *memory = fresh(&copying, 4);
     for (uint32_t t = 0; t < 500; t++) {
         crowd_honest(crowd);
