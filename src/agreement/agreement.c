@@ -56,6 +56,14 @@ bool agreement_may_sign(const struct agreement *a, uint64_t view) {
     return !a->muted && a->config.secret != NULL && view >= a->unmuted_view;
 }
 
+bool agreement_may_notarize(const struct agreement *a) {
+    return agreement_may_sign(a, a->view) && a->view > a->abstains_to;
+}
+
+bool agreement_is_reserved(const struct agreement *a, const struct vote *vote) {
+    return vote->kind == VOTE_NOTARIZE && vote->view <= a->reserved_view;
+}
+
 /* Signs, persists, sends and counts one vote of our own. The callers keep the Never rules; they are checked here once
  * more, because a second vote in a view can never be taken back. */
 void agreement_vote(struct agreement *a, uint64_t now_us, uint64_t number, enum vote_kind kind,
@@ -68,6 +76,7 @@ void agreement_vote(struct agreement *a, uint64_t now_us, uint64_t number, enum 
     if (kind != VOTE_NULLIFY) vote.block = *block;
     vote_sign(&vote, &a->config.chain, a->config.secret);
     a->host.persist_vote(a->host.context, &vote);
+    if (kind != VOTE_NOTARIZE) a->reserved_view = num_max_u64(a->reserved_view, number + 1);
     enum status kept = agreement_keep_vote(a, &vote);
     CHECK(kept == STATUS_OK && view->voted[kind]);
     /* The leader's notarize vote travels inside its proposal. */
@@ -105,6 +114,7 @@ void agreement_advance(struct agreement *a, uint64_t now_us) {
     uint64_t view;
     do {
         view = a->view;
+        agreement_try_pending(a, now_us);
         agreement_try_finalize(a, now_us);
         agreement_arm(a, now_us);
         agreement_try_propose(a, now_us);
@@ -166,8 +176,9 @@ void agreement_begin_epoch(struct agreement *a, uint64_t now_us, const struct ag
     a->final_view = 0;
     a->final_height = epoch->height;
     a->final_hash = epoch->hash;
-    a->finalization_view = a->notarized_view = 0;
-    a->unmuted_view = 0;
+    a->finalization_view = a->notarized_view = a->pending_view = 0;
+    a->fetch = (struct fetch_turn){0};
+    a->unmuted_view = a->reserved_view = a->abstains_to = 0;
     a->muted = muted;
     a->armed = a->fired = a->nothing_to_build = false;
     a->work = false;
@@ -197,6 +208,7 @@ enum status agreement_restore_vote(struct agreement *a, const struct vote *vote)
     if (vote->epoch < a->config.epoch) return STATUS_OK; /* nothing of an epoch that is over means anything */
     TRY(vote_verify(vote, &a->config.chain, &a->config.keyring));
     if (vote->view <= a->final_view) return STATUS_OK;
+    if (vote->kind != VOTE_NOTARIZE) a->abstains_to = num_max_u64(a->abstains_to, vote->view + 1);
     struct view *view = agreement_view_open(a, vote->view);
     if (view == NULL) {
         a->unmuted_view = num_max_u64(a->unmuted_view, vote->view + 1);
@@ -209,6 +221,9 @@ enum status agreement_restore_vote(struct agreement *a, const struct vote *vote)
 }
 
 void agreement_start(struct agreement *a, uint64_t now_us, bool muted) {
+    /* The ledger drops the votes of final views. */
+    if (a->final_view > 0) a->abstains_to = num_max_u64(a->abstains_to, a->final_view + 1);
+    if (CANARY(RESERVED_VIEW_USED_AGAIN)) a->abstains_to = 0;
     a->muted = muted;
     a->entered_us = now_us;
     a->empty_us = now_us + agreement_empty_wait_us(a);
@@ -230,6 +245,7 @@ void agreement_unmute(struct agreement *a, uint64_t now_us, uint64_t view) {
 
 uint64_t agreement_view(const struct agreement *a) { return a->view; }
 uint64_t agreement_signs_from(const struct agreement *a) { return a->unmuted_view; }
+uint64_t agreement_abstains_to(const struct agreement *a) { return a->abstains_to; }
 uint64_t agreement_final_view(const struct agreement *a) { return a->final_view; }
 uint64_t agreement_final_height(const struct agreement *a) { return a->final_height; }
 const struct hash *agreement_final_hash(const struct agreement *a) { return &a->final_hash; }

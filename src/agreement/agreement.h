@@ -9,7 +9,8 @@
  * Safety, for any f < 2q - n Byzantine members: no two different blocks are finalized at one height. Never:
  *   - two different notarize votes in one view,
  *   - both nullify and finalize in one view.
- * These hold across restarts because each vote is restored before anything is signed. */
+ * These hold across restarts because each vote is restored before anything is signed, or was cast in a reserved view,
+ * where a member that has restarted does not notarize. */
 #ifndef AGREEMENT_AGREEMENT_H
 #define AGREEMENT_AGREEMENT_H
 
@@ -27,6 +28,7 @@ struct agreement_block {
     uint64_t height;
     struct slice bytes;
     bool empty; /* neither entries nor proofs */
+    bool is_persisted;
 };
 
 /* What the agreement asks of the replica around it. None of these may call back into the agreement, but for what it
@@ -45,6 +47,10 @@ struct agreement_host {
     /* Judges entries and proofs of a block that extends `block->parent`: STATUS_OK, STATUS_MISSING (the host fetches
      * what it lacks and calls agreement_payload_changed), anything else: never valid. */
     enum status (*check)(void *context, const struct block *block);
+    /* Whether the payloads of a notarized block and of its ancestors, which are all held, are persisted here. */
+    bool (*holds)(void *context, const struct hash *block);
+    /* They are not: the host fetches them, and may give up on the block that was named before. */
+    void (*fetch)(void *context, const struct hash *block);
     /* A block is final, in order of heights, each once. `finalization` is empty when a later block's covers it. */
     void (*finalized)(void *context, const struct agreement_block *block, struct slice finalization);
     /* Two votes of one member that break a Never. */
@@ -101,6 +107,12 @@ void agreement_mute(struct agreement *agreement);
 void agreement_unmute(struct agreement *agreement, uint64_t now_us, uint64_t view);
 /* The first view in which this member signs; 0 while it remembers all its votes. */
 uint64_t agreement_signs_from(const struct agreement *agreement);
+
+/* Each nullify or finalize vote reserves the next view: a notarize vote there may be sent before it is durable, as long
+ * as the vote that reserved it is (docs/protocol.md 11). */
+bool agreement_is_reserved(const struct agreement *agreement, const struct vote *vote);
+/* The last view in which such a vote may have been lost before this start; 0: none. */
+uint64_t agreement_abstains_to(const struct agreement *agreement);
 
 /* --- Messages. A status other than OK says why the message was not taken; the caller counts it. STATUS_STALE and
  * STATUS_DUPLICATE are no fault of the sender. `from` is the member whose link it came over. --- */

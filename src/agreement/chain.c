@@ -5,7 +5,6 @@
 #include "agreement/state.h"
 #include "base/canary.h"
 #include "base/check.h"
-#include "base/num.h"
 
 struct agreement_block *agreement_find_in(const struct view *view, const struct hash *hash) {
     if (view->proposal != NULL && hash_equal(&view->proposal->hash, hash)) return view->proposal;
@@ -13,10 +12,8 @@ struct agreement_block *agreement_find_in(const struct view *view, const struct 
     return NULL;
 }
 
-/* Blocks are held of views up to what votes may be ahead: certificates move the current view past themselves. */
 struct agreement_block *agreement_find(const struct agreement *a, const struct hash *hash) {
-    uint64_t horizon = num_min_u64(a->view + VIEWS_AHEAD_MAX, a->final_view + VIEWS_UNFINALIZED_MAX);
-    for (uint64_t number = horizon; number > a->final_view; number--) {
+    for (uint64_t number = agreement_horizon(a); number > a->final_view; number--) {
         const struct view *view = agreement_view_at(a, number);
         struct agreement_block *block = view != NULL ? agreement_find_in(view, hash) : NULL;
         if (block != NULL) return block;
@@ -33,6 +30,10 @@ bool agreement_notarized_as(const struct view *view, const struct hash *hash) {
         if (held->bytes.bytes > 0 && hash_equal(&held->block, hash)) return true;
     }
     return false;
+}
+
+bool agreement_names(const struct view *view, const struct hash *hash) {
+    return agreement_notarized_as(view, hash) || hash_equal(&view->pending.block, hash);
 }
 
 bool agreement_notarized_hash(const struct view *view, struct hash *ret_hash) {

@@ -53,7 +53,7 @@ enum status agreement_on_block(struct agreement *a, uint64_t now_us, struct slic
     if (view->notarized != NULL) return STATUS_CONFLICT;
     view->notarized = agreement_block_new(a, a->block, &hash, bytes);
     if (view->notarized == NULL) return STATUS_BUSY;
-    a->host.persist_block(a->host.context, view->notarized);
+    agreement_persist_chain(a, &hash);
     agreement_advance(a, now_us);
     return STATUS_OK;
 }
@@ -68,6 +68,7 @@ enum status agreement_restore_block(struct agreement *a, struct slice bytes) {
     if (view == NULL || agreement_find_in(view, &hash) != NULL) return STATUS_OK;
     struct agreement_block **place = view->proposal == NULL ? &view->proposal : &view->notarized;
     if (*place == NULL) *place = agreement_block_new(a, a->block, &hash, bytes);
+    if (*place != NULL) (*place)->is_persisted = true;
     return STATUS_OK;
 }
 

@@ -34,13 +34,6 @@ void agreement_send_certificates(struct agreement *a, uint32_t to, const struct 
     }
 }
 
-/* A certificate may name a block that is held but was not voted for; now it is wanted after a restart. */
-static void persist_named_block(struct agreement *a, const struct view *view, const struct hash *hash) {
-    const struct agreement_block *block = agreement_find_in(view, hash);
-    if (block == view->proposal && block != NULL && !view->voted[VOTE_NOTARIZE])
-        a->host.persist_block(a->host.context, block);
-}
-
 /* The certificate that begins the next view, for the leader of that one. Its finalize vote says that it has a notarization. */
 static void tell_next_leader(struct agreement *a, const struct view *view, enum vote_kind kind) {
     uint32_t leader = agreement_leader(a, view->number + 1);
@@ -49,15 +42,10 @@ static void tell_next_leader(struct agreement *a, const struct view *view, enum 
     agreement_send_certificate(a, leader, view->certificates[kind].bytes);
 }
 
-/* Takes a certificate whose votes were verified (or counted here): keeps, persists and forwards it, and moves on. The
- * scratch that it may be in is used again underneath. */
-enum status agreement_take_certificate(struct agreement *a, uint64_t now_us,
-                                       const struct vote_certificate *certificate) {
-    uint64_t number = certificate->view;
-    enum vote_kind kind = certificate->kind;
-    struct hash block = certificate->block;
-    TRY(agreement_keep_certificate(a, certificate));
-    struct view *view = agreement_view_at(a, number);
+/* Persists and forwards a certificate that was just kept, and moves on. */
+void agreement_act_on_certificate(struct agreement *a, uint64_t now_us, struct view *view, enum vote_kind kind) {
+    uint64_t number = view->number;
+    struct hash block = view->certificates[kind].block;
     a->host.persist_certificate(a->host.context, number, kind, view->certificates[kind].bytes);
     tell_next_leader(a, view, kind);
     agreement_moved(a, now_us);
@@ -66,19 +54,34 @@ enum status agreement_take_certificate(struct agreement *a, uint64_t now_us,
     } else {
         agreement_came_late(a, now_us, view);
         if (number == a->view) agreement_view_succeeded(a, now_us);
-        persist_named_block(a, view, &block);
+        agreement_persist_chain(a, &block);
     }
     /* Rule 5, the only place that votes to finalize. */
     if (kind == VOTE_NOTARIZE && !view->voted[VOTE_NULLIFY]) agreement_vote(a, now_us, number, VOTE_FINALIZE, &block);
     if (a->view <= number) agreement_enter(a, now_us, number + 1);
+}
+
+/* Takes a new certificate whose votes were verified (or counted here). The scratch that it may be in is used again
+ * underneath. */
+enum status agreement_take_certificate(struct agreement *a, uint64_t now_us,
+                                       const struct vote_certificate *certificate) {
+    struct view *view = agreement_view_open(a, certificate->view);
+    if (view == NULL) return STATUS_TOO_MANY;
+    if (certificate->kind == VOTE_NOTARIZE && !agreement_is_available(a, view, &certificate->block)) {
+        agreement_keep_pending(a, view, certificate);
+        return STATUS_OK;
+    }
+    TRY(agreement_keep_certificate(a, certificate));
+    agreement_act_on_certificate(a, now_us, view, certificate->kind);
     return STATUS_OK;
 }
 
 /* Whether there is a certificate of this view and kind already, and whether it says something else. */
 static bool already_held(const struct agreement *a, const struct vote_certificate *c, bool *ret_conflicts) {
     const struct view *view = agreement_view_at(a, c->view);
-    if (view == NULL || view->certificates[c->kind].bytes.bytes == 0) return false;
-    *ret_conflicts = !hash_equal(&view->certificates[c->kind].block, &c->block);
+    const struct view_certificate *held = view != NULL ? agreement_certificate_of(view, c->kind) : NULL;
+    if (held == NULL) return false;
+    *ret_conflicts = !hash_equal(&held->block, &c->block);
     return true;
 }
 

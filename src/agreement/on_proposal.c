@@ -101,7 +101,7 @@ static bool may_propose(const struct view *view) {
 
 /* Rule 2. A notarized block mostly becomes final by itself; only when it does not, an empty block goes on from it. */
 void agreement_try_propose(struct agreement *a, uint64_t now_us) {
-    if (agreement_leader(a, a->view) != a->config.self || !agreement_may_sign(a, a->view)) return;
+    if (agreement_leader(a, a->view) != a->config.self || !agreement_may_notarize(a)) return;
     bool may_be_empty = agreement_unfinalized(a) && now_us >= a->empty_us;
     if (!may_be_empty && (!a->work || a->nothing_to_build)) return;
     struct view *view = agreement_view_open(a, a->view);
@@ -110,7 +110,7 @@ void agreement_try_propose(struct agreement *a, uint64_t now_us) {
     if (!may_propose(view) || !choose_parent(a, now_us, &parent, &parent_height)) return;
     a->nothing_to_build = !build(a, &parent, parent_height + 1, may_be_empty);
     if (a->nothing_to_build || !keep_built(a, view, &hash)) return;
-    a->host.persist_block(a->host.context, view->proposal);
+    agreement_persist_chain(a, &hash);
     agreement_vote(a, now_us, a->view, VOTE_NOTARIZE, &hash);
 }
 
@@ -134,14 +134,14 @@ static enum status keep_proposal(struct agreement *a, uint64_t now_us, struct sl
     if (!agreement_in_window(a, vote->view)) return STATUS_TOO_MANY;
     struct view *view = agreement_view_open(a, vote->view);
     if (view->proposal == NULL) agreement_came_late(a, now_us, view);
-    bool named = agreement_notarized_as(view, &vote->block);
+    bool named = agreement_names(view, &vote->block);
     bool wanted = named || vote->view >= a->view;
     if (wanted && view->proposal == NULL && agreement_find_in(view, &vote->block) == NULL) {
         struct hash hash;
         TRY(block_read(bytes, &a->config.chain, a->block, &hash));
         view->proposal = agreement_block_new(a, a->block, &hash, bytes);
         if (view->proposal == NULL) return STATUS_BUSY;
-        if (named) a->host.persist_block(a->host.context, view->proposal);
+        if (named) agreement_persist_chain(a, &hash);
     }
     return agreement_count_vote(a, now_us, vote);
 }
@@ -185,7 +185,7 @@ static bool parent_ready(struct agreement *a, uint64_t now_us, struct agreement_
 void agreement_try_notarize(struct agreement *a, uint64_t now_us) {
     struct view *view = agreement_view_at(a, a->view);
     if (view == NULL || view->proposal == NULL || view->voted[VOTE_NOTARIZE]) return;
-    if (view->payload_refused || view->payload_waits || !agreement_may_sign(a, a->view)) return;
+    if (view->payload_refused || view->payload_waits || !agreement_may_notarize(a)) return;
     if (!parent_ready(a, now_us, view->proposal)) return;
     struct hash hash;
     enum status read = block_read(view->proposal->bytes, &a->config.chain, a->block, &hash);
@@ -194,6 +194,6 @@ void agreement_try_notarize(struct agreement *a, uint64_t now_us) {
     view->payload_waits = payload == STATUS_MISSING;
     view->payload_refused = payload != STATUS_OK && payload != STATUS_MISSING;
     if (payload != STATUS_OK) return;
-    a->host.persist_block(a->host.context, view->proposal);
+    agreement_persist_chain(a, &hash);
     agreement_vote(a, now_us, a->view, VOTE_NOTARIZE, &hash);
 }

@@ -85,7 +85,7 @@ static bool only_turns(const struct agreement *a) {
  * silent. A leader that has nothing but an unfinalized block waits before it proposes, and is given that time. A new
  * reason may bring the deadline forward, never back. */
 void agreement_arm(struct agreement *a, uint64_t now_us) {
-    bool soon = a->work || proposal_is_held(a) || many_nullify(a) || only_turns(a);
+    bool soon = a->work || proposal_is_held(a) || many_nullify(a) || only_turns(a) || a->pending_view >= a->view;
     if (!soon && !agreement_unfinalized(a)) {
         a->armed = false;
         return;
@@ -112,6 +112,18 @@ static bool leader_is_dead(const struct agreement *a) {
     return leader != a->config.self && member_set_has(&a->seen, leader) && !member_set_has(&a->links, leader);
 }
 
+/* A leader that has voted to nullify its view proposes nothing in it. */
+static bool leader_gave_up(const struct agreement *a) {
+    const struct view *view = agreement_view_at(a, a->view);
+    return view != NULL && member_set_has(&view->votes[VOTE_NULLIFY].from, agreement_leader(a, a->view));
+}
+
+/* After a restart this member can't help to notarize the reserved view, and says so at once. */
+static bool timer_abstains(const struct agreement *a) {
+    const struct view *view = agreement_view_at(a, a->view);
+    return a->view <= a->abstains_to && (view == NULL || !view->voted[VOTE_NOTARIZE]);
+}
+
 /* Who leads follows from the view alone, so members that know of other proofs still agree on it: a liar is not left out of the turns,
  * its view is only given up before its timer. That is a nullify vote like any other, and safety asks for no reason.
  *
@@ -123,11 +135,12 @@ static bool leader_lied(const struct agreement *a) {
     return leader != a->config.self && member_set_has(&a->liars, leader);
 }
 
-/* Rule 4, the reasons that need no timer: a dead leader whose proposal did not come, a proven liar, more members nullifying than may
+/* Rule 4, the reasons that need no timer: a leader who will not propose, a proven liar, abstention, more members nullifying than may
  * be faulty while the cluster is live, or nothing to decide while somebody waits for a later view. */
 void agreement_try_nullify(struct agreement *a, uint64_t now_us) {
     if (!a->armed || agreement_window_is_scarce(a)) return;
-    bool hopeless = leader_lied(a) || (leader_is_dead(a) && !proposal_is_held(a));
+    bool hopeless =
+        leader_lied(a) || timer_abstains(a) || ((leader_is_dead(a) || leader_gave_up(a)) && !proposal_is_held(a));
     if (many_nullify(a) || only_turns(a) || hopeless) nullify(a, now_us);
 }
 

@@ -70,7 +70,7 @@ static void collect(struct agreement *a, const struct view *view, enum vote_kind
  * is as deep as this nests. */
 void agreement_act_on_votes(struct agreement *a, uint64_t now_us, const struct view *view, enum vote_kind kind,
                             const struct hash *block) {
-    if (view->certificates[kind].bytes.bytes > 0 || votes_for(&view->votes[kind], block) < a->quorum) return;
+    if (agreement_certificate_of(view, kind) != NULL || votes_for(&view->votes[kind], block) < a->quorum) return;
     collect(a, view, kind, block);
     enum status taken = agreement_take_certificate(a, now_us, a->scratch);
     CHECK(taken == STATUS_OK);
@@ -81,7 +81,8 @@ enum status agreement_keep_received(struct agreement *a, const struct vote *vote
     TRY(agreement_keep_vote(a, vote));
     if (vote->member != a->config.self) return STATUS_OK;
     a->host.persist_vote(a->host.context, vote);
-    if (vote->view >= a->unmuted_view && a->host.reminded != NULL) a->host.reminded(a->host.context);
+    bool is_expected = vote->view < a->unmuted_view || (vote->kind == VOTE_NOTARIZE && vote->view <= a->abstains_to);
+    if (!is_expected && a->host.reminded != NULL) a->host.reminded(a->host.context);
     return STATUS_OK;
 }
 
@@ -115,7 +116,7 @@ void agreement_send_own_vote(struct agreement *a, uint32_t to, const struct view
 
 void agreement_remind(struct agreement *a, uint32_t member) {
     if (a->final_finalization.bytes > 0) agreement_send_certificate(a, member, a->final_finalization);
-    for (uint64_t number = a->final_view + 1; number <= a->view + VIEWS_AHEAD_MAX; number++) {
+    for (uint64_t number = a->final_view + 1; number <= agreement_horizon(a); number++) {
         const struct view *view = agreement_view_at(a, number);
         if (view == NULL) continue;
         for (int kind = VOTE_NOTARIZE; kind < KINDS; kind++)

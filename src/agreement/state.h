@@ -34,6 +34,7 @@ struct view {
     uint64_t number; /* 0: this slot is free */
     struct view_votes votes[KINDS];
     struct view_certificate certificates[KINDS];
+    struct view_certificate pending;   /* a notarization whose block is not available yet */
     struct agreement_block *proposal;  /* the first one that the leader signed */
     struct agreement_block *notarized; /* a block that was asked for because a certificate leads to it */
     struct agreement_block *successor; /* scratch of agreement_try_finalize */
@@ -45,11 +46,18 @@ struct view {
 };
 
 /* Why a block is asked for; one question at a time for each. */
-enum ask { ASK_FINAL, ASK_PARENT, ASK_OWN, ASKS };
+enum ask { ASK_FINAL, ASK_PARENT, ASK_OWN, ASK_PENDING, ASKS };
 
 struct asked_block {
     struct hash hash;  /* zeros: nothing is asked for */
     uint64_t again_us; /* not to be asked for again before */
+};
+
+/* Which pending block is being fetched. */
+struct fetch_turn {
+    uint64_t view;
+    uint64_t until_us;
+    uint32_t doublings;
 };
 
 struct agreement {
@@ -66,10 +74,13 @@ struct agreement {
     struct slice final_finalization; /* certificate of the newest final block, pool memory; empty when not known */
     uint64_t finalization_view;      /* newest view with a finalization; its chain may have to be fetched */
     uint64_t notarized_view;         /* newest view with a notarization or a finalization */
+    uint64_t pending_view;           /* newest view that has had a pending notarization */
     struct view *views;              /* VIEWS_UNFINALIZED_MAX, by number modulo that */
 
     bool muted;
-    uint64_t unmuted_view; /* nothing is signed in lower views: votes in them may have been forgotten */
+    uint64_t unmuted_view;  /* nothing is signed in lower views: votes in them may have been forgotten */
+    uint64_t reserved_view; /* notarize votes up to it may leave before they are durable */
+    uint64_t abstains_to;   /* no notarize vote up to this view: it was reserved before the start */
     bool work;
     uint64_t turn_to;        /* views below that have nothing to decide are left at once */
     bool nothing_to_build;   /* the host had nothing for a block of this view the last time it was asked */
@@ -91,6 +102,7 @@ struct agreement {
     uint64_t final_us; /* when the newest block became final here */
 
     struct asked_block asked[ASKS];
+    struct fetch_turn fetch;
     uint64_t asked_views_to;
     uint64_t asked_views_again_us;
     uint64_t helped_us[MEMBERS_MAX]; /* last time that a member was sent what it seemed to lack */
@@ -105,10 +117,15 @@ struct agreement {
 size_t agreement_pool_bytes(uint32_t members);
 struct view *agreement_view_at(const struct agreement *a, uint64_t number);
 struct view *agreement_view_open(struct agreement *a, uint64_t number); /* NULL outside the window */
+/* The newest view of which anything may be held. */
+uint64_t agreement_horizon(const struct agreement *a);
 bool agreement_in_window(const struct agreement *a, uint64_t view);
 /* Views are a budget that only a finalization refills: with half of it gone nobody leaves a view before its time. */
 bool agreement_window_is_scarce(const struct agreement *a);
 enum status agreement_keep_certificate(struct agreement *a, const struct vote_certificate *certificate);
+void agreement_keep_pending(struct agreement *a, struct view *view, const struct vote_certificate *notarization);
+/* The certificate of this kind, pending or not; NULL. */
+const struct view_certificate *agreement_certificate_of(const struct view *view, enum vote_kind kind);
 void agreement_keep_final(struct agreement *a, uint64_t view, struct slice finalization);
 void agreement_leave(struct agreement *a, uint64_t from, uint64_t to);
 struct agreement_block *agreement_block_new(struct agreement *a, const struct block *block, const struct hash *hash,
@@ -120,6 +137,7 @@ void agreement_enter(struct agreement *a, uint64_t now_us, uint64_t view);
 void agreement_vote(struct agreement *a, uint64_t now_us, uint64_t view, enum vote_kind kind,
                     const struct hash *block);
 bool agreement_may_sign(const struct agreement *a, uint64_t view);
+bool agreement_may_notarize(const struct agreement *a);
 void agreement_advance(struct agreement *a, uint64_t now_us);
 
 /* chain.c: blocks and how they link */
@@ -127,12 +145,19 @@ enum chain { CHAIN_HELD, CHAIN_MISSING, CHAIN_BROKEN };
 struct agreement_block *agreement_find(const struct agreement *a, const struct hash *hash);
 struct agreement_block *agreement_find_in(const struct view *view, const struct hash *hash);
 bool agreement_notarized_as(const struct view *view, const struct hash *hash);
+bool agreement_names(const struct view *view, const struct hash *hash); /* by a pending notarization, too */
 bool agreement_notarized_hash(const struct view *view, struct hash *ret_hash);
 enum chain agreement_chain(struct agreement *a, struct agreement_block *top, struct hash *ret_missing);
 bool agreement_parent_proven(const struct agreement *a, uint64_t view, const struct hash *parent,
                              uint64_t *ret_parent_view, uint64_t *ret_gap);
 bool agreement_unfinalized(const struct agreement *a);
 void agreement_try_finalize(struct agreement *a, uint64_t now_us);
+
+/* available.c */
+bool agreement_is_available(struct agreement *a, const struct view *view, const struct hash *hash);
+/* Persists a block and its ancestors, as far as they are held, each once. */
+void agreement_persist_chain(struct agreement *a, const struct hash *top);
+void agreement_try_pending(struct agreement *a, uint64_t now_us);
 
 /* on_proposal.c */
 void agreement_try_propose(struct agreement *a, uint64_t now_us);
@@ -151,6 +176,7 @@ void agreement_send_own_vote(struct agreement *a, uint32_t to, const struct view
 /* on_certificate.c */
 enum status agreement_take_certificate(struct agreement *a, uint64_t now_us,
                                        const struct vote_certificate *certificate);
+void agreement_act_on_certificate(struct agreement *a, uint64_t now_us, struct view *view, enum vote_kind kind);
 enum status agreement_receive_certificate(struct agreement *a, uint64_t now_us, struct slice certificate);
 void agreement_send_certificates(struct agreement *a, uint32_t to, const struct view *view);
 void agreement_send_certificate(struct agreement *a, uint32_t to, struct slice certificate);

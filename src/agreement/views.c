@@ -31,8 +31,14 @@ size_t agreement_pool_bytes(uint32_t members) {
            LARGE_BLOCKS_MAX * pool_rounded(BLOCK_BYTES_ENCODED_MAX);
 }
 
+uint64_t agreement_horizon(const struct agreement *a) {
+    uint64_t ahead = num_max_u64(a->view + VIEWS_AHEAD_MAX, a->pending_view + 1);
+    return num_min_u64(ahead, a->final_view + VIEWS_UNFINALIZED_MAX);
+}
+
 bool agreement_in_window(const struct agreement *a, uint64_t view) {
-    return view > a->final_view && view <= a->final_view + VIEWS_UNFINALIZED_MAX && view <= a->view + VIEWS_AHEAD_MAX;
+    bool is_near = view <= a->view + VIEWS_AHEAD_MAX || view == a->pending_view + 1;
+    return is_near && view > a->final_view && view <= agreement_horizon(a);
 }
 
 bool agreement_window_is_scarce(const struct agreement *a) {
@@ -96,9 +102,30 @@ static void drop_view(struct agreement *a, struct view *view) {
         pool_give(&a->pool, view->votes[kind].votes, votes_bytes(a->config.members));
         drop_certificate(a, view->certificates[kind].bytes);
     }
+    drop_certificate(a, view->pending.bytes);
     drop_block(a, &view->proposal);
     drop_block(a, &view->notarized);
     *view = (struct view){0};
+}
+
+static struct view_certificate views_encode(struct agreement *a, const struct vote_certificate *certificate) {
+    uint8_t *bytes = pool_take_raw(&a->pool, certificate_bytes(a->config.members));
+    CHECK(bytes != NULL); /* the pool has room for every view's */
+    struct writer writer = writer_of(bytes, certificate_bytes(a->config.members));
+    vote_certificate_put(&writer, certificate);
+    CHECK(writer_status(&writer) == STATUS_OK);
+    return (struct view_certificate){writer_slice(&writer), certificate->block};
+}
+
+const struct view_certificate *agreement_certificate_of(const struct view *view, enum vote_kind kind) {
+    if (kind == VOTE_NOTARIZE && view->pending.bytes.bytes > 0) return &view->pending;
+    return view->certificates[kind].bytes.bytes > 0 ? &view->certificates[kind] : NULL;
+}
+
+void agreement_keep_pending(struct agreement *a, struct view *view, const struct vote_certificate *notarization) {
+    CHECK(agreement_certificate_of(view, VOTE_NOTARIZE) == NULL);
+    view->pending = views_encode(a, notarization);
+    a->pending_view = num_max_u64(a->pending_view, view->number);
 }
 
 /* Keeps the encoding of a certificate, of which its view has none of that kind. */
@@ -107,13 +134,7 @@ enum status agreement_keep_certificate(struct agreement *a, const struct vote_ce
     if (view == NULL) return STATUS_TOO_MANY;
     struct view_certificate *held = &view->certificates[certificate->kind];
     if (held->bytes.bytes > 0) return STATUS_DUPLICATE;
-    uint8_t *bytes = pool_take_raw(&a->pool, certificate_bytes(a->config.members));
-    CHECK(bytes != NULL); /* the pool has room for every view's */
-    struct writer writer = writer_of(bytes, certificate_bytes(a->config.members));
-    vote_certificate_put(&writer, certificate);
-    CHECK(writer_status(&writer) == STATUS_OK);
-    held->bytes = writer_slice(&writer);
-    held->block = certificate->block;
+    *held = views_encode(a, certificate);
     if (certificate->kind != VOTE_NULLIFY) a->notarized_view = num_max_u64(a->notarized_view, certificate->view);
     if (certificate->kind == VOTE_FINALIZE)
         a->finalization_view = num_max_u64(a->finalization_view, certificate->view);
@@ -146,7 +167,7 @@ void agreement_keep_final(struct agreement *a, uint64_t view, struct slice final
 void agreement_leave(struct agreement *a, uint64_t from, uint64_t to) {
     for (uint64_t number = num_max_u64(from, a->final_view + 1); number < to; number++) {
         struct view *view = agreement_view_at(a, number);
-        if (view == NULL || view->proposal == NULL || view->voted[VOTE_NOTARIZE]) continue;
-        if (!agreement_notarized_as(view, &view->proposal->hash)) drop_block(a, &view->proposal);
+        if (view == NULL || view->proposal == NULL || view->proposal->is_persisted) continue;
+        if (!agreement_names(view, &view->proposal->hash)) drop_block(a, &view->proposal);
     }
 }

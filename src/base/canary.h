@@ -25,6 +25,8 @@
     X(INDEX_NOT_BOUNDS_CHECKED, index_not_bounds_checked)                                                            \
     X(THRESHOLD_NOT_RAISED, threshold_not_raised)                                                                    \
     X(QUORUM_OF_LAST_EPOCH, quorum_of_last_epoch)                                                                    \
+    X(UNAVAILABLE_BLOCK_FINALIZED, unavailable_block_finalized)                                                      \
+    X(RESERVED_VIEW_USED_AGAIN, reserved_view_used_again)                                                            \
     X(VOTES_TOO_EARLY_AFTER_AMNESIA, votes_too_early_after_amnesia)
 
 #define CANARY_VALUE(NAME, name) CANARY_##NAME,

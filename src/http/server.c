@@ -322,6 +322,7 @@ static struct http *make(const struct http_config *config) {
     replica_status(http_replica(http), &status);
     http->self = status.self;
     http->certified_height = status.certified_height; /* nothing ran yet: it is from the ledger */
+    http->durable_height = status.checkpoint.height;
     set_limits(http, config);
     http->metrics.started_us = http_now(http).mono_us;
     events_init(&http->events, http_replica(http), http_now(http).wall_us);

@@ -49,6 +49,7 @@ struct http {
     struct replica_place durable; /* of the own lane */
     uint64_t certified_height;    /* durable */
     uint64_t available_seq;
+    uint64_t durable_height; /* executed and committed to the ledger */
     uint64_t executed_seq;
     /* Batches that the own lane left behind when it began again: what they said is said again, in batches up to `until`. */
     struct {

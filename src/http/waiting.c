@@ -152,6 +152,10 @@ void http_committed(struct http *http, struct replica_place own) {
         http->has_news = true;
     }
     if (http->again.until == UINT64_MAX && own.seq >= http->again.last) http->again.until = own.seq;
+    if (status.checkpoint.height > http->durable_height) {
+        http->durable_height = status.checkpoint.height;
+        http->has_news = true;
+    }
     if (status.certified_height > http->certified_height) {
         http->certified_height = status.certified_height;
         http->has_news = http->has_news_for_reads = true;

@@ -530,8 +530,9 @@ static enum ack reached(const struct request *request) {
     const struct http *http = request->http;
     const struct submission *s = &request->submission;
     if (s->is_placed && place_is_behind((struct replica_place){s->seq, s->index}, http->durable)) return ACK_NONE;
-    if (!s->is_placed && !s->is_executed) return ACK_NONE;
-    if (s->is_executed) return http->certified_height >= s->height ? ACK_FINAL : ACK_COMMITTED;
+    if (s->is_executed && s->height <= http->durable_height)
+        return http->certified_height >= s->height ? ACK_FINAL : ACK_COMMITTED;
+    if (!s->is_placed) return ACK_NONE;
     return http->available_seq >= s->seq ? ACK_AVAILABLE : ACK_LOCAL;
 }
 

@@ -9,13 +9,15 @@
 /* What one lane may hold beyond its base, all versions together: one whole version, and as much again of forks. A lane
  * that forks more uses up its own room, never another's. */
 enum { LANE_HELD_MAX = 2 * LANE_OUTSTANDING_MAX };
+/* Versions that a quorum notarized have more room, and the final one has more still. */
+enum { LANE_NOTARIZED_MAX = LANE_HELD_MAX + LANE_OUTSTANDING_MAX };
 
 /* A batch and its deps are one piece with room for every dep there can be: with one size of pieces and a bound for each
  * lane the pool can't run out. */
 static size_t batch_bytes(uint32_t members) { return sizeof(struct batch) + sizeof(struct tip) * members; }
 
 static size_t pool_bytes(uint32_t members) {
-    return pool_rounded(batch_bytes(members)) * members * (LANE_HELD_MAX + LANE_OUTSTANDING_MAX);
+    return pool_rounded(batch_bytes(members)) * members * (LANE_NOTARIZED_MAX + LANE_OUTSTANDING_MAX);
 }
 
 static size_t fixed_bytes(uint32_t members) {
@@ -112,8 +114,9 @@ const struct batch *lane_ancestor(const struct batch *batch, uint64_t seq) {
     return batch;
 }
 
-void lanes_expect(struct lanes *lanes, uint32_t member, const struct hash *hash) {
+void lanes_expect(struct lanes *lanes, uint32_t member, const struct hash *hash, bool is_final) {
     lanes->lanes[member].expected = *hash;
+    lanes->lanes[member].expects_final = is_final;
 }
 
 static void find_rival(const struct lanes *lanes, const struct header *header, const struct hash *hash,
@@ -141,7 +144,8 @@ static enum status check_position(const struct lanes *lanes, const struct header
     if (lane->sealed) return STATUS_STALE;
     if (header->seq > lane->base.seq + LANE_OUTSTANDING_MAX) return STATUS_TOO_MANY;
     /* What is final has its own room, so that no number of other versions can keep it out. */
-    if (hash_equal(hash, &lane->expected)) return STATUS_OK;
+    if (hash_equal(hash, &lane->expected) && (lane->expects_final || lane->held < LANE_NOTARIZED_MAX))
+        return STATUS_OK;
     if (lane->held >= LANE_HELD_MAX) return STATUS_TOO_MANY;
     uint32_t versions = 0;
     for (const struct batch *b = *slot_of(lanes, header->member, header->seq); b != NULL; b = b->other) versions++;

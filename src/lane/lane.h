@@ -41,7 +41,8 @@ struct lane {
     uint32_t held;
     uint64_t
         forgotten; /* of executed batches up to here only some hashes are known: it was taken up from a snapshot */
-    struct hash expected; /* a final batch that is still to come, zeros for none */
+    struct hash expected; /* a final or notarized batch that is still to come, zeros for none */
+    bool expects_final;
     bool forked;
     bool sealed;
     /* What is large lies apart, so that all lanes together are small: most inputs look at each of them. */
@@ -101,8 +102,8 @@ void lanes_remember(struct lanes *lanes, uint32_t member, uint64_t seq, const st
 enum status lanes_offer(struct lanes *lanes, const struct header *header, const struct hash *hash, uint64_t wall_us,
                         struct batch **ret_batch, struct tip *ret_missing, struct hash *ret_rival) MUST_USE;
 
-/* This batch is known to be final: it is taken past the limits of versions. One of a lane at a time. */
-void lanes_expect(struct lanes *lanes, uint32_t member, const struct hash *hash);
+/* This batch is final or notarized: it is taken past the limits of versions. One of a lane at a time. */
+void lanes_expect(struct lanes *lanes, uint32_t member, const struct hash *hash, bool is_final);
 
 /* The accepted batch, or NULL when it is not held beyond the base. */
 struct batch *lanes_find(const struct lanes *lanes, uint32_t member, uint64_t seq, const struct hash *hash);

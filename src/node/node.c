@@ -85,6 +85,8 @@ static void on_durable(void *context) {
     if (node->forgetful) node_look_for_reminded(node);
 }
 
+static void node_on_deferred(void *context) { node_release(context); }
+
 /* Says what became of the turn, when it is not what was before. */
 static void tell_turn(struct node *node, enum turn_state before) {
     const struct turn *turn = &node->turn;
@@ -148,6 +150,7 @@ static void on_link(void *context, uint32_t member, bool up) {
     node_log(LOG_INFO, "link to %s is %s", node_member_name(node, member), up ? "up" : "down");
     if (up) node_note_acquaintance(node, member);
     if (up) replica_on_rules(node->replica, member, transport_rules(node->transport, member));
+    if (up) replica_on_early_votes(node->replica, member, transport_early_votes(node->transport, member));
     turn_on_link(&node->turn, now_of(node), member, up);
 }
 
@@ -292,8 +295,9 @@ static enum status open_ledger(struct node *node) {
 static enum status open_replica(struct node *node) {
     enum status status = node_restore(node);
     if (node->replica == NULL) return status;
-    turn_init(&node->turn, node->replica,
-              &(struct turn_host){.context = node, .commit = commit, .durable = on_durable});
+    turn_init(
+        &node->turn, node->replica,
+        &(struct turn_host){.context = node, .commit = commit, .durable = on_durable, .deferred = node_on_deferred});
     note_certified(node);
     node->roster_moved = false;
     if (status == STATUS_OK) node_take_key(node);

@@ -63,7 +63,7 @@ void turn_on_tick(struct turn *turn, struct replica_time now) {
     }
 }
 
-void turn_touched(struct turn *turn) { turn->dirty = true; }
+void turn_touched(struct turn *turn) { turn->dirty = turn->is_touched = true; }
 
 uint64_t turn_deadline_us(const struct turn *turn) {
     switch (turn->state) {
@@ -76,7 +76,11 @@ uint64_t turn_deadline_us(const struct turn *turn) {
 
 void turn_end(struct turn *turn, struct replica_time now) {
     if (!turn_is_open(turn) || !turn->dirty) return;
-    turn->dirty = false;
+    if (!turn->is_touched && replica_may_defer(turn->replica, now)) {
+        turn->host.deferred(turn->host.context);
+        return;
+    }
+    turn->dirty = turn->is_touched = false;
     replica_flush(turn->replica, now);
     commit(turn, now);
 }

@@ -27,13 +27,16 @@ struct turn_host {
     enum status (*commit)(void *context);
     /* Everything so far is durable: what was held back may leave. Calls nothing of this header. */
     void (*durable)(void *context);
+    /* The commit is deferred (replica_may_defer): frames may leave, answers to clients may not. */
+    void (*deferred)(void *context);
 };
 
 struct turn {
     struct replica *replica;
     struct turn_host host;
     enum turn_state state;
-    bool dirty; /* something came in since the last commit */
+    bool dirty;      /* something came in since the last commit */
+    bool is_touched; /* by the owner, who waits for the commit */
     /* What happened to links while it waits: the newest state of those that moved. */
     bool link_moved[MEMBERS_MAX];
     bool link_up[MEMBERS_MAX];

@@ -84,19 +84,29 @@ void replica_want_lane(struct replica *r, uint32_t member, uint64_t seq, uint64_
         replica_want(r, &(struct tip){.member = member, .seq = next}, WANTED_BY_ACK, delay_us);
 }
 
-/* A final block includes `entry`, which is not held. The versions of a forked lane have no next one by place, so its ancestors are
+/* A final or notarized block includes `entry`, which is not held. The versions of a forked lane have no next one by place, so its ancestors are
  * asked for by hash, from the entry down to what is held: one goal at a time. What a goal brings need not be kept for that; each round
  * ends with one more ancestor accepted, so however much room liars' versions take, the final one arrives. */
-void replica_want_final(struct replica *r, const struct tip *entry) {
+static void fetch_goal(struct replica *r, const struct tip *entry, bool is_final) {
     struct tip *goal = &r->goals[entry->member];
     /* What is executed is reached, also where a life begins that links to no batch. */
-    bool done = goal->seq <= r->lanes.lanes[entry->member].base.seq || goal->seq > entry->seq ||
+    bool done = goal->seq <= r->lanes.lanes[entry->member].base.seq ||
+                !hash_equal(&r->goal_entries[entry->member], &entry->hash) ||
                 lanes_holds(&r->lanes, goal->member, goal->seq, &goal->hash);
     if (done) *goal = *entry;
+    r->goal_entries[entry->member] = entry->hash;
     for (const struct held *held; (held = replica_held(r, goal)) != NULL;)
         *goal = (struct tip){goal->member, held->header->seq - 1, held->header->prev};
-    lanes_expect(&r->lanes, goal->member, &goal->hash);
+    lanes_expect(&r->lanes, goal->member, &goal->hash, is_final);
     replica_want(r, goal, WANTED_BY_FINAL, 0);
+}
+
+void replica_want_final(struct replica *r, const struct tip *entry) { fetch_goal(r, entry, true); }
+
+/* Final blocks come first. */
+void replica_want_notarized(struct replica *r, const struct tip *entry) {
+    replica_want_up_to(r, entry, WANTED_BY_PROPOSAL, r->delta_us / 4);
+    if (r->lanes.lanes[entry->member].forked && r->queue_count == 0) fetch_goal(r, entry, false);
 }
 
 /* A batch was offered: when it is the goal and can't be accepted yet, its parent is the next goal. */
@@ -157,6 +167,10 @@ static void ask(struct replica *r, struct want *want) {
     want->asked = peer;
     want->attempts++;
     want->due_us = r->now.mono_us + r->delta_us * num_min_u64(want->attempts, 8);
+    /* Acknowledgements name one version of a forked lane, so they do not tell who holds another. */
+    uint32_t lane = want->tip.member;
+    if (want->attempts >= WANT_TURNS && r->lanes.lanes[lane].forked && same_tip(&want->tip, &r->goals[lane]))
+        peer = REPLICA_EVERYONE;
     if (peer == r->self) return;
     r->counters.fetches++;
     r->out->type = FRAME_FETCH_BATCH;

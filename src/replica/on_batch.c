@@ -60,6 +60,7 @@ static enum status offer(struct replica *r, const struct header *header, const s
         if (!r->restoring)
             r->ports.storage.persist_batch(r->ports.storage.context, header, hash, header_bytes, body, contents);
         if (header->member == r->self) remember_own(r, body, header->count);
+        if (!r->restoring) replica_defer_write(r);
         r->counters.batches++;
         r->counters.items += header->count;
         replica_accepted(r, batch);
@@ -117,6 +118,7 @@ static enum status take_batch(struct replica *r, const struct header *header, co
 static enum status take_leftover(struct replica *r, uint32_t from, const struct frame *frame, const struct tip *tip) {
     r->ports.storage.persist_batch(r->ports.storage.context, r->header, &tip->hash, frame->batch.header,
                                    frame->batch.body, frame->batch.contents);
+    replica_defer_write(r);
     replica_resay_note(r, &tip->hash);
     r->out->type = FRAME_ACK;
     r->out->ack.count = 1;

@@ -5,16 +5,23 @@
 #include "base/num.h"
 #include "replica/state.h"
 
+void replica_send(struct replica *r, uint32_t to, struct slice frame) {
+    replica_defer_frame(r, frame_type_of(frame));
+    r->ports.send(r->ports.context, to, frame);
+}
+
 void replica_send_frame(struct replica *r, uint32_t to, const struct frame *frame) {
     struct writer writer = writer_of(r->buffer, FRAME_BYTES_MAX);
     frame_put(&writer, frame);
     CHECK(writer_status(&writer) == STATUS_OK);
     replica_charge(r, to, writer.bytes);
-    r->ports.send(r->ports.context, to, writer_slice(&writer));
+    replica_send(r, to, writer_slice(&writer));
 }
 
 void replica_event(struct replica *r, const struct replica_event *event) {
-    if (!r->restoring) r->ports.event(r->ports.context, event);
+    if (r->restoring) return;
+    replica_defer_event(r, event->kind);
+    r->ports.event(r->ports.context, event);
 }
 
 typedef enum status frame_handler(struct replica *r, uint32_t from, const struct frame *frame);

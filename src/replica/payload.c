@@ -34,8 +34,6 @@ static enum status cut_at(struct replica *r, const struct hash *hash, struct cut
         struct block *block = r->block;
         enum status read = block_read(chain[--length]->bytes, &r->chain, block, &ignored);
         CHECK(read == STATUS_OK);
-        for (uint32_t i = 0; i < block->proofs_count; i++)
-            if (!proof_fits(block->proofs[i], r->roster.rules)) return STATUS_BAD_VALUE;
         TRY(replica_seals(r, block, &seals));
         /* A notarized block was judged by a quorum; one that was only proposed may move a lane backwards. */
         for (uint32_t i = 0; i < block->entries_count; i++) {
@@ -148,6 +146,30 @@ enum status replica_check(void *context, const struct block *block) {
         want_entries(r, block);
     }
     return status;
+}
+
+/* Whether the scratch cut ends in a batch of this lane that is neither final nor held. */
+static bool payload_lacks(const struct replica *r, uint32_t member, struct tip *ret_tip) {
+    const struct cut_tip tip = cut_newest(&r->scratch_cut, member);
+    *ret_tip = (struct tip){member, tip.seq, tip.hash};
+    return tip.seq > r->final_cut.tips[member].seq && lanes_find(&r->lanes, member, tip.seq, &tip.hash) == NULL;
+}
+
+bool replica_holds_payload(void *context, const struct hash *block) {
+    struct replica *r = context;
+    struct tip tip;
+    if (cut_at(r, block, &r->scratch_cut) != STATUS_OK) return false;
+    for (uint32_t m = 0; m < r->members; m++)
+        if (payload_lacks(r, m, &tip)) return false;
+    return true;
+}
+
+void replica_fetch_payload(void *context, const struct hash *block) {
+    struct replica *r = context;
+    struct tip tip;
+    if (cut_at(r, block, &r->scratch_cut) != STATUS_OK) return;
+    for (uint32_t m = 0; m < r->members; m++)
+        if (payload_lacks(r, m, &tip)) replica_want_notarized(r, &tip);
 }
 
 /* Work: batches that are held by enough and outside the newest cut, proofs that the chain does not have, and lanes that are to

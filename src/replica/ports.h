@@ -4,7 +4,7 @@
  * The ordering contract (as etcd-io/raft states it): whatever is handed to a persist function during a step must be
  * durable before anything that the same step or a later one hands to `send` leaves this member. The owner of the
  * ports therefore collects sends, commits the ledger once for as many steps as it likes (group commit), and only then
- * lets the sends go. If the commit fails nothing may be sent. */
+ * lets the sends go. If the commit fails nothing may be sent. The one exception is replica_may_defer. */
 #ifndef REPLICA_PORTS_H
 #define REPLICA_PORTS_H
 

@@ -7,7 +7,7 @@
  * view answered plus one, and signing starts above that. An answer counts only when its sender's view is proven by
  * certificates that were seen here, so nobody can keep this member silent for good by naming a view far ahead. A
  * sender that forgot itself once names the view up to which it may have signed, too: at most one more for each member
- * that forgot.
+ * that forgot. So does one that restarted, and may have lost a vote in a reserved view.
  *
  * The lane: a batch may have reached nobody who answers, or liars alone, so no number of answers tells which places
  * are free. Nothing is signed in it any more, until it begins again at places that are (renew.c). What was sent goes on: an answer comes with the newest own batch that its
@@ -163,7 +163,8 @@ enum status replica_on_recover(struct replica *r, uint32_t from, uint64_t nonce)
     r->out->recovered.tip = tip;
     r->out->recovered.epoch = r->roster.epoch;
     r->out->recovered.view = view;
-    r->out->recovered.signed_view = num_max_u64(view, signed_view(r));
+    r->out->recovered.signed_view =
+        num_max_u64(num_max_u64(view, signed_view(r)), agreement_abstains_to(r->agreement));
     replica_send_frame(r, from, r->out);
     return STATUS_OK;
 }

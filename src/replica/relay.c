@@ -122,6 +122,6 @@ void replica_pass_on(struct replica *r, uint32_t from, uint64_t word, struct sli
         if (to == r->self || to == from || !misses(r, to, from) || misses(r, to, r->self)) continue;
         if (!is_mine_to_carry(r, from, to, word) || !replica_may_reply(r, to)) continue;
         replica_charge(r, to, bytes.bytes);
-        r->ports.send(r->ports.context, to, bytes);
+        replica_send(r, to, bytes);
     }
 }

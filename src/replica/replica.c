@@ -41,6 +41,7 @@ static enum status read_history(void *context, uint32_t member, uint64_t seq, st
 static void persist_vote(void *context, const struct vote *vote) {
     struct replica *r = context;
     r->counters.votes++;
+    replica_defer_vote(r, agreement_is_reserved(r->agreement, vote));
     r->ports.storage.persist_vote(r->ports.storage.context, vote);
 }
 
@@ -56,14 +57,14 @@ static void persist_block(void *context, const struct agreement_block *block) {
 
 static void broadcast(void *context, struct slice frame) {
     struct replica *r = context;
-    r->ports.send(r->ports.context, REPLICA_EVERYONE, frame);
+    replica_send(r, REPLICA_EVERYONE, frame);
 }
 
 static void send_one(void *context, uint32_t to, struct slice frame) {
     struct replica *r = context;
     if (to == r->self) return;
     replica_charge(r, to, frame.bytes);
-    r->ports.send(r->ports.context, to, frame);
+    replica_send(r, to, frame);
 }
 
 static void reminded(void *context) { replica_reminded(context); }
@@ -84,6 +85,8 @@ static void init_agreement(struct replica *r, void *memory, size_t bytes) {
                                   .send = send_one,
                                   .build = replica_build,
                                   .check = replica_check,
+                                  .holds = replica_holds_payload,
+                                  .fetch = replica_fetch_payload,
                                   .finalized = replica_finalized,
                                   .misbehaved = replica_votes_seen,
                                   .reminded = reminded};
@@ -184,6 +187,8 @@ void replica_flush(struct replica *r, struct replica_time now) {
     if (r->diverged) return;
     replica_ack(r);
     replica_settle(r);
+    r->commit_due_us = 0;
+    r->must_commit = false;
 }
 
 /* --- time and links --- */
@@ -230,6 +235,7 @@ void replica_on_tick(struct replica *r, struct replica_time now) {
 uint64_t replica_deadline_us(const struct replica *r) {
     if (r->diverged) return UINT64_MAX;
     uint64_t deadline = num_min_u64(r->heartbeat_at_us, agreement_deadline_us(r->agreement));
+    if (r->commit_due_us != 0) deadline = num_min_u64(deadline, r->commit_due_us);
     if (r->recovering) deadline = num_min_u64(deadline, r->recover_at_us);
     deadline = num_min_u64(deadline, monitor_deadline_us(&r->monitor));
     deadline = num_min_u64(deadline, replica_handover_deadline_us(r));

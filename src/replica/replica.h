@@ -90,6 +90,8 @@ void replica_on_frame(struct replica *replica, struct replica_time now, uint32_t
 void replica_on_link(struct replica *replica, struct replica_time now, uint32_t member, bool up);
 /* The member is known to compute by these rules and by all before them (base/rules.h). */
 void replica_on_rules(struct replica *replica, uint32_t member, uint32_t newest);
+/* Whether its release waits for a notarized block to be available. Nothing is deferred until that is true of all. */
+void replica_on_early_votes(struct replica *replica, uint32_t member, bool are_understood);
 void replica_on_tick(struct replica *replica, struct replica_time now);
 /* When replica_on_tick is wanted at the latest, on the monotonic clock. */
 uint64_t replica_deadline_us(const struct replica *replica);
@@ -126,6 +128,9 @@ struct replica_mark replica_mark(const struct replica *replica);
 void replica_rewind(struct replica *replica, struct replica_mark mark);
 /* Seals what was taken, if there is anything: signs, persists, sends. What can't be sealed now is persisted as it is. */
 void replica_flush(struct replica *replica, struct replica_time now);
+/* Whether all that was sent since the last flush and commit may leave without either (docs/protocol.md 11). Clients are
+ * told nothing meanwhile; replica_deadline_us says when to ask again. An owner that never asks is just as correct. */
+bool replica_may_defer(const struct replica *replica, struct replica_time now);
 
 /* Up to where the own lane is durable after the next commit, counted from its end: the last item that waits, or all of
  * its newest batch (`index` UINT32_MAX). */
@@ -154,6 +159,7 @@ struct replica_lane {
 };
 struct replica_peer {
     bool link_up;
+    bool understands_early_votes;
     uint32_t rules;     /* the newest that it knows, as it said itself; 0: it was not heard of */
     bool has_reminded;  /* this member forgot what it signed, and has this one's answer */
     uint64_t heard_us;  /* monotonic; 0 never */

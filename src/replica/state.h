@@ -215,9 +215,10 @@ struct replica {
     struct lanes lanes;
     struct pool pool; /* queued blocks and proofs; it has room for all there can be */
 
-    struct cut final_cut;          /* of the newest final block */
-    struct cut executed_cut;       /* of the newest executed one */
-    struct tip goals[MEMBERS_MAX]; /* per lane: the final batch that is asked for now; seq 0 for none */
+    struct cut final_cut;                  /* of the newest final block */
+    struct cut executed_cut;               /* of the newest executed one */
+    struct tip goals[MEMBERS_MAX];         /* per lane: the final batch that is asked for now; seq 0 for none */
+    struct hash goal_entries[MEMBERS_MAX]; /* the entry of a block that each goal leads up to */
     struct cut scratch_cut;
     struct queued_block queue[EXECUTION_QUEUE_MAX];
     uint32_t queue_first;
@@ -267,6 +268,9 @@ struct replica {
         taken_us; /* a quorum takes batches that are dated so far ahead of the monotonic clock, as far as is known */
     struct threshold threshold; /* of the newest executed height */
 
+    uint64_t commit_due_us; /* of the writes that may wait; 0: there are none */
+    bool must_commit;       /* before anything leaves */
+
     bool started;
     bool restoring;
     bool took_up;     /* it began with a snapshot: what executed blocks before it carried was not seen */
@@ -301,7 +305,14 @@ struct replica {
     uint8_t *scratch; /* FRAME_BYTES_MAX: what is joined for one outgoing frame */
 };
 
+/* defer.c: what a step wrote, sent and reported */
+void replica_defer_write(struct replica *r);
+void replica_defer_vote(struct replica *r, bool is_reserved);
+void replica_defer_frame(struct replica *r, enum frame_type type);
+void replica_defer_event(struct replica *r, enum replica_event_kind kind);
+
 /* on_frame.c */
+void replica_send(struct replica *r, uint32_t to, struct slice frame);
 void replica_send_frame(struct replica *r, uint32_t to, const struct frame *frame);
 void replica_event(struct replica *r, const struct replica_event *event);
 /* Everything that became possible by the input is done here, at the end of each input. */
@@ -447,6 +458,7 @@ enum status replica_check_batch(struct replica *r, struct slice header, struct s
 
 /* fetch.c */
 void replica_want_final(struct replica *r, const struct tip *entry);
+void replica_want_notarized(struct replica *r, const struct tip *entry);
 void replica_goal_came(struct replica *r, const struct header *header, const struct hash *hash, enum status offered);
 uint32_t replica_want_row(uint32_t members);
 void replica_want(struct replica *r, const struct tip *tip, uint32_t why, uint64_t delay_us);
@@ -493,6 +505,8 @@ bool replica_awaits_snapshot(const struct replica *r);
 void replica_build(void *context, const struct hash *parent, struct block *block);
 enum status replica_check(void *context, const struct block *block);
 enum status replica_seals(struct replica *r, const struct block *block, struct member_set *ret_seals);
+bool replica_holds_payload(void *context, const struct hash *block);
+void replica_fetch_payload(void *context, const struct hash *block);
 void replica_look_for_work(struct replica *r);
 
 /* execute.c */

@@ -1,5 +1,5 @@
 /* A body's life: it starts from its disk, runs, crashes. What the daemon does at the end of a turn of its loop is done here: flush,
- * commit, and only then let the sends go. */
+ * commit, and only then let the sends go, unless the commit may be deferred. */
 #include <stdlib.h>
 
 #include "base/check.h"
@@ -56,6 +56,11 @@ static enum replica_memory memory_of(const struct sim_member *body) {
 
 void sim_after_input(struct sim_member *body) {
     struct sim *sim = body->sim;
+    if (!body->doomed && replica_may_defer(body->replica, sim_time(body))) {
+        sim_release(body);
+        schedule_timer(body);
+        return;
+    }
     replica_flush(body->replica, sim_time(body));
     const enum replica_memory memory = memory_of(body);
     if (memory == MEMORY_LOST)
@@ -157,6 +162,7 @@ static void start(struct sim_member *body) {
         bool up = peer != body->number && sim->members[peer].replica != NULL;
         if (up && sim_link_up(sim, body->number, peer)) replica_on_link(replica, sim_time(body), peer, true);
         replica_on_rules(replica, peer, RULES_NEWEST);
+        replica_on_early_votes(replica, peer, true);
     }
     sim_after_input(body);
 }

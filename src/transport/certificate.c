@@ -13,6 +13,7 @@
 static const char valid_from[] = "19500101000000Z";
 static const char valid_until[] = "99991231235959Z";
 static const char common_name[] = "credimus";
+static const char early_votes[] = "early votes";
 static const char rules_prefix[] = "rules ";
 enum { PREFIX_BYTES = sizeof rules_prefix - 1, RULES_TEXT_BYTES = 24, RULES_DIGITS_MAX = 9 };
 
@@ -29,7 +30,7 @@ static bool certificate_set_name(X509 *certificate) {
     X509_NAME *name = X509_get_subject_name(certificate);
     (void)snprintf(rules, sizeof rules, "%s%d", rules_prefix, RULES_NEWEST);
     return name != NULL && add_name(name, "CN", common_name) && add_name(name, "O", rules) &&
-           X509_set_issuer_name(certificate, name) == 1;
+           add_name(name, "OU", early_votes) && X509_set_issuer_name(certificate, name) == 1;
 }
 
 /* "rules 12": a number without sign, space or zero in front, of a few digits. */
@@ -44,12 +45,22 @@ static uint32_t rules_of(const char *text, size_t bytes) {
     return rules;
 }
 
-uint32_t certificate_rules(const X509 *certificate) {
+/* A field of the subject; empty when there is none. */
+static struct slice certificate_subject(const X509 *certificate, int field) {
     const X509_NAME *name = X509_get_subject_name(certificate);
-    int at = name != NULL ? X509_NAME_get_index_by_NID(name, NID_organizationName, -1) : -1;
-    if (at < 0) return RULES_FIRST;
+    int at = name != NULL ? X509_NAME_get_index_by_NID(name, field, -1) : -1;
+    if (at < 0) return slice_of("", 0);
     const ASN1_STRING *text = X509_NAME_ENTRY_get_data(X509_NAME_get_entry(name, at));
-    return rules_of((const char *)ASN1_STRING_get0_data(text), (size_t)ASN1_STRING_length(text));
+    return slice_of(ASN1_STRING_get0_data(text), (size_t)ASN1_STRING_length(text));
+}
+
+uint32_t certificate_rules(const X509 *certificate) {
+    struct slice text = certificate_subject(certificate, NID_organizationName);
+    return rules_of((const char *)text.data, text.bytes);
+}
+
+bool certificate_early_votes(const X509 *certificate) {
+    return slice_equal(certificate_subject(certificate, NID_organizationalUnitName), slice_of_text(early_votes));
 }
 
 /* Digits of the time, a space, the words. */

@@ -27,6 +27,8 @@ X509 *certificate_make(EVP_PKEY *key, uint64_t wall_us, const char *words);
 
 /* The newest rules that the owner knows: RULES_FIRST when the certificate does not say. Any certificate will do. */
 uint32_t certificate_rules(const X509 *certificate);
+/* Whether its organisational unit says "early votes": the owner copes with votes that are not durable yet. */
+bool certificate_early_votes(const X509 *certificate);
 
 /* What it says of the time and otherwise. False when it says nothing, or nothing in this form. Any certificate will do; the words are ASCII
  * without control characters. */

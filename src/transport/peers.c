@@ -179,6 +179,7 @@ void peers_on_link_up(struct link *link) {
     peer->link = link;
     peer->up_at_ms = uv_now(link->transport->loop);
     peer->rules = tls_peer_rules(link->session);
+    peer->early_votes = tls_peer_early_votes(link->session);
     get_acquainted(peer, link);
     peer->stats.links += 1;
     transport_tell_link(link->transport, peer->number, true);

@@ -24,6 +24,7 @@ struct peer {
     struct link *attempt; /* being dialled, or NULL */
     struct transport_acquaintance acquaintance;
     uint32_t rules;             /* the newest that it knows, as it said with its last link; 0: it had none */
+    bool early_votes;           /* are understood, as it said then */
     uint64_t up_at_ms;          /* when the link came up, by the loop's clock */
     uint64_t backoff_ms;        /* before the next dial but one */
     unsigned int dials;         /* a name's addresses are tried in turn */

@@ -154,6 +154,11 @@ uint32_t tls_peer_rules(const SSL *session) {
     return certificate != NULL ? certificate_rules(certificate) : RULES_FIRST;
 }
 
+bool tls_peer_early_votes(const SSL *session) {
+    const X509 *certificate = SSL_get0_peer_certificate(session);
+    return certificate != NULL && certificate_early_votes(certificate);
+}
+
 bool tls_peer_words(const SSL *session, int64_t *ret_ahead_us, char ret_words[CERTIFICATE_WORDS_BYTES]) {
     const X509 *certificate = SSL_get0_peer_certificate(session);
     uint64_t theirs, own = wall_us();

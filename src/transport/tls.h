@@ -53,6 +53,7 @@ SSL *tls_session(const struct tls *tls, enum tls_identity identity, struct pipe 
 
 /* Which rules the other end of a finished handshake knows (transport/certificate.h). */
 uint32_t tls_peer_rules(const SSL *session);
+bool tls_peer_early_votes(const SSL *session);
 
 /* How far the other end's clock was ahead of this one's when the handshake began, less the time that it took, and what it says of itself.
  * False when it says nothing. */

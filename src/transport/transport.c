@@ -204,6 +204,10 @@ bool transport_link_up(const struct transport *transport, uint32_t member) {
     return member < MEMBERS_MAX && transport->peers[member].link != NULL;
 }
 
+bool transport_early_votes(const struct transport *transport, uint32_t member) {
+    return member < MEMBERS_MAX && transport->peers[member].early_votes;
+}
+
 uint32_t transport_rules(const struct transport *transport, uint32_t member) {
     return member < MEMBERS_MAX ? transport->peers[member].rules : 0;
 }

@@ -174,6 +174,8 @@ bool transport_link_up(const struct transport *transport, uint32_t member);
 
 /* The newest rules (base/rules.h) that the member knows, as it said when its link came up last; 0: none ever did. */
 uint32_t transport_rules(const struct transport *transport, uint32_t member);
+/* Whether it said then that it understands early votes (docs/protocol.md 11). */
+bool transport_early_votes(const struct transport *transport, uint32_t member);
 
 /* UNKNOWN_MEMBER: no such member, or this one itself. */
 enum status transport_stats(const struct transport *transport, uint32_t member,

@@ -18,6 +18,8 @@ scenarios = ['bridge_of_five_then_blocks_as_ever', 'clock_an_hour_ahead', 'clock
 rules = [
   'durable_before_sent_crash_after_the_commit',
   'durable_before_sent_crash_at_the_write',
+  'early_vote_is_lost_then_its_view_is_not_used_again',
+  'early_votes_outlive_their_block_then_the_view_is_nullified',
   'idle_silence_after_the_last_final_block',
   'never_nullify_and_finalize',
   'never_twice_in_a_view_across_a_lost_ledger',

@@ -199,6 +199,20 @@ static enum status check(void *context, const struct block *block) {
     return STATUS_OK;
 }
 
+static bool net_holds(void *context, const struct hash *block) {
+    struct net_member *m = context;
+    uint64_t cut[NET_MAX];
+    cut_at(m, block, cut);
+    for (uint32_t lane = 0; lane < m->net->n; lane++)
+        if (cut[lane] > m->held[lane] && cut[lane] > m->final_cut[lane]) return false;
+    return true;
+}
+
+static void net_fetch(void *context, const struct hash *block) {
+    struct net_member *m = context;
+    cut_at(m, block, m->missed);
+}
+
 static void finalized(void *context, const struct agreement_block *block, struct slice finalization) {
     struct net_member *m = context;
     struct net *net = m->net;
@@ -266,6 +280,8 @@ static void start(struct net *net, uint32_t number, bool muted) {
                                   .send = send_one,
                                   .build = build,
                                   .check = check,
+                                  .holds = net_holds,
+                                  .fetch = net_fetch,
                                   .finalized = finalized,
                                   .misbehaved = misbehaved};
     m->a = agreement_init(m->memory, bytes, &config, &host);

@@ -308,7 +308,9 @@ static void unvoted_proposal_of_a_view_left_behind_then_forgotten_unless_named(v
     block = net_block(net, 2, 1, &net->chain, 3, 1, &held);
     assert_int_equal(net_give_proposal(net, 0, block, none, NULL, 0), STATUS_OK);
     assert_int_equal(net_give_certificate(net, 0, net_certificate(net, 1, 3, 2, VOTE_NOTARIZE, &held)), STATUS_OK);
+    nullify_views(net, 0, 2, 2);
     assert_non_null(agreement_block_of(of(net, 0), &held));
+    net_hold(net, 0, 3);
     assert_int_equal(net->members[0].disk->blocks_count, 1); /* wanted after a restart */
     net_free(net);
 }

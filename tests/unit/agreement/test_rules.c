@@ -123,6 +123,7 @@ static void notarization_comes_after_the_timer_then_the_next_one_is_twice_as_lon
     net_hold(net, 0, 0);
     struct hash hash = propose_on_nothing(net, 1);
     assert_int_equal(time_to_nullify(net, 0), 3 * DELTA);
+    net_hold(net, 0, 1);
     assert_int_equal(net_give_certificate(net, 0, net_certificate(net, 1, 3, 1, VOTE_NOTARIZE, &hash)), STATUS_OK);
     assert_int_equal(agreement_view(of(net, 0)), 2);
     assert_int_equal(time_to_nullify(net, 0), 6 * DELTA);
@@ -251,7 +252,6 @@ static void ancestor_is_of_a_view_never_heard_of_then_it_can_be_fetched(void **s
     (void)net_block(net, 7, 3, &second, 0, 3, &third);
     for (int i = 0; i < 3; i++) net_hold(net, 0, 0);
     assert_int_equal(net_give_certificate(net, 0, net_certificate(net, 0, 3, 7, VOTE_NOTARIZE, &third)), STATUS_OK);
-    assert_int_equal(agreement_view(of(net, 0)), 8); /* it leads there */
     net_hold(net, 0, 0);
     struct slice a = net_block(net, 5, 1, &net->chain, 0, 1, &first);
     struct slice b = net_block(net, 6, 2, &first, 0, 2, &second);
@@ -260,6 +260,7 @@ static void ancestor_is_of_a_view_never_heard_of_then_it_can_be_fetched(void **s
     assert_int_equal(agreement_on_block(of(net, 0), net->now_us, b), STATUS_OK);
     assert_int_equal(net->sent[FRAME_PROPOSAL], 0);
     assert_int_equal(agreement_on_block(of(net, 0), net->now_us, a), STATUS_OK);
+    assert_int_equal(agreement_view(of(net, 0)), 8); /* it leads there */
     assert_int_equal(net->sent[FRAME_PROPOSAL], 1);
     assert_int_equal(net->sent[FRAME_FETCH_BLOCK], 3);
     net_free(net);
@@ -406,11 +407,13 @@ static void proposal_is_far_ahead_then_its_certificates_bring_it_into_reach(void
     (void)state;
     struct net *net = alone(0);
     struct hash hash, parent;
-    net_block(net, 29, 1, &net->chain, 0, 1, &parent);
+    struct slice before = net_block(net, 29, 1, &net->chain, 0, 1, &parent);
     struct slice block = net_block(net, 30, 2, &parent, 0, 0, &hash);
     assert_int_equal(net_give_proposal(net, 0, block, none, NULL, 0), STATUS_TOO_MANY);
     struct slice notarization = net_certificate(net, 1, 3, 29, VOTE_NOTARIZE, &parent);
     assert_int_equal(net_give_proposal(net, 0, block, notarization, NULL, 0), STATUS_OK);
+    net_hold(net, 0, 0);
+    assert_int_equal(agreement_on_block(of(net, 0), net->now_us, before), STATUS_OK);
     assert_int_equal(agreement_view(of(net, 0)), 30);
     assert_non_null(agreement_block_of(of(net, 0), &hash));
     net_free(net);

@@ -103,10 +103,14 @@ static enum status host_commit(void *context) {
     return member->failure != STATUS_OK ? member->failure : memory_ledger_commit(member->ledger);
 }
 
-static void host_durable(void *context) {
+static void host_deferred(void *context) {
     struct member *member = context;
-    member->released++;
     for (struct letter *letter; (letter = take(&member->outbox)) != NULL;) put(&world->network, letter);
+}
+
+static void host_durable(void *context) {
+    ((struct member *)context)->released++;
+    host_deferred(context);
 }
 
 static struct replica_ports ports_of(struct member *member) {
@@ -121,7 +125,7 @@ static void start(struct member *member) {
         .genesis = &world->genesis, .self = member->number, .secret = member->secret};
     struct replica_ports ports = ports_of(member);
     struct replica *replica = replica_init(member->memory, world->replica_bytes, &config, &ports);
-    turn_init(&member->turn, replica, &(struct turn_host){member, host_commit, host_durable});
+    turn_init(&member->turn, replica, &(struct turn_host){member, host_commit, host_durable, host_deferred});
     const struct ledger_visitor visitor = ledger_restorer(replica);
     assert_int_equal(memory_ledger_visit(member->ledger, &visitor), STATUS_OK);
     replica_start(replica, now(), MEMORY_WHOLE);
@@ -409,10 +413,46 @@ static void commit_fails_while_it_waits_then_failed(void **state) {
     assert_int_equal(broken->released, released);
 }
 
+/* Lets frames go back and forth while no time passes. */
+static void turn_run_instantly(void) {
+    do {
+        run(STEP_US);
+        world->now_us -= STEP_US;
+    } while (world->members[0].turn.dirty || world->members[1].turn.dirty || world->members[2].turn.dirty ||
+             world->members[3].turn.dirty);
+}
+
+/* Commits of the asking member until its question has a certificate, when `modern` members understand early votes. */
+static unsigned turn_commits_for_an_item(uint32_t modern, const char *title) {
+    struct replica_status status;
+    for (uint32_t i = 0; i < MEMBERS * MEMBERS; i++) {
+        replica_on_rules(world->members[i / MEMBERS].turn.replica, i % MEMBERS, RULES_NEWEST);
+        replica_on_early_votes(world->members[i / MEMBERS].turn.replica, i % MEMBERS, i % MEMBERS < modern);
+    }
+    turn_run_instantly();
+    unsigned before = world->members[0].commits;
+    struct question_id id = ask(0, title);
+    turn_run_instantly();
+    replica_status(world->members[0].turn.replica, &status);
+    assert_true(knows(0, &id));
+    assert_int_equal(status.certified_height, height_of(0));
+    assert_int_equal(durable_height(0), height_of(0));
+    return world->members[0].commits - before;
+}
+
+static void all_understand_early_votes_then_an_item_takes_three_commits(void **state) {
+    (void)state;
+    (void)ask(0, "reserves the next view");
+    run(1100000);
+    assert_int_equal(turn_commits_for_an_item(MEMBERS, "all are up to date"), 3);
+    assert_true(turn_commits_for_an_item(MEMBERS - 1, "one runs an older release") >= 5);
+}
+
 #define CASE(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void) {
     const struct CMUnitTest tests[] = {
+        CASE(all_understand_early_votes_then_an_item_takes_three_commits),
         CASE(disk_full_then_nothing_leaves_and_the_same_step_goes_on_later),
         CASE(the_needed_member_has_a_full_disk_then_all_stand_still_and_go_on_together),
         CASE(killed_while_it_waits_then_it_comes_back_without_the_step),

@@ -1,0 +1,60 @@
+/* Which steps need no commit of their own (docs/protocol.md 11).
+ *
+ * Three writes can wait for the next commit: another member's batch, a notarize vote in a reserved view, and an executed
+ * height. Only the frames and events that are listed here can accompany them; anything else makes the commit due at once.
+ *
+ * Invariant: nothing that leaves before its commit can be contradicted after a crash, or claims that something is durable. */
+#include "replica/state.h"
+
+/* Acknowledgements and clients wait for the commit, so it is put off by this fraction of delta at most. */
+enum { DEFERRALS_PER_DELTA = 10 };
+
+void replica_defer_write(struct replica *r) {
+    if (r->commit_due_us == 0) r->commit_due_us = r->now.mono_us + r->delta_us / DEFERRALS_PER_DELTA;
+}
+
+void replica_defer_vote(struct replica *r, bool is_reserved) {
+    if (is_reserved) replica_defer_write(r);
+    r->must_commit = r->must_commit || !is_reserved;
+}
+
+/* Own votes inside these frames were judged when they were persisted. */
+void replica_defer_frame(struct replica *r, enum frame_type type) {
+    switch (type) {
+    case FRAME_PROPOSAL:
+    case FRAME_VOTE:
+    case FRAME_CERTIFICATE:
+    case FRAME_ATTESTATION:
+    case FRAME_HEARTBEAT:
+    case FRAME_FETCH_BATCH:
+    case FRAME_FETCH_BLOCK: break;
+    /* It speaks only of what was written before it. */
+    case FRAME_ACK: r->must_commit = r->must_commit || r->commit_due_us != 0; break;
+    default: r->must_commit = true;
+    }
+}
+
+void replica_defer_event(struct replica *r, enum replica_event_kind kind) {
+    switch (kind) {
+    case EVENT_EXECUTED: replica_defer_write(r); break;
+    case EVENT_BATCH_AVAILABLE:
+    case EVENT_BATCH_EXECUTED:
+    case EVENT_BELIEF:
+    case EVENT_REFUSED: break;
+    default: r->must_commit = true;
+    }
+}
+
+void replica_on_early_votes(struct replica *r, uint32_t member, bool are_understood) {
+    if (member < r->members) r->known[member].understands_early_votes = are_understood;
+}
+
+/* Its rules are forgotten when its place changes hands. */
+static bool defer_suits(const struct replica_peer *peer) { return peer->rules != 0 && peer->understands_early_votes; }
+
+bool replica_may_defer(const struct replica *r, struct replica_time now) {
+    if (r->must_commit || now.mono_us >= r->commit_due_us || r->own.filled.items > 0) return false;
+    for (uint32_t m = 0; m < r->members; m++)
+        if (m != r->self && keyring_has(&r->keyring, m) && !defer_suits(&r->known[m])) return false;
+    return true;
+}
