@@ -3,6 +3,7 @@
 import argparse
 import collections
 import concurrent.futures
+import functools
 import os
 import pathlib
 import shutil
@@ -69,7 +70,7 @@ def syncs(group: Group) -> Figures:
 
 
 def load(group: Group) -> Figures:
-    members = range(len(group.pids))
+    members = range(group.size)
     firsts = [1000 + request * group.items_a_request for request in range(group.requests_a_member)]
     bodies = [[group.body(member, first) for first in firsts] for member in members]
     items = len(members) * len(firsts) * group.items_a_request
@@ -94,18 +95,20 @@ MEASURES: dict[str, Callable[[Group], Figures]] = {"single": single, "syncs": sy
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("credimus", nargs="+", help="one binary, or several to compare")
-    parser.add_argument("--cometbft", help="its binary")
+    parser.add_argument("--cometbft", help="its binary: adds the first Credimus on CometBFT, and its own store")
     parser.add_argument("--members", type=int, default=4)
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--only", choices=MEASURES, action="append")
     options = parser.parse_args()
-    systems = dict.fromkeys(options.credimus, groups.credimus)
+    systems = {binary: functools.partial(groups.credimus, binary) for binary in options.credimus}
     if options.cometbft:
-        systems[options.cometbft] = groups.cometbft
+        first, program = options.credimus[0], shutil.which(options.cometbft) or options.cometbft
+        systems[f"{first} on CometBFT"] = functools.partial(groups.credimus, first, on_cometbft=program)
+        systems[options.cometbft] = functools.partial(groups.cometbft, program)
     seen: dict[str, dict[str, list[float]]] = collections.defaultdict(lambda: collections.defaultdict(list))
     for _ in range(options.rounds):
         for binary, start in systems.items():
-            with start(binary, options.members) as group:
+            with start(options.members) as group:
                 latencies_ms(group, range(4), 0.2)
                 for measure in options.only or MEASURES:
                     for what, figure in MEASURES[measure](group).items():

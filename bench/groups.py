@@ -4,6 +4,7 @@ import base64
 import contextlib
 import http.client
 import json
+import os
 import pathlib
 import re
 import subprocess
@@ -26,6 +27,7 @@ def observation(member: int, number: int) -> str:
 
 
 class Group(Protocol):
+    size: int
     pids: list[int]
     items_a_request: int
     requests_a_member: int
@@ -49,7 +51,10 @@ class Credimus:
 
     def __init__(self, cluster: Cluster) -> None:
         self.members = cluster.members
-        self.pids = [member.process.pid for member in self.members]
+        self.size = len(self.members)
+        nodes = [member.node for member in self.members if member.node is not None]
+        cluster.wait_until(lambda: all(node.height() > 0 for node in nodes), "every node has a block")
+        self.pids = [member.process.pid for member in self.members] + [pid for node in nodes for pid in node.pids()]
         self.question = self.members[0].ask(
             title="Load", hypotheses=["yes", "no"], mode="pool", cap=1000, decide_at=49999
         )
@@ -86,8 +91,9 @@ class Credimus:
 
 
 @contextlib.contextmanager
-def credimus(binary: str, members: int) -> Iterator[Group]:
-    with Cluster(members, binary) as cluster:
+def credimus(binary: str, members: int, on_cometbft: str | None = None) -> Iterator[Group]:
+    os.environ["COMETBFT"] = on_cometbft or ""
+    with Cluster(members, binary, engine="cometbft" if on_cometbft else "native") as cluster:
         yield Credimus(cluster)
         cluster.settle()
 
@@ -98,8 +104,9 @@ class CometBft:
     items_a_request = 500
     requests_a_member = 10
 
-    def __init__(self, pids: list[int], rpc_port: int) -> None:
-        self.pids = pids
+    def __init__(self, size: int, rpc_port: int) -> None:
+        self.size = size
+        self.pids: list[int] = []
         self.rpc_port = rpc_port
 
     def post(self, member: int, body: bytes) -> list[dict[str, Any]]:
@@ -126,7 +133,7 @@ class CometBft:
 
     def committed(self) -> int:
         ask = b'{"jsonrpc":"2.0","id":1,"method":"abci_info"}'
-        return int(min(json.loads(self.post(m, ask)[0]["response"]["data"])["size"] for m in range(len(self.pids))))
+        return int(min(json.loads(self.post(m, ask)[0]["response"]["data"])["size"] for m in range(self.size)))
 
     def single(self, member: int, number: int) -> None:
         self.post(member, json.dumps(self.call("broadcast_tx_commit", member, number)).encode())
@@ -171,7 +178,7 @@ def cometbft(binary: str, members: int) -> Iterator[Group]:
     with tempfile.TemporaryDirectory() as folder, contextlib.ExitStack() as nodes:
         testnet = [binary, "testnet", "--home", folder, "--v", str(members), "--o", folder]
         subprocess.run(testnet + ["--hostname", "127.0.0.1"] * members, check=True, capture_output=True)
-        group = CometBft([], port + 1000)
+        group = CometBft(members, port + 1000)
         for member in range(members):
             home = pathlib.Path(folder, f"node{member}")
             cometbft_configure(home, member, port)

@@ -16,6 +16,8 @@ unit = configure_file(input: 'systemd/credimus@.service.in', output: 'credimus@.
   install_dir: unit_dir)
 feed_unit = configure_file(input: 'systemd/credimus-feed@.service.in', output: 'credimus-feed@.service',
   configuration: unit_values, install_dir: unit_dir)
+cometbft_unit = configure_file(input: 'systemd/credimus-cometbft@.service.in', output: 'credimus-cometbft@.service',
+  configuration: unit_values, install_dir: unit_dir)
 install_data('systemd/credimus-feed@.timer', install_dir: unit_dir)
 install_data('monitoring/credimus.rules.yml', 'monitoring/credimus.dashboard.json',
   install_dir: get_option('datadir') / 'credimus' / 'monitoring')
