@@ -7,8 +7,9 @@
 #include "base/num.h"
 #include "sim/world.h"
 
-#define HOUR_US      INT64_C(3600000000)
-#define POSTPONED_US UINT64_C(20000)
+#define HOUR_US            INT64_C(3600000000)
+#define BLACKOUT_SPREAD_US UINT64_C(1500)
+#define POSTPONED_US       UINT64_C(20000)
 
 /* How a kind is drawn: how often in comparison with others, how long on average until it is put right, and how large its amount may be.
  * Kinds that take away a disk strike one member of a run only: more of them together are more than a group promises to survive. */
@@ -35,6 +36,7 @@ static const struct {
     [FAULT_CLOCK_STEP] = {"step the clock", 3, 0, -HOUR_US, HOUR_US, false},
     [FAULT_CLOCK_DRIFT] = {"let the clock drift", 2, 0, -5000, 5000, false},
     [FAULT_CLONE] = {"go back to an old copy as if nothing had happened", 0, 3000000, 100000, 10000000, true},
+    [FAULT_BLACKOUT] = {"most lose power with votes in flight", 6, 500000, 1, 16, false},
 };
 
 void sim_fault_print(FILE *out, const struct sim_fault *fault) {
@@ -143,6 +145,17 @@ static void crash(struct sim *sim, struct sim_member *body, uint64_t for_us, enu
     restart_later(sim, body, for_us);
 }
 
+void sim_on_deferral(struct sim *sim) {
+    if (sim->blackout.amount == 0 || --sim->blackout.amount > 0) return;
+    struct prng prng = prng_seeded(sim->blackout.dice);
+    for (uint32_t m = 0; m < sim->config.members; m++) {
+        struct event loss = {
+            .at_us = sim->now_us + prng_below(&prng, BLACKOUT_SPREAD_US), .kind = ON_POWER_LOSS, .body = m};
+        loss.extra = 1 + prng_below(&prng, sim->blackout.for_us + 1);
+        if (prng_chance(&prng, 3, 4)) sim_schedule(sim, loss);
+    }
+}
+
 static void doom(struct sim_member *body, const struct sim_fault *fault) {
     body->doom = fault->kind;
     body->doomed_write = body->writes + (uint64_t)fault->amount;
@@ -202,6 +215,7 @@ void sim_fault(struct sim *sim, const struct sim_fault *fault) {
     case FAULT_BRIDGE:
     case FAULT_ONE_WAY: cut(sim, fault); break;
     case FAULT_CLOCK_STEP: sim_step_clock(sim, fault->member, fault->amount); break;
+    case FAULT_BLACKOUT: sim->blackout = *fault; break;
     case FAULT_CLOCK_DRIFT: drift(sim, fault); break;
     default: strike_body(sim, &sim->members[fault->member], fault);
     }
@@ -230,6 +244,9 @@ void sim_on_fault(struct sim *sim, const struct event *event) {
         break;
     case ON_COPY_BACK:
         if (!sim->quiet && !postpone(sim, *event)) crash(sim, body, event->extra, (enum sim_start)event->from);
+        break;
+    case ON_POWER_LOSS:
+        if (!sim->quiet) crash(sim, body, event->extra, START_KEPT);
         break;
     case ON_LINK:
         if (event->life == sim->links_life) sim_unblock(sim, event->from, event->body);

@@ -57,6 +57,7 @@ static enum replica_memory memory_of(const struct sim_member *body) {
 void sim_after_input(struct sim_member *body) {
     struct sim *sim = body->sim;
     if (!body->doomed && replica_may_defer(body->replica, sim_time(body))) {
+        if (body->outgoing_count > 0) sim_on_deferral(sim);
         sim_release(body);
         schedule_timer(body);
         return;

@@ -255,7 +255,8 @@ static bool do_fault(struct runner *r) {
                                                    [FAULT_ONE_WAY] = "one-way",
                                                    [FAULT_CLOCK_STEP] = "clock-step",
                                                    [FAULT_CLOCK_DRIFT] = "clock-drift",
-                                                   [FAULT_CLONE] = "clone"};
+                                                   [FAULT_CLONE] = "clone",
+                                                   [FAULT_BLACKOUT] = "blackout"};
     struct sim_fault fault = {.member = member_of(r, 2), .amount = 1, .dice = r->config.seed * 2 + 1};
     int64_t us;
     if (r->count < 4 || fault.member == UINT32_MAX || !time_of(r->words[3], &us) || us < 0) return false;

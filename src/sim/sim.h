@@ -31,6 +31,7 @@ enum sim_fault_kind {
     FAULT_CLOCK_STEP,  /* of the wall clock, by `amount` microseconds, for good */
     FAULT_CLOCK_DRIFT, /* the wall clock gains `amount` millionths, for good */
     FAULT_CLONE,       /* as FAULT_OLD_COPY, but nobody knows: the member starts as if the copy were its ledger */
+    FAULT_BLACKOUT,    /* most members lose power at once, when `amount` more steps have sent ahead of their commit */
     FAULT_KINDS,
 };
 

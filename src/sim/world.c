@@ -49,6 +49,7 @@ static void handle(struct sim *sim, const struct event *event) {
     case ON_RESTART:
     case ON_FAULT:
     case ON_COPY_BACK:
+    case ON_POWER_LOSS:
     case ON_LINK: sim_on_fault(sim, event); break;
     }
 }

@@ -18,6 +18,7 @@ enum event_kind {
     ON_RESTART,
     ON_FAULT,
     ON_COPY_BACK,
+    ON_POWER_LOSS,
     ON_LINK,
     ON_ATTACK,
     ON_CHANGE,
@@ -185,13 +186,14 @@ struct sim {
     uint32_t bodies;
     bool *liar; /* by member */
     uint32_t liars;
-    int64_t *clock_us;        /* by member: offset of its wall clock */
-    int64_t *drift;           /* by member: millionths gained since drift_us */
-    uint64_t *drift_us;       /* by member */
-    uint8_t *side;            /* of the cut made by hand */
-    uint8_t *blocked;         /* [from * n + to]: how many reasons there are */
-    struct sim_queue *queues; /* [2 * (from * n + to) + is_bulky] */
-    uint64_t links_life;      /* a heal voids what was to come back later */
+    int64_t *clock_us;         /* by member: offset of its wall clock */
+    int64_t *drift;            /* by member: millionths gained since drift_us */
+    uint64_t *drift_us;        /* by member */
+    uint8_t *side;             /* of the cut made by hand */
+    uint8_t *blocked;          /* [from * n + to]: how many reasons there are */
+    struct sim_queue *queues;  /* [2 * (from * n + to) + is_bulky] */
+    struct sim_fault blackout; /* strikes after `amount` more deferred commits; 0: none waits */
+    uint64_t links_life;       /* a heal voids what was to come back later */
     struct sim_fault *faults;
     uint32_t faults_count;
     bool quiet; /* no more faults and submissions */
@@ -280,6 +282,8 @@ void sim_set_link_epoch(struct sim_member *body, uint64_t epoch);
 
 /* faults.c */
 void sim_draw_faults(struct sim *sim);
+/* Somebody has sent frames ahead of its commit. */
+void sim_on_deferral(struct sim *sim);
 void sim_on_fault(struct sim *sim, const struct event *event);
 
 /* accidents.c */
