@@ -1,4 +1,4 @@
-/* How commands say no (cmd/command.h). */
+/* Output and errors common to all commands. */
 #include "cmd/command.h"
 
 #include <jansson.h>
@@ -18,7 +18,7 @@ void command_print_json(json_t *json, size_t flags) {
     json_decref(json);
 }
 
-/* Sentences quote what users, files and members said; cleaned, they are UTF-8 and harmless to a terminal. */
+/* Messages quote users, files and members, so they are sanitised for the terminal. */
 static void say(const struct invocation *invocation, const char *error, char *sentence, const char *hint) {
     screen_clean(sentence);
     if (!invocation->json) {

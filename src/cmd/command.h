@@ -1,6 +1,5 @@
-/* Subcommands: a table of them, each with its options as data (cmd/options.h), and how they speak: results on
- * standard output, refusals in one sentence on standard error or, with --json, as {error, detail} on standard output.
- */
+/* The table of subcommands and their options (cmd/options.h). Results go to standard output. An error is one sentence
+ * on standard error or, with --json, {error, detail} on standard output. */
 #ifndef CMD_COMMAND_H
 #define CMD_COMMAND_H
 
@@ -14,13 +13,12 @@
 /* What the shell gets back. */
 enum { COMMAND_DONE = 0, COMMAND_REFUSED = 1, COMMAND_USAGE = 2 };
 
-/* A group is founded with a file and a line for each member. */
+/* `group new` takes a file and one card per member. */
 enum { COMMAND_OPTIONS_MAX = 32, COMMAND_ARGUMENTS_MAX = 1 + MEMBERS_MAX };
 
 struct option_spec {
-    const char *name; /* "title": --title */
-    const char
-        *value; /* what stands for its value in the help: NAME, or all that it can be: "a|b"; NULL when it has none */
+    const char *name;  /* "title": --title */
+    const char *value; /* placeholder in the help, like NAME or "a|b"; NULL for a flag */
     const char *help;
     char letter; /* 'o': -o as well; 0 for none */
 };
@@ -31,16 +29,16 @@ struct command {
     const char *name;                  /* "ask", or two words: "key new" */
     const char *arguments;             /* as in the help: "MEMBER_DIR [QUESTION]" */
     const char *help;                  /* one line */
-    const char *more;                  /* more to say in its own help; may be NULL */
-    const struct option_spec *options; /* up to one without a name; may be NULL */
+    const char *more;                  /* longer description; may be NULL */
+    const struct option_spec *options; /* ends with an unnamed entry; may be NULL */
     uint32_t arguments_min;
     uint32_t arguments_max;
     bool json;   /* it has --json */
-    bool remote; /* it asks a member over its API: the first argument may be a URL, or left out (cmd/options.h) */
+    bool remote; /* uses the API, so the first argument may be a URL or omitted (cmd/options.h) */
     int (*run)(const struct invocation *invocation);
 };
 
-/* A command line, taken apart. The texts are those of argv. */
+/* A parsed command line. The strings point into argv. */
 struct invocation {
     const struct command *command;
     bool json;
@@ -52,10 +50,10 @@ struct invocation {
     const char *values[COMMAND_OPTIONS_MAX]; /* by the option's place in the table; NULL: not given */
 };
 
-/* Every subcommand; ends with one whose name is NULL. */
+/* Every subcommand; ends with NULL. */
 extern const struct command *const commands[];
 
-/* The commands, one a file (cmd/<folder>/<name>.c). */
+/* Defined in cmd/<folder>/<name>.c. */
 extern const struct command command_demo;
 extern const struct command command_quorum;
 extern const struct command command_key_new;
@@ -112,11 +110,11 @@ extern const struct command command_completion;
 
 /* Prints `json`, which must not be NULL, on one line and releases it. `flags` are those of json_dumpf. */
 void command_print_json(json_t *json, size_t flags);
-/* Says why nothing was done; `error` is the stable name (status_name), the sentence says what happened, to what, and
- * what to do next. Returns COMMAND_REFUSED. */
+/* Prints an error and returns COMMAND_REFUSED. `error` is the stable name (status_name); the message says what
+ * happened and what to do next. */
 int command_refuse(const struct invocation *invocation, const char *error, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
-/* As command_refuse for a command line that does not make sense; points to --help. Returns COMMAND_USAGE. */
+/* Prints a usage error that points to --help, and returns COMMAND_USAGE. */
 int command_misuse(const struct invocation *invocation, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 

@@ -1,5 +1,4 @@
-/* credimus completion: what a shell needs to complete command lines, written from the table of the subcommands, so that
- * it can't say anything else than they do. */
+/* credimus completion: generates shell completions from the table of subcommands, so the two can't disagree. */
 #include "cmd/options.h"
 
 #include <string.h>
@@ -25,7 +24,7 @@ static bool begins_with(const struct command *command, const struct command *fam
     return first_word(command) == bytes && strncmp(command->name, family->name, (size_t)bytes) == 0;
 }
 
-/* "bash|zsh": arguments that are one of a few words are written so in the table. */
+/* The table writes a fixed choice as "bash|zsh". */
 static bool is_choice(const char *arguments) {
     return strchr(arguments, '|') != NULL && strspn(arguments, "abcdefghijklmnopqrstuvwxyz|") == strlen(arguments);
 }
@@ -46,8 +45,8 @@ static void put_quoted(const char *text, const char *escaped) {
     }
 }
 
-/* For both shells: "id TAB title" of the newest questions of the member that the words of a command line name. Only lines that
- * begin with a real id pass, because the shell expands what it is offered. */
+/* For both shells: lists "id TAB title" for the newest questions of the member on the command line. Only lines that
+ * begin with a real id pass, because the shell expands its candidates. */
 static void completion_put_question_list(void) {
     (void)fputs(
         "_credimus_ids() {\n"
@@ -111,7 +110,7 @@ static void bash_options(const struct command *command, bool valued) {
     if (!valued) (void)printf("--help");
 }
 
-/* What stands behind an option whose value is one of a few words. */
+/* Completes the values of options that have a fixed choice. */
 static void bash_values(const struct command *command) {
     bool is_first = true;
     for (uint32_t i = 0; options_at(command, i) != NULL; i++) {
@@ -125,7 +124,7 @@ static void bash_values(const struct command *command) {
     if (!is_first) (void)printf("        esac\n");
 }
 
-/* Questions of the member that is named before, or of the usual one. */
+/* Questions come from the member named earlier on the line, or the default one. */
 static bool takes_question(const struct command *command) {
     return command->remote && strstr(command->arguments, "QUESTION") != NULL;
 }

@@ -9,7 +9,7 @@
 #include "cmd/terminal/screen.h"
 #include "cmd/typo.h"
 
-/* How many of the arguments are the name of the command: 1, 2, or 0 when they are another. */
+/* How many arguments make up the command's name: 1 or 2, or 0 if they don't match. */
 static int words_matched(const struct command *command, int count, char **arguments) {
     const char *space = strchr(command->name, ' ');
     if (space == NULL) return count >= 1 && strcmp(command->name, arguments[0]) == 0 ? 1 : 0;
@@ -22,7 +22,7 @@ static bool is_help(const char *word) {
     return strcmp(word, "help") == 0 || strcmp(word, "--help") == 0 || strcmp(word, "-h") == 0;
 }
 
-/* "key" alone is no command, but there are commands that begin with it. */
+/* "key" is not a command, but some commands begin with it. */
 static bool print_family(FILE *out, const char *word) {
     bool found = false;
     size_t bytes = strlen(word);
@@ -93,8 +93,8 @@ static int dispatch(int count, char **arguments) {
     return main_refuse_unknown(count, arguments);
 }
 
-/* What did not reach the reader was not said. The errno of an earlier failure is long gone, and the buffer may be
- * empty, so one more byte is written to learn the reason. */
+/* Lost output is a failure. The original errno is gone and the buffer may be empty, so one more byte is written to
+ * learn the reason. */
 static int finish(int status) {
     errno = 0;
     if (ferror(stdout) != 0) (void)putchar('\n');
@@ -106,7 +106,7 @@ static int finish(int status) {
 }
 
 int main(int count, char **arguments) {
-    /* A peer or a pipe that goes away is an error of that write, not the end of the process. */
+    /* A closed peer or pipe should fail the write, not kill the process. */
     (void)signal(SIGPIPE, SIG_IGN);
     return finish(dispatch(count - 1, arguments + 1));
 }

@@ -1,6 +1,5 @@
-/* Writes the manual pages of section 1, mdoc(7), from the table of the subcommands: credimus.1 around its list, and a
- * page for each of them. What a table can't know, examples above all, stands in packaging/man: NAME.in is put into the
- * page of that name.
+/* Writes the manual pages of section 1, mdoc(7), from the table of the subcommands: credimus.1 and one page per
+ * command. Examples and other prose come from NAME.in in packaging/man.
  *
  * usage: credimus-manual SOURCES FOLDER      a relative FOLDER is one of the installation (Meson's DESTDIR and prefix)
  *
@@ -16,7 +15,7 @@
 
 enum { PATH_BYTES = 4096, NAME_BYTES = 128, LINE_BYTES = 4096, LINE_COLUMNS = 66 };
 
-/* Of the words in the pages, not of the build: the same sources make the same pages. */
+/* The date of the text, not of the build, so that builds are reproducible. */
 #define MANUAL_DATE "November 22, 2026"
 
 static _Noreturn void fail(const char *what, const char *path) {
@@ -47,7 +46,7 @@ static void put_character(FILE *out, char character, bool *is_quoted) {
     }
 }
 
-/* Between words a hyphen is a hyphen; elsewhere it is part of what one types. */
+/* A dash between letters is a hyphen; elsewhere it is a literal minus. */
 static bool is_hyphen(const char *text, const char *at) {
     return *at == '-' && at > text && isalpha((unsigned char)at[-1]) && isalpha((unsigned char)at[1]);
 }
@@ -57,7 +56,7 @@ static bool ends_sentence(const char *text, const char *at) {
     return is_end && (isupper((unsigned char)at[1]) || at[1] == '`');
 }
 
-/* Each sentence begins a line, as mdoc(7) has it, and no line is longer than a screen is wide. */
+/* As mdoc(7) requires, each sentence starts a line and lines fit the screen. */
 static bool ends_line(const char *text, const char *at, size_t column) {
     if (*at == '\n' || ends_sentence(text, at)) return true;
     return *at == ' ' && column + strcspn(at + 1, " \n") > LINE_COLUMNS;
@@ -82,7 +81,7 @@ static void put_text(FILE *out, const char *text) {
     }
 }
 
-/* Behind a macro, words that look like another one are none. */
+/* Escapes macro arguments that look like macros. */
 static void put_words(FILE *out, const char *text) {
     for (const char *at = text; *at != '\0'; at++) {
         bool begins = at == text || at[-1] == ' ';
@@ -112,14 +111,14 @@ static void put_option_line(FILE *out, const char *macro, const struct option_sp
     (void)fputc('\n', out);
 }
 
-/* In a synopsis the letter says the same once more. */
+/* In a synopsis, the short and the long form would be redundant. */
 static void put_option_of_synopsis(FILE *out, const struct option_spec *option) {
     struct option_spec plain = *option;
     plain.letter = 0;
     put_option_line(out, ".Op", &plain);
 }
 
-/* One word of the arguments, between brackets that may be open over several. */
+/* Writes one word of the arguments; brackets may span several. */
 static void put_argument(FILE *out, char *word) {
     size_t closing = 0;
     for (; *word == '['; word++) (void)fprintf(out, ".Oo\n");
@@ -174,7 +173,7 @@ static void put_options(FILE *out, const struct command *command) {
     (void)fprintf(out, "%s\n.El\n", help.help);
 }
 
-/* What a page has beside the table: examples, or all that comes before them. */
+/* Inserts a page's prose: either the examples, or everything before them. */
 static void put_fragment(FILE *out, const char *sources, const char *name, bool examples) {
     char path[PATH_BYTES];
     char line[LINE_BYTES];

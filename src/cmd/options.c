@@ -1,5 +1,5 @@
-/* Options (cmd/options.h): getopt_long does the scanning, so that values, abbreviations and `--` work as everywhere
- * else. Every command has --help, those that machines read --json; the rest is the command's table. */
+/* getopt_long does the scanning, so values, abbreviations and `--` behave as usual. Every command has --help, and
+ * those with machine-readable output have --json; the rest comes from the command's table. */
 #include "cmd/options.h"
 
 #include <getopt.h>
@@ -43,7 +43,7 @@ const struct option_spec *options_shared(const struct command *command, uint32_t
     return number == before && command->json ? &json : NULL;
 }
 
-/* What stands in `values` for an option without a value. */
+/* Stored in `values` for a flag. */
 static const char flag_given[] = "";
 
 static uint32_t options_count(const struct command *command) {
@@ -84,7 +84,7 @@ static void options_to_getopt(const struct command *command, struct option ret_l
     ret_long[at] = (struct option){"token", required_argument, NULL, VALUE_TOKEN};
 }
 
-/* The option's place in the table, by what getopt_long returned: that place, or a letter. */
+/* Maps getopt_long's result, an index or a letter, to the option's index. */
 static int option_index(const struct command *command, int found) {
     if (found == 'h') return VALUE_HELP;
     if (found <= VALUE_TOKEN) return found;
@@ -109,7 +109,7 @@ static enum status take_option(struct invocation *invocation, int index, char re
     return STATUS_OK;
 }
 
-/* getopt_long says '?' alike for a typo, an ambiguous abbreviation and a value behind a flag. */
+/* getopt_long returns '?' for a typo, an ambiguous abbreviation and a flag with a value alike. */
 static void options_explain_unknown(const struct command *command, const char *word,
                                     char ret_error[OPTIONS_ERROR_BYTES]) {
     char name[64];
@@ -172,7 +172,7 @@ static bool options_takes_member(const struct command *command) {
     return command->remote || strncmp(command->arguments, "MEMBER_DIR", strlen("MEMBER_DIR")) == 0;
 }
 
-/* What stands for MEMBER_DIR when it isn't among the arguments; NULL: it is. */
+/* The default for MEMBER_DIR, or NULL if the arguments include it. */
 static const char *member_of(const struct invocation *invocation, int count, char **arguments) {
     const char *usual = getenv(OPTIONS_MEMBER_VARIABLE);
     if (!options_takes_member(invocation->command)) return NULL;
@@ -182,7 +182,7 @@ static const char *member_of(const struct invocation *invocation, int count, cha
     return is_given ? NULL : usual;
 }
 
-/* "MEMBER_DIR QUESTION" without the first `count` words, and without what may be left out. */
+/* Names the required arguments after the first `count`. */
 static void name_missing(const struct command *command, uint32_t count, char ret_error[OPTIONS_ERROR_BYTES]) {
     const char *at = command->arguments;
     for (uint32_t i = 0; i < count && strchr(at, ' ') != NULL; i++) at = strchr(at, ' ') + 1;
@@ -222,7 +222,7 @@ static enum status take_arguments(struct invocation *invocation, int count, char
 
 enum status options_parse(const struct command *command, int count, char **arguments,
                           struct invocation *ret_invocation, char ret_error[OPTIONS_ERROR_BYTES]) {
-    /* getopt_long passes over the first argument, which is the name of the program for it. */
+    /* getopt_long skips the first argument, taking it for the program name. */
     char name[] = "credimus";
     char *all[2 * COMMAND_OPTIONS_MAX + COMMAND_ARGUMENTS_MAX + 8] = {name};
     *ret_invocation = (struct invocation){.command = command};

@@ -1,4 +1,4 @@
-/* Options: takes a command line apart by the table of its command, and writes the help from the same table. */
+/* Parses a command line and prints help, both from the command's table. */
 #ifndef CMD_OPTIONS_H
 #define CMD_OPTIONS_H
 
@@ -11,13 +11,12 @@
 
 enum { OPTIONS_ERROR_BYTES = 256 };
 
-/* Commands that ask a member over its API take it by its directory, by "http://HOST:PORT", by --url, or, when neither is given, from the
- * environment: CREDIMUS_MEMBER is a directory or a URL. What is taken stands in the first argument, whichever way it came. With a URL the token
- * comes from --token, or from the file that CREDIMUS_TOKEN_FILE names. Commands that work on a member's files take
- * their leading MEMBER_DIR from the environment too. */
+/* Commands that use the API take the member as a directory, as "http://HOST:PORT", from --url, or else from
+ * CREDIMUS_MEMBER. It always ends up in the first argument. With a URL, the token file comes from --token or
+ * CREDIMUS_TOKEN_FILE. Commands that work on a member's files also take MEMBER_DIR from the environment. */
 #define OPTIONS_MEMBER_VARIABLE "CREDIMUS_MEMBER"
 #define OPTIONS_TOKEN_VARIABLE  "CREDIMUS_TOKEN_FILE"
-/* Whether an argument is a URL of an API, and no directory. */
+/* Whether an argument is a URL rather than a directory. */
 bool options_is_url(const char *text);
 
 /* The options that many commands share, by number from 0; NULL past the last. */
@@ -26,9 +25,9 @@ const struct option_spec *options_shared(const struct command *command, uint32_t
 /* Every option of a command but --help, by number from 0: its own, then those that it shares. NULL past the last. */
 const struct option_spec *options_at(const struct command *command, uint32_t number);
 
-/* `arguments` are those after the command's own words. STATUS_USAGE: an unknown option, one without its value, one
- * given twice, too few or too many arguments; then `ret_error` says which, and of `ret_invocation` only the command
- * and `json` are meaningful. With --help nothing else is judged. */
+/* `arguments` follow the command's name. STATUS_USAGE for an unknown or repeated option, a missing value, or the
+ * wrong number of arguments; `ret_error` then says which, and only `command` and `json` of `ret_invocation` are
+ * valid. With --help nothing else is checked. */
 enum status options_parse(const struct command *command, int count, char **arguments,
                           struct invocation *ret_invocation, char ret_error[OPTIONS_ERROR_BYTES]) MUST_USE;
 
@@ -53,7 +52,7 @@ enum status options_place(const char *text, const struct genesis *genesis, uint6
  * negative. The refusal takes the option's name and the text. */
 enum status options_duration(const char *text, uint64_t *ret_us) MUST_USE;
 #define OPTIONS_DURATION_REFUSAL "--%s takes seconds, or a number with s, m, h, d or w (like 2h), not \"%s\""
-/* The option as a number, or `otherwise`. COMMAND_DONE, or COMMAND_USAGE after saying what is wrong. */
+/* The option as a number, or `otherwise`. Returns COMMAND_DONE, or prints the error and returns COMMAND_USAGE. */
 int option_number(const struct invocation *invocation, uint32_t option, uint64_t low, uint64_t high,
                   uint64_t otherwise, uint64_t *ret_number);
 /* The option as a threshold, or `otherwise`; as above. */
@@ -61,7 +60,7 @@ int option_threshold(const struct invocation *invocation, uint32_t option, struc
                      struct threshold *ret_threshold);
 /* The option as an engine, or the native one; as above. */
 int option_engine(const struct invocation *invocation, uint32_t option, enum engine *ret_engine);
-/* One of the words, which end with NULL; as above. `ret_word` gets the word of the list, or `otherwise`. */
+/* The option as one of a NULL-terminated list of words, or `otherwise`; as above. */
 int option_word(const struct invocation *invocation, uint32_t option, const char *const *words, const char *otherwise,
                 const char **ret_word);
 

@@ -11,7 +11,7 @@ struct typo {
     size_t edits;
 };
 
-/* Of equally near words the first one stays. */
+/* Of equally close words, the first wins. */
 void typo_offer(struct typo *typo, const char *known);
 
 #endif

@@ -1,4 +1,4 @@
-/* credimus ask: puts a question before the group. Its id is a function of its content. */
+/* credimus ask: asks the group a question. The id depends only on the question's content. */
 #include <stdio.h>
 #include <string.h>
 
@@ -58,7 +58,7 @@ static const struct option_spec options[] = {
     {0},
 };
 
-/* What people know about their evidence, as the rule for it. */
+/* Maps --evidence to the fusion mode. */
 static const char *mode_of(const struct invocation *invocation) {
     if (option_given(invocation, OPTION_TOLERANCE)) return "number";
     const char *evidence = option_text(invocation, OPTION_EVIDENCE, NULL);
@@ -109,7 +109,7 @@ static json_t *question_of(const struct invocation *invocation) {
     return question;
 }
 
-/* The id alone on standard output, so that a script can take it; anything else goes to standard error. */
+/* Prints only the id on standard output, for scripts; everything else goes to standard error. */
 static int print_asked(const struct invocation *invocation, const struct reply *reply, const char *ack) {
     const char *reached = reply_text(reply->json, "ack", "local");
     bool enough = evidence_ack_reached(reached, ack);
@@ -145,7 +145,7 @@ static int post(const struct invocation *invocation, const char *ack) {
     return code;
 }
 
-/* Members who tell a number always look at the same thing. */
+/* Members who report a number always observe the same thing. */
 static int check_number(const struct invocation *invocation) {
     static const uint32_t strange[] = {OPTION_HYPOTHESES, OPTION_PRIOR,  OPTION_EVIDENCE, OPTION_MODE,
                                        OPTION_RHO,        OPTION_CANARY, OPTION_FAMILY,   OPTION_DECIDE_AT};

@@ -1,4 +1,4 @@
-/* credimus close: ends a question of this member's, decided or not. */
+/* credimus close: closes a question that this member asked, decided or not. */
 #include "cmd/client/evidence.h"
 #include "cmd/command.h"
 #include "cmd/options.h"

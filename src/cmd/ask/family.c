@@ -1,5 +1,4 @@
-/* credimus family: questions that belong together; once they are closed, their labels, how sure these are, and whom to
- * believe. */
+/* credimus family: shows related questions and, once they are closed, their labels and each member's skill. */
 #include <math.h>
 #include <stdio.h>
 #include <string.h>
@@ -32,7 +31,7 @@ static void print_rival(const json_t *family) {
     }
 }
 
-/* Version 1 promised nothing of the kind. */
+/* Version 1 made no such promise. */
 static void print_meaning(const json_t *family) {
     if (reply_whole(family, "version") < 2) return;
     (void)printf("  Decided labels are right about 95 times in 100; SURE says how often similar labels are right.\n");
@@ -66,7 +65,7 @@ static double largest(const json_t *posterior) {
     return top;
 }
 
-/* Before the family closes: what the question came to by itself. */
+/* The question's own result, shown until the family closes. */
 static void print_question(const json_t *question) {
     char text[1024];
     const char *label = reply_text(question, "label", reply_text(question, "outcome", "-"));
@@ -93,7 +92,7 @@ static void print_questions(const json_t *questions) {
     for (size_t i = 0; i < json_array_size(questions); i++) print_question(json_array_get(questions, i));
 }
 
-/* The members of a group name the smallest of them. */
+/* A group is identified by its lowest-numbered member. */
 static bool has_company(const json_t *members, long long member, long long group) {
     if (group != member) return true;
     for (size_t i = 0; i < json_array_size(members); i++) {
@@ -136,7 +135,7 @@ static void print_family(const json_t *family) {
     if (is_closed(family)) print_members(json_object_get(family, "members"));
 }
 
-/* Page by page into one object, or list: everything else is the same on every page. */
+/* Merges all pages into one object or list; the other fields are the same on every page. */
 static int collect(struct client *client, const char *path, const char *list, json_t **ret_whole) {
     json_t *whole = NULL;
     for (;;) {
@@ -210,7 +209,7 @@ static int show_all(const struct invocation *invocation, struct client *client) 
     return COMMAND_DONE;
 }
 
-/* Closing is committed before the family is shown: only then it has been calibrated. */
+/* Waits for the close to be committed, because only then is the family calibrated. */
 static int close_family(const struct invocation *invocation, struct client *client, const char *name) {
     char path[FAMILY_PATH_BYTES + 64];
     struct reply reply;

@@ -1,4 +1,4 @@
-/* credimus members: what each member's word is worth, and why. */
+/* credimus members: each member's weight, and the reasons for it. */
 #include <stdio.h>
 #include <string.h>
 

@@ -46,7 +46,7 @@ static void print_range(const json_t *belief, const char *name) {
         (void)printf("it stays between %s and %s.\n", amount(belief, least, low), amount(belief, most, high));
 }
 
-/* Two names for one number of members would say the same thing twice. */
+/* Skips a range whose number of liars has already been shown. */
 static void print_ranges(const json_t *belief) {
     const json_t *ranges = json_object_get(number_of(belief), "ranges");
     print_range(belief, "live");
@@ -59,7 +59,7 @@ static double decimal_of(const json_t *object, const char *name) {
     return strtod(reply_text(object, name, "0"), NULL);
 }
 
-/* Who told something else: a broken sensor, or a lie. */
+/* Lists the outliers: broken sensors or liars. */
 static void print_far(const json_t *belief) {
     char text[TEXT_BYTES], name[TEXT_BYTES];
     double value = decimal_of(number_of(belief), "value"), tolerance = decimal_of(number_of(belief), "tolerance");
@@ -91,7 +91,7 @@ void number_view_print(const json_t *belief, unsigned members) {
     print_far(belief);
 }
 
-/* "30 days", "90 seconds": the largest unit that says it exactly. */
+/* Uses the largest unit that is exact: "30 days", "90 seconds". */
 static void print_duration(double seconds) {
     static const struct {
         long long seconds;

@@ -1,4 +1,4 @@
-/* How a number is shown, and what stays open: what the answers of the API say of questions without hypotheses, and of those without an end. */
+/* Displays numeric questions and standing questions. */
 #ifndef CMD_NUMBER_VIEW_H
 #define CMD_NUMBER_VIEW_H
 
@@ -8,11 +8,11 @@
 
 /* Whether the answer is a number. */
 bool number_view_is(const json_t *belief);
-/* "21.4 °C": the verdict, or what the members' values come to; false: nobody has told any that counts. */
+/* The verdict or the current estimate, like "21.4 °C". False if no value counts yet. */
 bool number_view_text(const json_t *belief, char *ret_text, size_t bytes);
-/* The number, the ranges that liars can't leave, and how many it would take to move it. */
+/* Prints the number, the ranges that liars can't push it out of, and how many it would take to move it. */
 void number_view_print(const json_t *belief, unsigned members);
-/* Of a standing question: since when it has stood so, and how long evidence counts. Nothing for others. */
+/* For a standing question, prints the age of its verdict and how long evidence counts. */
 void number_view_print_life(const json_t *belief);
 
 #endif

@@ -1,4 +1,4 @@
-/* The list of questions (cmd/ask/questions.h). It is printed page by page, but for the newest ones, which come in the other order. */
+/* The list of questions. It is printed page by page, except for the newest N, which arrive in reverse order. */
 #include "cmd/ask/questions.h"
 
 #include <math.h>
@@ -14,14 +14,14 @@
 
 enum { PAGE = 1000, TEXT_BYTES = 1024 };
 
-/* Columns of the parts of a row; where there is no terminal, what scripts have always been given. */
+/* Column widths. Without a terminal they are fixed, because scripts rely on them. */
 struct layout {
     size_t id;
     size_t title;
     size_t standing;
 };
 enum { ID_COLUMNS = 32, ID_COLUMNS_SHORT = 10, TITLE_COLUMNS = 48, TITLE_COLUMNS_MIN = 16, STANDING_COLUMNS = 28 };
-/* Between the columns, and those of the numbers and the finality. */
+/* The gaps between columns, plus the numbers and the finality. */
 enum { REST_COLUMNS = 2 + 2 + 9 + 2 + 10 + 2 + 11 };
 
 static struct layout layout_of(size_t width) {
@@ -37,7 +37,7 @@ static struct layout layout_of(size_t width) {
     return layout;
 }
 
-/* The hypothesis that leads, by itself; NULL: none does. */
+/* The sole leading hypothesis, or NULL. */
 static const char *leading(const json_t *belief) {
     double top = 0;
     const char *name = NULL;
@@ -51,7 +51,7 @@ static const char *leading(const json_t *belief) {
     return name;
 }
 
-/* A share says nothing without the hypothesis that has it, so an open question names the one that leads. */
+/* An open question names its leading hypothesis, since the probability means nothing without it. */
 void questions_standing(const json_t *belief, char *ret_text, size_t bytes) {
     char outcome[512];
     const char *status = reply_text(belief, "status", "?");
@@ -116,7 +116,7 @@ static void put_query(const struct questions_filter *filter, char *ret_query, si
                    order != NULL ? "&order=" : "", order != NULL ? order : "");
 }
 
-/* Hands each page to `take` until there is none, or it says that it has enough. */
+/* Passes each page to `take` until the pages run out or it has enough. */
 static int walk(struct listing *listing, bool (*take)(struct listing *listing, json_t *questions, json_t *list),
                 json_t *list) {
     char query[3 * TITLE_BYTES_MAX + 256], path[sizeof query + 96], cursor[64] = "";
@@ -146,7 +146,7 @@ static bool take_list(struct listing *listing, json_t *questions, json_t *list) 
     return limit == 0 || json_array_size(list) < limit;
 }
 
-/* The newest last, as in the whole list. */
+/* Puts the newest last, as in the full list. */
 static void reverse(json_t *list) {
     size_t count = json_array_size(list);
     for (size_t i = 0; i < count; i++) {

@@ -1,4 +1,5 @@
-/* credimus retract: takes back what this member told, while the question is open. It stays in the log, as taken back. */
+/* credimus retract: withdraws a report while its question is open. The log keeps both the report and the
+ * retraction. */
 #include "cmd/client/evidence.h"
 #include "cmd/command.h"
 #include "cmd/options.h"

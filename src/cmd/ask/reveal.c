@@ -1,5 +1,5 @@
-/* credimus reveal: opens what a question of this member's hides, an ordinary question or a canary. The member finds it
- * again from its key, so there is nothing to remember and nothing to say wrong. */
+/* credimus reveal: discloses whether one of this member's questions was a canary. The member derives the opening from
+ * its key, so the user has nothing to remember. */
 #include <stdio.h>
 
 #include "cmd/client/evidence.h"

@@ -102,7 +102,7 @@ static void print_interval(const json_t *belief, const char *name) {
         (void)printf("between %+.3f and %+.3f nats.\n", show_nats(low), show_nats(high));
 }
 
-/* Two names for one number of members would say the same thing twice. */
+/* Skips an interval whose number of liars has already been shown. */
 static void print_intervals(const json_t *belief) {
     json_t *intervals = json_object_get(belief, "intervals");
     print_interval(belief, "live");
@@ -125,7 +125,7 @@ static const char *finality_text(const char *finality) {
     return finality;
 }
 
-/* Nobody can tell what is not opened; what is opened was settled before anybody answered. */
+/* Secret until revealed, but fixed before anyone answered. */
 static void print_opening(const json_t *belief) {
     char text[512];
     const char *opening = reply_text(belief, "opening", "not opened");
@@ -156,7 +156,7 @@ static void print_family(const json_t *belief) {
 
 static bool is_note(const json_t *note, const char *kind) { return strcmp(reply_text(note, "kind", ""), kind) == 0; }
 
-/* Where nobody has contributed the first note says why. */
+/* If nobody has contributed, the first note says why. */
 static void print_evidence(const json_t *belief, uint32_t members) {
     char text[512];
     long long items = reply_whole(belief, "items"), contributors = reply_whole(belief, "contributors");
@@ -169,7 +169,7 @@ static void print_evidence(const json_t *belief, uint32_t members) {
         (void)printf("; %s.\n", screen_cleaned(why, text, sizeof text));
 }
 
-/* What this member told, and what became of it where that is not what one would think. */
+/* Explains any of this member's reports that had an unexpected outcome. */
 static void print_notes(const json_t *belief) {
     char name[1024], text[512];
     const json_t *notes = json_object_get(belief, "notes");
@@ -194,7 +194,7 @@ static void print_answer(const json_t *belief, uint32_t members) {
     print_hypotheses(belief);
     (void)putchar('\n');
     print_margin(belief, members);
-    /* A range that nobody has moved yet says nothing of what anybody could. */
+    /* A range is meaningless until someone has contributed. */
     if (reply_whole(belief, "contributors") > 0) print_intervals(belief);
 }
 
@@ -232,7 +232,7 @@ static void print_missing(const json_t *missing) {
     if (json_array_size(missing) > 0) (void)printf(".\n");
 }
 
-/* The answer there is instead of a final one, and how far the final one is. */
+/* Prints the provisional answer and what it needs to become final. */
 static void print_not_final(const json_t *answer, uint32_t members) {
     const json_t *shares = json_object_get(answer, "signed");
     print_belief(json_object_get(answer, "provisional"), members);
@@ -245,7 +245,7 @@ static void print_not_final(const json_t *answer, uint32_t members) {
     print_missing(json_object_get(answer, "missing"));
 }
 
-/* A refusal that brings a provisional answer with it is more than its sentence. */
+/* A refusal may carry a provisional answer, which is shown too. */
 static int explain_refusal(const struct invocation *invocation, const struct reply *reply, uint32_t members) {
     bool has_answer = json_is_object(json_object_get(reply->json, "provisional"));
     if (has_answer && invocation->json) {
@@ -278,7 +278,7 @@ static int show_one(const struct invocation *invocation, struct client *client, 
     return code;
 }
 
-/* COMMAND_DONE, or COMMAND_USAGE after saying what is wrong. */
+/* Returns COMMAND_DONE, or prints the error and returns COMMAND_USAGE. */
 static int take_filter(const struct invocation *invocation, struct questions_filter *filter) {
     static const char *const names[] = {"open", "decided", "undecided"};
     static const char *const orders[] = {"newest", "changed", "surest", "unsurest", "margin", "title", NULL};

@@ -46,7 +46,7 @@ static json_t *tell_of(const struct invocation *invocation, const char *question
     return tell;
 }
 
-/* A number that is asked for once has one reading; one that is followed has one a minute. */
+/* A one-off question takes one reading; a standing question takes one per minute. */
 static int name_reading(struct client *client, json_t *tell) {
     char path[64], minute[32] = "answer";
     struct reply reply;
@@ -80,7 +80,7 @@ static int post(const struct invocation *invocation, json_t *tell, const char *a
     return code;
 }
 
-/* Exactly one of the ways to say how strong it is, or the number. */
+/* Requires exactly one measure of strength, or a value. */
 static int judge(const struct invocation *invocation) {
     int ways = option_given(invocation, OPTION_LLR) + option_given(invocation, OPTION_LOGLIK) +
                option_given(invocation, OPTION_PROBABILITY) + option_given(invocation, OPTION_VALUE);

@@ -1,4 +1,4 @@
-/* Why a question is still open: what it lacks for a decision (docs/belief.md, "Decision"), the first thing first. */
+/* Explains what an open question still needs for a decision (docs/belief.md, "Decision"). */
 #ifndef CMD_UNDECIDED_H
 #define CMD_UNDECIDED_H
 
@@ -6,7 +6,7 @@
 #include <stdbool.h>
 #include <stdio.h>
 
-/* One line with all that the member says is lacking; false, and nothing is printed, when it names nothing. */
+/* Prints one line with the unmet conditions. Returns false, printing nothing, if the member lists none. */
 bool undecided_print(FILE *out, const json_t *belief);
 
 #endif

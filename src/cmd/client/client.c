@@ -1,5 +1,5 @@
-/* Client of a running member's API (cmd/client/client.h), over libcurl. Requests go to the member's own address only: no
- * proxy of the environment sees the token, no redirect is followed. Answers are bounded before they are parsed. */
+/* The API client, over libcurl. Proxy settings and redirects are ignored, so only the member sees the token. Replies
+ * are limited in size before they are parsed. */
 #include "cmd/client/client.h"
 
 #include <curl/curl.h>
@@ -91,15 +91,14 @@ enum status client_open_quietly(const struct invocation *invocation, const char 
     return open_with(invocation, directory, node_config_load_public, NULL, ret_client, ret_detail);
 }
 
-/* A member whose API is not on the loopback address asks for the token for reads, too; so it goes along where this
- * user may read it. */
+/* Off the loopback address reads need a token too, so it is sent whenever this user can read it. */
 static enum status load_for_reads(const char *directory, struct node_config *ret_config,
                                   struct config_detail *ret_detail) {
     if (node_config_load_client(directory, ret_config, ret_detail) == STATUS_OK) return STATUS_OK;
     return node_config_load_public(directory, ret_config, ret_detail);
 }
 
-/* The token of --token, or of the environment. */
+/* From --token or the environment. */
 static const char *token_file(const struct invocation *invocation) {
     const char *usual = getenv(OPTIONS_TOKEN_VARIABLE);
     if (invocation->token != NULL) return invocation->token;
@@ -121,8 +120,7 @@ int client_open(const struct invocation *invocation, const char *directory, bool
     return status == STATUS_OK ? COMMAND_DONE : command_refuse(invocation, status_name(status), "%s", detail.text);
 }
 
-/* "http://HOST:PORT", or with https, where the port and a path may be left out: a proxy has them. The path comes without a slash at its
- * end. */
+/* Parses "http://HOST:PORT" or, for a proxy, "https://HOST[:PORT][/PATH]". A trailing slash is dropped. */
 static enum status take_url(const char *url, struct client *client) {
     char host[CONFIG_ADDRESS_BYTES];
     uint16_t port;
@@ -132,8 +130,7 @@ static enum status take_url(const char *url, struct client *client) {
     while (bytes > before && url[bytes - 1] == '/') bytes--;
     size_t address = strcspn(url + before, "/");
     if (bytes >= sizeof client->base || address >= CONFIG_ADDRESS_BYTES) return STATUS_TOO_LARGE;
-    if (is_plain && before + address < bytes)
-        return STATUS_BAD_FORMAT; /* a member itself has no path before its own */
+    if (is_plain && before + address < bytes) return STATUS_BAD_FORMAT; /* only a proxy has a path prefix */
     (void)snprintf(client->base, sizeof client->base, "%.*s", (int)bytes, url);
     (void)snprintf(client->config.api, sizeof client->config.api, "%.*s", (int)address, url + before);
     if (config_address_split(client->config.api, host, &port) == STATUS_OK) return STATUS_OK;
@@ -177,7 +174,7 @@ void client_set_progress(struct client *client, client_progress *progress, void 
 
 void client_set_timeout(struct client *client, long seconds) { client->timeout_seconds = seconds; }
 
-/* Options that hold for every request of this program. */
+/* Options common to all requests. */
 static void set_common(CURL *curl, const char *url, struct reply *reply) {
     (void)curl_easy_setopt(curl, CURLOPT_URL, url);
     (void)curl_easy_setopt(curl, CURLOPT_NOPROXY, "*");

@@ -1,5 +1,5 @@
-/* Client of a running member's API (docs/ARCHITECTURE.md): finds the member by its directory, shows the token from
- * there, and turns what goes wrong into one sentence that says what to do. */
+/* The client of a running member's API. It reads the address and token from the member's directory, and turns each
+ * failure into one sentence that says what to do. */
 #ifndef CMD_CLIENT_H
 #define CMD_CLIENT_H
 
@@ -21,41 +21,42 @@ struct reply {
     json_t *json;
 };
 
-/* How far an upload is: called often. */
+/* Reports the progress of an upload; called often. */
 typedef void client_progress(void *context, size_t sent, size_t total);
 
-/* Reads the directory's configuration and the token, without which nobody `writes` and which reads do without where it
- * can't be read. A URL will do instead of a directory (cmd/options.h): then the member is asked who it is by client_meet, and not before. COMMAND_DONE, else what to return after it was said. On success the client is the caller's, to be
- * given to client_close. */
+/* Reads the directory's configuration and token. The token is required if `writes` is set, and optional otherwise.
+ * `directory` may be a URL (cmd/options.h); the member's identity is then unknown until client_meet. Returns
+ * COMMAND_DONE, or prints the error and returns the exit status. On success, release the client with client_close. */
 int client_open(const struct invocation *invocation, const char *directory, bool writes, struct client **ret_client);
-/* As client_open without the token, and without a word when it fails. */
+/* Like client_open, but reads no token and prints nothing on failure. */
 enum status client_open_quietly(const struct invocation *invocation, const char *directory,
                                 struct client **ret_client, struct config_detail *ret_detail) MUST_USE;
-/* With a URL: asks the member for its genesis and its place, so that client_config says them; else it does already. As client_demand. */
+/* Fetches the genesis and the member's place for client_config, if the client was opened by URL. Returns as
+ * client_demand does. */
 int client_meet(struct client *client);
-/* The API at "http://HOST:PORT" without a directory, or behind a proxy at "https://HOST/PATH"; `token` (may be NULL) is a file with what to show there. As client_open; a
- * URL of another form is COMMAND_USAGE. */
+/* Like client_open, for "http://HOST:PORT" or a proxy at "https://HOST/PATH". `token` is a token file, or NULL. Any
+ * other URL gives COMMAND_USAGE. */
 int client_open_url(const struct invocation *invocation, const char *url, const char *token,
                     struct client **ret_client);
 /* NULL is ignored. */
 void client_close(struct client *client);
 const struct node_config *client_config(const struct client *client);
-/* The next calls report their uploads. NULL: no more. */
+/* Reports the progress of later uploads; NULL turns that off. */
 void client_set_progress(struct client *client, client_progress *progress, void *context);
 /* How long one call may take, in seconds, instead of 60. */
 void client_set_timeout(struct client *client, long seconds);
 
-/* GET when `body.data` is NULL, else POST. `path` begins with '/'. STATUS_UNAVAILABLE: nobody answers there;
- * STATUS_TOO_LARGE; `ret_detail` says why. Any answer, also a refusal, is STATUS_OK; give it to reply_free. */
+/* GET if `body.data` is NULL, otherwise POST. `path` begins with '/'. Any reply, even a refusal, gives STATUS_OK;
+ * release it with reply_free. Fails with STATUS_UNAVAILABLE or STATUS_TOO_LARGE, and `ret_detail` says why. */
 enum status client_call(struct client *client, const char *path, struct slice body, const char *content_type,
                         struct reply *ret_reply, struct config_detail *ret_detail) MUST_USE;
-/* As client_call; whatever is not an answer with status 200 to 299 is said and returned as COMMAND_REFUSED, with
- * nothing left to free. */
+/* Like client_call, but anything except a 2xx reply prints an error and returns COMMAND_REFUSED, leaving nothing to
+ * free. */
 int client_demand(struct client *client, const char *path, struct slice body, const char *content_type,
                   struct reply *ret_reply);
 /* client_demand without a body. */
 int client_get(struct client *client, const char *path, struct reply *ret_reply);
-/* Says a member's refusal, with the next step on the command line where there is one. Returns COMMAND_REFUSED. */
+/* Prints a member's refusal, with a command to try next if there is one. Returns COMMAND_REFUSED. */
 int client_refuse(const struct invocation *invocation, const struct reply *reply);
 void reply_free(struct reply *reply);
 /* Prints a member's answer on one line. */
@@ -64,23 +65,23 @@ void reply_print(const json_t *json);
  * body would exceed `bytes_max`. */
 size_t reply_append(char **text, size_t *bytes, size_t bytes_max, struct slice piece);
 
-/* The refusal's own words; stand-ins when the answer has none. */
+/* The fields of a refusal, or defaults if they are missing. */
 const char *reply_error(const struct reply *reply);
 const char *reply_detail(const struct reply *reply);
 
-/* 32 hex digits, made lower case. Commands that ask a member take whatever find_question finds. COMMAND_DONE, or what to return after the
- * reason was said. */
+/* Resolves an argument to 32 lower-case hex digits. Commands that talk to a member accept anything that find_question
+ * does. Returns COMMAND_DONE, or prints the error and returns the exit status. */
 enum { QUESTION_TEXT_BYTES = 33 };
 int question_parse(const struct invocation *invocation, const char *text, char ret_question[QUESTION_TEXT_BYTES]);
 
-/* A text as it stands in a path or a query (RFC 3986); at most three times as long, and a NUL. */
+/* Percent-encodes a text (RFC 3986). `ret_path` needs three times its length, plus a NUL. */
 void path_escape(const char *text, char *ret_path);
 
-/* The name of a family as it stands in a path (RFC 3986). COMMAND_DONE, or COMMAND_USAGE after saying so. */
+/* Percent-encodes a family name. Returns COMMAND_DONE, or prints the error and returns COMMAND_USAGE. */
 enum { FAMILY_PATH_BYTES = 3 * FAMILY_BYTES_MAX + 1 };
 int family_parse(const struct invocation *invocation, const char *text, char ret_path[FAMILY_PATH_BYTES]);
 
-/* A text, an integer or a list of an answer; `otherwise`, 0 or NULL when it has none under this name. */
+/* A field of a reply; `otherwise` or 0 if it is missing. */
 const char *reply_text(const json_t *json, const char *name, const char *otherwise);
 long long reply_whole(const json_t *json, const char *name);
 

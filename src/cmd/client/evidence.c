@@ -1,4 +1,4 @@
-/* Questions and evidence on their way to a member (cmd/client/evidence.h). */
+/* Submits questions and evidence. */
 #include "cmd/client/evidence.h"
 
 #include <stdio.h>
@@ -42,7 +42,7 @@ json_t *evidence_list(const char *text, char separator) {
     for (;;) {
         const char *end = strchrnul(text, separator);
         json_t *part = json_stringn(text, (size_t)(end - text));
-        /* A text that is not UTF-8 cannot be in JSON; an empty one is refused by the member. */
+        /* JSON can't hold invalid UTF-8, so send an empty string, which the member refuses. */
         CHECK(json_array_append_new(list, part != NULL ? part : json_string("")) == 0);
         if (*end == '\0') return list;
         text = end + 1;
@@ -55,7 +55,7 @@ void evidence_set_text(json_t *object, const char *name, const char *text) {
     CHECK(json_object_set_new(object, name, value != NULL ? value : json_string("")) == 0);
 }
 
-/* What can't be read is handed on as it is: the member names what is wrong with it. */
+/* An unparsable duration is passed on unchanged, for the member to explain. */
 void evidence_set_duration(json_t *object, const char *name, const char *text) {
     char seconds[32] = "";
     struct writer writer = writer_of(seconds, sizeof seconds - 1);

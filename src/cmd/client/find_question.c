@@ -7,7 +7,7 @@
 #include "cmd/terminal/screen.h"
 #include "exchange/subject.h"
 
-/* How well a text names a question: the best that there is counts. */
+/* How well a text matches a question; only the best matches count. */
 enum fit { FIT_NONE, FIT_PART, FIT_TITLE, FIT_ID, FITS }; /* the title, or the subject */
 
 enum { NAMED_MAX = 5, LINE_BYTES = 160, LIMIT = 1000 };

@@ -1,11 +1,12 @@
-/* A question by what people remember of it: the beginning of its id, its title, or some words of that. */
+/* Finds a question by the start of its id, its title, or part of its title. */
 #ifndef CMD_FIND_QUESTION_H
 #define CMD_FIND_QUESTION_H
 
 #include "cmd/client/client.h"
 
-/* Asks the member that the first argument of the command names. The id wins over the title, and the whole title over a part of it; what
- * fits several questions is refused, and names some of them. COMMAND_DONE, or what to return after the reason was said. */
+/* Asks the member named by the command's first argument. An id beats a title, and a whole title beats a partial one.
+ * An ambiguous text is refused with some of its matches. Returns COMMAND_DONE, or prints the error and returns the
+ * exit status. */
 int find_question(const struct invocation *invocation, const char *text, char ret_question[QUESTION_TEXT_BYTES]);
 
 #endif

@@ -1,4 +1,4 @@
-/* Invariant: an answer of the first release, which does not speak of rules, is read as what it means: rules 1. */
+/* Replies from the first release don't mention rules, and are read as rules 1. */
 #include "cmd/client/rules.h"
 
 #include <stdio.h>
@@ -16,7 +16,7 @@ static json_int_t rules_in(const json_t *object, const char *field) {
 
 json_int_t rules_known_of(const json_t *member) { return rules_in(member, "rules_known"); }
 
-/* Who knows exactly this much: how many, with the names of the first of them. */
+/* Prints how many members support exactly this version, and the first few names. */
 static size_t print_who(const json_t *members, json_int_t newest) {
     char text[TEXT_BYTES];
     size_t count = 0;
@@ -31,7 +31,7 @@ static size_t print_who(const json_t *members, json_int_t newest) {
     return count;
 }
 
-/* The newest that anybody knows, below `below`; -1: nobody. */
+/* The newest version below `below` that any member reports, or -1. */
 static json_int_t next_below(const json_t *members, json_int_t below) {
     json_int_t most = -1;
     for (size_t i = 0; i < json_array_size(members); i++) {

@@ -22,7 +22,7 @@ static int take(struct succession *succession, struct slice bytes) {
                           succession->from, status_text(status));
 }
 
-/* The next one; `ret_is_last` when there is none. */
+/* Fetches the next handover; sets `ret_is_last` if there is none. */
 static int fetch(struct succession *succession, bool *ret_is_last) {
     struct config_detail detail;
     struct reply reply;
@@ -40,7 +40,7 @@ static int fetch(struct succession *succession, bool *ret_is_last) {
     return code;
 }
 
-/* Of another group there is no handover that would verify; this says so. */
+/* Another group's handovers would just fail to verify; this gives a clearer error. */
 static int check_chain(const struct succession *succession) {
     char chain[2 * HASH_BYTES + 1];
     struct reply reply;

@@ -1,5 +1,5 @@
-/* Who the members are by now: follows the handovers that a running member hands out, each signed by a quorum of the members
- * before it. So the member can hold back, and not invent. */
+/* Finds the current members by following a running member's handovers. Each is signed by a quorum of the previous
+ * members, so that member can withhold handovers but can't invent them. */
 #ifndef CMD_SUCCESSION_H
 #define CMD_SUCCESSION_H
 
@@ -10,15 +10,15 @@
 struct succession {
     const struct invocation *invocation;
     struct client *client;
-    const char *from;     /* what the member is called in a refusal */
+    const char *from;     /* the member's name in error messages */
     struct hash chain;    /* of the genesis */
-    struct roster roster; /* begins as that of the genesis; as far as it is proven */
+    struct roster roster; /* the genesis roster at first, then the latest proven one */
     struct writer *lines; /* gets a line for each (wire/handover_file.h), or NULL */
     struct handover handover;
 };
 
-/* Sees to it that the member is of this group, and follows all that it has. COMMAND_DONE, or what to return after the reason was
- * said. */
+/* Checks that the member belongs to this group, then follows all its handovers. Returns COMMAND_DONE, or prints the
+ * error and returns the exit status. */
 int succession_follow(struct succession *succession);
 
 #endif

@@ -1,4 +1,4 @@
-/* Members' cards (cmd/group/card.h). Read from the end: a name may have slashes, an address and a key have none. */
+/* Cards are parsed from the end, because a name may contain slashes but an address or key can't. */
 #include "cmd/group/card.h"
 
 #include <stdio.h>
@@ -29,7 +29,7 @@ static bool is_hex(uint8_t byte) {
     return (byte >= '0' && byte <= '9') || (byte >= 'a' && byte <= 'f') || (byte >= 'A' && byte <= 'F');
 }
 
-/* The part between the last slash and the end; what is left of `text` is before it. */
+/* Splits off the part after the last slash. */
 static bool take_last(struct slice *text, struct slice *ret_part) {
     size_t at = text->bytes;
     while (at > 0 && text->data[at - 1] != '/') at--;
@@ -62,7 +62,7 @@ static bool take_word(struct slice word, struct card *ret_card) {
            config_address_split(ret_card->address, host, &port) == STATUS_OK;
 }
 
-/* Where the prefix begins; the end of the text when it is not there. */
+/* The position of the prefix, or the end of the text if it is missing. */
 static size_t find_prefix(struct slice text) {
     for (size_t at = 0; at + PREFIX_BYTES <= text.bytes; at++)
         if (memcmp(text.data + at, prefix, PREFIX_BYTES) == 0) return at;
@@ -75,7 +75,7 @@ enum status card_next(struct slice *text, struct card *ret_card, struct config_d
     while (to < text->bytes && text->data[to] > ' ') to++;
     struct slice word = slice_of(text->data + from, to - from);
     *text = slice_of(text->data + to, text->bytes - to);
-    /* The full stop or the quote that somebody put behind it is not part of it. */
+    /* Drop trailing punctuation, such as a full stop or a quote. */
     while (word.bytes > PREFIX_BYTES && !is_hex(word.data[word.bytes - 1])) word.bytes--;
     struct card card = {0};
     if (take_word(word, &card)) {

@@ -3,8 +3,8 @@
  *
  *     credimus-member:NAME/HOST:PORT/<64 hex digits of the key><8 hex digits of a checksum>
  *
- * The checksum begins the SHA-256 of all that stands before it. It finds what was cut off or "corrected" on the way, and proves nothing: what
- * people compare is the fingerprint of the group (cmd/group/fingerprint.h). */
+ * The checksum is the start of the SHA-256 of everything before it. It catches truncation and autocorrection but
+ * proves nothing; for that, people compare the group's fingerprint (cmd/group/fingerprint.h). */
 #ifndef CMD_CARD_H
 #define CMD_CARD_H
 
@@ -20,12 +20,12 @@ enum { CARD_BYTES = 16 + MEMBER_NAME_BYTES_MAX + 1 + CONFIG_ADDRESS_BYTES + 2 * 
 
 /* Name and address are valid. */
 void card_put(const struct card *card, char ret_text[CARD_BYTES]);
-/* The next card in a text that may have anything around its cards: a saved chat, say. `text` goes on behind it.
- * STATUS_NOT_FOUND when there is none; STATUS_BAD_FORMAT for one that was changed on its way, and `ret_detail` says what is wrong. */
+/* Finds the next card in arbitrary text, such as a saved chat, and advances `text` past it. STATUS_NOT_FOUND if there
+ * is none; STATUS_BAD_FORMAT if it is damaged, with the reason in `ret_detail`. */
 enum status card_next(struct slice *text, struct card *ret_card, struct config_detail *ret_detail) MUST_USE;
-/* Whether the text of an argument means to be a card. */
+/* Whether an argument looks like a card. */
 bool card_is_meant(const char *text);
-/* A text that is one card, and at most quotes or spaces around it. Statuses as above. */
+/* Reads a single card, allowing only quotes or spaces around it. Statuses as above. */
 enum status card_read(const char *text, struct card *ret_card, struct config_detail *ret_detail) MUST_USE;
 
 #endif

@@ -1,7 +1,8 @@
-/* The fingerprint of a group: what its members read to each other by phone to see that all have the same genesis. Six groups of five digits.
+/* A group's fingerprint: six groups of five digits that members compare by phone to confirm that they share a
+ * genesis.
  *
- * It stands for the chain id, of which it is a hash made slow on purpose: whoever wants to give two members two different groups with one
- * fingerprint has to do some 2^50 times the work of one. That is why so few digits are enough. */
+ * It is a deliberately slow hash of the chain id. Finding two groups with the same fingerprint takes about 2^50 such
+ * hashes, which is why so few digits are enough. */
 #ifndef CMD_FINGERPRINT_H
 #define CMD_FINGERPRINT_H
 
@@ -9,8 +10,8 @@
 
 enum { FINGERPRINT_GROUPS = 6, FINGERPRINT_BYTES = 6 * FINGERPRINT_GROUPS };
 
-/* "01234 56789 ...": h(0) is the chain id, h(i + 1) = SHA-256(h(i) || chain id), and of h(2^18) each five bytes, as a number, give
- * its last five digits. */
+/* "01234 56789 ...": h(0) is the chain id and h(i + 1) = SHA-256(h(i) || chain id). Each group is five bytes of
+ * h(2^18), modulo 100000. */
 void fingerprint_of(const struct hash *chain, char ret_text[FINGERPRINT_BYTES]);
 
 #endif

@@ -1,4 +1,4 @@
-/* credimus group: the file that founds a group, made of its members' cards, and made anew for whoever joins later. */
+/* credimus group: builds the group file from the founders' cards, and rebuilds it for members who join later. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -47,7 +47,7 @@ struct founding {
     uint32_t count;
 };
 
-/* Who pastes a whole chat has some lines twice. */
+/* A pasted chat may contain a card twice. */
 static int add_card(struct founding *founding, const struct card *card) {
     struct group_file *group = &founding->group;
     const struct invocation *invocation = founding->invocation;
@@ -195,7 +195,7 @@ static int run_new(const struct invocation *invocation) {
 
 /* --- group show --- */
 
-/* A file of a group, a genesis, or the directory of a member. */
+/* Accepts a group file, a genesis or a member's directory. */
 static int run_show(const struct invocation *invocation) {
     char path[CONFIG_PATH_BYTES];
     struct config_detail detail;
@@ -221,7 +221,7 @@ struct saving {
     struct writer lines; /* into `text` */
 };
 
-/* A member knows where the others are by its configuration, and by what they said when they linked. */
+/* Addresses come from the member's configuration, and from what its peers announced when they connected. */
 static int take_addresses(struct saving *saving) {
     struct reply reply;
     const struct node_config *config = client_config(saving->succession.client);
@@ -247,7 +247,7 @@ static int save(struct saving *saving) {
     struct config_detail detail;
     struct group_file *group = &saving->group;
     const struct node_config *config = client_config(saving->succession.client);
-    /* One byte stays: the text ends with a NUL. */
+    /* Leave one byte for the NUL. */
     saving->lines = writer_of(saving->text, sizeof saving->text - 1);
     saving->succession.lines = &saving->lines;
     saving->succession.from = config->api;

@@ -1,4 +1,4 @@
-/* What people are told about a group's file: who is in it, and the fingerprint that they compare. */
+/* Describes a group file: its members and its fingerprint. */
 #ifndef CMD_GROUP_ABOUT_H
 #define CMD_GROUP_ABOUT_H
 

@@ -1,5 +1,5 @@
-/* credimus member new, card and join: from an empty directory to a member of a group, without an editor. What the member was told about its own
- * addresses stands in joining.json until it has joined, and its card is made from there whenever somebody asks for it again. */
+/* credimus member new, card and join: turn an empty directory into a member without editing any file. The member's
+ * addresses are kept in joining.json until it has joined, so its card can be printed again. */
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -73,7 +73,7 @@ static int take_name(const struct invocation *invocation, char ret_name[MEMBER_N
     return COMMAND_DONE;
 }
 
-/* "host", "host:port", or an IPv6 address with brackets or without. */
+/* Accepts "host", "host:port", or an IPv6 address with or without brackets. */
 static enum status complete_address(const char *text, char ret_address[CONFIG_ADDRESS_BYTES], uint16_t *ret_port) {
     char host[CONFIG_ADDRESS_BYTES];
     bool is_bare_ip6 = text[0] != '[' && strchr(text, ':') != strrchr(text, ':');
@@ -153,7 +153,7 @@ static int print_card(const struct invocation *invocation, const struct card *ca
     return COMMAND_DONE;
 }
 
-/* The key comes last: without it nothing was made, and the same command makes it. */
+/* The key is written last, so an interrupted command can simply be run again. */
 static int make_newcomer(const struct invocation *invocation, struct newcomer *newcomer) {
     char joining[CONFIG_PATH_BYTES], token[CONFIG_PATH_BYTES], key[CONFIG_PATH_BYTES];
     struct config_detail detail;
@@ -214,7 +214,7 @@ static enum status read_newcomer(const char *path, struct newcomer *newcomer, st
     return status;
 }
 
-/* What stands in the directory: the key, and what was said when it was made. */
+/* Loads the key and the settings given to `member new`. */
 static int load_newcomer(const struct invocation *invocation, struct newcomer *newcomer) {
     char path[CONFIG_PATH_BYTES];
     uint8_t secret[SECRET_BYTES];
@@ -271,7 +271,7 @@ static int find_place(struct joining *joining) {
                           joining->invocation->arguments[0], joining->newcomer.card.name, card);
 }
 
-/* Until there is a config.json they belong to an attempt that failed. */
+/* Without a config.json, existing files are left over from a failed attempt. */
 static int write_group(const struct joining *joining) {
     const struct invocation *invocation = joining->invocation;
     char path[CONFIG_PATH_BYTES];

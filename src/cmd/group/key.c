@@ -21,7 +21,7 @@ static int run_new(const struct invocation *invocation) {
     return print_key(invocation, key);
 }
 
-/* In a directory that has a key already: what is made here takes its place later. */
+/* The directory must already have a key, which the new one will replace. */
 static enum status make_next(const char *directory, uint8_t ret_key[KEY_BYTES], struct config_detail *ret_detail) {
     char path[CONFIG_PATH_BYTES];
     uint8_t secret[SECRET_BYTES];

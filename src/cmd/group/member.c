@@ -1,5 +1,5 @@
-/* credimus member: who the members are, and changes of that (docs/protocol.md 8). A change is made when a quorum of the
- * members has proposed the same, so this only ever speaks for one of them. */
+/* credimus member: lists the members and proposes changes (docs/protocol.md 8). A change takes effect once a quorum
+ * has proposed it; this command speaks for one member only. */
 #include <stdio.h>
 #include <string.h>
 
@@ -129,7 +129,7 @@ static const struct option_spec propose_options[] = {
     {0},
 };
 
-/* What each verb takes behind it, and what that is in the request. */
+/* Each verb's arguments, and their field names in the request. */
 static const struct verb {
     const char *name;
     const char *change;
@@ -158,7 +158,7 @@ static int draft_rules(const struct invocation *invocation, json_t *ret_request)
     return COMMAND_DONE;
 }
 
-/* Name and key as the member itself printed them. */
+/* Takes the name and key from a card. */
 static int draft_card(const struct invocation *invocation, const struct verb *verb, json_t *ret_request) {
     char key[2 * KEY_BYTES + 1];
     struct config_detail detail;
@@ -171,7 +171,7 @@ static int draft_card(const struct invocation *invocation, const struct verb *ve
     return COMMAND_DONE;
 }
 
-/* COMMAND_DONE, or what was said about the command line. */
+/* Returns COMMAND_DONE, or prints the error and returns the exit status. */
 static int draft(const struct invocation *invocation, json_t *ret_request) {
     const struct verb *verb = find_verb(invocation->arguments[1]);
     uint64_t place;
@@ -212,7 +212,7 @@ static json_t *find_own(const json_t *answer, uint32_t self) {
     return NULL;
 }
 
-/* `epoch` is the one that the proposal is to end. */
+/* `epoch` is the one that the proposal would end. */
 static void print_outcome(const json_t *answer, const json_t *own, long long epoch) {
     if (reply_whole(answer, "epoch") > epoch) {
         (void)printf("decided: epoch %lld has begun, with %lld members (credimus member list)\n",
@@ -252,7 +252,7 @@ static int show_outcome(const struct invocation *invocation, struct client *clie
     return COMMAND_DONE;
 }
 
-/* Whoever proposes has looked at the group as it is: the proposal names that epoch, and counts in no other. */
+/* The proposal names the epoch that the proposer saw, and is valid in no other. */
 static int propose(const struct invocation *invocation, struct client *client, json_t *request, const char *ack) {
     char path[64];
     struct reply reply;

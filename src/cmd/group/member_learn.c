@@ -1,6 +1,5 @@
-/* credimus member learn: who the members are by now, for a member that was away while they changed their keys. What the member at
- * the URL hands out is followed from the directory's genesis, each step signed by a quorum of the members before it, so it can
- * hold back and not invent. Nothing but the links goes by it (node/members.c). */
+/* credimus member learn: updates a member that was away while the others changed their keys. The handovers are
+ * verified from this directory's genesis (cmd/client/succession.h), and are used only to connect (node/members.c). */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -29,7 +28,7 @@ struct learning {
     struct writer file; /* into `text` */
 };
 
-/* How far the file leads that is there already; one that is no good is replaced. */
+/* The epoch that the existing file reaches; 0 if it is invalid, so that it is replaced. */
 static uint64_t epoch_known(struct learning *learning) {
     struct config_detail detail;
     enum status status = node_config_learn(&learning->config, &detail);

@@ -1,4 +1,4 @@
-/* Files of sharing platforms as evidence (cmd/import/convert.h). */
+/* Converts files from sharing platforms to evidence. */
 #include "cmd/import/convert.h"
 
 #include <errno.h>
@@ -19,7 +19,7 @@
 #include "cmd/terminal/screen.h"
 #include "exchange/exchange.h"
 
-/* From these on questions may be about a subject, and stay open (docs/formats.md). */
+/* The first rules with subjects and standing questions (docs/formats.md). */
 enum { RULES_SUBJECTS = 3 };
 
 struct work {
@@ -65,7 +65,7 @@ static int convert_refuse(const struct invocation *invocation, const char *file,
 
 typedef enum status reading(struct work *work);
 
-/* Runs `read` over the file; the source is the tokens'. */
+/* Runs `read` with the file as the source of tokens. */
 static int read_with(struct work *work, const char *path, const char *what, reading *read) {
     const struct invocation *invocation = work->convert->invocation;
     struct stat about = {0};
@@ -96,7 +96,7 @@ static enum status read_reports(struct work *work) {
     return exchange_read_stix(work->tokens, &work->reports);
 }
 
-/* Tables are read whole: the header shows which character stands between fields. */
+/* Tables are read whole, since the delimiter is detected from the header. */
 static int read_table(struct work *work) {
     const struct convert *convert = work->convert;
     char *text;
@@ -141,7 +141,7 @@ static int read_all(struct work *work) {
                                                : read_with(work, convert->file, "reading", read_reports);
 }
 
-/* Sightings of the next file may name only the id. */
+/* Sightings in a later file may give only the id. */
 static void remember_things(struct work *work) {
     const struct reports *reports = &work->reports;
     for (uint32_t i = 0; i < reports->subjects_count; i++) {
@@ -152,7 +152,7 @@ static void remember_things(struct work *work) {
 
 /* Questions. */
 
-/* A question that was used before is the first choice as long as nothing new is said; then nobody need look for it. */
+/* If the file has nothing new, the question used last time is kept without a search. */
 static bool is_all_known(struct work *work) {
     bool is_all = true;
     for (uint32_t i = 0; i < work->topics.count; i++) {
@@ -174,7 +174,7 @@ static int find_questions(struct work *work) {
     return is_all_known(work) ? COMMAND_DONE : topics_use_titles(&work->topics);
 }
 
-/* An id that nothing explains is no name for anybody else. */
+/* An unresolved id would mean nothing to other members. */
 static bool is_explained(const struct work *work, const struct topic *topic) {
     return !work->reports.list[topic->from].is_unexplained;
 }
@@ -197,7 +197,7 @@ static int refuse_topic(const struct work *work, const struct topic *topic) {
                           (const char *)topic->subject.data, why);
 }
 
-/* Every topic has a question, is to be asked about, or is passed over; else nothing is asked at all. */
+/* Unless every topic has a question, will get one, or is skipped, nothing is asked at all. */
 static int settle(struct work *work) {
     uint64_t *counts = work->telling.tally.counts;
     for (uint32_t i = 0; i < work->topics.count; i++) {
@@ -298,7 +298,7 @@ static int convert_add_new(struct work *work) {
     return telling_try_retractions(&work->telling);
 }
 
-/* The member judges what is about questions that are there, before any new one is asked. */
+/* The member checks the evidence for existing questions before any new question is asked. */
 static int tell(struct work *work) {
     const struct convert *convert = work->convert;
     struct telling *telling = &work->telling;

@@ -1,8 +1,8 @@
-/* Files of sharing platforms as evidence: what `import` does with STIX and MISP. The file is read and weighed as a whole
- * (src/exchange), each subject finds its question (cmd/import/topics.h), what the group knows already is left out (cmd/import/past.h), and the member is asked whether it
- * would take the rest. Only then anything is asked or told.
+/* Imports STIX and MISP files. The whole file is read and weighed (src/exchange), each subject is matched to a
+ * question (cmd/import/topics.h), known reports are dropped (cmd/import/past.h), and the member checks the rest in a
+ * dry run. Only then is anything submitted.
  *
- * Invariant: whatever is refused has left nothing behind. */
+ * Invariant: a refused file leaves nothing behind. */
 #ifndef CMD_CONVERT_H
 #define CMD_CONVERT_H
 
@@ -20,16 +20,16 @@ struct convert {
     const char *question; /* for everything in the file; NULL: by subject */
     const char *ack;
     bool asks;               /* asks about subjects without a question */
-    bool skips;              /* passes over subjects without a question */
+    bool skips;              /* skips subjects without a question */
     bool is_dry;             /* prints what it would tell */
-    enum marking widest;     /* the strictest marking that is told */
+    enum marking widest;     /* the strictest marking that is shared */
     struct topics_wish wish; /* of questions that it asks */
-    struct slice page;       /* of a feed, read in place of the file; else empty */
+    struct slice page;       /* a feed page to read instead of the file, or empty */
     /* NULL, or an object. If the page refers to indicators that nobody has described, their ids become its keys and nothing is imported. */
     json_t *unknown;
 };
 
-/* Imports the file. COMMAND_DONE, or what to return after the reason was said. */
+/* Imports the file. Returns COMMAND_DONE, or prints the error and returns the exit status. */
 int convert_file(const struct convert *convert);
 
 /* The same for a page. It prints no result, but adds it to `tally`. */

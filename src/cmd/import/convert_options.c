@@ -4,8 +4,8 @@
 #include "base/decimal.h"
 #include "cmd/options.h"
 
-/* Sources of different members often look at the same thing; with more than this, few questions would be decided
- * (docs/belief.md, "Mode pool"). */
+/* Members' sources often overlap, but with a higher value few questions would be decided (docs/belief.md, "Mode
+ * pool"). */
 #define CONVERT_RHO_DEFAULT "0.2"
 /* Addresses change hands within months. What a feed still lists is renewed in time. */
 enum { CONVERT_LIFETIME_S = 180 * 86400 };

@@ -26,7 +26,8 @@ enum {
     {"dry-run", NULL, "print the evidence instead of submitting it", 0}
 /* clang-format on */
 
-/* Fills what these options say, and zeroes the rest. COMMAND_DONE, or COMMAND_USAGE after saying what is wrong. */
+/* Fills what these options say, and zeroes the rest. Returns COMMAND_DONE, or prints the error and returns
+ * COMMAND_USAGE. */
 int convert_options_read(const struct invocation *invocation, struct convert *ret_convert);
 
 /* A length of time, rounded up to whole seconds; returns as above. */

@@ -39,7 +39,7 @@ int deliver_post(struct delivery *delivery, const char *path, struct slice lines
     }
 }
 
-/* Another member's item may have been executed first: then an item of ours, fine when it was taken, has no effect. */
+/* An accepted item can still have no effect, if another member's item is executed first. */
 void deliver_count(struct delivery *delivery, const struct reply *reply, size_t bytes) {
     const json_t *first = json_array_get(json_object_get(reply->json, "refusals"), 0);
     long long refused = reply_whole(reply->json, "refused");

@@ -1,4 +1,4 @@
-/* Delivery: lines of JSON on their way to the member, and what became of them. */
+/* Sends JSON Lines to the member and tracks the outcome. */
 #ifndef CMD_DELIVER_H
 #define CMD_DELIVER_H
 
@@ -12,21 +12,22 @@ struct delivery {
     struct progress progress;
     uint64_t accepted;
     uint64_t duplicates; /* told before, in the same words */
-    uint64_t refused;    /* taken into the lane, but of no effect when they were executed */
+    uint64_t refused;    /* accepted, but had no effect when executed */
     char why[256];       /* of the first of those */
-    bool enough;         /* as safe as `ack` asked for, all of them */
+    bool enough;         /* all items reached `ack` */
 };
 
 struct delivery deliver_begin(const struct invocation *invocation, struct client *client, const char *ack);
 
-/* Posts lines to /v1/`path`, and waits while the member has no room for them. Any answer is COMMAND_DONE, also a refusal; give it to reply_free. */
+/* Posts lines to /v1/`path`, waiting while the member is full. Any reply, even a refusal, gives COMMAND_DONE; release
+ * it with reply_free. */
 int deliver_post(struct delivery *delivery, const char *path, struct slice lines, struct reply *ret_reply);
 static inline bool deliver_is_taken(const struct reply *reply) {
     return reply->status >= 200 && reply->status <= 299;
 }
-/* Adds up what was taken; `bytes` of the progress are done. */
+/* Adds up what was accepted; `bytes` is for the progress bar. */
 void deliver_count(struct delivery *delivery, const struct reply *reply, size_t bytes);
-/* Says what became of all. COMMAND_REFUSED when it is less than was asked for. */
+/* Prints the totals. Returns COMMAND_REFUSED if they fall short of what was requested. */
 int deliver_report(const struct delivery *delivery);
 
 #endif

@@ -107,8 +107,8 @@ static enum status set_time(const struct row *row, json_t *json, struct blame *r
 
 /* Votes. */
 
-/* A judge without any doubt would be a proof, which nobody is: such a vote counts as one that is right so often. Then the probability that is left for the
- * others, as a text. */
+/* A certain vote would be a proof, so it is treated as right with a given probability. This writes the probability
+ * that is left for the other hypotheses. */
 static void share_rest(const char *certain, uint32_t others, char ret_text[OTHER_BYTES]) {
     int64_t value = 0;
     struct writer writer = writer_of(ret_text, OTHER_BYTES - 1);
@@ -138,7 +138,7 @@ static enum status set_probability(const struct row *row, enum row_field field, 
     return STATUS_OK;
 }
 
-/* Which hypothesis a word stands for; the count of them: none. */
+/* The hypothesis that a word names, or the number of hypotheses if there is none. */
 static uint32_t find_hypothesis(const json_t *names, struct slice word) {
     uint32_t h = 0;
     for (; h < json_array_size(names); h++) {
@@ -148,8 +148,8 @@ static uint32_t find_hypothesis(const json_t *names, struct slice word) {
     return h;
 }
 
-/* The natural logarithm of P(vote | hypothesis) is the member's to take, from probabilities: one for two hypotheses. For more, the likelihoods are those of a judge who errs
- * towards any other hypothesis alike, in nats of which only differences matter. */
+/* With two hypotheses the vote is sent as a probability, and the member takes the logarithm. With more it is sent as
+ * the log-likelihoods of a judge who is equally likely to pick any wrong one. */
 static enum status set_word(const struct row *row, struct upload_reading *reading, const char *question, json_t *json,
                             struct blame *ret_blame) {
     char rest[OTHER_BYTES];

@@ -1,4 +1,4 @@
-/* Rows of evidence: one piece of it as a file has it, put as the member's API takes it. */
+/* Converts one row of a file to the JSON that the API takes. */
 #ifndef CMD_EVIDENCE_ROW_H
 #define CMD_EVIDENCE_ROW_H
 
@@ -25,7 +25,7 @@ struct row {
     struct slice fields[ROW_FIELDS]; /* empty: not there */
 };
 
-/* Appends it. Refused with a sentence: STATUS_BAD_VALUE, STATUS_BAD_FORMAT, STATUS_TOO_LARGE, STATUS_MISSING. */
+/* Appends the row, or explains why not: STATUS_BAD_VALUE, STATUS_BAD_FORMAT, STATUS_TOO_LARGE, STATUS_MISSING. */
 enum status row_put(const struct row *row, struct upload_reading *reading, struct upload *upload,
                     struct blame *ret_blame) MUST_USE;
 

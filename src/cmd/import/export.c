@@ -1,6 +1,6 @@
-/* credimus export: what the group believes, for other tools: STIX 2.1 indicators, CSV, JSON. Reads through the API.
+/* credimus export: writes the group's beliefs as STIX 2.1 indicators, CSV or JSON, reading through the API.
  *
- * Invariant: the SHA-256 that goes along with a belief is that of a certificate of this very belief: the belief is read
+ * Invariant: the SHA-256 exported with a belief belongs to a certificate of exactly that belief. The belief is read
  * before and after the certificate, and must be final and unchanged. */
 #include <errno.h>
 #include <stdio.h>
@@ -122,8 +122,8 @@ static int keep_certificate(const struct export *export, const char *id, const s
     return output_write(export->invocation, path, slice_of(certificate->text, certificate->bytes));
 }
 
-/* Reads certificate and belief; `ret_again` when the belief moved meanwhile. A member without the certificate is not
- * an error: the belief stays without one. */
+/* Reads the certificate and the belief; sets `ret_again` if the belief changed in between. A missing certificate is
+ * not an error. */
 static int try_certificate(struct export *export, json_t *belief, bool *ret_again) {
     char path[64];
     char hex[HEX_BYTES];
@@ -189,8 +189,7 @@ static int write_json(struct export *export) {
 
 /* CSV (RFC 4180). */
 
-/* A text that a spreadsheet would take for a formula gets an apostrophe in front, as spreadsheets themselves write
- * it: titles are anybody's. */
+/* Titles are untrusted, so text that a spreadsheet would run as a formula gets a leading apostrophe. */
 static void put_cell(FILE *out, const char *text) {
     (void)fputc('"', out);
     if (text[0] != '\0' && strchr("=+-@", text[0]) != NULL) (void)fputc('\'', out);
@@ -344,7 +343,7 @@ static int read_group(struct export *export) {
     return COMMAND_DONE;
 }
 
-/* Before anything is read, so that a folder that cannot be made costs nothing. */
+/* Done first, so that a failure wastes no work. */
 static int make_folder(const struct invocation *invocation) {
     const char *folder = option_text(invocation, OPTION_CERTIFICATES, NULL);
     if (folder == NULL || mkdir(folder, 0777) == 0 || errno == EEXIST) return COMMAND_DONE;

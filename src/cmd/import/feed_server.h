@@ -57,7 +57,8 @@ bool feed_fail(struct feed_failure *failure, enum status status, const char *for
 
 struct feed_server;
 
-/* Reads the secret. COMMAND_DONE, or what to return after the reason was printed. The arguments outlive the server. */
+/* Reads the secret. Returns COMMAND_DONE, or prints the error and returns the exit status. The arguments outlive the
+ * server. */
 int feed_server_open(const struct invocation *invocation, const struct feed_dialect *dialect,
                      const struct feed_access *access, struct feed_server **ret_server);
 void feed_server_close(struct feed_server *server);

@@ -1,4 +1,4 @@
-/* credimus import: a file of evidence, whole or not at all unless it is asked to be otherwise. */
+/* credimus import: submits a file of evidence, atomically by default. */
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -33,13 +33,12 @@ enum {
 };
 
 enum {
-    /* What goes in one request when the file need not go as a whole: large enough to fill batches, small enough for the
-     * bar to move. */
+    /* The request size for --no-atomic: large enough to fill batches, small enough for the progress bar to move. */
     CHUNK_BYTES = 1 << 20,
     CHUNK_LINES = 8192,
 };
 
-/* Nobody is right always; a judge who has no doubts is seldom better than this. */
+/* Even a judge who has no doubts is seldom right more often than this. */
 #define CERTAIN_DEFAULT "0.9"
 enum { CERTAIN_SCALE = 9, CERTAIN_ONE = 1000000000 };
 
@@ -67,13 +66,13 @@ struct import {
     struct delivery delivery;
 };
 
-/* FILE:LINE of a line of the request, which began with line `from` of the upload. */
+/* Maps a line of a request, which began at line `from` of the upload, to FILE:LINE. */
 static uint64_t file_line(const struct import *import, size_t from, long long line) {
     size_t index = from + (size_t)(line > 0 ? line - 1 : 0);
     return index < import->upload.count ? import->upload.lines[index].line : 0;
 }
 
-/* What was kept, so that nobody has to guess. */
+/* Also reports what was kept. */
 static int refuse(struct import *import, const struct reply *reply, size_t from) {
     char kept[128] = "; nothing was submitted";
     long long line = reply_whole(reply->json, "line");
@@ -131,7 +130,7 @@ static int send_all(struct import *import) {
     return COMMAND_DONE;
 }
 
-/* The hypotheses of the question that was asked for last. */
+/* Caches the most recently requested question. */
 static const json_t *find_hypotheses(void *context, const char *question) {
     struct import *import = context;
     char path[64];
@@ -150,7 +149,7 @@ static const json_t *find_hypotheses(void *context, const char *question) {
     return json_object_get(import->asked, "hypotheses");
 }
 
-/* What was passed over is said, so that nobody takes a part for the whole. */
+/* Reports what was skipped, so that a partial import isn't mistaken for a full one. */
 static void say_passed(const struct import *import, struct upload_reading *reading) {
     if (import->invocation->json) return;
     if (reading->titles > 0)
@@ -174,7 +173,7 @@ static int read_lines(struct import *import, const char *format, const char *que
                                      .hypotheses = find_hypotheses,
                                      .context = import};
     struct stat about;
-    /* Half of a file in UTF-16 is more than its text takes; beyond that lines only grow on their way. */
+    /* Converting from UTF-16 at most halves a file, and lines only grow after that. */
     if (import->atomic && !import->is_dry && stat(import->file, &about) == 0 &&
         about.st_size / 2 > (off_t)HTTP_BODY_BYTES_MAX)
         return refuse_size(import, (size_t)about.st_size);
@@ -199,7 +198,7 @@ static int read_lines(struct import *import, const char *format, const char *que
 
 /* --- Dry run --- */
 
-/* Judges each line as the member's API would, but for what only the member knows. */
+/* Checks each line as the API would, except for what only the member knows. */
 static int judge_lines(const struct import *import) {
     static uint8_t scratch[CONTENT_BYTES_MAX];
     const struct upload *upload = &import->upload;
@@ -233,7 +232,7 @@ static int print_dry(const struct import *import) {
     return COMMAND_DONE;
 }
 
-/* The member says what it would do; without one the file can at least be read. */
+/* Asks the member for a dry run; if it is unreachable, checks only the file. */
 static int run_dry(struct import *import) {
     struct config_detail detail;
     struct reply reply;
@@ -258,7 +257,7 @@ static int run_dry(struct import *import) {
 
 /* --- The command --- */
 
-/* What the file looks like. Pipes are not looked into: what is read of them is gone. */
+/* Detects the format. Pipes are left alone, because reading consumes them. */
 static enum sniffed sniff_file(const char *path) {
     uint8_t *beginning = malloc(SNIFF_BYTES);
     struct stat about;
@@ -274,7 +273,7 @@ static enum sniffed sniff_file(const char *path) {
     return sniffed;
 }
 
-/* The format of the option, else by the file; a file that is none of these is pointed to what makes it one. */
+/* Takes the format from --format or the file's content. For an unsupported file, says how to convert it. */
 static int find_format(const struct import *import, const char **ret_format) {
     static const char *const formats[] = {"jsonl", "csv", "stix", "misp", NULL};
     static const char *const found[] = {
@@ -296,7 +295,7 @@ static int find_format(const struct import *import, const char **ret_format) {
     return option_word(import->invocation, OPTION_FORMAT, formats, is_table ? "csv" : found[sniffed], ret_format);
 }
 
-/* Options of the one family of formats that are given for the other. */
+/* Refuses options that don't apply to the format. */
 static int check_options(const struct import *import, const char *format) {
     static const uint32_t converting[] = {CONVERT_MODEL,       CONVERT_ASK, CONVERT_MODE,    CONVERT_RHO,
                                           OPTION_SKIP_UNKNOWN, CONVERT_TLP, CONVERT_LIFETIME};

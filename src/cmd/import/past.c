@@ -1,4 +1,4 @@
-/* The past of imports (cmd/import/past.h), in SQLite. */
+/* The record of earlier imports, in SQLite. */
 #include "cmd/import/past.h"
 
 #include <errno.h>
@@ -14,11 +14,11 @@
 
 enum { BUSY_TIMEOUT_MS = 60000, QUESTION_BYTES = 33, VERSION = 3 };
 
-/* The group that all of it was told to. */
+/* The group that the imports went to. */
 static const char chain_schema[] = "CREATE TABLE IF NOT EXISTS chain (id TEXT NOT NULL, version INTEGER NOT NULL);";
 
 static const char schema[] =
-    /* One row a report and question; a report may be about several. */
+    /* One row per report and question; a report may concern several. */
     "CREATE TABLE IF NOT EXISTS report (id TEXT, question TEXT, digest INTEGER, voice INTEGER, count INTEGER, "
     "revision INTEGER, told INTEGER, again INTEGER, ends INTEGER,"
     " PRIMARY KEY (id, question)) WITHOUT ROWID;"
@@ -100,7 +100,8 @@ struct past {
     sqlite3_stmt *statements[QUERIES];
 };
 
-/* Statements. What can't be read or written here is a broken disk or file: nothing was told yet, and going on would tell things twice. */
+/* Statements. A failure means a broken disk or file. Nothing has been submitted yet, and continuing would submit
+ * duplicates. */
 
 static void check(const struct past *past, int code) {
     if (code == SQLITE_OK || code == SQLITE_ROW || code == SQLITE_DONE) return;
@@ -142,7 +143,7 @@ static void copy_text(sqlite3_stmt *statement, int column, char *ret_text, size_
 
 /* Opening. */
 
-/* The user's own state (XDG Base Directory Specification). */
+/* The user's state directory (XDG Base Directory Specification). */
 static bool put_state_folder(char ret_path[PAST_PATH_BYTES]) {
     const char *state = getenv("XDG_STATE_HOME");
     const char *home = getenv("HOME");
@@ -170,7 +171,7 @@ bool past_path(const char *directory, const struct hash *chain, uint32_t member,
     return true;
 }
 
-/* Made by root, it still has to serve the member's own user. */
+/* If root creates the file, the member's user must still be able to use it. */
 static bool give_to_owner(const char *path) {
     char folder[PAST_PATH_BYTES];
     struct stat about;
@@ -191,7 +192,7 @@ static int open_file(struct past *past, const char *path) {
     return sqlite3_exec(past->database, "BEGIN IMMEDIATE", NULL, NULL, NULL);
 }
 
-/* Another group's past says nothing here. */
+/* Another group's record does not apply. */
 static void begin_chain(struct past *past, const struct hash *chain) {
     char sql[256];
     char hex[2 * HASH_BYTES + 1];

@@ -1,8 +1,10 @@
-/* The past of imports: which reports this member's imports have told, under which name, and how often each voice was heard on a question. So
- * the next export of a feed costs only what is new or changed in it, and what falls out of its window still counts as heard.
+/* The record of earlier imports: which reports were submitted, under which names, and how often each voice was heard
+ * on a question. The next export of a feed then costs only what changed, and reports that have left its window still
+ * count as repetitions.
  *
- * A file of its own, imports.db in the member's directory, or with the user's own state where the member is elsewhere. It is a help: without it everything is worked out with the member again, and only the
- * repetitions of earlier files are forgotten. One import at a time has it; what it notes holds once past_keep is called. */
+ * It is kept in imports.db, in the member's directory or, for a remote member, the user's state directory. If it is
+ * lost, everything is worked out with the member again, except for repetitions in earlier files. One import at a time
+ * holds it, and changes are saved by past_keep. */
 #ifndef CMD_PAST_H
 #define CMD_PAST_H
 
@@ -22,29 +24,31 @@ struct past_report {
     uint64_t before;   /* how often its voice had been heard when it was weighed; UINT64_MAX: not recorded */
     uint32_t revision; /* of its name: 0 for the first */
     bool is_told;      /* else it was taken back */
-    /* Where evidence ages, in seconds since 1970: when what still holds is told again, and when what was told counts no more. PAST_NEVER: it does not. */
+    /* For evidence that ages: when to resubmit the report and when it expires, in Unix seconds. Otherwise
+     * PAST_NEVER. */
     int64_t again_s;
     int64_t ends_s;
 };
 #define PAST_NEVER INT64_MAX
 
-/* `chain` is the group's: what was told to another one does not count. When the file at `path` can't be written to, the past is empty and nothing
- * is kept; then `ret_is_kept` is false. NULL: another import holds it for a minute already. */
+/* Records for a group other than `chain` are ignored. If `path` is not writable, the record starts empty, is not
+ * saved, and `ret_is_kept` is false. Returns NULL if another import holds the lock for over a minute. */
 struct past *past_open(const char *path, const struct hash *chain, bool *ret_is_kept);
-/* Where it is for a member's directory; with none, for member `member` of the group, made when it is missing. False: there is no place for it. */
+/* The file's path: in the member's directory or, without one, in a per-user folder that is created if needed. False
+ * if there is nowhere to put it. */
 enum { PAST_PATH_BYTES = 4096 };
 bool past_path(const char *directory, const struct hash *chain, uint32_t member, char ret_path[PAST_PATH_BYTES]);
-/* Forgets what was not kept. NULL is ignored. */
+/* Discards unsaved changes. NULL is ignored. */
 void past_close(struct past *past);
 /* The last call before past_close. */
 void past_keep(struct past *past);
 
-/* Leaves out what counts no more: it is as if it had never been told. */
+/* Drops expired reports, as if they had never been submitted. */
 void past_forget_aged(struct past *past, int64_t now_s);
 
 /* False: nothing is known of it. */
 bool past_find(struct past *past, const char *question, struct slice id, struct past_report *ret_report);
-/* Replaces what was known of it, and counts its voice as long as it is told. */
+/* Replaces the report's entry. Its voice is counted while the report stands. */
 void past_note(struct past *past, const char *question, struct slice id, const struct past_report *report);
 /* How often a voice was heard on a question. */
 uint64_t past_heard(struct past *past, const char *question, uint64_t voice);
@@ -53,8 +57,8 @@ uint64_t past_heard(struct past *past, const char *question, uint64_t voice);
 bool past_question(struct past *past, struct slice subject, char ret_question[33]);
 void past_set_question(struct past *past, struct slice subject, const char *question);
 
-/* A report that stands on another question than `question`, about another subject: its source has changed what it is about. False: there is
- * none. */
+/* Finds the report on a question other than `question`, which means that its source has changed its subject. False if
+ * there is none. */
 bool past_find_elsewhere(struct past *past, struct slice id, struct slice subject, const char *question,
                          char ret_question[33], struct past_report *ret_report);
 
@@ -75,7 +79,7 @@ uint64_t past_indexed(struct past *past);
 /* Moves `*position` on to the next question of that name, itself included; false: there is none. */
 bool past_seek(struct past *past, struct slice name, uint64_t *position);
 
-/* Where a feed goes on; false: it has no bookmark. */
+/* Where a feed resumes; false if it has no bookmark. */
 enum { PAST_BOOKMARK_BYTES = 512 };
 bool past_bookmark(struct past *past, const char *feed, char ret_bookmark[PAST_BOOKMARK_BYTES]);
 void past_set_bookmark(struct past *past, const char *feed, const char *bookmark);

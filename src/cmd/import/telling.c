@@ -15,7 +15,7 @@
 enum {
     NATS_BYTES = 32,
     NATS_SCALE = 9,
-    /* What goes in one request: large enough to fill batches, small enough for the bar to move. */
+    /* The request size: large enough to fill batches, small enough for the progress bar to move. */
     CHUNK_BYTES = 4 << 20,
     CHUNK_LINES = 16384,
     REVISIONS_MAX = 10000,
@@ -24,7 +24,7 @@ enum {
     REISSUES_MAX = 8,
 };
 
-/* What stands for the question of a subject that nobody has asked about yet. */
+/* The placeholder id for a subject that has no question yet. */
 static const char nobody[] = "00000000000000000000000000000000";
 
 void telling_free(struct telling *telling) {
@@ -39,7 +39,7 @@ static enum status weigh(const struct telling *telling, const struct report *rep
     return model_weigh(telling->model, telling->reports, report, quanta, ret_count);
 }
 
-/* Whether it tells anything. A withdrawal whose row in the model is even undoes what was told, and no more. */
+/* Whether the report is evidence. A withdrawal with a uniform row in the model only retracts. */
 static bool speaks(const struct telling *telling, const struct report *report) {
     int64_t quanta[HYPOTHESES_MAX];
     uint32_t count = 0;
@@ -95,7 +95,7 @@ static void add_number(struct sha256 *sha256, uint64_t number) {
     sha256_add(sha256, bytes, sizeof bytes);
 }
 
-/* Its source and kind: what one of them repeats counts less and less. */
+/* A voice is a source and a kind of report; its repetitions count less and less. */
 static uint64_t voice_of(const struct telling *telling, const struct report *report) {
     struct sha256 sha256;
     struct slice source = reports_text(telling->reports, report->source);
@@ -105,7 +105,7 @@ static uint64_t voice_of(const struct telling *telling, const struct report *rep
     return first_bytes(&sha256);
 }
 
-/* All that it says, and what the model makes of that when nothing comes before it. */
+/* Covers the report's content, and its weight as a first report. */
 static uint64_t digest_of(const struct telling *telling, const struct report *report) {
     struct sha256 sha256;
     struct report alone = *report;
@@ -142,8 +142,8 @@ bool telling_says_something(const struct telling *telling, const struct topic *t
 
 /* Planning. */
 
-/* In a standing pool a member's newest word about an observation counts. Elsewhere what it said stands for good: it can be taken back, and then the same name is
- * not taken again. So there what changed is told under the next name. */
+/* In a standing pool, a member's latest report on an observation counts. Elsewhere a report can only be retracted and
+ * its name can't be reused, so a changed report gets a new name. */
 static void name_revision(struct slice id, uint32_t revision, char ret_name[OBSERVATION_BYTES_MAX + 1]) {
     char suffix[16] = "";
     if (revision > 0) (void)snprintf(suffix, sizeof suffix, "~%u", (unsigned)revision + 1);
@@ -174,7 +174,7 @@ static void add_item(struct telling *telling, struct telling_item item) {
     telling->list[telling->count++] = item;
 }
 
-/* The source has changed what the report is about: what it said of the other thing holds no longer. */
+/* The source has changed the report's subject, so it no longer applies to the old one. */
 static void leave_elsewhere(struct telling *telling, const struct topic *topic, const char *question,
                             struct slice id) {
     char other[QUESTION_TEXT_BYTES];
@@ -301,7 +301,7 @@ static void set_loglik(json_t *line, const int64_t *quanta, uint32_t count, bool
     evidence_set_text(line, "llr", text);
 }
 
-/* What the number was made of, for whoever reads the ledger. */
+/* Records how the number was derived, for readers of the ledger. */
 static void set_content(const struct telling *telling, json_t *line, const struct report *report) {
     char text[1024];
     struct slice about = reports_text(telling->reports, report->about.bytes > 0 ? report->about : report->subject);
@@ -334,7 +334,7 @@ static void add_line(const struct telling *telling, const struct telling_item *i
     json_decref(line);
 }
 
-/* Lines from `from` on, as many as go into one request. Returns behind which item they end. */
+/* Writes as many lines as fit in one request, starting at `from`. Returns the index after the last. */
 static uint32_t fill_items(const struct telling *telling, uint32_t from, struct upload *ret_upload) {
     *ret_upload = (struct upload){0};
     uint32_t to = from;
@@ -376,7 +376,7 @@ uint32_t telling_questions(const struct telling *telling) {
 
 typedef uint32_t filling(const struct telling *telling, uint32_t from, struct upload *ret_upload);
 
-/* Posts what fits into one request from `from` on. */
+/* Posts one request's worth, starting at `from`. */
 static int post(struct telling *telling, const char *path, filling *fill, uint32_t from, uint32_t *ret_to,
                 struct reply *ret_reply, size_t *ret_bytes) {
     struct upload upload;
@@ -411,12 +411,12 @@ static uint32_t item_at(const struct telling *telling, uint32_t from, uint64_t n
     return from;
 }
 
-/* What is decided, or sealed in a panel, takes nothing more: this comes too late, and the rest of the file does not. */
+/* A decided question or sealed observation rejects this item, but not the rest of the file. */
 static bool is_too_late(const struct reply *reply) {
     return is_error(reply, STATUS_SEALED) || is_error(reply, STATUS_QUESTION_CLOSED);
 }
 
-/* The member knows better than imports.db what it told: by hand, or before there was one. */
+/* The member may have reports that imports.db lacks: manual ones, or ones older than the file. */
 static void rename_item(struct telling *telling, uint32_t index) {
     struct telling_item *item = &telling->list[index];
     const struct topic *topic = &telling->topics->list[item->topic];
@@ -456,7 +456,8 @@ static int try_items(struct telling *telling) {
     return COMMAND_DONE;
 }
 
-/* One that can't be taken back. It was already, or its question is decided: fine. A panel may have sealed it: then it stands, and nothing replaces it. */
+/* Handles a failed retraction. That is harmless if it was already retracted or the question is decided. If a panel
+ * has sealed the report, it stands and its replacement is dropped. */
 static bool drop_taken(struct telling *telling, uint32_t index, const struct reply *reply) {
     struct telling_taken *taken = &telling->taken[index];
     bool is_sealed = is_error(reply, STATUS_SEALED);
@@ -523,7 +524,7 @@ int telling_send(struct telling *telling) {
 
 /* Asking. */
 
-/* Lines for new topics from `from` on; each stands for its topic. */
+/* Writes one line per new topic, starting at `from`. */
 static uint32_t fill_asks(const struct telling *telling, uint32_t from, const struct topics_wish *wish,
                           struct upload *ret_upload) {
     const struct topics *topics = telling->topics;
@@ -537,7 +538,7 @@ static uint32_t fill_asks(const struct telling *telling, uint32_t from, const st
     return from;
 }
 
-/* The ids are what every other command wants to know; of many nobody reads them. */
+/* Other commands need the ids, so they are printed unless there are many. */
 static void take_ids(struct telling *telling, const struct upload *upload, const json_t *questions,
                      const struct topics_wish *wish, bool says) {
     for (size_t i = 0; i < upload->count; i++) {
@@ -551,7 +552,7 @@ static void take_ids(struct telling *telling, const struct upload *upload, const
     }
 }
 
-/* The same questions again until they are in order: evidence about them is refused before. */
+/* Repeats the request until the questions are committed; evidence on them is refused until then. */
 static int ask_chunk(struct telling *telling, const struct upload *upload, const struct topics_wish *wish,
                      bool says) {
     for (unsigned tries = 0;; tries++) {

@@ -1,5 +1,5 @@
-/* Telling: the reports of a file as evidence. What the group knows already is left out, what changed replaces what was told, and the member judges
- * all of it before anything stays. */
+/* Submits a file's reports as evidence. Known reports are skipped, changed ones replace their predecessors, and the
+ * member checks everything before anything is kept. */
 #ifndef CMD_TELLING_H
 #define CMD_TELLING_H
 
@@ -8,7 +8,7 @@
 #include "cmd/import/tally.h"
 #include "cmd/import/topics.h"
 
-/* One piece of evidence that is to be told. */
+/* One piece of evidence to submit. */
 struct telling_item {
     uint32_t topic;
     uint32_t report;
@@ -30,7 +30,7 @@ struct telling {
     struct reports *reports;
     const struct model *model;
     struct past *past;
-    bool is_free; /* the questions follow from what things are: what became something else moves to another one */
+    bool is_free; /* questions are chosen by subject, so a report moves when its subject changes */
     int64_t now_s;
     struct delivery delivery;
     struct telling_item *list;
@@ -39,7 +39,7 @@ struct telling {
     struct telling_taken *taken;
     uint32_t taken_count;
     uint32_t taken_capacity;
-    bool is_page; /* of a feed, which one report must not hold up */
+    bool is_page; /* a feed page, which one report must not hold up */
     struct tally tally;
 };
 
@@ -47,14 +47,14 @@ void telling_free(struct telling *telling);
 
 /* Whether the model can weigh all reports. */
 int telling_check(const struct telling *telling);
-/* Whether the topic's question has all that the file says of it, in the same words. */
+/* Whether the topic's question already has all its reports, unchanged. */
 bool telling_is_known(const struct telling *telling, const struct topic *topic);
-/* Whether any report says something: one that takes back what nobody told is no reason to ask. */
+/* Whether any report is evidence; withdrawing an unknown report is no reason to ask a question. */
 bool telling_says_something(const struct telling *telling, const struct topic *topic);
 
-/* Adds what is to be told and taken back on questions that are there, or on those that are new. */
+/* Plans the submissions and retractions, for either the existing questions or the new ones. */
 void telling_plan(struct telling *telling, bool is_new);
-/* Has the member judge it; nothing is kept. */
+/* Sends the plan to the member as a dry run. */
 int telling_try(struct telling *telling);
 /* Only its retractions; those that are no longer possible are dropped. */
 int telling_try_retractions(struct telling *telling);

@@ -45,7 +45,7 @@ static struct topic *find(const struct topics *topics, struct slice subject) {
 
 enum fit { FIT_NONE, FIT_SAME, FIT_REVERSED };
 
-/* With two hypotheses a ratio can be turned round; with more they have to stand in the model's order. */
+/* Two hypotheses may be in either order; more must be in the model's order. */
 static enum fit fit_model(const struct topics *topics, const json_t *belief) {
     const json_t *names = json_object_get(belief, "hypotheses");
     uint32_t count = topics->model->hypotheses_count;
@@ -75,7 +75,7 @@ static int refuse_model(const struct topics *topics, const char *question) {
                           question, names);
 }
 
-/* Takes a question for a topic, when it fits. The first one stands. */
+/* Assigns the question to the topic if it fits. The first match wins. */
 static enum fit take_question(const struct topics *topics, struct topic *topic, const json_t *belief) {
     const char *id = reply_text(belief, "question", "");
     enum fit fit = fit_model(topics, belief);

@@ -1,4 +1,4 @@
-/* Topics: the reports of a file by subject, and the question that each subject belongs to (docs/exchange.md, "Which question"). */
+/* Groups a file's reports by subject and finds each subject's question (docs/exchange.md, "Which question"). */
 #ifndef CMD_TOPICS_H
 #define CMD_TOPICS_H
 
@@ -12,13 +12,13 @@ struct topic {
     uint32_t from;
     uint32_t to;
     char question[QUESTION_TEXT_BYTES]; /* empty: none so far */
-    char other[QUESTION_TEXT_BYTES];    /* one about it with other hypotheses */
+    char other[QUESTION_TEXT_BYTES];    /* a question on it with other hypotheses */
     bool is_reversed;                   /* the question has the model's two hypotheses the other way round */
-    bool is_closed;                     /* there was one, but it takes no evidence any more */
-    bool is_known;                      /* all that is said of it was told before */
+    bool is_closed;                     /* its question no longer takes evidence */
+    bool is_known;                      /* all its reports were submitted before */
     bool is_skipped;
     bool is_new;        /* to be asked by this import */
-    bool replaces;      /* what is told again replaces what was told */
+    bool replaces;      /* a new report replaces the earlier one */
     int64_t lifetime_s; /* of evidence; 0: it does not age */
 };
 
@@ -33,26 +33,27 @@ struct topics {
     uint32_t count;
 };
 
-/* How the questions are that an import asks. */
+/* Settings for the questions that an import creates. */
 struct topics_wish {
     const char *mode;
     const char *rho;     /* of a pool */
-    uint64_t lifetime_s; /* how long evidence counts, where the group knows such questions; 0: forever */
+    uint64_t lifetime_s; /* how long evidence counts, if the rules allow it; 0: forever */
 };
 
-/* Fills the list, the caller's to free. */
+/* Fills the list, which the caller frees. */
 void topics_split(struct topics *topics);
-/* Each finds questions for topics that have none; COMMAND_DONE, or what to return after it was said. */
-/* One question for all, named by people: its hypotheses must be those of the model. */
+/* Each of these finds questions for the topics that have none. Returns COMMAND_DONE, or prints the error and returns
+ * the exit status. */
+/* Uses one given question for all topics; its hypotheses must match the model's. */
 int topics_use_question(struct topics *topics, const char *question);
 /* Those that the model names, by the subject in any spelling, or by the file's own id for it. */
 int topics_use_model(struct topics *topics);
-/* Open questions of the group whose titles name the subject; the one that was asked first, so that all members come to the same. */
+/* Uses open questions whose titles name the subject. The oldest wins, so that all members choose the same one. */
 int topics_use_titles(struct topics *topics);
 
-/* A question about it, as the API takes it; to be decref'ed. */
+/* The request that asks a question about the topic. A new reference. */
 json_t *topics_question(const struct topics *topics, const struct topic *topic, const struct topics_wish *wish);
-/* Notes for a topic that has been asked about so what holds for evidence about it. */
+/* Records how evidence is treated on the question just asked for the topic. */
 void topics_settle(const struct topics *topics, struct topic *topic, const struct topics_wish *wish);
 
 #endif

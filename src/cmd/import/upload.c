@@ -88,7 +88,7 @@ int upload_read_file(const struct invocation *invocation, const char *path, char
 
 /* JSON. */
 
-/* One object being read; its texts stand in `store`, each until the next object. */
+/* The object being read. Its strings are in `store`, valid until the next object. */
 struct object {
     struct tokens *tokens;
     struct upload_reading *reading;
@@ -110,7 +110,7 @@ static void keep(struct object *object, struct slice text) {
     object->used += text.bytes;
 }
 
-/* Once each, as long as there is room for it. */
+/* Lists each name once, while there is room. */
 static void note_further(struct upload_reading *reading, struct slice name) {
     char shown[64];
     size_t used = strlen(reading->further);
@@ -124,7 +124,7 @@ static void note_further(struct upload_reading *reading, struct slice name) {
     (void)snprintf(reading->further + used, sizeof reading->further - used, "%s%s", used > 0 ? ", " : "", shown);
 }
 
-/* A scalar as the text that a table would have. */
+/* Converts a scalar to text, as in a table. */
 static enum status take_scalar(struct object *object, enum token token) {
     switch (token) {
     case TOKEN_TEXT:

@@ -1,7 +1,7 @@
-/* A file of evidence as lines of JSON, each of which remembers its line in the file: what `import` sends, and how it
- * can name FILE:LINE when the member refuses one.
+/* Converts a file of evidence to JSON Lines for `import`. Each line remembers its origin, so that a refusal can name
+ * FILE:LINE.
  *
- * What people call their columns and how they write numbers and times is put right here; amounts keep their digits, as texts. */
+ * Column names, numbers and times are normalised here; amounts stay text, so that no digit is lost. */
 #ifndef CMD_UPLOAD_H
 #define CMD_UPLOAD_H
 
@@ -27,27 +27,29 @@ struct upload {
 };
 
 enum { UPLOAD_FILE_BYTES_MAX = 256 << 20 };
-/* A whole file as UTF-8. COMMAND_DONE, or COMMAND_REFUSED after saying why. The text is the caller's to free. */
+/* Reads a whole file as UTF-8; the caller frees the text. Returns COMMAND_DONE, or prints the error and returns the
+ * exit status. */
 int upload_read_file(const struct invocation *invocation, const char *path, char **ret_text, size_t *ret_bytes);
 
-/* How a file is to be read, and what of it was passed over. */
+/* How to read a file, and what was skipped. */
 struct upload_reading {
     const char *question; /* for lines that name none; may be NULL */
-    const char *certain;  /* the probability that a vote without any doubt is right */
-    /* The hypotheses of a question, a list of texts, borrowed until the next call; NULL: they can't be known. For votes in words. */
+    const char *certain;  /* the probability that an all-or-nothing vote is right */
+    /* For votes in words: returns a question's hypotheses, borrowed until the next call, or NULL if they are
+     * unavailable. */
     const json_t *(*hypotheses)(void *context, const char *question);
     void *context;
 
     uint32_t titles;                 /* rows above the header */
     uint32_t totals;                 /* rows that add up others */
     uint32_t votes;                  /* without a doubt */
-    char further[SHEET_NAMES_BYTES]; /* names of columns or fields that say nothing here */
+    char further[SHEET_NAMES_BYTES]; /* names of ignored columns or fields */
 };
 
-/* Each reads a whole file's text in UTF-8, which it may change. On failure the blame says where and why; a status of tokens_next or sheet_next, STATUS_BAD_VALUE,
- * STATUS_BAD_TYPE. upload_free in any case.
+/* Both readers take a whole file in UTF-8 and may modify it. On failure `blame` says where and why, and the status is
+ * STATUS_BAD_VALUE, STATUS_BAD_TYPE, or one from tokens_next or sheet_next. Always call upload_free.
  *
- * JSON: objects with the fields of a tell, one after another (JSON Lines) or in lists. */
+ * JSON: objects with the fields of a tell, as JSON Lines or in arrays. */
 enum status upload_from_json(const char *text, size_t bytes, struct upload_reading *reading,
                              struct upload *ret_upload, struct blame *ret_blame) MUST_USE;
 /* Tables with a header: the same names, and "vote". The parts of a loglik are separated by ';' or '|'. */

@@ -1,4 +1,4 @@
-/* The table of causes: a way out for each. */
+/* The remedy for each cause. */
 #include "cmd/operate/causes.h"
 
 #include <stdbool.h>
@@ -10,13 +10,12 @@
 
 enum { TEXT_BYTES = 256, NAMED_MAX = 8 };
 
-/* In the order in which they are shown. A member of an earlier release has no causes, but says some of them as a field of
- * the same name. */
+/* In display order. Older releases send no causes, but report some of them as fields of the same name. */
 static const struct {
     const char *cause;
     const char *title;
     const char *way_out;
-    const char *members; /* what the members are whom it names; NULL: it names none */
+    const char *members; /* label for the members it lists; NULL if none */
 } table[] = {
     {"diverged", "STOPPED: STATE DIVERGED",
      "Leave its directory untouched. Compare the members' versions, then check this host's memory and disk.", NULL},
@@ -105,7 +104,7 @@ static bool is_known(const char *name) {
     return false;
 }
 
-/* A later release may know more of them. */
+/* A later release may report other causes. */
 static void print_unknown(FILE *out, const struct causes_witness *witness) {
     const json_t *causes = json_object_get(witness->status, "causes");
     for (size_t i = 0; i < json_array_size(causes); i++) {
@@ -132,7 +131,7 @@ static const json_t *find_accused(const json_t *status, long long member) {
     return NULL;
 }
 
-/* What the log alone proves is one more. */
+/* Misbehaviour proven by the log alone counts as one more. */
 static long long count_proofs(const json_t *accused) {
     const char *proof = reply_text(accused, "proof", "");
     return reply_whole(accused, "proofs") + (strcmp(proof, "answer") == 0 || strcmp(proof, "reveal") == 0);

@@ -1,4 +1,4 @@
-/* Causes: what is wrong in a group, in the words of its members, and the way out. What a member says is http/causes.h. */
+/* Prints the problems that members report (http/causes.h), each with its remedy. */
 #ifndef CMD_CAUSES_H
 #define CMD_CAUSES_H
 
@@ -12,10 +12,10 @@ struct causes_witness {
     const json_t *status;
 };
 
-/* Each cause once, the gravest first, with whom it holds for and what to do. Nothing when all is well. */
+/* Prints each cause once, most serious first, with who is affected and what to do. Prints nothing if all is well. */
 void causes_print(FILE *out, const struct causes_witness *witnesses, size_t count);
 
-/* Proofs against the member at this place: as many as the witness has that knows most. */
+/* The largest number of proofs that any witness holds against this member. */
 long long causes_proofs_against(const struct causes_witness *witnesses, size_t count, long long member);
 
 /* A line for each member that any of them has a proof against. */

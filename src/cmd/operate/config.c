@@ -1,7 +1,7 @@
-/* credimus config: whether a member's directory would be accepted, and what it says.
+/* credimus config: checks or shows a member's configuration.
  *
- * `check` judges file by file, so that one run names everything that is wrong; `show` lists the values in force with
- * where each comes from. Neither prints a secret, and neither needs a running member. */
+ * `check` goes through every file, so one run reports all problems; `show` lists the effective values and their
+ * sources. Neither prints a secret or needs a running member. */
 #include <errno.h>
 #include <jansson.h>
 #include <stdio.h>
@@ -36,11 +36,11 @@ struct check {
     const struct invocation *invocation;
     struct node_config config;
     json_t *findings;
-    json_t *peers; /* NULL: not asked for, or said already */
+    json_t *peers; /* NULL if not requested, or already printed */
     uint32_t errors;
 };
 
-/* `sentence` says what is wrong; it is not looked at when nothing is. */
+/* `sentence` describes the problem, and is ignored if there is none. */
 static void add_finding(struct check *check, const char *name, enum status status, const char *sentence) {
     char text[sizeof(struct config_detail)] = "";
     if (status != STATUS_OK) {
@@ -57,7 +57,7 @@ static void add_finding(struct check *check, const char *name, enum status statu
     }
 }
 
-/* The path of a file of the directory; the empty text when it does not fit, which every file tells in the same way. */
+/* The path of a file in the directory; empty if it is too long, so that every file fails the same way. */
 static const char *path_in(const struct check *check, const char *name, char ret_path[CONFIG_PATH_BYTES]) {
     if (config_path(check->invocation->arguments[0], name, ret_path, CONFIG_PATH_BYTES) != STATUS_OK) ret_path[0] = 0;
     return ret_path;
@@ -70,7 +70,7 @@ static void check_genesis(struct check *check) {
     add_finding(check, GENESIS_FILE, status, detail.text);
 }
 
-/* What config.json says can only be judged against a genesis that is good. */
+/* config.json can only be checked against a valid genesis. */
 static bool check_config(struct check *check) {
     struct config_detail detail;
     bool has_genesis = check->errors == 0;
@@ -83,7 +83,7 @@ static bool check_config(struct check *check) {
     return status == STATUS_OK;
 }
 
-/* The tokens of clients that may do less may be missing. */
+/* The restricted tokens are optional. */
 static void check_token(struct check *check, const char *name, bool is_required) {
     struct config_detail detail;
     char path[CONFIG_PATH_BYTES];
@@ -93,7 +93,7 @@ static void check_token(struct check *check, const char *name, bool is_required)
     if (status != STATUS_NOT_FOUND || is_required) add_finding(check, name, status, detail.text);
 }
 
-/* Those beside the key may be missing. */
+/* Only the current key is required. */
 static void check_key(struct check *check, const char *name, bool is_required, bool has_config) {
     struct config_detail detail;
     char path[CONFIG_PATH_BYTES];
@@ -114,7 +114,7 @@ static void check_handovers(struct check *check, bool has_config) {
     if (status != STATUS_NOT_FOUND) add_finding(check, HANDOVERS_FILE, status, detail.text);
 }
 
-/* The database is made and renamed beside its own files in the directory. */
+/* The database is created and renamed inside the directory. */
 static void check_directory(struct check *check) {
     struct config_detail detail;
     const char *directory = check->invocation->arguments[0];
@@ -136,13 +136,13 @@ static void check_directory(struct check *check) {
     add_finding(check, "directory", status, detail.text);
 }
 
-/* What the genesis calls the member; who has the place now the roster says, which a running member knows. */
+/* The name in the genesis. Only a running member knows who holds the place now. */
 static const char *name_of(const struct node_config *config) {
     const char *name = config->genesis.member_names[config->member];
     return name[0] != '\0' ? screen_name(name) : "vacant in the genesis";
 }
 
-/* With --peers: each of the others, as the files before. */
+/* With --peers: one finding per other member. */
 static int check_peers(struct check *check) {
     struct reach_row *rows = calloc(MEMBERS_MAX, sizeof *rows);
     uint32_t count;
@@ -308,7 +308,7 @@ static void show_genesis(struct shown *shown) {
     show_row(shown, "state_bytes_max", GENESIS_FILE, true, "%llu", (unsigned long long)genesis->state_bytes_max);
 }
 
-/* Whether it is there, never what it says. */
+/* Shows only whether it exists. */
 static void show_secret(struct shown *shown, const char *name, bool needs_restart) {
     char path[CONFIG_PATH_BYTES];
     struct stat about;

@@ -1,7 +1,7 @@
-/* credimus debug bundle: all that somebody who helps from afar will ask for, in one file that may be handed out.
+/* credimus debug bundle: collects what remote support needs into one file that can be shared.
  *
- * Invariant: no secret is in it. None is read but to be looked for (cmd/operate/redact.h), in every file that goes in; and the
- * archive is made with mode 0600, since a status tells of the group. */
+ * Invariant: it contains no secrets. They are read only to redact them from every file (cmd/operate/redact.h). The
+ * archive has mode 0600, because a status describes the group. */
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -46,7 +46,7 @@ struct bundle {
     bool has_config;
     struct redact redact;
     struct tar tar;
-    char folder[FOLDER_BYTES]; /* inside of the archive */
+    char folder[FOLDER_BYTES]; /* inside the archive */
     time_t now_s;
     uint64_t redacted; /* places */
 };
@@ -63,7 +63,7 @@ static void add(struct bundle *bundle, const char *name, struct slice bytes) {
     free(copy);
 }
 
-/* A text that grows while it is written. */
+/* A growing text buffer. */
 struct page {
     FILE *out;
     char *text;
@@ -96,7 +96,7 @@ static void learn_token(struct redact *redact, const char *path) {
     crypto_wipe(bytes, sizeof bytes);
 }
 
-/* The public half is no secret: it stands in the genesis. */
+/* The public half is in the genesis, so it is not secret. */
 static void learn_key(struct redact *redact, const char *path) {
     struct config_detail detail;
     uint8_t secret[SECRET_BYTES];
@@ -155,7 +155,7 @@ static void add_about(struct bundle *bundle) {
     page_add(bundle, "about.txt", &page);
 }
 
-/* Names, sizes and modes tell of a lost ledger or a key that others can read. */
+/* Names, sizes and modes reveal a lost ledger or an exposed key. */
 static void add_listing(struct bundle *bundle) {
     struct page page;
     DIR *directory = opendir(bundle->directory);
@@ -190,7 +190,7 @@ static void add_file(struct bundle *bundle, const char *name, const char *as) {
     free(text);
 }
 
-/* Values with their origin are `config show`'s to tell; here stands what was written, and what is wrong with it. */
+/* Adds the files as written, and their problems; `config show` has the effective values. */
 static void add_config(struct bundle *bundle) {
     struct config_detail detail;
     add_file(bundle, CONFIG_FILE, CONFIG_FILE);
@@ -258,7 +258,7 @@ static void add_ledger(struct bundle *bundle) {
     page_add(bundle, "ledger-check.txt", &page);
 }
 
-/* The end of a file, from the beginning of a line on. */
+/* Reads the end of a file, starting at a line boundary. */
 static enum status read_tail(int file, char *text, size_t *ret_bytes) {
     struct stat about;
     size_t bytes = 0;

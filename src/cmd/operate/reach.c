@@ -1,5 +1,5 @@
-/* Finding the others (cmd/operate/reach.h). The trial is the transport itself, with the member's own key and no word to say, so it finds what a start
- * would find. Only a member that doesn't run is tried for: two with one key would take each other's links. */
+/* The probe runs the real transport with the member's key, so it sees what a start would see. It runs only while the
+ * member is stopped, because two processes with one key would steal each other's connections. */
 #include "cmd/operate/reach.h"
 
 #include <inttypes.h>
@@ -14,7 +14,7 @@
 #include "node/acquaintance.h"
 #include "node/directory.h"
 
-/* A handshake has 5 s; who is to be dialled by the other is dialled after 30 of the shortest waits. */
+/* A handshake may take 5 s, and a peer that should dial us is dialled after 30 minimum back-offs. */
 enum { PATIENCE_MS = 7000, LOOK_EVERY_MS = 50, RECONNECT_MIN_MS = 10, RECONNECT_MAX_MS = 1000 };
 
 static void put_clock(int64_t ahead_us, char ret_text[TROUBLE_TEXT_BYTES]) {

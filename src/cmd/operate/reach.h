@@ -1,4 +1,5 @@
-/* Whether a member finds the others, and why not: by what it says itself while it runs, else by trying as it would. */
+/* Tests whether a member can reach the others: by asking it if it is running, and otherwise by connecting as it
+ * would. */
 #ifndef CMD_REACH_H
 #define CMD_REACH_H
 
@@ -13,8 +14,8 @@ struct reach_row {
     char problem[TROUBLE_TEXT_BYTES]; /* empty: there is none */
 };
 
-/* One row for each other member; `ret_rows` has MEMBERS_MAX. Takes some seconds when somebody doesn't answer. COMMAND_DONE, or what to
- * return after the reason was said. */
+/* Fills one row per other member; `ret_rows` holds MEMBERS_MAX. Takes a few seconds if one doesn't answer. Returns
+ * COMMAND_DONE, or prints the error and returns the exit status. */
 int reach_look(const struct invocation *invocation, const char *directory, struct reach_row *ret_rows,
                uint32_t *ret_count);
 

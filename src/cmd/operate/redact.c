@@ -1,5 +1,4 @@
-/* Taking secrets out (cmd/operate/redact.h). A bundle has megabytes and a handful of secrets, so each form is simply looked for
- * at every place. */
+/* A bundle is a few megabytes and there are few secrets, so a naive search is enough. */
 #include "cmd/operate/redact.h"
 
 #include <string.h>
@@ -38,8 +37,8 @@ static uint64_t clean_form(const uint8_t *form, size_t form_bytes, bool any_case
     return places;
 }
 
-/* A secret inside of something longer that is written in base64 begins at any of three places of a group. Its first and
- * last characters hold bits of the neighbours, too; those between are the same always. */
+/* Inside longer base64 data, a secret can start at any of three alignments. Its first and last characters share bits
+ * with its neighbours, but the ones between are fixed. */
 static uint64_t clean_base64(struct slice secret, uint8_t *data, size_t bytes) {
     uint64_t places = 0;
     char form[FORM_BYTES];

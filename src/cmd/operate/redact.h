@@ -1,8 +1,7 @@
-/* Taking a member's secrets out of what is handed to others.
+/* Removes a member's secrets from files that will be shared.
  *
- * Nothing that a bundle collects ought to have them; this is the second lock, for a log or a file that somebody wrote
- * one into. Every form in which a secret is likely to be written is found: its bytes, hex in either case, base64 in
- * both alphabets, and the text of the file that it came from. */
+ * Nothing in a bundle should contain them; this is a safeguard in case one was pasted into a log or file. It finds
+ * the raw bytes, hex in either case, base64 in both alphabets, and the text of the secret's file. */
 #ifndef CMD_REDACT_H
 #define CMD_REDACT_H
 
@@ -20,7 +19,7 @@ struct redact {
 
 /* REDACT_SECRET_BYTES_MIN to REDACT_SECRET_BYTES_MAX bytes: a shorter one would be found everywhere. */
 void redact_add(struct redact *redact, struct slice secret);
-/* Writes 'x' over every form of every secret, in place. Returns how many places. */
+/* Overwrites every form of every secret with 'x'. Returns the number of matches. */
 uint64_t redact_clean(const struct redact *redact, uint8_t *data, size_t bytes);
 void redact_wipe(struct redact *redact);
 

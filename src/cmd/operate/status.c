@@ -1,4 +1,4 @@
-/* credimus status: where a member stands, what it knows of its peers; with --cluster all members of this machine. */
+/* credimus status: a member's progress and peers or, with --cluster, all members on this machine. */
 #include <dirent.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -80,10 +80,10 @@ static const json_t *find_lane(const json_t *lanes, long long member) {
     return NULL;
 }
 
-/* With another key a lane begins again at a multiple of 2^32 (docs/protocol.md 8): the batches since. */
+/* Batches since the lane last restarted, which it does at a multiple of 2^32 (docs/protocol.md 8). */
 static long long batches_of(const json_t *lane, const char *name) { return reply_whole(lane, name) & UINT32_MAX; }
 
-/* Why it has no link to some of them. */
+/* Explains missing connections. */
 static void print_troubles(const struct client *client, const json_t *status) {
     const json_t *peers = json_object_get(status, "peers");
     for (size_t i = 0; i < json_array_size(peers); i++) {
@@ -168,7 +168,7 @@ struct cluster {
     uint32_t reached;
 };
 
-/* What one member's directory or silence is worth is a row of the table, not the end of it. */
+/* A bad directory or a silent member is reported in its row, and doesn't end the table. */
 static void ask_member(const struct invocation *invocation, const char *directory, struct cluster *cluster,
                        struct row *row) {
     struct client *client = NULL;
@@ -210,7 +210,7 @@ static void print_rows(const struct cluster *cluster) {
     }
 }
 
-/* Each says of itself what it knows. */
+/* Each member reports the rules that it supports. */
 static void print_rules(const struct cluster *cluster) {
     json_t *members = json_array();
     const json_t *newest = NULL;
@@ -237,13 +237,13 @@ static void print_json(const struct cluster *cluster) {
     command_print_json(rows, 0);
 }
 
-/* The directory that the member's own stands in. */
+/* The parent of the member's directory. */
 static void directory_around(const char *directory, char ret_around[CONFIG_PATH_BYTES]) {
     size_t bytes = strlen(directory);
     while (bytes > 1 && directory[bytes - 1] == '/') bytes--;
     size_t name = bytes;
     while (name > 0 && directory[name - 1] != '/') name--;
-    /* "." and ".." name no place in their parent, so the way goes up from there. */
+    /* "." and ".." can't be stripped, so go up from there. */
     bool is_dots = bytes > 0 && directory[bytes - 1] == '.' && bytes - name <= 2;
     if (is_dots || bytes + 4 > CONFIG_PATH_BYTES) {
         (void)snprintf(ret_around, CONFIG_PATH_BYTES, "%.*s/..", (int)num_min_size(bytes, CONFIG_PATH_BYTES - 4),
@@ -254,7 +254,7 @@ static void directory_around(const char *directory, char ret_around[CONFIG_PATH_
     }
 }
 
-/* Where the members of this machine are, by their places; empty: not here. */
+/* The directories of this machine's members, by place; empty for remote ones. */
 struct neighbours {
     char directories[MEMBERS_MAX][CONFIG_PATH_BYTES];
 };
@@ -269,8 +269,8 @@ static void take_neighbour(const struct node_config *config, const char *directo
     free(other);
 }
 
-/* Whatever they are called: a directory beside this one with a configuration of the same group is one of its members. There may be copies, so the
- * usual names come first. */
+/* Any sibling directory configured for the same group is a member. There may be copies, so the usual names come
+ * first. */
 static void find_neighbours(const struct node_config *config, struct neighbours *neighbours) {
     char around[CONFIG_PATH_BYTES], path[CONFIG_PATH_BYTES], file[CONFIG_PATH_BYTES];
     take_neighbour(config, config->directory, neighbours);
@@ -295,7 +295,7 @@ static void ask_all(const struct invocation *invocation, const struct node_confi
     for (uint32_t i = 0; i < config->genesis.members; i++) {
         const char *directory = neighbours->directories[i];
         bool is_here = directory[0] != '\0';
-        /* Who was added later has no name in the genesis. */
+        /* Members added later have no name in the genesis. */
         bool is_later = !genesis_has(&config->genesis, i);
         if (is_later && !is_here) continue;
         struct row *row = &cluster->rows[cluster->count++];

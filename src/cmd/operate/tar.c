@@ -1,4 +1,4 @@
-/* A tar archive in memory (cmd/operate/tar.h): a header of one block a file, then its bytes, filled up to whole blocks. */
+/* Each file is one header block followed by its bytes, padded to whole blocks. */
 #include "cmd/operate/tar.h"
 
 #include <stdio.h>
@@ -38,13 +38,13 @@ static uint8_t *grow(struct tar *tar, size_t bytes) {
     return at;
 }
 
-/* Octal digits that fill the field but for the NUL at its end. */
+/* Fills the field with octal digits and a final NUL. */
 static void put_octal(uint8_t *field, size_t field_bytes, uint64_t value) {
     for (size_t i = field_bytes - 1; i-- > 0; value >>= 3) field[i] = (uint8_t)('0' + (value & 7));
     CHECK(value == 0);
 }
 
-/* The sum of all bytes, with spaces in its own place. */
+/* The sum of all header bytes, counting the checksum field as spaces. */
 static void put_sum(uint8_t header[BLOCK_BYTES]) {
     uint64_t sum = 0;
     memset(header + SUM_AT, ' ', SHORT_BYTES);

@@ -1,5 +1,4 @@
-/* A tar archive in memory (POSIX.1-1988 ustar), for what a command collects. Files only, of mode 0600, below one folder.
- */
+/* An in-memory tar archive (POSIX.1-1988 ustar) of regular files with mode 0600, in one folder. */
 #ifndef CMD_TAR_H
 #define CMD_TAR_H
 
@@ -13,7 +12,7 @@ struct tar {
     size_t capacity;
 };
 
-/* A name has at most this many characters, folders in it included. */
+/* The longest name, including its folders. */
 enum { TAR_NAME_CHARACTERS = 99 };
 
 /* `name` is relative. `time_s` is the file's time since 1970. */

@@ -24,7 +24,7 @@ static enum status token_check_target(const char *path, struct config_detail *re
     return STATUS_CONFLICT;
 }
 
-/* Whole at any moment, so a reload in between finds the old one or the new one. */
+/* Atomic, so a concurrent reload sees either the old token or the new one. */
 static enum status replace(const char *path, char ret_token[CONFIG_TOKEN_CHARACTERS + 1],
                            struct config_detail *ret_detail) {
     char fresh[CONFIG_PATH_BYTES];

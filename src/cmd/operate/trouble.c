@@ -5,7 +5,7 @@
 
 #include "cmd/terminal/screen.h"
 
-/* Each has the address in it once. */
+/* Each sentence contains the address once. */
 static const struct {
     const char *word;
     const char *sentence;

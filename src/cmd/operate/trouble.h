@@ -1,4 +1,4 @@
-/* Why two members have no link, in a sentence for whoever has to mend it. */
+/* Explains to an operator why two members are not connected. */
 #ifndef CMD_TROUBLE_H
 #define CMD_TROUBLE_H
 
@@ -6,8 +6,8 @@
 
 enum { TROUBLE_TEXT_BYTES = 512 };
 
-/* `word` is that of the API (peers[].trouble of /v1/status), `address` where the other member is looked for; empty when nobody knows. Names are
- * cleaned for a terminal. */
+/* `word` is peers[].trouble from /v1/status; `address` is the peer's, or empty if unknown. Names are sanitised for
+ * the terminal. */
 void trouble_put(const char *word, const char *address, char ret_text[TROUBLE_TEXT_BYTES]);
 
 #endif

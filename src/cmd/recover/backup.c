@@ -1,5 +1,5 @@
-/* credimus backup: one file with everything that a member keeps in its ledger, made while the member runs or not (ledger/backup.h). The key
- * and the tokens are not in it: whoever has a backup can read and verify everything, and sign nothing. */
+/* credimus backup: copies a member's ledger to one file, even while it runs (ledger/backup.h). The key and tokens are
+ * left out, so a backup lets its holder read and verify everything but sign nothing. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-/* Copying a ledger for people (cmd/recover/copying.h). */
+/* Copies a ledger for backup and restore. */
 #include "cmd/recover/copying.h"
 
 #include <stdio.h>
@@ -45,7 +45,7 @@ int copying_run(struct copying *copying, struct ledger_copied *ret_copied) {
                           detail[0] != '\0' ? detail : status_text(status));
 }
 
-/* Of a ledger, and of what SQLite keeps beside it. */
+/* The ledger and SQLite's auxiliary files. */
 static const char *const SUFFIXES[] = {"", "-wal", "-shm", "-journal"};
 enum { SUFFIXES_COUNT = sizeof SUFFIXES / sizeof SUFFIXES[0] };
 

@@ -1,4 +1,4 @@
-/* Copying a ledger for people: a bar on a terminal, and Ctrl-C, which leaves nothing half done. What `backup` and `restore` share. */
+/* Copies a ledger for `backup` and `restore`, with a progress bar and a clean stop on Ctrl-C. */
 #ifndef CMD_COPYING_H
 #define CMD_COPYING_H
 
@@ -15,17 +15,17 @@ struct copying {
     void *ready_context;
 };
 
-/* COMMAND_DONE, or what to return after the reason was said. */
+/* Returns COMMAND_DONE, or prints the error and returns the exit status. */
 int copying_run(struct copying *copying, struct ledger_copied *ret_copied);
 
-/* Refuses a place for a ledger where there is one, or what is left of one: a log without its ledger would be taken for that of
- * the new one. As above. */
+/* Refuses a path that has a ledger or the remains of one: an orphaned write-ahead log would be applied to the new
+ * ledger. Returns as above. */
 int copying_refuse_leftovers(const struct invocation *invocation, const char *ledger_path);
-/* Removes a ledger that was not to be, and what SQLite keeps beside it. */
+/* Removes an abandoned ledger and SQLite's auxiliary files. */
 void copying_remove_leftovers(const char *ledger_path);
 
-/* Reads the configuration of a member's directory, and holds it so that the member does not run meanwhile: directory_release
- * gives it back. As above. */
+/* Reads the configuration and locks the directory until directory_release, so that the member can't start. Returns as
+ * above. */
 int copying_hold(const struct invocation *invocation, const char *directory, struct node_config *ret_config,
                  int *ret_hold);
 

@@ -1,4 +1,4 @@
-/* Items in words (cmd/recover/describe.h). Texts of items are UTF-8 without control characters, which wire/ has seen to. */
+/* Texts in items are safe to print: wire/ has checked that they are UTF-8 without control characters. */
 #include "cmd/recover/describe.h"
 #include "cmd/terminal/screen.h"
 
@@ -185,7 +185,7 @@ static json_t *retract_json(const struct item *item) {
     return json;
 }
 
-/* The salt is the proof: whoever has it and the ask can check the opening. */
+/* Anyone with the salt and the question can check the opening. */
 static json_t *reveal_json(const struct item *item) {
     char salt[2 * COMMITMENT_SALT_BYTES + 1];
     bool is_canary = item->reveal.hypothesis != OPENING_ORDINARY;
@@ -250,7 +250,7 @@ json_t *describe_item(uint32_t member, const struct item *item, struct slice byt
 
 /* Records. */
 
-/* "drift" for 1 and so on; what is written there was made by an honest quorum, and is shown as a number if not known. */
+/* The detector's name, or its number if this release doesn't know it. */
 static const char *detector_text(uint32_t detector, char buffer[16]) {
     if (detector >= 1 && detector <= DETECTORS) return detector_name((enum detector)(detector - 1));
     (void)snprintf(buffer, 16, "%u", detector);
@@ -391,7 +391,7 @@ static bool print_renewal(FILE *out, const struct roster *roster, struct slice l
     return true;
 }
 
-/* The kinds that are of interest beside the batches of a height, and that are in no batch. */
+/* The record kinds worth showing that are not part of a batch. */
 static const struct {
     enum record_kind kind;
     bool (*print)(FILE *out, const struct roster *roster, struct slice leaf);

@@ -1,4 +1,4 @@
-/* Items of a batch in words and as JSON: what a person who reads a ledger sees. */
+/* Describes items and records of a ledger, as text and as JSON. */
 #ifndef CMD_DESCRIBE_H
 #define CMD_DESCRIBE_H
 
@@ -18,9 +18,8 @@ void describe_print_item(FILE *out, uint32_t member, const struct item *item, st
 /* A new reference. */
 json_t *describe_item(uint32_t member, const struct item *item, struct slice bytes);
 
-/* One line, `indent` before it, for a leaf of the log that is of interest and in no batch: a verdict, a suspicion, a
- * calibration, the roster of another epoch, a lane that begins again. Members are called as in `roster`, that of the leaf's own epoch. False, and
- * nothing printed, for any other. */
+/* Prints one indented line for a verdict, suspicion, calibration, new roster or reopened lane. `roster` is that of
+ * the leaf's epoch. For any other leaf, prints nothing and returns false. */
 bool describe_print_record(FILE *out, const char *indent, const struct roster *roster, struct slice leaf);
 /* A new reference; NULL for any other. */
 json_t *describe_record(struct slice leaf);

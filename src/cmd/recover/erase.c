@@ -1,5 +1,5 @@
-/* credimus erase: takes the content bytes of an observation out of one stopped member's ledger (ledger/erase.h). Everything signed stays and still
- * verifies; other members, backups and whoever read the bytes have them still, and this says so. */
+/* credimus erase: removes an observation's content from a stopped member's ledger (ledger/erase.h). Everything signed
+ * still verifies. The command warns that other members, backups and earlier readers keep their copies. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -128,7 +128,7 @@ static int run(const struct invocation *invocation) {
     erasing->invocation = invocation;
     int code = read_arguments(erasing);
     if (code == COMMAND_DONE) {
-        /* The file that the ledger is written anew through is as large and as secret as the ledger: not in a public place. */
+        /* The temporary file is as large and as sensitive as the ledger, so keep it out of shared directories. */
         (void)setenv("SQLITE_TMPDIR", erasing->config.directory, 1);
         code = erase(erasing);
     }

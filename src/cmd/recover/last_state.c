@@ -35,7 +35,7 @@ void last_state_free(struct last_state *state) {
 
 /* --- a replica that executes and says nothing --- */
 
-/* With a key that is nobody's it signs nothing. */
+/* The key belongs to no member, so the replica signs nothing. */
 static int make_replica(struct last_state *state, struct ledger *ledger, uint32_t member,
                         struct replica **ret_replica) {
     static const uint8_t nobody[SECRET_BYTES];
@@ -92,7 +92,7 @@ static enum status go(struct last_state *state, struct ledger *ledger, struct re
 
 /* --- what is signed --- */
 
-/* The members of the epoch that the state is of have to have signed just this state. */
+/* The members of the state's epoch must have signed exactly this state. */
 static enum status check_certified(const struct last_state *state, const struct checkpoint *certified,
                                    const struct checkpoint_signature *signatures, uint32_t count) {
     const struct roster *roster = machine_roster(state->machine);

@@ -1,4 +1,4 @@
-/* The last state of a chain that can't go on, from what is left of it: a ledger or a snapshot. What `refound` begins with. */
+/* Recovers the last state of a halted chain from a ledger or snapshot, for `refound`. */
 #ifndef CMD_LAST_STATE_H
 #define CMD_LAST_STATE_H
 
@@ -6,22 +6,22 @@
 #include "ledger/ledger.h"
 #include "machine/machine.h"
 
-/* Begins as zeros, with invocation and genesis; last_state_free gives back what the rest holds. */
+/* Zero it and set `invocation` and `genesis`; release it with last_state_free. */
 struct last_state {
     const struct invocation *invocation;
     const struct genesis *genesis; /* of that chain */
     void *memory;
     size_t memory_bytes;
     struct machine *machine; /* it stands there */
-    uint64_t newest; /* height that the ledger has; more than that of the machine when the rest is not certified */
+    uint64_t newest;         /* the ledger's height; above the machine's if the rest is uncertified */
 };
 
-/* From a ledger that is the caller's to write to: the newest certified height, or with `uncertified` the newest one. Everything is
- * executed again from the newest snapshot on and compared with what was signed. COMMAND_DONE, or what to return after the reason was said;
- * `what` is called by that name then. */
+/* Loads the newest certified height or, with `uncertified`, the newest of all; the ledger may be modified. Blocks are
+ * replayed from the latest snapshot and compared with what was signed. `what` names the source in errors. Returns
+ * COMMAND_DONE, or prints the error and returns the exit status. */
 int last_state_of_ledger(struct last_state *state, const char *what, struct ledger *ledger, uint32_t member,
                          bool uncertified);
-/* From a snapshot that was judged. As above. */
+/* The same from a verified snapshot. */
 int last_state_of_snapshot(struct last_state *state, const struct snapshot_case *judged);
 void last_state_free(struct last_state *state);
 

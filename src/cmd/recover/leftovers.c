@@ -74,7 +74,7 @@ static void take_item(struct leftovers *leftovers, uint32_t member, const struct
     json_decref(json);
 }
 
-/* One that was erased is not there. `index` is that of the next content. */
+/* Erased contents are absent. `index` is that of the next content. */
 struct contents {
     struct frame_contents rest;
     uint32_t index;
@@ -123,7 +123,7 @@ static bool is_new(struct leftovers *leftovers, const struct hash *hash) {
     return true;
 }
 
-/* What is in the state already comes with its lane. */
+/* Batches that the ledger has executed are handled with their lane. */
 static enum status take_batch(void *context, struct slice bytes, struct slice body, struct slice contents) {
     struct collecting *collecting = context;
     struct header *header = &collecting->header;

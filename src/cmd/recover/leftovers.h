@@ -1,4 +1,4 @@
-/* Leftovers: what a ledger has beyond a state that goes on without it: evidence that its members can tell again. */
+/* Collects the evidence that a ledger has beyond a given state, so that members can resubmit it. */
 #ifndef CMD_LEFTOVERS_H
 #define CMD_LEFTOVERS_H
 
@@ -7,12 +7,12 @@
 #include "ledger/ledger.h"
 #include "machine/machine.h"
 
-/* Begins as zeros, with `open` and its context. Files are the caller's. */
+/* Zero it and set `open` and its context. The caller owns the files. */
 struct leftovers {
     uint64_t evidence[MEMBERS_MAX]; /* pieces of each member */
     uint64_t questions[MEMBERS_MAX];
-    /* Where each member's evidence is written, one object a line, as `credimus import` reads it. NULL for one that has none so far: then
-     * `open` is asked for it, which may say NULL. */
+    /* Each member's evidence, as JSON Lines for `credimus import`. Opened on first use by `open`, which may return
+     * NULL. */
     FILE *files[MEMBERS_MAX];
     FILE *(*open)(void *context, uint32_t member);
     void *context;
@@ -20,7 +20,7 @@ struct leftovers {
     size_t batches_count;
 };
 
-/* What stands in the lanes of the ledger of `member` behind the state of `machine`, and what waits to be put into its own. */
+/* Collects the batches in `member`'s ledger that `machine` has not executed, and that member's queued items. */
 enum status leftovers_collect(struct leftovers *leftovers, struct ledger *ledger, uint32_t member,
                               const struct machine *machine) MUST_USE;
 void leftovers_free(struct leftovers *leftovers);

@@ -1,5 +1,5 @@
-/* credimus log: what is in a member's ledger, height by height, and with --check whether every byte of it still
- * matches its hash. A running member holds its ledger alone, so this is for one that is stopped, or for a copy. */
+/* credimus log: lists a ledger height by height or, with --check, verifies every hash. A running member locks its
+ * ledger, so this needs a stopped member or a copy. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -99,15 +99,15 @@ static enum status show_batch(struct walk *walk, uint32_t member, uint64_t seq) 
     return walk->items ? show_items(walk, body, items) : STATUS_OK;
 }
 
-/* The first batch of the lane behind what the last block included of it. A lane leaves places out where it began again, and in a ledger that
- * does not go back to the first block it begins with the oldest batch that is there. */
+/* The lane's first batch after the previous block. A restarted lane skips numbers, and a pruned ledger starts at its
+ * oldest remaining batch. */
 static uint64_t first_seq(const struct walk *walk, const struct tip *tip) {
     uint64_t first = tip->seq;
     return ledger_read_next(walk->ledger, tip->member, walk->committed[tip->member], &first) == STATUS_OK ? first
                                                                                                           : tip->seq;
 }
 
-/* The batches that the block includes anew: in each lane from the one after the last block's to the entry. */
+/* Shows the batches that this block adds to each lane. */
 static enum status show_batches(struct walk *walk) {
     for (uint32_t i = 0; i < walk->block.entries_count; i++) {
         const struct tip *tip = &walk->block.entries[i];
@@ -118,7 +118,7 @@ static enum status show_batches(struct walk *walk) {
     return STATUS_OK;
 }
 
-/* The leaves that the height added to the log behind those of its batches. */
+/* Shows the height's leaves that follow those of its batches. */
 static enum status show_records(struct walk *walk, uint64_t height) {
     struct checkpoint before = {.size = 1}; /* the genesis */
     struct checkpoint after;
@@ -138,7 +138,7 @@ static enum status show_records(struct walk *walk, uint64_t height) {
     return STATUS_OK;
 }
 
-/* The last block of an epoch brings the roster of the next, before the state record at the end of its leaves. */
+/* An epoch's last block has the next roster, just before its closing state record. */
 static enum status take_roster(struct walk *walk, uint64_t height) {
     struct checkpoint checkpoint;
     struct slice leaf;
@@ -202,7 +202,7 @@ static enum status show_height(struct walk *walk, uint64_t height) {
     return STATUS_OK;
 }
 
-/* The rosters of the time before are in the handovers. */
+/* Earlier rosters come from the handovers. */
 static void take_earlier_rosters(struct walk *walk, uint64_t base) {
     struct handover *handover = malloc(sizeof *handover);
     struct slice bytes, none;

@@ -1,8 +1,8 @@
-/* credimus refound: makes the successor of a group that can't go on, because more of its members forgot at once what they signed than may
- * (docs/protocol.md 9): a genesis that says where the old chain ended, and the state as it was there.
+/* credimus refound: creates the successor of a group in which too many members forgot what they signed
+ * (docs/protocol.md 9). It writes a genesis that refers to the end of the old chain, and the state at that point.
  *
- * Invariants: the same source and options give the same bytes, whoever makes them; what is read stays as it is; and either the whole
- * directory is there afterwards or nothing of it. */
+ * Invariants: the same source and options give the same bytes; the source is not modified; the new directory is
+ * complete or absent. */
 #include <errno.h>
 #include <inttypes.h>
 #include <jansson.h>
@@ -54,7 +54,7 @@ static void path_of(const struct refounding *refounding, const char *name, char 
 
 /* --- ledgers --- */
 
-/* A ledger that was copied and checked: what is done with it leaves the original as it is. */
+/* A verified working copy of a ledger. */
 struct copy {
     char path[CONFIG_PATH_BYTES];
     struct ledger *ledger;
@@ -84,7 +84,7 @@ static void copy_close(struct copy *copy) {
     copying_remove_leftovers(copy->path);
 }
 
-/* A directory is held until it is read, so that its member does not run meanwhile. */
+/* A directory is locked while it is read, so that its member can't start. */
 static int with_ledger(struct refounding *refounding, const char *place,
                        int (*look)(struct refounding *refounding, const char *place, struct copy *copy)) {
     struct copy copy;
@@ -116,7 +116,7 @@ static int take_ledger(struct refounding *refounding, const char *place, struct 
     return code == COMMAND_DONE ? collect(refounding, place, copy) : code;
 }
 
-/* The successor begins with the newest state that is left, or with one of the same height. */
+/* No other surviving ledger may be newer than the source. */
 static int look_also(struct refounding *refounding, const char *place, struct copy *copy) {
     struct checkpoint certified;
     struct checkpoint_signature signatures[MEMBERS_MAX];

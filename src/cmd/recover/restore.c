@@ -1,6 +1,6 @@
-/* credimus restore: puts a backup into a member's directory that has no ledger. The backup may be older than what the member signed, so it is
- * put there together with the marks of amnesia (node/directory.h): at its next start the member asks the others before it votes,
- * and takes evidence in the next life of its lane. Whatever is wrong is found before anything is changed. */
+/* credimus restore: installs a backup in a member's directory that has no ledger. The member may have signed more
+ * since, so amnesia marks are left too (node/directory.h): at its next start it asks the others before voting, and
+ * restarts its lane. Everything is checked before anything changes. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -17,7 +17,7 @@ static int refuse(const struct invocation *invocation, const char *what, enum st
         fault, status_text(status));
 }
 
-/* Room for the file, whose snapshot is as long as the quorum says. */
+/* Allocates the file, using the snapshot size that the quorum signed. */
 static int make_room(const struct invocation *invocation, const char *what, struct slice certificate,
                      struct snapshot_case *judged) {
     const struct record_snapshot *named = &judged->result.parameters.snapshot;
@@ -66,7 +66,7 @@ int snapshot_case_judge(const struct invocation *invocation, const char *what, s
 
 /* --- files --- */
 
-/* What is there, at most `bytes`; `ret_bytes` is less at the end of the file only. */
+/* Reads `bytes` bytes, or fewer at the end of the file. */
 static enum status read_at(int file, uint64_t at, uint8_t *ret_data, size_t bytes, size_t *ret_bytes) {
     size_t done = 0;
     while (done < bytes) {
@@ -89,7 +89,7 @@ static int read_rest(const struct invocation *invocation, const char *path, int 
                           status == STATUS_IO ? strerror(errno) : status_text(status));
 }
 
-/* The certificate decides before the rest is read. */
+/* The certificate is verified before the rest is read. */
 static int read_parts(const struct invocation *invocation, const char *path, int file, struct slice beginning,
                       uint64_t file_bytes, struct snapshot_case *judged) {
     struct snapshot_file parts;
@@ -123,7 +123,7 @@ static int read_open(const struct invocation *invocation, const char *path, int 
 }
 
 int snapshot_case_read(const struct invocation *invocation, const char *path, struct snapshot_case *judged) {
-    /* Without O_NONBLOCK a named pipe in the place of the file would hold the process up for ever. */
+    /* Without O_NONBLOCK, opening a named pipe would block forever. */
     int file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
     if (file < 0)
         return command_refuse(invocation, status_name(errno == ENOENT ? STATUS_NOT_FOUND : STATUS_IO),

@@ -1,8 +1,8 @@
-/* credimus snapshot restore: gives a member's directory a ledger that begins with a snapshot, so that the member only needs what
- * came after it. Everything is judged before anything changes, and the ledger gets its name when it is whole and durable.
+/* credimus snapshot restore: creates a ledger from a snapshot, so that the member needs only later blocks. Everything
+ * is verified first, and the ledger gets its final name only when it is complete and durable.
  *
- * A member that has run before may have signed what came after the snapshot. Then the marks of amnesia come with the ledger, as with
- * a backup (cmd/recover/restore.c). One that never ran has signed nothing. */
+ * A member that has run before may have signed more since, so it gets amnesia marks, as with a backup
+ * (cmd/recover/restore.c). */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -42,7 +42,7 @@ struct restoring {
     size_t memory_bytes;
     struct machine *machine; /* in the state of the snapshot */
     struct ledger *ledger;
-    char name[CONFIG_PATH_BYTES]; /* of the ledger, until it is whole */
+    char name[CONFIG_PATH_BYTES]; /* the ledger's temporary name */
     uint32_t marks;               /* left by this */
 };
 
@@ -95,7 +95,7 @@ static int refuse_state(const struct restoring *restoring, enum status status) {
                           restoring->invocation->arguments[0], status_text(status));
 }
 
-/* The machine makes its own record of what it holds, which must be the certified one. */
+/* The record that the machine computes for its state must equal the certified one. */
 static int load_state(struct restoring *restoring) {
     struct record_snapshot held;
     const struct record_snapshot *named = &restoring->judged->result.parameters.snapshot;
@@ -149,7 +149,7 @@ static int fill_ledger(struct restoring *restoring) {
                                : refuse_ledger(restoring, status, ledger_error_text(restoring->ledger));
 }
 
-/* The log of the closed ledger is folded into it, so it is one file. */
+/* Closing checkpoints the write-ahead log, leaving a single file. */
 static int check_closed(const struct restoring *restoring) {
     char log[CONFIG_PATH_BYTES + 16];
     struct stat found;

@@ -1,6 +1,5 @@
-/* credimus snapshot save: fetches the newest snapshot of a running member into a file. Nothing that the member says is taken on
- * trust: the certificate is judged from the genesis before a byte of the snapshot is fetched, and the file gets its name when
- * every byte of it is the one that a quorum signed. */
+/* credimus snapshot save: downloads a running member's newest snapshot. The member is not trusted: the certificate is
+ * verified before the download, and the file gets its final name only if it matches what a quorum signed. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -17,7 +16,7 @@
 
 enum { OPTION_GENESIS, OPTION_URL, OPTION_TOKEN, OPTION_MEMBER, OPTION_ROSTER };
 
-/* The member may come to a newer snapshot while its last one is fetched, and let go of that. */
+/* The member may replace its snapshot during the download. */
 enum { TRIES = 5, STATUS_CODE_NOT_FOUND = 404, STATUS_CODE_OK = 200 };
 
 static const struct option_spec options[] = {
@@ -46,7 +45,7 @@ static int fetch_certificate(struct saving *saving) {
     return code;
 }
 
-/* Puts a chunk into its place; `is_gone` when it is not there any more. */
+/* Stores one chunk, or sets `is_gone` if the member no longer has it. */
 static int take_chunk(struct saving *saving, const struct reply *reply, uint64_t index) {
     struct slice room = snapshot_case_bytes(saving->judged);
     size_t bytes = snapshot_chunk_bytes(room.bytes, index);

@@ -1,4 +1,4 @@
-/* credimus snapshot verify: judges a snapshot file from the genesis alone; no member needs to run. */
+/* credimus snapshot verify: checks a snapshot file offline, using only the genesis. */
 #include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -9,7 +9,7 @@
 
 #include "node/keys.h"
 
-/* A terminal, a pipe or /dev/stdout keeps its name, and gets the bytes as they are. */
+/* A terminal, a pipe or /dev/stdout is written directly, not replaced. */
 static int write_through(const struct invocation *invocation, const char *path, struct slice bytes) {
     int file = open(path, O_WRONLY | O_CLOEXEC | O_NOCTTY);
     int error = file < 0 ? errno : 0;
@@ -40,7 +40,7 @@ int output_write(const struct invocation *invocation, const char *path, struct s
     return command_refuse(invocation, status_name(STATUS_IO), "%s cannot be replaced: %s", path, strerror(error));
 }
 
-/* A link never replaces what is there; a rename would. */
+/* Unlike rename, link never replaces an existing file. */
 int output_name(const struct invocation *invocation, const char *temporary, const char *path) {
     bool is_named = link(temporary, path) == 0;
     int error = errno;

@@ -34,7 +34,7 @@ static _Noreturn void become(const char *program, const int pipe_ends[2]) {
     (void)dup2(pipe_ends[0], STDIN_FILENO);
     (void)close(pipe_ends[0]);
     (void)close(pipe_ends[1]);
-    /* It ends by itself when all fits the screen, and leaves the text there. */
+    /* Exit if everything fits on one screen, and leave the text visible. */
     (void)setenv("LESS", "FRX", 0);
     (void)execl("/bin/sh", "sh", "-c", program, (char *)NULL);
     _exit(127);

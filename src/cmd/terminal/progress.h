@@ -1,4 +1,4 @@
-/* A progress bar on standard error, when that is a terminal; nothing at all when it is not. */
+/* A progress bar on standard error, shown only on a terminal. */
 #ifndef CMD_PROGRESS_H
 #define CMD_PROGRESS_H
 
@@ -7,16 +7,16 @@
 
 struct progress {
     const char *what;
-    size_t base;  /* done before the step that reports now */
+    size_t base;  /* done before the current step */
     size_t total; /* of all steps */
     int shown;    /* thousandths on the screen; -1: nothing yet */
     bool visible;
 };
 
 struct progress progress_begin(const char *what, size_t total);
-/* `done` of the step that runs now; redraws when it would look different. */
+/* Sets the progress of the current step; redraws only if the bar changes. */
 void progress_at(struct progress *progress, size_t done);
-/* The step is over, `bytes` of it. */
+/* Finishes a step of `bytes` bytes. */
 void progress_step(struct progress *progress, size_t bytes);
 /* Wipes the bar off the screen. */
 void progress_end(struct progress *progress);

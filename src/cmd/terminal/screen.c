@@ -13,7 +13,7 @@ enum { BAR_COLUMNS_MAX = 40, EIGHTHS = 8, BLOCK_BYTES_MAX = 3 };
 
 _Static_assert(BAR_COLUMNS_MAX *BLOCK_BYTES_MAX < SCREEN_BAR_BYTES, "a bar fits its text");
 
-/* U+0080 to U+009F steer some terminals as well; in UTF-8 they are C2 80 to C2 9F. */
+/* Some terminals also act on U+0080 to U+009F, which are C2 80 to C2 9F in UTF-8. */
 static bool is_control(const char *at) {
     unsigned char byte = (unsigned char)at[0];
     if (byte < 0x20 || byte == 0x7f) return true;
@@ -52,7 +52,7 @@ const char *screen_cleaned(const char *text, char *buffer, size_t bytes) {
 
 static bool is_continuation(char byte) { return ((unsigned char)byte & 0xc0) == 0x80; }
 
-/* The character that begins here, of a text that is UTF-8. */
+/* Decodes one character of valid UTF-8. */
 static uint32_t character_at(const char *at) {
     unsigned char first = (unsigned char)*at;
     uint32_t character = first < 0x80   ? first
@@ -63,7 +63,7 @@ static uint32_t character_at(const char *at) {
     return character;
 }
 
-/* What terminals draw over the character before, and what they draw twice as wide: the large blocks of Unicode, ascending. */
+/* The main Unicode blocks of combining and double-width characters, in ascending order. */
 static size_t columns_of(uint32_t character) {
     static const struct {
         uint32_t first, last;
@@ -87,7 +87,7 @@ size_t screen_columns(const char *text) {
     return columns;
 }
 
-/* As many whole characters as fit; returns what they take. */
+/* Prints as many whole characters as fit; returns their width. */
 static size_t print_begin(FILE *out, const char *text, size_t columns) {
     size_t shown = 0;
     for (; *text != '\0'; text++) {
@@ -101,7 +101,7 @@ static size_t print_begin(FILE *out, const char *text, size_t columns) {
     return shown;
 }
 
-/* Where the end of a text begins that takes no more than so many columns. */
+/* The start of the longest suffix that fits in the given columns. */
 static const char *end_of(const char *text, size_t columns) {
     size_t left = screen_columns(text);
     while (*text != '\0' && (left > columns || is_continuation(*text))) {

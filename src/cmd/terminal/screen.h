@@ -1,4 +1,4 @@
-/* Text for people: columns, bars, and nothing that could steer a terminal. */
+/* Terminal output: columns, bars, and sanitising of untrusted text. */
 #ifndef CMD_SCREEN_H
 #define CMD_SCREEN_H
 
@@ -8,34 +8,33 @@
 
 enum { SCREEN_BAR_BYTES = 256 };
 
-/* Replaces, in place, control characters and everything that is not UTF-8 by '?', and what could reorder the rest of the line by U+FFFD: what
- * comes from a file, a peer or another process is shown with this. */
+/* Sanitises untrusted text in place: control characters and invalid UTF-8 become '?', and bidirectional controls
+ * become U+FFFD. */
 void screen_clean(char *text);
 
-/* A text of somebody else's in memory of the caller's, cut to fit and cleaned. Returns `buffer`. */
+/* Copies, truncates and sanitises a text. Returns `buffer`. */
 const char *screen_cleaned(const char *text, char *buffer, size_t bytes);
 
-/* The same for a name, in memory that is good until the fourth call after this one. */
+/* The same for a name, in one of four rotating static buffers. */
 const char *screen_name(const char *name);
 
-/* What a UTF-8 text takes in columns. */
+/* The display width of UTF-8 text. */
 size_t screen_columns(const char *text);
 
-/* Prints a text and fills it up with spaces to `columns`; a longer one is cut off and ends in an ellipsis. */
+/* Prints a text padded to `columns`, or truncated with an ellipsis. */
 void screen_print_cell(FILE *out, const char *text, size_t columns);
 
-/* The same, but what is cut out of a longer one is in its middle: titles have their names at the end. */
+/* The same, but cuts from the middle, because titles tend to end in a name. */
 void screen_print_fitted(FILE *out, const char *text, size_t columns);
 
 /* Prints a text and a newline, breaking it between words so that lines end within `width`. The caller has filled the first
  * `indent` columns; later lines are indented as far. */
 void screen_print_wrapped(FILE *out, const char *text, size_t indent, size_t width);
 
-/* Columns of the terminal that standard output is; 0: it is none. */
+/* The width of standard output, or 0 if it is not a terminal. */
 size_t screen_width(void);
 
-/* A share from 0 to 1 as a percentage, eight columns wide. Certainty is shown as such only when it is: 99.99999 % is
- * not 100 %. */
+/* Prints a share from 0 to 1 as a percentage, eight columns wide. Never rounds up to 100 %. */
 void screen_print_percent(FILE *out, double share);
 
 /* A bar of `columns` (at most 40) for a share from 0 to 1, in eighths of a column. */

@@ -1,5 +1,5 @@
-/* credimus demo: the whole story in one command (cmd/try/demo.h). Whatever happens, no process and no directory is left: signals
- * wait from before the first of them is made until after the last is gone. */
+/* credimus demo (cmd/try/demo.h). Signals are blocked while any of its processes or directories exist, so it always
+ * cleans up. */
 #include "cmd/try/demo.h"
 
 #include <arpa/inet.h>
@@ -19,7 +19,7 @@
 
 enum { OPTION_WEB, OPTION_KEEP, OPTION_BASE_PORT };
 
-/* A path in the directory needs some room, and descriptors at a time for removing it are few. */
+/* Room for paths inside the directory, and the descriptors used to remove it. */
 enum { ROOM_BYTES = 64, PORT_LAST = 60000, FTW_DESCRIPTORS = 8, SERVE_MS = 1000, SIGNALLED = 128 };
 
 static const struct option_spec options[] = {
@@ -90,7 +90,7 @@ static int remove_one(const char *path, const struct stat *about, int kind, stru
     return remove(path);
 }
 
-/* After the last process: one that still runs could make new files. */
+/* Call after the last process has ended, or new files could appear. */
 static int remove_directory(const struct demo *demo) {
     if (demo->is_kept) return COMMAND_DONE;
     if (nftw(demo->directory, remove_one, FTW_DESCRIPTORS, FTW_DEPTH | FTW_PHYS) == 0) return COMMAND_DONE;
@@ -99,7 +99,7 @@ static int remove_directory(const struct demo *demo) {
 
 /* --- the page --- */
 
-/* On a desktop the page opens by itself; elsewhere its address is all there is. */
+/* Opens the page in a browser, if there is a desktop. */
 static void open_page(const struct demo *demo, const char *address) {
     bool has_desktop = getenv("DISPLAY") != NULL || getenv("WAYLAND_DISPLAY") != NULL;
     if (!has_desktop || !isatty(STDOUT_FILENO)) return;
@@ -171,7 +171,7 @@ static int run(const struct invocation *invocation) {
     demo->has_colour = can_do_colour();
     int code = choose_ports(demo);
     if (code == COMMAND_DONE) {
-        /* By force: nothing of theirs is worth a stop in good order when this process is gone. */
+        /* If this process dies, the members have nothing worth a clean shutdown. */
         processes_begin(&demo->processes, SIGKILL);
         code = make_directory(demo);
         if (code == COMMAND_DONE) code = run_in_directory(demo);

@@ -1,9 +1,8 @@
-/* The demonstration: a group of eight on this machine, and a story that is told with it. demo.c is the command: options,
- * the directory, and that nothing is left behind; demo_group.c is what the story does with the members; demo_story.c is
- * the story, chapter by chapter.
+/* The demo: a story told with eight members on this machine. demo.c has the options and cleanup, demo_group.c drives
+ * the members, and demo_story.c has the chapters.
  *
- * Invariant: what is printed about the group was read from its members or printed by a command of this program. The story
- * waits for states, never for times to pass, and whatever does not become true ends it with a sentence about that. */
+ * Invariant: everything printed about the group comes from its members or from a real command. The story waits for
+ * states rather than fixed times, and ends with an error if one is not reached. */
 #ifndef CMD_DEMO_H
 #define CMD_DEMO_H
 
@@ -16,16 +15,16 @@
 
 enum {
     DEMO_MEMBERS = 8,
-    DEMO_COPY = DEMO_MEMBERS, /* the place of the process that has another's key */
+    DEMO_COPY = DEMO_MEMBERS, /* the slot of the process with the copied key */
     DEMO_PROCESSES = DEMO_MEMBERS + 1,
     DEMO_ARGUMENTS_MAX = 8
 };
 
 struct demo {
     const struct invocation *invocation;
-    bool is_web;     /* the members stay when the story is told */
+    bool is_web;     /* keep the members running afterwards */
     bool is_kept;    /* the directory stays */
-    bool has_colour; /* standard output is a terminal that can do it */
+    bool has_colour; /* standard output is a colour terminal */
     uint16_t base_port;
     int signal; /* the one that ended the story; 0: none */
     char directory[CONFIG_PATH_BYTES];
@@ -42,28 +41,26 @@ struct demo {
 
 /* Makes the group, and the copy of m0's key at other ports. */
 int demo_create(struct demo *demo);
-/* What m0 has signed until now, for its copy. */
+/* Gives the copy everything that m0 has signed so far. */
 int demo_copy_ledger(struct demo *demo);
 int demo_start(struct demo *demo, uint32_t place);
 /* A member's directory, or that of the copy. */
 void demo_directory(const struct demo *demo, uint32_t place, char ret_path[CONFIG_PATH_BYTES]);
 void demo_close_clients(struct demo *demo);
 
-/* Asks a member's API; with a body, which is taken over, it is a POST. What is not an answer with status 200 to 299 is
- * said and ends the story. The answer is the caller's, to be given to reply_free. */
+/* Calls a member's API; a body makes it a POST, and is consumed. Anything but a 2xx reply ends the story with an
+ * error. Release the reply with reply_free. */
 int demo_call(struct demo *demo, uint32_t member, const char *path, json_t *body, struct reply *ret_reply);
-/* The same, but whatever the answer is, a refusal as well, is returned as a new reference, NULL when there is none, and
- * nothing is said. */
+/* The same, but silent: returns any reply as a new reference, or NULL if there is none. */
 json_t *demo_try(struct demo *demo, uint32_t member, const char *path, json_t *body);
 /* demo_try for the question of the chapter. `read` is as in the API. */
 json_t *demo_look_at_question(struct demo *demo, uint32_t member, const char *read);
 
-/* Waits until something holds, and notices whoever ends and whatever signal comes in the meantime. `what` completes "waited
- * in vain until". */
+/* Waits for a condition while watching for exits and signals. `what` completes "waiting until". */
 int demo_wait(struct demo *demo, const char *what, bool (*holds)(struct demo *demo));
-/* What may have happened since it was last asked: a member that ended, or a signal, which is waited for a while. */
+/* Checks for members that have exited, and waits briefly for a signal. */
 int demo_attend(struct demo *demo, int wait_ms);
-/* Says what did not happen; the story ends. */
+/* Ends the story with an error. */
 int demo_fail(const struct demo *demo, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
 /* Runs a command of this program in the demo's directory, its output indented below the command line. Ends the story unless

@@ -1,4 +1,4 @@
-/* What the story does with the members (cmd/try/demo.h). */
+/* Drives the demo's members (cmd/try/demo.h). */
 #include <errno.h>
 #include <fcntl.h>
 #include <signal.h>
@@ -21,7 +21,7 @@
 #include "ledger/ledger.h"
 #include "node/keys.h"
 
-/* The watchdog is against hanging: a loaded machine may take its time. */
+/* Only guards against hangs; a loaded machine may be slow. */
 enum { WAIT_SECONDS = 180, LOOK_MS = 100, CALL_SECONDS = 30, COLUMNS = 100, INDENT = 2, SECRET_FILE_BYTES = 256 };
 
 void demo_directory(const struct demo *demo, uint32_t place, char ret_path[CONFIG_PATH_BYTES]) {
@@ -44,7 +44,7 @@ static enum status copy_secret(const char *from, const char *to, const char *nam
     return status;
 }
 
-/* As somebody would who carries a member's files to a second machine: all is the same but where it listens. */
+/* Like copying a member's files to a second machine: only the addresses differ. */
 static enum status copy_member(struct demo *demo, struct node_config *config, struct config_detail *ret_detail) {
     char from[CONFIG_PATH_BYTES];
     char path[CONFIG_PATH_BYTES];
@@ -84,7 +84,7 @@ int demo_create(struct demo *demo) {
                                : command_refuse(demo->invocation, status_name(status), "%s", detail.text);
 }
 
-/* Whoever has the key alone forgot what was signed with it, and would make sure before it says anything. */
+/* With only the key, the copy would check with the others before signing anything. */
 int demo_copy_ledger(struct demo *demo) {
     char from[CONFIG_PATH_BYTES];
     char source[CONFIG_PATH_BYTES];

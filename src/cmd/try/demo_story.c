@@ -27,16 +27,16 @@ enum { NAT_BYTES = 16, RECORD_BYTES = 8192 };
 #define FORGED       "forged.cert"
 #define PROOF        "m0.proof"
 
-/* What the honest members see, in nats, by number; the liars' places are not used. */
+/* The honest members' evidence in nats, by place; the liars' entries are unused. */
 static const char *const seen_by_all[DEMO_MEMBERS] = {NULL, NULL, "6.1", "5.6", "6.4", "5.9", "6.6", "5.8"};
 static const char *const seen_in_the_cut[DEMO_MEMBERS] = {NULL, NULL, "3.1", "2.8", "3.4", "2.9", "3.2", NULL};
 
-/* What they read, in degrees. m0's word weighs nothing by then, so it isn't asked. */
+/* Readings in degrees. m0 has no weight by then, so it isn't asked. */
 static const char *const read_by_all[DEMO_MEMBERS] = {NULL, "9000", "21.4", "21.6", "21.5", "21.3", "21.7", "21.5"};
 
 /* --- asking and telling --- */
 
-/* Asks what the body says, and how many liars more the answer has to bear. */
+/* Asks the question in the body, with the margin that its answer must have. */
 static int ask_whole(struct demo *demo, json_t *body) {
     struct reply reply;
     CHECK(body != NULL && json_object_set_new(body, "min_margin", json_integer(BORNE)) == 0);
@@ -58,7 +58,7 @@ static json_t *words_of(const struct demo *demo, const char *observation, const 
     return body;
 }
 
-/* As far as the format lets anybody go, and against the truth. */
+/* The strongest false report that the format allows. */
 static void strongest_lie(char ret_text[NAT_BYTES]) {
     (void)snprintf(ret_text, NAT_BYTES, "-%lld", (long long)(ITEM_LIMIT_QUANTA / QUANTA_PER_NAT));
 }
@@ -70,7 +70,7 @@ static int tell(struct demo *demo, uint32_t member, const char *observation, con
     return code;
 }
 
-/* The liars first: nothing shall depend on who is quicker. */
+/* The liars go first, so that the result doesn't depend on timing. */
 static int tell_all(struct demo *demo, const char *observation, uint32_t first, uint32_t end,
                     const char *const seen[DEMO_MEMBERS]) {
     char lie[NAT_BYTES];
@@ -82,7 +82,7 @@ static int tell_all(struct demo *demo, const char *observation, uint32_t first, 
     return code;
 }
 
-/* What everybody told, as the log has it, and what it would come to if it were simply added up. */
+/* Prints all reports from the log, and their plain sum. */
 static int print_evidence(struct demo *demo, double *ret_sum) {
     char path[128];
     struct reply reply;
@@ -120,7 +120,7 @@ static bool all_are_ready(struct demo *demo) {
     return all;
 }
 
-/* It answers, and will sign: a copy that knows less than the others asks them first. */
+/* Whether the copy is up and willing to sign; one that is behind asks the others first. */
 static bool copy_is_ready(struct demo *demo) {
     json_t *status = status_of(demo, DEMO_COPY);
     bool ready = json_is_false(json_object_get(status, "recovering"));
@@ -138,7 +138,7 @@ static bool hears_all(const json_t *status) {
     return all;
 }
 
-/* Everybody is linked with everybody, and all stand at one height with one certified root. */
+/* Whether all members are connected and have the same height and certified root. */
 static bool all_are_one(struct demo *demo) {
     bool all = true;
     json_t *first = status_of(demo, 0);
@@ -174,7 +174,7 @@ static bool is_decided(struct demo *demo) {
     return decided;
 }
 
-/* The place of the fork among the proofs that a member knows; -1: there is none yet. */
+/* The index of the fork among a member's proofs, or -1. */
 static int fork_known(struct demo *demo, uint32_t member) {
     int found = -1;
     json_t *answer = demo_try(demo, member, "/v1/proofs", NULL);
@@ -188,7 +188,7 @@ static int fork_known(struct demo *demo, uint32_t member) {
     return found;
 }
 
-/* The original says one thing, the copy the other, until each honest member has both of one place. */
+/* The original and the copy contradict each other until every honest member has both batches for one position. */
 static bool both_have_spoken(struct demo *demo) {
     char observation[32];
     bool all = true;
@@ -292,7 +292,7 @@ static int liars_lie(struct demo *demo) {
     return code == COMMAND_DONE ? explain_belief(demo, sum) : code;
 }
 
-/* The proof is a file that convinces whoever has the genesis. */
+/* Anyone with the genesis can verify the saved proof. */
 static int save_proof(struct demo *demo) {
     char number[16];
     (void)snprintf(number, sizeof number, "%d", fork_known(demo, READER));
@@ -344,7 +344,7 @@ static int explain_cut(struct demo *demo) {
     return COMMAND_DONE;
 }
 
-/* Asked for a final answer, a member refuses, and says what there is instead. */
+/* Asked for a final answer, the member refuses and offers the provisional one. */
 static int explain_provisional(struct demo *demo) {
     json_t *answer = demo_look_at_question(demo, READER, "final");
     const json_t *shares = json_object_get(answer, "signed");
@@ -481,7 +481,7 @@ static int tell_value(struct demo *demo, uint32_t member, const char *value) {
     return code;
 }
 
-/* "9000 (lies), 21.4, ...", and what they come to on average. */
+/* Lists the readings, "9000 (lies), 21.4, ...", and computes their average. */
 static double list_read(char *ret_text, size_t bytes) {
     double sum = 0;
     uint32_t count = 0;
@@ -523,7 +523,7 @@ static int number_is_told(struct demo *demo) {
     return code == COMMAND_DONE ? explain_number(demo) : code;
 }
 
-/* As they can be typed where the demo was: with the name by which it was called. */
+/* Uses the name that the program was run by, so the commands can be pasted. */
 static void print_commands(const struct demo *demo) {
     const char *us = program_invocation_name;
     const char *directory = demo->directory;

@@ -1,4 +1,4 @@
-/* credimus lab: liars against the machine, on drawn evidence or on real answers, and what came of it. */
+/* credimus lab: runs liars against the state machine, on generated evidence or real answers. */
 #include <inttypes.h>
 #include <math.h>
 #include <stdio.h>
@@ -196,7 +196,7 @@ static int run_sweep(const struct invocation *invocation) {
 static void on_bound(void *context, const char *what) {
     struct progress *progress = context;
     if (what == NULL) {
-        /* A line comes: the bar leaves its place, and returns with the next bound. */
+        /* Clear the bar for a line of output; it returns with the next bound. */
         bool visible = progress->visible;
         progress_end(progress);
         progress->visible = visible;

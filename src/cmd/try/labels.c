@@ -18,7 +18,7 @@ enum { LABEL_MAX = 1000000, SHOWN_BYTES = 80 };
 
 enum column { TASK, WORKER, LABEL, COLUMNS };
 
-/* As the crowds that are published name them. One file may have both the answers and the truth. */
+/* Column names used by published data sets. One file may hold both the answers and the truth. */
 static const struct sheet_column truth_columns[COLUMNS] = {
     [TASK] = {{"task", "question", "item", "example", "object", "task_id", "item_id", "orig_id", "id"}},
     [WORKER] = {{"worker"}},
@@ -67,10 +67,10 @@ struct reading {
     uint32_t without_truth; /* answers */
     struct slice workers[MEMBERS_MAX];
     uint32_t workers_count;
-    bool is_text; /* the labels are words, else whole numbers in a row */
+    bool is_text; /* labels are words rather than consecutive integers */
     struct slice names[HYPOTHESES_MAX];
     uint32_t names_count;
-    uint32_t names_true; /* of them are the truth of some task */
+    uint32_t names_true; /* how many are the true label of some task */
     uint64_t lowest;     /* label, when they are numbers */
     uint64_t highest;
 };
@@ -80,7 +80,7 @@ static int refuse(const struct table *table, enum status status, const char *wha
                           what);
 }
 
-/* With the field that it is about, cleaned and cut. */
+/* Quotes the offending field, sanitised and truncated. */
 static int refuse_field(const struct table *table, enum status status, const char *before, struct slice field,
                         const char *after) {
     char shown[SHOWN_BYTES + 1];
@@ -190,7 +190,7 @@ static int refuse_labels(const struct reading *reading) {
                           reading->truth.path, reading->lowest, reading->highest, reading->tasks_count);
 }
 
-/* The same truth may be told with each answer. */
+/* The truth may be repeated with every answer. */
 static int drop_repeated_tasks(struct reading *reading) {
     struct table *truth = &reading->truth;
     uint32_t kept = 1;
@@ -246,7 +246,7 @@ static int find_worker(struct reading *reading, struct slice name, uint16_t *ret
     return COMMAND_DONE;
 }
 
-/* Answers to a task whose truth nobody knows can't be measured. */
+/* Answers to tasks without a known truth can't be scored. */
 static int add_answer(struct reading *reading, uint64_t *room) {
     struct table *labels = &reading->labels;
     struct task wanted = {0};
@@ -297,7 +297,7 @@ static int read_answers(struct reading *reading) {
 
 /* Numbers for labels. */
 
-/* Letter case, and a full stop behind it, make no other label. */
+/* Ignores letter case and a trailing full stop. */
 static bool is_same_label(struct slice a, struct slice b) {
     if (a.bytes > 1 && a.data[a.bytes - 1] == '.') a.bytes--;
     if (b.bytes > 1 && b.data[b.bytes - 1] == '.') b.bytes--;
@@ -313,7 +313,7 @@ static bool add_name(struct reading *reading, struct slice label) {
     return true;
 }
 
-/* Words are numbered in the order in which they come: those of the truth first. */
+/* Words are numbered in order of appearance, starting with the truth file. */
 static int name_labels(struct reading *reading) {
     bool fits = true;
     if (!reading->is_text) return COMMAND_DONE;
@@ -377,7 +377,7 @@ static int fill(struct reading *reading, struct labels *ret_labels) {
     return COMMAND_DONE;
 }
 
-/* What was left out is said, so that nobody takes a part for the whole. */
+/* Reports what was left out, so that a partial result isn't mistaken for a full one. */
 static void say_left_out(const struct reading *reading, const struct labels *labels) {
     const struct invocation *invocation = reading->truth.invocation;
     if (invocation->json) return;

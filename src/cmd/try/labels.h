@@ -21,7 +21,7 @@ struct labels {
     uint8_t *truth;  /* owned */
 };
 
-/* COMMAND_DONE, or what to return after the reason was said; then there is nothing to free. */
+/* Returns COMMAND_DONE, or prints the error and returns the exit status. On failure there is nothing to free. */
 int labels_read(const struct invocation *invocation, const char *labels_path, const char *truth_path,
                 struct labels *ret_labels);
 void labels_free(struct labels *labels);

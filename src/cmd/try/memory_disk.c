@@ -37,7 +37,7 @@ struct flip {
     const char *what;
 };
 
-/* A copy of `bytes`, changed when its turn has come; to be freed. */
+/* A copy of `bytes`, corrupted if it is the chosen one. The caller frees it. */
 static struct slice flipped(struct flip *flip, struct slice bytes, const char *what) {
     uint8_t *copy = malloc(bytes.bytes + 1);
     CHECK(copy != NULL);
@@ -67,8 +67,8 @@ static enum status flip_height(void *context, uint64_t height, struct slice bloc
     return status;
 }
 
-/* Of what was signed with a former key the replica can't judge anything. The ledger of a member never hands out such a row: it compares the header with
- * the hash that stands beside it, and the items with the root in the header (ledger/visit.c). */
+/* The replica can't check what was signed with an old key. A real ledger never returns such a damaged row: it checks
+ * the header against its stored hash, and the items against the header's root (ledger/visit.c). */
 static enum status flip_batch(void *context, struct slice header, struct slice body, struct slice contents) {
     struct flip *flip = context;
     const char *before = flip->what;
@@ -132,7 +132,7 @@ static enum status flip_proof(void *context, struct slice proof) {
     return status;
 }
 
-/* How many things there are to flip: a visit that only counts. */
+/* Counts the candidates for a bit flip. */
 static enum status count_height(void *context, uint64_t height, struct slice block, struct slice finalization,
                                 const struct checkpoint *checkpoint) {
     (void)height;

@@ -33,7 +33,7 @@ int processes_next_signal(const struct processes *processes, int wait_ms) {
     return taken > 0 ? taken : 0;
 }
 
-/* For whoever wants to send it a signal: `kill -STOP $(cat DIR/m3/pid)`. */
+/* Lets users send it a signal: `kill -STOP $(cat DIR/m3/pid)`. */
 static bool write_number(const char *directory) {
     char path[CONFIG_PATH_BYTES];
     CHECK(config_path(directory, "pid", path, sizeof path) == STATUS_OK);
@@ -117,7 +117,7 @@ void processes_stop(struct processes *processes, uint32_t place) {
     pid_t process = processes->ids[place];
     if (process == 0) return;
     ask_to_stop(process);
-    /* Ctrl-C in the meantime stays for whoever asks for the next signal. */
+    /* A Ctrl-C during this wait stays pending. */
     for (int round = 0; round < STOP_ROUNDS; round++) {
         if (waitpid(process, &how, WNOHANG) == process) {
             processes->ids[place] = 0;

@@ -1,4 +1,4 @@
-/* credimus quorum: the table of docs/protocol.md 1 for a group of any size, computed by the code that counts. */
+/* credimus quorum: the table of docs/protocol.md 1 for any group size, computed by the real quorum code. */
 #include <jansson.h>
 #include <stdio.h>
 

@@ -94,7 +94,7 @@ static void print_json(const struct sim_report *report, uint64_t seed, const cha
            report->virtual_us, report->events, report->frames, report->bytes, report->heights, report->submitted,
            report->nullified, report->faults, report->crashes, report->lies, report->proofs, report->settled_views,
            root);
-    fflush(stdout); /* so that whoever reads along knows which seed comes next */
+    fflush(stdout); /* so that a reader knows which seed is next */
 }
 
 static void print_text(const struct sim_report *report, uint64_t seed, const char *root) {
@@ -120,8 +120,8 @@ static void print(const struct sim_report *report, uint64_t seed, bool json) {
     }
 }
 
-/* An invariant of the code that breaks ends the process: then the seed is all there is to say. The words are made before, because a signal
- * handler may do next to nothing. */
+/* A failed CHECK aborts, so the seed is printed from a signal handler. The text is prepared in advance, because a
+ * handler can't format it. */
 static char last_words[64];
 static size_t last_words_bytes;
 
@@ -244,7 +244,7 @@ static int refuse_attack(const struct invocation *invocation, const char *attack
     return command_misuse(invocation, "unknown attack \"%s\"", attack);
 }
 
-/* One seed after another. All of them are run, whatever the earlier ones came to. */
+/* Runs every seed, even after a failure. */
 static bool run_seeds(struct sim_config *config, uint64_t seeds, uint64_t runs, bool json) {
     bool all_good = true;
     for (; seeds > 0; seeds--, config->seed++) {

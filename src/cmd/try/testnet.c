@@ -20,7 +20,7 @@ enum status testnet_member_directory(const char *directory, uint32_t member, cha
     return config_path(directory, name, ret_path, path_bytes);
 }
 
-/* One that exists is fine: what must not be there are the files. */
+/* The directory may exist, but its files must not. */
 static enum status make_directory(const char *path, struct config_detail *ret_detail) {
     if (mkdir(path, 0700) == 0 || errno == EEXIST) return STATUS_OK;
     config_detail_set(ret_detail, "%s cannot be created: %s", path, strerror(errno));
@@ -135,7 +135,7 @@ static enum status create(const struct testnet_plan *plan, struct node_config *c
     }
     CHECK(genesis_valid(&config->genesis) == STATUS_OK);
     for (uint32_t i = 0; i < plan->members; i++) TRY(write_member(config, plan, i, ret_detail));
-    /* Last, because its presence says that the group is whole. */
+    /* Written last, because its presence marks the group as complete. */
     return genesis_write(path, &config->genesis, ret_detail);
 }
 

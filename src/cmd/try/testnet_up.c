@@ -101,7 +101,7 @@ static bool all_ready(struct testnet *net) {
     return all;
 }
 
-/* A member that ends now never was up: its log says why. */
+/* A member that exits now never started; its log says why. */
 static int give_up(struct testnet *net, const char *why) {
     for (uint32_t i = 0; i < net->places; i++) {
         char directory[CONFIG_PATH_BYTES];
@@ -188,7 +188,7 @@ static int run_all(struct testnet *net) {
     return serve(net);
 }
 
-/* Makes the group when there is none; one that is there must be what was asked for. */
+/* Creates the group if needed; an existing one must match the options. */
 static int find_or_make(struct testnet *net) {
     char path[CONFIG_PATH_BYTES];
     struct stat about;

@@ -1,5 +1,5 @@
-/* --roster FILE of the commands that judge something offline: the members of a later epoch, whom the caller trusts instead of
- * those of the genesis (wire/roster_file.h). */
+/* --roster FILE for the offline checks: the members of a later epoch, trusted instead of the founders
+ * (wire/roster_file.h). */
 #ifndef CMD_PINNED_H
 #define CMD_PINNED_H
 
@@ -11,17 +11,17 @@
 
 struct pinned {
     struct roster roster;
-    const struct roster *trusted; /* it, or NULL: those of the genesis */
+    const struct roster *trusted; /* the roster, or NULL for the founders */
 };
 
-/* Reads the file that the option names, if it is given. COMMAND_DONE, or COMMAND_USAGE after saying why: as with a genesis that
- * makes no sense, nothing was judged. */
+/* Reads the option's file, if given. On failure, prints the error and returns COMMAND_USAGE: as with a bad genesis,
+ * nothing was checked. */
 int pinned_load(const struct invocation *invocation, uint32_t option, const struct genesis *genesis,
                 struct pinned *ret_pinned);
 /* Reads the file at `path`. As above, but COMMAND_REFUSED. */
 int pinned_read(const struct invocation *invocation, const char *path, const struct genesis *genesis,
                 struct roster *ret_roster);
-/* What to add to a refusal: a certificate may be good, and older than the members that are trusted. */
+/* A hint for refusals: the certificate may be valid but older than the pinned roster. */
 const char *pinned_hint(const struct pinned *pinned, enum status status);
 
 #endif

@@ -1,7 +1,7 @@
-/* credimus proof: misbehaviour that a member knows of, and the judgement of a proof by anybody, offline (docs/protocol.md 2, 4).
+/* credimus proof: lists, saves and verifies proofs of misbehaviour (docs/protocol.md 2, 4).
  *
- * A proof file is one line: "credimus/proof/1 <base64 of the proof>". Inside are the two signed statements that no honest member makes
- * both of; nothing that a third party says is needed to judge them. */
+ * A proof file is one line: "credimus/proof/1 <base64 of the proof>". It holds two conflicting signed statements, so
+ * checking it needs no third party. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -136,7 +136,7 @@ static int report(const struct invocation *invocation, const struct case_file *f
     return COMMAND_DONE;
 }
 
-/* Those before the trusted roster say nothing that counts. */
+/* Handovers before the pinned roster are irrelevant. */
 static struct slice skip_lines(struct slice text, uint64_t lines) {
     for (; lines > 0 && text.bytes > 0; lines--) {
         const uint8_t *end = memchr(text.data, '\n', text.bytes);
@@ -146,8 +146,8 @@ static struct slice skip_lines(struct slice text, uint64_t lines) {
     return text;
 }
 
-/* A key is a member's in one stretch of epochs and never comes back, so the proof is good in any epoch in whose roster it
- * stands. `ret_lines` counts the handovers that were followed or skipped; `ret_lost` says that the next one is no good. */
+/* A key is never reused, so a proof is valid in any epoch whose roster has the key. `ret_lines` counts the handovers
+ * followed or skipped; `ret_lost` means that the next one is invalid. */
 static enum status judge_in_any_epoch(struct case_file *file, struct slice proof_bytes, struct proof *ret_proof,
                                       uint64_t *ret_lines, bool *ret_lost) {
     struct slice handovers = slice_of(file->handovers, file->handovers_bytes);

@@ -1,5 +1,5 @@
-/* credimus roster: who the members are by now, in a file that verifiers can trust instead of the genesis. From then on keys that
- * were replaced before mean nothing to them, whoever has got hold of these (docs/THREATS.md). */
+/* credimus roster: saves the current members to a file that verifiers can trust instead of the genesis. They then
+ * reject replaced keys, even stolen ones (docs/THREATS.md). */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,7 +12,7 @@
 #include "cmd/verify/pinned.h"
 #include "crypto/sha256.h"
 
-/* What people compare: that of the whole file, so that any other tool says the same. */
+/* Hashes the whole file, so that any other tool gives the same result. */
 static void fingerprint_of(const struct hash *chain, const struct roster *roster, char ret_hex[2 * HASH_BYTES + 1]) {
     uint8_t text[ROSTER_FILE_BYTES_MAX];
     struct writer writer = writer_of(text, sizeof text);

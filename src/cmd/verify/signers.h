@@ -1,4 +1,4 @@
-/* Who signed a certificate: what the commands that judge one say of it in the same words. */
+/* Prints who signed a certificate, in the same way for every command. */
 #ifndef CMD_SIGNERS_H
 #define CMD_SIGNERS_H
 

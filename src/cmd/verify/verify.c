@@ -1,5 +1,5 @@
-/* credimus verify: judges a certificate from the genesis alone; no member needs to run. It is a gate for scripts as well, so
- * its exit status tells a certificate that is no good from a good one that does not say what was asked for. */
+/* credimus verify: checks a certificate offline, using only the genesis. For scripts, the exit status distinguishes
+ * an invalid certificate from a valid one that fails the requirements. */
 #include <jansson.h>
 #include <math.h>
 #include <stdio.h>
@@ -32,8 +32,8 @@ enum {
     OPTION_MAX_AGE
 };
 
-/* Beside those of every command (cmd/command.h): the certificate holds, but not what was asked for. The numbers are those of
- * credimus_judge (credimus/verify.h). */
+/* An extra exit status: the certificate is valid but fails the requirements. The numbers match credimus_judge
+ * (credimus/verify.h). */
 enum { VERIFY_UNEXPECTED = 3 };
 
 /* 1 with 12 fractional bits (wire/calibrated.h). */
@@ -52,7 +52,7 @@ static const struct option_spec options[] = {
     {0},
 };
 
-/* Quanta in a nat, and what is not rounded up to certainty; for what is shown: nothing is decided by these. */
+/* For display only: quanta per nat, and the limit that avoids rounding up to certainty. */
 #define NAT       1e9
 #define SHOWN_MAX 0.999999
 
@@ -78,7 +78,7 @@ static const char *standing_of(const struct record_belief *belief) {
     return names[belief->status];
 }
 
-/* Of the leading hypothesis, to be shown; verifier/probability.h is what compares. */
+/* The leading hypothesis's probability, for display; comparisons use verifier/probability.h. */
 static double shown_probability(const struct record_belief *belief) {
     double sum = 0;
     for (uint32_t i = 0; i < belief->hypotheses_count; i++) sum += exp((double)belief->log_odds[i] / NAT);
@@ -114,7 +114,7 @@ static int print_calibration_json(const struct case_file *file) {
     return COMMAND_DONE;
 }
 
-/* What a number has instead of a probability, which stands there as 0. */
+/* Adds the fields of a numeric verdict, whose probability is given as 0. */
 static void add_number(json_t *json, const struct record_belief *belief) {
     char unit[UNIT_BYTES_MAX + 1];
     if (!belief->about.is_number) return;
@@ -187,7 +187,7 @@ static void print_leading(const struct record_belief *belief) {
                  fmin(probability, SHOWN_MAX));
 }
 
-/* Whoever reads the file later has to know that there may be another verdict since. */
+/* Warns that the verdict may have changed since. */
 static void print_standing(const struct record_belief *belief) {
     char time[RFC3339_BYTES];
     if (belief->about.lifetime_us == 0 || belief->is_closed) return;
@@ -271,7 +271,7 @@ static int verify_refuse(const struct invocation *invocation, struct case_file *
     return VERIFY_UNEXPECTED;
 }
 
-/* A title is compared byte by byte: the certificate of one question is no pass for another. */
+/* Titles are compared byte by byte, so that another question's certificate can't pass. */
 static int check_title(const struct invocation *invocation, const struct case_file *file) {
     char title[TITLE_BYTES_MAX + 1] = "";
     const char *wanted = option_text(invocation, OPTION_TITLE, NULL);
@@ -284,7 +284,7 @@ static int check_title(const struct invocation *invocation, const struct case_fi
     return VERIFY_UNEXPECTED;
 }
 
-/* By this machine's clock; a certificate from its future is as fresh as can be. */
+/* Uses this machine's clock; a certificate dated in the future counts as fresh. */
 static int check_age(const struct invocation *invocation, const struct case_file *file) {
     uint64_t most_us, now_us = (uint64_t)time(NULL) * 1000000;
     char text[RFC3339_BYTES];
@@ -326,7 +326,7 @@ static int judge(const struct invocation *invocation, struct case_file *file) {
     return invocation->json ? print_json(file) : print_report(file);
 }
 
-/* Read exactly: what is asked for passes through no binary fraction. */
+/* Parsed exactly, without floating point. */
 static int take_probability(const struct invocation *invocation, int64_t *ret_probability) {
     const char *text = option_text(invocation, OPTION_MIN_PROBABILITY, "0");
     enum status status = decimal_parse(slice_of_text(text), PROBABILITY_SCALE, ret_probability);
