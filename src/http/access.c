@@ -11,7 +11,7 @@
 
 static const char *const access_role_names[] = {[ROLE_READ] = "read", [ROLE_WRITE] = "write", [ROLE_ADMIN] = "admin"};
 
-/* Compares with every token, so the time tells nothing. */
+/* Compares against every token, so that timing reveals nothing. */
 static enum role access_role_of(const struct http *http, struct slice token) {
     enum role found = ROLE_NONE;
     struct hash hash;
@@ -66,8 +66,7 @@ static bool access_is_local(const struct request *request) {
     return IN6_IS_ADDR_LOOPBACK(&v6.sin6_addr);
 }
 
-/* A web page of a stranger's can make a browser on this machine ask here under a name of the stranger's. So requests
- * without a token are answered only when they name this machine by number or as localhost. */
+/* Prevents DNS rebinding: a request without a token must address this machine by IP address or as localhost. */
 static bool access_names_this_machine(const struct request *request) {
     const char *host = head_value(request, MHD_HTTP_HEADER_HOST);
     if (host == NULL || host[0] == '[') return true;
@@ -76,7 +75,7 @@ static bool access_names_this_machine(const struct request *request) {
     return bytes > 0 && strspn(host, "0123456789.") >= bytes;
 }
 
-/* Asked once a connection, for the process at its other end stays. */
+/* Looked up once per connection, since the peer process doesn't change. */
 static bool access_is_person(const struct request *request) {
     struct link *link = request->link;
     if (link == NULL) return false;

@@ -1,5 +1,5 @@
-/* Answers: what every response has in common. A refusal is a problem (RFC 9457). What is read carries the hash of its
- * bytes as its tag (RFC 9110, 8.8.3), so that a reader who has it already is told so in a few bytes. */
+/* What all responses share. A refusal is a problem document (RFC 9457). Reads carry the hash of their body as an ETag
+ * (RFC 9110, 8.8.3), so clients can revalidate cheaply. */
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -69,7 +69,7 @@ void answer_ready(struct request *request, struct ready *ready) {
 
 /* Tags. */
 
-/* What changes from moment to moment is not worth one. */
+/* Volatile answers aren't worth an ETag. */
 static bool is_tagged(const struct request *request) {
     const struct route *route = request->route;
     return request->code == MHD_HTTP_OK && route != NULL && route->role <= ROLE_READ && !route->is_volatile;
@@ -84,7 +84,7 @@ void answer_tag(struct slice text, char ret_tag[ANSWER_TAG_BYTES]) {
     ret_tag[ANSWER_TAG_BYTES - 1] = '\0';
 }
 
-/* One of the tags in If-None-Match, weak or not (RFC 9110, 13.1.2), or any. */
+/* Whether If-None-Match has this tag, weak or strong, or is "*" (RFC 9110, 13.1.2). */
 static bool has_tag_already(const struct request *request) {
     if (request->tag[0] == '\0') return false;
     const char *at = head_value(request, MHD_HTTP_HEADER_IF_NONE_MATCH);
@@ -99,7 +99,7 @@ static bool add(struct MHD_Response *response, const char *name, const char *val
     return MHD_add_response_header(response, name, value) == MHD_YES;
 }
 
-/* A reader may keep what it read, but asks each time whether it still holds; nothing in between keeps it for others. */
+/* Clients may cache but must revalidate; shared caches must not store. */
 static bool add_common(struct MHD_Response *response, const char *tag) {
     const char *cache = tag[0] != '\0' ? "private, no-cache" : "no-store";
     return add(response, MHD_HTTP_HEADER_CACHE_CONTROL, cache) &&
@@ -142,7 +142,7 @@ static struct MHD_Response *too_large(struct request *request) {
     return NULL;
 }
 
-/* What only some answers need: how to get in, what there is instead, when to come again, how to unpack it. */
+/* Headers that only some answers need: authentication, allowed methods, retry time, encoding. */
 static bool add_by_code(struct MHD_Response *response, const struct request *request) {
     unsigned code = request->code;
     for (unsigned i = 0; i < request->headers_count; i++)
@@ -154,7 +154,7 @@ static bool add_by_code(struct MHD_Response *response, const struct request *req
     return true;
 }
 
-/* Made for this request alone; the caller's to destroy. */
+/* A response for this request only; the caller destroys it. */
 static struct MHD_Response *response_of(struct request *request) {
     if (request->text.failed) return too_large(request);
     if (request->ready == NULL && is_tagged(request))

@@ -1,7 +1,8 @@
-/* Answers that are kept ready: most reads ask for the committed belief of a question, again and again, and it changes
- * only when a height is executed or certified.
+/* The answer cache. Most reads ask for a question's committed belief, which changes only when a height is executed or
+ * certified.
  *
- * Invariant: what is kept is what would be rendered now, but for notes about what this member has told since the last height. */
+ * Invariant: a cached answer equals a fresh one, except for notes on what this member has submitted since the last
+ * height. */
 #include "http/state.h"
 
 static struct cached *slot_of(struct http *http, const struct question_id *id) {
@@ -17,7 +18,7 @@ static void drop(struct cached *cached) {
 
 const struct cached *cache_find(struct http *http, const struct question_id *id) {
     const struct cached *cached = slot_of(http, id);
-    /* Notes are made from what is read back. */
+    /* Notes are incomplete until the lane has been read back. */
     bool is_it = cached->ready != NULL && recall_is_whole(http) && question_id_equal(&cached->id, id) &&
                  cached->height == machine_height(http_machine(http)) &&
                  cached->certified_height == http->certified_height;

@@ -1,4 +1,4 @@
-/* Causes (http/causes.h). A table of judges, each with what it looks at. */
+/* One test per cause, in a table. */
 #include "http/causes.h"
 
 #include <inttypes.h>
@@ -8,11 +8,11 @@
 #include "api/render.h"
 #include "base/num.h"
 
-/* Evidence is ordered within a second as a rule, and within some when a leader is away. */
+/* Evidence is normally ordered within a second, or a few if a leader is down. */
 #define WAITING_LONG_US UINT64_C(10000000)
-/* It is acknowledged within a fraction of one. */
+/* It is normally acknowledged in under a second. */
 #define CLOCK_WAITING_US UINT64_C(1000000)
-/* A busy group makes some heights between two heartbeats. */
+/* A busy group advances several heights between heartbeats. */
 enum { HEIGHTS_BEHIND = 10 };
 
 static bool say(struct cause *ret_cause, const char *format, ...) __attribute__((format(printf, 2, 3)));
@@ -67,8 +67,8 @@ static bool is_copied(const struct situation *s, struct cause *ret_cause) {
            say(ret_cause, "someone else is using its key: the others hold signatures that it never made");
 }
 
-/* Who forgot can't remind others. With a quorum of everybody one may still forget, for all others can tell it. As long as no quorum is heard
- * nobody knows: those who are missing may remember. */
+/* A member that forgot can't remind others. Even if the quorum is everybody, one may forget, because all the others
+ * can remind it. Without a reachable quorum there is no telling: the missing members may remember. */
 static bool is_memory_lost(const struct situation *s, struct cause *ret_cause) {
     uint32_t count = member_set_count(&s->forgetful) + s->status.recovering;
     uint32_t most = spare_of(s) > 0 ? spare_of(s) : 1;
@@ -87,7 +87,7 @@ static bool is_behind(const struct situation *s, struct cause *ret_cause) {
                others);
 }
 
-/* Who is behind can't judge yet what it was answered. */
+/* A member that is behind can't check the answers yet. */
 static bool is_recovering(const struct situation *s, struct cause *ret_cause) {
     struct cause other;
     if (!s->status.recovering || is_memory_lost(s, &other)) return false;
@@ -123,7 +123,7 @@ static bool is_lane_closed(const struct situation *s, struct cause *ret_cause) {
     return say(ret_cause, "it forgot what it signed in its lane; evidence is held until the lane has restarted");
 }
 
-/* A machine that stands still for a moment takes its clock for a fast one: that alone is no cause. */
+/* After a brief stall a machine's clock seems fast, so that alone is not a cause. */
 static bool is_held_for_clock(const struct situation *s) {
     return s->waiting_us >= CLOCK_WAITING_US && !s->is_acknowledged && s->knows_clocks &&
            s->clock_ahead_us > CLOCK_AHEAD_MAX_US;
@@ -139,7 +139,7 @@ static bool is_clock_ahead(const struct situation *s, struct cause *ret_cause) {
                (s->lane.wall_us - s->now.wall_us + 999999) / 1000000);
 }
 
-/* Without a quorum, or with a fork or a closed lane, nothing else is to be expected, and that is told instead. */
+/* A missing quorum, a fork or a closed lane explains the wait, and is reported instead. */
 static bool is_held_up(const struct situation *s) {
     struct cause lost;
     return s->waiting_us >= WAITING_LONG_US && has_quorum(s) && !s->lane.forked && !s->status.lane_closed &&
@@ -165,7 +165,7 @@ static bool is_not_ordered(const struct situation *s, struct cause *ret_cause) {
 static const struct {
     const char *name;
     bool (*judge)(const struct situation *situation, struct cause *ret_cause);
-    bool is_last; /* it hears nobody then, so that nothing else is seen as it is */
+    bool is_last; /* the member is then cut off, so other causes would be misleading */
 } judges[CAUSES_MAX] = {
     {"diverged", is_diverged, true},
     {"outdated", is_outdated, true},

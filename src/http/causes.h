@@ -1,5 +1,5 @@
-/* Causes: why this member, or the group as this member sees it, does less than it should; by name for programs and in
- * words for people. The readiness and the status tell them, the gravest first:
+/* Why this member, or the group as it sees it, is not fully working. Each cause has a name for programs and a
+ * sentence for people. Readiness and status list them, most serious first:
  *
  *     diverged      an honest majority has another state: the member has stopped
  *     outdated      the group goes by rules that this release does not know: the member has stopped
@@ -18,8 +18,8 @@
  *     not_ordered   its evidence is acknowledged and in no block, though a quorum is heard
  *     behind        it catches up with the others
  *
- * Invariant: a cause is what was seen, never a guess at what is behind it; what to do about it is said by the command
- * line (cmd/operate/status.c) and docs/operations.md. */
+ * Invariant: a cause is an observation, never a guess. The remedies are in cmd/operate/causes.c and
+ * docs/operations.md. */
 #ifndef HTTP_CAUSES_H
 #define HTTP_CAUSES_H
 
@@ -35,12 +35,12 @@ struct situation {
     enum http_disk disk;
     struct member_set unheard;
     struct member_set forgetful;  /* others that ask what they have signed */
-    struct member_set unreminded; /* others whose answer to this member's own question is not there */
+    struct member_set unreminded; /* peers that have not yet told this member what it signed */
     uint32_t rules_ahead;         /* of the next epoch, while that is decided and not begun; else 0 */
     uint32_t rules_proposed;      /* the newest that a member proposes now; 0: none */
     uint64_t height;              /* executed */
-    uint64_t height_of_others;    /* more members than may fail say that they are at it, or further */
-    uint64_t waiting_us;          /* for how long own evidence is on its way, and none of it got any further */
+    uint64_t height_of_others;    /* claimed by more members than can be faulty */
+    uint64_t waiting_us;          /* how long this member's evidence has made no progress */
     bool is_acknowledged;         /* the oldest of them is */
     bool knows_clocks;            /* of the others */
     int64_t clock_ahead_us;       /* of theirs, then */
@@ -54,10 +54,10 @@ struct cause {
     struct member_set members; /* whom it is about, if anybody */
 };
 
-/* How many hold; the gravest first. */
+/* Returns how many causes apply, most serious first. */
 unsigned causes_judge(const struct situation *situation, struct cause ret_causes[CAUSES_MAX]);
 
-/* , "causes": [{"cause", "detail", "members": [{"member", "name"} ...]} ...]. Names are left out for who has no token. */
+/* , "causes": [{"cause", "detail", "members": [{"member", "name"} ...]} ...]. Names are left out without a token. */
 void causes_put(struct text *text, const struct situation *situation, bool has_names);
 
 #endif

@@ -11,7 +11,7 @@ static void answer_file(struct request *request, struct slice file) {
     answer_text(request, MHD_HTTP_OK, "text/plain; charset=utf-8", &text);
 }
 
-/* A certificate leads from the genesis on, so it needs the handover of every epoch that ended. */
+/* A certificate chains back to the genesis, so it needs the handover of every finished epoch. */
 void certificates_answer_failed(struct request *request, enum status status) {
     struct refusal refusal;
     uint64_t epoch;
@@ -71,7 +71,7 @@ void certificates_handle_family(struct request *request) {
     }
 }
 
-/* The list. A ledger keeps the newest certificate only, so what came before is known since the start. */
+/* The list. The ledger keeps only the newest certificate, so the list goes back only to startup. */
 
 void certificates_note(struct http *http) {
     struct certified *certified = http_certified(http);

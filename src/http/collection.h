@@ -39,7 +39,7 @@ struct collection_filter {
 /* Whether this is a list of versions. */
 bool collection_versions_valid(const char *versions);
 
-/* Borrowed for the time of the visit. */
+/* Borrowed for the duration of the visit. */
 struct collection_entry {
     uint64_t added_us;
     uint64_t version_us;

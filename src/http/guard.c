@@ -1,14 +1,14 @@
-/* Connections that wait, and how often an address may ask (http/guard.h). Invariant: a link is in at most one list, and
- * lists ascend by since_ms, because whoever waits anew goes to the end. */
+/* Connection timeouts and rate limits. Invariant: a link is in at most one list, and lists are sorted by since_ms,
+ * because a new wait is always appended. */
 #include "http/guard.h"
 
 #include <netinet/in.h>
 #include <stdlib.h>
 #include <string.h>
 
-/* When nothing else is configured, of addresses that are not this machine's. */
+/* The default rate for remote addresses. */
 enum { RATE_OF_OTHERS = 5000 };
-/* What a bucket holds: so many seconds at its rate. */
+/* A bucket's capacity, in seconds at its rate. */
 enum { BURST_SECONDS = 2 };
 
 void guard_init(struct guard *guard, uint32_t most, uint32_t requests_per_second) {
@@ -82,7 +82,7 @@ void guard_sweep(struct guard *guard, uint64_t now_ms) {
     sweep(guard, &guard->bodies, now_ms, GUARD_BODY_MS);
 }
 
-/* An IPv4 address, or the half of an IPv6 one that names a network: who has one of its addresses has them all. */
+/* An IPv4 address, or the /64 prefix of an IPv6 one, since a client controls its whole prefix. */
 static uint64_t number_of(const struct sockaddr *address) {
     uint64_t number = 0;
     if (address->sa_family == AF_INET) {
@@ -103,7 +103,7 @@ bool guard_admits(struct guard *guard, const struct sockaddr *address, bool is_l
     if (rate == 0) rate = RATE_OF_OTHERS;
     uint64_t number = address != NULL ? number_of(address) : 0;
     struct bucket *bucket = &guard->buckets[number * UINT64_C(0x9e3779b97f4a7c15) >> 54];
-    /* In a millisecond a thousandth of the rate falls out of it. */
+    /* The bucket drains by a thousandth of the rate each millisecond. */
     uint64_t passed_ms = now_ms - bucket->at_ms;
     uint64_t forgiven = passed_ms < BURST_SECONDS * 1000 ? passed_ms * rate : bucket->spent;
     bucket->spent -= forgiven < bucket->spent ? forgiven : bucket->spent;

@@ -1,8 +1,8 @@
-/* History (docs/protocol.md 2 and 3): what members said, read back from their lanes: the evidence of one question, and
- * the newest batches with what each had seen.
+/* Reads history from the lanes (docs/protocol.md 2 and 3): a question's evidence, and the newest batches with their
+ * dependencies.
  *
- * There is no index: a page of evidence looks at so many batches and bytes at most, and may come out short or empty
- * with a cursor that leads on. */
+ * There is no index. Each request scans a limited number of batches and bytes, so a page may be short or empty and
+ * still have a cursor. */
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -11,7 +11,7 @@
 #include "base/check.h"
 #include "http/resource.h"
 
-/* What one request looks at: about twenty milliseconds of reading. */
+/* The scan limit per request: about twenty milliseconds of reading. */
 enum { BATCHES_LOOKED_AT = 2048, HEIGHTS_LOOKED_AT = 512 };
 #define BODY_BYTES_LOOKED_AT ((uint64_t)8 * 1024 * 1024)
 
@@ -27,14 +27,14 @@ struct page {
     uint64_t wall_us;   /* of the batch that is read */
     struct about about; /* of the question */
     bool is_executed;
-    bool is_damaged; /* the next batch, which comes from other members: the page ends before it */
+    bool is_damaged; /* the next batch is being refetched, so the page ends before it */
 };
 
 static const struct roster *roster_of_request(const struct request *request) {
     return replica_roster(http_replica(request->http));
 }
 
-/* Quanta as nats, exactly: nine places behind the point at most. */
+/* Quanta as exact nats, with at most nine decimals. */
 static void put_nats(struct text *text, int64_t quanta) {
     uint64_t size = quanta < 0 ? 0 - (uint64_t)quanta : (uint64_t)quanta;
     uint64_t fraction = size % (uint64_t)QUANTA_PER_NAT;
@@ -115,7 +115,7 @@ static bool put_batch(struct page *page, const struct header *header, struct sli
     return true;
 }
 
-/* The rest of a lane. False when the page ends inside of it. */
+/* The rest of a lane. False when the page ends inside it. */
 static bool put_lane(struct page *page) {
     struct http *http = page->request->http;
     struct replica_lane lane;
@@ -198,8 +198,7 @@ void history_handle_evidence(struct request *request) {
 
 /* Lanes. */
 
-/* The heights at which the newest executed batches of all lanes were executed, found by going down the blocks: each
- * names the batch that a lane got to with it. */
+/* The heights at which each lane's newest batches were executed, found by walking back through the blocks. */
 struct heights {
     uint64_t height[HISTORY_BATCHES_MAX];
 };
@@ -230,7 +229,7 @@ static void find_heights(struct http *http, struct block *block, struct heights 
             note_height(&ret_heights[entry->member], lane.committed_seq, entry->seq, height);
         }
     }
-    /* Below the last block that was looked at a height is only known not to be above it. */
+    /* Below the last block scanned, only an upper bound on the height is known. */
     for (uint32_t m = 0; height > 0 && m < machine_members(replica_machine(replica)); m++)
         for (uint32_t b = 0; b < HISTORY_BATCHES_MAX; b++)
             if (ret_heights[m].height[b] == height + 1) ret_heights[m].height[b] = 0;

@@ -4,18 +4,18 @@
  * replica directly, and a request that waits for something (an acknowledgement, a certificate) is suspended until
  * http_committed or http_on_event brings the news. Nothing here blocks.
  *
- * Invariants: a submission is answered only once it is as safe as its `ack` asks, at least durable in the own lane;
- * whatever a client sends is answered by a status code and, when it is refused, by problem details (RFC 9457), changes
- * nothing then, and costs bounded memory (HTTP_WAITING_MAX suspended requests, a budget for all bodies together).
+ * Invariants: a submission is answered only when it has reached its `ack`, and is at least durable in this member's
+ * lane. Every request gets a status code; a refused one gets problem details (RFC 9457) and changes nothing. Memory
+ * is bounded by HTTP_WAITING_MAX suspended requests and one budget for all bodies.
  *
  * routes.c lists the routes, and web/openapi.yaml describes them in full. Nothing
  * that is answered, counted or logged tells a canary from an ordinary question before it is revealed.
  *
- * What was said before in the same words is said already: it is answered as the first time, with "duplicate": true. All
- * or nothing (atomic) means that every item of a request is new, or a repetition of that kind.
+ * An exact repetition gets the original answer, with "duplicate": true. An atomic request succeeds only if every item
+ * is new or such a repetition.
  *
- * Writes need "Authorization: Bearer TOKEN" with a token for writing or for administration, reveals, proposals and the
- * closing of families the latter; reads need any token, but for the two of health, unless they come from people of this machine
+ * Writes need "Authorization: Bearer TOKEN" with the write or admin token; reveals, proposals and closing a family
+ * need the admin token. Reads need any token, except for the two health checks and for local users
  * (http/origin.h). */
 #ifndef HTTP_HTTP_H
 #define HTTP_HTTP_H
@@ -30,67 +30,66 @@
 #include "base/status.h"
 #include "replica/replica.h"
 
-/* A body, when the configuration says 0. */
+/* The default limit on a body. */
 #define HTTP_BODY_BYTES_MAX ((size_t)16 * 1024 * 1024)
-/* All bodies that are held at one time, in units of the largest one. */
+/* The limit on all bodies together, in multiples of the largest. */
 #define HTTP_BODIES_MAX 8
-/* Streams of events that are open at one time; fewer when the system allows fewer files. */
+/* Concurrent event streams; fewer if the file limit is low. */
 #define HTTP_STREAMS_MAX 10000
-/* Connections that are no streams. */
+/* Connections other than streams. */
 #define HTTP_CONNECTIONS_MAX 2048
-/* Files that are left to the rest of the process. */
+/* File descriptors reserved for the rest of the process. */
 #define HTTP_FILES_SPARED 512
-/* Suspended requests: fewer than connections, so that health and status are answered even then. */
+/* Suspended requests. Fewer than connections, so that health and status can always be answered. */
 #define HTTP_WAITING_MAX 1024
 /* How long a read waits for a certificate, and a write for the acknowledgement it asked for. */
 #define HTTP_READ_WAIT_MS  2000
 #define HTTP_WRITE_WAIT_MS 30000
-/* A connection that says nothing for so long is closed. */
+/* The timeout for idle connections. */
 #define HTTP_IDLE_S 30
 /* Enough for every message that http_open writes. */
 #define HTTP_DETAIL_BYTES 256
 
 struct http;
 
-/* What the disk of the member leaves it to do. */
+/* The state of the member's disk. */
 enum http_disk {
     HTTP_DISK_ROOM,
-    HTTP_DISK_LOW,  /* no submissions are taken, everything else goes on */
-    HTTP_DISK_FULL, /* what happened last is not durable and waits for room: only reads go on */
+    HTTP_DISK_LOW,  /* submissions are refused; everything else works */
+    HTTP_DISK_FULL, /* the latest changes are waiting for space; only reads work */
 };
 
-/* An entry of the log that somebody wants a receipt of: the verdict of a question, or the header of a batch. */
+/* The log entry that a receipt is for: a question's verdict or a batch's header. */
 struct http_entry {
     bool is_batch;
     struct question_id question;
     uint32_t member;
     uint64_t seq;
-    bool has_algorithm; /* else the receipt names that of the rules in force */
+    bool has_algorithm; /* otherwise the current rules choose it */
     enum cose_algorithm algorithm;
 };
 
-/* What the member's ledger has of the past. */
+/* How much history the ledger holds. */
 struct http_kept {
     uint64_t from;            /* the first height whose block and batches are kept */
     uint64_t snapshot;        /* the height of the newest snapshot that is kept; 0: none */
-    uint64_t damaged;         /* rows that do not match their hashes, and are asked for elsewhere */
-    uint64_t mended;          /* rows that did not, since the start */
-    uint64_t patrolled;       /* leaves of the log that the search for damage is through with */
-    uint64_t patrol_ended_us; /* when it was last through with all, by the wall clock; 0: never */
+    uint64_t damaged;         /* rows that fail their hashes and are being refetched */
+    uint64_t mended;          /* rows repaired since startup */
+    uint64_t patrolled;       /* log leaves checked by the current scan for damage */
+    uint64_t patrol_ended_us; /* wall time when the last full scan finished; 0: never */
 };
 
-/* What the member knows of the way to another one. */
+/* The state of the connection to a peer. */
 struct http_peer {
-    const char *trouble; /* why there is no link, as a word (web/openapi.yaml); NULL: there is one, or nobody knows */
-    const char *
-        address; /* where that one says it listens; NULL: it never did. Printable ASCII; borrowed until the next call */
+    const char *trouble;    /* why it is down (web/openapi.yaml); NULL if it is up or the reason is unknown */
+    const char *address;    /* the address it announced, or NULL; printable ASCII, borrowed until the next call */
     bool knows_clock;       /* the next one is known */
     int64_t clock_ahead_us; /* how far its clock was ahead of this one's when they linked */
 };
 
-/* What the server asks of the member that it belongs to. Called on the loop, `replica` and `now` also by a timer, the rest
- * only while a request is handled; none of them may call back into this room (http_on_event by way of the replica
- * excepted). The two of notes say themselves when. */
+/* The server's interface to its member. All calls are made on the loop and, unless noted, during a request; `replica`
+ * and `now` are also called from a timer. They must not call back into this room, except for http_on_event through
+ * the replica. */
 struct http_backend {
     void *context;
     struct replica *(*replica)(void *context);
@@ -102,8 +101,8 @@ struct http_backend {
     bool (*accepting)(void *context, enum status *ret_why);
     /* Also called from http_on_event. NULL: always room. */
     enum http_disk (*disk)(void *context);
-    /* What an ask of this member carries to hide `hypothesis`, the true one of a canary or OPENING_ORDINARY; the same
-     * for the same question. */
+    /* Makes the commitment that hides `hypothesis`: a canary's true answer, or OPENING_ORDINARY. The same question
+     * always gets the same one. */
     void (*commit)(void *context, const struct item_ask *ask, uint32_t hypothesis, struct hash *ret_commitment);
     /* A leaf of the log, borrowed until the next call; also called by a timer. NULL: none can be read. */
     enum status (*leaf)(void *context, uint64_t index, struct slice *ret_bytes);
@@ -128,10 +127,10 @@ struct http_backend {
     /* Chunk `index` of the kept snapshot of that height; borrowed until the next call. NULL as above.
      * STATUS_NOT_FOUND: it is not kept, or has no such chunk. */
     enum status (*snapshot_chunk)(void *context, uint64_t height, uint64_t index, struct slice *ret_chunk);
-    /* What this server wants to find again after a restart, by small numbers: it takes the place of what had the number, and is durable
-     * with what the replica has just executed. Called from http_on_event. NULL: nothing is kept. */
+    /* Stores a note under a small number, replacing the previous one. It becomes durable with the block just
+     * executed. Called from http_on_event. NULL: nothing is stored. */
     void (*keep_note)(void *context, uint32_t number, struct slice bytes);
-    /* All of them, in any order, while the server is opened; NULL: there are none. */
+    /* Visits all notes, in any order, during http_open. May be NULL. */
     void (*each_note)(void *context, void (*note)(void *user, uint32_t number, struct slice bytes), void *user);
     /* For the status; NULL: everything from height 1 on is kept, and no snapshot. */
     void (*kept)(void *context, struct http_kept *ret_kept);
@@ -139,9 +138,9 @@ struct http_backend {
     void (*peer)(void *context, uint32_t member, struct http_peer *ret_peer);
 };
 
-/* Whom reads are open to without a token. Never to who comes through a proxy that can be told from a client. */
+/* Who may read without a token. Requests through a detectable proxy never may. */
 enum http_readers {
-    HTTP_READERS_PEOPLE, /* of this machine, and not its services, which may be proxies; metrics are for those as well */
+    HTTP_READERS_PEOPLE,  /* local users, but not services, which may be proxies; services may read metrics */
     HTTP_READERS_MACHINE, /* every process of this machine */
     HTTP_READERS_NOBODY,
 };
@@ -150,7 +149,7 @@ struct http_config {
     uv_loop_t *loop;                    /* outlives the server */
     const char *host;                   /* numeric or a name; NULL: 127.0.0.1 */
     uint16_t port;                      /* 0: any free one, see http_port */
-    const char *token;                  /* of administration, which includes writing; not empty; copied */
+    const char *token;                  /* the admin token, which can also write; not empty; copied */
     const char *token_write;            /* for writing; NULL: there is none */
     const char *token_read;             /* for reading from elsewhere; NULL: there is none */
     const struct http_backend *backend; /* copied */
@@ -158,7 +157,7 @@ struct http_config {
     enum http_readers readers;
     size_t body_bytes_max; /* 0: HTTP_BODY_BYTES_MAX */
     uint32_t
-        requests_per_second; /* of one address, in bursts of twice that; 0: 5000, and no limit for this machine */
+        requests_per_second; /* per address, with bursts of twice that; 0: 5000, and unlimited for this machine */
 };
 
 /* Listens. On failure nothing listens, and `ret_detail` (`detail_bytes`, always ended by a NUL; may be NULL with 0)
@@ -168,8 +167,8 @@ struct http_config {
 enum status http_open(const struct http_config *config, struct http **ret_http, char *ret_detail,
                       size_t detail_bytes) MUST_USE;
 
-/* From now on the tokens, `readers` and `requests_per_second` of `config` count; the rest of it is not looked at. Requests that were
- * let in before are answered. STATUS_BAD_VALUE as http_open: then nothing changes. */
+/* Applies the tokens, `readers` and `requests_per_second` of `config` and ignores the rest. Requests already admitted
+ * are still answered. On STATUS_BAD_VALUE (see http_open) nothing changes. */
 enum status http_reconfigure(struct http *http, const struct http_config *config) MUST_USE;
 
 /* The port it listens on. */
@@ -183,9 +182,8 @@ void http_close(struct http *http, void (*closed)(void *context), void *context)
  * http_committed or at the end of the turn of the loop. */
 void http_on_event(struct http *http, const struct replica_event *event);
 
-/* The ledger was committed, with all that the replica knows: the own lane is durable up to `own` (replica_kept), never less far
- * than before, and so is its newest certificate. What is called final goes by the certificate of the last commit, whatever
- * the replica says. */
+/* Call after each ledger commit: this member's lane is now durable up to `own` (replica_kept), which never decreases,
+ * and so is its newest certificate. Only a committed certificate makes an answer final. */
 void http_committed(struct http *http, struct replica_place own);
 
 #endif

@@ -1,4 +1,4 @@
-/* A listening TCP socket, with words for what can go wrong. */
+/* A listening TCP socket, with readable errors. */
 #ifndef HTTP_LISTEN_H
 #define HTTP_LISTEN_H
 
@@ -7,8 +7,8 @@
 
 #include "base/status.h"
 
-/* `host` is numeric or a name, `port` 0 any free one. `ret_socket` is the caller's to close; it does not block and is
- * not inherited. Failures are put into words in `ret_detail`: UNAVAILABLE, IO. */
+/* `host` is an address or a name; port 0 picks a free one. The caller closes `ret_socket`, which is non-blocking and
+ * close-on-exec. On UNAVAILABLE or IO, `ret_detail` says why. */
 enum status listen_open(const char *host, uint16_t port, int *ret_socket, uint16_t *ret_port, char *ret_detail,
                         size_t detail_bytes) MUST_USE;
 

@@ -1,4 +1,4 @@
-/* Metrics: one table of single values, then those that come once a member. */
+/* Metrics: single values first, then those with one value per member. */
 #include "http/metrics.h"
 
 #include <inttypes.h>
@@ -49,7 +49,7 @@ static void put_state(struct text *text, struct replica *replica) {
     put_all(text, metrics, sizeof metrics / sizeof metrics[0]);
 }
 
-/* A clock that is ahead holds up the own lane, and one that is behind those of the others: monitors compare them. */
+/* A fast clock delays this member's lane and a slow one delays the others', so monitors compare clocks. */
 static void put_clock(struct text *text, struct replica *replica, struct replica_time now, uint64_t lane_waits_us) {
     struct replica_status status;
     struct replica_lane lane;
@@ -108,7 +108,7 @@ static void put_counters(struct text *text, struct replica *replica) {
     put_all(text, metrics, sizeof metrics / sizeof metrics[0]);
 }
 
-/* What the state has counted since the genesis, so a restart begins where it ended. */
+/* Counted in the state since the genesis, so these survive a restart. */
 static void put_standing(struct text *text, const struct machine *machine) {
     struct machine_counts counts;
     machine_counts(machine, &counts);
@@ -174,7 +174,7 @@ struct known {
 };
 
 static uint64_t link_of(const struct known *k) { return k->peer.link_up; }
-/* Who was never heard is silent since the start. */
+/* A member that was never heard from has been silent since startup. */
 static uint64_t silent_of(const struct known *k) {
     uint64_t since_us = num_max_u64(k->peer.heard_us, k->started_us);
     return k->now.mono_us > since_us ? k->now.mono_us - since_us : 0;

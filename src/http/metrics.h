@@ -7,7 +7,7 @@
 #include "http/http.h"
 #include "replica/replica.h"
 
-/* What the server counts of itself. */
+/* The server's own counters. */
 struct metrics_http {
     uint64_t answers[6]; /* by hundreds of the code: [2] is 2xx */
     uint64_t items_accepted;
@@ -20,7 +20,7 @@ struct metrics_http {
     uint64_t streams_dropped;
     uint64_t body_bytes;
     enum http_disk disk;
-    uint64_t started_us;    /* monotonic: from then on others can be heard */
+    uint64_t started_us;    /* monotonic time of startup */
     uint64_t lane_waits_us; /* http_lane_waits_us */
 };
 

@@ -16,7 +16,7 @@ bool origin_is_proxied(struct MHD_Connection *connection, const char *version) {
     return strcmp(version, MHD_HTTP_VERSION_1_0) == 0;
 }
 
-/* Users of the system are below FIRST_PERSON, and from systemd's dynamic ones to nobody (systemd.io/UIDS-GIDS). */
+/* System users are below FIRST_PERSON, or between systemd's dynamic users and nobody (systemd.io/UIDS-GIDS). */
 enum { FIRST_PERSON = 1000, FIRST_DYNAMIC = 61184, LAST_DYNAMIC = 65535 };
 
 bool origin_user_is_person(uid_t user, uid_t own) {
@@ -29,7 +29,7 @@ struct question {
     struct inet_diag_req_v2 request;
 };
 
-/* An address as the kernel has it in such a question. */
+/* An address in sock_diag's format. */
 static bool put_address(const struct sockaddr_storage *address, __be32 ret_ip[4], __be16 *ret_port) {
     struct sockaddr_in v4;
     struct sockaddr_in6 v6;
@@ -46,7 +46,7 @@ static bool put_address(const struct sockaddr_storage *address, __be32 ret_ip[4]
     return true;
 }
 
-/* The other end's socket has its addresses the other way round. */
+/* The peer's socket has source and destination swapped. */
 static bool put_question(int fd, struct question *ret_question) {
     struct sockaddr_storage own = {0}, other = {0};
     socklen_t own_bytes = sizeof own, other_bytes = sizeof other;

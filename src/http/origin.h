@@ -1,7 +1,8 @@
-/* Where a request comes from: reads need no token from people of this machine, and a proxy on it brings strangers.
+/* Where a request comes from. Local users may read without a token, but a local proxy forwards requests from
+ * strangers.
  *
- * A proxy shows by a header that it adds, by speaking HTTP/1.0, as nginx does unless it is told otherwise, or by whose process it is: proxies run as
- * users of the system, people don't. The last is asked of the kernel (sock_diag, Linux); where that says nothing, the others decide. */
+ * A proxy is recognised by a header that it adds, by using HTTP/1.0 (nginx's default), or by running as a system
+ * user. The user comes from Linux's sock_diag; where that is unavailable, the other two signs decide. */
 #ifndef HTTP_ORIGIN_H
 #define HTTP_ORIGIN_H
 
@@ -9,14 +10,13 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
-/* Whether the request came by way of something that passes on requests of others. */
+/* Whether the request came through a proxy. */
 bool origin_is_proxied(struct MHD_Connection *connection, const char *version);
 
-/* Whether the process at the other end of a connection within this machine is a person's, root's, or of the member's own user. True when nobody
- * knows. */
+/* Whether the peer of a local connection runs as a person, as root, or as the member's user. True if unknown. */
 bool origin_is_person(int fd);
 
-/* The same of a user, when the member runs as `own`. */
+/* The same for a user id, when the member runs as `own`. */
 bool origin_user_is_person(uid_t user, uid_t own);
 
 #endif

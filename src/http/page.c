@@ -1,5 +1,5 @@
-/* The live page (http/page.h). The policy names no other origin and allows no script or style inside of markup, so a text
- * that found its way into the markup could neither run nor send anything. */
+/* The live page. Its policy allows no other origin and no inline script or style, so injected markup could neither
+ * run nor send anything. */
 #include "http/page.h"
 
 #include <inttypes.h>
@@ -66,7 +66,7 @@ void page_put_genesis(struct text *text, const struct genesis *genesis) {
         put_member(text, genesis, m);
     }
     text_put_text(text, "]");
-    /* As in genesis.json, which leaves out no vacant place, and rules 1. */
+    /* Like genesis.json, this omits the defaults: no vacant places, and rules 1. */
     if (genesis->vacant > 0) text_format(text, ", \"vacant\": %" PRIu32, genesis->vacant);
     if (genesis->rules > RULES_FIRST) text_format(text, ", \"rules\": %" PRIu32, genesis->rules);
     if (genesis->engine != ENGINE_NATIVE) text_format(text, ", \"engine\": \"%s\"", engine_name(genesis->engine));
@@ -74,7 +74,7 @@ void page_put_genesis(struct text *text, const struct genesis *genesis) {
     text_put_text(text, "}\n");
 }
 
-/* Browsers name it without conditions; whoever has any gets the file as it is. */
+/* Browsers accept gzip unconditionally; a client that adds conditions gets the plain file. */
 static bool takes_packed(const struct request *request) {
     const char *accepted =
         MHD_lookup_connection_value(request->connection, MHD_HEADER_KIND, MHD_HTTP_HEADER_ACCEPT_ENCODING);

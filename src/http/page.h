@@ -4,9 +4,9 @@
  *     GET /web/NAME    one file of web/
  *     GET /v1/genesis  the genesis as people write it (docs/formats.md)
  *
- * The files are the same for everybody and hold nothing of the group, so they are open to whoever can connect; what the
- * page then reads is subject to the rules of all reads. Invariant: a browser runs nothing on this page but these files
- * and asks nobody but this member, whatever texts the page shows (Content-Security-Policy). */
+ * The files contain nothing about the group, so they are public; the data that the page loads follows the usual
+ * access rules. Invariant: whatever text the page shows, a browser runs only these files and contacts only this
+ * member (Content-Security-Policy). */
 #ifndef HTTP_PAGE_H
 #define HTTP_PAGE_H
 
@@ -29,10 +29,10 @@ struct page_file {
 extern const struct page_file page_files[];
 extern const size_t page_files_count;
 
-/* The file of this name, in static storage. STATUS_NOT_FOUND. Cost: a comparison for each of a handful of files. */
+/* Finds a file by name; the result is static. STATUS_NOT_FOUND. */
 enum status page_find(struct slice name, const struct page_file **ret_file) MUST_USE;
 
-/* What a page of this media type may do in a browser; NULL: it is no page. Static storage. */
+/* The Content-Security-Policy for a media type, or NULL if it is not a page. Static storage. */
 const char *page_policy(const char *type);
 
 /* genesis.json as people write it, with a newline. */

@@ -1,4 +1,4 @@
-/* Kinds of problems (RFC 9457, section 3.1.1): where the `type` of a refusal leads. */
+/* The pages that a refusal's `type` links to (RFC 9457, section 3.1.1). */
 #include "http/resource.h"
 
 void problems_handle(struct request *request) {

@@ -1,4 +1,4 @@
-/* Changes of the members (docs/protocol.md 8): who proposes what in this epoch, and the handovers of those that ended. */
+/* Membership changes (docs/protocol.md 8): this epoch's proposals, and the handovers of earlier epochs. */
 #include <inttypes.h>
 
 #include "api/proposal.h"
@@ -14,7 +14,7 @@ enum status proposals_draft(struct request *request, struct draft *draft, struct
 
 enum { NAMED_MAX = 8 };
 
-/* By name, for they are other people's to upgrade. */
+/* Names the members, since other people have to upgrade them. */
 static enum status refuse_unready(const struct replica *replica, uint32_t rules, struct refusal *ret_refusal) {
     const struct roster *roster = replica_roster(replica);
     struct member_set unready = replica_unready(replica, rules);
@@ -41,7 +41,7 @@ enum status proposals_explain(struct http *http, const struct reconfigure *chang
 
 /* --- Who proposes what --- */
 
-/* Who proposes the same as the member `first`; empty when somebody before it does, so that each change comes once. */
+/* The members that propose the same as `first`; empty if an earlier one does, so that each change is listed once. */
 static struct member_set find_proposers(const struct machine *machine, uint32_t first,
                                         const struct reconfigure *change) {
     struct member_set proposers = {0};
@@ -92,7 +92,7 @@ static void put_change(struct text *text, const struct roster *roster, const str
     text_put_hex(text, change->key, KEY_BYTES);
 }
 
-/* A change passes with the proposal that makes a quorum of it, so what is listed always misses some. */
+/* A change passes as soon as it has a quorum, so every listed one still lacks votes. */
 static void put_proposals(struct text *text, const struct machine *machine, const struct roster *roster,
                           uint32_t needed) {
     bool is_first = true;
@@ -111,7 +111,7 @@ static void put_proposals(struct text *text, const struct machine *machine, cons
     }
 }
 
-/* When the last block ended the epoch its proposals have lapsed, and those of the next are still to come. */
+/* If the last block ended the epoch, its proposals have lapsed and the next epoch has none yet. */
 void proposals_handle_list(struct request *request) {
     const struct machine *machine = http_machine(request->http);
     const struct roster *roster = replica_roster(http_replica(request->http));

@@ -115,7 +115,7 @@ static void publisher_portion(struct http *http) {
 bool publisher_step(struct http *http) {
     struct publisher *publisher = &http->publisher;
     if (publisher->passes == publisher->passes_wanted) return false;
-    /* What room is left on the disk is the ledger's. */
+    /* Leave the remaining disk space to the ledger. */
     if (http_disk(http) != HTTP_DISK_ROOM) (void)sidecar_check(&publisher->collection, SQLITE_FULL);
     if (sidecar_begin(&publisher->collection)) publisher_portion(http);
     bool is_kept = sidecar_commit(&publisher->collection);

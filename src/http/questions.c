@@ -25,7 +25,7 @@ void questions_note(struct http *http, const struct record_belief *belief) {
     uint64_t index;
     CHECK(machine_find_question(machine, &belief->question, &index) == STATUS_OK);
     questions_catalog(http, index, belief);
-    /* What room is left on the disk is the ledger's. */
+    /* Leave the remaining disk space to the ledger. */
     if (http_disk(http) != HTTP_DISK_ROOM) return;
     timeline_add(http_timeline(http), (uint32_t)index, belief, machine_time_us(machine));
     if (http_catalog(http)->rows[index].changes % TIMELINE_THIN_EVERY == 0)

@@ -7,8 +7,8 @@
 #include "http/metrics.h"
 #include "http/resource.h"
 
-/* Whoever forgot what it signed takes part again after a moment: it is ready then, so that members can be replaced one after the other. Under
- * rules 1 that moment may never come. */
+/* A member that forgot what it signed is ready only once it takes part again, so that members can be replaced one by
+ * one. Under rules 1 that may never happen. */
 static bool takes_part(struct http *http, const struct replica_status *status) {
     if (status->diverged || status->recovering) return false;
     return replica_roster(http_replica(http))->rules < 2 ||
@@ -29,7 +29,7 @@ void reads_handle_health(struct request *request) {
     answer_json(request, MHD_HTTP_OK, &text);
 }
 
-/* Whoever forgot what it signed isn't busy with too much: the cause says it. */
+/* A member that forgot what it signed is not overloaded, so report the real cause. */
 static void explain_not_ready(struct refusal *ret_refusal, enum status why, const struct situation *situation) {
     static const char WHAT[] = "not ready for submissions";
     struct cause causes[CAUSES_MAX];
@@ -127,7 +127,7 @@ static bool beliefs_equal(const struct record_belief *a, const struct record_bel
     return slice_equal(writer_slice(&first), writer_slice(&second));
 }
 
-/* What only this member knows so far is local; when it adds nothing, the belief is as firm as the committed one. */
+/* If this member has no uncommitted evidence to add, the belief keeps its committed finality. */
 static void handle_local(struct request *request) {
     struct replica *replica = http_replica(request->http);
     struct record_belief local;
@@ -158,7 +158,7 @@ static void name_missing(const struct roster *roster, const struct member_set *s
         (void)snprintf(ret_text + bytes, NAMED_BYTES - bytes, " and %" PRIu32 " more", missing - NAMED_MAX);
 }
 
-/* Who wants a final answer and can't have one learns why, and what there is instead. */
+/* Explains why there is no final answer, and includes the provisional one. */
 static void answer_not_final(struct request *request, const struct record_belief *belief, uint64_t certified) {
     struct replica *replica = http_replica(request->http);
     struct notes notes = http_notes(request->http);

@@ -1,4 +1,4 @@
-/* Ready answers, counted by their holders (http/ready.h). */
+/* Reference-counted responses. */
 #include "http/ready.h"
 
 #include <microhttpd.h>

@@ -1,10 +1,9 @@
-/* Ready answers: made once, and sent to several, some of them later. The cache keeps the answer about a question, and
- * each request that answers with it holds it as well: one that waited is answered in one turn of the loop and sent in
- * another, and the cache may have dropped the answer in between.
+/* Reference-counted responses, shared by the cache and by requests. A waiting request is answered in one turn of the
+ * loop and sent in another, and the cache may drop the response in between.
  *
- * Who owns what in this room: a request can be suspended, go on later, or end because its client left. So all that it
- * refers to is a value inside of it, in static storage, its own until it is over (on_completed), or held by it as below.
- * What the replica and the backend lend is copied into the answer before the handler returns. */
+ * Ownership in this room: a request may be suspended, resumed, or abandoned by its client. So everything it refers to
+ * is inside it, static, owned by it until it completes, or reference-counted. Data borrowed from the replica or
+ * backend is copied before the handler returns. */
 #ifndef HTTP_READY_H
 #define HTTP_READY_H
 
@@ -21,12 +20,12 @@ struct ready {
     char tag[ANSWER_TAG_BYTES]; /* or empty */
 };
 
-/* Takes the response over, and its caller is the first holder. NULL when that is NULL, or when memory runs out: the
- * response is freed then. */
+/* Takes ownership of the response and returns the first reference. Returns NULL if the response is NULL, or frees it
+ * and returns NULL if memory runs out. */
 struct ready *ready_make(struct MHD_Response *response, const char *tag);
 /* One holder more. */
 struct ready *ready_hold(struct ready *ready);
-/* One less; the last one frees it, for libmicrohttpd counts by itself what it still sends. NULL is ignored. */
+/* Drops a reference and frees on the last; libmicrohttpd keeps its own count while sending. NULL is ignored. */
 void ready_release(struct ready *ready);
 
 #endif

@@ -1,5 +1,5 @@
-/* Recalling (api/told.h): what stands in the own lane from before this start is read back in the background, oldest
- * first, so that a client that repeats itself across a restart is answered as before it. */
+/* Reads this member's lane back in the background after a start, oldest first, so that retries are recognised across
+ * a restart (api/told.h). */
 #include <stdlib.h>
 
 #include "base/check.h"
@@ -8,13 +8,13 @@
 /* In one turn of the loop: about ten milliseconds. */
 enum { ITEMS_A_STEP = 8192, BATCHES_A_STEP = 64 };
 
-/* To the next batch of the lane, which leaves places out where it began again. */
+/* Moves to the next batch; a restarted lane skips numbers. */
 static void go_on(struct http *http) {
     uint64_t next = replica_next_batch(http_replica(http), http->self, http->recall.seq);
     http->recall.seq = next != 0 ? next : UINT64_MAX;
 }
 
-/* What waits for the lane stands behind all that is read back. */
+/* Queued items come after everything that is read back. */
 static void recall_waiting(void *context, struct replica_place place, struct slice bytes) {
     struct reader reader = reader_of(bytes);
     struct item item;
@@ -44,7 +44,7 @@ static void end_batch(struct http *http) {
     go_on(http);
 }
 
-/* Copied, because what the replica lends is gone with its next call. */
+/* The body is copied, because the replica's next call invalidates it. */
 static void begin_batch(struct http *http) {
     struct recall *recall = &http->recall;
     struct replica_batch batch;

@@ -1,4 +1,4 @@
-/* Receipts: reads what is asked for, and hands out what the backend makes of it. */
+/* Parses requests for receipts, which the backend then builds. */
 #include "http/receipts.h"
 
 #include "http/resource.h"

@@ -12,7 +12,7 @@
 #include "api/refusal.h"
 #include "http/http.h"
 
-/* What the path behind /v1/receipts/ asks for. */
+/* The parsed path after /v1/receipts/. */
 struct receipts_wanted {
     struct http_entry entry;
     bool is_entry; /* the bytes of the entry, not the receipt */

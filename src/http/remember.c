@@ -1,13 +1,13 @@
-/* Remembering what was told in vain (api/vain.h): items of the own lane that execution refused. They are only noted while a block is
- * executed, and looked up when it is done, each batch once.
+/* Records this member's items that execution refused (api/vain.h). They are noted during a block and looked up
+ * afterwards, reading each batch once.
  *
- * Invariant: what is remembered is handed to the member in the step that executes the block, so both are durable together. */
+ * Invariant: the record is stored in the step that executes the block, so both become durable together. */
 #include <stdlib.h>
 
 #include "base/check.h"
 #include "http/state.h"
 
-/* A block of more refusals than that has them counted short. */
+/* Further refusals in one block are not counted. */
 enum { REFUSED_MAX = 1 << 20 };
 
 void remember_refused(struct http *http, const struct replica_event *event) {
@@ -37,7 +37,7 @@ static void add(struct http *http, const struct item *item, const struct refused
     vain_add(&http->vain, is_retract ? &item->retract.question : &item->tell.question, &vain);
 }
 
-/* Those of one batch, which stand in its order. */
+/* Looks up the refusals of one batch, which are in item order. */
 static void look_up(struct http *http, const struct refused_item *refused, size_t count, uint64_t height) {
     struct replica_batch batch;
     struct item_cursor cursor;
@@ -72,7 +72,7 @@ void remember_executed(struct http *http, uint64_t height) {
     }
 }
 
-/* A repetition of what was refused is not answered as if it had been taken. */
+/* A retry of a refused item must not be answered as accepted. */
 static void recall_note(void *context, uint32_t number, struct slice bytes) {
     struct http *http = context;
     if (vain_take(&http->vain, number, bytes) != STATUS_OK) return;

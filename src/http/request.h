@@ -14,27 +14,27 @@
 #include "http/snapshots.h"
 #include "http/taxii.h"
 
-/* What an acknowledgement means, each including the ones before (docs/protocol.md 2). */
+/* Acknowledgement levels; each implies the earlier ones (docs/protocol.md 2). */
 enum ack { ACK_NONE, ACK_LOCAL, ACK_AVAILABLE, ACK_COMMITTED, ACK_FINAL };
 enum read { READ_LOCAL, READ_COMMITTED, READ_FINAL };
 
-/* Refused items that an answer names one by one; the rest is counted. */
+/* Refused items listed in an answer; the rest are only counted. */
 enum { REFUSALS_NAMED = 16 };
 
 /* Headers that a handler can add to its answer. */
 enum { ANSWER_HEADERS_MAX = 3, ANSWER_HEADER_BYTES = 48 };
 
-/* Where the items of one request went: from (first_seq, first_index) to (seq, index) in the own lane. */
+/* Where the items of one request went: from (first_seq, first_index) to (seq, index) in this member's lane. */
 struct submission {
     uint64_t accepted;
     uint64_t duplicates; /* said before, word for word */
-    bool is_placed;      /* there is at least one of either, and so the places below */
+    bool is_placed;      /* there is at least one item, so the positions below are valid */
     uint64_t first_seq;
     uint64_t seq;
     uint32_t first_index;
     uint32_t index;
     bool is_ask;
-    bool is_void; /* the lane began again before they were executed */
+    bool is_void; /* the lane restarted before they were executed */
     bool is_executed;
     uint64_t height; /* of the block that executed the last of them, when is_executed */
     uint64_t refused_count;
@@ -48,7 +48,7 @@ struct submission {
     struct text asked;           /* of a list of asks: the questions, as JSON */
     bool is_cut_short;           /* an item was refused; those before it were kept */
     struct refusal refusal;      /* why, at `line` and `position` */
-    struct refusal vain;         /* why something of it was taken and does not count; STATUS_OK: it does */
+    struct refusal vain;         /* why an accepted item does not count, or STATUS_OK */
     uint64_t line;
     uint64_t position;
 };
@@ -61,7 +61,7 @@ struct request {
     struct question_id id;            /* of routes with a question */
     uint8_t family[FAMILY_BYTES_MAX]; /* of routes with a family: its name */
     uint32_t family_bytes;
-    bool is_proxied;      /* it came by way of a proxy (http/origin.h) */
+    bool is_proxied;      /* it came through a proxy (http/origin.h) */
     bool ends_connection; /* it is answered without reading the body */
     uint32_t member;      /* of routes with a proof: against whom, */
     uint32_t proof;       /* and which one */
@@ -77,12 +77,12 @@ struct request {
     enum ack ack;
     enum read read;
     bool may_be_partial; /* items before a refused one are kept */
-    bool is_dry;         /* judged as ever, and nothing of it is kept */
+    bool is_dry;         /* check as usual, but keep nothing */
     bool is_lines;
     struct cursor from;
     uint64_t limit;
     struct catalog_query questions;
-    uint32_t types; /* of events that are wanted: a set of enum event_type; 0: all */
+    uint32_t types; /* a set of enum event_type; 0: all */
     bool is_of_question;
     char instance[REFUSAL_INSTANCE_BYTES]; /* the path, for problems */
 
@@ -93,7 +93,7 @@ struct request {
 
     bool is_answered;
     unsigned code;
-    bool is_temporary; /* refused for now only: the answer says when to come again */
+    bool is_temporary; /* the refusal gets a Retry-After */
     const char *type;  /* of the answer's content */
     struct text text;
     struct {
@@ -102,7 +102,7 @@ struct request {
     } headers[ANSWER_HEADERS_MAX];
     unsigned headers_count;
     char tag[ANSWER_TAG_BYTES]; /* of the answer; empty: none */
-    struct ready *ready;        /* instead of the text: an answer that others may have as well, or a stream's; held */
+    struct ready *ready;        /* a shared or streaming response instead of the text; one reference */
     struct stream *stream;      /* NULL but for events */
     struct link *link;          /* the connection it came on */
 
@@ -122,14 +122,14 @@ void answer_header(struct request *request, const char *name, const char *value)
 void answer_json(struct request *request, unsigned code, struct text *text);
 /* Takes the problem that the text holds (refusal_open). */
 void answer_problem(struct request *request, const struct refusal *refusal, struct text *text);
-/* The request holds it from now on; its other holders keep it. */
+/* The request takes its own reference. */
 void answer_ready(struct request *request, struct ready *ready);
-/* Made from the text, which is taken over; NULL when memory runs out. */
+/* Consumes the text. NULL if memory runs out. */
 struct MHD_Response *answer_response(struct text *text, const char *type, const char *tag);
 void answer_tag(struct slice text, char ret_tag[ANSWER_TAG_BYTES]);
 void answer_refusal(struct request *request, const struct refusal *refusal);
 void answer_status(struct request *request, enum status status, const char *what);
-/* A refusal in these words instead of those of its status. */
+/* A refusal with a custom message. */
 void answer_sentence(struct request *request, enum status status, const char *sentence);
 enum MHD_Result answer_send(struct request *request);
 
@@ -142,7 +142,7 @@ const char *head_value(const struct request *request, const char *name);
 /* access.c */
 enum status access_check(const struct request *request, struct refusal *ret_refusal) MUST_USE;
 enum status access_check_rate(const struct request *request, struct refusal *ret_refusal) MUST_USE;
-/* It says so, or it comes from a service of this machine. */
+/* Whether it shows signs of a proxy, or comes from a local service. */
 bool access_may_be_proxied(const struct request *request);
 void access_handle_token(struct request *request);
 

@@ -34,7 +34,7 @@ enum http_disk http_disk(const struct http *http);
 struct http_kept http_kept(const struct http *http);
 struct notes http_notes(const struct http *http);
 struct replica_time http_now(const struct http *http);
-/* situation.c: what causes are judged by. */
+/* situation.c: gathers the facts that causes are derived from. */
 void http_look(struct http *http, struct situation *ret_situation);
 
 /* The server, and the parts of it that belong to one resource each. */
@@ -44,10 +44,10 @@ struct catalog *http_catalog(struct http *http);
 struct sidecar *http_timeline(struct http *http);
 struct certified *http_certified(struct http *http);
 struct publisher *http_publisher(struct http *http);
-/* There is something to be done in portions. */
+/* Schedules pending background work. */
 void http_hurry(struct http *http);
 
-/* cache.c: the answer about a question as it is committed, made once a height. */
+/* cache.c: each question's committed answer, rendered once per height. */
 struct cached {
     struct question_id id;
     uint64_t height;
@@ -55,9 +55,9 @@ struct cached {
     bool is_final;
     struct ready *ready; /* held; NULL: the slot is free */
 };
-/* NULL: it has to be made. Borrowed until the next cache_answer. */
+/* NULL on a miss. Borrowed until the next cache_answer. */
 const struct cached *cache_find(struct http *http, const struct question_id *id);
-/* Takes the text over; false when there is no memory for it. */
+/* Consumes the text; false if memory runs out. */
 bool cache_answer(struct request *request, struct text *text, bool is_final);
 void cache_free(struct http *http);
 

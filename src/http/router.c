@@ -51,7 +51,7 @@ void router_methods(const char *path, char ret_methods[ROUTER_METHODS_BYTES]) {
     }
 }
 
-/* The byte of two hex digits; false when they are none, or 00. */
+/* Decodes two hex digits; false if they are invalid or 00. */
 static bool router_read_escape(const char *digits, uint8_t *ret_byte) {
     return strnlen(digits, 2) == 2 && bytes_from_hex(slice_of(digits, 2), ret_byte, 1) == STATUS_OK && *ret_byte != 0;
 }

@@ -1,4 +1,4 @@
-/* Router: finds the route that a method and a path mean. One row of the table in routes.c says all about a route. */
+/* Maps a method and path to a route. Each route is fully described by one row in routes.c. */
 #ifndef HTTP_ROUTER_H
 #define HTTP_ROUTER_H
 
@@ -54,8 +54,8 @@ enum status router_find(const char *method, const char *path, struct route_match
 enum { ROUTER_METHODS_BYTES = 32 };
 void router_methods(const char *path, char ret_methods[ROUTER_METHODS_BYTES]);
 
-/* Decodes %XX in place (RFC 3986, section 2.1) and returns the new length. Text with anything else behind a '%', or
- * with %00, which would hide what follows, stays as it is: it is then the name of nothing. */
+/* Decodes %XX in place (RFC 3986, section 2.1) and returns the new length. Text with a bad escape, or with %00, which
+ * would hide the rest, is left unchanged and so matches nothing. */
 size_t router_unescape(char *text);
 
 /* NULL when the route takes no argument of this name. */

@@ -1,8 +1,8 @@
 /* The server: libmicrohttpd without threads, on the loop of its owner (http/http.h).
  *
- * Its epoll descriptor stands in the loop as one readable descriptor, its timeouts as one timer. A request is made on
- * the first call for it, gathers its body, is handled once when the body is complete, and is suspended while it
- * waits; libmicrohttpd calls again after it was resumed, and the answer is sent. */
+ * The loop watches its epoll descriptor and runs one timer for its timeouts. A request is created on the first
+ * callback, collects its body, and is handled once. It is suspended while it waits; after it resumes, libmicrohttpd
+ * calls again and the answer is sent. */
 #include "http/http.h"
 
 #include <limits.h>
@@ -18,7 +18,7 @@
 #include "http/origin.h"
 #include "http/state.h"
 
-/* Of a connection: headers, and one read's worth of a body. */
+/* Memory per connection: the headers and one read of the body. */
 enum { CONNECTION_BYTES = 32 * 1024 };
 /* A refused body up to this size is read to its end, so that the client reads the answer instead of a broken
  * connection. */
@@ -54,7 +54,7 @@ static enum status reserve_body(struct request *request, size_t bytes) {
     return STATUS_OK;
 }
 
-/* A piece of the body. MHD_NO breaks the connection: too much that nobody wants. */
+/* Takes a piece of the body. MHD_NO drops the connection after too much unwanted data. */
 static enum MHD_Result take_body(struct request *request, const char *data, size_t bytes) {
     struct refusal refusal;
     bool is_wanted = !request->is_answered && request->route->role > ROLE_READ;
@@ -168,7 +168,7 @@ static void on_connection(void *context, struct MHD_Connection *connection, void
 
 /* The loop. */
 
-/* Now and then, and soon again while there is something to be done in portions. */
+/* The interval of background work when idle, and when more is pending. */
 enum { PULSE_MS = 1000, PULSE_SOON_MS = 1 };
 
 static void on_pulse(uv_timer_t *timer) {
@@ -196,8 +196,8 @@ void http_hurry(struct http *http) {
 
 static void on_timer(uv_timer_t *timer) { http_pump(timer->data); }
 
-/* When no descriptor is left libmicrohttpd takes its listener out of what it waits for. It puts it back in the first run
- * after a connection ended, and if that was the last one no event leads to that run. */
+/* When descriptors run out, libmicrohttpd stops polling its listener until the first run after a connection closes.
+ * If that was the last connection, no event would trigger that run. */
 enum { RUN_EVERY_MS = 1000 };
 
 void http_pump(struct http *http) {
@@ -238,7 +238,7 @@ static void close_handle(struct http *http, uv_handle_t *handle) {
     uv_close(handle, on_handle_closed);
 }
 
-/* Those that cannot fail to be opened. */
+/* The handles whose initialisation can't fail. */
 enum { HANDLES_CERTAIN = 4 };
 
 static void close_handles(struct http *http) {
@@ -261,7 +261,7 @@ static struct MHD_Daemon *start_daemon(struct http *http, int listener) {
                             MHD_OPTION_STRICT_FOR_CLIENT, 1, MHD_OPTION_END);
 }
 
-/* The handles that cannot fail come first, so that closing needs to know of the last alone. */
+/* Only the last handle can fail, which keeps closing simple. */
 static bool open_handles(struct http *http) {
     const union MHD_DaemonInfo *info = MHD_get_daemon_info(http->daemon, MHD_DAEMON_INFO_EPOLL_FD);
     if (info == NULL || uv_poll_init(http->loop, &http->poll, info->epoll_fd) != 0) return false;
@@ -288,7 +288,7 @@ static void set_tokens(struct http *http, const struct http_config *config) {
     }
 }
 
-/* A process may open more files than it is given at first, up to a limit that is not its own to set. */
+/* Raises the soft file limit as far as needed, up to the hard limit. */
 static uint64_t files_of_process(void) {
     struct rlimit limit;
     if (getrlimit(RLIMIT_NOFILE, &limit) != 0) return 0;
@@ -300,7 +300,7 @@ static uint64_t files_of_process(void) {
     return limit.rlim_cur;
 }
 
-/* Connections that are no streams come first, so that no number of streams keeps a request out. */
+/* Ordinary connections get their share first, so that streams can't lock requests out. */
 static void set_limits(struct http *http, const struct http_config *config) {
     uint64_t files = files_of_process();
     uint64_t connections = files > HTTP_FILES_SPARED ? files - HTTP_FILES_SPARED : files / 2;

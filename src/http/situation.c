@@ -1,12 +1,13 @@
-/* Looks at the member as causes are judged by (http/causes.h). */
+/* Gathers the facts that causes are derived from (http/causes.h). */
 #include "base/num.h"
 #include "http/causes.h"
 #include "http/state.h"
 
-/* Who forgot asks twice a second, and who has its answers is not to be counted with the one after it. */
+/* A member that forgot asks twice a second. Once it has its answers, it must not be counted together with the next
+ * one. */
 #define FORGETFUL_US UINT64_C(1500000)
 
-/* Nothing moves while nothing is on its way: the time begins with the first item. */
+/* An idle lane is not stalled, so the clock starts with the first item. */
 uint64_t http_lane_waits_us(struct http *http) {
     struct replica_status status;
     struct replica_lane lane;
@@ -24,7 +25,7 @@ uint64_t http_lane_waits_us(struct http *http) {
     return now_us - http->lane_watch.since_us;
 }
 
-/* The greatest height that more members say they are at than may lie: none of them alone can make it up. */
+/* The greatest height claimed by more members than can be lying. */
 static uint64_t height_of(const struct roster *roster, const uint64_t heights[MEMBERS_MAX]) {
     uint32_t spare = quorum_live(roster_heads(roster), roster->threshold);
     uint64_t most = 0;
@@ -44,7 +45,7 @@ static void look_at_others(const struct http *http, struct situation *s) {
         if (m == http->self || !roster_has(s->roster, m)) continue;
         replica_peer(http_replica(http), m, &peer);
         heights[m] = peer.height;
-        /* Who can remind others has forgotten nothing, and asks as long because too few can remind it. */
+        /* A member that can remind others has forgotten nothing; it keeps asking only because too few can answer. */
         bool remembers = s->status.is_asking && peer.has_reminded;
         if (!remembers && peer.forgot_us != 0 && s->now.mono_us < peer.forgot_us + FORGETFUL_US)
             (void)member_set_add(&s->forgetful, m);

@@ -1,4 +1,4 @@
-/* Snapshots: reads which chunk is asked for, and hands out what the backend has. */
+/* Parses requests for snapshots, which the backend then serves. */
 #include "http/snapshots.h"
 
 #include <inttypes.h>

@@ -1,13 +1,13 @@
-/* Snapshots (docs/protocol.md 9): GET /v1/snapshot, the certificate of a state that names one, and
- * GET /v1/snapshot/HEIGHT/CHUNK, its bytes. Both are made by the backend, which has the ledger; what they are worth is
- * for whoever fetches them to verify (verifier/snapshot.h). */
+/* Snapshots (docs/protocol.md 9): GET /v1/snapshot returns the certificate that names one, and GET
+ * /v1/snapshot/HEIGHT/CHUNK its bytes. The backend reads both from the ledger; the client must verify them
+ * (verifier/snapshot.h). */
 #ifndef HTTP_SNAPSHOTS_H
 #define HTTP_SNAPSHOTS_H
 
 #include "api/refusal.h"
 #include "base/bytes.h"
 
-/* What the path behind /v1/snapshot/ asks for. */
+/* The parsed path after /v1/snapshot/. */
 struct snapshots_wanted {
     uint64_t height; /* at least 1 */
     uint64_t index;

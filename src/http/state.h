@@ -10,7 +10,7 @@
 #include "http/resource.h"
 #include "http/timeline.h"
 
-/* Answers about questions that are kept ready made. */
+/* Cached answers about questions. */
 enum { CACHE_SLOTS = 1024 };
 
 /* All that listen to events. */
@@ -25,7 +25,7 @@ struct streams {
 struct http {
     uv_loop_t *loop;
     struct http_backend backend;
-    struct hash tokens[ROLE_ADMIN + 1]; /* their SHA-256: comparing hashes tells nothing about lengths */
+    struct hash tokens[ROLE_ADMIN + 1]; /* SHA-256 of each, so that comparing doesn't reveal lengths */
     enum http_readers readers;
     bool has_token[ROLE_ADMIN + 1];
     size_t body_bytes_max;
@@ -36,8 +36,8 @@ struct http {
     uv_poll_t poll;       /* libmicrohttpd's epoll descriptor */
     uv_timer_t timer;     /* its next timeout */
     uv_timer_t deadlines; /* runs while anything waits */
-    uv_timer_t pulse;     /* what is done little by little: waking streams, ending idle connections, reading back */
-    uv_prepare_t prepare; /* end of a turn of the loop: news are handed out */
+    uv_timer_t pulse;     /* background work: waking streams, closing idle connections, reading back */
+    uv_prepare_t prepare; /* answers waiting requests at the end of each turn */
     unsigned handles;     /* of the loop, not closed yet */
     bool is_closing;
     void (*closed)(void *context);
@@ -46,12 +46,12 @@ struct http {
     /* News since the last answers went out. */
     bool has_news;
     bool has_news_for_reads;      /* a durable certificate, or a finished pass of the publisher */
-    struct replica_place durable; /* of the own lane */
+    struct replica_place durable; /* of this member's lane */
     uint64_t certified_height;    /* durable */
     uint64_t available_seq;
     uint64_t durable_height; /* executed and committed to the ledger */
     uint64_t executed_seq;
-    /* Batches that the own lane left behind when it began again: what they said is said again, in batches up to `until`. */
+    /* Batches abandoned when this member's lane restarted. Their items are resubmitted in batches up to `until`. */
     struct {
         uint64_t first;
         uint64_t last;
@@ -89,7 +89,7 @@ struct http {
     } refused; /* own items, of the block that is being executed */
     struct recall {
         uint64_t seq;  /* of the batch that is read */
-        uint64_t last; /* the newest one of the time before */
+        uint64_t last; /* the newest batch from before startup */
         uint8_t *body; /* its items; NULL between batches */
         struct item_cursor cursor;
         uint32_t index;
@@ -99,20 +99,20 @@ struct http {
     uint8_t content[CONTENT_BYTES_MAX]; /* decoded content of the item that is being read */
 };
 
-/* For how long own batches have been outstanding, and none of them got any further. Exact to the pause between two calls. */
+/* How long this member's batches have made no progress, accurate to the interval between calls. */
 uint64_t http_lane_waits_us(struct http *http);
 /* Drives libmicrohttpd; not from inside one of its callbacks. */
 void http_pump(struct http *http);
 
 /* stream.c */
-/* What was taken is durable now: streams are woken soon. */
+/* The recorded events are durable now; streams will be woken soon. */
 void stream_publish(struct http *http);
 /* Wakes a portion of them; true when the daemon has to run. */
 bool stream_settle(struct http *http);
 /* When the next portion is due; UINT64_MAX: none is. */
 uint64_t stream_patience_ms(const struct http *http);
 void stream_sweep(struct http *http, uint64_t now_ms);
-/* The server closes: all of them end. */
+/* Ends all streams, on shutdown. */
 void stream_end_all(struct http *http);
 /* The request is over. */
 void stream_free(struct request *request);
@@ -120,7 +120,7 @@ void stream_free(struct request *request);
 /* writes.c */
 /* False: nothing can be written now, and the request is answered. */
 bool writes_admit(struct request *request);
-/* The news are looked at; answers the request when it has what it waits for, or is late. */
+/* Answers a waiting write if it has reached its acknowledgement or timed out. */
 void writes_resume(struct request *request);
 
 /* recall.c: reads back what this member has said before it was started, a little at a time. */
@@ -130,18 +130,18 @@ bool recall_step(struct http *http);
 bool recall_is_whole(const struct http *http);
 void recall_free(struct http *http);
 
-/* remember.c: an own item was refused, which is looked up when its block is executed. */
+/* remember.c: notes a refused item of this member, to be looked up after its block. */
 void remember_refused(struct http *http, const struct replica_event *event);
 void remember_executed(struct http *http, uint64_t height);
-/* What the time before the start had to remember. */
+/* Loads the notes stored before startup. */
 void remember_recall(struct http *http);
 void remember_free(struct http *http);
 
 /* waiting.c */
 void waiting_remove(struct request *request);
-/* Hands out the news; true when an answer became ready. */
+/* Rechecks the waiting requests; true if any was answered. */
 bool waiting_settle(struct http *http);
-/* Makes all of them late and answers them: the server closes. */
+/* Times out and answers all of them, on shutdown. */
 void waiting_end(struct http *http);
 
 #endif

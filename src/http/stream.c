@@ -1,9 +1,8 @@
 /* Streams: clients that listen to the events of the ring (api/events.h), at GET /v1/events.
  *
- * A stream has no queue of its own: it knows the number of the event it gets next. One whose next event is overwritten
- * before it read it is ended, and one that a connection's buffers stop does not take any time. It is suspended while
- * there is nothing for it; what is published wakes streams in portions, so that ten thousand of them leave the loop
- * its turns. */
+ * A stream has no queue, only the number of its next event. It is closed if that event is overwritten, and costs
+ * nothing while its socket is full. Idle streams are suspended and woken in portions, so that ten thousand of them
+ * don't starve the loop. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -11,7 +10,7 @@
 #include "base/check.h"
 #include "http/state.h"
 
-/* A comment at least this often keeps what is between from closing the connection. */
+/* A comment this often stops proxies from closing the connection. */
 enum { HEARTBEAT_MS = 15000 };
 /* Woken in one go, and when the next portion is due. */
 enum { WAKE_PORTION = 256, WAKE_EVERY_MS = 5 };
@@ -31,10 +30,10 @@ struct stream {
     bool is_of_question;
     struct question_id question;
     bool is_suspended;
-    bool was_idle; /* it had all there was, so it is not slow when it is overtaken */
+    bool was_idle; /* it was up to date, so being overtaken doesn't mean it is slow */
     bool wants_heartbeat;
     uint64_t sent_ms;
-    size_t offset; /* how much of the event, or of the prelude, it has got */
+    size_t offset; /* bytes of the event or prelude already sent */
     size_t prelude_bytes;
     char prelude[PRELUDE_BYTES];
 };
@@ -51,7 +50,7 @@ static bool is_overtaken(const struct stream *stream) {
     return stream->number < events_oldest(&stream->request->http->events);
 }
 
-/* Steps over what it does not want; empty when nothing is left. */
+/* Skips unwanted events; empty if none is left. */
 static struct slice next_event(struct stream *stream) {
     const struct events *events = &stream->request->http->events;
     while (stream->number <= events->published) {
@@ -67,7 +66,7 @@ static bool has_something(struct stream *stream) {
            is_overtaken(stream) || next_event(stream).bytes > 0;
 }
 
-/* One piece after the other, as far as there is room; a piece may go out in several calls. */
+/* Copies as much as fits; a piece may take several calls. */
 static size_t copy_piece(struct stream *stream, struct slice piece, char *buffer, size_t room, bool *ret_whole) {
     size_t left = piece.bytes - stream->offset;
     size_t bytes = left < room ? left : room;
@@ -111,7 +110,7 @@ static void say_gap(struct stream *stream, const char *asked) {
     stream->prelude_bytes = (size_t)put;
 }
 
-/* So much happened at once that the ring went round while it waited: it learns that something is missing. */
+/* A burst wrapped the ring while the stream was idle, so it gets a gap event. */
 static bool skip_lost(struct stream *stream) {
     const struct events *events = &stream->request->http->events;
     char last[64];
@@ -167,7 +166,7 @@ void stream_publish(struct http *http) {
     if (events_publish(&http->events)) http->streams.is_behind = true;
 }
 
-/* The round that is under way goes to its end before the next one begins. */
+/* The current round finishes before the next begins. */
 bool stream_settle(struct http *http) {
     struct streams *streams = &http->streams;
     if (streams->awake == NULL && streams->is_behind) {
@@ -182,8 +181,8 @@ uint64_t stream_patience_ms(const struct http *http) {
     return streams->awake != NULL || (streams->is_behind && streams->first != NULL) ? WAKE_EVERY_MS : UINT64_MAX;
 }
 
-/* Those that wait too long for anything get a comment, and those that do not read while the ring goes round are ended:
- * a connection that takes nothing is not asked for more, so that it would not notice. */
+/* Sends heartbeats to idle streams and closes overtaken ones. A blocked connection is never asked for data, so it
+ * wouldn't notice by itself. */
 void stream_sweep(struct http *http, uint64_t now_ms) {
     for (struct stream *stream = http->streams.first; stream != NULL; stream = stream->next) {
         if (!stream->is_suspended && is_overtaken(stream)) {
@@ -219,7 +218,7 @@ void stream_free(struct request *request) {
     free(stream);
 }
 
-/* Where it goes on: behind the event that the client says it had last, else with what happens from now on. */
+/* Resumes after Last-Event-ID, or else starts with the next event. */
 static void find_beginning(struct stream *stream) {
     struct request *request = stream->request;
     const struct events *events = &request->http->events;
@@ -228,7 +227,7 @@ static void find_beginning(struct stream *stream) {
     stream->number = events->published + 1;
     stream->prelude_bytes = (size_t)snprintf(stream->prelude, sizeof stream->prelude, "retry: 1000\n\n");
     if (asked == NULL) {
-        /* An id without data is no event, but lets a client resume that loses the stream before its first one. */
+        /* An id without data is not an event, but lets a client resume if it is cut off before the first one. */
         stream->prelude_bytes =
             (size_t)snprintf(stream->prelude, sizeof stream->prelude, "retry: 1000\nid: %s-%" PRIu64 "\n\n",
                              events->boot, events->published);

@@ -12,7 +12,7 @@ bool taxii_owns(const char *path) { return strncmp(path, "/taxii", strlen("/taxi
 
 /* Media types. */
 
-/* Takes what stands before the next semicolon or comma, without blanks and quotes; cut to fit. */
+/* Takes the text before the next semicolon or comma, without blanks and quotes; cut to fit. */
 enum { TAXII_TOKEN_BYTES = 32 };
 static const char *taxii_take_token(const char *at, char ret_token[TAXII_TOKEN_BYTES]) {
     size_t bytes = 0;
@@ -125,7 +125,7 @@ static enum status taxii_take_next(struct request *request, const char *value) {
     return taxii_skip_to(request, time_us);
 }
 
-/* Asking for more than a page holds is no error (3.4). */
+/* Asking for more than a page holds is not an error (3.4). */
 static enum status taxii_take_limit(struct request *request, const char *value) {
     TRY(form_read_number(slice_of_text(value), INT64_MAX, &request->limit));
     request->limit = num_min_u64(request->limit, CATALOG_PAGE_MAX);

@@ -95,7 +95,7 @@ static void note_refused(struct http *http, const struct replica_event *event) {
     }
 }
 
-/* The first event at or behind the last item tells its height. */
+/* The first event at or after the last item gives its height. */
 static void note_executed(struct http *http, const struct replica_event *event) {
     if (event->seq > http->executed_seq) http->executed_seq = event->seq;
     for (struct request *request = http->waiting; request != NULL; request = request->next) {
@@ -106,8 +106,8 @@ static void note_executed(struct http *http, const struct replica_event *event) 
     }
 }
 
-/* Another life of the own lane, or another key: the former one ends with what was executed of it. A request that waits for more is told to
- * ask again, for what it said is said again elsewhere in the lane. */
+/* When the lane restarts or the key changes, the old lane ends at its last executed batch. Requests waiting for later
+ * ones are told to retry, because their items are resubmitted at new positions. */
 static void note_lane(struct http *http) {
     struct replica_lane lane;
     replica_lane(http_replica(http), http->self, &lane);
