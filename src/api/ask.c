@@ -1,4 +1,4 @@
-/* Questions as JSON (docs/belief.md 1): what is left out has the defaults of belief/question.h. */
+/* Parses questions from JSON (docs/belief.md 1), with the defaults of belief/question.h. */
 #include "api/form.h"
 
 #include "api/number.h"
@@ -12,7 +12,7 @@ struct ask_form {
     uint32_t prior_count;
     struct slice canary;  /* the text of the true hypothesis */
     struct slice subject; /* as it was written */
-    struct slice cap;     /* these two count nats, or what the number does, which may be said behind them */
+    struct slice cap;     /* in nats or the number's unit, which may be given later in the object */
     struct slice tolerance;
     bool is_standing;
 };
@@ -84,7 +84,7 @@ static enum status take_decimals(struct json *json, void *form) {
     return STATUS_OK;
 }
 
-/* Any text that people write; how it is spelt is looked at later. */
+/* Accepts any text; it is normalised later. */
 static enum status take_subject(struct json *json, void *form) {
     return take_text(json, 8 * SUBJECT_BYTES_MAX, &((struct ask_form *)form)->subject);
 }
@@ -204,7 +204,8 @@ static enum status find_canary(const struct item_ask *ask, struct slice canary, 
                        "canary: the true answer must be one of the hypotheses, spelt exactly the same");
 }
 
-/* Earlier releases took such questions, so the group does, and nobody can tell one from the other: no new ones are asked. */
+/* The group must accept blank texts because earlier releases did, but they are indistinguishable, so the API refuses
+ * new ones. */
 static bool has_blank(const struct item_ask *ask) {
     for (uint32_t i = 0; i < ask->hypotheses_count; i++)
         if (utf8_blank(ask->hypotheses[i])) return true;
@@ -231,7 +232,7 @@ static enum status check_ask(const struct draft *draft, uint32_t present, uint32
     return refusal_of(ret_refusal, status, NULL);
 }
 
-/* What belongs to the other kind of question, and what each has to have. */
+/* Checks the required and forbidden fields for each kind of question. */
 static enum status check_kind(bool is_number, uint32_t present, struct refusal *ret_refusal) {
     static const int of_labels[] = {HYPOTHESES, PRIOR, PRIOR_QUANTA, RHO, DECIDE_AT, CANARY, FAMILY},
                      of_numbers[] = {UNIT, DECIMALS, TOLERANCE};
@@ -257,7 +258,7 @@ static enum status settle_amount(struct slice text, uint32_t scale, const char *
     return status == STATUS_OK ? STATUS_OK : refusal_of(ret_refusal, status, name);
 }
 
-/* A number is decided when it can't be moved by more than the tolerance, and that far is also what one word counts. */
+/* A number is decided when it can't be moved by more than the tolerance, which is also one member's default cap. */
 static enum status settle_number(const struct ask_form *form, struct refusal *ret_refusal) {
     struct item_ask *ask = form->ask;
     TRY(settle_amount(form->tolerance, ask->about.decimals, "tolerance", &ask->decide_at, ret_refusal));

@@ -1,4 +1,4 @@
-/* Cursors: where the next page of a list begins. Clients hand back what they were given and make nothing of it. */
+/* A cursor marks where the next page of a list begins. It is opaque to clients. */
 #ifndef API_CURSOR_H
 #define API_CURSOR_H
 
@@ -7,7 +7,7 @@
 #include "api/text.h"
 #include "base/status.h"
 
-/* What it means is the list's own: a position, or a place in a lane. All zeros is the beginning. */
+/* Each list defines the meaning: an index, or a position in a lane. All zeros is the beginning. */
 struct cursor {
     uint64_t major;
     uint64_t minor;

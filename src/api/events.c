@@ -37,7 +37,7 @@ void events_free(struct events *events) {
     for (unsigned i = 0; i < EVENTS_KEPT; i++) text_free(&events->ring[i].text);
 }
 
-/* Its memory is used again and again. */
+/* The slot's memory is reused. */
 static struct text *begin(struct events *events, enum event_type type) {
     uint64_t number = ++events->appended;
     struct event *event = &events->ring[number % EVENTS_KEPT];
@@ -80,8 +80,8 @@ static void take_verdict(struct events *events, const struct record_belief *beli
     end(text);
 }
 
-/* A question that is closed changes once more when what it hides is revealed: its verdict was told before. A standing one tells each change of
- * its verdict, also that it has none any more. */
+/* A reveal changes a closed question, but its verdict was already announced. A standing question announces every
+ * change of verdict, including its loss. */
 static bool has_new_verdict(const struct record_belief *belief) {
     if (belief->about.lifetime_us > 0) return belief->verdict_height == belief->height;
     return belief->status != QUESTION_OPEN && belief->opening == OPENING_NONE;
@@ -145,7 +145,7 @@ static struct text *begin_member(struct events *events, enum event_type type, st
     return text;
 }
 
-/* The newest proof against the member is the one that became known. */
+/* The event is about the newest proof against the member. */
 static void take_misbehaviour(struct events *events, struct replica *replica, uint32_t member) {
     struct replica_peer peer;
     struct slice bytes;

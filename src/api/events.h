@@ -30,7 +30,7 @@ enum event_type {
 };
 #define EVENT_TYPES_ALL ((UINT32_C(1) << EVENT_TYPES) - 1)
 
-/* Minutes of a busy group; 4 MiB at the size of a common one. */
+/* Minutes' worth for a busy group; 4 MiB of typical events. */
 enum { EVENTS_KEPT = 4096, EVENTS_BOOT_BYTES = 17 };
 
 struct event {
@@ -52,11 +52,11 @@ struct events {
     } seen[MEMBERS_MAX];
 };
 
-/* `wall_us` names this run. What the state says now is what was told last. */
+/* `wall_us` identifies this run. The current state is the baseline for changes. */
 void events_init(struct events *events, struct replica *replica, uint64_t wall_us);
-/* Something happened: it is in the ring at once, and published later. */
+/* Adds an event to the ring, to be published later. */
 void events_take(struct events *events, struct replica *replica, const struct replica_event *event);
-/* All that was taken is durable. True when there is something new. */
+/* Call when all added events are durable. True if any are new. */
 bool events_publish(struct events *events);
 void events_free(struct events *events);
 
@@ -65,9 +65,9 @@ uint64_t events_oldest(const struct events *events);
 /* oldest <= number <= appended. */
 const struct event *events_at(const struct events *events, uint64_t number);
 
-/* "posterior,verdict" as a set; STATUS_BAD_VALUE: one of them is no type. */
+/* Parses "posterior,verdict" as a set. STATUS_BAD_VALUE for an unknown type. */
 enum status events_read_types(const char *text, uint32_t *ret_types) MUST_USE;
-/* The number in an id of this run; STATUS_NOT_FOUND: of another one, or no id at all. */
+/* The number in an event id. STATUS_NOT_FOUND if the id is malformed or from another run. */
 enum status events_read_id(const struct events *events, const char *text, uint64_t *ret_number) MUST_USE;
 
 #endif

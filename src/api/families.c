@@ -1,5 +1,4 @@
-/* JSON of families: what their questions came to, and what was learnt about the members (docs/belief.md,
- * "Calibration"). */
+/* Renders families: their results, and each member's skill (docs/belief.md, "Calibration"). */
 #include <inttypes.h>
 
 #include "api/render.h"
@@ -11,7 +10,7 @@ static const char *name_of_bool(bool value) { return value ? "true" : "false"; }
 
 static void put_q12(struct text *text, int64_t value) { text_put_double(text, (double)value / ONE_Q12); }
 
-/* What the record says while the family is open is nothing: then its height is 0. */
+/* An open family has no record, and gets height 0. */
 static void read_record(const struct machine_family *family, struct record_calibration *ret_record) {
     *ret_record = (struct record_calibration){.height = 0};
     if (family->record.bytes > 0) CHECK(record_calibration_read(family->record, ret_record) == STATUS_OK);
@@ -78,7 +77,7 @@ static void put_skills(struct text *text, const struct machine *machine, const s
     bool is_first = true;
     for (uint32_t m = 0; m < record->members; m++) {
         const struct record_skill *skill = &record->skills[m];
-        /* Who has left since is still learnt about; where nobody ever was there is nothing. */
+        /* Former members still have results; places that were never filled don't. */
         if (!roster_has(roster, m) && skill->reports == 0) continue;
         text_format(text, "%s{\"member\": %" PRIu32 ", \"name\": ", is_first ? "" : ", ", m);
         is_first = false;

@@ -8,7 +8,7 @@
  *     close    {question}
  *
  * Amounts are in nats, durations in seconds. Invariant: a draft that comes back with STATUS_OK satisfies item_valid;
- * whatever needs the state (does the question exist, was it told before) is the replica's to judge. */
+ * the replica does the checks that need the state, such as whether the question exists. */
 #ifndef API_FORM_H
 #define API_FORM_H
 
@@ -19,14 +19,14 @@
  * takes the member's key to make it. */
 struct draft {
     struct item item;
-    uint32_t opening;     /* of an ask, what it is to hide: the true hypothesis of a canary, or OPENING_ORDINARY */
-    struct slice content; /* what travels beside the item; empty: none */
-    uint8_t *scratch;     /* CONTENT_BYTES_MAX, set by the caller before */
-    uint32_t rules;       /* by which an ask is executed, set by the caller before */
-    /* The canonical spelling of what a question is about; set by the caller before, NULL: every text is its own. */
+    uint32_t opening;     /* for an ask, the value to hide: a canary's true hypothesis, or OPENING_ORDINARY */
+    struct slice content; /* the item's attachment; may be empty */
+    uint8_t *scratch;     /* CONTENT_BYTES_MAX bytes, set by the caller */
+    uint32_t rules;       /* the rules that will execute an ask, set by the caller */
+    /* Normalises a question's subject. Set by the caller; NULL leaves subjects unchanged. */
     size_t (*spell)(struct slice text, char ret_subject[SUBJECT_BYTES_MAX]);
     char subject[SUBJECT_BYTES_MAX];
-    /* A value as it was written: how many decimals it may have, and of which unit it has to be, only its question says (form_settle_value). */
+    /* The value as written. Its decimals and unit depend on the question (form_settle_value). */
     struct slice value;
     struct slice unit; /* empty: not said */
 };
@@ -35,19 +35,19 @@ struct draft {
 typedef enum status (*form_take)(struct json *json, struct draft *draft, struct refusal *ret_refusal);
 enum status form_take_ask(struct json *json, struct draft *draft, struct refusal *ret_refusal) MUST_USE;
 enum status form_take_tell(struct json *json, struct draft *draft, struct refusal *ret_refusal) MUST_USE;
-/* What the value of a number question is worth there: STATUS_TOO_FINE, STATUS_NOT_A_NUMBER, STATUS_OVER_ITEM_LIMIT, STATUS_BAD_VALUE (another unit). */
+/* Converts the value to the question's scale. STATUS_TOO_FINE, STATUS_NOT_A_NUMBER, STATUS_OVER_ITEM_LIMIT, or
+ * STATUS_BAD_VALUE for the wrong unit. */
 enum status form_settle_value(struct draft *draft, const struct about *about, struct refusal *ret_refusal) MUST_USE;
 enum status form_take_retract(struct json *json, struct draft *draft, struct refusal *ret_refusal) MUST_USE;
 enum status form_take_close(struct json *json, struct draft *draft, struct refusal *ret_refusal) MUST_USE;
 
 /* 32 hex characters; STATUS_BAD_FORMAT. */
 enum status form_read_question(struct slice text, struct question_id *ret_question) MUST_USE;
-/* A number of a path, at most `most`, which is at most INT64_MAX: digits without a sign, a leading zero or anything else.
- * STATUS_BAD_FORMAT. */
+/* Parses a number in a path: digits only, no leading zero, up to `most` (at most INT64_MAX). STATUS_BAD_FORMAT. */
 enum status form_read_number(struct slice text, uint64_t most, uint64_t *ret_number) MUST_USE;
 
-/* Several objects: one array of them, or one after another, with any white space between. With `is_lines` (JSON Lines)
- * each must stand on one line of its own. */
+/* A list of objects: an array, or a sequence separated by white space. With `is_lines`, each must be on its own
+ * line. */
 struct form_list {
     struct json json;
     form_take take;
@@ -59,7 +59,7 @@ struct form_list {
     uint64_t last_line; /* where the one before ended */
 };
 struct form_list form_list_of(uint8_t *text, size_t bytes, form_take take, bool is_lines);
-/* The next one. STATUS_NOT_FOUND at the end: then everything was read. */
+/* Reads the next object; STATUS_NOT_FOUND once all input is consumed. */
 enum status form_list_next(struct form_list *list, struct draft *draft, struct refusal *ret_refusal) MUST_USE;
 
 #endif

@@ -1,7 +1,7 @@
-/* JSON (RFC 8259), read in place: what a client sent is walked once, forms (tables of fields) take what they know.
+/* A single-pass, in-place JSON parser (RFC 8259), driven by forms (tables of fields).
  *
- * Numbers are handed on as the text that was written, so that they can be read exactly; no value ever becomes a
- * binary fraction. Strings are decoded in place, which changes the text that is read.
+ * Numbers are returned as text, so they can be parsed exactly without floating point. Strings are decoded in place,
+ * which modifies the input.
  *
  * Invariants: nothing past the end is read; memory and depth are those of the forms, whatever the text; a key that
  * comes twice, an unknown key, ill-formed UTF-8, U+0000 and lone surrogates are refused. */
@@ -30,14 +30,14 @@ uint8_t json_peek(struct json *json);
 /* Takes one punctuation mark after white space; STATUS_BAD_FORMAT when something else comes. */
 enum status json_take_mark(struct json *json, char mark) MUST_USE;
 
-/* Each takes one value: STATUS_BAD_TYPE when it is of another kind, STATUS_BAD_FORMAT when it is none at all. */
+/* Each takes one value: STATUS_BAD_TYPE for the wrong type, STATUS_BAD_FORMAT for invalid JSON. */
 enum status json_take_string(struct json *json, struct slice *ret_text) MUST_USE;
 /* The text of a number, or the contents of a string: exact decimals may be written either way. STATUS_NOT_A_NUMBER
  * for NaN and the infinities, which JSON does not have. */
 enum status json_take_number(struct json *json, struct slice *ret_text) MUST_USE;
 enum status json_take_bool(struct json *json, bool *ret_value) MUST_USE;
 
-/* Arrays: `json_open_array`, then while `json_next_element` says so one value each. */
+/* To read an array, call json_open_array, then take one value each time json_next_element reports more. */
 enum status json_open_array(struct json *json) MUST_USE;
 enum status json_next_element(struct json *json, bool *is_first, bool *ret_more) MUST_USE;
 

@@ -14,7 +14,7 @@ static bool is_family_closed(const struct machine *machine, const struct record_
            machine_family_at(machine, index, &family) == STATUS_OK && family.leaf > 0;
 }
 
-/* Behind "the question is already closed", which scripts look for. */
+/* Follows "the question is already closed", which scripts match. */
 static const char *why_closed(const struct machine *machine, const struct record_belief *belief) {
     if (record_belief_is_open(belief)) return "its deadline has passed";
     if (belief->about.lifetime_us > 0) return "it was a standing question and has ended";
@@ -33,7 +33,7 @@ enum status late_explain(const struct machine *machine, const struct question_id
         return refusal_say(ret_refusal, why, "too late: the question is already closed, %s%s",
                            why_closed(machine, &belief),
                            is_retract && belief.status == QUESTION_DECIDED ? "; the verdict can't change" : "");
-    /* Where nobody has contributed no observation was ever sealed. */
+    /* If nobody has contributed, no observation was ever sealed. */
     if (why == STATUS_SEALED && is_known && belief.contributors == 0)
         return refusal_say(ret_refusal, why,
                            "too late: the observation is void, because fewer than %" PRIu32

@@ -1,14 +1,14 @@
-/* Late: why evidence does not count, in sentences (docs/belief.md 1 and 3). */
+/* Explains why evidence does not count (docs/belief.md 1 and 3). */
 #ifndef API_LATE_H
 #define API_LATE_H
 
 #include "api/refusal.h"
 #include "machine/machine.h"
 
-/* Why what was told about this question, or taken back, was refused, as the question stands now. Returns `why`. */
+/* Explains a refused report or retraction from the question's current state. Returns `why`. */
 enum status late_explain(const struct machine *machine, const struct question_id *id, bool is_retract,
                          enum status why, struct refusal *ret_refusal);
-/* Whether the word of a member weighs nothing although it is one, and why. */
+/* Whether a current member has zero weight, and why. */
 bool late_is_weightless(const struct machine *machine, uint32_t member, struct refusal *ret_refusal);
 /* How many members have to report on an observation of a panel for it to count. */
 uint32_t late_quorum(const struct machine *machine);

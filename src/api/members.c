@@ -1,4 +1,4 @@
-/* JSON of what each member's word is worth, and why (docs/belief.md, "Weight"). */
+/* Renders each member's weight and the reasons for it (docs/belief.md, "Weight"). */
 #include <inttypes.h>
 
 #include "api/render.h"
@@ -19,7 +19,7 @@ static void put_field(struct text *text, const char *field, uint32_t share) {
     render_share(text, share);
 }
 
-/* Each detector's statistic by its threshold, the largest over the families of questions. */
+/* Each detector's statistic divided by its threshold, maximised over the families. */
 static void put_detectors(struct text *text, const struct standing_member *standing) {
     text_put_text(text, ", \"detectors\": {");
     for (unsigned i = 0; i < DETECTORS; i++) {
@@ -29,7 +29,7 @@ static void put_detectors(struct text *text, const struct standing_member *stand
     text_put_text(text, "}");
 }
 
-/* As this member sees it; of itself nothing is said. */
+/* This member's view of the others. */
 static void put_reach(struct text *text, struct replica *replica, const struct member_set *unreachable,
                       uint32_t member) {
     struct replica_peer peer;

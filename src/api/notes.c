@@ -6,7 +6,7 @@
 #include "api/late.h"
 #include "api/render.h"
 
-/* Observations that a question names at most. */
+/* The most observations listed for a question. */
 enum { NOTES_NAMED = 4 };
 
 struct list {
@@ -29,7 +29,7 @@ static void put_note(struct list *list, const char *kind, struct slice observati
     text_put_text(text, "}");
 }
 
-/* What the state says of evidence that is there while nobody has contributed. */
+/* Explains why a question has evidence but no contributors. */
 static void put_uncounted(struct list *list, const struct machine *machine, const struct record_belief *belief) {
     struct refusal sentence;
     uint32_t heads = machine_heads(machine), quorum = late_quorum(machine);
@@ -51,7 +51,7 @@ static void put_uncounted(struct list *list, const struct machine *machine, cons
     put_note(list, "uncounted", slice_of(NULL, 0), NULL, sentence.detail);
 }
 
-/* Whether something that the member told about it stands, and can still be taken back. */
+/* Whether this member has a report on it that can still be retracted. */
 static enum status standing_of(const struct machine *machine, const struct question_id *id, uint32_t member,
                                struct slice observation) {
     struct item retract = {.kind = ITEM_RETRACT, .retract = {*id, observation}};
@@ -91,7 +91,7 @@ static bool is_in_vain(const struct vain_question *vain, struct slice observatio
     return false;
 }
 
-/* The newest observations that this member told of, while the question is open and nothing of it counts. */
+/* Lists this member's latest observations, while the question is open and none of them counts. */
 static void put_own(struct list *list, const struct notes *notes, const struct record_belief *belief,
                     const struct vain_question *vain) {
     const struct machine *machine = notes->machine;
@@ -116,7 +116,7 @@ static void put_own(struct list *list, const struct notes *notes, const struct r
     }
 }
 
-/* What was refused for want of room, say, may have been told again since. */
+/* A refused item may have been resubmitted since, for example after a lack of space. */
 static bool is_told_again(const struct notes *notes, const struct record_belief *belief,
                           const struct vain_item *item) {
     struct slice observation = slice_of(item->observation, item->observation_bytes);

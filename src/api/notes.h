@@ -1,5 +1,5 @@
-/* Notes: what has to be said beside the numbers of a question, so that nobody takes evidence that does not count for evidence that
- * does: reports that wait for others, void ones, what this member told in vain. */
+/* Notes shown with a question about evidence that doesn't count: reports that are waiting for others, void, or
+ * refused. */
 #ifndef API_NOTES_H
 #define API_NOTES_H
 

@@ -1,5 +1,4 @@
-/* Numbers from outside. Logarithms are taken in extended precision of exact integers: p and 1 - p have no rounding of
- * their own, however close to 0 or 1 they are. */
+/* Logarithms are taken of exact integers in extended precision, so p and 1 - p lose nothing near 0 or 1. */
 #include "api/number.h"
 
 #include <math.h>

@@ -1,7 +1,7 @@
-/* Numbers, probabilities and times as clients write them, to the integers that items carry (docs/belief.md 1).
+/* Converts clients' numbers, probabilities and times to the integers in items (docs/belief.md 1).
  *
- * Invariant: an amount is read exactly or refused; only a probability, which no finite number of quanta says exactly,
- * is rounded, to the nearest quantum of its log-odds. */
+ * Invariant: an amount is read exactly or refused. Only a probability is rounded, to the nearest quantum of its
+ * log-odds. */
 #ifndef API_NUMBER_H
 #define API_NUMBER_H
 

@@ -6,22 +6,22 @@
  *     {"change": "threshold", "threshold"}           "4/5"
  *     {"change": "rules", "rules"}                   a number above the present one
  *
- * each with "epoch", the one that it ends: the present one when it is left out. Keys are 64 hexadecimal digits.
- * Invariant: a change that comes back with STATUS_OK fits the item and names a place that there is; whether the group
- * can take it is the replica's to judge. */
+ * Each may have "epoch", the one it would end, which defaults to the current one. Keys are 64 hex digits. Invariant:
+ * an accepted change fits in an item and names an existing place; the replica decides whether the group can make
+ * it. */
 #ifndef API_PROPOSAL_H
 #define API_PROPOSAL_H
 
 #include "api/json.h"
 #include "wire/roster.h"
 
-/* Takes one object, and nothing may come after it. The name is borrowed from the text. The refusal says what is wrong with which field:
- * besides those of the form STATUS_WRONG_EPOCH (another epoch than the one of `roster`), STATUS_UNKNOWN_MEMBER (nobody
- * has the name), STATUS_CONFLICT (the place is taken, or none is vacant), STATUS_BAD_KEY. */
+/* Parses exactly one object; the name is borrowed from the text. A refusal names the field. Besides the form's
+ * statuses: STATUS_WRONG_EPOCH (not the epoch of `roster`), STATUS_UNKNOWN_MEMBER, STATUS_CONFLICT (the place is
+ * taken, or none is vacant), STATUS_BAD_KEY. */
 enum status proposal_take(struct json *json, const struct roster *roster, struct reconfigure *ret_change,
                           struct refusal *ret_refusal) MUST_USE;
 
-/* Why a change is refused that has the right form, in a sentence about this roster. Returns `status`. */
+/* Explains why a well-formed change was refused under this roster. Returns `status`. */
 enum status proposal_explain(const struct roster *roster, const struct reconfigure *change, enum status status,
                              struct refusal *ret_refusal);
 

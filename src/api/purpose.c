@@ -43,7 +43,7 @@ static void put_range(struct text *text, const char *name, const struct record_b
     text_put_text(text, "}");
 }
 
-/* Nobody's answer has no value, and no range. */
+/* Without contributors there is no value and no range. */
 static void put_number(struct text *text, const struct record_belief *belief) {
     text_put_text(text, "{\"unit\": ");
     put_string_or_null(text, belief->about.unit);
@@ -62,7 +62,7 @@ static void put_number(struct text *text, const struct record_belief *belief) {
     text_put_text(text, "}}");
 }
 
-/* Seconds, of which a lifetime has six decimals at most. */
+/* In seconds, with at most six decimals. */
 static void put_standing(struct text *text, const struct record_belief *belief) {
     uint64_t lifetime_us = belief->about.lifetime_us;
     text_format(text, "{\"closed\": %s, \"lifetime\": ", belief->is_closed ? "true" : "false");

@@ -1,18 +1,18 @@
-/* Purpose: what a question is about beside its words, as JSON (wire/about.h): its subject, the life of a standing one, the number. */
+/* Renders a question's subject, lifetime and number (wire/about.h). */
 #ifndef API_PURPOSE_H
 #define API_PURPOSE_H
 
 #include "api/text.h"
 #include "machine/machine.h"
 
-/* A value of a number question with all its decimals, as a string: so no reader makes a binary fraction of it. */
+/* Writes a value with all its decimals, as a string, so that readers don't parse it as floating point. */
 void purpose_put_value(struct text *text, const struct about *about, int64_t value);
 /* The outcome: a hypothesis, or the number, as a string; null without a verdict. */
 void purpose_put_outcome(struct text *text, const struct record_belief *belief);
 /* Further fields: subject, standing, number; null where there is none. */
 void purpose_put(struct text *text, const struct record_belief *belief);
-/* , "readings": [{"member", "name", "value"} ...]: what makes up the number of a question that is open; else null, and also when the belief is not that
- * of the machine. */
+/* , "readings": [{"member", "name", "value"} ...] for an open numeric question. Otherwise null, as it is when the
+ * belief is not the machine's. */
 void purpose_put_readings(struct text *text, const struct machine *machine, const struct record_belief *belief,
                           bool is_local);
 

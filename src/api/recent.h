@@ -1,5 +1,5 @@
-/* Recent: which observations this member told of last, by their names, question by question. The state knows observations by their
- * hashes only; who has a name can ask it how the observation stands. Only a help: the newest RECENT_TELLS are remembered. */
+/* The names of this member's last RECENT_TELLS observations, by question. The state stores only hashes, so a name is
+ * needed to look an observation up. */
 #ifndef API_RECENT_H
 #define API_RECENT_H
 
@@ -21,7 +21,7 @@ struct recent {
     } names[RECENT_TELLS];
 };
 
-/* Items of other kinds than tell are left alone. */
+/* Ignores items other than tells. */
 void recent_add(struct recent *recent, const struct item *item);
 /* The observations of a question, the newest first: `*at` counts from 0. False after the last. The name is borrowed until the next
  * recent_add. */

@@ -8,10 +8,10 @@
 
 enum { CODE_INTERNAL = 500 };
 
-/* Those that are not named are failures of our own side. */
+/* Unlisted statuses are server errors. */
 static const uint16_t codes[STATUS_COUNT] = {
     [STATUS_OK] = 200,
-    /* not readable as what it should be */
+    /* malformed */
     [STATUS_TRUNCATED] = 400,
     [STATUS_TRAILING_BYTES] = 400,
     [STATUS_BAD_TYPE] = 400,

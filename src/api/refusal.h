@@ -1,5 +1,5 @@
-/* Refusals: why a request was not done, as a status, a sentence and the code of HTTP (RFC 9110) that fits it; told as
- * problem details (RFC 9457). */
+/* Why a request was refused: a status, a message and the matching HTTP code (RFC 9110), sent as problem details (RFC
+ * 9457). */
 #ifndef API_REFUSAL_H
 #define API_REFUSAL_H
 
@@ -11,17 +11,17 @@ enum { REFUSAL_DETAIL_BYTES = 256 };
 
 struct refusal {
     enum status status;
-    unsigned code;                     /* of HTTP; 0: the one of its status */
+    unsigned code;                     /* HTTP code; 0: the status's default */
     char detail[REFUSAL_DETAIL_BYTES]; /* UTF-8 without control characters, ended by a NUL */
 };
 
 /* "what: the sentence of the status"; only the sentence when `what` is NULL. Returns `status`. */
 enum status refusal_of(struct refusal *ret_refusal, enum status status, const char *what);
-/* A sentence of its own. Bytes that are not printable ASCII become '?', so nothing of a client's can steer a
- * terminal. Returns `status`. */
+/* Sets a custom message. Anything but printable ASCII becomes '?', so a client can't inject terminal escapes. Returns
+ * `status`. */
 enum status refusal_say(struct refusal *ret_refusal, enum status status, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
-/* The slice as a printf argument pair for "%.*s", cut to what a sentence bears. */
+/* The slice as printf arguments for "%.*s", truncated to fit a message. */
 #define REFUSAL_QUOTE(slice) (int)((slice).bytes < 40 ? (slice).bytes : 40), (const char *)(slice).data
 
 /* 400 .. 507 */
@@ -33,7 +33,7 @@ unsigned refusal_code_of(const struct refusal *refusal);
  * always the same; `error` is the name, for programs. `instance` is the path that was asked for, as
  * refusal_put_instance left it, or empty. */
 void refusal_put(struct text *text, const struct refusal *refusal, const char *instance);
-/* The same without the closing bracket, for problems that say more. */
+/* The same without the closing brace, so that fields can be added. */
 void refusal_open(struct text *text, const struct refusal *refusal, const char *instance);
 #define REFUSAL_TYPE "/v1/problems/"
 
@@ -41,7 +41,7 @@ void refusal_open(struct text *text, const struct refusal *refusal, const char *
 enum { REFUSAL_INSTANCE_BYTES = 160 };
 void refusal_put_instance(const char *path, char ret_instance[REFUSAL_INSTANCE_BYTES]);
 
-/* What the name of a status stands for; STATUS_NOT_FOUND: no refusal has this name. */
+/* Finds a status by name; STATUS_NOT_FOUND if no refusal has it. */
 enum status refusal_find(struct slice name, enum status *ret_status) MUST_USE;
 
 #endif

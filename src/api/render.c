@@ -204,7 +204,7 @@ void render_rules_known(struct text *text, uint32_t newest) {
     }
 }
 
-/* A client tells from it whether what it told is ordered; so what waits for the own lane counts, at the place where it will be. */
+/* Clients use this to see whether their evidence is ordered, so queued items count at the position they will get. */
 uint64_t render_told_seq(struct replica *replica, uint32_t member) {
     struct replica_status status;
     struct replica_lane lane;

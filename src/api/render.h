@@ -1,5 +1,5 @@
-/* Rendering: what a member knows as JSON, for people and programs (docs/ARCHITECTURE.md). The only place where
- * log-odds become probabilities: softmax, in binary fractions, never read back. */
+/* Renders a member's state as JSON (docs/ARCHITECTURE.md). Only here do log-odds become probabilities, by a
+ * floating-point softmax that is never read back. */
 #ifndef API_RENDER_H
 #define API_RENDER_H
 
@@ -32,9 +32,9 @@ void render_opening(struct text *text, const struct record_belief *belief);
  * detectors are shares of their thresholds; `reachable` is this member's own view, null of itself. */
 void render_members(struct text *text, struct replica *replica, uint64_t from, uint64_t limit);
 
-/* Who the members are in the epoch that runs; belongs to the machine, until its next execution. */
+/* The current epoch's roster, borrowed from the machine until its next execution. */
 const struct roster *render_roster(const struct machine *machine);
-/* The name of the member at a place as a JSON string; "place 3" where nobody is, which is no member's name. */
+/* A member's name as a JSON string. A vacant place gives "place 3", which is never a valid name. */
 void render_name(struct text *text, const struct roster *roster, uint32_t member);
 /* {"member", "name" without the closing brace. */
 void render_open_member(struct text *text, const struct roster *roster, uint32_t member);
@@ -59,10 +59,10 @@ void render_families(struct text *text, const struct machine *machine, uint64_t 
 void render_family(struct text *text, const struct machine *machine, uint32_t index, uint64_t from, uint64_t limit,
                    uint64_t certified_height);
 
-/* The last place of this member's lane that is told: of the own one with what waits for it. */
+/* The last position in a member's lane; for this member, including queued items. */
 uint64_t render_told_seq(struct replica *replica, uint32_t member);
-/* How many proofs there are against a member: `signed_proofs` that anybody can check (GET /v1/proofs), and the one in the
- * log when that proves it, as a wrong answer to a challenge or a false reveal. */
+/* Counts the proofs against a member: `signed_proofs` (GET /v1/proofs), plus one if the log proves a wrong challenge
+ * answer or a false reveal. */
 uint32_t render_proofs(uint32_t signed_proofs, const struct standing_member *standing);
 
 /* "fork" or "votes". */

@@ -1,5 +1,5 @@
-/* Text: an answer that grows while it is written. When memory runs out, or the answer passes TEXT_BYTES_MAX, it is
- * marked as failed and takes nothing more; the request is then refused instead of answered in part. */
+/* A growing buffer for answers. If memory runs out or it exceeds TEXT_BYTES_MAX, it is marked as failed and ignores
+ * further writes, so a request is refused rather than half answered. */
 #ifndef API_TEXT_H
 #define API_TEXT_H
 

@@ -23,7 +23,7 @@ static uint64_t newest_seq(const struct vain_question *question) {
     return question->named > 0 ? question->newest[0].seq : 0;
 }
 
-/* A new one, or the one that was added to longest ago. */
+/* Takes a free slot, or the least recently updated one. */
 static uint32_t make_place(struct vain *vain, const struct question_id *id) {
     uint32_t place = 0;
     if (vain->taken < VAIN_QUESTIONS) {

@@ -14,11 +14,11 @@
 #include "base/status.h"
 #include "wire/item.h"
 
-/* A megabyte, and only as it fills up. */
+/* At most a megabyte, used only as it fills. */
 enum { VAIN_QUESTIONS = 1024, VAIN_NAMED = 4, VAIN_BYTES = 1024 };
 
 struct vain_item {
-    uint64_t seq; /* where it stands in the own lane */
+    uint64_t seq; /* where it stands in this member's lane */
     uint32_t index;
     uint64_t height; /* of the block that refused it */
     enum status why;
@@ -34,21 +34,21 @@ struct vain_question {
 };
 
 struct vain {
-    uint32_t taken;                                 /* places that were ever used: the first so many */
-    struct question_id ids[VAIN_QUESTIONS];         /* by themselves, because each is looked at in turn */
+    uint32_t taken;                                 /* slots ever used, counted from the first */
+    struct question_id ids[VAIN_QUESTIONS];         /* kept separately for fast scans */
     struct vain_question questions[VAIN_QUESTIONS]; /* likewise */
     uint64_t changed[VAIN_QUESTIONS / 64];          /* since vain_changed named them */
 };
 
-/* In the order of the lane: one that does not stand behind the newest of its question is known already. */
+/* Call in lane order; an item no later than its question's newest is already known. */
 void vain_add(struct vain *vain, const struct question_id *id, const struct vain_item *item);
 /* NULL: nothing. */
 const struct vain_question *vain_find(const struct vain *vain, const struct question_id *id);
 
-/* The item at a place of the own lane and its question; NULL when it is not among those that are named. */
+/* The item at a position in this member's lane, and its question; NULL if it is not listed. */
 const struct vain_item *vain_at(const struct vain *vain, uint64_t seq, uint32_t index, struct question_id *ret_id);
 
-/* A question that has changed, each once; VAIN_QUESTIONS: none. */
+/* Returns each changed question once, then VAIN_QUESTIONS. */
 uint32_t vain_changed(struct vain *vain);
 /* Its encoding, VAIN_BYTES at most:
  *     [id, count, [[seq, index, height, is_retract, "QUESTION_CLOSED", observation], ...]] */
