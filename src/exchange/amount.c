@@ -5,7 +5,7 @@
 
 enum { GROUP_DIGITS = 3 };
 
-/* Blanks, also those between thousands, and the minus sign of typographers. */
+/* Removes blanks, including thousands separators, and replaces the typographic minus sign. */
 static size_t without_blanks(struct slice text, char *ret_text) {
     static const struct {
         const char *written;
@@ -34,7 +34,7 @@ static void drop(char *text, char sign) {
     *to = '\0';
 }
 
-/* Of a point and a comma the last one is the decimal one, and one that comes twice is none. */
+/* If there is both a point and a comma, the last is the decimal mark. A repeated mark never is. */
 static enum status settle_commas(char *text, bool has_decimal_comma) {
     char *comma = strrchr(text, ',');
     const char *point = strrchr(text, '.');

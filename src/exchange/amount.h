@@ -8,8 +8,9 @@
 
 enum { AMOUNT_BYTES_MAX = 128 };
 
-/* "-0,4", "1.234,5", "90 %" and the like to "-0.4", "1234.5", "0.9". With `has_decimal_comma` a comma alone is one; without, "1,234" may be a thousand as well:
- * STATUS_BAD_VALUE. A text that is no number stays as it is, for its reader to refuse. STATUS_TOO_LARGE. */
+/* Converts "-0,4", "1.234,5" and "90 %" to "-0.4", "1234.5" and "0.9". With `has_decimal_comma` a lone comma is a
+ * decimal mark; without it, "1,234" is ambiguous: STATUS_BAD_VALUE. Other text is left unchanged for the caller to
+ * refuse. STATUS_TOO_LARGE. */
 enum status amount_read(struct slice text, bool has_decimal_comma, char ret_text[AMOUNT_BYTES_MAX + 1]) MUST_USE;
 
 #endif

@@ -42,7 +42,7 @@ static enum status take_bare(char **at, const char *end, char separator, struct 
     return STATUS_OK;
 }
 
-/* Passes over the end of a line; false when there is none here. */
+/* Skips a line ending; false if there is none. */
 static bool take_line_end(struct csv *csv) {
     size_t left = (size_t)(csv->end - csv->at);
     size_t bytes = left >= 2 && csv->at[0] == '\r' && csv->at[1] == '\n' ? 2

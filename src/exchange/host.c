@@ -18,7 +18,7 @@ static bool is_plain(struct slice text) {
     return true;
 }
 
-/* Letters, digits, hyphens and underscores, which names of services have; one dot between labels. */
+/* Letters, digits, hyphens and underscores (for service names), with one dot between labels. */
 static bool is_name(const char *name) {
     size_t label = 0;
     size_t labels = 1;
@@ -39,7 +39,7 @@ static bool is_name(const char *name) {
     return label > 0 && labels > 1 && has_letter;
 }
 
-/* Other alphabets as the name service knows them (RFC 5891, with the mapping of Unicode's TR 46). */
+/* Converts an internationalised name to ASCII (RFC 5891, with the mapping of Unicode TR 46). */
 static bool to_ascii(struct slice text, char ret_host[HOST_BYTES_MAX + 1]) {
     uint8_t *ascii = NULL;
     char whole[4 * HOST_BYTES_MAX + 1];
@@ -152,6 +152,6 @@ struct slice host_without_port(struct slice text) {
         digits > 0 && digits <= PORT_DIGITS_MAX && digits < text.bytes && text.data[text.bytes - digits - 1] == ':';
     size_t bytes = has_port ? text.bytes - digits - 1 : text.bytes;
     if (bytes > 2 && text.data[0] == '[' && text.data[bytes - 1] == ']') return slice_of(text.data + 1, bytes - 2);
-    /* More colons than one: an IPv6 address without brackets, which has no port. */
+    /* Several colons mean an IPv6 address without brackets, and so without a port. */
     return has_port && memchr(text.data, ':', bytes) == NULL ? slice_of(text.data, bytes) : text;
 }

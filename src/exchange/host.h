@@ -6,13 +6,13 @@
 
 #include "base/bytes.h"
 
-/* RFC 1035: 253 characters; and "/128" behind the longest address. */
+/* 253 characters (RFC 1035), which also fits the longest address with "/128". */
 enum { HOST_BYTES_MAX = 253 };
 
-/* Each writes the canonical spelling with a NUL that is not counted; false when the text is none of it. */
-/* At least two labels, the last of which is no number. */
+/* Each writes the canonical spelling and a NUL, which is not counted. False if the text is not of that kind. */
+/* At least two labels, and the last is not a number. */
 bool host_domain(struct slice text, char ret_host[HOST_BYTES_MAX + 1]);
-/* "/32" or "/128" behind it changes nothing. */
+/* A trailing "/32" or "/128" is ignored. */
 bool host_address(struct slice text, char ret_host[HOST_BYTES_MAX + 1]);
 bool host_network(struct slice text, char ret_host[HOST_BYTES_MAX + 1]);
 

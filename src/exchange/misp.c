@@ -1,13 +1,12 @@
-/* Events and sightings of MISP (the JSON of its API and its exports). They come in several wrappings: an answer with a list under
- * "response", a bare list, events with attributes that carry their sightings, in objects or not. So the document is walked once, one
- * frame for each open object, and every object under a key "Sighting", or with a date_sighting, is a sighting. What it is about, and
- * which organisation says so, stands in it, in objects within it, or in the attribute around it, before or after it.
+/* MISP events and sightings, from its API or exports. They come in several wrappings: a list under "response", a bare
+ * list, or events whose attributes carry sightings. So the document is walked once, with a frame for each open
+ * object. Any object under the key "Sighting", or with a date_sighting, is a sighting. Its subject and organisation
+ * may be in it, in nested objects, or anywhere in the enclosing attribute.
  *
- * An attribute with "to_ids" is an indicator: its organisation publishes it. One without is context, a link to a report or a comment:
- * it does not speak for malicious, and neither does it that somebody saw it.
+ * An attribute with "to_ids" is an indicator published by its organisation. One without is context, such as a link or
+ * a comment; neither it nor its sightings count as evidence.
  *
- * Where this deviates: a sighting without an id of its own gets one from what it says, so two that say the same count
- * as one. */
+ * Deviation: a sighting without an id gets one from its content, so identical ones count once. */
 #include "exchange/exchange.h"
 #include "exchange/value.h"
 
@@ -70,7 +69,7 @@ static struct frame *frame_at(struct misp *misp, uint32_t depth) {
     return &misp->frames[depth];
 }
 
-/* The key under which the value stands that is open at `depth`, also as an element of a list there. */
+/* The key of the value that is open at `depth`, or of the list that contains it. */
 static bool stands_under(const struct misp *misp, uint32_t depth, const char *key) {
     const struct tokens *tokens = misp->tokens;
     if (depth > 0 && !tokens->levels[depth - 1].is_object) depth--;
@@ -98,7 +97,7 @@ static bool is_said(const struct value *value) {
     return (value->kind == VALUE_TEXT || value->kind == VALUE_NUMBER) && value->bytes > 0;
 }
 
-/* Keeps a field's text with something before it; a number is a name here, too. */
+/* Stores a field's text with a prefix. Numbers are treated as names. */
 static enum status keep_field(struct misp *misp, const char *name, const char *before, const struct value *value,
                               struct report_text *ret_text) {
     char text[TEXT_BYTES_MAX + 16];
@@ -144,7 +143,7 @@ static enum status take_id(struct misp *misp, const struct frame *frame, struct 
     return STATUS_OK;
 }
 
-/* What a type and a value are, into `ret_subject`, and under the uuid for others that name only that. */
+/* Derives the subject from a type and value, and records it under the uuid for later references. */
 static enum status take_thing(struct misp *misp, const struct value *type, const struct value *value,
                               struct report_text uuid, struct report_text *ret_subject) {
     struct report_subject row = {.id = uuid};
@@ -161,8 +160,8 @@ static enum status take_thing(struct misp *misp, const struct value *type, const
     return tokens_blame(misp->tokens, status, "more than %u attributes in one file; split it", REPORTS_MAX);
 }
 
-/* What it is about, from what stands in the sighting itself; left empty when that says nothing. The number of an attribute counts on one
- * server only, so it is no name for others. */
+/* Takes the subject from the sighting itself, or leaves it empty. An attribute's number is local to one server, so it
+ * can't serve as a shared name. */
 static enum status take_subject(struct misp *misp, const struct frame *frame, struct report *report) {
     bool has_value = is_said(&frame->fields[VALUE]);
     if (is_said(&frame->fields[ATTRIBUTE_UUID])) {
@@ -238,7 +237,8 @@ static bool is_false(const struct value *value) {
     return value_is_there(value) && value->kind != VALUE_NULL && !is_true(value);
 }
 
-/* The organisation becomes known with the event. What lost its "to_ids", or was deleted, is no indicator any more. */
+/* The organisation is filled in from the event. An attribute that lost "to_ids" or was deleted is no longer an
+ * indicator. */
 static enum status publish(struct misp *misp, const struct frame *frame, const struct report *named) {
     struct report report = {.kind = REPORT_PUBLISHED,
                             .count = 1,
@@ -256,7 +256,7 @@ static enum status publish(struct misp *misp, const struct frame *frame, const s
     return add(misp, &report);
 }
 
-/* Gives the sightings within an attribute what it is. */
+/* Gives an attribute's sightings its subject. */
 static enum status name_sightings(struct misp *misp, const struct frame *frame, const struct report *named) {
     struct reports *reports = misp->reports;
     bool is_context = is_false(&frame->fields[TO_IDS]);
@@ -339,7 +339,7 @@ static void open_object(struct misp *misp) {
     frame->organisation.kind = frame->attribute.kind = frame->kind.kind = frame->content.kind = VALUE_ABSENT;
 }
 
-/* What an object says about the one around it. */
+/* Passes an object's fields up to the enclosing one. */
 static void tell_around(const struct frame *frame, struct frame *around) {
     if (frame->role == ROLE_ORGANISATION) around->organisation = frame->fields[UUID];
     if (frame->role == ROLE_TAG && is_said(&frame->fields[NAME])) {

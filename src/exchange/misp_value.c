@@ -1,5 +1,5 @@
-/* Values of MISP attributes (exchange/misp_value.h). Types with a bar have two parts, "filename|sha256" or "ip-dst|port": one of them is the
- * thing, as in MISP's own correlation and in its mapping to STIX. */
+/* Composite types have two parts, like "filename|sha256" or "ip-dst|port". One of them is the subject, as in MISP's
+ * own correlation and its mapping to STIX. */
 #include "exchange/misp_value.h"
 
 #include <stdio.h>
@@ -58,7 +58,7 @@ static struct slice part_of(struct slice value, enum part part) {
     return part == PART_FIRST ? slice_of(value.data, first) : slice_of(bar + 1, value.bytes - first - 1);
 }
 
-/* Any other type is part of what it names: a phone number is no user's name. */
+/* Any other type becomes part of the subject, so that a phone number can't match a user name. */
 static void name_other(struct slice type, struct slice value, struct subject *ret_subject) {
     char property[TYPE_BYTES_MAX + 16];
     (void)snprintf(property, sizeof property, "x-misp-%.*s:value", (int)type.bytes, (const char *)type.data);

@@ -1,10 +1,10 @@
-/* Values of MISP attributes: what a type and a value name together. */
+/* Derives a subject from a MISP attribute's type and value. */
 #ifndef EXCHANGE_MISP_VALUE_H
 #define EXCHANGE_MISP_VALUE_H
 
 #include "exchange/subject.h"
 
-/* `type` may be empty, as in lists of sightings: then the value speaks for itself. */
+/* `type` may be empty, as in lists of sightings; it is then inferred from the value. */
 void misp_value_subject(struct slice type, struct slice value, struct subject *ret_subject);
 
 #endif

@@ -8,8 +8,8 @@
 
 enum { PROBABILITY_SCALE = 18, REPEAT_SCALE = 3 };
 
-/* The default. Its reasons are in docs/exchange.md: each row says how often one source, at one occasion, says this of
- * what is malicious and of what is benign, in hundredths. */
+/* The default model (docs/exchange.md). Each row is how often, in percent, a source makes this report about something
+ * malicious and about something benign. */
 static const struct {
     enum report_kind kind;
     uint8_t malicious;
@@ -110,7 +110,7 @@ static enum status take_row(struct tokens *tokens, uint32_t hypotheses, uint64_t
     return tokens_blame(tokens, STATUS_TOO_MANY, "more probabilities than the %u hypotheses", (unsigned)hypotheses);
 }
 
-/* What excludes each other can't be likelier than 1 together. At most 11 rows of at most 1e18. */
+/* Mutually exclusive reports must sum to at most 1. There are at most 11 rows of at most 1e18. */
 static enum status check_sums(struct tokens *tokens, const struct model *model, const struct model_table *table) {
     static const char *const channels[CHANNELS] = {"published, benign and revoked",
                                                    "seen, not-seen, false-positive and expired", "the five opinions"};
@@ -154,7 +154,7 @@ static enum status take_name(struct tokens *tokens, char *ret_name, uint32_t *re
     return STATUS_OK;
 }
 
-/* A source begins with what holds for all; its rows replace those of the same kind. */
+/* A source inherits the shared rows and overrides them by kind. */
 static enum status take_source(struct tokens *tokens, const struct model *model, struct model_source *source) {
     enum token token;
     source->table = model->table;

@@ -47,7 +47,7 @@ struct model_question {
     char question[MODEL_QUESTION_BYTES + 1];
 };
 
-/* Some 3 MiB: the caller's, zeroed. */
+/* About 3 MiB; the caller allocates and zeroes it. */
 struct model {
     uint32_t hypotheses_count;
     char hypotheses[HYPOTHESES_MAX][HYPOTHESIS_BYTES_MAX + 1];
@@ -60,9 +60,9 @@ struct model {
 
 /* The model for a format when no file is given: "malicious" and "benign". */
 void model_default(struct model *ret_model);
-/* Reads a model file. Refused with the place: an unknown key, an unknown kind, a row of another length than there are
- * hypotheses, a probability of 0 or less or above 1 or finer than 1e-18, and probabilities of one channel that add up to
- * more than 1 under any hypothesis. `ret_model` is undefined on failure. */
+/* Reads a model file. Refuses, with the location: an unknown key or kind, a row of the wrong length, a probability
+ * outside (0, 1] or finer than 1e-18, and a channel whose probabilities exceed 1 under any hypothesis. `ret_model` is
+ * undefined on failure. */
 enum status model_read(struct tokens *tokens, struct model *ret_model) MUST_USE;
 
 /* The question that the model names for a subject, as text; NULL: none. */

@@ -44,7 +44,7 @@ struct parts {
     int32_t ahead_s; /* of UTC */
 };
 
-/* Digits from `*at` on; how many there were. */
+/* Consumes digits and returns how many. */
 static size_t take_digits(const char **at, uint32_t *ret_number) {
     size_t digits = strspn(*at, "0123456789");
     uint32_t number = 0;
@@ -56,7 +56,7 @@ static size_t take_digits(const char **at, uint32_t *ret_number) {
 
 static void skip_blanks(const char **at) { *at += strspn(*at, " "); }
 
-/* Its length says what a Unix time counts: in eleven digits of seconds are three thousand years. */
+/* The length gives the unit: eleven digits of seconds cover three thousand years. */
 static enum status take_unix(const char *text, uint64_t *ret_us) {
     size_t digits = strspn(text, "0123456789");
     if (digits == DAY_NUMBER_DIGITS) return STATUS_BAD_VALUE;
@@ -92,7 +92,7 @@ static uint32_t take_month(const char **at) {
     return found != NULL && (found - names) % 3 == 0 ? (uint32_t)(found - names) / 3 + 1 : 0;
 }
 
-/* Year first, or day first; between slashes the month may come first as well, and then only a number above 12 tells. */
+/* Year first or day first. With slashes the month may also come first, and only a number above 12 settles which. */
 static enum status take_date(const char **at, struct parts *parts) {
     uint32_t first;
     uint32_t last;
@@ -143,7 +143,7 @@ static enum status take_clock(const char **at, struct parts *parts) {
     return STATUS_OK;
 }
 
-/* "Z", "UTC", "+02:00", "-0130"; nothing is UTC. */
+/* "Z", "UTC", "+02:00" or "-0130"; the default is UTC. */
 static enum status take_zone(const char **at, struct parts *parts) {
     uint32_t number;
     skip_blanks(at);

@@ -1,4 +1,4 @@
-/* Patterns of STIX (exchange/pattern.h). Read twice: once as a comparison of one thing, and when that fails, token by token. */
+/* A pattern is first read as a test for a single subject and, failing that, normalised token by token. */
 #include "exchange/pattern.h"
 
 #include <stdlib.h>
@@ -16,7 +16,7 @@ enum kind {
     KIND_OPERATOR, /* = != < and so on */
     KIND_WORD,     /* AND, ISSUBSET, 5, true */
     KIND_PATH,     /* domain-name:value */
-    KIND_VALUE,    /* between quotes; the text is what is within them, escapes and all */
+    KIND_VALUE,    /* quoted; the text is the content, still escaped */
     KIND_CONSTANT, /* t'...', h'...', b'...' */
 };
 
@@ -57,7 +57,7 @@ static void skip(struct scan *scan) {
     }
 }
 
-/* From the opening quote; the text is what stands within. */
+/* Starts at the opening quote; the text is the content. */
 static enum status take_quoted(struct scan *scan, struct slice *ret_text) {
     uint8_t quote = *scan->at++;
     const uint8_t *from = scan->at;
@@ -166,7 +166,7 @@ static bool is_algorithm(struct slice text, const char *algorithm) {
     return at == text.bytes;
 }
 
-/* A path in its one spelling, with a NUL; one that is too long is cut, and then it is none that is known here. */
+/* Writes the canonical path and a NUL. An overlong path is truncated, and then matches no known property. */
 static void spell_path(struct slice path, char ret_path[PATH_BYTES_MAX + 1]) {
     static const char hashes[] = "hashes.";
     const uint8_t *found = memmem(path.data, path.bytes, hashes, sizeof hashes - 1);
@@ -186,8 +186,8 @@ static void spell_path(struct slice path, char ret_path[PATH_BYTES_MAX + 1]) {
     ret_path[writer.overflowed ? 0 : writer.bytes] = '\0';
 }
 
-/* What a property names: a thing of one kind, of which the highest rank stands for all, or (rank 0) only where a thing
- * was seen. An address may be a network, and what a connection goes to may be either or a domain. */
+/* The kind of subject that a property names. The highest rank wins; rank 0 only says where something was seen. An
+ * address may be a network, and a connection's destination may also be a domain. */
 static const struct property {
     const char *path;
     enum subject_kind kinds[3];
@@ -293,7 +293,7 @@ static void put_path(struct writer *writer, struct slice path) {
                spelled[0] != '\0' ? strlen(spelled) : path.bytes);
 }
 
-/* A value in the spelling of its kind, when it is one. */
+/* Writes the value in its kind's canonical spelling, if it is valid. */
 static void put_value(struct writer *writer, const struct property *property, struct slice value) {
     struct subject subject;
     bool is_known = property != NULL && property->rank > 0 && read_thing(property, value, &subject) &&

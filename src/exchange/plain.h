@@ -1,4 +1,4 @@
-/* Plain text: what people see as the same name becomes the same bytes. */
+/* Normalises text, so that names that look the same have the same bytes. */
 #ifndef EXCHANGE_PLAIN_H
 #define EXCHANGE_PLAIN_H
 
@@ -6,14 +6,15 @@
 
 #include "base/bytes.h"
 
-/* Letters with their accents in one piece (Unicode's normalisation form C, which Mac file names lack), no blanks at
- * either end, and blanks in place of control characters. `text` is UTF-8, else it is copied as it is. The result is
- * the caller's to free, ends with a NUL that `ret_bytes` does not count, and is its own result. */
+/* Converts to Unicode NFC (Mac file names are decomposed), trims blanks, and replaces control characters with blanks.
+ * Invalid UTF-8 is copied unchanged. Idempotent. The caller frees the result, which ends in a NUL that `ret_bytes`
+ * doesn't count. */
 char *plain_text(struct slice text, size_t *ret_bytes);
 
 /* Only the first of these. */
 char *plain_composed(struct slice text, size_t *ret_bytes);
-/* Whether it has control characters other than tabs and line ends: what a terminal or a fixed width left in it. */
+/* Whether the text has control characters other than tabs and line ends, as left by terminals or fixed-width
+ * fields. */
 bool plain_has_controls(struct slice text);
 
 #endif

@@ -49,7 +49,7 @@ void reports_free(struct reports *reports) {
     *reports = (struct reports){0};
 }
 
-/* Room for one more of `size` bytes; memory that is not to be had ends the process, as everywhere above floor 5. */
+/* Makes room for one more element. Running out of memory aborts, as everywhere above floor 5. */
 static void *grown(void *list, uint32_t count, uint32_t *capacity, size_t size) {
     if (count < *capacity) return list;
     *capacity = 2 * *capacity + 64;
@@ -105,7 +105,7 @@ static int compare_texts(const struct reports *reports, struct report_text a, st
 
 static int compare_numbers(uint64_t a, uint64_t b) { return (a > b) - (a < b); }
 
-/* By id and what it is about, the newest version first. */
+/* By id and subject, newest version first. */
 static int by_id(const void *a, const void *b, void *context) {
     const struct report *first = a;
     const struct report *second = b;
@@ -201,8 +201,8 @@ const struct report_subject *reports_find_subject(const struct reports *reports,
     return NULL;
 }
 
-/* An opinion is about what an object says (STIX 2.1, 4.15): who agrees that something is benign speaks for that. To see it says
- * nothing then. False: the report says nothing. */
+/* An opinion refers to an object's claim (STIX 2.1, 4.15), so agreeing that something is benign is evidence for
+ * benign, and a sighting of it is no evidence. Returns false in that case. */
 static bool turn_round(struct report *report) {
     static const enum report_kind opposite[REPORT_KINDS_COUNT] = {
         [REPORT_STRONGLY_DISAGREE] = REPORT_STRONGLY_AGREE,
@@ -216,7 +216,7 @@ static bool turn_round(struct report *report) {
     return true;
 }
 
-/* The subject of a report that names only an id: what the file says, or an earlier one said; else the id. */
+/* Resolves an id to a subject from this file or an earlier one; otherwise the id itself is the subject. */
 static enum status explain(struct reports *reports, const struct report_subject *found, struct report *report,
                            struct report_traits *traits) {
     char subject[SUBJECT_BYTES_MAX + 1];
@@ -261,7 +261,7 @@ static void drop_marked(struct reports *reports) {
     reports->count = kept;
 }
 
-/* Where the reports about the subject of `from` end; whether one of them was seen by itself. */
+/* Finds the end of the reports on the subject at `from`, and whether any is an individual sighting. */
 static uint32_t end_of_subject(const struct reports *reports, uint32_t from, bool *ret_has_single) {
     uint32_t to = from;
     *ret_has_single = false;

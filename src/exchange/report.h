@@ -1,9 +1,9 @@
-/* Reports: what a file of a sharing platform says, before anybody weighs it. A report is that a source said something
- * of one kind about a subject, so many times, at a time.
+/* The unweighed content of a sharing platform's file. A report says that a source made one kind of statement about a
+ * subject, a number of times, at some time.
  *
- * A file names things by its own ids; what they are stands elsewhere in it, before or after. reports_order brings both together.
+ * A file refers to things by ids that it may define earlier or later; reports_order resolves them.
  *
- * Invariant: the list holds nothing that its format would not allow; the same report never stands in it twice. */
+ * Invariant: every report in the list is valid in its format, and none appears twice. */
 #ifndef EXCHANGE_REPORT_H
 #define EXCHANGE_REPORT_H
 
@@ -16,8 +16,8 @@
 /* The most that STIX lets a sighting count (part 5.2). */
 #define REPORT_COUNT_MAX UINT64_C(999999999)
 
-/* The name as in a model file, and the channel: what one source says through one channel at one occasion excludes
- * whatever else it could have said there. */
+/* Each kind's name in a model file, and its channel. On one occasion, a source's reports in one channel are mutually
+ * exclusive. */
 #define REPORT_KINDS(X)                                                                                              \
     X(PUBLISHED, "published", CHANNEL_PUBLICATION)                                                                   \
     X(BENIGN, "benign", CHANNEL_PUBLICATION)                                                                         \
@@ -47,8 +47,8 @@ enum status report_kind_find(struct slice name, enum report_kind *ret_kind) MUST
 
 enum { CONFIDENCE_FULL = 100 };
 
-/* How far its source lets a report go (FIRST, Traffic Light Protocol 2.0). A group is a community of organisations, so what is for one
- * organisation, or for it and its clients, is not for the group. */
+/* How widely a report may be shared (FIRST Traffic Light Protocol 2.0). A group is a community, so anything
+ * restricted to one organisation, or to it and its clients, is not for the group. */
 enum marking { MARKING_GREEN, MARKING_AMBER, MARKING_AMBER_STRICT, MARKING_RED, MARKINGS };
 /* "green", "amber", "amber+strict", "red". */
 extern const char *const marking_names[MARKINGS + 1];
@@ -56,7 +56,7 @@ static inline enum marking marking_stricter(enum marking a, enum marking b) { re
 /* Of "TLP:RED", "tlp:amber+strict" and the like; MARKING_GREEN for any other text. */
 enum marking marking_find(struct slice text);
 
-/* Before a name that is no name on other servers: the number of an attribute. */
+/* The prefix of names that are local to one server, such as attribute numbers. */
 #define REPORT_LOCAL "attribute-"
 
 /* A text in the list's own store. */
@@ -67,17 +67,17 @@ struct report_text {
 
 struct report {
     enum report_kind kind;
-    uint32_t confidence; /* of who says it, in hundredths; CONFIDENCE_FULL also when nothing is said */
+    uint32_t confidence; /* in percent; CONFIDENCE_FULL if not given */
     uint64_t count;      /* 1 .. REPORT_COUNT_MAX */
     uint64_t at_us;      /* when it was first seen or said; 0: unknown */
-    uint64_t version_us; /* of reports with the same id the newest version stands */
+    uint64_t version_us; /* among reports with one id, the newest version wins */
     uint64_t line;       /* in the file */
     enum marking marking;
     bool is_summary;            /* it sums up others, and does not count beside them */
-    bool is_withdrawn;          /* its source takes it back: it says nothing any more */
-    bool is_unexplained;        /* nothing says what the id is that it is about */
+    bool is_withdrawn;          /* its source has withdrawn it */
+    bool is_unexplained;        /* it refers to an unresolved id */
     struct report_text id;      /* what becomes the observation: 1 .. OBSERVATION_BYTES_MAX bytes, printable */
-    struct report_text about;   /* how the file names what it is about; may be empty when the subject is there */
+    struct report_text about;   /* the file's own name for the subject; may be empty if `subject` is set */
     struct report_text subject; /* what it is about (exchange/subject.h); until reports_order it may be empty */
     struct report_text source;  /* who saw or said it */
     uint64_t before;            /* counts of the same kind, source and subject that come before it: reports_order */
@@ -89,7 +89,7 @@ struct report_traits {
     enum marking marking; /* a report about it would disclose it */
 };
 
-/* What something is that the file has an id for. */
+/* The subject that one of the file's ids stands for. */
 struct report_subject {
     struct report_text id;
     struct report_text subject;
@@ -100,8 +100,9 @@ struct report_subject {
 struct reports {
     /* Set before reading. */
     uint64_t now_us;     /* what was valid until before then has expired; 0: never */
-    enum marking widest; /* the strictest marking that is told all the same */
-    /* What an id stands for that the file does not explain, into SUBJECT_BYTES_MAX + 1 bytes; false: unknown. NULL: nobody knows. */
+    enum marking widest; /* the strictest marking that is still shared */
+    /* Resolves an id that the file doesn't define, into SUBJECT_BYTES_MAX + 1 bytes; false if unknown. May be
+     * NULL. */
     bool (*explain)(void *context, struct slice id, char *ret_subject, struct report_traits *ret_traits);
     void *explain_context;
     /* A page of a feed, which the user can't correct: it may hold no reports, and invalid objects are skipped. */
@@ -113,13 +114,13 @@ struct reports {
     struct report_subject *subjects; /* those that the file describes; others may be reported on */
     uint32_t subjects_count;
     uint32_t subjects_capacity;
-    uint32_t ignored;             /* objects that say nothing here: identities, relationships ... */
-    uint32_t expired;             /* indicators whose time is over: they say nothing about today */
+    uint32_t ignored;             /* irrelevant objects, such as identities and relationships */
+    uint32_t expired;             /* indicators past their validity */
     uint32_t kept_back[MARKINGS]; /* reports that are not for the group */
     uint32_t invalid;             /* objects of a page that were skipped */
     struct blame first_invalid;
     bool has_more;     /* the file is one page of several */
-    char further[256]; /* columns of a table that say nothing here, with commas between them */
+    char further[256]; /* ignored table columns, separated by commas */
     char *text;
     uint32_t text_bytes;
     uint32_t text_capacity;
@@ -138,13 +139,13 @@ enum status reports_add_subject(struct reports *reports, const struct report_sub
 /* Takes the status of one object. In a page, a refusal is counted and becomes STATUS_OK. */
 enum status reports_tolerate(struct reports *reports, enum status status, const struct blame *blame) MUST_USE;
 
-/* What an id of the file stands for; NULL: it does not say. After reports_order. */
+/* Resolves one of the file's ids, or returns NULL. Call after reports_order. */
 const struct report_subject *reports_find_subject(const struct reports *reports, struct slice id);
 
-/* To be called once all are there: finds the subjects (an id that the file does not explain stands for itself), drops what is not
- * for the group, older versions, repetitions, and summaries beside what they sum up, puts what is left in the order of subject,
- * source, kind, time and id, and fills `before`. STATUS_CONFLICT when two reports of one id and version say
- * different things: then `ret_line` is the second one's. O(n log n). */
+/* Call once all reports are added. Resolves subjects (an undefined id stands for itself); drops restricted reports,
+ * old versions, duplicates and redundant summaries; sorts by subject, source, kind, time and id; and fills `before`.
+ * STATUS_CONFLICT if two reports with one id and version differ, with the second one's line in `ret_line`. O(n log
+ * n). */
 enum status reports_order(struct reports *reports, uint64_t *ret_line) MUST_USE;
 
 #endif

@@ -40,8 +40,8 @@ static struct slice trim(struct slice text) {
 
 /* The header. */
 
-/* Which of the columns wanted has this name, in any letter case, with blanks, hyphens or underscores; -1: none. `ret_rank` is the place of the name
- * among its names. */
+/* The wanted column with this name, or -1. Case is ignored, and blanks, hyphens and underscores are equivalent.
+ * `ret_rank` is the name's index among the column's aliases. */
 static int find_column(const struct sheet *sheet, struct slice name, size_t *ret_rank) {
     char spelled[WORDS_BYTES_MAX + 1];
     name = trim(name);
@@ -63,11 +63,11 @@ struct header {
     char separator;
     const char *at;
     uint64_t line;
-    uint32_t titles; /* lines above it with something in them */
+    uint32_t titles; /* non-empty lines above it */
     uint32_t found;
 };
 
-/* How many of the names stand in one line, when fields are separated like this. */
+/* Counts the wanted names in a line, using this separator. */
 static uint32_t count_names(const struct sheet *sheet, char separator, char *line, size_t bytes) {
     struct csv_record record;
     struct csv csv = csv_of(line, bytes);
@@ -85,7 +85,7 @@ static bool is_blank(const char *line, size_t bytes) {
     return at == bytes;
 }
 
-/* The line with most of the names. Above it may stand anything, also what is no table. */
+/* The header is the line with the most wanted names. Anything may precede it. */
 static struct header find_header(const struct sheet *sheet, const char *text, size_t bytes) {
     static const char separators[] = {',', ';', '\t', '|'};
     struct header best = {0};
@@ -123,7 +123,7 @@ static void add_further(struct sheet *sheet, struct slice name) {
                    (int)name.bytes, (const char *)name.data);
 }
 
-/* Of two columns for one thing, under different names, the one whose name comes first counts. */
+/* If two columns are aliases of each other, the earlier alias wins. */
 static enum status take_header(struct sheet *sheet, const struct csv_record *record, struct blame *ret_blame) {
     size_t ranks[SHEET_COLUMNS_MAX];
     uint32_t places[SHEET_COLUMNS_MAX];
@@ -210,14 +210,14 @@ static bool is_total_word(struct slice text) {
     return false;
 }
 
-/* The first field with something in it; empty: there is none. */
+/* The first non-empty field, if any. */
 static struct slice first_field(const struct csv_record *record) {
     for (uint32_t i = 0; i < record->count; i++)
         if (trim(record->fields[i]).bytes > 0) return record->fields[i];
     return slice_of(NULL, 0);
 }
 
-/* Whether only such rows follow. They are looked at as they stand, for taking fields out of their quotes changes the text. */
+/* Whether only totals follow. The rows are examined raw, because unquoting would modify the text. */
 static bool only_totals_follow(const struct sheet *sheet) {
     const char *at = sheet->csv.at;
     while (at < sheet->csv.end) {

@@ -1,7 +1,7 @@
-/* Sheets: tables as people have them. Which character stands between fields, and which row is the header, is found by the names of the
- * columns that are wanted; a title above it, empty rows and a total below are passed over, and so are further columns, by name.
+/* Reads real-world tables. The separator and the header row are detected from the wanted column names. Titles, empty
+ * rows, totals and extra columns are skipped.
  *
- * Invariant: what is passed over is counted or named, for whoever reads the sheet to say. */
+ * Invariant: everything skipped is counted or named, so that the caller can report it. */
 #ifndef EXCHANGE_SHEET_H
 #define EXCHANGE_SHEET_H
 
@@ -10,7 +10,7 @@
 
 enum { SHEET_COLUMNS_MAX = 16, SHEET_ALIASES_MAX = 10, SHEET_NAMES_BYTES = 256 };
 
-/* The names of one column that is wanted, in lower case with underscores; the first one is its own. NULL ends them. */
+/* A wanted column's name and then its aliases, in lower case with underscores; ends with NULL. */
 struct sheet_column {
     const char *names[SHEET_ALIASES_MAX];
 };
@@ -20,7 +20,7 @@ struct sheet {
     const struct sheet_column *columns;
     uint32_t count;
     uint32_t width;                  /* columns of the table */
-    int8_t place[CSV_FIELDS_MAX];    /* which of those wanted each of them is; -1: none */
+    int8_t place[CSV_FIELDS_MAX];    /* the wanted column that each one maps to, or -1 */
     bool has[SHEET_COLUMNS_MAX];     /* which are there */
     uint32_t titles;                 /* rows above the header */
     uint32_t totals;                 /* rows below that add up or average the others */
@@ -33,8 +33,8 @@ struct sheet_row {
     struct slice fields[SHEET_COLUMNS_MAX]; /* without blanks around them; empty where there is none */
 };
 
-/* `text` is changed and outlives the rows; `columns` outlive them, too. Refused with line and reason: STATUS_BAD_FORMAT, STATUS_BAD_VALUE, STATUS_TRUNCATED,
- * STATUS_TOO_MANY; STATUS_MISSING: no row has any of the names. */
+/* `text` is modified; it and `columns` must outlive the rows. Fails, with line and reason, with STATUS_BAD_FORMAT,
+ * STATUS_BAD_VALUE, STATUS_TRUNCATED, STATUS_TOO_MANY, or STATUS_MISSING if there is no header. */
 enum status sheet_open(char *text, size_t bytes, const struct sheet_column *columns, uint32_t count,
                        struct sheet *ret_sheet, struct blame *ret_blame) MUST_USE;
 /* STATUS_NOT_FOUND at the end. */

@@ -6,7 +6,7 @@
 #include "base/check.h"
 #include "exchange/tokens.h"
 
-/* Keys that only one of the formats has; the first of them tells. */
+/* Keys unique to one format; the first one found decides. */
 static const struct {
     const char *key;
     enum sniffed format;
@@ -39,7 +39,7 @@ enum sniffed sniff(struct slice beginning) {
     while (at < rest.bytes &&
            (rest.data[at] <= ' ' || rest.data[at] >= 0xef || rest.data[at] == 0xbb || rest.data[at] == 0xbf))
         at++;
-    /* Comments, and the fence that text has in chats: what is below them says what it is, and its reader refuses them. */
+    /* Skip comments and Markdown fences. What follows decides the format, and its reader will refuse them. */
     while (at < rest.bytes && strchr("`#/", rest.data[at]) != NULL) {
         const uint8_t *newline = memchr(rest.data + at, '\n', rest.bytes - at);
         at = newline != NULL ? (size_t)(newline - rest.data) + 1 : rest.bytes;

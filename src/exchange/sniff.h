@@ -1,4 +1,4 @@
-/* Sniffing: what kind of file somebody has brought, by its beginning. */
+/* Detects a file's format from its first bytes. */
 #ifndef EXCHANGE_SNIFF_H
 #define EXCHANGE_SNIFF_H
 
@@ -14,7 +14,7 @@ enum sniffed {
     SNIFFED_COMPRESSED,
 };
 
-/* As much of the file as helps; fewer bytes only when there are no more. */
+/* How much to read; pass less only if the file is shorter. */
 enum { SNIFF_BYTES = 65536 };
 enum sniffed sniff(struct slice beginning);
 

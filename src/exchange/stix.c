@@ -1,5 +1,5 @@
-/* STIX bundles (OASIS STIX 2.1; section numbers are of that standard). One object at a time is kept, and of it only the
- * fields below; which of them matter is settled when the object is over, because "type" may come last.
+/* STIX bundles (OASIS STIX 2.1, whose section numbers are cited here). Only the fields below of one object are kept.
+ * They are interpreted when the object ends, because "type" may come last.
  *
  * Objects also come without a bundle around them: in the answer of a TAXII 2.1 server (3.7 there), as a bare list, or alone.
  *
@@ -47,7 +47,7 @@ static const char *const names[FIELDS] = {
     "opinion",    "pattern_type", "valid_until",  "value",      "summary",   "x_opencti_negative",
 };
 
-/* A list of references; only texts can be in one. */
+/* A list of references, which must be strings. */
 struct refs {
     enum value_kind kind;
     uint64_t line;
@@ -61,7 +61,7 @@ struct stix {
     struct value fields[FIELDS];
     struct refs where;    /* where_sighted_refs */
     struct refs objects;  /* object_refs */
-    const char *bad_list; /* one with too many or something else than texts; judged when the type is known */
+    const char *bad_list; /* too long or not all strings; checked once the type is known */
     enum marking marking; /* the strictest of object_marking_refs */
     bool says_benign;     /* the words of indicator_types and labels */
     bool says_malicious;
@@ -112,11 +112,11 @@ static void judge_type(struct stix *stix, struct slice word) {
     stix->marking = marking_stricter(stix->marking, marking_find(word)); /* MISP exports tags as labels */
 }
 
-/* indicator_types (6.9), and labels, which had their words in version 2.0. */
+/* indicator_types (6.9), and labels, which served that purpose in version 2.0. */
 static enum status take_types(struct stix *stix, enum token token) { return take_words(stix, token, judge_type); }
 
-/* The marking definitions of the Traffic Light Protocol have fixed ids (7.2.1.4; those of TLP 2.0 in its extension); the last is what
- * OpenCTI had before there was one. */
+/* TLP marking definitions have fixed ids (7.2.1.4, and the TLP 2.0 extension). The last is OpenCTI's, from before
+ * that extension. */
 static void judge_marking(struct stix *stix, struct slice id) {
     static const struct {
         const char *id;
@@ -318,9 +318,9 @@ static enum status add_subject(struct stix *stix, struct slice text, uint64_t ve
     return tokens_blame(stix->tokens, status, "more than %u subjects in one file; split it", REPORTS_MAX);
 }
 
-/* "valid_until" (4.7) is when the indicator "should no longer be considered a valid indicator". Platforms then set "revoked" as well, which by itself
- * (3.2) means that its creator takes it back. So what was revoked before its time is withdrawn, and what came to its end has expired, which
- * is about today and not about whether it was right. */
+/* "valid_until" (4.7) is when the indicator "should no longer be considered a valid indicator". Platforms then also
+ * set "revoked", which alone (3.2) means that its creator withdraws it. So an indicator revoked early is withdrawn,
+ * while one that ran out has merely expired, which doesn't mean that it was wrong. */
 static bool has_expired(const struct stix *stix, const struct report *report, bool is_revoked, uint64_t until_us) {
     if (!value_is_there(field_of(stix, VALID_UNTIL))) return false;
     return is_revoked ? report->version_us >= until_us : stix->reports->now_us > until_us;
@@ -351,7 +351,7 @@ static enum status judge_indicator(struct stix *stix) {
     return add(stix, &report, value_text(field_of(stix, ID)), creator_of(stix), 0);
 }
 
-/* An observable (6) says nothing, but others speak of it by its id. */
+/* An observable (6) is not evidence, but other objects refer to it by id. */
 static enum status judge_observable(struct stix *stix) {
     const struct value *value = field_of(stix, VALUE);
     stix->reports->ignored++;
@@ -360,7 +360,7 @@ static enum status judge_observable(struct stix *stix) {
     return add_subject(stix, value_text(value), 0, false);
 }
 
-/* Who saw it: the one place of the sighting; with several or none, whoever says so. */
+/* The observer is the sighting's only location or, with several or none, its creator. */
 static struct slice observer_of(const struct stix *stix) {
     return stix->where.count == 1 ? value_text(&stix->where.list[0]) : creator_of(stix);
 }

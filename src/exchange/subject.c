@@ -21,7 +21,8 @@ const char *subject_kind_name(enum subject_kind kind) {
     return names[kind];
 }
 
-/* What is too long becomes its beginning and its hash. No pattern has such a sign in it, so it is none any more. */
+/* An overlong text becomes its prefix and hash. The separator occurs in no pattern, so the result is not a
+ * pattern. */
 static void set(enum subject_kind kind, struct slice text, struct subject *ret_subject) {
     struct hash hash;
     char hex[HASH_HEX_BYTES + 1];
@@ -51,7 +52,7 @@ static bool read_url(struct slice text, struct subject *ret_subject) {
     return is_url;
 }
 
-/* What stands before the last '@' is the server's to judge, but none is known to tell letter case apart (RFC 5321, 2.4). */
+/* The local part may be case-sensitive in theory (RFC 5321, 2.4), but no known server treats it so. */
 static bool read_email(struct slice text, struct subject *ret_subject) {
     char whole[LOCAL_BYTES_MAX + 1 + HOST_BYTES_MAX + 1];
     if (text.bytes > 7 && strncasecmp((const char *)text.data, "mailto:", 7) == 0)
@@ -125,7 +126,7 @@ static bool read_any(struct slice text, struct subject *ret_subject) {
     return false;
 }
 
-/* Undoes what people do to names that nobody shall click on by mistake: "hxxps://evil[.]example". In place. */
+/* Undoes defanging, as in "hxxps://evil[.]example", in place. */
 static struct slice refang(char *text) {
     static const char *const written[] = {"[.]", "(.)",  "{.}",  "[dot]", "(dot)", "[@]",
                                           "(@)", "[at]", "(at)", "[:]",   "[://]", "[/]"};

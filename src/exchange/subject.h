@@ -1,5 +1,5 @@
-/* Subjects: the thing that a question is about, in one canonical spelling, so that whoever brings it, from whichever
- * program, means the same question. Pure: the same text gives the same subject everywhere.
+/* A question's subject in one canonical spelling, so that reports from any program reach the same question. Pure: the
+ * same text gives the same subject everywhere.
  *
  *     Login-Harbor.Example.    login-harbor.example:443    hxxp-free: login-harbor[.]example
  *     [ domain-name:value='LOGIN-HARBOR.example' ]
@@ -28,7 +28,7 @@ enum subject_kind {
     SUBJECT_KINDS,
 };
 
-/* What is longer than SUBJECT_BYTES_MAX is a text: its beginning and its SHA-256. */
+/* Anything longer than SUBJECT_BYTES_MAX becomes plain text: its prefix and its SHA-256. */
 struct subject {
     enum subject_kind kind;
     uint32_t bytes; /* 0 only for a text of nothing but blanks */
@@ -38,9 +38,9 @@ struct subject {
 /* "domain", "address", ... */
 const char *subject_kind_name(enum subject_kind kind);
 
-/* What a text of people's means; ports behind a host, and brackets that keep it from being clicked, are left out. */
+/* Normalises free text, dropping a host's port and any defanging. */
 void subject_of(struct slice text, struct subject *ret_subject);
-/* A text that is said to be of one kind (any but text and pattern). False when it is none: nothing is set. */
+/* Reads a text of a given kind, other than text or pattern. Returns false, setting nothing, if it is invalid. */
 bool subject_read(enum subject_kind kind, struct slice text, struct subject *ret_subject);
 /* The value of an object that has no kind here, as STIX names its property: "mutex:name". */
 void subject_of_property(const char *property, struct slice value, struct subject *ret_subject);

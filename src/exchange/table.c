@@ -1,7 +1,7 @@
-/* Tables of reports: what loggers write, and lists of indicators. A row says that a source reported something about a subject at a time; in a list of indicators
- * only the subject stands, and the report is that somebody published it.
+/* Tables of reports, from loggers or indicator lists. A row says that a source reported something about a subject at
+ * some time. An indicator list has only subjects, and each counts as published.
  *
- * A row without an id gets one from its source, kind and time, so that the same row is the same report in the next file, wherever it stands there. */
+ * A row without an id gets one from its source, kind and time, so it is recognised anywhere in a later file. */
 #include "exchange/exchange.h"
 
 #include <stdio.h>
@@ -33,7 +33,7 @@ static const struct sheet_column columns[COLUMNS] = {
     [ID] = {{"id", "uuid"}},
 };
 
-/* What loggers say for a kind of report, beside its name in a model. */
+/* The words that loggers use for each kind of report. */
 static const struct {
     const char *word;
     enum report_kind kind;
@@ -153,7 +153,7 @@ static void put_time(struct writer *writer, uint64_t at_us) {
     decimal_put(writer, (int64_t)at_us, MICRO);
 }
 
-/* The number of a row says which it is only together with the rest: the next file may count from 1 again. */
+/* A row number is not enough for an id, because the next file may start from 1 again. */
 static enum status take_id(struct table *table, struct report *report) {
     char id[OBSERVATION_BYTES_MAX + 1];
     enum { LONG_BYTES = 32 };
@@ -225,7 +225,7 @@ static struct slice take_line(char **at, const char *end) {
     return line;
 }
 
-/* One thing a line, as lists to be blocked are: each has to be a domain, an address or the like, or it is no list. */
+/* Reads a blocklist. Every line must be a domain, an address or similar, or the file is not a list. */
 static enum status take_list(struct table *table, char *text, size_t bytes) {
     const char *end = text + bytes;
     struct subject subject;

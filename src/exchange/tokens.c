@@ -7,7 +7,7 @@
 #include "base/check.h"
 #include "codec/utf8.h"
 
-/* Longer numbers say nothing that any field here could hold. */
+/* No field needs a longer number. */
 enum { NUMBER_BYTES_MAX = 128, NOTHING = -1 };
 
 void tokens_init(struct tokens *tokens, struct source source) {
@@ -55,7 +55,7 @@ void blame_in(struct blame *blame, const char *name, uint64_t line) {
     blame->line = line;
 }
 
-/* What is wrong at this very byte, also when the token began on a line before. */
+/* Blames the current byte, even if the token began on an earlier line. */
 static enum status blame_here(struct tokens *tokens, enum status status, const char *text) {
     tokens->line = tokens->line_now;
     return tokens_blame(tokens, status, "%s", text);
@@ -72,7 +72,7 @@ static enum status blame_byte(struct tokens *tokens, int byte, const char *expec
 
 /* Bytes. */
 
-/* More of the source behind what is left of it. */
+/* Appends more input after the unread bytes. */
 static enum status fill_raw(struct tokens *tokens, bool *ret_is_last) {
     size_t left = tokens->raw_filled - tokens->raw_at;
     size_t bytes = 0;
@@ -91,7 +91,7 @@ static enum status fill_raw(struct tokens *tokens, bool *ret_is_last) {
     return STATUS_OK;
 }
 
-/* A mark alone, or half a character, gives nothing yet. */
+/* A byte-order mark or a partial character produces no output yet. */
 static enum status fill(struct tokens *tokens) {
     struct writer writer = writer_of(tokens->buffer, sizeof tokens->buffer);
     bool is_last = false;
@@ -110,7 +110,7 @@ static enum status fill(struct tokens *tokens) {
     return STATUS_OK;
 }
 
-/* The byte that comes next, which stays; NOTHING at the end. */
+/* The next byte, without consuming it; NOTHING at the end. */
 static enum status peek(struct tokens *tokens, int *ret_byte) {
     if (tokens->at == tokens->filled && !tokens->at_end) TRY(fill(tokens));
     *ret_byte = tokens->at_end ? NOTHING : tokens->buffer[tokens->at];
@@ -145,8 +145,8 @@ static void begin_text(struct tokens *tokens) {
     tokens->text_hash = UINT64_C(0xcbf29ce484222325);
 }
 
-/* Keeps the bytes of one character, all or none of them, and hashes them (FNV-1a). Who makes two keys of one hash gets
- * the own file refused; two equal keys always have one. */
+/* Stores a whole character or none of it, and hashes it (FNV-1a). Equal keys always have equal hashes; a crafted
+ * collision only gets its own file refused. */
 static void keep(struct tokens *tokens, const uint8_t *data, size_t bytes) {
     for (size_t i = 0; i < bytes; i++) tokens->text_hash = (tokens->text_hash ^ data[i]) * UINT64_C(0x100000001b3);
     if (tokens->text_cut || tokens->text_bytes + bytes >= sizeof tokens->text) {
@@ -216,7 +216,7 @@ static enum status take_escape(struct tokens *tokens) {
     return STATUS_OK;
 }
 
-/* One character of several bytes, of which `first` is taken already. */
+/* Reads a multi-byte character whose `first` byte is already consumed. */
 static enum status take_character(struct tokens *tokens, int first) {
     uint8_t bytes[4] = {(uint8_t)first};
     size_t count = first >= 0xf0 ? 4 : first >= 0xe0 ? 3 : first >= 0xc0 ? 2 : 1;
@@ -362,7 +362,7 @@ static enum status take_value(struct tokens *tokens, int byte, enum token *ret_t
     return blame_byte(tokens, byte, "a value was");
 }
 
-/* The key for the path: what could steer a terminal is replaced, what is long is cut. */
+/* Stores the key for error paths, sanitised and truncated. */
 static void name_level(struct tokens_level *level, const struct tokens *tokens) {
     level->key_bytes = 0;
     for (size_t i = 0; i < tokens->text_bytes && level->key_bytes < TOKENS_KEY_BYTES; i++) {
@@ -405,7 +405,7 @@ static enum status close_level(struct tokens *tokens, enum token *ret_token) {
     return STATUS_OK;
 }
 
-/* What comes within an object or an array: its end, or after a comma, unless it is the first, the next of it. */
+/* Reads the next element of an object or array, or its end. */
 static enum status take_inside(struct tokens *tokens, int byte, enum token *ret_token) {
     struct tokens_level *level = &tokens->levels[tokens->depth - 1];
     if (byte == (level->is_object ? '}' : ']')) return close_level(tokens, ret_token);

@@ -1,10 +1,10 @@
-/* Tokens: JSON (RFC 8259) as a stream, for files larger than anyone wants to hold in memory.
+/* A streaming JSON tokeniser (RFC 8259), for files too large to hold in memory.
  *
- * What is read comes in pieces from a source and is gone once it was seen; the memory is that of `struct tokens`,
- * whatever the text. Each refusal names the line and the path within the document ("objects[3].count").
+ * Input arrives in pieces, and memory is limited to `struct tokens`. Each error names the line and the path in the
+ * document ("objects[3].count").
  *
- * Invariants: exactly the grammar of RFC 8259 is taken, with well-formed UTF-8, no U+0000, no lone surrogates; a key
- * that comes twice in one object is refused; no number becomes a binary fraction: its text is handed on. */
+ * Invariants: it accepts exactly the grammar of RFC 8259, with valid UTF-8 and no U+0000, lone surrogates or
+ * duplicate keys. Numbers are returned as text. */
 #ifndef EXCHANGE_TOKENS_H
 #define EXCHANGE_TOKENS_H
 
@@ -17,8 +17,8 @@
 #define TOKENS_DEPTH_MAX 32
 /* Keys of one object, all of which are remembered while it is open. Real objects have a few dozen. */
 #define TOKENS_KEYS_MAX 512
-/* As much of a text as is kept; the rest is judged and dropped. A content of CONTENT_BYTES_MAX in base64; rules for scanners, which stand in patterns,
- * have some thousands. */
+/* How much of a string is kept; the rest is validated and dropped. It fits CONTENT_BYTES_MAX in base64, and the
+ * scanner rules found in patterns. */
 #define TOKENS_TEXT_BYTES_MAX 98304
 /* A larger document is refused, at the latest once this much of it was read. The largest public bundles have some 50 MB,
  * and REPORTS_MAX sightings about as much. */
@@ -65,7 +65,7 @@ struct tokens_level {
     char key[TOKENS_KEY_BYTES];
 };
 
-/* The reader's own; only `text`, `text_bytes`, `text_cut`, `line`, `depth` and `blame` are for others to read. */
+/* Private, except that callers may read `text`, `text_bytes`, `text_cut`, `line`, `depth` and `blame`. */
 struct tokens {
     struct source source;
     struct encoding encoding;
@@ -92,7 +92,7 @@ struct tokens {
     struct blame blame;
 };
 
-/* About 380 KiB: the caller's, not on a stack. */
+/* The structure is about 380 KiB, so keep it off the stack. */
 void tokens_init(struct tokens *tokens, struct source source);
 /* The next token; TOKEN_END once the whole document was read. On failure `tokens->blame` says where and why, and
  * nothing more can be read: BAD_FORMAT, DUPLICATE, TOO_DEEP, TOO_MANY, TOO_LARGE, TRUNCATED, TRAILING_BYTES, or what
@@ -111,7 +111,7 @@ bool tokens_text_is(const struct tokens *tokens, const char *word);
 /* Refuses what was read last: fills the blame with the place and the sentence, and returns `status`. */
 enum status tokens_blame(struct tokens *tokens, enum status status, const char *format, ...) MUST_USE
     __attribute__((format(printf, 3, 4)));
-/* Appends ".name" to the path of a blame, and puts the line right. */
+/* Appends ".name" to a blame's path, and corrects its line. */
 void blame_in(struct blame *blame, const char *name, uint64_t line);
 
 #endif

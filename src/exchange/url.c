@@ -43,7 +43,7 @@ static void put_part(struct writer *writer, struct slice part) {
     }
 }
 
-/* Everything up to one of `ends`, which stays. */
+/* Takes everything before the first of `ends`. */
 static struct slice take_until(struct slice *rest, const char *ends) {
     size_t bytes = 0;
     while (bytes < rest->bytes && (rest->data[bytes] == '\0' || strchr(ends, rest->data[bytes]) == NULL)) bytes++;
@@ -52,7 +52,7 @@ static struct slice take_until(struct slice *rest, const char *ends) {
     return part;
 }
 
-/* Takes "SCHEME://" and puts it; the scheme's row, or SCHEMES for one of others. */
+/* Copies "SCHEME://"; gives the scheme's row, or SCHEMES if it is unknown. */
 static bool take_scheme(struct writer *writer, struct slice *rest, size_t *ret_row) {
     char scheme[SCHEME_BYTES_MAX + 1] = "";
     struct slice part = take_until(rest, ":/?#");
@@ -70,7 +70,7 @@ static bool take_scheme(struct writer *writer, struct slice *rest, size_t *ret_r
     return true;
 }
 
-/* Names that are in no name service, such as "localhost". */
+/* Names outside DNS, such as "localhost". */
 static bool put_local_name(struct writer *writer, struct slice host) {
     for (size_t i = 0; i < host.bytes; i++) {
         if (!is_unreserved(host.data[i])) return false;
@@ -122,7 +122,7 @@ static bool put_authority(struct writer *writer, struct slice authority, size_t 
     return true;
 }
 
-/* Leaves out "." and takes ".." back, in place (5.2.4); the path begins with '/'. Returns what is left of it. */
+/* Resolves "." and ".." in place (5.2.4) in a path that begins with '/'. Returns what remains. */
 static size_t without_dots(char *path, size_t bytes) {
     size_t kept = 0;
     for (size_t at = 0; at < bytes;) {

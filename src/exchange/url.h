@@ -8,10 +8,10 @@
 
 #include "base/bytes.h"
 
-/* Room that is always enough for the URL of a text. */
+/* An upper bound on the length of the canonical URL. */
 static inline size_t url_room(struct slice text) { return 3 * text.bytes + 300; }
 
-/* Appends it; false when the text is no URL with "://" and a host: then the writer holds a part of it. */
+/* Appends the canonical URL. False, with partial output, if the text is not a URL with "://" and a host. */
 bool url_put(struct writer *writer, struct slice text);
 
 #endif

@@ -1,5 +1,4 @@
-/* Values: the fields of one object that a reader cares for, kept until the object is over, because what they must be
- * depends on a type that may come last. */
+/* The relevant fields of one object, kept until it ends, because they depend on a type that may come last. */
 #ifndef EXCHANGE_VALUE_H
 #define EXCHANGE_VALUE_H
 
@@ -19,13 +18,13 @@ struct value {
     char text[VALUE_TEXT_BYTES_MAX]; /* of a text or a number */
 };
 
-/* Takes what `token` began, lists and objects without their contents. */
+/* Reads the value that starts with `token`, skipping the contents of lists and objects. */
 enum status value_take(struct tokens *tokens, enum token token, struct value *ret_value) MUST_USE;
 
 static inline bool value_is_there(const struct value *value) { return value->kind != VALUE_ABSENT; }
 static inline struct slice value_text(const struct value *value) { return slice_of(value->text, value->bytes); }
 
-/* A field within the object that was read last: refuses it under its name. */
+/* Refuses the named field of the object just read. */
 enum status value_blame(struct tokens *tokens, const char *name, const struct value *value, enum status status,
                         const char *format, ...) MUST_USE __attribute__((format(printf, 5, 6)));
 /* The whole object, or a field that is not there. */

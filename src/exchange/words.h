@@ -8,12 +8,12 @@
 
 enum { WORDS_BYTES_MAX = 64 };
 
-/* In lower case, with hyphens for blanks and underscores; empty when it is longer. */
+/* Lower-cases, with hyphens for blanks and underscores; empty if too long. */
 void words_spell(struct slice word, char ret_word[WORDS_BYTES_MAX + 1]);
 /* Whole words only: "benign", "false positive", ... */
 bool words_say_benign(struct slice word);
 bool words_say_malicious(struct slice word);
-/* Of a hypothesis: whether who believes it takes the thing for a threat. */
+/* Whether a hypothesis calls its subject a threat. */
 bool words_name_threat(struct slice word);
 
 #endif
