@@ -9,11 +9,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "base/check.h"
 #include "base/prng.h"
 #include "belief/huber.h"
+#include "measure.h"
 #include "standing/standing.h"
 
 #define NAT 1e9
@@ -284,13 +284,8 @@ static void honest(uint64_t panels) {
         honest_group(groups[g], groups[g].k == 2 ? panels : panels / 4);
 }
 
-static int by_value(const void *a, const void *b) {
-    double x = *(const double *)a, y = *(const double *)b;
-    return (x > y) - (x < y);
-}
-
 static double median_of(double *values, size_t count) {
-    qsort(values, count, sizeof *values, by_value);
+    qsort(values, count, sizeof *values, compare_doubles);
     return values[count / 2];
 }
 
@@ -370,26 +365,20 @@ static void delay(uint32_t runs) {
     }
 }
 
-static double seconds(void) {
-    struct timespec now;
-    clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &now);
-    return (double)now.tv_sec + (double)now.tv_nsec / 1e9;
-}
-
 /* The same few panels again and again, so that nothing but the detectors is measured. */
 static void cost_of(struct scenario scenario, uint32_t rounds) {
     enum { KEPT = 64 };
     struct world *kept[KEPT];
     struct world *world = world_new(scenario, 0);
     for (uint32_t p = 0; p < KEPT; p++) observe(kept[p] = world_new(scenario, 1 + p));
-    double start = seconds();
+    double start = cpu_seconds();
     for (uint32_t r = 0; r < rounds; r++) {
         for (uint32_t p = 0; p < KEPT; p++) {
             standing_on_panel(world->standing, &kept[p]->voice);
             standing_end_block(world->standing, world->height++, false);
         }
     }
-    double us = (seconds() - start) * 1e6 / rounds / KEPT;
+    double us = (cpu_seconds() - start) * 1e6 / rounds / KEPT;
     printf("| %u | %u | %.1f us | %.2f us |\n", scenario.n, scenario.k, us, us / scenario.n);
     for (uint32_t p = 0; p < KEPT; p++) world_free(kept[p]);
     world_free(world);

@@ -10,7 +10,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "base/check.h"
 #include "base/region.h"
@@ -19,16 +18,11 @@
 #include "lab/evidence.h"
 #include "lab/group.h"
 #include "machine/state.h"
+#include "measure.h"
 
 enum { TELLS = 500, TENTH = 10 };
 #define POOL_BYTES (UINT64_C(1) << 32)
 #define BLOCK_US   UINT64_C(1000)
-
-static double seconds(void) {
-    struct timespec now;
-    clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &now);
-    return (double)now.tv_sec + (double)now.tv_nsec / 1e9;
-}
 
 /* What everybody tells about the observations of one block; the truth is a coin, so that no verdict comes. */
 static void draw(struct prng *prng, uint32_t members, int64_t *ret_loglik) {
@@ -103,18 +97,18 @@ static void run_snapshot(const struct machine *machine) {
     memset(writer.data, 0, size); /* its pages are there */
     struct snapshot_hasher hasher;
     snapshot_hasher_init(&hasher);
-    double start = seconds();
+    double start = cpu_seconds();
     machine_save(machine, snapshot_hash_chunk, &hasher);
-    double hashed = seconds();
+    double hashed = cpu_seconds();
     machine_save(machine, append, &writer);
-    double saved = seconds();
+    double saved = cpu_seconds();
     size_t bytes = machine_bytes(genesis);
     void *memory = region_take(bytes);
     CHECK(memory != NULL);
     struct machine *copy = machine_init(memory, bytes, genesis);
-    double ready = seconds();
+    double ready = cpu_seconds();
     CHECK(machine_load(copy, writer_slice(&writer)) == STATUS_OK);
-    double loaded = seconds();
+    double loaded = cpu_seconds();
     printf("snapshot of %.1f MB          hashed in %.0f ms, saved in %.0f ms, loaded in %.0f ms\n",
            (double)size / 1e6, (hashed - start) * 1e3, (saved - hashed) * 1e3, (loaded - ready) * 1e3);
     region_give(memory, bytes);
@@ -141,9 +135,9 @@ static void run_machine(const struct load *load, int64_t *loglik) {
     for (uint32_t b = 0; b < load->blocks; b++) {
         draw(&prng, load->members, loglik);
         fill_block(group, load, b, loglik);
-        double start = seconds();
+        double start = cpu_seconds();
         group_block(group);
-        double spent = seconds() - start;
+        double spent = cpu_seconds() - start;
         total += spent;
         if (b < load->blocks / TENTH) first += spent;
         if (b >= load->blocks - load->blocks / TENTH) last += spent;
@@ -178,7 +172,7 @@ static void run_question(uint32_t members, uint32_t blocks, int64_t *loglik) {
     double total = 0;
     for (uint32_t b = 0; b < blocks; b++) {
         draw(&prng, members, loglik);
-        double start = seconds();
+        double start = cpu_seconds();
         for (uint32_t m = 0; m < members; m++) {
             for (uint32_t i = 0; i < TELLS; i++) {
                 struct hash observation;
@@ -192,7 +186,7 @@ static void run_question(uint32_t members, uint32_t blocks, int64_t *loglik) {
                 CHECK(question_tell(question, &pool, &context, &evidence, b + 1) == STATUS_OK);
             }
         }
-        total += seconds() - start;
+        total += cpu_seconds() - start;
     }
     double reports = (double)blocks * TELLS * members;
     printf("question alone, no detectors %8.2f s  %6.0f ns a report\n", total, total / reports * 1e9);
@@ -201,10 +195,10 @@ static void run_question(uint32_t members, uint32_t blocks, int64_t *loglik) {
 
 static void run_hashes(uint32_t count) {
     struct hash hash = {{1}};
-    double start = seconds();
+    double start = cpu_seconds();
     for (uint32_t i = 0; i < count; i++) sha256_of(slice_of(hash.bytes, HASH_BYTES), &hash);
-    printf("SHA-256 of 32 bytes          %8.2f s  %6.0f ns each\n", seconds() - start,
-           (seconds() - start) / count * 1e9);
+    printf("SHA-256 of 32 bytes          %8.2f s  %6.0f ns each\n", cpu_seconds() - start,
+           (cpu_seconds() - start) / count * 1e9);
 }
 
 int main(int count, char **arguments) {

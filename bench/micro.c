@@ -3,26 +3,15 @@
  * Nothing here passes or fails. */
 #include <stdio.h>
 #include <stdlib.h>
-#include <time.h>
 
 #include "base/prng.h"
 #include "crypto/ed25519.h"
 #include "crypto/ed25519_tables.h"
 #include "crypto/merkle.h"
+#include "measure.h"
 #include "wire/item.h"
 
 enum { ROUNDS = 5 };
-
-static double seconds(void) {
-    struct timespec now;
-    clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &now);
-    return (double)now.tv_sec + (double)now.tv_nsec / 1e9;
-}
-
-static int by_value(const void *a, const void *b) {
-    double x = *(const double *)a, y = *(const double *)b;
-    return (x > y) - (x < y);
-}
 
 typedef void work(void *context, uint64_t count);
 
@@ -30,11 +19,11 @@ static void measure(const char *name, work *run, void *context, uint64_t count) 
     double each[ROUNDS];
     run(context, count / 10 + 1);
     for (int round = 0; round < ROUNDS; round++) {
-        double start = seconds();
+        double start = cpu_seconds();
         run(context, count);
-        each[round] = (seconds() - start) / (double)count * 1e9;
+        each[round] = (cpu_seconds() - start) / (double)count * 1e9;
     }
-    qsort(each, ROUNDS, sizeof *each, by_value);
+    qsort(each, ROUNDS, sizeof *each, compare_doubles);
     printf("%-52s %10.0f ns   %10.0f /s   (%.0f .. %.0f ns)\n", name, each[ROUNDS / 2], 1e9 / each[ROUNDS / 2],
            each[0], each[ROUNDS - 1]);
 }

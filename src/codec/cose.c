@@ -46,7 +46,7 @@ void cose_sign1_put_to_be_signed(struct writer *writer, enum cose_algorithm algo
     cbor_put_bytes(writer, payload);
 }
 
-static enum status cose_take_exactly(struct reader *reader, int64_t expected) {
+enum status cose_take_exactly(struct reader *reader, int64_t expected) {
     int64_t value;
     TRY(cbor_take_int(reader, &value));
     return value == expected ? STATUS_OK : STATUS_BAD_VALUE;

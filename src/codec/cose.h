@@ -66,5 +66,7 @@ void cose_sign1_put(struct writer *writer, enum cose_algorithm algorithm, uint32
  * signed. `external_aad` binds the signature to where it counts: the chain. */
 void cose_sign1_put_to_be_signed(struct writer *writer, enum cose_algorithm algorithm, uint32_t member,
                                  struct slice payload, struct slice external_aad);
+/* Reads a header label or value that must be this integer; STATUS_BAD_VALUE if it is another. */
+enum status cose_take_exactly(struct reader *reader, int64_t expected) MUST_USE;
 
 #endif

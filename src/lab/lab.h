@@ -1,5 +1,5 @@
-/* Lab: attacks on the belief, run against the real machine on evidence drawn from a seed (docs/belief.md, "What the lab
- * measures"). A run is one group that judges one question after another, each of a few observations, while some members
+/* Lab: attacks on the belief, run against the real machine on evidence drawn from a seed (docs/evaluation.md, "The
+ * attack lab"). A run is one group that judges one question after another, each of a few observations, while some members
  * lie; the machine decides, suspects and weighs as it does in a member, and the lab, which knows the truth, counts. */
 #ifndef LAB_LAB_H
 #define LAB_LAB_H

@@ -1,6 +1,6 @@
 /* The attack on rounding: five of sixteen members shift a great many reports by the same tiny amount, from one
  * quantum up. Measures the effect on the real machine, and what an operator would see
- * (docs/belief.md, "Tiny lies"). */
+ * (docs/evaluation.md, "Tiny lies"). */
 #ifndef LAB_PRECISION_H
 #define LAB_PRECISION_H
 
@@ -35,7 +35,7 @@ struct precision_panel {
 };
 void precision_panel(int64_t amount, uint64_t panels, struct precision_panel *ret_row);
 
-/* Both tables; returns how many rows are outside of what docs/belief.md promises. `at` is told before each row; may be NULL. */
+/* Both tables; returns how many rows are outside of what docs/evaluation.md promises. `at` is told before each row; may be NULL. */
 uint32_t precision_run(FILE *out, bool is_full, void (*at)(void *context, const char *what), void *context);
 uint32_t precision_rows(void);
 

@@ -60,4 +60,9 @@ static inline void cusum_sort(int32_t *values, uint32_t count) {
     }
 }
 
+static inline int32_t cusum_clamp(int32_t value, int32_t limit) {
+    if (value > limit) return limit;
+    return value < -limit ? -limit : value;
+}
+
 #endif

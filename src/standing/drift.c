@@ -90,11 +90,6 @@ static void drift_step(const struct drift *drift, uint32_t frame, uint32_t membe
     drift_observe(drift, frame, member, y);
 }
 
-static int32_t drift_clamp(int32_t value, int32_t most) {
-    if (value > most) return most;
-    return value < -most ? -most : value;
-}
-
 /* The typical member: medians over those who have reported often enough to count. */
 static void drift_renew_group(struct drift *drift, uint32_t frame) {
     int32_t means[MEMBERS_MAX];
@@ -110,7 +105,7 @@ static void drift_renew_group(struct drift *drift, uint32_t frame) {
     if (count < GROUP_MEMBERS) return;
     cusum_sort(means, count);
     cusum_sort(variances, count);
-    drift->offset[frame] = drift_clamp((means[(count - 1) / 2] + means[count / 2]) / 2, OFFSET_MAX);
+    drift->offset[frame] = cusum_clamp((means[(count - 1) / 2] + means[count / 2]) / 2, OFFSET_MAX);
     drift->variance[frame] = variances[count / 2];
 }
 

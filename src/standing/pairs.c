@@ -88,11 +88,6 @@ void pairs_init(struct pairs *pairs, void *zeroed_memory, uint32_t members, uint
     pairs_resize(pairs, members);
 }
 
-static int32_t pairs_clamp(int32_t value, int32_t limit) {
-    if (value > limit) return limit;
-    return value < -limit ? -limit : value;
-}
-
 /* The value less the mean of those before it. A mean's first values weigh more, by powers of two, so that a constant
  * value is none of the surprises of a start. */
 static int32_t pairs_centre(struct pairs *pairs, uint32_t at, int32_t value) {
@@ -109,7 +104,7 @@ static int32_t pairs_centre(struct pairs *pairs, uint32_t at, int32_t value) {
 void pairs_add(struct pairs *pairs, uint32_t member, int32_t value, int32_t limit, uint32_t slot) {
     CHECK(member < pairs->members && slot < PAIRS_SLOTS && limit >= 0 && limit <= PAIRS_VALUE_MAX);
     int32_t centred = pairs_centre(pairs, member * PAIRS_SLOTS + slot, value);
-    pairs->value[member * PAIRS_BLOCK + pairs->panels] = (int16_t)pairs_clamp(centred, limit);
+    pairs->value[member * PAIRS_BLOCK + pairs->panels] = (int16_t)cusum_clamp(centred, limit);
     pairs->present[member] |= UINT64_C(1) << pairs->panels;
     if (limit > pairs->limit) pairs->limit = limit;
 }

@@ -92,17 +92,11 @@ void receipt_sign(const struct receipt *receipt, const struct hash *root, const 
     cbor_put_bytes(ret_bytes, slice_of(signature, SIGNATURE_BYTES));
 }
 
-static enum status receipt_take_exactly(struct reader *reader, int64_t expected) {
-    int64_t value;
-    TRY(cbor_take_int(reader, &value));
-    return value == expected ? STATUS_OK : STATUS_BAD_VALUE;
-}
-
 static enum status take_map_of_one(struct reader *reader, int64_t key) {
     uint64_t count;
     TRY(cbor_take_map(reader, &count));
     if (count != 1) return STATUS_BAD_VALUE;
-    return receipt_take_exactly(reader, key);
+    return cose_take_exactly(reader, key);
 }
 
 /* Only the signer can differ between two headers of one chain, so what is read is compared with what would be
