@@ -51,21 +51,21 @@ check: ## build and run all tests but the browser's; the last line counts them
 	@$(MAKE) --no-print-directory DEPS=no CANARIES=--short canaries
 	@scripts/run-tests $(BUILD) --no-suite browser
 
-cluster-long: ## partitions, clocks, disks and kills on namespaces, in their long forms (about ten minutes, root)
+cluster-long: ## run the long network, clock, disk and crash tests (about ten minutes; needs root)
 	$(ENSURE) check
 	@test -f $(BUILD)/build.ninja || $(CONFIGURE) $(BUILD) --buildtype=release -Dtests=true
 	@! grep -q '^tests = false' $(BUILD)/meson-private/cmd_line.txt || meson configure $(BUILD) -Dtests=true
 	@$(NINJA) $(BUILD) credimus tests/cluster/credimus-next
 	@CREDIMUS_LONG=yes scripts/run-tests $(BUILD) --suite net --setup=long
 
-soak: ## a random mixture of these for M minutes under load (make soak M=60 SEED=7); memory and descriptors stay flat
+soak: ## run members under load and random faults for M minutes, checking for leaks (make soak M=60 SEED=7)
 	$(ENSURE) check
 	@test -f $(BUILD)/build.ninja || $(CONFIGURE) $(BUILD) --buildtype=release -Dtests=true
 	@! grep -q '^tests = false' $(BUILD)/meson-private/cmd_line.txt || meson configure $(BUILD) -Dtests=true
 	@$(NINJA) $(BUILD) credimus tests/cluster/credimus-next
 	@scripts/soak $(BUILD) $(M) $(SEED)
 
-browser: ## the live page in a real Chromium, and its verifier; installs chromium, node and npm packages first
+browser: ## test the web page and its verifier in Chromium, installing what is needed
 	$(ENSURE) browser
 	@test -f $(BUILD)/build.ninja || $(CONFIGURE) $(BUILD) --buildtype=release -Dtests=true
 	@! grep -q '^tests = false' $(BUILD)/meson-private/cmd_line.txt || meson configure $(BUILD) -Dtests=true
@@ -73,20 +73,20 @@ browser: ## the live page in a real Chromium, and its verifier; installs chromiu
 	@scripts/install-npm $(BUILD)/browser
 	@scripts/run-tests $(BUILD) --suite browser
 
-conformance: all ## other people's TAXII clients, COSE library and schemathesis against a member; installs them with pip (minutes)
+conformance: all ## test a member with third-party TAXII, COSE and OpenAPI tools, installed with pip (minutes)
 	$(ENSURE) check
 	@test -x $(BUILD)/conformance/bin/pip || python3 -m venv $(BUILD)/conformance
 	@$(BUILD)/conformance/bin/pip install --quiet -r tests/conformance/requirements.txt
 	@for test in tests/conformance/test_*.py; do \
 	    CREDIMUS=$(BUILD)/credimus PYTHONPATH=tests/cluster $(BUILD)/conformance/bin/python $$test || exit; done
 
-demo: all ## show the whole story on this machine: eight members, liars, a cut, a proof, a certificate
+demo: all ## run a demo on this machine: eight members, two liars, a partition, a certificate
 	@$(BUILD)/credimus demo
 
-bench: all ## measure; docs/PERFORMANCE.md says what and how
+bench: all ## run the benchmarks of docs/PERFORMANCE.md
 	@scripts/bench
 
-lint: ## everything that can be said without running: both compilers, format, clang-tidy, floors, text, docs, scripts
+lint: ## run all static checks: both compilers, formatting, clang-tidy, floors, text, docs, scripts
 	$(ENSURE) lint
 	@scripts/lint-text
 	@scripts/lint-docs
@@ -154,16 +154,16 @@ canaries: ## plant known bugs, one at a time; the simulator has to find each (ha
 	@$(NINJA) $(BUILD)-canaries tests/scenario/simulate
 	@scripts/canaries $(BUILD)-canaries/tests/scenario/simulate $(CANARIES) $(if $(JOBS),--jobs $(JOBS))
 
-lab: ## the attack lab: every attack, and what must hold under it (some minutes; LABELS=FOLDER: real answers, too)
+lab: ## run every attack on the belief and check its bounds (minutes; LABELS=FOLDER adds crowd labels)
 	$(ENSURE) build
 	@test -f $(BUILD)/build.ninja || $(CONFIGURE) $(BUILD) --buildtype=release -Dtests=false
 	@$(NINJA) $(BUILD) credimus
 	@scripts/lab $(BUILD)/credimus $(BUILD) $(LABELS)
 
-format: ## rewrite all C files in the one format
+format: ## format all C files
 	@$(C_FILES) | xargs -r clang-format -i
 
-deb: ## Debian packages into build-deb/, judged by lintian; tests/packaging/try-deb tries them
+deb: ## build Debian packages in build-deb/ and check them with lintian
 	$(ENSURE) deb
 	@scripts/deb $(BUILD)-deb
 
@@ -174,5 +174,5 @@ clean: ## remove every build folder
 	@rm -rf $(BUILD) $(BUILD)-gcc $(BUILD)-clang $(BUILD)-asan $(BUILD)-tsan $(BUILD)-valgrind $(BUILD)-fuzz \
 	    $(BUILD)-canaries $(BUILD)-deb $(BUILD)-lint
 
-help: ## this list
+help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)

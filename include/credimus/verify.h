@@ -1,8 +1,7 @@
-/* libcredimus: checks a certificate without a network, a cluster or trust in whoever handed it over.
+/* libcredimus: verifies certificates and receipts offline.
  *
- * The genesis says who the members are and which threshold holds; get it from somebody you trust, once. The
- * certificate may come from anybody. No function here allocates, does I/O or keeps state; all are safe to call from
- * any thread. */
+ * The genesis defines the members and the threshold, so get it from a source you trust. The certificate can come
+ * from anyone. All functions are thread-safe and use no heap or I/O. */
 #ifndef CREDIMUS_VERIFY_H
 #define CREDIMUS_VERIFY_H
 
@@ -13,7 +12,7 @@
 extern "C" {
 #endif
 
-/* The largest sizes of texts, each with its final NUL. */
+/* Maximum string sizes, including the NUL. */
 #define CREDIMUS_TITLE_SIZE      513
 #define CREDIMUS_HYPOTHESIS_SIZE 129
 #define CREDIMUS_SUBJECT_SIZE    401
@@ -23,27 +22,24 @@ extern "C" {
 
 #define CREDIMUS_HYPOTHESES_MAX 64
 
-/* What a question's standing is. */
+/* The status of a question. */
 #define CREDIMUS_OPEN      0 /* still collecting evidence */
 #define CREDIMUS_DECIDED   1 /* for `outcome` */
 #define CREDIMUS_UNDECIDED 2 /* closed without a decision */
 
-/* What a good certificate says. Texts are UTF-8 without control characters. */
+/* The contents of a valid certificate. Strings are UTF-8 without control characters. */
 struct credimus_verdict {
-    uint8_t question[16];            /* the id of the question */
-    char title[CREDIMUS_TITLE_SIZE]; /* of the question */
-    char outcome
-        [CREDIMUS_HYPOTHESIS_SIZE]; /* the leading hypothesis, or the number, without its unit; what was decided when
-                                               status is CREDIMUS_DECIDED */
-    uint32_t status;                /* CREDIMUS_OPEN, CREDIMUS_DECIDED or CREDIMUS_UNDECIDED */
-    uint32_t is_verdict;            /* 1: a verdict; 0: where the question stood at `height`, and one that stays
-                                               open may stand otherwise since */
-    uint32_t flip_margin;           /* members whose lies could have changed the outcome, at least; 0: no outcome */
-    uint32_t signers;               /* members who signed */
-    uint32_t needed;                /* how many had to */
-    uint32_t members;               /* of how many */
-    uint64_t height;                /* of the block that the checkpoint covers */
-    uint64_t time_us;               /* of that block: microseconds since the Unix epoch */
+    uint8_t question[16];                   /* the id of the question */
+    char title[CREDIMUS_TITLE_SIZE];        /* of the question */
+    char outcome[CREDIMUS_HYPOTHESIS_SIZE]; /* the leading hypothesis, or the number without its unit */
+    uint32_t status;                        /* CREDIMUS_OPEN, CREDIMUS_DECIDED or CREDIMUS_UNDECIDED */
+    uint32_t is_verdict;                    /* 0: the state at `height`, which may have changed since */
+    uint32_t flip_margin;                   /* the fewest liars who could change it; 0: no outcome */
+    uint32_t signers;                       /* members who signed */
+    uint32_t needed;                        /* signatures required */
+    uint32_t members;                       /* size of the group */
+    uint64_t height;                        /* of the block that the checkpoint covers */
+    uint64_t time_us;                       /* of that block: microseconds since the Unix epoch */
 };
 
 /* The verdict together with the belief behind it. Texts that a question does not have are empty. */
@@ -58,60 +54,57 @@ struct credimus_belief {
     char tolerance[CREDIMUS_NUMBER_SIZE]; /* of a number, as a decimal */
 };
 
-/* How credimus_judge answers; `credimus verify` exits with the same numbers. */
-#define CREDIMUS_HOLDS      0 /* the certificate holds, and says what was asked for */
-#define CREDIMUS_INVALID    1 /* it does not hold: whatever it says is not to be believed */
-#define CREDIMUS_MISUSE     2 /* nothing was judged: the genesis, the roster or the policy makes no sense */
-#define CREDIMUS_UNEXPECTED 3 /* it holds, but does not say what was asked for */
+/* The results of credimus_judge, and the exit statuses of `credimus verify`. */
+#define CREDIMUS_HOLDS      0 /* valid, and meets the policy */
+#define CREDIMUS_INVALID    1 /* invalid: trust nothing in it */
+#define CREDIMUS_MISUSE     2 /* not checked: the genesis, roster or policy is invalid */
+#define CREDIMUS_UNEXPECTED 3 /* valid, but does not meet the policy */
 
-/* What a reader insists on beyond the rules of the group. All zeros and NULLs: nothing. */
+/* Your requirements beyond the group's own rules. A zeroed policy requires nothing. */
 struct credimus_policy {
     /* The hypothesis, or the number, that the question must be decided for; or NULL. */
     const char *expect;
-    /* How probable the leading hypothesis must be: a decimal of 0 to 1 like "0.9" with at most 18 places, read and compared
-     * without binary fractions; or NULL. */
+    /* The minimum probability of the leading hypothesis, or NULL. A decimal from 0 to 1 with at most 18 places, such
+     * as "0.9", which is compared exactly. */
     const char *min_probability;
     /* The flip_margin must be at least this. */
     uint32_t min_margin;
-    /* So many of the members must have signed, even if the group asks for less: above 2/3, at most 1. 0 and 0: as the group
-     * asks. In a group that goes by rules 1 so much of their weight, too. */
+    /* The minimum share of members that signed, and under rules 1 also of their weight: above 2/3 and at most 1.
+     * With 0/0, only the group's threshold applies. */
     uint32_t threshold_numerator;
     uint32_t threshold_denominator;
 };
 
-/* Judges a certificate by the genesis and the policy. Returns one of the four numbers above; `verdict` is filled when it is
- * CREDIMUS_HOLDS, and otherwise untouched. A certificate about a family of questions, not about a question, is
- * CREDIMUS_UNEXPECTED when it holds.
+/* Checks a certificate against the genesis and the policy, and returns one of the four results above. `verdict` is
+ * written only for CREDIMUS_HOLDS. A valid certificate for a family gives CREDIMUS_UNEXPECTED.
  *
  * `certificate`  the whole file, at most 1 MiB
- * `genesis`      the genesis in its canonical CBOR form (credimus_genesis_read makes it of genesis.json)
- * `policy`       what is insisted on, or NULL
- * `scratch`      memory to work in, at least certificate_size bytes; free again afterwards
- * `step`         where to put what did not hold, a sentence in static storage; may be NULL */
+ * `genesis`      in canonical CBOR; see credimus_genesis_read
+ * `policy`       may be NULL
+ * `scratch`      at least certificate_size bytes, used only during the call
+ * `step`         receives the condition that failed, as a static string; may be NULL */
 int credimus_judge(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis, size_t genesis_size,
                    const struct credimus_policy *policy, void *scratch, size_t scratch_size,
                    struct credimus_verdict *verdict, const char **step);
 
-/* As credimus_judge, by the members of a later epoch: the caller trusts these instead of those of the genesis, so whoever has got
- * hold of keys that were replaced before can't deceive it. A certificate of an earlier epoch is CREDIMUS_INVALID; any member
- * can make a newer one.
+/* Like credimus_judge, but trusts the members of a later epoch, so keys retired before it cannot forge a
+ * certificate. Certificates from earlier epochs give CREDIMUS_INVALID; ask any member for a new one.
  *
- * `roster`  a whole file of `credimus roster save`, from somebody you trust; one of another group is CREDIMUS_MISUSE */
+ * `roster`  a trusted file from `credimus roster save`; another group's gives CREDIMUS_MISUSE */
 int credimus_judge_by_roster(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis,
                              size_t genesis_size, const uint8_t *roster, size_t roster_size,
                              const struct credimus_policy *policy, void *scratch, size_t scratch_size,
                              struct credimus_verdict *verdict, const char **step);
 
-/* As credimus_judge_by_roster, or as credimus_judge when `roster` is NULL, but fills in the whole belief.
+/* Like credimus_judge_by_roster, or credimus_judge if `roster` is NULL, but returns the whole belief.
  *
- * `fault`  where to put what is wrong, if anything is: a sentence for people, in static storage; may be NULL */
+ * `fault`  receives a static error message on failure; may be NULL */
 int credimus_judge_belief(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis,
                           size_t genesis_size, const uint8_t *roster, size_t roster_size,
                           const struct credimus_policy *policy, void *scratch, size_t scratch_size,
                           struct credimus_belief *belief, const char **fault);
 
-/* As credimus_judge with nothing but `expect` insisted on. Returns 0 when the certificate holds; any other number names the
- * reason (credimus_verify_text). */
+/* Like credimus_judge with `expect` as the only requirement, but returns 0 or an error code. */
 int credimus_verify(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis, size_t genesis_size,
                     const char *expect, void *scratch, size_t scratch_size, struct credimus_verdict *verdict,
                     const char **step);
@@ -119,26 +112,26 @@ int credimus_verify(const uint8_t *certificate, size_t certificate_size, const u
 /* A buffer of this size holds the canonical form of any genesis. */
 #define CREDIMUS_GENESIS_SIZE 26880
 
-/* The canonical CBOR form of a genesis.json, as `credimus testnet new` writes it and members read it. Returns 0, or a reason;
- * then `genesis` is scratch and `genesis_size` untouched. `capacity` is the room in `genesis`. */
+/* Converts a genesis.json to at most `capacity` bytes of canonical CBOR. Returns 0 or an error code. On error, the
+ * contents of `genesis` are undefined and `genesis_size` is untouched. */
 int credimus_genesis_read(const char *json, size_t json_size, uint8_t *genesis, size_t capacity,
                           size_t *genesis_size);
 
-/* The chain id: what every signature of the group is bound to. Returns 0, or a reason when the genesis is none. */
+/* Computes the chain id, to which all of the group's signatures are bound. Returns 0 or an error code. */
 int credimus_chain(const uint8_t *genesis, size_t genesis_size, uint8_t chain[32]);
 
-/* Whether the COSE Receipt (RFC 9942, docs/receipts.md) proves that `entry` is in the log of this group: on the word of one
- * member, whose number is put into `member`. Returns 0, or a reason. */
+/* Checks a COSE Receipt (RFC 9942, docs/receipts.md), one member's statement that `entry` is in the group's log.
+ * `member` receives the signer's place. Returns 0 or an error code. */
 int credimus_receipt_verify(const uint8_t *receipt, size_t receipt_size, const uint8_t *entry, size_t entry_size,
                             const uint8_t *genesis, size_t genesis_size, uint32_t *member);
 
-/* What ended an epoch, as GET /v1/handovers/EPOCH serves it. */
+/* A handover, as served by GET /v1/handovers/EPOCH. */
 struct credimus_handover {
     const uint8_t *data;
     size_t size;
 };
 
-/* Whose key signed a receipt, and from which epoch to which it was theirs, as far as the handovers reach. */
+/* The signer of a receipt, and the epochs in which the key was theirs according to the handovers given. */
 struct credimus_signer {
     uint64_t first_epoch;
     uint64_t last_epoch;
@@ -147,16 +140,16 @@ struct credimus_signer {
     char name[CREDIMUS_NAME_SIZE];
 };
 
-/* As credimus_receipt_verify, which knows only the keys of the genesis, but also for later keys and members. `handovers` are
- * those of epochs 0, 1, 2 ... in order, from anybody; all of them have to hold. Returns 0, or a reason. */
+/* Like credimus_receipt_verify, but also accepts keys added after the genesis. `handovers` are those of epochs 0, 1,
+ * 2 and so on. They can come from anyone, and must all be valid. Returns 0 or an error code. */
 int credimus_receipt_signer(const uint8_t *receipt, size_t receipt_size, const uint8_t *entry, size_t entry_size,
                             const uint8_t *genesis, size_t genesis_size, const struct credimus_handover *handovers,
                             size_t handovers_count, struct credimus_signer *signer);
 
-/* The sentence for a number that a function of this library returned as a reason. Static storage, never NULL. */
+/* Returns the message for an error code. The string is static and never NULL. */
 const char *credimus_verify_text(int reason);
-/* Its name, which stays the same from version to version, as the numbers do not: "BELOW_THRESHOLD". Static storage, never
- * NULL. */
+/* Returns the name of an error code, such as "BELOW_THRESHOLD". Names are stable across versions, but codes are not.
+ * The string is static and never NULL. */
 const char *credimus_reason_name(int reason);
 
 #ifdef __cplusplus

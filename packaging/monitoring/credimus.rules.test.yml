@@ -35,8 +35,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", instance: "a", job: "credimus"}
             exp_annotations:
-              summary: "a has another state than the others"
-              description: "It has stopped by itself and keeps its ledger. Keep the ledger; it is the evidence."
+              summary: "a has diverged from the other members"
+              description: "It has stopped participating. Keep its ledger for diagnosis."
   - name: a proof that any member holds is told once, and a forked lane
     interval: 1m
     input_series:
@@ -56,8 +56,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", member: "3", name: "m3"}
             exp_annotations:
-              summary: "m3 is proven to have signed what no honest member signs"
-              description: "Its key was copied or stolen, its directory was put back from an old copy, its disk is broken, or it lies."
+              summary: "m3 is proven to have misbehaved"
+              description: "Its key was copied or stolen, its directory was restored from an old copy, its disk is faulty, or it is lying."
       - eval_time: 0m
         alertname: CredimusLaneForked
       - eval_time: 2m
@@ -66,7 +66,7 @@ tests:
           - exp_labels: {severity: "critical", member: "3", name: "m3"}
             exp_annotations:
               summary: "The lane of m3 has forked"
-              description: "Two batches of one place carry its signature. Nothing more is taken from its lane."
+              description: "It signed two batches with the same sequence number, so its lane is sealed."
   - name: batches that wait without blocks are a stall; those that wait while blocks come are not, nor is an idle group
     interval: 1m
     input_series:
@@ -90,8 +90,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "critical", instance: "a", job: "credimus"}
             exp_annotations:
-              summary: "a has batches that nobody orders"
-              description: "Fewer members than a quorum talk to each other, or this one is cut off from them."
+              summary: "a has batches that are not being ordered"
+              description: "The group has no quorum, or this member is cut off from it."
   - name: evidence that others do not take is told of who hears them; a short wait is not, nor one without the others
     interval: 1m
     input_series:
@@ -115,8 +115,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", instance: "a", job: "credimus"}
             exp_annotations:
-              summary: "a has evidence that the others do not take"
-              description: "It hears them, so its clock may be ahead, or too many of them do not vote."
+              summary: "a has evidence that its peers are not accepting"
+              description: "They are reachable, so its clock may be fast, or too few of them are voting."
   - name: a closed lane is told, an open one is not
     interval: 1m
     input_series:
@@ -133,7 +133,7 @@ tests:
           - exp_labels: {severity: "warning", instance: "a", job: "credimus"}
             exp_annotations:
               summary: "a can't sign evidence"
-              description: "It forgot what it had signed in its lane, and the group does not let the lane begin again."
+              description: "Its ledger was lost or outdated, and its lane has not been renewed."
   - name: a clock apart from the others' is told, and one that was; that all are apart from the monitor's is not
     interval: 1m
     input_series:
@@ -158,11 +158,11 @@ tests:
           - exp_labels: {severity: "warning", instance: "d", job: "credimus"}
             exp_annotations:
               summary: "The clock of d is wrong, or was, by 1m 29s"
-              description: "What a clock dates more than half a second ahead of the others' waits until they are there."
+              description: "Evidence dated more than half a second ahead waits until the other clocks catch up."
           - exp_labels: {severity: "warning", instance: "c", job: "credimus"}
             exp_annotations:
               summary: "The clock of c is wrong, or was, by 1h 0m 0s"
-              description: "What a clock dates more than half a second ahead of the others' waits until they are there."
+              description: "Evidence dated more than half a second ahead waits until the other clocks catch up."
   - name: heights without certificates for long are told; certificates that only come late are not
     interval: 1m
     input_series:
@@ -182,8 +182,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", instance: "a", job: "credimus"}
             exp_annotations:
-              summary: "a executes heights that get no certificate"
-              description: "Fewer have signed than the threshold in force asks for, so verdicts stay provisional."
+              summary: "a has blocks that are not being certified"
+              description: "Too few members have signed, so verdicts stay provisional."
   - name: a partition is one from level major on, and when it lasts
     interval: 1m
     input_series:
@@ -201,8 +201,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", instance: "a", job: "credimus"}
             exp_annotations:
-              summary: "a misses a large part of the group (level 2)"
-              description: "When enough members say so certificates need more signatures, until they hear each other again."
+              summary: "a cannot reach a large part of the group (level 2)"
+              description: "If enough members report this, certificates need more signatures until the partition heals."
   - name: a threshold that stays raised for an hour
     interval: 1m
     input_series:
@@ -219,7 +219,7 @@ tests:
           - exp_labels: {severity: "warning"}
             exp_annotations:
               summary: "Certificates have needed the raised threshold for an hour"
-              description: "So many members say that they see a partition."
+              description: "Too many members report a partition."
   - name: a peer is silent after ten minutes
     interval: 1m
     input_series:
@@ -235,7 +235,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", instance: "a", job: "credimus", member: "3", name: "m3"}
             exp_annotations:
-              summary: "a has not heard m3 for 11m 0s"
+              summary: "a has not heard from m3 for 11m 0s"
               description: "The other member is down, or the link between the two is."
   - name: a member that stays behind is told, one that is a few heights behind is not
     interval: 1m
@@ -255,7 +255,7 @@ tests:
           - exp_labels: {severity: "warning", instance: "a", job: "credimus"}
             exp_annotations:
               summary: "a is 85 heights behind"
-              description: "It catches up more slowly than the others go on, or not at all."
+              description: "It is catching up too slowly, or not at all."
   - name: recovering that does not end
     interval: 1m
     input_series:
@@ -271,8 +271,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", instance: "a", job: "credimus"}
             exp_annotations:
-              summary: "a still asks the others what it has signed"
-              description: "After the loss of its ledger it votes only when a quorum has answered."
+              summary: "a is still recovering"
+              description: "It lost its ledger, and cannot vote until a quorum has replied."
   - name: a low disk and a full one are told apart
     interval: 1m
     input_series:
@@ -290,15 +290,15 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", instance: "a", job: "credimus"}
             exp_annotations:
-              summary: "a takes no evidence for lack of room on its disk"
+              summary: "a is low on disk space and refuses evidence"
               description: "Votes and blocks are still written."
       - eval_time: 0m
         alertname: CredimusDiskFull
         exp_alerts:
           - exp_labels: {severity: "critical", instance: "b", job: "credimus"}
             exp_annotations:
-              summary: "b stands still: its disk is full"
-              description: "It goes on by itself as soon as there is room. Do not delete its ledger."
+              summary: "b is paused: its disk is full"
+              description: "It resumes as soon as space is freed. Do not delete its ledger."
   - name: frames that are refused all the time; a single one is nothing
     interval: 1m
     input_series:
@@ -314,8 +314,8 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", instance: "a", job: "credimus"}
             exp_annotations:
-              summary: "a refuses frames of other members"
-              description: "Another member runs another version, or sends what it should not; the log names it."
+              summary: "a is refusing frames from a peer"
+              description: "The peer runs a different version or sends invalid frames; the log names it."
   - name: suspicion that lasts
     interval: 1m
     input_series:
@@ -332,7 +332,7 @@ tests:
           - exp_labels: {severity: "warning", member: "3", name: "m3"}
             exp_annotations:
               summary: "m3 is under suspicion (0.6)"
-              description: "Detectors saw its reports deviate from the others'. Its word counts less meanwhile."
+              description: "Its reports deviate from the others', and count for less while they do."
   - name: many answers of 5xx are told, a few among many are not
     interval: 1m
     input_series:
@@ -353,7 +353,7 @@ tests:
           - exp_labels: {severity: "warning", instance: "a", job: "credimus"}
             exp_annotations:
               summary: "a answers many requests with 5xx"
-              description: "Clients ask for more than the group can give at the moment; the answers say why."
+              description: "The group cannot serve these requests right now; the responses say why."
   - name: clients that are turned away all the time
     interval: 1m
     input_series:
@@ -369,5 +369,5 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "info", instance: "a", job: "credimus"}
             exp_annotations:
-              summary: "a turns requests away that come too often"
-              description: "One client repeats itself, or the limit is too low for it."
+              summary: "a is rate-limiting a client"
+              description: "A client is sending too many requests, or the limit is too low."

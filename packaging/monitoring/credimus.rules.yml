@@ -18,38 +18,38 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} has another state than the others"
-          description: It has stopped by itself and keeps its ledger. Keep the ledger; it is the evidence.
+          summary: "{{ $labels.instance }} has diverged from the other members"
+          description: It has stopped participating. Keep its ledger for diagnosis.
       - alert: CredimusMisbehaviourProven
         expr: max by (member, name) (credimus_misbehaviour_proofs) > 0
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.name }} is proven to have signed what no honest member signs"
-          description: Its key was copied or stolen, its directory was put back from an old copy, its disk is broken, or it lies.
+          summary: "{{ $labels.name }} is proven to have misbehaved"
+          description: Its key was copied or stolen, its directory was restored from an old copy, its disk is faulty, or it is lying.
       - alert: CredimusLaneForked
         expr: max by (member, name) (credimus_lane_forked) == 1
         labels:
           severity: critical
         annotations:
           summary: The lane of {{ $labels.name }} has forked
-          description: Two batches of one place carry its signature. Nothing more is taken from its lane.
+          description: It signed two batches with the same sequence number, so its lane is sealed.
       - alert: CredimusStalled
         expr: credimus_outstanding_batches > 0 and increase(credimus_blocks_total[10m]) == 0
         for: 5m
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} has batches that nobody orders"
-          description: Fewer members than a quorum talk to each other, or this one is cut off from them.
+          summary: "{{ $labels.instance }} has batches that are not being ordered"
+          description: The group has no quorum, or this member is cut off from it.
       - alert: CredimusLaneWaiting
         expr: credimus_lane_waiting_seconds > 60 unless credimus_partition_level == 3
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has evidence that the others do not take"
-          description: It hears them, so its clock may be ahead, or too many of them do not vote.
+          summary: "{{ $labels.instance }} has evidence that its peers are not accepting"
+          description: They are reachable, so its clock may be fast, or too few of them are voting.
       - alert: CredimusLaneClosed
         expr: credimus_lane_closed == 1
         for: 5m
@@ -57,7 +57,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} can't sign evidence"
-          description: It forgot what it had signed in its lane, and the group does not let the lane begin again.
+          description: Its ledger was lost or outdated, and its lane has not been renewed.
       - alert: CredimusClockWrong
         expr: >-
           abs((credimus_clock_seconds - timestamp(credimus_clock_seconds))
@@ -68,23 +68,23 @@ groups:
           severity: warning
         annotations:
           summary: "The clock of {{ $labels.instance }} is wrong, or was, by {{ $value | humanizeDuration }}"
-          description: What a clock dates more than half a second ahead of the others' waits until they are there.
+          description: Evidence dated more than half a second ahead waits until the other clocks catch up.
       - alert: CredimusNotCertified
         expr: credimus_height > credimus_final_height and changes(credimus_final_height[10m]) == 0
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} executes heights that get no certificate"
-          description: Fewer have signed than the threshold in force asks for, so verdicts stay provisional.
+          summary: "{{ $labels.instance }} has blocks that are not being certified"
+          description: Too few members have signed, so verdicts stay provisional.
       - alert: CredimusPartition
         expr: credimus_partition_level >= 2
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} misses a large part of the group (level {{ $value }})"
-          description: When enough members say so certificates need more signatures, until they hear each other again.
+          summary: "{{ $labels.instance }} cannot reach a large part of the group (level {{ $value }})"
+          description: If enough members report this, certificates need more signatures until the partition heals.
       - alert: CredimusThresholdRaised
         expr: max(credimus_threshold_raised) == 1
         for: 1h
@@ -92,13 +92,13 @@ groups:
           severity: warning
         annotations:
           summary: Certificates have needed the raised threshold for an hour
-          description: So many members say that they see a partition.
+          description: Too many members report a partition.
       - alert: CredimusPeerSilent
         expr: credimus_peer_silence_seconds > 600
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has not heard {{ $labels.name }} for {{ $value | humanizeDuration }}"
+          summary: "{{ $labels.instance }} has not heard from {{ $labels.name }} for {{ $value | humanizeDuration }}"
           description: The other member is down, or the link between the two is.
       - alert: CredimusBehind
         expr: scalar(max(credimus_height)) - credimus_height > 10
@@ -107,38 +107,38 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} is {{ $value }} heights behind"
-          description: It catches up more slowly than the others go on, or not at all.
+          description: It is catching up too slowly, or not at all.
       - alert: CredimusRecovering
         expr: credimus_recovering == 1
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} still asks the others what it has signed"
-          description: After the loss of its ledger it votes only when a quorum has answered.
+          summary: "{{ $labels.instance }} is still recovering"
+          description: It lost its ledger, and cannot vote until a quorum has replied.
       - alert: CredimusDiskLow
         expr: credimus_disk_low == 1 and credimus_disk_full == 0
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} takes no evidence for lack of room on its disk"
+          summary: "{{ $labels.instance }} is low on disk space and refuses evidence"
           description: Votes and blocks are still written.
       - alert: CredimusDiskFull
         expr: credimus_disk_full == 1
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} stands still: its disk is full"
-          description: It goes on by itself as soon as there is room. Do not delete its ledger.
+          summary: "{{ $labels.instance }} is paused: its disk is full"
+          description: It resumes as soon as space is freed. Do not delete its ledger.
       - alert: CredimusFramesRefused
         expr: rate(credimus_frames_refused_total[5m]) > 1
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} refuses frames of other members"
-          description: Another member runs another version, or sends what it should not; the log names it.
+          summary: "{{ $labels.instance }} is refusing frames from a peer"
+          description: The peer runs a different version or sends invalid frames; the log names it.
       - alert: CredimusSuspected
         expr: max by (member, name) (credimus_member_suspicion) > 0.5
         for: 30m
@@ -146,7 +146,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.name }} is under suspicion ({{ $value }})"
-          description: Detectors saw its reports deviate from the others'. Its word counts less meanwhile.
+          description: Its reports deviate from the others', and count for less while they do.
       - alert: CredimusApiFailing
         expr: >-
           sum by (instance, job) (rate(credimus_http_answers_total{code="5xx"}[5m]))
@@ -156,12 +156,12 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} answers many requests with 5xx"
-          description: Clients ask for more than the group can give at the moment; the answers say why.
+          description: The group cannot serve these requests right now; the responses say why.
       - alert: CredimusClientsLimited
         expr: rate(credimus_http_requests_limited_total[5m]) > 1
         for: 10m
         labels:
           severity: info
         annotations:
-          summary: "{{ $labels.instance }} turns requests away that come too often"
-          description: One client repeats itself, or the limit is too low for it.
+          summary: "{{ $labels.instance }} is rate-limiting a client"
+          description: A client is sending too many requests, or the limit is too low.
