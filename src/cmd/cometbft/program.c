@@ -1,11 +1,16 @@
 #include "cmd/cometbft/program.h"
 
+#include <curl/curl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "abci/address.h"
+#include "base/check.h"
+#include "cmd/client/client.h"
+#include "node/cometbft_terms.h"
+
+enum { PROGRAM_REPLY_BYTES_MAX = 65536, PROGRAM_ANSWER_SECONDS = 2 };
 
 static bool program_is_at(struct slice start, const char *end, char ret_path[PATH_MAX]) {
     char path[PATH_MAX];
@@ -36,12 +41,43 @@ int cometbft_program_find(const struct invocation *invocation, char ret_path[PAT
                                    : "cometbft is not on the PATH");
 }
 
-bool cometbft_program_listens(const char *rpc) {
-    struct abci_address address;
-    if (abci_address_parse(rpc, &address, NULL, 0) != STATUS_OK) return false;
-    int probe = socket(address.any.sa_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    if (probe < 0) return false;
-    bool listens = connect(probe, &address.any, address.bytes) == 0;
-    (void)close(probe);
-    return listens;
+static size_t program_on_reply(const char *data, size_t size, size_t count, void *context) {
+    struct reply *reply = context;
+    return reply_append(&reply->text, &reply->bytes, PROGRAM_REPLY_BYTES_MAX, slice_of(data, size * count));
+}
+
+static json_t *program_call(const char *rpc, const char *method) {
+    char url[CONFIG_SOCKET_BYTES + 64];
+    struct reply reply = {0};
+    bool is_file = strncmp(rpc, "unix", 4) == 0;
+    const char *place = strstr(rpc, "://") + 3;
+    CURL *curl = curl_easy_init();
+    CHECK(curl != NULL);
+    (void)snprintf(url, sizeof url, "http://%s/%s", is_file ? "localhost" : place, method);
+    (void)curl_easy_setopt(curl, CURLOPT_URL, url);
+    (void)curl_easy_setopt(curl, CURLOPT_UNIX_SOCKET_PATH, is_file ? place : NULL);
+    (void)curl_easy_setopt(curl, CURLOPT_PROXY, "");
+    (void)curl_easy_setopt(curl, CURLOPT_TIMEOUT, (long)PROGRAM_ANSWER_SECONDS);
+    (void)curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, program_on_reply);
+    (void)curl_easy_setopt(curl, CURLOPT_WRITEDATA, &reply);
+    json_t *json = curl_easy_perform(curl) == CURLE_OK ? json_loadb(reply.text, reply.bytes, 0, NULL) : NULL;
+    curl_easy_cleanup(curl);
+    reply_free(&reply);
+    return json;
+}
+
+struct cometbft_fact cometbft_program_ask(const char *rpc, const char *method, const char *part, const char *field) {
+    struct cometbft_fact fact;
+    json_t *json = program_call(rpc, method);
+    (void)snprintf(fact.text, sizeof fact.text, "%s",
+                   reply_text(json_object_get(json_object_get(json, "result"), part), field, ""));
+    json_decref(json);
+    return fact;
+}
+
+bool cometbft_program_serves(const char *rpc, const struct hash *chain) {
+    char chain_id[COMETBFT_CHAIN_ID_BYTES];
+    struct cometbft_fact network = cometbft_program_ask(rpc, "status", "node_info", "network");
+    cometbft_chain_id(chain, chain_id);
+    return strcmp(network.text, chain_id) == 0;
 }

@@ -1,5 +1,6 @@
-/* credimus cometbft init and start. CometBFT exits when it loses its application and reads its keys only once, so `start` stays beside the
- * node and starts it again whenever the member is back or has a new key. */
+/* credimus cometbft init and start. CometBFT exits when it loses its application, reads its key only once, and vets a peer
+ * only when it connects. So `start` stays beside the node, and starts it again when the member is back or the roster has
+ * changed. */
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -15,9 +16,9 @@
 #include "node/keys.h"
 
 enum {
-    SUPERVISOR_ROUND_MS = 250,
+    SUPERVISOR_ROUND_MS = 500,
     SUPERVISOR_ANSWER_SECONDS = 5,
-    /* A node that fails this often in a row before it listens, beside a running member, needs its operator. */
+    /* A node that fails this often in a row before it serves, beside a running member, needs its operator. */
     SUPERVISOR_FAILURES_MAX = 3,
 };
 
@@ -124,26 +125,35 @@ static bool supervisor_pause(struct supervisor *supervisor) {
 
 static void supervisor_say(const char *news) { (void)fprintf(stderr, "credimus cometbft start: %s\n", news); }
 
-/* Returns when the node has ended. */
-static void supervisor_watch_node(struct supervisor *supervisor) {
-    uint32_t place;
-    int how;
+/* Why the node should be restarted now, or NULL. The node's view counts, not the member's: validators that leave still
+ * vote on the first block of the next epoch. */
+static const char *supervisor_inspect_node(struct supervisor *supervisor, struct cometbft_fact *validators) {
     char rpc[CONFIG_SOCKET_BYTES];
     config_socket_resolve(&supervisor->config, supervisor->config.cometbft.rpc, rpc);
-    bool port_was_free = !cometbft_program_listens(rpc);
+    if (supervisor->failures > 0 && !cometbft_program_serves(rpc, &supervisor->config.chain)) return NULL;
+    supervisor->failures = 0;
+    struct cometbft_fact next = cometbft_program_ask(rpc, "header", "header", "next_validators_hash");
+    if (validators->text[0] == '\0') *validators = next;
+    if (next.text[0] != '\0' && strcmp(next.text, validators->text) != 0)
+        return "the members have changed; restarting the node";
+    if (!supervisor_key_changed(supervisor)) return NULL;
+    struct cometbft_fact power = cometbft_program_ask(rpc, "status", "validator_info", "voting_power");
+    return strcmp(power.text, "0") == 0 ? "the member has a new key; restarting the node" : NULL;
+}
+
+/* Returns when the node has ended. */
+static void supervisor_watch_node(struct supervisor *supervisor) {
+    struct cometbft_fact validators = {0};
+    const char *news = NULL;
+    uint32_t place;
+    int how = 0;
     supervisor->failures++;
-    while (supervisor_pause(supervisor)) {
-        if (processes_reap(&supervisor->processes, &place, &how)) {
-            if (WIFSIGNALED(how) && WTERMSIG(how) == SIGKILL) supervisor->failures = 0;
-            supervisor_say("the node has exited");
-            return;
-        }
-        if (supervisor->failures > 0 && port_was_free && cometbft_program_listens(rpc)) supervisor->failures = 0;
-        if (supervisor_key_changed(supervisor)) {
-            supervisor_say("the member has a new key; restarting the node with it");
-            break;
-        }
+    while (news == NULL && supervisor_pause(supervisor)) {
+        bool has_exited = processes_reap(&supervisor->processes, &place, &how);
+        news = has_exited ? "the node has exited" : supervisor_inspect_node(supervisor, &validators);
     }
+    if (WIFSIGNALED(how) && WTERMSIG(how) == SIGKILL) supervisor->failures = 0;
+    if (news != NULL) supervisor_say(news);
     processes_stop_all(&supervisor->processes);
 }
 
@@ -237,9 +247,8 @@ const struct command command_cometbft_start = {
     .arguments = "MEMBER_DIR",
     .help = "Run a member's CometBFT node in the foreground",
     .more = "Run it beside `credimus start`, in either order. It does what `credimus cometbft init` does, and "
-            "restarts the node after "
-            "the member has restarted or changed its key. The program is $COMETBFT, or cometbft on the PATH or in "
-            "~/go/bin.",
+            "restarts the node after the member has restarted or the members have changed. The program is $COMETBFT, "
+            "or cometbft on the PATH or in ~/go/bin.",
     .arguments_min = 1,
     .arguments_max = 1,
     .run = supervisor_run_start,

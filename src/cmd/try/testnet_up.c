@@ -88,7 +88,8 @@ static bool reap(struct testnet *net, bool report) {
 static bool is_ready(const struct testnet *net, uint32_t member) {
     char directory[CONFIG_PATH_BYTES];
     CHECK(testnet_member_directory(net->directory, member, directory, sizeof directory) == STATUS_OK);
-    if (net->genesis.engine == ENGINE_COMETBFT && !cometbft_program_listens(net->rpcs[member])) return false;
+    if (net->genesis.engine == ENGINE_COMETBFT && !cometbft_program_serves(net->rpcs[member], &net->chain))
+        return false;
     return processes_is_ready(net->invocation, directory, &net->chain, member);
 }
 
