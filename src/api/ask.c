@@ -258,7 +258,7 @@ static enum status settle_amount(struct slice text, uint32_t scale, const char *
     return status == STATUS_OK ? STATUS_OK : refusal_of(ret_refusal, status, name);
 }
 
-/* A number is decided when it can't be moved by more than the tolerance, which is also one member's default cap. */
+/* A number is decided when it can't be moved by more than the tolerance, which is also each member's cap. */
 static enum status settle_number(const struct ask_form *form, struct refusal *ret_refusal) {
     struct item_ask *ask = form->ask;
     TRY(settle_amount(form->tolerance, ask->about.decimals, "tolerance", &ask->decide_at, ret_refusal));

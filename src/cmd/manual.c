@@ -111,7 +111,7 @@ static void put_option_line(FILE *out, const char *macro, const struct option_sp
     (void)fputc('\n', out);
 }
 
-/* In a synopsis, the short and the long form would be redundant. */
+/* A synopsis shows only the long form. */
 static void put_option_of_synopsis(FILE *out, const struct option_spec *option) {
     struct option_spec plain = *option;
     plain.letter = 0;

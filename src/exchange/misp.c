@@ -266,8 +266,7 @@ static enum status name_sightings(struct misp *misp, const struct frame *frame, 
         if (named->about.bytes > 0) report.about = named->about;
         if (named->subject.bytes > 0) report.subject = named->subject;
         if (!is_known(&report))
-            return tokens_blame(misp->tokens, STATUS_MISSING,
-                                "an attribute with sightings, but without a uuid or a value");
+            return tokens_blame(misp->tokens, STATUS_MISSING, "an attribute has sightings but no uuid or value");
         TRY(derive_id(misp, &report));
         bool says_nothing = is_context && report.kind == REPORT_SEEN;
         reports->ignored += says_nothing;

@@ -167,7 +167,7 @@ static enum status take_source(struct tokens *tokens, const struct model *model,
         } else if (tokens_text_is(tokens, "repeat")) {
             TRY(take_repeat(tokens, &source->table));
         } else {
-            return tokens_blame(tokens, STATUS_BAD_VALUE, "a source has reports and repeat, nothing else");
+            return tokens_blame(tokens, STATUS_BAD_VALUE, "a source can only have reports and repeat");
         }
     }
 }

@@ -272,6 +272,6 @@ enum status exchange_read_table(char *text, size_t bytes, struct reports *report
     if (reports->count == 0) return STATUS_NOT_FOUND;
     status = reports_order(reports, &line);
     if (status != STATUS_OK)
-        *ret_blame = (struct blame){.line = line, .text = "a row before has the same id, and says something else"};
+        *ret_blame = (struct blame){.line = line, .text = "an earlier row has the same id but different content"};
     return status;
 }

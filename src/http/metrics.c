@@ -36,14 +36,14 @@ static void put_state(struct text *text, struct replica *replica) {
         {"view", "gauge", "View of the agreement.", status.view},
         {"members", "gauge", "Members in this epoch.", roster_heads(replica_roster(replica))},
         {"log_leaves", "gauge", "Leaves of the log at the executed height.", status.checkpoint.size},
-        {"questions", "gauge", "Questions that were ever asked.", machine_questions_count(machine)},
-        {"families", "gauge", "Families of questions that were ever begun.", machine_families_count(machine)},
-        {"outstanding_batches", "gauge", "Own batches that are not executed yet.", status.outstanding},
-        {"waiting_items", "gauge", "Own items that are durable and in no batch yet.", status.waiting},
+        {"questions", "gauge", "Questions asked so far.", machine_questions_count(machine)},
+        {"families", "gauge", "Question families started so far.", machine_families_count(machine)},
+        {"outstanding_batches", "gauge", "This member's batches not yet executed.", status.outstanding},
+        {"waiting_items", "gauge", "This member's durable items not yet in a batch.", status.waiting},
         {"recovering", "gauge", "1 while the member asks the others what it has signed.", status.recovering},
-        {"lane_closed", "gauge", "1 while nothing is signed in the own lane, because the member forgot what was.",
+        {"lane_closed", "gauge", "1 while the member's lane is closed because it forgot what it signed.",
          status.lane_closed},
-        {"diverged", "gauge", "1 when an honest majority has another state.", status.diverged},
+        {"diverged", "gauge", "1 when an honest majority has a different state.", status.diverged},
         {"block_time_seconds", "gauge", "Time of the last executed block.", machine_time_us(machine) / 1000000},
     };
     put_all(text, metrics, sizeof metrics / sizeof metrics[0]);
@@ -57,7 +57,7 @@ static void put_clock(struct text *text, struct replica *replica, struct replica
     replica_lane(replica, status.self, &lane);
     const struct metric metrics[] = {
         {"clock_seconds", "gauge", "Clock of this member, since 1970.", now.wall_us},
-        {"lane_ahead_seconds", "gauge", "How far the newest own batch is dated ahead of this member's clock.",
+        {"lane_ahead_seconds", "gauge", "How far this member's newest batch is dated ahead of its clock.",
          lane.wall_us > now.wall_us ? lane.wall_us - now.wall_us : 0},
         {"lane_waiting_seconds", "gauge", "How long this member's evidence has been waiting without progress.",
          lane_waits_us},
@@ -98,8 +98,8 @@ static void put_counters(struct text *text, struct replica *replica) {
         {"blocks_total", "counter", "Blocks executed.", counters->blocks},
         {"views_nullified_total", "counter", "Views that ended without a block.", counters->views_nullified},
         {"frames_received_total", "counter", "Frames received from other members.", counters->frames_in},
-        {"frames_refused_total", "counter", "Frames of other members that were refused.", counters->frames_refused},
-        {"fetches_total", "counter", "Batches and blocks asked for.", counters->fetches},
+        {"frames_refused_total", "counter", "Frames from other members that were refused.", counters->frames_refused},
+        {"fetches_total", "counter", "Batches and blocks requested.", counters->fetches},
         {"proposals_total", "counter", "Blocks proposed by this member.", counters->proposals},
         {"votes_total", "counter", "Votes signed by this member.", counters->votes},
         {"replies_withheld_total", "counter", "Requests from members that were over their limit.",
@@ -119,7 +119,7 @@ static void put_standing(struct text *text, const struct machine *machine) {
         {"right", counts.answers_right}, {"wrong", counts.answers_wrong}, {"missing", counts.answers_missing}};
     const struct metric alarms[] = {{"alarms_total", "counter", "Alarms of the detectors.", counts.alarms}};
     put_all(text, alarms, 1);
-    put_head(text, "challenge_answers_total", "counter", "Answers to honesty challenges, of all members.");
+    put_head(text, "challenge_answers_total", "counter", "Answers to honesty challenges from all members.");
     for (size_t i = 0; i < sizeof answers / sizeof answers[0]; i++)
         text_format(text, "credimus_challenge_answers_total{outcome=\"%s\"} %" PRIu64 "\n", answers[i].outcome,
                     answers[i].value);
@@ -127,16 +127,16 @@ static void put_standing(struct text *text, const struct machine *machine) {
 
 static void put_http(struct text *text, const struct metrics_http *http) {
     const struct metric metrics[] = {
-        {"http_items_accepted_total", "counter", "Items taken through the API.", http->items_accepted},
+        {"http_items_accepted_total", "counter", "Items accepted through the API.", http->items_accepted},
         {"http_items_repeated_total", "counter", "Items that were exact duplicates.", http->items_repeated},
         {"http_requests_limited_total", "counter", "Requests refused by the rate limit.", http->requests_limited},
-        {"http_connections", "gauge", "Connections that are open.", http->connections},
+        {"http_connections", "gauge", "Open connections.", http->connections},
         {"http_connections_ended_total", "counter", "Connections closed for being slow, or to make room.",
          http->connections_ended},
-        {"http_streams", "gauge", "Streams of events that are open.", http->streams},
-        {"http_streams_dropped_total", "counter", "Streams that were ended because their client did not read.",
+        {"http_streams", "gauge", "Open event streams.", http->streams},
+        {"http_streams_dropped_total", "counter", "Streams closed because the client fell behind.",
          http->streams_dropped},
-        {"http_waiting_requests", "gauge", "Requests that wait for an acknowledgement.", http->waiting},
+        {"http_waiting_requests", "gauge", "Requests waiting for an acknowledgement.", http->waiting},
         {"http_body_bytes", "gauge", "Bytes of request bodies held in memory.", http->body_bytes},
         {"disk_low", "gauge", "1 while submissions are refused because disk space is low.",
          http->disk != HTTP_DISK_ROOM},
@@ -152,8 +152,8 @@ static void put_http(struct text *text, const struct metrics_http *http) {
 
 static void put_ledger(struct text *text, const struct http_kept *kept) {
     const struct metric metrics[] = {
-        {"ledger_damaged_rows", "gauge", "Damaged rows of the ledger that wait for other members.", kept->damaged},
-        {"ledger_mended_rows_total", "counter", "Damaged rows of the ledger that were mended.", kept->mended},
+        {"ledger_damaged_rows", "gauge", "Damaged ledger rows waiting for a copy from other members.", kept->damaged},
+        {"ledger_mended_rows_total", "counter", "Damaged ledger rows that were repaired.", kept->mended},
         {"ledger_patrolled_leaves", "gauge", "Leaves of the log that the current scan for damage has checked.",
          kept->patrolled},
         {"ledger_patrol_ended_seconds", "gauge", "When the last full scan for damage finished, since 1970; 0: never.",
@@ -205,16 +205,16 @@ static const struct {
     {"peer_silence_seconds", "Time since the member was last heard from, or since the start.", silent_of, false, 1e6},
     {"peer_bad_signatures", "Frames from the member with invalid signatures, since the start.", forged_of, false, 1},
     {"peer_ignored", "1 while the member is ignored because of invalid signatures.", ignored_of, false, 1},
-    {"peer_height", "Height that the member says it is at.", height_of, false, 1},
-    {"lane_seq", "Newest batch held of the member's lane.", seq_of, true, 1},
-    {"lane_committed_seq", "Newest batch executed of the member's lane.", committed_of, true, 1},
+    {"peer_height", "Height reported by the member.", height_of, false, 1},
+    {"lane_seq", "Newest batch received from the member's lane.", seq_of, true, 1},
+    {"lane_committed_seq", "Newest batch executed in the member's lane.", committed_of, true, 1},
     {"lane_forked", "1 when the member's lane has forked.", forked_of, true, 1},
-    {"misbehaviour_proofs", "Proofs of misbehaviour against the member, those in the log included.", proofs_of, true,
+    {"misbehaviour_proofs", "Proofs of misbehaviour against the member, including those in the log.", proofs_of, true,
      1},
-    {"member_weight", "What the member's word is worth, from 0 to 1.", weight_of, true, STANDING_ONE},
+    {"member_weight", "The member's weight, from 0 to 1.", weight_of, true, STANDING_ONE},
     {"member_reputation", "Reputation from challenges and canaries, from 0 to 1.", reputation_of, true, STANDING_ONE},
     {"member_suspicion", "Suspicion in force, from 0 to 0.8.", suspicion_of, true, STANDING_ONE},
-    {"member_alarmed", "1 while a detector's alarm about the member lasts.", alarmed_of, true, 1},
+    {"member_alarmed", "1 while a detector's alarm on the member is active.", alarmed_of, true, 1},
     {"member_level", "The partition level that the member committed last, 0 to 3.", level_of_member, true, 1},
     {"member_questions_closed", "Questions asked by the member that have a verdict.", closed_of, true, 1},
     {"member_questions_opened", "Questions that the member has revealed.", opened_of, true, 1},

@@ -123,7 +123,7 @@ static bool is_new(struct leftovers *leftovers, const struct hash *hash) {
     return true;
 }
 
-/* Batches that the ledger has executed are handled with their lane. */
+/* Skips batches that the state already includes. */
 static enum status take_batch(void *context, struct slice bytes, struct slice body, struct slice contents) {
     struct collecting *collecting = context;
     struct header *header = &collecting->header;

@@ -211,7 +211,7 @@ int demo_wait(struct demo *demo, const char *what, bool (*holds)(struct demo *de
     while (code == COMMAND_DONE && !holds(demo)) {
         code = demo_attend(demo, LOOK_MS);
         if (code == COMMAND_DONE && now_seconds() >= end) {
-            code = demo_fail(demo, "gave up after %d s of waiting until %s", WAIT_SECONDS, what);
+            code = demo_fail(demo, "gave up after %d s waiting until %s", WAIT_SECONDS, what);
         }
     }
     return code;

@@ -240,7 +240,7 @@ static int find_worker(struct reading *reading, struct slice name, uint16_t *ret
     while (w < reading->workers_count && !slice_equal(reading->workers[w], name)) w++;
     if (w == MEMBERS_MAX)
         return refuse_field(&reading->labels, STATUS_TOO_MANY, "worker", name,
-                            "is the 257th: a group has 256 members at most");
+                            "is the 257th, but a group has at most 256 members");
     if (w == reading->workers_count) reading->workers[reading->workers_count++] = name;
     *ret_worker = (uint16_t)w;
     return COMMAND_DONE;
@@ -267,7 +267,7 @@ static int add_answer(struct reading *reading, uint64_t *room) {
                             "is not a whole number up to 1000000");
     if (!reading->is_text && (number < reading->lowest || number > reading->highest))
         return refuse_field(labels, STATUS_BAD_VALUE, "the label", answer.label,
-                            "is outside those of the truth file");
+                            "is outside the range in the truth file");
     task->is_answered = true;
     answer.place = task->place;
     if (reading->answers_count == *room) {

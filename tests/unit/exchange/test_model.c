@@ -184,7 +184,7 @@ static void what_is_no_model_is_refused_with_its_place(void **state) {
         {HEAD "\"repeat\": -0.1, \"reports\": {}}", STATUS_BAD_VALUE, "repeat", "0 to 1"},
         {HEAD "\"repeat\": 0.0005, \"reports\": {}}", STATUS_TOO_FINE, "repeat", "decimal places"},
         {HEAD "\"sources\": {}, \"reports\": {}}", STATUS_MISSING, "sources", "before"},
-        {HEAD "\"reports\": {}, \"sources\": {\"s\": {\"x\": 1}}}", STATUS_BAD_VALUE, "sources.s.x", "nothing else"},
+        {HEAD "\"reports\": {}, \"sources\": {\"s\": {\"x\": 1}}}", STATUS_BAD_VALUE, "sources.s.x", "can only have"},
         {HEAD "\"reports\": {}, \"sources\": {\"s\": {}}, \"repeat\": 1}", STATUS_BAD_VALUE, "repeat", "before"},
         {HEAD "\"reports\": {}, \"sources\": {\"\": {}}}", STATUS_TOO_LARGE, "sources", "1 to"},
         {HEAD "\"reports\": {}, \"questions\": {\"x\": \"12\"}}", STATUS_BAD_FORMAT, "questions.x", "32"},
