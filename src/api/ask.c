@@ -286,10 +286,6 @@ static enum status settle_subject(struct draft *draft, const struct ask_form *fo
     return refusal_say(ret_refusal, STATUS_BAD_VALUE, "subject: expected 1 to %d bytes of text", SUBJECT_BYTES_MAX);
 }
 
-static int64_t default_cap(const struct item_ask *ask, uint32_t rules) {
-    return ask->mode == MODE_POOL && rules >= 2 ? question_pool_cap(ask->decide_at) : QUESTION_CAP_DEFAULT;
-}
-
 enum status form_take_ask(struct json *json, struct draft *draft, struct refusal *ret_refusal) {
     struct item_ask *ask = &draft->item.ask;
     struct ask_form form = {.ask = ask};
@@ -303,7 +299,8 @@ enum status form_take_ask(struct json *json, struct draft *draft, struct refusal
     if (ask->about.is_number)
         TRY(settle_number(&form, ret_refusal));
     else
-        ask->cap = default_cap(ask, draft->rules);
+        ask->cap =
+            ask->mode == MODE_POOL && draft->rules >= 2 ? question_pool_cap(ask->decide_at) : QUESTION_CAP_DEFAULT;
     if (has(present, CAP))
         TRY(settle_amount(form.cap, ask->about.is_number ? ask->about.decimals : NATS_SCALE, "cap", &ask->cap,
                           ret_refusal));

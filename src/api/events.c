@@ -87,11 +87,6 @@ static bool has_new_verdict(const struct record_belief *belief) {
     return belief->status != QUESTION_OPEN && belief->opening == OPENING_NONE;
 }
 
-static void take_belief(struct events *events, const struct record_belief *belief) {
-    take_posterior(events, belief);
-    if (has_new_verdict(belief)) take_verdict(events, belief);
-}
-
 /* The group. */
 
 static void take_certificate(struct events *events, struct replica *replica) {
@@ -201,7 +196,10 @@ static void take_executed(struct events *events, struct replica *replica) {
 
 void events_take(struct events *events, struct replica *replica, const struct replica_event *event) {
     switch (event->kind) {
-    case EVENT_BELIEF: take_belief(events, event->belief); break;
+    case EVENT_BELIEF:
+        take_posterior(events, event->belief);
+        if (has_new_verdict(event->belief)) take_verdict(events, event->belief);
+        break;
     case EVENT_CERTIFIED: take_certificate(events, replica); break;
     case EVENT_LEVEL:
     case EVENT_THRESHOLD: take_partition(events, replica); break;

@@ -15,10 +15,6 @@ static uint32_t number_of(const struct vain *vain, const struct question_id *id)
     return number;
 }
 
-static void note_change(struct vain *vain, uint32_t number) {
-    vain->changed[number / 64] |= UINT64_C(1) << (number % 64);
-}
-
 static uint64_t newest_seq(const struct vain_question *question) {
     return question->named > 0 ? question->newest[0].seq : 0;
 }
@@ -50,7 +46,7 @@ void vain_add(struct vain *vain, const struct question_id *id, const struct vain
     memmove(question->newest + 1, question->newest, (question->named - 1) * sizeof *item);
     question->newest[0] = *item;
     question->count++;
-    note_change(vain, number);
+    vain->changed[number / 64] |= UINT64_C(1) << (number % 64);
 }
 
 const struct vain_question *vain_find(const struct vain *vain, const struct question_id *id) {

@@ -10,8 +10,6 @@ enum { LABEL_BYTES_MAX = 63, PORT_DIGITS_MAX = 5, V4_BYTES = 4, V6_BYTES = 16 };
 
 /* Domains. */
 
-static char lower(char letter) { return letter >= 'A' && letter <= 'Z' ? (char)(letter | 0x20) : letter; }
-
 static bool is_plain(struct slice text) {
     for (size_t i = 0; i < text.bytes; i++)
         if (text.data[i] >= 0x80) return false;
@@ -66,7 +64,8 @@ bool host_domain(struct slice text, char ret_host[HOST_BYTES_MAX + 1]) {
     }
     size_t bytes = strlen(host);
     if (bytes > 0 && host[bytes - 1] == '.') host[bytes - 1] = '\0';
-    for (char *at = host; *at != '\0'; at++) *at = lower(*at);
+    for (char *at = host; *at != '\0'; at++)
+        if (*at >= 'A' && *at <= 'Z') *at |= 0x20;
     if (!is_name(host)) return false;
     memcpy(ret_host, host, sizeof host);
     return true;

@@ -25,12 +25,6 @@ enum status page_find(struct slice name, const struct page_file **ret_file) {
 
 const char *page_policy(const char *type) { return strncmp(type, "text/html", 9) == 0 ? policy : NULL; }
 
-/* With just six decimals, as the formats say. */
-static void put_time(struct text *text, uint64_t us) {
-    char time[RFC3339_BYTES];
-    text_format(text, "\"%s\"", rfc3339_put(us, RFC3339_MICROS, time));
-}
-
 static void put_member(struct text *text, const struct genesis *genesis, uint32_t place) {
     if (!genesis_has(genesis, place)) {
         text_put_text(text, "null");
@@ -56,8 +50,8 @@ static void put_predecessor(struct text *text, const struct predecessor *after) 
 void page_put_genesis(struct text *text, const struct genesis *genesis) {
     text_put_text(text, "{\"credimus\": 1, \"name\": ");
     text_put_string(text, slice_of_text(genesis->name));
-    text_put_text(text, ", \"created\": ");
-    put_time(text, genesis->created_us);
+    char created[RFC3339_BYTES];
+    text_format(text, ", \"created\": \"%s\"", rfc3339_put(genesis->created_us, RFC3339_MICROS, created));
     text_format(text,
                 ", \"threshold\": \"%" PRIu32 "/%" PRIu32 "\", \"state_bytes_max\": %" PRIu64 ", \"members\": [",
                 genesis->threshold.numerator, genesis->threshold.denominator, genesis->state_bytes_max);

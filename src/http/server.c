@@ -85,18 +85,14 @@ static bool announces_much(const struct request *request) {
     return text != NULL && (decimal_parse(slice_of_text(text), 0, &length) != STATUS_OK || length > DISCARD_BYTES);
 }
 
-static struct link *link_of(struct MHD_Connection *connection) {
-    const union MHD_ConnectionInfo *info = MHD_get_connection_info(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT);
-    return info != NULL ? info->socket_context : NULL;
-}
-
 static enum MHD_Result begin(struct http *http, struct MHD_Connection *connection, const char *path,
                              const char *method, const char *version, void **ret_request) {
     struct request *request = calloc(1, sizeof *request);
     if (request == NULL) return MHD_NO;
     request->http = http;
     request->connection = connection;
-    request->link = link_of(connection);
+    const union MHD_ConnectionInfo *info = MHD_get_connection_info(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT);
+    request->link = info != NULL ? info->socket_context : NULL;
     *ret_request = request;
     guard_expect_body(&http->guard, request->link, uv_now(http->loop));
     request->is_proxied = origin_is_proxied(connection, version);

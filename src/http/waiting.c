@@ -47,15 +47,6 @@ void waiting_remove(struct request *request) {
     if (http->waiting_count == 0) (void)uv_timer_stop(&http->deadlines);
 }
 
-/* Most news are about writes. */
-static void look_again(struct request *request, bool has_news_for_reads) {
-    if (request->route->role > ROLE_READ) {
-        writes_resume(request);
-    } else if (has_news_for_reads || request->is_late) {
-        request->route->handle(request);
-    }
-}
-
 bool waiting_settle(struct http *http) {
     bool has_news_for_reads = http->has_news_for_reads;
     bool is_any_ready = false;
@@ -63,7 +54,11 @@ bool waiting_settle(struct http *http) {
     http->has_news = http->has_news_for_reads = false;
     for (struct request *request = http->waiting, *next; request != NULL; request = next) {
         next = request->next;
-        look_again(request, has_news_for_reads);
+        if (request->route->role > ROLE_READ) {
+            writes_resume(request);
+        } else if (has_news_for_reads || request->is_late) {
+            request->route->handle(request);
+        }
         if (!request->is_answered) continue;
         waiting_remove(request);
         MHD_resume_connection(request->connection);

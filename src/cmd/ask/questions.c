@@ -177,10 +177,6 @@ int questions_count_members(struct client *client, uint32_t *ret_members) {
     return COMMAND_DONE;
 }
 
-static bool is_filtered(const struct questions_filter *filter) {
-    return filter->status != NULL || filter->text != NULL || filter->is_own;
-}
-
 int questions_show(const struct invocation *invocation, struct client *client,
                    const struct questions_filter *filter) {
     struct listing listing = {invocation, client, filter, layout_of(screen_width()), 0, 0};
@@ -188,9 +184,9 @@ int questions_show(const struct invocation *invocation, struct client *client,
     if (code != COMMAND_DONE) return code;
     if (!invocation->json && !filter->ids) pager_begin();
     code = invocation->json || filter->limit > 0 ? show_list(&listing) : walk(&listing, take_rows, NULL);
+    bool is_filtered = filter->status != NULL || filter->text != NULL || filter->is_own;
     if (code == COMMAND_DONE && listing.rows == 0 && !invocation->json && !filter->ids)
-        (void)printf(is_filtered(filter) ? "No questions match.\n"
-                                         : "No questions yet. Ask one with: credimus ask\n");
+        (void)printf(is_filtered ? "No questions match.\n" : "No questions yet. Ask one with: credimus ask\n");
     pager_end();
     return code;
 }

@@ -310,11 +310,6 @@ static int write_stix(struct export *export) {
 
 /* The command. */
 
-static void read_clock(struct export *export) {
-    export->time_us = command_wall_us();
-    rfc3339_put(export->time_us, RFC3339_MILLIS, export->time);
-}
-
 static int deliver(struct export *export, int (*write)(struct export *export)) {
     char *text = NULL;
     size_t bytes = 0;
@@ -371,7 +366,8 @@ static int run(const struct invocation *invocation) {
     code = client_open(invocation, invocation->arguments[0], false, &export.client);
     if (code != COMMAND_DONE) return code;
     export.beliefs = json_array();
-    read_clock(&export);
+    export.time_us = command_wall_us();
+    rfc3339_put(export.time_us, RFC3339_MILLIS, export.time);
     code = read_group(&export);
     if (code == COMMAND_DONE) code = collect(&export);
     if (code == COMMAND_DONE) code = add_certificates(&export);

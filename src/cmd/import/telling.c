@@ -411,11 +411,6 @@ static uint32_t item_at(const struct telling *telling, uint32_t from, uint64_t n
     return from;
 }
 
-/* A decided question or sealed observation rejects this item, but not the rest of the file. */
-static bool is_too_late(const struct reply *reply) {
-    return is_error(reply, STATUS_SEALED) || is_error(reply, STATUS_QUESTION_CLOSED);
-}
-
 /* The member may have reports that imports.db lacks: manual ones, or ones older than the file. */
 static void rename_item(struct telling *telling, uint32_t index) {
     struct telling_item *item = &telling->list[index];
@@ -440,7 +435,9 @@ static int try_items(struct telling *telling) {
         bool is_taken = deliver_is_taken(&reply);
         bool is_told = !is_taken && bad < to && is_error(&reply, STATUS_DUPLICATE_OBSERVATION) &&
                        telling->list[bad].revision < REVISIONS_MAX;
-        bool is_late = !is_taken && bad < to && is_too_late(&reply);
+        /* A decided question or sealed observation rejects this item, but not the rest of the file. */
+        bool is_late =
+            !is_taken && bad < to && (is_error(&reply, STATUS_SEALED) || is_error(&reply, STATUS_QUESTION_CLOSED));
         bool is_full = telling->is_page && bad < to && is_error(&reply, STATUS_OVER_TOTAL_LIMIT);
         if (is_told) rename_item(telling, bad);
         if (is_late || is_full) telling->list[bad].is_dropped = true;

@@ -142,13 +142,11 @@ static bool read_number(struct slice name, uint64_t *ret_label) {
 
 /* The truth. */
 
-static int compare(struct slice x, struct slice y) {
+static int by_name(const void *a, const void *b) {
+    struct slice x = ((const struct task *)a)->name;
+    struct slice y = ((const struct task *)b)->name;
     int order = memcmp(x.data, y.data, num_min_size(x.bytes, y.bytes));
     return order != 0 ? order : (x.bytes > y.bytes) - (x.bytes < y.bytes);
-}
-
-static int by_name(const void *a, const void *b) {
-    return compare(((const struct task *)a)->name, ((const struct task *)b)->name);
 }
 
 static int by_place(const void *a, const void *b) {

@@ -180,12 +180,6 @@ static const struct option_spec options[] = {
     {0},
 };
 
-static int print_created(const struct testnet_plan *plan) {
-    (void)printf("%s: genesis.json and %u members, m0 to m%u\nstart them: credimus testnet up %s\n", plan->directory,
-                 plan->members, plan->members - 1, plan->directory);
-    return COMMAND_DONE;
-}
-
 static int run(const struct invocation *invocation) {
     struct testnet_plan plan;
     struct config_detail detail;
@@ -205,7 +199,9 @@ static int run(const struct invocation *invocation) {
     plan.rules = (uint32_t)rules;
     enum status status = testnet_create(&plan, &detail);
     if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
-    return print_created(&plan);
+    (void)printf("%s: genesis.json and %u members, m0 to m%u\nstart them: credimus testnet up %s\n", plan.directory,
+                 plan.members, plan.members - 1, plan.directory);
+    return COMMAND_DONE;
 }
 
 const struct command command_testnet_new = {
