@@ -95,20 +95,18 @@ void reads_handle_members(struct request *request) {
     answer_json(request, MHD_HTTP_OK, &text);
 }
 
-static void answer_committed(struct request *request, const struct record_belief *belief, enum finality finality) {
+static struct text reads_render_belief(struct request *request, const struct record_belief *belief,
+                                       enum finality finality) {
     struct notes notes = http_notes(request->http);
     struct text text = {0};
     render_belief(&text, &notes, belief, finality);
     text_put_text(&text, "\n");
-    if (!cache_answer(request, &text, finality == FINALITY_FINAL)) answer_status(request, STATUS_BUSY, NULL);
+    return text;
 }
 
-static void answer_belief(struct request *request, const struct record_belief *belief, enum finality finality) {
-    struct notes notes = http_notes(request->http);
-    struct text text = {0};
-    render_belief(&text, &notes, belief, finality);
-    text_put_text(&text, "\n");
-    answer_json(request, MHD_HTTP_OK, &text);
+static void answer_committed(struct request *request, const struct record_belief *belief, enum finality finality) {
+    struct text text = reads_render_belief(request, belief, finality);
+    if (!cache_answer(request, &text, finality == FINALITY_FINAL)) answer_status(request, STATUS_BUSY, NULL);
 }
 
 static enum status committed_belief(struct request *request, struct record_belief *ret_belief) {
@@ -138,7 +136,9 @@ static void handle_local(struct request *request) {
         return;
     }
     bool is_local = committed_belief(request, &committed) != STATUS_OK || !beliefs_equal(&local, &committed);
-    answer_belief(request, &local, render_finality(&local, is_local, http_certified_height(request->http)));
+    struct text text =
+        reads_render_belief(request, &local, render_finality(&local, is_local, http_certified_height(request->http)));
+    answer_json(request, MHD_HTTP_OK, &text);
 }
 
 /* The first few of those who have not signed: "; missing: m6, m7 and 3 more". Cut off where it does not fit. */

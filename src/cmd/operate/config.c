@@ -166,10 +166,7 @@ static int print_checked(struct check *check) {
     if (check->invocation->json) {
         json_t *json =
             json_pack("{s:b, s:O, s:O*}", "ok", check->errors == 0, "files", check->findings, "peers", check->peers);
-        CHECK(json != NULL);
-        (void)json_dumpf(json, stdout, 0);
-        (void)putchar('\n');
-        json_decref(json);
+        command_print_json(json, 0);
     } else if (check->errors == 0) {
         const struct node_config *config = &check->config;
         (void)printf("%s would start at place %u of %u (%s)\n", check->invocation->arguments[0], config->member,
@@ -329,10 +326,7 @@ static int print_shown(struct shown *shown) {
     show_secret(shown, TOKEN_FILE, false);
     show_secret(shown, TOKEN_WRITE_FILE, false);
     show_secret(shown, TOKEN_READ_FILE, false);
-    if (shown->rows != NULL) {
-        (void)json_dumpf(shown->rows, stdout, 0);
-        (void)putchar('\n');
-    }
+    if (shown->rows != NULL) command_print_json(json_incref(shown->rows), 0);
     return COMMAND_DONE;
 }
 

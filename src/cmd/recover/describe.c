@@ -2,6 +2,7 @@
 #include "cmd/recover/describe.h"
 #include "cmd/terminal/screen.h"
 
+#include "api/render.h"
 #include "base/check.h"
 #include "codec/cbor.h"
 #include "standing/standing.h"
@@ -261,11 +262,6 @@ static const char *name_of(const struct roster *roster, uint32_t member) {
     return roster_has(roster, member) ? screen_name(roster->names[member]) : "?";
 }
 
-static const char *status_of(const struct record_belief *belief) {
-    static const char *const names[] = {"open", "decided", "undecided"};
-    return names[belief->status];
-}
-
 static json_t *verdict_json(struct slice leaf) {
     uint8_t value[ABOUT_VALUE_BYTES_MAX];
     struct record_belief belief;
@@ -273,7 +269,7 @@ static json_t *verdict_json(struct slice leaf) {
     if (record_belief_read(leaf, &kind, &belief) != STATUS_OK) return NULL;
     json_t *json = about_json("verdict", &belief.question);
     CHECK(json_object_set_new(json, "title", text_json(belief.title)) == 0);
-    CHECK(json_object_set_new(json, "status", json_string(status_of(&belief))) == 0);
+    CHECK(json_object_set_new(json, "status", json_string(render_status_name(belief.status))) == 0);
     CHECK(json_object_set_new(json, "top", text_json(record_outcome(&belief, value))) == 0);
     CHECK(json_object_set_new(json, "flip_margin", json_integer(belief.flip_margin)) == 0);
     return json;
@@ -352,7 +348,7 @@ static bool print_verdict(FILE *out, const struct roster *roster, struct slice l
     (void)roster;
     if (record_belief_read(leaf, &kind, &belief) != STATUS_OK) return false;
     print_about(out, "verdict", &belief.question, belief.title);
-    (void)fprintf(out, "  %s: ", status_of(&belief));
+    (void)fprintf(out, "  %s: ", render_status_name(belief.status));
     print_text(out, record_outcome(&belief, value));
     if (belief.about.unit.bytes > 0) (void)fputc(' ', out);
     print_text(out, belief.about.unit);

@@ -19,6 +19,7 @@
 #include "verifier/probability.h"
 #include "verifier/verify.h"
 
+#include "api/render.h"
 #include "codec/rfc3339.h"
 
 enum {
@@ -71,11 +72,6 @@ static const char *text_of(struct slice text, char *buffer, size_t bytes) {
     (void)snprintf(buffer, bytes, "%.*s", (int)text.bytes, (const char *)text.data);
     screen_clean(buffer);
     return buffer;
-}
-
-static const char *standing_of(const struct record_belief *belief) {
-    static const char *const names[] = {"open", "decided", "undecided"};
-    return names[belief->status];
 }
 
 /* The leading hypothesis's probability, for display; comparisons use verifier/probability.h. */
@@ -133,8 +129,8 @@ static int print_json(const struct case_file *file) {
     const char *name = text_of(record_outcome(belief, value), top, sizeof top);
     json_t *json =
         json_pack("{s:b, s:s, s:s, s:s, s:s?, s:f, s:i}", "ok", 1, "question", question, "title",
-                  text_of(belief->title, title, sizeof title), "status", standing_of(belief), "outcome",
-                  belief->status == QUESTION_DECIDED ? name : NULL, "probability",
+                  text_of(belief->title, title, sizeof title), "status", render_status_name(belief->status),
+                  "outcome", belief->status == QUESTION_DECIDED ? name : NULL, "probability",
                   belief->about.is_number ? 0 : shown_probability(belief), "flip_margin", (int)belief->flip_margin);
     add_number(json, belief);
     signers_add(json, &file->result);
@@ -172,7 +168,7 @@ static void print_amount(const struct record_belief *belief, int64_t amount) {
 }
 
 static void print_number(const struct record_belief *belief) {
-    (void)printf("  %s: ", standing_of(belief));
+    (void)printf("  %s: ", render_status_name(belief->status));
     print_amount(belief, belief->status == QUESTION_DECIDED ? belief->verdict : belief->value);
     (void)printf(", within ");
     print_amount(belief, belief->tolerance);
@@ -182,7 +178,7 @@ static void print_number(const struct record_belief *belief) {
 static void print_leading(const struct record_belief *belief) {
     char text[HYPOTHESIS_BYTES_MAX + 1];
     double probability = shown_probability(belief);
-    (void)printf("  %s: %s, probability %s%.6f\n", standing_of(belief),
+    (void)printf("  %s: %s, probability %s%.6f\n", render_status_name(belief->status),
                  text_of(belief->hypotheses[belief->top], text, sizeof text), probability > SHOWN_MAX ? "above " : "",
                  fmin(probability, SHOWN_MAX));
 }
@@ -239,8 +235,8 @@ static void verify_put_shortfall(const struct invocation *invocation, const stru
     else if (step != VERIFY_MORE_WEIGHT && result->is_calibration)
         (void)snprintf(ret_text, bytes, "it is about a family, not a question");
     else if (step == VERIFY_OUTCOME && belief->status != QUESTION_DECIDED)
-        (void)snprintf(ret_text, bytes, "the question is %s and you expected \"%s\"", standing_of(belief),
-                       option_text(invocation, OPTION_EXPECT, ""));
+        (void)snprintf(ret_text, bytes, "the question is %s and you expected \"%s\"",
+                       render_status_name(belief->status), option_text(invocation, OPTION_EXPECT, ""));
     else if (step == VERIFY_OUTCOME)
         (void)snprintf(ret_text, bytes, "the verdict is \"%s\" and you expected \"%s\"",
                        text_of(record_outcome(belief, value), outcome, sizeof outcome),

@@ -16,7 +16,7 @@
 
 #include <cmocka.h>
 
-#include "files.h"
+#include "bench.h"
 #include "ledger/database.h"
 #include "sample.h"
 
@@ -34,40 +34,20 @@ static int sync_file(long call, int file) {
 int fsync(int file) { return sync_file(SYS_fsync, file); }
 int fdatasync(int file) { return sync_file(SYS_fdatasync, file); }
 
-struct bench {
-    char path[PATH_BYTES];
-    struct sample sample;
-    struct ledger *ledger;
-    struct replica_storage storage;
-};
-
-static void open_bench(struct bench *bench) {
-    bench->ledger = file_open(bench->path, &bench->sample.chain);
-    bench->storage = ledger_storage(bench->ledger);
-}
-
 static int set_up(void **state) {
-    struct bench *bench = calloc(1, sizeof *bench);
-    assert_non_null(bench);
     sync_fails = false;
     sync_error = EIO;
-    file_make(bench->path);
-    sample_init(&bench->sample);
-    open_bench(bench);
+    (void)set_up_empty(state);
+    struct bench *bench = *state;
     sample_persist_genesis(&bench->sample, &bench->storage);
     assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
-    *state = bench;
     return 0;
 }
 
-static int tear_down(void **state) {
-    struct bench *bench = *state;
+static int tear_down_faults(void **state) {
     sync_fails = false;
     file_fill_disk(false);
-    ledger_close(bench->ledger);
-    file_remove(bench->path);
-    free(bench);
-    return 0;
+    return tear_down(state);
 }
 
 static void persist_next(struct bench *bench, struct sample_batch *ret_batch) {
@@ -264,7 +244,7 @@ static void sync_failed_for_lack_of_room_then_failed_for_good(void **state) {
     assert_int_equal(read_batch(bench, &batch), STATUS_NOT_FOUND);
 }
 
-#define CASE(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
+#define CASE(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down_faults)
 
 int main(void) {
     const struct CMUnitTest tests[] = {

@@ -18,6 +18,14 @@ static struct sample_digest digest_of(struct memory_ledger *ledger) {
     return digest;
 }
 
+static struct memory_ledger *open_with_genesis(struct sample *ret_sample, struct replica_storage *ret_storage) {
+    sample_init(ret_sample);
+    struct memory_ledger *ledger = memory_ledger_open(&ret_sample->chain);
+    *ret_storage = memory_ledger_storage(ledger);
+    sample_persist_genesis(ret_sample, ret_storage);
+    return ledger;
+}
+
 static void write_height(struct sample *sample, const struct replica_storage *storage) {
     struct sample_batch batches[2];
     for (uint32_t i = 0; i < 2; i++) {
@@ -33,10 +41,8 @@ static void write_height(struct sample *sample, const struct replica_storage *st
 static void crash_then_only_what_was_committed_is_there(void **state) {
     (void)state;
     struct sample sample;
-    sample_init(&sample);
-    struct memory_ledger *ledger = memory_ledger_open(&sample.chain);
-    struct replica_storage storage = memory_ledger_storage(ledger);
-    sample_persist_genesis(&sample, &storage);
+    struct replica_storage storage;
+    struct memory_ledger *ledger = open_with_genesis(&sample, &storage);
     write_height(&sample, &storage);
     assert_int_equal(memory_ledger_commit(ledger), STATUS_OK);
     struct sample_digest before = digest_of(ledger);
@@ -64,10 +70,8 @@ static void crash_then_only_what_was_committed_is_there(void **state) {
 static void clone_then_it_stays_as_it_was(void **state) {
     (void)state;
     struct sample sample;
-    sample_init(&sample);
-    struct memory_ledger *ledger = memory_ledger_open(&sample.chain);
-    struct replica_storage storage = memory_ledger_storage(ledger);
-    sample_persist_genesis(&sample, &storage);
+    struct replica_storage storage;
+    struct memory_ledger *ledger = open_with_genesis(&sample, &storage);
     write_height(&sample, &storage);
     assert_int_equal(memory_ledger_commit(ledger), STATUS_OK);
     struct sample_digest before = digest_of(ledger);
@@ -83,10 +87,8 @@ static void clone_then_it_stays_as_it_was(void **state) {
 static void failing_disk_then_commits_fail_until_the_crash(void **state) {
     (void)state;
     struct sample sample;
-    sample_init(&sample);
-    struct memory_ledger *ledger = memory_ledger_open(&sample.chain);
-    struct replica_storage storage = memory_ledger_storage(ledger);
-    sample_persist_genesis(&sample, &storage);
+    struct replica_storage storage;
+    struct memory_ledger *ledger = open_with_genesis(&sample, &storage);
     assert_int_equal(memory_ledger_commit(ledger), STATUS_OK);
     struct sample kept = sample;
     write_height(&sample, &storage);
@@ -108,10 +110,8 @@ static void failing_disk_then_commits_fail_until_the_crash(void **state) {
 static void full_disk_then_nothing_is_durable_and_the_next_commit_takes_all(void **state) {
     (void)state;
     struct sample sample;
-    sample_init(&sample);
-    struct memory_ledger *ledger = memory_ledger_open(&sample.chain);
-    struct replica_storage storage = memory_ledger_storage(ledger);
-    sample_persist_genesis(&sample, &storage);
+    struct replica_storage storage;
+    struct memory_ledger *ledger = open_with_genesis(&sample, &storage);
     assert_int_equal(memory_ledger_commit(ledger), STATUS_OK);
     write_height(&sample, &storage);
     memory_ledger_fill(ledger, 2);
@@ -138,10 +138,8 @@ static void full_disk_then_nothing_is_durable_and_the_next_commit_takes_all(void
 static void nodes_read_then_proofs_are_accepted(void **state) {
     (void)state;
     struct sample sample;
-    sample_init(&sample);
-    struct memory_ledger *ledger = memory_ledger_open(&sample.chain);
-    struct replica_storage storage = memory_ledger_storage(ledger);
-    sample_persist_genesis(&sample, &storage);
+    struct replica_storage storage;
+    struct memory_ledger *ledger = open_with_genesis(&sample, &storage);
     for (int i = 0; i < 5; i++) write_height(&sample, &storage);
     struct hash proof[MERKLE_PROOF_MAX], leaf;
     size_t count;
