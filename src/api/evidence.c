@@ -34,7 +34,7 @@ static enum status take_question(struct json *json, void *form) {
     return take_id(json, &((struct draft *)form)->item.tell.question);
 }
 
-/* What is too long is told apart from what is not a name at all. */
+/* Distinguishes a name that is too long from an invalid one. */
 static enum status take_name(struct json *json, struct slice *ret_observation) {
     TRY(json_take_string(json, ret_observation));
     return ret_observation->bytes <= OBSERVATION_BYTES_MAX ? STATUS_OK : STATUS_TOO_LARGE;
@@ -131,7 +131,7 @@ static const struct json_field tell_fields[TELL_FIELDS] = {
 /* How many of the fields in `mask` are there. */
 static unsigned count_of(uint32_t present, uint32_t mask) { return (unsigned)__builtin_popcount(present & mask); }
 
-/* Of a tell or a retraction, in which only the observation can be badly formed. */
+/* Checks a tell or retraction, in which only the observation can be malformed. */
 static enum status evidence_check_item(const struct item *item, struct refusal *ret_refusal) {
     enum status status = item_valid(item);
     if (status == STATUS_BAD_FORMAT)
@@ -171,7 +171,7 @@ enum status form_take_tell(struct json *json, struct draft *draft, struct refusa
     return STATUS_OK;
 }
 
-/* As long as anybody reads it, and no control characters: it was taken as text of the request. */
+/* The text comes from the request, so it is truncated and shown without control characters. */
 static int shown(struct slice text) { return (int)num_min_size(text.bytes, 40); }
 
 /* The unit comes from the state and has no control characters; refusal_say would turn a degree sign into "??". */
@@ -243,7 +243,7 @@ struct form_list form_list_of(uint8_t *text, size_t bytes, form_take take, bool 
     return list;
 }
 
-/* The place of the next object; STATUS_NOT_FOUND behind the last one. */
+/* Moves to the next object; STATUS_NOT_FOUND after the last. */
 static enum status find_next(struct form_list *list, struct refusal *ret_refusal) {
     bool more = true;
     if (list->is_array && json_next_element(&list->json, &list->is_first, &more) != STATUS_OK)

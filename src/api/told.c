@@ -1,5 +1,5 @@
-/* What this member has said (api/told.h). Two hashes of 64 bits stand for an item: one for what it is about, one for
- * all that it says. Who finds two items with the same pair confuses its own member about them, and nobody else. */
+/* An item is represented by two 64-bit hashes, of its key and of its content. A client that finds a collision
+ * confuses only its own member. */
 #include "api/told.h"
 
 #include <stdlib.h>
@@ -127,7 +127,7 @@ void told_add(struct told *told, const struct item *item, struct slice bytes, st
     uint64_t key = key_of_item(item);
     if (key == 0 || !make_room(&told->young)) return;
     struct told_entry *entry = entry_of(&told->young, key);
-    /* What stands later in the lane was taken because what stood before was refused. */
+    /* A later item was accepted because the earlier one was refused. */
     if (entry->key == key && entry->place >= pack(place)) return;
     told->young.count += entry->key == 0;
     *entry = (struct told_entry){key, digest_of(bytes), pack(place)};

@@ -14,11 +14,11 @@
 #include "base/bytes.h"
 #include "wire/item.h"
 
-/* 24 bytes each, twice for the room between them, in two generations: 100 MB at most, and only as they fill up. */
+/* 24 bytes each, in two half-full tables: at most 100 MB, allocated as they fill. */
 #define TOLD_GENERATION (UINT32_C(1) << 20)
 enum { TOLD_REFUSED_SLOTS = 8192 };
 
-/* Where an item stands in the own lane; above 0. */
+/* An item's position in this member's lane; above 0. */
 struct told_place {
     uint64_t seq;
     uint32_t index;
@@ -52,12 +52,12 @@ struct told {
     uint64_t refused[TOLD_REFUSED_SLOTS]; /* places whose items execution refused; a newer one may displace another */
 };
 
-/* An item has its place now. Items of other kinds than tell, retract, close and reconfigure are left alone. */
+/* Records an item's position. Ignores kinds other than tell, retract, close and reconfigure. */
 void told_add(struct told *told, const struct item *item, struct slice bytes, struct told_place place);
-/* From here on what is added can be taken back. */
+/* Sets the point to rewind to. */
 void told_mark(struct told *told);
 void told_rewind(struct told *told);
-/* Execution refused what stands there: it was not said. */
+/* Execution refused the item at this position, so it counts as never submitted. */
 void told_refused(struct told *told, struct told_place place);
 /* `ret_place` is set unless the answer is TOLD_UNKNOWN. */
 enum told_answer told_find(const struct told *told, const struct item *item, struct slice bytes,

@@ -1,10 +1,11 @@
 /* STIX bundles (OASIS STIX 2.1, whose section numbers are cited here). Only the fields below of one object are kept.
  * They are interpreted when the object ends, because "type" may come last.
  *
- * Objects also come without a bundle around them: in the answer of a TAXII 2.1 server (3.7 there), as a bare list, or alone.
+ * Objects also come without a bundle around them: in the answer of a TAXII 2.1 server (3.7 there), as a bare list, or
+ * alone.
  *
- * Where this deviates: identifiers are taken with any UUID after the dashes, and objects of version 2.0 are read too,
- * because they mean the same. */
+ * Deviation: identifiers are taken with any UUID after the dashes, and objects of version 2.0 are read too, because
+ * they mean the same. */
 #include "exchange/exchange.h"
 #include "exchange/value.h"
 

@@ -1,7 +1,7 @@
-/* Writes (docs/protocol.md 2): items go into the own lane, all of a request or none unless it says otherwise; the
- * answer waits until they are as safe as the client asked.
+/* Writes (docs/protocol.md 2): a request's items go into this member's lane, atomically by default, and the answer
+ * waits for the requested acknowledgement.
  *
- * Invariant: nothing is acknowledged that is not durable in the own lane. */
+ * Invariant: nothing is acknowledged before it is durable in the lane. */
 #include <inttypes.h>
 
 #include "api/late.h"
@@ -13,7 +13,7 @@
 
 static const char writes_not_durable[] = "the request has not reached the disk yet; it is safe to send it again";
 
-/* Where more can be said than the status says for itself. */
+/* Adds detail where the status alone says too little. */
 static enum status refuse_item(const struct request *request, enum item_kind kind, enum status status,
                                struct refusal *ret_refusal) {
     static const struct {
@@ -82,7 +82,7 @@ static void note_place(struct submission *s, struct told_place place) {
     s->is_placed = true;
 }
 
-/* It is taken, and may count for nothing all the same. */
+/* Accepted evidence may still not count. */
 static void note_evidence(struct request *request, const struct item *item) {
     struct http *http = request->http;
     struct submission *s = &request->submission;
@@ -103,7 +103,7 @@ static enum status submit_item(struct request *request, struct replica_time now,
     enum status status =
         replica_submit(http_replica(request->http), now, writer_slice(&writer), draft->content, &seq, &index);
     if (status != STATUS_OK) {
-        /* What was not submitted may be a secret still: the salt of a reveal that came too early. */
+        /* An unsubmitted item may hold a secret: the salt of a premature reveal. */
         crypto_wipe(bytes, writer.bytes);
         return status;
     }
@@ -114,7 +114,7 @@ static enum status submit_item(struct request *request, struct replica_time now,
     return STATUS_OK;
 }
 
-/* Of evidence that comes too late the question says why. */
+/* For late evidence, the question's state gives the reason. */
 static enum status refuse_draft(const struct request *request, const struct draft *draft, enum status why,
                                 struct refusal *ret_refusal) {
     const struct machine *machine = http_machine(request->http);
@@ -127,20 +127,20 @@ static enum status refuse_draft(const struct request *request, const struct draf
     return refuse_item(request, draft->item.kind, why, ret_refusal);
 }
 
-/* What is refused for no other reason than that it was said before. */
+/* The refusals that an exact retry can cause. */
 static bool may_be_repeated(enum status why) {
     return why == STATUS_DUPLICATE_OBSERVATION || why == STATUS_UNKNOWN_OBSERVATION ||
            why == STATUS_QUESTION_CLOSED || why == STATUS_SEALED;
 }
 
-/* What stands there is void, and what was said instead is not executed yet. */
+/* Whether the batch was abandoned and its replacement is not executed yet. */
 static bool is_said_again(const struct http *http, uint64_t seq) {
     struct replica_lane lane;
     replica_lane(http_replica(http), http->self, &lane);
     return seq >= http->again.first && seq <= http->again.last && lane.committed_seq < http->again.until;
 }
 
-/* What was told in time does not count either when too few others did. */
+/* Even a timely report is void if too few others reported. */
 static void note_void(struct request *request, const struct draft *draft, enum status why) {
     const struct machine *machine = http_machine(request->http);
     struct record_belief belief;
@@ -155,7 +155,7 @@ static void note_void(struct request *request, const struct draft *draft, enum s
                       "it did not count: too few members had reported on the observation in time");
 }
 
-/* Also of a question that this member has asked a moment ago. */
+/* Also finds a question that this member has only just asked. */
 static bool find_belief(const struct request *request, const struct question_id *id,
                         struct record_belief *ret_belief) {
     struct replica *replica = http_replica(request->http);
@@ -166,14 +166,14 @@ static bool find_belief(const struct request *request, const struct question_id 
     return replica_local_belief(replica, id, ret_belief) == STATUS_OK;
 }
 
-/* In a standing pool a member's word about an observation is its newest one. */
+/* In a standing pool, a member's latest report on an observation counts. */
 static bool can_be_replaced(const struct request *request, const struct item *item) {
     struct record_belief belief;
     return item->kind == ITEM_TELL && find_belief(request, &item->tell.question, &belief) &&
            belief.about.lifetime_us > 0 && belief.mode == MODE_POOL;
 }
 
-/* A repetition is as good as the first time: then STATUS_OK. */
+/* An exact repetition gives STATUS_OK. */
 static enum status judge_repeated(struct request *request, const struct draft *draft, enum status why,
                                   struct refusal *ret_refusal) {
     struct submission *s = &request->submission;
@@ -226,7 +226,7 @@ static bool find_question(struct request *request) {
     return true;
 }
 
-/* A question about a subject that has ended can be asked again: then it is the next one. */
+/* Once a subject's question has ended, asking again creates the next one. */
 static bool find_open_question(struct request *request, struct item *item) {
     struct submission *s = &request->submission;
     uint8_t bytes[ITEM_BYTES_MAX];
@@ -245,7 +245,7 @@ static bool find_open_question(struct request *request, struct item *item) {
     }
 }
 
-/* Asks what was read, unless it is asked already. */
+/* Submits the question, unless it already exists. */
 static enum status submit_ask(struct request *request, struct draft *draft) {
     struct submission *s = &request->submission;
     struct item_ask *ask = &draft->item.ask;
@@ -257,7 +257,8 @@ static enum status submit_ask(struct request *request, struct draft *draft) {
     return s->existed ? STATUS_OK : status;
 }
 
-/* One of many, which together are as safe as the last of them. What is on its way already is at the end of the lane at the latest. */
+/* One question of a list, which is acknowledged with its last item. A question already in flight is at most at the
+ * end of the lane. */
 static enum status submit_listed_ask(struct request *request, struct draft *draft) {
     struct submission *s = &request->submission;
     TRY(submit_ask(request, draft));
@@ -271,10 +272,10 @@ static enum status submit_listed_ask(struct request *request, struct draft *draf
     return STATUS_OK;
 }
 
-/* Clocks differ by less than this, and what is observed later hasn't happened. */
+/* The allowance for clock skew; anything later is in the future. */
 #define FUTURE_US UINT64_C(300000000)
 
-/* What only the question can say of evidence about it. */
+/* Checks that depend on the question. */
 static enum status settle_tell(const struct request *request, struct draft *draft, struct refusal *ret_refusal) {
     struct item_tell *tell = &draft->item.tell;
     struct record_belief belief;
@@ -390,7 +391,7 @@ static enum status submit_question(struct request *request, struct refusal *ret_
     return status == STATUS_OK ? STATUS_OK : refuse_item(request, ITEM_ASK, status, ret_refusal);
 }
 
-/* A list is in brackets, or has a line for each. */
+/* A list is a JSON array or JSON Lines. */
 static bool is_list(const struct request *request) {
     struct json json = json_of(request->body, request->body_bytes);
     return request->is_lines || json_peek(&json) == '[';
@@ -408,15 +409,15 @@ static void submit_one_question(struct request *request) {
     answer_sentence(request, STATUS_UNAVAILABLE, writes_not_durable);
 }
 
-/* Reveals and closing families: what the path names is all that they say. */
+/* Reveals and closing families: these take no body. */
 
 static bool is_blank(const struct request *request) {
     struct json json = json_of(request->body, request->body_bytes);
     return json_end(&json) == STATUS_OK;
 }
 
-/* When this member's key does not open it, execution's own reasons come first: it is another's question, or open
- * already. */
+/* If this member's key doesn't open the commitment, prefer execution's reasons: the question is another member's, or
+ * already revealed. */
 static enum status explain_closed(struct request *request, struct draft *draft, struct refusal *ret_refusal) {
     const struct machine *machine = http_machine(request->http);
     memset(draft->item.reveal.salt, 0, COMMITMENT_SALT_BYTES);
@@ -464,7 +465,7 @@ static void submit_one_named(struct request *request, enum item_kind kind) {
     struct draft draft = {.item.kind = kind};
     struct refusal refusal;
     enum status status = submit_named(request, &draft, &refusal);
-    /* A salt that was not submitted is a secret still. */
+    /* An unsubmitted salt is still secret. */
     crypto_wipe(&draft, sizeof draft);
     if (status != STATUS_OK) {
         answer_refusal(request, &refusal);
@@ -541,7 +542,7 @@ static void put_ack(struct text *text, enum ack ack) {
     text_format(text, ", \"ack\": \"%s\"", names[ack]);
 }
 
-/* Why execution refused one of those that an answer names. */
+/* Explains one of the refused items listed in an answer. */
 static void explain_refused(const struct request *request, uint64_t i, struct refusal *ret_refusal) {
     const struct http *http = request->http;
     const struct submission *s = &request->submission;
@@ -575,7 +576,7 @@ static void put_warning(struct text *text, const struct submission *s) {
     text_put_string(text, slice_of_text(s->vain.detail));
 }
 
-/* Accepted, and safe as far as `ack` says: 202 when that is less than what was asked for. */
+/* Reports the acknowledgement reached, with 202 if it is below the requested one. */
 static void answer_list(struct request *request, enum ack ack) {
     const struct submission *s = &request->submission;
     struct text text = {0};
@@ -635,7 +636,8 @@ static void answer_write(struct request *request, enum ack ack) {
     }
 }
 
-/* An ask that came twice before it was executed is refused the second time, and has what it wanted. */
+/* A question submitted twice before execution is refused the second time, but it exists, which is all the client
+ * wanted. */
 static bool is_ask_refused(struct request *request) {
     struct submission *s = &request->submission;
     if (!s->is_ask || s->asked.bytes > 0 || !s->is_executed || s->refused_count == 0) return false;
