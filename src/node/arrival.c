@@ -14,6 +14,7 @@
 
 #include "base/check.h"
 #include "base/region.h"
+#include "crypto/sha256.h"
 #include "ledger/begin.h"
 #include "ledger/segment.h"
 #include "node/keys.h"
@@ -70,6 +71,16 @@ static enum status take_batch(void *context, struct slice bytes, struct slice bo
     return STATUS_OK;
 }
 
+/* The new ledger hashes the item anew, which must not hide damage. */
+static enum status arrival_take_item(void *context, uint64_t number, const struct hash *hash, struct slice item,
+                                     struct slice content) {
+    const struct taking *taking = context;
+    struct hash found;
+    sha256_of(item, &found);
+    if (hash_equal(&found, hash)) taking->storage.persist_waiting(taking->storage.context, number, item, content);
+    return STATUS_OK;
+}
+
 static enum status take_block(void *context, const struct hash *hash, struct slice bytes) {
     const struct taking *taking = context;
     struct block block;
@@ -106,6 +117,7 @@ static enum status take_waiting(struct node *node, struct ledger *ledger) {
     struct taking taking = {ledger_storage(ledger), &node->config->chain};
     const struct ledger_visitor visitor = {.context = &taking,
                                            .batch = take_batch,
+                                           .waiting = arrival_take_item,
                                            .block = take_block,
                                            .certificate = take_certificate,
                                            .vote = take_vote,
