@@ -3,10 +3,21 @@
 #include "../tests/unit/wire/sample.h"
 #include "fuzz_wire.h"
 #include "wire/proof.h"
+#include "wire/report.h"
 
 enum { MEMBERS = 4, GUILTY = 2 };
 
 static const struct hash chain = {{7}};
+
+static void report_write_again(struct slice input) {
+    struct offence_report report;
+    struct proof proof;
+    if (offence_report_read(input, &report) != STATUS_OK) return;
+    require(proof_read(input, &chain, &proof) != STATUS_OK);
+    struct writer writer = writer_for(input.bytes);
+    offence_report_put(&writer, &report);
+    require_same(&writer, input);
+}
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     static struct genesis genesis;
@@ -14,6 +25,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     struct proof read, verified;
     if (genesis.members == 0) sample_genesis(MEMBERS, &genesis);
     struct keyring keyring = sample_keyring(&genesis);
+    report_write_again(input);
     enum status form = proof_read(input, &chain, &read);
     enum status status = proof_verify(input, &chain, &keyring, &verified);
     if (form != STATUS_OK) {

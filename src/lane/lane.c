@@ -230,6 +230,20 @@ static void advance_tip(struct lane *lane, struct batch *batch) {
     for (uint32_t i = 0; i < batch->deps_count; i++) lane->frontier[batch->deps[i].member] = batch->deps[i].seq;
 }
 
+static struct batch *lanes_insert(struct lanes *lanes, const struct header *header, const struct hash *hash,
+                                  struct batch *parent) {
+    struct lane *lane = &lanes->lanes[header->member];
+    struct batch *batch = batch_new(lanes, header, hash);
+    struct batch **slot = slot_of(lanes, header->member, header->seq);
+    if (*slot != NULL) lane->forked = true;
+    batch->parent = parent;
+    batch->other = *slot;
+    *slot = batch;
+    lane->held++;
+    if (parent == lane->tip && !lane->forked) advance_tip(lane, batch);
+    return batch;
+}
+
 enum status lanes_offer(struct lanes *lanes, const struct header *header, const struct hash *hash, uint64_t wall_us,
                         struct batch **ret_batch, struct tip *ret_missing, struct hash *ret_rival) {
     *ret_rival = (struct hash){0};
@@ -245,16 +259,23 @@ enum status lanes_offer(struct lanes *lanes, const struct header *header, const 
     TRY(check_deps(lanes, header, parent, ret_missing));
     if (header->wall_us > wall_us && header->wall_us - wall_us > (uint64_t)CLOCK_AHEAD_MAX_US)
         return STATUS_CLOCK_AHEAD;
+    *ret_batch = lanes_insert(lanes, header, hash, parent);
+    return STATUS_OK;
+}
 
-    struct batch *batch = batch_new(lanes, header, hash);
-    struct batch **slot = slot_of(lanes, header->member, header->seq);
-    if (*slot != NULL) lane->forked = true;
-    batch->parent = parent;
-    batch->other = *slot;
-    *slot = batch;
-    lane->held++;
-    if (parent == lane->tip && !lane->forked) advance_tip(lane, batch);
-    *ret_batch = batch;
+enum status lanes_adopt(struct lanes *lanes, const struct header *header, const struct hash *hash,
+                        struct batch **ret_batch, struct hash *ret_rival) {
+    struct batch *parent;
+    struct tip missing;
+    CHECK(header->member < lanes->members);
+    *ret_rival = (struct hash){0};
+    if (header->seq > lanes->lanes[header->member].base.seq + LANE_OUTSTANDING_MAX) return STATUS_TOO_MANY;
+    if (lanes_find(lanes, header->member, header->seq, hash) != NULL) return STATUS_DUPLICATE;
+    for (uint32_t i = 0; i < header->deps_count; i++)
+        if (header->deps[i].member >= lanes->members) return STATUS_UNKNOWN_MEMBER;
+    TRY(find_parent(lanes, header, &parent, &missing));
+    find_rival(lanes, header, hash, ret_rival);
+    *ret_batch = lanes_insert(lanes, header, hash, parent);
     return STATUS_OK;
 }
 

@@ -105,6 +105,11 @@ enum status lanes_offer(struct lanes *lanes, const struct header *header, const 
 /* This batch is final or notarized: it is taken past the limits of versions. One of a lane at a time. */
 void lanes_expect(struct lanes *lanes, uint32_t member, const struct hash *hash, bool is_final);
 
+/* Takes a batch of a block that was judged elsewhere, without looking at its clock, its deps or other versions.
+ * STATUS_DUPLICATE; STATUS_TOO_MANY, STATUS_MISSING or STATUS_NOT_LINKED if it does not follow what is held. */
+enum status lanes_adopt(struct lanes *lanes, const struct header *header, const struct hash *hash,
+                        struct batch **ret_batch, struct hash *ret_rival) MUST_USE;
+
 /* The accepted batch, or NULL when it is not held beyond the base. */
 struct batch *lanes_find(const struct lanes *lanes, uint32_t member, uint64_t seq, const struct hash *hash);
 /* Whether this very batch is held or executed. */

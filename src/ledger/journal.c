@@ -68,6 +68,11 @@ struct batch_slot *journal_batch(struct memory_ledger *ledger, const struct hash
 
 static void apply_batch(struct memory_ledger *ledger, size_t position) {
     struct state *state = &ledger->state;
+    struct batch_slot *kept = journal_batch(ledger, &ledger->journal[position].hash);
+    if (kept != NULL) {
+        kept->entry = (uint32_t)position;
+        return;
+    }
     uint32_t *bucket = &state->buckets[bucket_of(&ledger->journal[position].hash)];
     state->batches = grow(state->batches, state->batches_count, &state->batches_capacity, sizeof *state->batches);
     state->batches[state->batches_count] = (struct batch_slot){(uint32_t)position, *bucket, 0};

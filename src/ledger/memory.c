@@ -13,8 +13,15 @@ static void persist_batch(void *context, const struct header *header, const stru
                           struct slice header_bytes, struct slice body, struct slice contents) {
     static const uint8_t NO_CONTENTS[] = {0x80}; /* the empty CBOR array */
     struct memory_ledger *ledger = context;
-    if (ledger->failure != STATUS_OK || journal_batch(ledger, hash) != NULL) return;
+    if (ledger->failure != STATUS_OK) return;
     if (contents.bytes == 0) contents = slice_of(NO_CONTENTS, sizeof NO_CONTENTS);
+    const struct batch_slot *slot = journal_batch(ledger, hash);
+    if (slot != NULL) {
+        struct blob *const *kept = ledger->journal[slot->entry].blobs;
+        bool has_more = contents.bytes > kept[2]->bytes;
+        if (!has_more && slice_equal(journal_bytes(kept[0]), header_bytes)) return;
+        if (!has_more) contents = journal_bytes(kept[2]);
+    }
     journal_append(ledger,
                    (struct entry){.kind = ENTRY_BATCH,
                                   .number = header->seq,

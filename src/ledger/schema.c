@@ -178,7 +178,7 @@ const char *const STATEMENT_TEXTS[STATEMENT_COUNT] = {
     [STATEMENT_ADD_BATCH] =
         "INSERT INTO batch (prefix, hash, member, seq, wall_us, items, bytes) VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)",
     [STATEMENT_ADD_BODY] = "INSERT INTO body (batch, header, items) VALUES (?1, ?2, ?3)",
-    [STATEMENT_ADD_CONTENT] = "INSERT INTO content (batch, item, sha256, bytes) VALUES (?1, ?2, ?3, ?4)",
+    [STATEMENT_ADD_CONTENT] = "INSERT OR IGNORE INTO content (batch, item, sha256, bytes) VALUES (?1, ?2, ?3, ?4)",
     [STATEMENT_EXECUTE_BATCH] = "UPDATE batch SET height = ?2 WHERE id = ?1",
     [STATEMENT_ADD_VOTE] =
         "INSERT INTO vote (epoch, view, kind, block, bytes) VALUES (?1, ?2, ?3, ?4, ?5) ON CONFLICT DO NOTHING",

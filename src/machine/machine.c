@@ -13,6 +13,7 @@
 #include "machine/sheet.h"
 #include "machine/state.h"
 #include "wire/proof.h"
+#include "wire/report.h"
 
 /* The log. */
 
@@ -35,9 +36,19 @@ static void count_proof(struct machine *machine, struct slice bytes) {
                       proof.kind == PROOF_FORK ? STANDING_PROOF_FORK : STANDING_PROOF_VOTE);
 }
 
+/* What an external engine has proven counts as conflicting votes do. */
+static void machine_count_report(struct machine *machine, struct slice bytes) {
+    struct offence_report report;
+    if (machine->genesis.engine == ENGINE_NATIVE || offence_report_read(bytes, &report) != STATUS_OK) return;
+    for (uint32_t m = 0; m < machine->genesis.members; m++)
+        if (report.offences[m] != OFFENCE_NONE && roster_has(&machine->membership.roster, m))
+            standing_on_proof(machine->standing, m, STANDING_PROOF_VOTE);
+}
+
 static void append_proofs(struct machine *machine, const struct block *block, const struct machine_ports *ports) {
     for (uint32_t i = 0; i < block->proofs_count; i++) {
         count_proof(machine, block->proofs[i]);
+        machine_count_report(machine, block->proofs[i]);
         struct writer writer = writer_of(machine->scratch, SCRATCH_BYTES);
         record_proof_put(&writer, block->proofs[i]);
         CHECK(writer_status(&writer) == STATUS_OK);

@@ -31,8 +31,7 @@ static void answer(struct replica *r, uint32_t to, uint64_t height, uint64_t ind
     replica_send_frame(r, to, r->out);
 }
 
-/* The certificate of the state that names the newest snapshot of this ledger; empty when there is none yet. */
-static struct slice make_certificate(struct replica *r) {
+struct slice replica_snapshot_certificate(struct replica *r) {
     const struct replica_storage *storage = &r->ports.storage;
     const struct certificate_log log = {storage->context, storage->read_leaf, storage->read_node};
     const struct record_snapshot *named = &r->certified_parameters.snapshot;
@@ -45,7 +44,7 @@ static struct slice make_certificate(struct replica *r) {
     return writer_slice(&file);
 }
 
-static struct slice join_chunks(struct replica *r, uint64_t height, uint64_t index) {
+struct slice replica_snapshot_chunks(struct replica *r, uint64_t height, uint64_t index) {
     const struct replica_storage *storage = &r->ports.storage;
     struct writer writer = writer_of(r->scratch, SNAPSHOT_FRAME_CHUNKS * SNAPSHOT_CHUNK_BYTES);
     struct slice chunk;
@@ -58,7 +57,8 @@ static struct slice join_chunks(struct replica *r, uint64_t height, uint64_t ind
 
 enum status replica_on_fetch_snapshot(struct replica *r, uint32_t from, const struct frame *frame) {
     uint64_t height = frame->fetch_snapshot.height, index = frame->fetch_snapshot.index;
-    answer(r, from, height, index, height == 0 ? make_certificate(r) : join_chunks(r, height, index));
+    answer(r, from, height, index,
+           height == 0 ? replica_snapshot_certificate(r) : replica_snapshot_chunks(r, height, index));
     return STATUS_OK;
 }
 
@@ -148,7 +148,7 @@ void replica_arrive_tick(struct replica *r) {
 
 _Static_assert(CERTIFICATE_BYTES_MAX + sizeof(struct verify_result) <= FRAME_BYTES_MAX, "both fit the scratch");
 
-static enum status judge(struct replica *r, struct slice certificate, struct record_snapshot *ret_record) {
+enum status replica_snapshot_named(struct replica *r, struct slice certificate, struct record_snapshot *ret_record) {
     const struct verify_policy policy = {.is_snapshot = true};
     struct verify_result *result = (struct verify_result *)(void *)(r->scratch + CERTIFICATE_BYTES_MAX);
     enum verify_step step;
@@ -170,7 +170,7 @@ static enum status start_over(struct replica *r, struct slice certificate, const
 static enum status on_certificate(struct replica *r, struct slice certificate) {
     struct arriving *a = &r->arriving;
     struct record_snapshot record = {.height = 0};
-    enum status status = certificate.bytes > 0 ? judge(r, certificate, &record) : STATUS_NOT_FOUND;
+    enum status status = certificate.bytes > 0 ? replica_snapshot_named(r, certificate, &record) : STATUS_NOT_FOUND;
     a->without += certificate.bytes == 0;
     if (status != STATUS_OK || record.height <= machine_height(r->machine)) {
         pass_on(r);

@@ -109,12 +109,17 @@ static enum status judge(struct replica *r, uint32_t member, uint64_t height) {
     return STATUS_OK;
 }
 
-void replica_send_signature(struct replica *r, uint32_t to, const struct checkpoint *checkpoint,
-                            const uint8_t signature[SIGNATURE_BYTES]) {
+const struct frame *replica_signature_frame(struct replica *r, const struct checkpoint *checkpoint,
+                                            const uint8_t signature[SIGNATURE_BYTES]) {
     r->out->type = FRAME_ATTESTATION;
     r->out->attestation.checkpoint = *checkpoint;
     memcpy(r->out->attestation.signature, signature, SIGNATURE_BYTES);
-    replica_send_frame(r, to, r->out);
+    return r->out;
+}
+
+void replica_send_signature(struct replica *r, uint32_t to, const struct checkpoint *checkpoint,
+                            const uint8_t signature[SIGNATURE_BYTES]) {
+    replica_send_frame(r, to, replica_signature_frame(r, checkpoint, signature));
 }
 
 /* Signs the checkpoint of a height that was just executed, in the epoch that executed it. */
@@ -124,7 +129,9 @@ static void attest(struct replica *r, const struct checkpoint *checkpoint) {
     own->checkpoint = *checkpoint;
     own->verified = true;
     checkpoint_sign(checkpoint, &r->chain, r->signer, own->signature);
-    if (!r->recovering) replica_send_signature(r, REPLICA_EVERYONE, checkpoint, own->signature);
+    /* An external engine carries it with the next vote. */
+    if (!r->recovering && r->engine->is_native)
+        replica_send_signature(r, REPLICA_EVERYONE, checkpoint, own->signature);
 }
 
 void replica_attest(struct replica *r, const struct checkpoint *checkpoint) {
@@ -164,22 +171,26 @@ enum status replica_on_attestation(struct replica *r, uint32_t from, const struc
     return STATUS_OK;
 }
 
-/* The own attestation of the newest height, for a member that lacks signatures: a later certificate covers every
- * earlier height. */
-void replica_send_attestation(struct replica *r, uint32_t to) {
+const struct attestation *replica_own_attestation(struct replica *r) {
     uint64_t height = machine_height(r->machine);
-    if (height == 0 || r->recovering) return;
+    if (height == 0 || r->recovering) return NULL;
     struct attestation *own = attestation_of(r, r->self, height);
     if (own->checkpoint.height != height) {
         /* After a restart: the checkpoint is known, the signature is made again and is the same. */
         const struct checkpoint *checkpoint = own_checkpoint(r, height);
-        if (checkpoint == NULL || r->signer == NULL || checkpoint->epoch != r->roster.epoch) return;
+        if (checkpoint == NULL || r->signer == NULL || checkpoint->epoch != r->roster.epoch) return NULL;
         own->checkpoint = *checkpoint;
         own->verified = true;
         checkpoint_sign(checkpoint, &r->chain, r->signer, own->signature);
         certify(r, height);
     }
-    replica_send_signature(r, to, &own->checkpoint, own->signature);
+    return own;
+}
+
+/* For a member that lacks signatures: a later certificate covers every earlier height. */
+void replica_send_attestation(struct replica *r, uint32_t to) {
+    const struct attestation *own = replica_own_attestation(r);
+    if (own != NULL) replica_send_signature(r, to, &own->checkpoint, own->signature);
 }
 
 static void signers_of(const struct replica *r, uint64_t height, struct member_set *ret_signers) {

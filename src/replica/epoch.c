@@ -199,7 +199,7 @@ void replica_end_epoch(struct replica *r, const struct queued_block *last, bool 
                                     .keyring = r->keyring,
                                     .height = height,
                                     .hash = hash,
-                                    .secret = r->signer};
+                                    .secret = replica_voter(r)};
     agreement_begin_epoch(r->agreement, r->now.mono_us, &epoch, r->recovering);
     take_signatures(r, height);
     r->lanes_moved = true;

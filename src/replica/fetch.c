@@ -355,7 +355,7 @@ static bool is_behind(struct replica *r, uint64_t highest) {
  * can stop this by claiming and not answering. Not while much waits for execution already. */
 void replica_ask_range(struct replica *r) {
     uint64_t final = agreement_final_height(r->agreement), highest = 0;
-    if (r->queue_count >= EXECUTION_BACKLOG_MAX || replica_awaits_snapshot(r)) return;
+    if (!r->engine->is_native || r->queue_count >= EXECUTION_BACKLOG_MAX || replica_awaits_snapshot(r)) return;
     if (r->range_asked_us != 0 && r->now.mono_us < r->range_asked_us + RANGE_DELTAS * r->delta_us) return;
     for (uint32_t m = 0; m < r->members; m++) highest = num_max_u64(highest, r->known[m].height);
     if (!is_behind(r, highest)) return;

@@ -3,12 +3,21 @@
 #include "base/check.h"
 #include "crypto/sha256.h"
 #include "replica/state.h"
+#include "wire/report.h"
 
 static struct stored_proof *find_proof(struct replica *r, uint32_t member, const struct hash *hash) {
     for (uint32_t i = 0; i < r->peers[member].proofs; i++) {
         if (hash_equal(&r->peers[member].proof[i].hash, hash)) return &r->peers[member].proof[i];
     }
     return NULL;
+}
+
+static struct stored_proof *misbehaviour_stored(struct replica *r, struct slice bytes) {
+    struct proof proof;
+    struct hash hash;
+    if (proof_read(bytes, &r->chain, &proof) != STATUS_OK || proof.member >= r->members) return NULL;
+    sha256_of(bytes, &hash);
+    return find_proof(r, proof.member, &hash);
 }
 
 /* Proofs have pieces of one size, and each member's have their room: the pool can't run out. */
@@ -88,24 +97,25 @@ void replica_votes_seen(void *context, const struct vote *a, const struct vote *
 
 /* A final block carries it: no leader needs to carry it any more. */
 void replica_proof_final(struct replica *r, struct slice bytes) {
-    struct proof proof;
-    struct hash hash;
     enum status status = replica_take_proof(r, bytes, false);
     if (status != STATUS_OK && status != STATUS_DUPLICATE) return;
-    sha256_of(bytes, &hash);
-    status = proof_read(bytes, &r->chain, &proof);
-    CHECK(status == STATUS_OK);
-    struct stored_proof *stored = find_proof(r, proof.member, &hash);
+    struct stored_proof *stored = misbehaviour_stored(r, bytes);
     if (stored != NULL) stored->in_chain = true;
 }
 
 void replica_proof_void(struct replica *r, struct slice bytes) {
-    struct proof proof;
-    struct hash hash;
-    sha256_of(bytes, &hash);
-    if (proof_read(bytes, &r->chain, &proof) != STATUS_OK || proof.member >= r->members) return;
-    struct stored_proof *stored = find_proof(r, proof.member, &hash);
+    struct stored_proof *stored = misbehaviour_stored(r, bytes);
     if (stored != NULL) stored->in_chain = false;
+}
+
+bool replica_proof_waits(struct replica *r, struct slice bytes) {
+    const struct stored_proof *stored = misbehaviour_stored(r, bytes);
+    return stored != NULL && !stored->in_chain;
+}
+
+bool replica_is_report(const struct replica *r, struct slice bytes) {
+    struct offence_report report;
+    return !r->engine->is_native && offence_report_read(bytes, &report) == STATUS_OK;
 }
 
 /* The state tells: a fork in the chain has sealed the lane, and any proof has convicted its member. Where only another one has, one is

@@ -48,6 +48,14 @@ static struct tip root_of(const struct replica *r, struct tip missing) {
     return missing;
 }
 
+static void batch_note_taken(struct replica *r, const struct batch *batch, struct slice body) {
+    if (batch->member == r->self) remember_own(r, body, batch->count);
+    if (!r->restoring) replica_defer_write(r);
+    r->counters.batches++;
+    r->counters.items += batch->count;
+    replica_accepted(r, batch);
+}
+
 /* Offers a checked batch to its lane; on acceptance it is kept durably. */
 static enum status offer(struct replica *r, const struct header *header, const struct hash *hash,
                          struct slice header_bytes, struct slice body, struct slice contents, struct tip *ret_root) {
@@ -59,11 +67,7 @@ static enum status offer(struct replica *r, const struct header *header, const s
     if (status == STATUS_OK) {
         if (!r->restoring)
             r->ports.storage.persist_batch(r->ports.storage.context, header, hash, header_bytes, body, contents);
-        if (header->member == r->self) remember_own(r, body, header->count);
-        if (!r->restoring) replica_defer_write(r);
-        r->counters.batches++;
-        r->counters.items += header->count;
-        replica_accepted(r, batch);
+        batch_note_taken(r, batch, body);
     }
     if (!hash_is_zero(&rival)) replica_fork_seen(r, header_bytes, &rival);
     /* What is missing is mostly on its way: asked for after a fraction of delta. */
@@ -138,10 +142,37 @@ static enum status check_epoch(const struct replica *r, const struct tip *tip) {
 
 /* A batch in a form of newer rules waits for their epoch. Members with an older release can't read it, so a liar could use one
  * to cut them off from every lane that has seen it. */
-static enum status batch_check_rules(const struct replica *r, const struct header *header, struct slice body) {
+enum status batch_check_rules(const struct replica *r, const struct header *header, struct slice body) {
     uint32_t rules = r->roster.rules;
     bool fits = cose_algorithm_fits(header->algorithm, rules) && items_fit(body, header->count, rules);
     return fits ? STATUS_OK : STATUS_WRONG_EPOCH;
+}
+
+/* What comes back of a lane that is closed was given up with it. */
+static void batch_look_for_amnesia(struct replica *r, const struct tip *tip) {
+    if (tip->member == r->self && !r->lane_closed && tip->seq > lanes_tip(&r->lanes, r->self).seq)
+        replica_reminded(r);
+}
+
+enum status replica_offer_batch(struct replica *r, const struct tip *tip, const struct frame *frame) {
+    struct tip root;
+    TRY(check_epoch(r, tip));
+    batch_look_for_amnesia(r, tip);
+    r->retry = true;
+    return offer(r, r->header, &tip->hash, frame->batch.header, frame->batch.body, frame->batch.contents, &root);
+}
+
+enum status replica_adopt_batch(struct replica *r, const struct tip *tip, const struct frame *frame) {
+    struct batch *batch;
+    struct hash rival;
+    batch_look_for_amnesia(r, tip);
+    enum status status = lanes_adopt(&r->lanes, r->header, &tip->hash, &batch, &rival);
+    if (status != STATUS_OK && status != STATUS_DUPLICATE) return status;
+    r->ports.storage.persist_batch(r->ports.storage.context, r->header, &tip->hash, frame->batch.header,
+                                   frame->batch.body, frame->batch.contents);
+    if (status == STATUS_OK) batch_note_taken(r, batch, frame->batch.body);
+    if (!hash_is_zero(&rival)) replica_fork_seen(r, frame->batch.header, &rival);
+    return STATUS_OK;
 }
 
 enum status replica_on_batch(struct replica *r, uint32_t from, const struct frame *frame) {
@@ -158,8 +189,7 @@ enum status replica_on_batch(struct replica *r, uint32_t from, const struct fram
     replica_watch_clock(r, from, &tip, r->header->wall_us);
     if (tip.member == r->self && lanes_skipped(&r->lanes, tip.member, tip.seq))
         return take_leftover(r, from, frame, &tip);
-    /* What comes back of a lane that is closed was given up with it. */
-    if (tip.member == r->self && !r->lane_closed && tip.seq > lanes_tip(&r->lanes, r->self).seq) replica_reminded(r);
+    batch_look_for_amnesia(r, &tip);
     TRY(batch_check_rules(r, r->header, frame->batch.body));
     /* Only now: whoever forges a batch must not make this member stop asking for the real one. */
     replica_got(r, &tip);

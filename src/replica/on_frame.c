@@ -10,12 +10,17 @@ void replica_send(struct replica *r, uint32_t to, struct slice frame) {
     r->ports.send(r->ports.context, to, frame);
 }
 
-void replica_send_frame(struct replica *r, uint32_t to, const struct frame *frame) {
+struct slice replica_encode(struct replica *r, const struct frame *frame) {
     struct writer writer = writer_of(r->buffer, FRAME_BYTES_MAX);
     frame_put(&writer, frame);
     CHECK(writer_status(&writer) == STATUS_OK);
-    replica_charge(r, to, writer.bytes);
-    replica_send(r, to, writer_slice(&writer));
+    return writer_slice(&writer);
+}
+
+void replica_send_frame(struct replica *r, uint32_t to, const struct frame *frame) {
+    struct slice bytes = replica_encode(r, frame);
+    replica_charge(r, to, bytes.bytes);
+    replica_send(r, to, bytes);
 }
 
 void replica_event(struct replica *r, const struct replica_event *event) {
@@ -23,8 +28,6 @@ void replica_event(struct replica *r, const struct replica_event *event) {
     replica_defer_event(r, event->kind);
     r->ports.event(r->ports.context, event);
 }
-
-typedef enum status frame_handler(struct replica *r, uint32_t from, const struct frame *frame);
 
 static enum status on_hello(struct replica *r, uint32_t from, const struct frame *frame) {
     if (!hash_equal(&frame->hello.chain, &r->chain)) return STATUS_WRONG_CHAIN;
@@ -222,7 +225,8 @@ static enum status handle(struct replica *r, uint32_t from) {
         return STATUS_BUSY;
     if (too_early(r, r->frame->type)) return STATUS_BUSY;
     if (is_question(r->frame->type) && !replica_may_reply(r, from)) return STATUS_BUSY;
-    return handlers[r->frame->type](r, from, r->frame);
+    frame_handler *special = r->engine->handlers[r->frame->type];
+    return (special != NULL ? special : handlers[r->frame->type])(r, from, r->frame);
 }
 
 /* Late, repeated or early messages are no fault of their sender. */
@@ -276,8 +280,7 @@ void replica_settle(struct replica *r) {
         }
         if (r->diverged || !r->lanes_moved) break;
         r->lanes_moved = false;
-        agreement_payload_changed(r->agreement, r->now.mono_us);
-        replica_look_for_work(r);
+        r->engine->lanes_moved(r);
     }
     if (r->diverged) return;
     replica_recover_settle(r);

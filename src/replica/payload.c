@@ -7,6 +7,7 @@ enum status replica_seals(struct replica *r, const struct block *block, struct m
     struct member_set seals = {0};
     for (uint32_t i = 0; i < block->proofs_count; i++) {
         struct proof proof;
+        if (replica_is_report(r, block->proofs[i])) continue;
         TRY(proof_verify(block->proofs[i], &r->chain, &r->keyring, &proof));
         if (proof.kind == PROOF_FORK) member_set_add(&seals, proof.member);
     }
@@ -45,7 +46,7 @@ static enum status cut_at(struct replica *r, const struct hash *hash, struct cut
     return STATUS_OK;
 }
 
-static void add_proofs(struct replica *r, struct block *block) {
+void replica_add_proofs(struct replica *r, struct block *block) {
     for (uint32_t m = 0; m < r->members; m++) {
         for (uint32_t i = 0; i < r->peers[m].proofs && block->proofs_count < BLOCK_PROOFS_MAX; i++) {
             const struct stored_proof *proof = &r->peers[m].proof[i];
@@ -85,7 +86,7 @@ static struct member_set not_moved(const struct block *block, const struct membe
 enum { BACKED_DELTAS = 2 };
 
 /* The last batch up to which a lane that is held here has dates that a quorum takes, by the clocks that are known; at least `last`. */
-static uint64_t dated(const struct replica *r, uint32_t member, uint64_t last) {
+uint64_t replica_timely_seq(const struct replica *r, uint32_t member, uint64_t last) {
     const struct batch *batch = r->lanes.lanes[member].tip;
     int64_t now_us = (int64_t)r->now.mono_us;
     while (batch != NULL && batch->seq > last && r->taken_us != INT64_MAX &&
@@ -101,7 +102,7 @@ static uint64_t backed(struct replica *r, uint32_t member) {
     uint64_t tip = lanes_tip(&r->lanes, member).seq, next = r->scratch_cut.tips[member].seq + 1;
     if (tip < next) return tip;
     if (lag->next != next) *lag = (struct lag){next, r->now.mono_us};
-    if (r->now.mono_us < lag->since_us + BACKED_DELTAS * r->delta_us) return dated(r, member, next - 1);
+    if (r->now.mono_us < lag->since_us + BACKED_DELTAS * r->delta_us) return replica_timely_seq(r, member, next - 1);
     /* Whoever is heard over others alone acknowledges nothing here, and can vote. */
     uint32_t holders = r->carried < r->quorum ? r->quorum - r->carried : 1;
     return lanes_held_by(&r->lanes, r->self, member, holders);
@@ -112,7 +113,7 @@ void replica_build(void *context, const struct hash *parent, struct block *block
     block->entries_count = 0;
     block->proofs_count = block->renewals_count = 0;
     if (cut_at(r, parent, &r->scratch_cut) != STATUS_OK) return;
-    add_proofs(r, block);
+    replica_add_proofs(r, block);
     drop_carried(r, parent, block);
     struct member_set seals;
     enum status sealed = replica_seals(r, block, &seals);

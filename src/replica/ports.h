@@ -66,7 +66,7 @@ struct replica_storage {
     /* --- writes. Bytes are borrowed for the time of the call. They can't fail here: a ledger that fails remembers it
      * and fails the commit. --- */
     /* A valid batch with all its ancestors held; own ones come through here as well. `contents` is the frame's
-     * encoded array. */
+     * encoded array. If the batch is kept already, it gets this signature and the contents that it never had. */
     void (*persist_batch)(void *context, const struct header *header, const struct hash *hash,
                           struct slice header_bytes, struct slice body, struct slice contents);
     /* An own item that is in no batch yet; `content` is empty when it has none. Numbers ascend, gaps are possible. */

@@ -199,9 +199,9 @@ enum status replica_on_recovered(struct replica *r, uint32_t from, const struct 
         replica_want_up_to(r, tip, from, 0);
         return STATUS_MISSING;
     }
-    if (!tells_of_votes(r, view, voted)) return STATUS_MISSING;
+    if (r->engine->is_native && !tells_of_votes(r, view, voted)) return STATUS_MISSING;
     r->peers[from].recovered = true;
-    if (r->forgot) r->recover_view = num_max_u64(r->recover_view, voted);
+    if (r->engine->is_native && r->forgot) r->recover_view = num_max_u64(r->recover_view, voted);
     finish_when_ready(r);
     return STATUS_OK;
 }

@@ -28,9 +28,10 @@ size_t replica_bytes(const struct replica_config *config) {
            arena_rounded(batches_max(n) * sizeof(struct machine_batch)) + 2 * arena_rounded(sizeof(struct frame)) +
            arena_rounded(sizeof(struct header)) + arena_rounded(sizeof(struct block)) +
            2 * arena_rounded(FRAME_BYTES_MAX) + arena_rounded(machine_bytes(config->genesis)) +
-           arena_rounded(agreement_bytes(n)) + arena_rounded(lanes_bytes(n)) + arena_rounded(own_bytes()) +
-           arena_rounded(ed25519_tables_bytes(n)) + arena_rounded(n * sizeof(struct hold)) +
-           n * arena_rounded(HOLD_REGION_BYTES) + wants_bytes(n) + arena_rounded(pool_bytes(n));
+           arena_rounded(agreement_bytes(n)) + arena_rounded(external_bytes(config->genesis)) +
+           arena_rounded(lanes_bytes(n)) + arena_rounded(own_bytes()) + arena_rounded(ed25519_tables_bytes(n)) +
+           arena_rounded(n * sizeof(struct hold)) + n * arena_rounded(HOLD_REGION_BYTES) + wants_bytes(n) +
+           arena_rounded(pool_bytes(n));
 }
 
 static enum status read_history(void *context, uint32_t member, uint64_t seq, struct hash *ret_hash) {
@@ -74,7 +75,7 @@ static void init_agreement(struct replica *r, void *memory, size_t bytes) {
                                       .self = r->self,
                                       .threshold = r->roster.threshold,
                                       .chain = r->chain,
-                                      .secret = r->signer,
+                                      .secret = replica_voter(r),
                                       .keyring = r->keyring,
                                       .delta_us = r->delta_us};
     struct agreement_host host = {.context = r,
@@ -113,6 +114,8 @@ struct replica *replica_init(void *memory, size_t bytes, const struct replica_co
     struct replica *r = arena_take(&arena, sizeof *r);
     r->genesis = *config->genesis;
     genesis_chain(&r->genesis, &r->chain);
+    r->engine = r->genesis.engine == ENGINE_NATIVE ? &native_engine : &external_engine;
+    if (!r->engine->is_native) r->external = arena_take(&arena, external_bytes(&r->genesis));
     r->self = config->self;
     r->members = n;
     memcpy(r->secret, config->secret, SECRET_BYTES);
@@ -228,13 +231,13 @@ void replica_on_tick(struct replica *r, struct replica_time now) {
     replica_handover_tick(r);
     replica_heal_tick(r);
     if (r->recovering) replica_recover_tick(r);
-    agreement_on_tick(r->agreement, now.mono_us);
+    r->engine->tick(r);
     replica_settle(r);
 }
 
 uint64_t replica_deadline_us(const struct replica *r) {
     if (r->diverged) return UINT64_MAX;
-    uint64_t deadline = num_min_u64(r->heartbeat_at_us, agreement_deadline_us(r->agreement));
+    uint64_t deadline = num_min_u64(r->heartbeat_at_us, r->engine->deadline_us(r));
     if (r->commit_due_us != 0) deadline = num_min_u64(deadline, r->commit_due_us);
     if (r->recovering) deadline = num_min_u64(deadline, r->recover_at_us);
     deadline = num_min_u64(deadline, monitor_deadline_us(&r->monitor));

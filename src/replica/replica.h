@@ -260,6 +260,13 @@ enum status replica_batch(const struct replica *replica, uint32_t member, uint64
 uint64_t replica_next_batch(const struct replica *replica, uint32_t member, uint64_t seq);
 /* The encoded block (wire/block.h) that was executed as `height`; STATUS_NOT_FOUND. Valid as above. */
 enum status replica_block(const struct replica *replica, uint64_t height, struct slice *ret_block) MUST_USE;
+/* The certificate that names the newest certified snapshot of the ledger, and SNAPSHOT_FRAME_CHUNKS chunks of a snapshot from
+ * `index` on. Empty if there is none; valid as above. */
+struct slice replica_snapshot_certificate(struct replica *replica);
+struct slice replica_snapshot_chunks(struct replica *replica, uint64_t height, uint64_t index);
+/* Verifies such a certificate of somebody else, from the genesis on. */
+enum status replica_snapshot_named(struct replica *replica, struct slice certificate,
+                                   struct record_snapshot *ret_record) MUST_USE;
 /* The k-th stored proof against a member; STATUS_NOT_FOUND past the last. */
 enum status replica_proof(const struct replica *replica, uint32_t member, uint32_t index,
                           struct slice *ret_proof) MUST_USE;

@@ -16,7 +16,9 @@ static enum status restore_batch(struct replica *r, const struct hash *hash, uin
     if (replica_check_batch(r, header_bytes, body, contents, r->header, &read_hash) != STATUS_OK)
         return STATUS_CORRUPT;
     if (!hash_equal(hash, &read_hash) || r->header->member != member || r->header->seq != seq) return STATUS_CORRUPT;
-    enum status status = lanes_offer(&r->lanes, r->header, &read_hash, UINT64_MAX, &batch, &missing, &rival);
+    enum status status = r->engine->is_native
+                             ? lanes_offer(&r->lanes, r->header, &read_hash, UINT64_MAX, &batch, &missing, &rival)
+                             : lanes_adopt(&r->lanes, r->header, &read_hash, &batch, &rival);
     return status == STATUS_DUPLICATE ? STATUS_OK : status;
 }
 
@@ -105,7 +107,7 @@ static void resume_epoch(struct replica *r, const struct hash *block) {
                                           .keyring = r->keyring,
                                           .height = machine_height(r->machine),
                                           .hash = *block,
-                                          .secret = r->signer};
+                                          .secret = replica_voter(r)};
     if (r->roster.epoch > 0) agreement_begin_epoch(r->agreement, r->now.mono_us, &epoch, r->recovering);
 }
 

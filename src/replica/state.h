@@ -6,6 +6,7 @@
 #include "lane/lane.h"
 #include "partition/clocks.h"
 #include "partition/monitor.h"
+#include "replica/engine.h"
 #include "replica/own.h"
 #include "replica/replica.h"
 #include "wire/frame.h"
@@ -211,6 +212,8 @@ struct replica {
     struct replica_time now;
 
     struct machine *machine;
+    const struct replica_engine *engine;
+    struct external *external; /* NULL under the native engine */
     struct agreement *agreement;
     struct lanes lanes;
     struct pool pool; /* queued blocks and proofs; it has room for all there can be */
@@ -311,7 +314,17 @@ void replica_defer_vote(struct replica *r, bool is_reserved);
 void replica_defer_frame(struct replica *r, enum frame_type type);
 void replica_defer_event(struct replica *r, enum replica_event_kind kind);
 
+/* The key that the agreement votes with; NULL: none. */
+static inline const uint8_t *replica_voter(const struct replica *r) {
+    return r->engine->is_native ? r->signer : NULL;
+}
+static inline enum status replica_why_stopped(const struct replica *r) {
+    return r->outdated ? STATUS_NEWER_RULES : STATUS_DIVERGED;
+}
+
 /* on_frame.c */
+/* Into r->buffer. */
+struct slice replica_encode(struct replica *r, const struct frame *frame);
 void replica_send(struct replica *r, uint32_t to, struct slice frame);
 void replica_send_frame(struct replica *r, uint32_t to, const struct frame *frame);
 void replica_event(struct replica *r, const struct replica_event *event);
@@ -451,6 +464,11 @@ void replica_release_all(struct replica *r, uint32_t member);
 
 /* on_batch.c */
 enum status replica_on_batch(struct replica *r, uint32_t from, const struct frame *frame);
+/* For a verified batch that came as a transaction, with its header in r->header: as lanes_offer and lanes_adopt. One that is
+ * adopted again is persisted again. */
+enum status replica_offer_batch(struct replica *r, const struct tip *tip, const struct frame *frame);
+enum status replica_adopt_batch(struct replica *r, const struct tip *tip, const struct frame *frame);
+enum status batch_check_rules(const struct replica *r, const struct header *header, struct slice body);
 void replica_retry_held(struct replica *r);
 void replica_accepted(struct replica *r, const struct batch *batch);
 enum status replica_check_batch(struct replica *r, struct slice header, struct slice body, struct slice contents,
@@ -507,6 +525,9 @@ enum status replica_check(void *context, const struct block *block);
 enum status replica_seals(struct replica *r, const struct block *block, struct member_set *ret_seals);
 bool replica_holds_payload(void *context, const struct hash *block);
 void replica_fetch_payload(void *context, const struct hash *block);
+/* Those that no final block carries. */
+void replica_add_proofs(struct replica *r, struct block *block);
+uint64_t replica_timely_seq(const struct replica *r, uint32_t member, uint64_t last);
 void replica_look_for_work(struct replica *r);
 
 /* execute.c */
@@ -521,12 +542,21 @@ enum status replica_queue_block(struct replica *r, const struct hash *hash, cons
 void replica_attest(struct replica *r, const struct checkpoint *checkpoint);
 enum status replica_on_attestation(struct replica *r, uint32_t from, const struct frame *frame);
 void replica_save_certified(struct replica *r);
+/* Of the newest height; NULL if this member cannot sign it now. */
+const struct attestation *replica_own_attestation(struct replica *r);
+/* Fills r->out. */
+const struct frame *replica_signature_frame(struct replica *r, const struct checkpoint *checkpoint,
+                                            const uint8_t signature[SIGNATURE_BYTES]);
 void replica_send_attestation(struct replica *r, uint32_t to);
 void replica_send_signature(struct replica *r, uint32_t to, const struct checkpoint *checkpoint,
                             const uint8_t signature[SIGNATURE_BYTES]);
 
 /* misbehaviour.c */
 size_t replica_proofs_bytes(uint32_t members);
+/* Whether it is kept, and no final block carries it. */
+bool replica_proof_waits(struct replica *r, struct slice bytes);
+/* Whether this proof of a block is an external engine's report (wire/report.h). */
+bool replica_is_report(const struct replica *r, struct slice bytes);
 void replica_proof_final(struct replica *r, struct slice bytes);
 /* The block that carried it is void: it is to be carried again. */
 void replica_proof_void(struct replica *r, struct slice bytes);

@@ -41,7 +41,7 @@ bool replica_will_write(const struct replica *r) {
 }
 
 static enum status why_not(const struct replica *r) {
-    if (r->diverged) return r->outdated ? STATUS_NEWER_RULES : STATUS_DIVERGED;
+    if (r->diverged) return replica_why_stopped(r);
     if (r->signer == NULL) return STATUS_NOT_ALLOWED;
     if (r->lanes.lanes[r->self].forked || r->lanes.lanes[r->self].sealed) return STATUS_FORKED;
     return r->lane_closed ? STATUS_LANE_CLOSED : STATUS_BUSY;

@@ -206,8 +206,8 @@ void cluster_key(uint32_t number, uint8_t ret_secret[SECRET_BYTES], uint8_t ret_
     ed25519_from_seed(seed, ret_secret, ret_key);
 }
 
-static struct cluster *make(struct threshold threshold, uint32_t rules, uint32_t members, uint32_t vacant,
-                            void (*before_restoring)(struct node *node)) {
+static struct cluster *make(enum engine engine, struct threshold threshold, uint32_t rules, uint32_t members,
+                            uint32_t vacant, void (*before_restoring)(struct node *node)) {
     struct cluster *cluster = calloc(1, sizeof *cluster);
     assert_non_null(cluster);
     cluster->before_restoring = before_restoring;
@@ -219,6 +219,7 @@ static struct cluster *make(struct threshold threshold, uint32_t rules, uint32_t
     genesis->vacant = vacant;
     genesis->state_bytes_max = STATE_BYTES_MIN;
     genesis->rules = rules;
+    genesis->engine = engine;
     cluster->places = genesis->members;
     assert_true(cluster->places <= CLUSTER_PLACES);
     for (uint32_t i = 0; i < members; i++) {
@@ -241,7 +242,7 @@ static struct cluster *make(struct threshold threshold, uint32_t rules, uint32_t
 
 struct cluster *cluster_new_with(struct threshold threshold, uint32_t members, uint32_t vacant,
                                  void (*before_restoring)(struct node *node)) {
-    return make(threshold, RULES_NEWEST, members, vacant, before_restoring);
+    return make(ENGINE_NATIVE, threshold, RULES_NEWEST, members, vacant, before_restoring);
 }
 
 struct cluster *cluster_new(struct threshold threshold) {
@@ -249,7 +250,11 @@ struct cluster *cluster_new(struct threshold threshold) {
 }
 
 struct cluster *cluster_new_by(uint32_t rules) {
-    return make(THRESHOLD_DEFAULT, rules, CLUSTER_MEMBERS, 0, NULL);
+    return make(ENGINE_NATIVE, THRESHOLD_DEFAULT, rules, CLUSTER_MEMBERS, 0, NULL);
+}
+
+struct cluster *cluster_new_external(uint32_t members, uint32_t vacant) {
+    return make(ENGINE_COMETBFT, THRESHOLD_DEFAULT, RULES_NEWEST, members, vacant, NULL);
 }
 
 void cluster_free(struct cluster *cluster) {
@@ -405,8 +410,8 @@ enum status cluster_submit(struct cluster *cluster, uint32_t member, const struc
     return status;
 }
 
-struct question_id cluster_ask(struct cluster *cluster, uint32_t member, enum question_mode mode,
-                               uint64_t window_us) {
+struct question_id cluster_submit_ask(struct cluster *cluster, uint32_t member, enum question_mode mode,
+                                      uint64_t window_us) {
     struct item item = {.kind = ITEM_ASK};
     char title[64];
     uint8_t bytes[ITEM_BYTES_MAX];
@@ -424,6 +429,12 @@ struct question_id cluster_ask(struct cluster *cluster, uint32_t member, enum qu
     item_put(&writer, &item);
     item_question_id(member, writer_slice(&writer), &id);
     assert_int_equal(cluster_submit(cluster, member, &item, slice_of(NULL, 0)), STATUS_OK);
+    return id;
+}
+
+struct question_id cluster_ask(struct cluster *cluster, uint32_t member, enum question_mode mode,
+                               uint64_t window_us) {
+    struct question_id id = cluster_submit_ask(cluster, member, mode, window_us);
     cluster_settle(cluster, 5000000);
     return id;
 }

@@ -76,6 +76,8 @@ struct cluster *cluster_new_by(uint32_t rules);
 /* With vacant places behind the members, whose replicas are not started; `before_restoring` may be NULL. */
 struct cluster *cluster_new_with(struct threshold threshold, uint32_t members, uint32_t vacant,
                                  void (*before_restoring)(struct node *node));
+/* Whose blocks somebody else has to order (orderer.h). */
+struct cluster *cluster_new_external(uint32_t members, uint32_t vacant);
 /* The key pair that member `number` has in every cluster; numbers beyond its places are good for new keys. */
 void cluster_key(uint32_t number, uint8_t ret_secret[SECRET_BYTES], uint8_t ret_key[KEY_BYTES]);
 void cluster_free(struct cluster *cluster);
@@ -99,6 +101,9 @@ void cluster_inject_bytes(struct cluster *cluster, uint32_t to, uint32_t from, s
 
 /* Asks a question with two hypotheses; it is executed everywhere when this returns. */
 struct question_id cluster_ask(struct cluster *cluster, uint32_t member, enum question_mode mode, uint64_t window_us);
+/* The same without waiting. */
+struct question_id cluster_submit_ask(struct cluster *cluster, uint32_t member, enum question_mode mode,
+                                      uint64_t window_us);
 enum status cluster_submit(struct cluster *cluster, uint32_t member, const struct item *item, struct slice content);
 enum status cluster_tell(struct cluster *cluster, uint32_t member, struct question_id question, const char *text);
 

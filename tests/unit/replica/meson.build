@@ -4,3 +4,6 @@ foreach name : ['ack', 'arrive', 'attest', 'epoch', 'fetch', 'forged', 'heal', '
       dependencies: [replica_dep, ledger_dep, verifier_dep, cmocka]),
     suite: 'replica')
 endforeach
+test('external', executable('test_replica_external', 'test_external.c', 'orderer.c', replica_cluster,
+    dependencies: [replica_dep, ledger_dep, sodium, cmocka]),
+  suite: 'replica')
