@@ -62,6 +62,11 @@ static bool is_disk_low(const struct situation *s, struct cause *ret_cause) {
            say(ret_cause, "it accepts no evidence until there is more space; everything else still works");
 }
 
+static bool is_without_engine(const struct situation *s, struct cause *ret_cause) {
+    return s->lacks_engine &&
+           say(ret_cause, "its consensus node is not connected, so it neither votes nor executes blocks");
+}
+
 static bool is_copied(const struct situation *s, struct cause *ret_cause) {
     return s->status.is_copied &&
            say(ret_cause, "someone else is using its key: the others hold signatures that it never made");
@@ -172,6 +177,7 @@ static const struct {
     {"rules_ahead", is_outdated_soon, false},
     {"disk_full", is_disk_full, true},
     {"disk_low", is_disk_low, false},
+    {"no_engine", is_without_engine, false},
     {"key_copied", is_copied, false},
     {"memory_lost", is_memory_lost, false},
     {"recovering", is_recovering, false},

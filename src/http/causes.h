@@ -6,6 +6,7 @@
  *     rules_ahead   members propose rules that this release does not know: it would stop
  *     disk_full     only reads go on until there is room
  *     disk_low      no evidence is taken
+ *     no_engine     the process that orders its blocks is not connected
  *     key_copied    somebody else signs with its key
  *     memory_lost   more members forgot what they signed than may at one time; `members`: who, this one left out
  *     recovering    it forgot what it signed and asks the others; `members`: whose answers are not there
@@ -33,6 +34,7 @@ struct situation {
     struct replica_lane lane; /* the own one */
     struct replica_time now;
     enum http_disk disk;
+    bool lacks_engine;
     struct member_set unheard;
     struct member_set forgetful;  /* others that ask what they have signed */
     struct member_set unreminded; /* peers that have not yet told this member what it signed */
@@ -46,7 +48,7 @@ struct situation {
     int64_t clock_ahead_us;       /* of theirs, then */
 };
 
-enum { CAUSES_MAX = 16, CAUSE_DETAIL_BYTES = 160 };
+enum { CAUSES_MAX = 17, CAUSE_DETAIL_BYTES = 160 };
 
 struct cause {
     const char *name; /* static */

@@ -101,6 +101,8 @@ struct http_backend {
     bool (*accepting)(void *context, enum status *ret_why);
     /* Also called from http_on_event. NULL: always room. */
     enum http_disk (*disk)(void *context);
+    /* Whether a process that orders the blocks should be connected and is not. NULL: never. */
+    bool (*lacks_engine)(void *context);
     /* Makes the commitment that hides `hypothesis`: a canary's true answer, or OPENING_ORDINARY. The same question
      * always gets the same one. */
     void (*commit)(void *context, const struct item_ask *ask, uint32_t hypothesis, struct hash *ret_commitment);

@@ -75,6 +75,8 @@ void http_look(struct http *http, struct situation *ret_situation) {
     replica_status(replica, &s.status);
     replica_lane(replica, http->self, &s.lane);
     replica_reach(replica, &reach);
+    const struct http_backend *backend = http_backend(http);
+    s.lacks_engine = backend->lacks_engine != NULL && backend->lacks_engine(backend->context);
     s.unheard = reach.unreachable;
     s.knows_clocks = reach.knows_clocks;
     s.clock_ahead_us = reach.clock_ahead_us;

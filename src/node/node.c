@@ -36,7 +36,7 @@ static void time_now(void *context, struct replica_time *ret_now) {
     ret_now->wall_us = (uint64_t)wall.tv_sec * 1000000 + (uint64_t)wall.tv_nsec / 1000;
 }
 
-static struct replica_time now_of(struct node *node) {
+struct replica_time node_now(struct node *node) {
     struct replica_time now;
     time_now(node, &now);
     return now;
@@ -55,7 +55,7 @@ static void arm_timer(struct node *node) {
         return;
     }
     uint64_t wait_ms = deadline_us <= now_us ? 0 : (deadline_us - now_us + 999) / 1000;
-    uv_update_time(&node->loop);
+    uv_update_time(node->loop);
     uv_timer_start(&node->timer, on_timer, wait_ms, 0);
 }
 
@@ -80,6 +80,7 @@ static void on_durable(void *context) {
     node_note_reach(node);
     node_tell_health(node);
     node_release(node);
+    bridge_release(node->bridge);
     note_certified(node);
     http_committed(node->http, replica_kept(node->replica));
     if (node->forgetful) node_look_for_reminded(node);
@@ -114,10 +115,11 @@ static void on_turn(uv_prepare_t *handle) {
     struct node *node = handle->data;
     enum turn_state before = node->turn.state;
     if (node->closing) return;
-    turn_end(&node->turn, now_of(node));
+    bridge_resume(node->bridge);
+    turn_end(&node->turn, node_now(node));
     if (node->roster_moved && turn_is_open(&node->turn)) {
         node_follow_roster(node);
-        turn_end(&node->turn, now_of(node)); /* links that went down are news for the replica */
+        turn_end(&node->turn, node_now(node)); /* links that went down are news for the replica */
     }
     tell_turn(node, before);
     if (node->arrival.is_whole && turn_is_open(&node->turn)) {
@@ -133,7 +135,7 @@ static void on_timer(uv_timer_t *timer) {
     struct node *node = timer->data;
     enum turn_state before = node->turn.state;
     if (node->closing) return;
-    turn_on_tick(&node->turn, now_of(node));
+    turn_on_tick(&node->turn, node_now(node));
     tell_turn(node, before);
 }
 
@@ -141,7 +143,7 @@ static void on_timer(uv_timer_t *timer) {
 
 static void on_frame(void *context, uint32_t from, struct slice frame) {
     struct node *node = context;
-    if (!node->closing) turn_on_frame(&node->turn, now_of(node), from, frame);
+    if (!node->closing) turn_on_frame(&node->turn, node_now(node), from, frame);
 }
 
 static void on_link(void *context, uint32_t member, bool up) {
@@ -151,7 +153,7 @@ static void on_link(void *context, uint32_t member, bool up) {
     if (up) node_note_acquaintance(node, member);
     if (up) replica_on_rules(node->replica, member, transport_rules(node->transport, member));
     if (up) replica_on_early_votes(node->replica, member, transport_early_votes(node->transport, member));
-    turn_on_link(&node->turn, now_of(node), member, up);
+    turn_on_link(&node->turn, node_now(node), member, up);
 }
 
 /* What the transport's statuses mean for a connection (transport/transport.h); the others speak for themselves. */
@@ -202,6 +204,11 @@ static enum http_disk backend_disk(void *context) {
             statvfs(node->config->directory, &disk) == 0 && (uint64_t)disk.f_bavail * disk.f_frsize < DISK_LOW_BYTES;
     }
     return node->disk_low ? HTTP_DISK_LOW : HTTP_DISK_ROOM;
+}
+
+static bool backend_lacks_engine(void *context) {
+    const struct bridge *bridge = ((struct node *)context)->bridge;
+    return bridge->server != NULL && bridge->connections == 0;
 }
 
 static bool backend_accepting(void *context, enum status *ret_why) {
@@ -256,6 +263,7 @@ static void stop(struct node *node, int exit_status) {
     if (node->closing) return;
     node->closing = true;
     node->exit_status = exit_status;
+    bridge_detach(node->bridge);
     if (node->http != NULL) http_close(node->http, NULL, NULL);
     if (node->transport != NULL) transport_close(node->transport, NULL, NULL);
     node->http = NULL;
@@ -310,7 +318,7 @@ static enum status open_transport(struct node *node) {
     char host[CONFIG_ADDRESS_BYTES], detail[TRANSPORT_DETAIL_BYTES];
     uint16_t port;
     TRY(config_address_split(node->config->listen, host, &port));
-    struct transport_config config = {.loop = &node->loop,
+    struct transport_config config = {.loop = node->loop,
                                       .listen_host = host,
                                       .listen_port = port,
                                       .callbacks = {node, on_frame, on_link, on_refused}};
@@ -333,6 +341,7 @@ static enum status open_http(struct node *node) {
                                          .submitted = backend_submitted,
                                          .accepting = backend_accepting,
                                          .disk = backend_disk,
+                                         .lacks_engine = backend_lacks_engine,
                                          .commit = backend_commit,
                                          .leaf = backend_leaf,
                                          .open = backend_open,
@@ -345,7 +354,7 @@ static enum status open_http(struct node *node) {
                                          .each_note = backend_each_note,
                                          .kept = node_kept,
                                          .peer = node_peer};
-    const struct http_config config = {.loop = &node->loop,
+    const struct http_config config = {.loop = node->loop,
                                        .host = host,
                                        .port = port,
                                        .token = node->config->token,
@@ -361,10 +370,10 @@ static enum status open_http(struct node *node) {
 }
 
 static void open_handles(struct node *node) {
-    CHECK(uv_timer_init(&node->loop, &node->timer) == 0);
-    CHECK(uv_prepare_init(&node->loop, &node->prepare) == 0);
-    CHECK(uv_signal_init(&node->loop, &node->interrupted) == 0);
-    CHECK(uv_signal_init(&node->loop, &node->terminated) == 0);
+    CHECK(uv_timer_init(node->loop, &node->timer) == 0);
+    CHECK(uv_prepare_init(node->loop, &node->prepare) == 0);
+    CHECK(uv_signal_init(node->loop, &node->interrupted) == 0);
+    CHECK(uv_signal_init(node->loop, &node->terminated) == 0);
     node->timer.data = node->prepare.data = node->interrupted.data = node->terminated.data = node;
     node_patrol_open(node);
     node_service_open(node);
@@ -376,6 +385,7 @@ static enum status open_all(struct node *node) {
     TRY(node_found(node));
     TRY(open_replica(node));
     TRY(open_transport(node));
+    TRY(bridge_attach(node->bridge, node));
     return open_http(node);
 }
 
@@ -388,7 +398,7 @@ static enum status start(struct node *node, bool recover) {
     uv_prepare_start(&node->prepare, on_turn);
     uv_signal_start(&node->interrupted, on_signal, SIGINT);
     uv_signal_start(&node->terminated, on_signal, SIGTERM);
-    replica_start(node->replica, now_of(node), memory);
+    replica_start(node->replica, node_now(node), memory);
     TRY(node_look_at_replica(node));
     turn_touched(&node->turn);
     node_log(LOG_INFO, "%s (member %" PRIu32 " of %" PRIu32 ") is up: members at %s, API at http://%s",
@@ -438,6 +448,8 @@ static bool library_will_do(void) {
 
 /* How a member is to be run; what it is to be run like next, when it stops to begin again with another ledger. */
 struct running {
+    uv_loop_t loop;
+    struct bridge bridge;
     bool recover;
     bool wants_history;
     bool takes_snapshots;
@@ -463,11 +475,11 @@ static int run_once(const char *member_dir, struct running *running) {
         free_node(node);
         return 1;
     }
-    CHECK(uv_loop_init(&node->loop) == 0);
+    node->loop = &running->loop;
+    node->bridge = &running->bridge;
     open_handles(node);
     if (start(node, running->recover) != STATUS_OK) stop(node, 1);
-    uv_run(&node->loop, UV_RUN_DEFAULT);
-    uv_loop_close(&node->loop);
+    uv_run(node->loop, UV_RUN_DEFAULT);
     int exit_status = node->exit_status;
     running->again = node->begins_again;
     running->recover = false; /* its marks tell */
@@ -481,9 +493,13 @@ int node_run(const char *member_dir, bool recover, bool wants_history) {
     if (!library_will_do()) return 1;
     raise_descriptor_limit();
     struct running running = {.recover = recover, .wants_history = wants_history, .takes_snapshots = true};
-    int exit_status;
+    int exit_status = uv_loop_init(&running.loop);
+    CHECK(exit_status == 0);
     do {
         exit_status = run_once(member_dir, &running);
     } while (running.again);
+    bridge_close(&running.bridge);
+    uv_run(&running.loop, UV_RUN_DEFAULT);
+    uv_loop_close(&running.loop);
     return exit_status;
 }

@@ -32,7 +32,7 @@ static void on_patrol(uv_timer_t *timer) {
 }
 
 void node_patrol_open(struct node *node) {
-    CHECK(uv_timer_init(&node->loop, &node->patrol) == 0);
+    CHECK(uv_timer_init(node->loop, &node->patrol) == 0);
     node->patrol.data = node;
 }
 

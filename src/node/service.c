@@ -58,8 +58,8 @@ static void on_hangup(uv_signal_t *handle, int number) {
 }
 
 void node_service_open(struct node *node) {
-    CHECK(uv_signal_init(&node->loop, &node->hangup) == 0);
-    CHECK(uv_timer_init(&node->loop, &node->tell) == 0);
+    CHECK(uv_signal_init(node->loop, &node->hangup) == 0);
+    CHECK(uv_timer_init(node->loop, &node->tell) == 0);
     node->hangup.data = node->tell.data = node;
     /* One that comes while the ledger is read waits for the loop. */
     CHECK(uv_signal_start(&node->hangup, on_hangup, SIGHUP) == 0);

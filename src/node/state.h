@@ -7,6 +7,7 @@
 #include "http/http.h"
 #include "ledger/ledger.h"
 #include "ledger/snapshot.h"
+#include "node/cometbft/bridge.h"
 #include "node/config.h"
 #include "node/log.h"
 #include "node/notify.h"
@@ -54,7 +55,8 @@ struct arrival {
 
 struct node {
     struct node_config *config;
-    uv_loop_t loop;
+    uv_loop_t *loop; /* it outlives a restart from a snapshot, as does the bridge */
+    struct bridge *bridge;
     uv_timer_t timer;
     uv_prepare_t prepare;
     uv_signal_t interrupted;
@@ -104,6 +106,9 @@ struct node {
     uint8_t *certificate; /* CERTIFICATE_BYTES_MAX */
     uint8_t *pieces;      /* decoded parts of it: records, note */
 };
+
+/* node.c */
+struct replica_time node_now(struct node *node);
 
 /* ports.c */
 struct replica_ports node_ports(struct node *node);

@@ -2,6 +2,7 @@
 python = find_program('python3')
 cluster_environment = environment({'CREDIMUS': credimus.full_path()})
 foreach name, arguments : {
+  'abci': [],
   'anywhere': [],
   'api': [],
   'kill': [],

@@ -26,6 +26,8 @@ static const struct {
     {"disk_full", "DISK FULL", "Free some space and it will resume. Never delete the ledger or the files next to it.",
      NULL},
     {"disk_low", "DISK NEARLY FULL", "Free some space and it will accept evidence again.", NULL},
+    {"no_engine", "NO COMETBFT NODE",
+     "Start it (credimus cometbft start). If it exits, its log and the member's say why.", NULL},
     {"key_copied", "KEY IN USE ELSEWHERE",
      "Look for a second process running from a copy of its directory, and stop one of them. If you have none, the "
      "key has been stolen: replace it (credimus key next).",
