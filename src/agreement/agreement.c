@@ -52,6 +52,14 @@ uint32_t agreement_leader(const struct agreement *a, uint64_t view) {
     }
 }
 
+void agreement_trace(const struct agreement *a, enum trace_kind kind, uint64_t view, struct agreement_trace details) {
+    details.kind = kind;
+    details.epoch = a->config.epoch;
+    details.view = view;
+    details.leader = agreement_leader(a, view);
+    a->host.trace(a->host.context, &details);
+}
+
 bool agreement_may_sign(const struct agreement *a, uint64_t view) {
     return !a->muted && a->config.secret != NULL && view >= a->unmuted_view;
 }
@@ -79,6 +87,7 @@ void agreement_vote(struct agreement *a, uint64_t now_us, uint64_t number, enum 
     if (kind != VOTE_NOTARIZE) a->reserved_view = num_max_u64(a->reserved_view, number + 1);
     enum status kept = agreement_keep_vote(a, &vote);
     CHECK(kept == STATUS_OK && view->voted[kind]);
+    agreement_trace(a, TRACE_VOTE, number, (struct agreement_trace){.vote = kind, .block = block});
     /* The leader's notarize vote travels inside its proposal. */
     if (kind == VOTE_NOTARIZE && agreement_leader(a, number) == a->config.self) {
         agreement_send_proposal(a, view);
@@ -99,6 +108,7 @@ void agreement_enter(struct agreement *a, uint64_t now_us, uint64_t number) {
     }
     agreement_leave(a, a->view, number);
     agreement_left_unfinalized(a, number);
+    agreement_trace(a, TRACE_VIEW_ENTERED, number, (struct agreement_trace){0});
     a->view = number;
     a->entered_us = now_us;
     a->armed = false;

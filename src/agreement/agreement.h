@@ -14,6 +14,7 @@
 #ifndef AGREEMENT_AGREEMENT_H
 #define AGREEMENT_AGREEMENT_H
 
+#include "agreement/trace.h"
 #include "base/pool.h"
 #include "quorum/tally.h"
 #include "wire/block.h"
@@ -57,6 +58,7 @@ struct agreement_host {
     void (*misbehaved)(void *context, const struct vote *a, const struct vote *b);
     /* Somebody showed a vote of this member that it does not remember, in a view in which it would sign. May be NULL. */
     void (*reminded)(void *context);
+    void (*trace)(void *context, const struct agreement_trace *trace);
 };
 
 struct agreement_config {

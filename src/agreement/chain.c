@@ -106,6 +106,8 @@ static void finalize_up_to(struct agreement *a, struct agreement_block *last) {
         CHECK(block->height == a->final_height + 1);
         a->final_hash = block->hash;
         a->final_height = block->height;
+        agreement_trace(a, TRACE_BLOCK_FINAL, block->view,
+                        (struct agreement_trace){.number = block->height, .block = &block->hash});
         a->host.finalized(a->host.context, block, covered ? slice_of(NULL, 0) : own->bytes);
         if (block == last) return;
         block = view->successor;

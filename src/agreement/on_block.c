@@ -117,6 +117,8 @@ static void finalize_range(struct agreement *a, const struct slice *blocks, uint
         a->final_height = block.height;
         a->final_hash = block.hash;
         agreement_keep_final(a, block.view, own);
+        agreement_trace(a, TRACE_BLOCK_FINAL, block.view,
+                        (struct agreement_trace){.number = block.height, .block = &block.hash});
         a->host.finalized(a->host.context, &block, own);
     }
 }

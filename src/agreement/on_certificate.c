@@ -46,6 +46,7 @@ static void tell_next_leader(struct agreement *a, const struct view *view, enum 
 void agreement_act_on_certificate(struct agreement *a, uint64_t now_us, struct view *view, enum vote_kind kind) {
     uint64_t number = view->number;
     struct hash block = view->certificates[kind].block;
+    agreement_trace(a, TRACE_CERTIFICATE, number, (struct agreement_trace){.vote = kind, .block = &block});
     a->host.persist_certificate(a->host.context, number, kind, view->certificates[kind].bytes);
     tell_next_leader(a, view, kind);
     agreement_moved(a, now_us);
@@ -68,6 +69,10 @@ enum status agreement_take_certificate(struct agreement *a, uint64_t now_us,
     struct view *view = agreement_view_open(a, certificate->view);
     if (view == NULL) return STATUS_TOO_MANY;
     if (certificate->kind == VOTE_NOTARIZE && !agreement_is_available(a, view, &certificate->block)) {
+        agreement_trace(a, TRACE_CERTIFICATE, view->number,
+                        (struct agreement_trace){.vote = VOTE_NOTARIZE,
+                                                 .block = &certificate->block,
+                                                 .reason = "fetching it or its batches first"});
         agreement_keep_pending(a, view, certificate);
         return STATUS_OK;
     }

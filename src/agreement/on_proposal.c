@@ -110,6 +110,7 @@ void agreement_try_propose(struct agreement *a, uint64_t now_us) {
     if (!may_propose(view) || !choose_parent(a, now_us, &parent, &parent_height)) return;
     a->nothing_to_build = !build(a, &parent, parent_height + 1, may_be_empty);
     if (a->nothing_to_build || !keep_built(a, view, &hash)) return;
+    agreement_trace(a, TRACE_PROPOSAL_MADE, a->view, (struct agreement_trace){.block = &hash});
     agreement_persist_chain(a, &hash);
     agreement_vote(a, now_us, a->view, VOTE_NOTARIZE, &hash);
 }
@@ -148,14 +149,10 @@ static enum status keep_proposal(struct agreement *a, uint64_t now_us, struct sl
 
 /* The leader's signature comes first: it makes the block the leader's own, or a proof against it. The certificates come
  * second: they may be what brings the block into reach. */
-enum status agreement_on_proposal(struct agreement *a, uint64_t now_us, uint32_t from, const struct frame *frame) {
-    (void)from;
-    struct vote vote = {.epoch = a->config.epoch, .kind = VOTE_NOTARIZE};
-    TRY(block_read(frame->proposal.block, &a->config.chain, a->block, &vote.block));
-    if (a->block->epoch != a->config.epoch) return STATUS_WRONG_EPOCH;
-    if (a->block->view <= a->final_view) return STATUS_STALE;
-    if (a->block->view > a->final_view + VIEWS_UNFINALIZED_MAX) return STATUS_TOO_MANY;
-    vote.view = a->block->view;
+static enum status proposal_take(struct agreement *a, uint64_t now_us, const struct frame *frame, struct vote vote) {
+    if (vote.epoch != a->config.epoch) return STATUS_WRONG_EPOCH;
+    if (vote.view <= a->final_view) return STATUS_STALE;
+    if (vote.view > a->final_view + VIEWS_UNFINALIZED_MAX) return STATUS_TOO_MANY;
     vote.member = agreement_leader(a, vote.view);
     memcpy(vote.signature, frame->proposal.signature, SIGNATURE_BYTES);
     const struct view *view = agreement_view_at(a, vote.view);
@@ -167,33 +164,69 @@ enum status agreement_on_proposal(struct agreement *a, uint64_t now_us, uint32_t
     return carried != STATUS_OK ? carried : kept;
 }
 
-/* Whether everything that the proposal of the current view builds on is proven and held; the first missing thing is
- * asked for. */
-static bool parent_ready(struct agreement *a, uint64_t now_us, struct agreement_block *block) {
+enum status agreement_on_proposal(struct agreement *a, uint64_t now_us, uint32_t from, const struct frame *frame) {
+    (void)from;
+    struct vote vote = {.kind = VOTE_NOTARIZE};
+    TRY(block_read(frame->proposal.block, &a->config.chain, a->block, &vote.block));
+    vote.epoch = a->block->epoch;
+    vote.view = a->block->view;
+    enum status status = proposal_take(a, now_us, frame, vote);
+    if (status != STATUS_OK && status != STATUS_DUPLICATE)
+        agreement_trace(a, TRACE_PROPOSAL_REFUSED, vote.view,
+                        (struct agreement_trace){.block = &vote.block, .reason = status_text(status)});
+    return status;
+}
+
+/* Why the proposal of the current view can't be judged yet; NULL when it can. The first missing thing is asked for. */
+static const char *proposal_obstacle(struct agreement *a, uint64_t now_us, struct agreement_block *block) {
     uint64_t parent_view, gap;
+    if (!agreement_may_notarize(a)) return "this member may not notarize in this view";
     if (!agreement_parent_proven(a, a->view, &block->parent, &parent_view, &gap)) {
         if (gap != 0) agreement_ask_views(a, now_us, gap);
-        return false;
+        return "no certificates prove its parent";
     }
     struct hash missing;
     enum chain chain = agreement_chain(a, block, &missing);
-    if (chain == CHAIN_MISSING) agreement_ask_block(a, now_us, ASK_PARENT, &missing);
-    return chain == CHAIN_HELD;
+    if (chain != CHAIN_MISSING) return chain == CHAIN_HELD ? NULL : "its height does not follow its parent's";
+    agreement_ask_block(a, now_us, ASK_PARENT, &missing);
+    return "an ancestor is missing";
 }
 
-/* Rule 3. That its height is the parent's and one more is part of a chain that is held. */
-void agreement_try_notarize(struct agreement *a, uint64_t now_us) {
-    struct view *view = agreement_view_at(a, a->view);
-    if (view == NULL || view->proposal == NULL || view->voted[VOTE_NOTARIZE]) return;
-    if (view->payload_refused || view->payload_waits || !agreement_may_notarize(a)) return;
-    if (!parent_ready(a, now_us, view->proposal)) return;
+static void proposal_postpone(struct agreement *a, struct view *view, const char *reason) {
+    if (view->waits_for == reason) return;
+    view->waits_for = reason;
+    agreement_trace(a, TRACE_PROPOSAL_WAITS, view->number,
+                    (struct agreement_trace){.block = &view->proposal->hash, .reason = reason});
+}
+
+static void proposal_judge(struct agreement *a, uint64_t now_us, struct view *view) {
     struct hash hash;
     enum status read = block_read(view->proposal->bytes, &a->config.chain, a->block, &hash);
     CHECK(read == STATUS_OK);
     enum status payload = a->host.check(a->host.context, a->block);
-    view->payload_waits = payload == STATUS_MISSING;
-    view->payload_refused = payload != STATUS_OK && payload != STATUS_MISSING;
-    if (payload != STATUS_OK) return;
-    agreement_persist_chain(a, &hash);
-    agreement_vote(a, now_us, a->view, VOTE_NOTARIZE, &hash);
+    if (payload == STATUS_MISSING) {
+        view->payload_waits = true;
+        proposal_postpone(a, view, "a batch is missing");
+    } else if (payload != STATUS_OK) {
+        view->payload_refused = true;
+        agreement_trace(a, TRACE_PROPOSAL_REFUSED, a->view,
+                        (struct agreement_trace){.block = &hash, .reason = status_text(payload)});
+    } else {
+        agreement_trace(a, TRACE_PROPOSAL_ACCEPTED, a->view, (struct agreement_trace){.block = &hash});
+        agreement_persist_chain(a, &hash);
+        agreement_vote(a, now_us, a->view, VOTE_NOTARIZE, &hash);
+    }
+}
+
+/* Rule 3. */
+void agreement_try_notarize(struct agreement *a, uint64_t now_us) {
+    struct view *view = agreement_view_at(a, a->view);
+    if (view == NULL || view->proposal == NULL || view->voted[VOTE_NOTARIZE]) return;
+    if (view->payload_refused || view->payload_waits) return;
+    const char *obstacle = proposal_obstacle(a, now_us, view->proposal);
+    if (obstacle != NULL) {
+        proposal_postpone(a, view, obstacle);
+    } else {
+        proposal_judge(a, now_us, view);
+    }
 }

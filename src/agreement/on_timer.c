@@ -97,13 +97,17 @@ void agreement_arm(struct agreement *a, uint64_t now_us) {
         a->deadline_us = UINT64_MAX;
         agreement_moved(a, now_us);
     }
-    if (!a->fired) a->deadline_us = num_min_u64(a->deadline_us, deadline);
+    if (a->fired || deadline >= a->deadline_us) return;
+    a->deadline_us = deadline;
+    agreement_trace(a, TRACE_TIMER_SET, a->view, (struct agreement_trace){.number = deadline - now_us});
 }
 
 /* Rule 4. Never after a finalize vote in the same view. */
-static void nullify(struct agreement *a, uint64_t now_us) {
+static void nullify(struct agreement *a, uint64_t now_us, const char *reason) {
     const struct view *view = agreement_view_at(a, a->view);
     if (view != NULL && (view->voted[VOTE_NULLIFY] || view->voted[VOTE_FINALIZE])) return;
+    if (!agreement_may_sign(a, a->view)) return;
+    agreement_trace(a, TRACE_VIEW_GIVEN_UP, a->view, (struct agreement_trace){.reason = reason});
     agreement_vote(a, now_us, a->view, VOTE_NULLIFY, NULL);
 }
 
@@ -135,13 +139,19 @@ static bool leader_lied(const struct agreement *a) {
     return leader != a->config.self && member_set_has(&a->liars, leader);
 }
 
-/* Rule 4, the reasons that need no timer: a leader who will not propose, a proven liar, abstention, more members nullifying than may
- * be faulty while the cluster is live, or nothing to decide while somebody waits for a later view. */
+/* Rule 4, the reasons that need no timer; NULL when there is none. */
+static const char *timer_early_reason(const struct agreement *a) {
+    if (leader_lied(a)) return "its leader is a proven liar";
+    if (timer_abstains(a)) return "this member may have voted here before it restarted";
+    if (leader_is_dead(a) && !proposal_is_held(a)) return "its leader is disconnected";
+    if (leader_gave_up(a) && !proposal_is_held(a)) return "its leader has given up";
+    if (many_nullify(a)) return "too many others have given up";
+    return only_turns(a) ? "a recovering member waits for a later view" : NULL;
+}
+
 void agreement_try_nullify(struct agreement *a, uint64_t now_us) {
-    if (!a->armed || agreement_window_is_scarce(a)) return;
-    bool hopeless =
-        leader_lied(a) || timer_abstains(a) || ((leader_is_dead(a) || leader_gave_up(a)) && !proposal_is_held(a));
-    if (many_nullify(a) || only_turns(a) || hopeless) nullify(a, now_us);
+    const char *reason = a->armed && !agreement_window_is_scarce(a) ? timer_early_reason(a) : NULL;
+    if (reason != NULL) nullify(a, now_us, reason);
 }
 
 /* Something moved: the waiting before the next resend starts again. */
@@ -181,7 +191,7 @@ void agreement_on_tick(struct agreement *a, uint64_t now_us) {
     if (a->armed && now_us >= a->deadline_us) {
         a->deadline_us = UINT64_MAX; /* it fires once a view */
         a->fired = true;
-        nullify(a, now_us);
+        nullify(a, now_us, "the timer fired");
         struct view *view = agreement_view_at(a, a->view);
         if (view != NULL) view->given_up_us = a->armed_us;
         /* The view before is given up as well, although its block may have got a finalize vote. */

@@ -38,6 +38,7 @@ struct view {
     struct agreement_block *proposal;  /* the first one that the leader signed */
     struct agreement_block *notarized; /* a block that was asked for because a certificate leads to it */
     struct agreement_block *successor; /* scratch of agreement_try_finalize */
+    const char *waits_for;             /* why the proposal is postponed, as last traced */
     bool payload_refused;              /* the proposal's payload can never be valid */
     bool payload_waits;                /* the host lacks something that the payload names */
     bool voted[KINDS];                 /* own votes: cast, restored, or seen in what others sent */
@@ -133,6 +134,7 @@ struct agreement_block *agreement_block_new(struct agreement *a, const struct bl
 struct view_votes *agreement_votes_open(struct agreement *a, struct view *view, enum vote_kind kind);
 
 /* agreement.c: the current view, own votes */
+void agreement_trace(const struct agreement *a, enum trace_kind kind, uint64_t view, struct agreement_trace details);
 void agreement_enter(struct agreement *a, uint64_t now_us, uint64_t view);
 void agreement_vote(struct agreement *a, uint64_t now_us, uint64_t view, enum vote_kind kind,
                     const struct hash *block);

@@ -139,8 +139,11 @@ static void on_event(void *context, const struct replica_event *event) {
 }
 
 struct replica_ports node_ports(struct node *node) {
-    struct replica_ports ports = {
-        .storage = ledger_storage(node->ledger), .context = node, .send = outbox_put, .event = on_event};
+    struct replica_ports ports = {.storage = ledger_storage(node->ledger),
+                                  .context = node,
+                                  .send = outbox_put,
+                                  .event = on_event,
+                                  .trace = node_trace};
     if (node->takes_snapshots && node->config->genesis.engine == ENGINE_NATIVE) {
         ports.arrives = node_arrives;
         ports.arrived = node_arrived;

@@ -202,4 +202,7 @@ void node_snapshot_executed(struct node *node);
 void node_certificate_certified(struct node *node, uint64_t height);
 void node_certificate_free(struct node *node);
 
+/* trace.c */
+void node_trace(void *context, const struct agreement_trace *trace);
+
 #endif

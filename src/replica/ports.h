@@ -8,6 +8,7 @@
 #ifndef REPLICA_PORTS_H
 #define REPLICA_PORTS_H
 
+#include "agreement/trace.h"
 #include "crypto/merkle.h"
 #include "wire/block.h"
 #include "wire/checkpoint.h"
@@ -137,6 +138,8 @@ struct replica_ports {
     void (*send)(void *context, uint32_t to, struct slice frame);
 
     void (*event)(void *context, const struct replica_event *event);
+    /* May be NULL. */
+    void (*trace)(void *context, const struct agreement_trace *trace);
 
     /* A snapshot that others hand over, for an owner that can begin again with one (replica/arrive.c); both are NULL for one that can't.
      * `certificate` names it (wire/certificate.h) and was verified; what was there of another one is to be dropped. Then its bytes come,

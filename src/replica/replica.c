@@ -70,6 +70,11 @@ static void send_one(void *context, uint32_t to, struct slice frame) {
 
 static void reminded(void *context) { replica_reminded(context); }
 
+static void replica_trace(void *context, const struct agreement_trace *trace) {
+    const struct replica *r = context;
+    if (r->ports.trace != NULL) r->ports.trace(r->ports.context, trace);
+}
+
 static void init_agreement(struct replica *r, void *memory, size_t bytes) {
     struct agreement_config config = {.members = r->members,
                                       .self = r->self,
@@ -90,7 +95,8 @@ static void init_agreement(struct replica *r, void *memory, size_t bytes) {
                                   .fetch = replica_fetch_payload,
                                   .finalized = replica_finalized,
                                   .misbehaved = replica_votes_seen,
-                                  .reminded = reminded};
+                                  .reminded = reminded,
+                                  .trace = replica_trace};
     r->agreement = agreement_init(memory, bytes, &config, &host);
 }
 

@@ -85,6 +85,7 @@ def reloads(cluster, member, manager):
     question = member.ask(title="Is it loud?", hypotheses=["yes", "no"], mode="pool")
     assert question
     cluster.wait_until(lambda: b'"level":"debug","message":"executed height' in log_of(member), "events of level debug")
+    assert b"is final with block " in log_of(member), "the agreement's decisions are logged"
     # A bad file changes nothing and says so, with its line.
     with open(os.path.join(member.directory, "config.json"), "w") as file:
         file.write(json.dumps(member.config, indent=2).replace('"debug"', '"loud"'))

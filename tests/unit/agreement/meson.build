@@ -1,4 +1,4 @@
-foreach name : ['faults', 'network', 'random', 'rules']
+foreach name : ['available', 'faults', 'network', 'random', 'rules']
   test('agreement ' + name,
     executable('test_agreement_' + name, 'test_' + name + '.c', 'net.c',
       include_directories: source_root,

@@ -243,6 +243,12 @@ static void misbehaved(void *context, const struct vote *a, const struct vote *b
     m->net->proof_b = *b;
 }
 
+static void net_trace(void *context, const struct agreement_trace *trace) {
+    struct net_member *m = context;
+    m->traced[trace->kind]++;
+    if (trace->reason != NULL) m->reason = trace->reason;
+}
+
 /* --- members --- */
 
 static void restore(struct net_member *m) {
@@ -282,6 +288,7 @@ static void start(struct net *net, uint32_t number, bool muted) {
                                   .check = check,
                                   .holds = net_holds,
                                   .fetch = net_fetch,
+                                  .trace = net_trace,
                                   .finalized = finalized,
                                   .misbehaved = misbehaved};
     m->a = agreement_init(m->memory, bytes, &config, &host);

@@ -51,6 +51,8 @@ struct net_member {
     uint64_t final_cut[NET_MAX];
     uint64_t missed[NET_MAX]; /* set by check: what it would have to fetch */
     uint32_t builds, checks;
+    uint32_t traced[TRACE_BLOCK_FINAL + 1];
+    const char *reason; /* the last one that was traced */
 };
 
 struct net_message {

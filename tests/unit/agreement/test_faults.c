@@ -447,8 +447,31 @@ static void heartbeat_of_one_that_lacks_a_finalization_then_it_gets_it(void **st
     net_free(net);
 }
 
+static void proposals_get_no_vote_then_each_reason_is_traced_once(void **state) {
+    (void)state;
+    struct net *net = alone(0);
+    const struct net_member *m = &net->members[0];
+    struct hash hash;
+    assert_int_equal(net_give_proposal(net, 0, net_block(net, 1, 1, &net->chain, 3, 1, &hash), none, NULL, 0),
+                     STATUS_OK);
+    net_hold(net, 0, 2);
+    assert_int_equal(m->traced[TRACE_PROPOSAL_WAITS], 1);
+    assert_string_equal(m->reason, "a batch is missing");
+    run_to_deadline(net, 0);
+    assert_string_equal(m->reason, "the timer fired");
+    nullify_views(net, 0, 1, 1);
+    assert_int_equal(net_give_proposal(net, 0, net_block_large(net, 2, 1, &net->chain, 1, &hash), none, NULL, 0),
+                     STATUS_OK);
+    net_hold(net, 0, 2);
+    assert_int_equal(m->traced[TRACE_PROPOSAL_REFUSED], 1);
+    assert_string_equal(m->reason, status_text(STATUS_BAD_PROOF));
+    assert_int_equal(m->traced[TRACE_TIMER_SET], 2);
+    net_free(net);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(proposals_get_no_vote_then_each_reason_is_traced_once),
         cmocka_unit_test(vote_comes_twice_then_duplicate_and_no_proof),
         cmocka_unit_test(vote_twice_in_a_view_yields_a_proof),
         cmocka_unit_test(notarize_and_nullify_in_one_view_then_no_proof),
