@@ -84,19 +84,28 @@ void replica_want_lane(struct replica *r, uint32_t member, uint64_t seq, uint64_
         replica_want(r, &(struct tip){.member = member, .seq = next}, WANTED_BY_ACK, delay_us);
 }
 
+/* What is executed is reached, also where a life begins that links to no batch. */
+static bool fetch_reached(const struct replica *r, const struct tip *goal) {
+    return goal->seq <= r->lanes.lanes[goal->member].base.seq ||
+           lanes_holds(&r->lanes, goal->member, goal->seq, &goal->hash);
+}
+
 /* A final or notarized block includes `entry`, which is not held. The versions of a forked lane have no next one by place, so its ancestors are
  * asked for by hash, from the entry down to what is held: one goal at a time. What a goal brings need not be kept for that; each round
  * ends with one more ancestor accepted, so however much room liars' versions take, the final one arrives. */
 static void fetch_goal(struct replica *r, const struct tip *entry, bool is_final) {
     struct tip *goal = &r->goals[entry->member];
-    /* What is executed is reached, also where a life begins that links to no batch. */
-    bool done = goal->seq <= r->lanes.lanes[entry->member].base.seq ||
-                !hash_equal(&r->goal_entries[entry->member], &entry->hash) ||
-                lanes_holds(&r->lanes, goal->member, goal->seq, &goal->hash);
-    if (done) *goal = *entry;
+    if (fetch_reached(r, goal) || !hash_equal(&r->goal_entries[entry->member], &entry->hash)) *goal = *entry;
     r->goal_entries[entry->member] = entry->hash;
-    for (const struct held *held; (held = replica_held(r, goal)) != NULL;)
-        *goal = (struct tip){goal->member, held->header->seq - 1, held->header->prev};
+    for (const struct held *held; (held = replica_held(r, goal)) != NULL;) {
+        const struct tip parent = {goal->member, held->header->seq - 1, held->header->prev};
+        /* It may be on hold only for lack of room, which it gets as the goal. */
+        if (fetch_reached(r, &parent)) {
+            r->retry = true;
+            break;
+        }
+        *goal = parent;
+    }
     lanes_expect(&r->lanes, goal->member, &goal->hash, is_final);
     replica_want(r, goal, WANTED_BY_FINAL, 0);
 }

@@ -187,8 +187,38 @@ static void proof_that_proves_nothing_then_refused(void **state) {
     cluster_free(cluster);
 }
 
+/* The liar fills member 0's room with other versions, helps to notarize one more, and falls silent. */
+static void notarized_version_finds_no_room_then_it_is_taken_all_the_same(void **state) {
+    (void)state;
+    static struct forged version;
+    static struct frame vote = {.type = FRAME_VOTE};
+    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
+    const struct replica_lane tip = cluster_lane(cluster, 0, 3);
+    cluster_crash(cluster, 3);
+    cluster->lies = true;
+    for (uint64_t i = 0; i <= LANE_VERSIONS_MAX; i++) {
+        forge(cluster, 3, &tip, CLUSTER_EPOCH_US + cluster->now_us + i, question, "yes", &version);
+        forge_sign(cluster, &version);
+        cluster_inject(cluster, 0, 3, &version.frame);
+    }
+    cluster_inject(cluster, 1, 3, &version.frame);
+    cluster_inject(cluster, 2, 3, &version.frame);
+    cluster_run(cluster, 20000);
+    vote.vote = cluster->votes[cluster->votes_count - 1];
+    assert_int_equal(vote.vote.kind, VOTE_NOTARIZE);
+    vote.vote.member = 3;
+    vote_sign(&vote.vote, &cluster->chain, cluster->nodes[3].secret);
+    for (uint32_t m = 0; m < 3; m++) cluster_inject(cluster, m, 3, &vote);
+    cluster_run(cluster, 5000000);
+    assert_int_equal(cluster_lane(cluster, 0, 3).committed_seq, tip.tip.seq + 1);
+    assert_true(cluster_lane(cluster, 0, 3).sealed);
+    cluster_free(cluster);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(notarized_version_finds_no_room_then_it_is_taken_all_the_same),
         cmocka_unit_test(fork_of_a_lane_then_proof_in_a_block_and_sealed_everywhere),
         cmocka_unit_test(lane_that_refers_to_a_forked_one_then_goes_on_once_that_is_sealed),
         cmocka_unit_test(two_votes_in_a_view_then_a_proof_in_a_block),
