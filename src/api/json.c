@@ -93,10 +93,22 @@ static enum status take_escape(struct json *json, uint8_t **to) {
     return STATUS_OK;
 }
 
+/* Skips whole words of ASCII without a quote, a backslash or a control character. Each of these sets a top bit in one of the terms. */
+static uint8_t *json_skip_plain(uint8_t *at, const uint8_t *end) {
+    const uint64_t each = UINT64_C(0x0101010101010101);
+    for (uint64_t word; (size_t)(end - at) >= sizeof word; at += sizeof word) {
+        memcpy(&word, at, sizeof word);
+        uint64_t marks = word | (word - 0x20 * each) | ((word ^ '"' * each) - each) | ((word ^ '\\' * each) - each);
+        if ((marks & 0x80 * each) != 0) break;
+    }
+    return at;
+}
+
 /* From behind the opening quote; what follows an escape moves to the front of it. */
 static enum status take_string_tail(struct json *json, struct slice *ret_text) {
     uint8_t *start = json->at;
-    uint8_t *to = start;
+    json->at = json_skip_plain(start, json->end);
+    uint8_t *to = json->at;
     uint8_t seen = 0;
     while (json->at < json->end && *json->at != '"') {
         if (*json->at < 0x20) return STATUS_BAD_FORMAT;
@@ -152,7 +164,7 @@ static bool is_not_a_number(const struct json *json) {
 enum status json_take_number(struct json *json, struct slice *ret_text) {
     uint8_t c = json_peek(json);
     if (c == '"') return json_take_string(json, ret_text);
-    if (is_not_a_number(json)) return STATUS_NOT_A_NUMBER;
+    if (!is_digit(c) && is_not_a_number(json)) return STATUS_NOT_A_NUMBER;
     if (c != '-' && !is_digit(c)) return other_kind(json);
     const uint8_t *start = json->at;
     (void)skip_one_of(json, '-', '-');
@@ -198,9 +210,9 @@ enum status json_next_element(struct json *json, bool *is_first, bool *ret_more)
 }
 
 static size_t find_field(const struct json_field *fields, size_t count, struct slice name) {
-    size_t i = 0;
-    while (i < count && !slice_equal(name, slice_of_text(fields[i].name))) i++;
-    return i;
+    for (size_t i = 0; i < count && name.bytes > 0; i++)
+        if (name.data[0] == (uint8_t)fields[i].name[0] && slice_equal(name, slice_of_text(fields[i].name))) return i;
+    return count;
 }
 
 /* The hint replaces a status that says too little, and is left out after one that says it all. */

@@ -96,21 +96,18 @@ void bytes_to_hex(const void *data, size_t bytes, char *ret_text) {
     ret_text[2 * bytes] = '\0';
 }
 
-static int hex_digit(uint8_t c) {
-    if (c >= '0' && c <= '9') return c - '0';
-    if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-    if (c >= 'A' && c <= 'F') return c - 'A' + 10;
-    return -1;
-}
+static bool bytes_is_hex(uint8_t c) { return (uint8_t)(c - '0') < 10 || (uint8_t)((c | 0x20) - 'a') < 6; }
 
+/* Letters have bit 6 set, and count from 1 in their low bits. */
+static uint8_t bytes_hex_value(uint8_t c) { return (uint8_t)((c & 15) + 9 * (c >> 6)); }
+
+/* Both loops are free of branches, so that compilers use vector instructions. */
 enum status bytes_from_hex(struct slice text, void *ret_data, size_t bytes) {
     if (text.bytes / 2 != bytes || text.bytes % 2 != 0) return STATUS_BAD_FORMAT;
-    for (size_t i = 0; i < text.bytes; i++) {
-        if (hex_digit(text.data[i]) < 0) return STATUS_BAD_FORMAT;
-    }
-    uint8_t *to = ret_data;
-    for (size_t i = 0; i < bytes; i++) {
-        to[i] = (uint8_t)((unsigned)hex_digit(text.data[2 * i]) << 4 | (unsigned)hex_digit(text.data[2 * i + 1]));
-    }
+    uint8_t wrong = 0, *to = ret_data;
+    for (size_t i = 0; i < text.bytes; i++) wrong |= !bytes_is_hex(text.data[i]);
+    if (wrong != 0) return STATUS_BAD_FORMAT;
+    for (size_t i = 0; i < bytes; i++)
+        to[i] = (uint8_t)(bytes_hex_value(text.data[2 * i]) << 4 | bytes_hex_value(text.data[2 * i + 1]));
     return STATUS_OK;
 }

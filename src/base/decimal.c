@@ -69,7 +69,11 @@ static enum status take_parts(struct slice text, struct parts *ret_parts) {
 
 /* Ten times the value plus a digit of its sign; false when it does not fit. */
 static bool push_digit(int128 *value, int digit, bool is_negative) {
-    return num_mul_i128(*value, 10, value) && num_add_i128(*value, is_negative ? -digit : digit, value);
+    int added = is_negative ? -digit : digit;
+    if (*value < INT64_MIN || *value > INT64_MAX)
+        return num_mul_i128(*value, 10, value) && num_add_i128(*value, added, value);
+    *value = *value * 10 + added; /* far from the limits, where checking would take most of the time */
+    return true;
 }
 
 /* Digits from place `kept` on lie beyond the scale and must be zeros. */

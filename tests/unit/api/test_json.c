@@ -343,8 +343,24 @@ static void any_document_then_accepted_exactly_when_jansson_does(void **state) {
     assert_true(accepted > 1000);
 }
 
+static void any_byte_at_any_place_of_a_long_string_is_noticed(void **state) {
+    (void)state;
+    for (size_t at = 1; at <= 24; at++) {
+        for (unsigned byte = 0; byte < 256; byte++) {
+            uint8_t text[] = "\"nnnnnnnnnnnnnnnnnnnnnnnnn\"";
+            struct json json = json_of(text, sizeof text - 1);
+            struct slice taken = {NULL, 0};
+            bool is_allowed = byte >= 0x20 && byte < 0x80;
+            text[at] = (uint8_t)byte;
+            assert_int_equal(json_take_string(&json, &taken), is_allowed ? STATUS_OK : STATUS_BAD_FORMAT);
+            if (is_allowed) assert_int_equal(taken.bytes, byte == '"' ? at - 1 : byte == '\\' ? 24 : 25);
+        }
+    }
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(any_byte_at_any_place_of_a_long_string_is_noticed),
         cmocka_unit_test(well_formed_text_then_its_values),
         cmocka_unit_test(escapes_then_the_characters_they_stand_for),
         cmocka_unit_test(ill_formed_strings_then_refused),
