@@ -4,6 +4,8 @@
 
 #include <stdlib.h>
 
+#include "ledger/pending.h"
+
 static struct cache_entry **bucket_of(struct cache *cache, const struct hash *hash) {
     uint32_t index = (uint32_t)hash->bytes[0] << 8 | hash->bytes[1];
     return &cache->buckets[index % CACHE_BUCKETS];
@@ -31,32 +33,25 @@ void cache_drop(struct cache *cache, const struct hash *hash) {
     *link = entry->chain;
     unlink_entry(cache, entry);
     cache->bytes -= entry->bytes;
+    pending_release(entry->batch);
     free(entry);
 }
 
-static struct slice copy_behind(uint8_t **end, struct slice bytes) {
-    if (bytes.bytes > 0) memcpy(*end, bytes.data, bytes.bytes);
-    struct slice copy = slice_of(*end, bytes.bytes);
-    *end += bytes.bytes;
-    return copy;
-}
-
-void cache_put(struct cache *cache, const struct hash *hash, struct slice header, struct slice body,
-               struct slice contents) {
-    size_t bytes = sizeof(struct cache_entry) + header.bytes + body.bytes + contents.bytes;
+void cache_put(struct cache *cache, const struct write *batch) {
+    const struct hash *hash = &batch->batch.hash;
+    size_t bytes = sizeof(struct cache_entry) + sizeof *batch;
+    for (size_t i = 0; i < WRITE_PIECES; i++) bytes += batch->pieces[i].bytes;
     if (bytes > CACHE_BYTES_MAX || cache_get(cache, hash) != NULL) return;
     while (cache->bytes + bytes > CACHE_BYTES_MAX) {
         struct hash oldest = cache->oldest->hash;
         cache_drop(cache, &oldest);
     }
-    struct cache_entry *entry = malloc(bytes);
+    struct cache_entry *entry = malloc(sizeof *entry);
     if (entry == NULL) return;
-    uint8_t *end = (uint8_t *)(entry + 1);
     struct cache_entry **bucket = bucket_of(cache, hash);
     *entry = (struct cache_entry){.chain = *bucket, .older = cache->newest, .bytes = bytes, .hash = *hash};
-    entry->header = copy_behind(&end, header);
-    entry->body = copy_behind(&end, body);
-    entry->contents = copy_behind(&end, contents);
+    entry->batch = batch;
+    pending_retain(batch);
     *bucket = entry;
     if (cache->newest != NULL) cache->newest->newer = entry;
     if (cache->oldest == NULL) cache->oldest = entry;
@@ -68,6 +63,7 @@ void cache_clear(struct cache *cache) {
     struct cache_entry *entry = cache->newest;
     while (entry != NULL) {
         struct cache_entry *older = entry->older;
+        pending_release(entry->batch);
         free(entry);
         entry = older;
     }

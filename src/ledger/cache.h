@@ -5,7 +5,7 @@
 
 #include <stdbool.h>
 
-#include "base/bytes.h"
+#include "ledger/write.h"
 
 #define CACHE_BYTES_MAX (64u * 1024 * 1024)
 /* One bucket for each batch that all lanes of a large group have outstanding at a time, more or less. */
@@ -15,11 +15,9 @@ struct cache_entry {
     struct cache_entry *chain; /* same bucket */
     struct cache_entry *newer;
     struct cache_entry *older;
-    size_t bytes; /* of the allocation */
+    size_t bytes; /* of the entry and its batch */
     struct hash hash;
-    struct slice header; /* all three point behind the entry */
-    struct slice body;
-    struct slice contents;
+    const struct write *batch; /* shared with ledger/pending.h */
 };
 
 struct cache {
@@ -30,9 +28,8 @@ struct cache {
 };
 
 /* A cache of zeros is empty. */
-/* Copies a batch in; one that is there already stays as it is. */
-void cache_put(struct cache *cache, const struct hash *hash, struct slice header, struct slice body,
-               struct slice contents);
+/* Retains a WRITE_BATCH that pending_add made; a batch that is there already stays as it is. */
+void cache_put(struct cache *cache, const struct write *batch);
 /* NULL when it is not there. Valid until the next put, drop or clear. */
 const struct cache_entry *cache_get(const struct cache *cache, const struct hash *hash);
 void cache_drop(struct cache *cache, const struct hash *hash);

@@ -4,8 +4,9 @@
 #include <string.h>
 
 struct pending_write {
+    struct write write; /* first, so that its address is this one's; its pieces are in `bytes` */
     struct pending_write *next;
-    struct write write; /* its pieces are in `bytes` */
+    size_t owners;
     uint8_t bytes[];
 };
 
@@ -15,6 +16,7 @@ enum status pending_add(struct pending *pending, const struct write *write, cons
     struct pending_write *added = malloc(sizeof *added + bytes);
     if (added == NULL) return STATUS_NO_SPACE;
     added->next = NULL;
+    added->owners = 1;
     added->write = *write;
     uint8_t *end = added->bytes;
     for (size_t i = 0; i < WRITE_PIECES; i++) {
@@ -39,11 +41,20 @@ enum status pending_apply(const struct pending *pending, struct ledger *ledger) 
     return STATUS_OK;
 }
 
+static struct pending_write *pending_of(const struct write *copy) { return (struct pending_write *)(uintptr_t)copy; }
+
+void pending_retain(const struct write *copy) { pending_of(copy)->owners++; }
+
+void pending_release(const struct write *copy) {
+    struct pending_write *shared = pending_of(copy);
+    if (--shared->owners == 0) free(shared);
+}
+
 void pending_clear(struct pending *pending) {
     while (pending->first != NULL) {
         struct pending_write *first = pending->first;
         pending->first = first->next;
-        free(first);
+        pending_release(&first->write);
     }
     pending->last = NULL;
 }

@@ -19,5 +19,8 @@ enum status pending_add(struct pending *pending, const struct write *write, cons
 /* Applies all of them in order; the first status other than STATUS_OK ends it. */
 enum status pending_apply(const struct pending *pending, struct ledger *ledger) MUST_USE;
 void pending_clear(struct pending *pending);
+/* Keeps a copy that pending_add made beyond pending_clear, until it is released. */
+void pending_retain(const struct write *copy);
+void pending_release(const struct write *copy);
 
 #endif

@@ -36,9 +36,11 @@ enum status ledger_read_batch(void *context, const struct hash *hash, struct sli
     ledger_release(ledger);
     const struct cache_entry *entry = cache_get(&ledger->cache, hash);
     if (entry == NULL) return read_batch(ledger, hash, ret_header, ret_body, ret_contents);
-    *ret_header = entry->header;
-    *ret_body = entry->body;
-    *ret_contents = entry->contents;
+    static const uint8_t NO_CONTENTS[] = {0x80}; /* the empty CBOR array */
+    const struct slice *pieces = entry->batch->pieces;
+    *ret_header = pieces[0];
+    *ret_body = pieces[1];
+    *ret_contents = pieces[2].bytes > 0 ? pieces[2] : slice_of(NO_CONTENTS, sizeof NO_CONTENTS);
     return STATUS_OK;
 }
 

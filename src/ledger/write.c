@@ -89,7 +89,6 @@ static enum status add_batch(struct ledger *ledger, const struct write *write) {
 }
 
 static enum status keep_batch(struct ledger *ledger, const struct write *write) {
-    static const uint8_t NO_CONTENTS[] = {0x80}; /* the empty CBOR array */
     uint64_t id, height;
     enum status status = find_batch(ledger, &write->batch.hash, &id, &height);
     /* It comes again when it could not be read at the start. */
@@ -102,9 +101,7 @@ static enum status keep_batch(struct ledger *ledger, const struct write *write) 
     if (status != STATUS_NOT_FOUND) return status;
     TRY(add_batch(ledger, write));
     if (write->batch.member == ledger->member) reach_batch(&ledger->now.reach, write->batch.seq);
-    struct slice contents = write->pieces[2];
-    if (contents.bytes == 0) contents = slice_of(NO_CONTENTS, sizeof NO_CONTENTS);
-    cache_put(&ledger->cache, &write->batch.hash, write->pieces[0], write->pieces[1], contents);
+    cache_put(&ledger->cache, write);
     return STATUS_OK;
 }
 
