@@ -66,18 +66,6 @@ void cbor_put_text(struct writer *writer, struct slice text) {
 
 void cbor_put_null(struct writer *writer) { writer_put_u8(writer, CBOR_NULL); }
 
-enum status cbor_take_bytes_exactly(struct reader *reader, void *ret_data, size_t bytes) {
-    struct reader after = *reader;
-    uint64_t found;
-    TRY(cbor_take_head(&after, CBOR_BYTES, &found));
-    if (found != bytes) return STATUS_BAD_VALUE;
-    struct slice content;
-    TRY(reader_take(&after, bytes, &content));
-    if (bytes > 0) memcpy(ret_data, content.data, bytes);
-    *reader = after;
-    return STATUS_OK;
-}
-
 enum status cbor_take_text(struct reader *reader, struct slice *ret_text) {
     struct reader after = *reader;
     uint64_t bytes;
@@ -107,13 +95,6 @@ enum status cbor_take_tag(struct reader *reader, uint64_t expected) {
     TRY(cbor_take_head(&after, CBOR_TAG, &tag));
     if (tag != expected) return STATUS_BAD_TYPE;
     *reader = after;
-    return STATUS_OK;
-}
-
-enum status cbor_take_null(struct reader *reader) {
-    if (reader->bytes == 0) return STATUS_TRUNCATED;
-    if (!cbor_next_is_null(reader)) return STATUS_BAD_TYPE;
-    cbor_skip(reader, 1);
     return STATUS_OK;
 }
 

@@ -174,15 +174,21 @@ static inline enum status MUST_USE cbor_take_bytes(struct reader *reader, struct
 }
 
 /* A byte string of exactly `bytes` bytes, copied to `ret_data`. STATUS_BAD_VALUE when it has another length. */
-enum status cbor_take_bytes_exactly(struct reader *reader, void *ret_data, size_t bytes) MUST_USE;
+static inline enum status MUST_USE cbor_take_bytes_exactly(struct reader *reader, void *ret_data, size_t bytes) {
+    struct reader after = *reader;
+    uint64_t found;
+    TRY(cbor_take_head(&after, CBOR_BYTES, &found));
+    if (found != bytes) return STATUS_BAD_VALUE;
+    if (bytes > after.bytes) return STATUS_TRUNCATED;
+    if (bytes > 0) memcpy(ret_data, after.data, bytes);
+    cbor_skip(&after, bytes);
+    *reader = after;
+    return STATUS_OK;
+}
 
 /* A byte string of HASH_BYTES. STATUS_BAD_VALUE when it has another length. */
 static inline enum status MUST_USE cbor_take_hash(struct reader *reader, struct hash *ret_hash) {
-    if (reader->bytes < 2 + HASH_BYTES || reader->data[0] != 0x58 || reader->data[1] != HASH_BYTES)
-        return cbor_take_bytes_exactly(reader, ret_hash->bytes, HASH_BYTES);
-    memcpy(ret_hash->bytes, reader->data + 2, HASH_BYTES);
-    cbor_skip(reader, 2 + HASH_BYTES);
-    return STATUS_OK;
+    return cbor_take_bytes_exactly(reader, ret_hash->bytes, HASH_BYTES);
 }
 
 /* A text string, borrowed from the reader's input. STATUS_BAD_FORMAT when it is not well-formed UTF-8 (utf8.h). */
@@ -215,7 +221,12 @@ static inline enum status MUST_USE cbor_take_array_exactly(struct reader *reader
 enum status cbor_take_map(struct reader *reader, uint64_t *ret_count) MUST_USE;
 /* The head of a tag. STATUS_BAD_TYPE when it is another tag than `expected`. */
 enum status cbor_take_tag(struct reader *reader, uint64_t expected) MUST_USE;
-enum status cbor_take_null(struct reader *reader) MUST_USE;
+static inline enum status MUST_USE cbor_take_null(struct reader *reader) {
+    if (reader->bytes == 0) return STATUS_TRUNCATED;
+    if (reader->data[0] != CBOR_NULL) return STATUS_BAD_TYPE;
+    cbor_skip(reader, 1);
+    return STATUS_OK;
+}
 
 static inline bool cbor_next_is_null(const struct reader *reader) {
     return reader->bytes > 0 && reader->data[0] == CBOR_NULL;

@@ -51,16 +51,6 @@ bool field_texts_distinct(const struct slice *texts, uint32_t count) {
     return true;
 }
 
-enum status field_take_text(struct reader *reader, struct slice *ret_text) {
-    struct reader after = *reader;
-    uint64_t bytes;
-    TRY(cbor_take_head(&after, CBOR_TEXT, &bytes));
-    if (bytes > after.bytes) return STATUS_TRUNCATED;
-    TRY(reader_take(&after, (size_t)bytes, ret_text));
-    *reader = after;
-    return STATUS_OK;
-}
-
 void field_put_optional_text(struct writer *writer, struct slice text) {
     if (text.bytes > 0) {
         cbor_put_text(writer, text);
@@ -76,23 +66,6 @@ enum status field_take_optional_text(struct reader *reader, struct slice *ret_te
     TRY(field_take_text(reader, &text));
     if (text.bytes == 0) return STATUS_NOT_CANONICAL;
     *ret_text = text;
-    return STATUS_OK;
-}
-
-enum status field_take_u32(struct reader *reader, uint32_t max, uint32_t *ret_value) {
-    uint64_t value;
-    TRY(cbor_take_uint_max(reader, max, &value));
-    *ret_value = (uint32_t)value;
-    return STATUS_OK;
-}
-
-enum status field_take_count(struct reader *reader, uint32_t max, uint32_t *ret_count) {
-    struct reader after = *reader;
-    uint64_t count;
-    TRY(cbor_take_array(&after, &count));
-    if (count > max) return STATUS_TOO_MANY;
-    *ret_count = (uint32_t)count;
-    *reader = after;
     return STATUS_OK;
 }
 

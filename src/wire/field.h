@@ -9,6 +9,7 @@
 #include "base/bytes.h"
 #include "base/limits.h"
 #include "base/status.h"
+#include "codec/cbor.h"
 #include "quorum/quorum.h"
 #include "wire/header.h"
 
@@ -21,14 +22,39 @@ bool field_name_valid(struct slice name);
 bool field_texts_distinct(const struct slice *texts, uint32_t count);
 
 /* A text string of any content, borrowed: the caller judges it with field_text_valid, which includes UTF-8. */
-enum status field_take_text(struct reader *reader, struct slice *ret_text) MUST_USE;
+static inline enum status MUST_USE field_take_text(struct reader *reader, struct slice *ret_text) {
+    struct reader after = *reader;
+    uint64_t bytes;
+    TRY(cbor_take_head(&after, CBOR_TEXT, &bytes));
+    if (bytes > after.bytes) return STATUS_TRUNCATED;
+    *ret_text = slice_of(after.data, (size_t)bytes);
+    cbor_skip(&after, (size_t)bytes);
+    *reader = after;
+    return STATUS_OK;
+}
+
 /* A text, or null for the empty one, which is never written as a text. */
 void field_put_optional_text(struct writer *writer, struct slice text);
 enum status field_take_optional_text(struct reader *reader, struct slice *ret_text) MUST_USE;
 /* An unsigned integer of at most `max`; STATUS_BAD_VALUE above. */
-enum status field_take_u32(struct reader *reader, uint32_t max, uint32_t *ret_value) MUST_USE;
+static inline enum status MUST_USE field_take_u32(struct reader *reader, uint32_t max, uint32_t *ret_value) {
+    uint64_t value;
+    TRY(cbor_take_uint_max(reader, max, &value));
+    *ret_value = (uint32_t)value;
+    return STATUS_OK;
+}
+
 /* The head of an array of at most `max` items; STATUS_TOO_MANY above. */
-enum status field_take_count(struct reader *reader, uint32_t max, uint32_t *ret_count) MUST_USE;
+static inline enum status MUST_USE field_take_count(struct reader *reader, uint32_t max, uint32_t *ret_count) {
+    struct reader after = *reader;
+    uint64_t count;
+    TRY(cbor_take_array(&after, &count));
+    if (count > max) return STATUS_TOO_MANY;
+    *ret_count = (uint32_t)count;
+    *reader = after;
+    return STATUS_OK;
+}
+
 /* A byte string of 1 .. max bytes, borrowed; STATUS_BAD_VALUE when empty, STATUS_TOO_LARGE above. */
 enum status field_take_blob(struct reader *reader, size_t max, struct slice *ret_blob) MUST_USE;
 

@@ -400,7 +400,9 @@ static enum status fields_take(struct reader *reader, bool has_more, struct item
     return STATUS_BAD_VALUE;
 }
 
-static enum status item_decode(struct reader *reader, struct item *ret_item, struct slice *ret_bytes) {
+/* Flattened, because a reader that goes through memory from call to call stalls the processor at every field. */
+__attribute__((flatten)) static enum status item_decode(struct reader *reader, struct item *ret_item,
+                                                        struct slice *ret_bytes) {
     struct reader after = *reader;
     uint64_t fields;
     uint32_t kind;
