@@ -8,7 +8,8 @@
 struct ledger;
 
 enum {
-    FOLD_PAGES = 16000, /* of the log: folded from here on, after a commit */
+    /* The log is folded from this size on. A short one is overwritten in place, which syncs faster than a growing file. */
+    FOLD_PAGES = 500,
     /* About a GiB. A copy that takes longer than that is not waited for: whoever makes it finds out and says so. */
     FOLD_PAGES_MAX = 262144,
 };
