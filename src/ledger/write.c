@@ -88,11 +88,18 @@ static enum status add_batch(struct ledger *ledger, const struct write *write) {
     return contents.bytes > 0 ? add_contents(ledger, id, contents) : STATUS_OK;
 }
 
+/* It could not be read at the start, or a block has it under another signature, or its contents come late. Erased ones keep
+ * their rows, so they stay erased. */
+static enum status write_batch_again(struct ledger *ledger, uint64_t id, const struct write *write) {
+    cache_drop(&ledger->cache, &write->batch.hash);
+    TRY(repair_batch(ledger, id, write->pieces));
+    return write->pieces[2].bytes > 0 ? add_contents(ledger, id, write->pieces[2]) : STATUS_OK;
+}
+
 static enum status keep_batch(struct ledger *ledger, const struct write *write) {
     uint64_t id, height;
     enum status status = find_batch(ledger, &write->batch.hash, &id, &height);
-    /* It comes again when it could not be read at the start. */
-    if (status == STATUS_OK) return repair_batch(ledger, id, write->pieces);
+    if (status == STATUS_OK) return write_batch_again(ledger, id, write);
     if (status == STATUS_NOT_FOUND) {
         const struct write_batch *batch = &write->batch;
         status = repair_twin(ledger, &(struct damage){DAMAGE_BATCH, batch->member, batch->seq, batch->hash},

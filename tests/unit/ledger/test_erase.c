@@ -107,6 +107,27 @@ static void erased_then_no_byte_of_it_is_in_the_files_and_all_verifies(void **st
     assert_memory_equal(&before, &after, sizeof before);
 }
 
+static void batch_persisted_again_gains_contents_but_not_erased_ones(void **state) {
+    struct bench *bench = *state;
+    const struct replica_storage storage = ledger_storage(bench->ledger);
+    struct sample_batch whole, bare;
+    struct slice header, body, contents;
+    sample_batch(&bench->sample, 2, &whole);
+    bare = whole;
+    bare.contents.bytes = 0;
+    bare.header_bytes.data[bare.header_bytes.bytes - 1] ^= 1;
+    sample_persist_batch(&storage, &bare);
+    sample_persist_batch(&storage, &whole);
+    assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
+    assert_int_equal(ledger_read_batch(bench->ledger, &whole.hash, &header, &body, &contents), STATUS_OK);
+    assert_true(slice_equal(header, sample_slice(&whole.header_bytes)));
+    assert_true(slice_equal(contents, sample_slice(&whole.contents)));
+    assert_int_equal(erase(bench, (uint8_t)whole.header.seq, "first", 2).contents, 1);
+    sample_persist_batch(&storage, &whole);
+    assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
+    assert_int_equal(erase(bench, (uint8_t)whole.header.seq, "first", 2).before, 1);
+}
+
 static void anybodys_then_the_contents_of_all_who_told_it(void **state) {
     struct bench *bench = *state;
     assert_int_equal(erase(bench, 2, "first", MEMBERS_MAX).contents, SAMPLE_MEMBERS);
@@ -197,6 +218,7 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(erased_then_no_byte_of_it_is_in_the_files_and_all_verifies, set_up,
                                         tear_down),
+        cmocka_unit_test_setup_teardown(batch_persisted_again_gains_contents_but_not_erased_ones, set_up, tear_down),
         cmocka_unit_test_setup_teardown(anybodys_then_the_contents_of_all_who_told_it, set_up, tear_down),
         cmocka_unit_test_setup_teardown(waits_for_a_batch_then_its_content_goes_too, set_up, tear_down),
         cmocka_unit_test_setup_teardown(killed_before_its_log_was_folded_then_erased_from_there_too, set_up,
