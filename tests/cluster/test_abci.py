@@ -54,7 +54,9 @@ class Chain:
 
 
 def tell(member: Member, question: str, observation: str) -> None:
-    member.tell_lines([{"question": question, "observation": observation, "loglik": ["0.001", "0"]}])
+    """Enough for a snapshot of several chunks."""
+    member.tell_lines({"question": question, "observation": f"{observation}/{i:0100}", "loglik": ["0", "0"]}
+                      for i in range(64))
 
 
 def refuses_other_nodes(chain: Chain) -> None:
@@ -132,22 +134,24 @@ def syncs_state(chain: Chain, question: str) -> None:
         chain.decide()
     offer = decode(offers[0])
     height = offer[1][0]
-    chunk = source.call(Method.LOAD_CHUNK, {1: height, 2: 1})[1][0]
+    *chunks, last = (source.call(Method.LOAD_CHUNK, {1: height, 2: 1, 3: i})[1][0] for i in range(offer[3][0]))
+    assert chunks
     assert source.call(Method.OFFER_SNAPSHOT, {1: offer})[1] == REJECT_OFFER
     chain.clients.append(source)
     client = chain.restart(member)
     asked = member.post("/v1/questions?ack=local", QUESTION)["question"]
-    for change in ({2: 2}, {3: 2}, {5: offer[5][0][:-200]}):
+    for change in ({2: 2}, {3: 1}, {5: offer[5][0][:-200]}):
         assert client.call(Method.OFFER_SNAPSHOT, {1: offer | change})[1] == REJECT_OFFER
     for change, sent, result in (
-        ({1: height + 1}, chunk, REJECT_SNAPSHOT),
-        ({}, chunk + b"x", REJECT_SNAPSHOT),
-        ({}, chunk[:-1] + bytes([chunk[-1] ^ 1]), REJECT_SNAPSHOT),
-        ({}, chunk, ACCEPT),
+        ({1: height + 1}, chunks[:1], REJECT_SNAPSHOT),
+        ({}, [*chunks, last + b"x"], REJECT_SNAPSHOT),
+        ({}, [*chunks, last[:-1] + bytes([last[-1] ^ 1])], REJECT_SNAPSHOT),
+        ({}, [*chunks, last], ACCEPT),
     ):
         assert chain.height_of(3) == 0
         assert client.call(Method.OFFER_SNAPSHOT, {1: offer | change})[1] == ACCEPT
-        assert client.call(Method.APPLY_CHUNK, {2: sent})[1] == result
+        results = [client.call(Method.APPLY_CHUNK, {1: i, 2: chunk})[1] for i, chunk in enumerate(sent)]
+        assert results == [ACCEPT] * (len(sent) - 1) + [result]
     assert chain.height_of(3) == height
     assert member.show(asked, "local")
     for block in chain.blocks[height:]:
@@ -171,7 +175,8 @@ def main() -> None:
         replays_the_newest_block(chain, chain.decide())
         convicts_and_removes(chain)
         syncs_state(chain, asked["question"])
-        first.kill()
+        first.process.terminate()
+        assert first.process.wait() == 0
         assert cluster.run("log", first.directory, "--check").startswith("all good")
 
 

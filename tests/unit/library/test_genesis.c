@@ -80,6 +80,14 @@ static struct slice written_by_successor(char *buffer) {
     return written_of(&genesis, buffer);
 }
 
+static struct slice written_for_cometbft(char *buffer) {
+    static struct genesis genesis;
+    sample_genesis(4, &genesis);
+    genesis.rules = ENGINE_RULES_MIN;
+    genesis.engine = ENGINE_COMETBFT;
+    return written_of(&genesis, buffer);
+}
+
 static struct slice written(uint32_t members, char *buffer) { return written_by(RULES_FIRST, members, buffer); }
 
 static void what_members_write_then_the_same_canonical_form(void **state) {
@@ -88,6 +96,7 @@ static void what_members_write_then_the_same_canonical_form(void **state) {
     assert_true(both_accept(written(4, text)));
     assert_true(both_accept(written(37, text)));
     assert_true(both_accept(written(256, text)));
+    assert_true(both_accept(written_for_cometbft(text)));
     assert_true(both_accept(written_by(RULES_NEWEST, 5, text)));
     assert_true(both_accept(written_by_successor(text)));
 }
