@@ -9,6 +9,7 @@
  * |       | capped words (belief/capped.c); families are calibrated by version 2 (calibration/README.md), and from |
  * |       | what too few told for a panel, too                                                                     |
  * | 3     | questions about a subject, standing ones, and numbers (wire/about.h); COSE algorithm -19               |
+ * | 4     | a batch's leaf leaves out the header's signature (wire/header.h)                                       |
  *
  * A change to what members compute comes with the next number, or belongs to one that no release knows yet. What an older
  * number did stays, in functions that are named for it, until no group goes by it any more. */
@@ -18,7 +19,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-enum { RULES_FIRST = 1, RULES_NEWEST = 3 };
+enum { RULES_FIRST = 1, RULES_UNSIGNED_LEAVES = 4, RULES_NEWEST = 4 };
 
 /* Whether this program can compute by them. */
 static inline bool rules_known(uint32_t rules) { return rules >= RULES_FIRST && rules <= RULES_NEWEST; }

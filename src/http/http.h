@@ -62,6 +62,7 @@ enum http_disk {
 /* The log entry that a receipt is for: a question's verdict or a batch's header. */
 struct http_entry {
     bool is_batch;
+    bool is_header; /* return the batch's signed header in place of its entry */
     struct question_id question;
     uint32_t member;
     uint64_t seq;

@@ -38,6 +38,8 @@ enum status receipts_read(struct slice key, struct receipts_wanted *ret_wanted, 
     struct receipts_wanted wanted = {0};
     wanted.is_entry = cut_suffix(&key, "/entry");
     wanted.entry.is_batch = cut_prefix(&key, "batches/");
+    if (wanted.entry.is_batch && !wanted.is_entry)
+        wanted.is_entry = wanted.entry.is_header = cut_suffix(&key, "/header");
     bool good = wanted.entry.is_batch ? read_batch(key, &wanted.entry)
                                       : form_read_question(key, &wanted.entry.question) == STATUS_OK;
     if (!good) {

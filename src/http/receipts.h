@@ -1,9 +1,10 @@
-/* Receipts (docs/receipts.md): GET /v1/receipts/..., one row of the table of routes for four paths:
+/* Receipts (docs/receipts.md): GET /v1/receipts/..., one row of the table of routes for five paths:
  *
  *     ID                         the receipt of a question's verdict
  *     ID/entry                   the verdict's record: the bytes that the receipt is about
  *     batches/MEMBER/SEQ         the receipt of an executed batch, by the number of the member and the place in its lane
- *     batches/MEMBER/SEQ/entry   the header of that batch
+ *     batches/MEMBER/SEQ/entry   that batch's leaf
+ *     batches/MEMBER/SEQ/header  its header with the author's signature, which the leaf lacks from rules 4 on
  *
  * Receipts are made by the backend, which has the log and the key. */
 #ifndef HTTP_RECEIPTS_H

@@ -19,9 +19,54 @@ static bool is_read(struct look *look, enum status status, size_t bytes) {
     return status == STATUS_OK;
 }
 
+/* --- keys --- */
+
+/* From the handover or, if that is damaged, from the log: the last leaf but one of the epoch before. */
+static enum status read_roster(struct ledger *ledger, uint64_t epoch, struct roster *ret_roster) {
+    struct slice bytes, finalization;
+    struct genesis genesis;
+    struct handover handover;
+    if (epoch == 0) {
+        TRY(ledger_read_leaf(ledger, 0, &bytes));
+        TRY(genesis_read(bytes, &genesis));
+        roster_of(&genesis, ret_roster);
+        return STATUS_OK;
+    }
+    TRY(ledger_read_epoch(ledger, epoch - 1, 0, &bytes, &finalization));
+    TRY(handover_read(bytes, &handover));
+    bytes = handover.roster;
+    if (handover_check_leaves(&handover) != STATUS_OK)
+        TRY(ledger_read_leaf(ledger, handover.checkpoint.size - 2, &bytes));
+    TRY(roster_read(bytes, ret_roster));
+    return ret_roster->epoch == epoch ? STATUS_OK : STATUS_CORRUPT;
+}
+
+static const struct roster *find_roster(struct ledger *ledger, uint64_t epoch) {
+    struct patrol *patrol = &ledger->patrol;
+    if (!patrol->has_roster || patrol->roster.epoch != epoch)
+        patrol->has_roster = read_roster(ledger, epoch, &patrol->roster) == STATUS_OK;
+    return patrol->has_roster ? &patrol->roster : NULL;
+}
+
 /* --- batches --- */
 
-/* The hash of a header does not cover its signature, but the leaf has it as well. */
+static bool patrol_is_signed(const struct ledger *ledger, const struct roster *roster, uint32_t member,
+                             struct slice header) {
+    return roster_has(roster, member) && header_verify(header, &ledger->chain, roster->keys[member]) == STATUS_OK;
+}
+
+/* Keys seldom change, so the roster at hand is tried before the one of the key's first epoch is read. */
+enum status ledger_check_signature(struct ledger *ledger, const struct tip *batch, struct slice header) {
+    const struct patrol *patrol = &ledger->patrol;
+    if (patrol->has_roster && patrol_is_signed(ledger, &patrol->roster, batch->member, header)) return STATUS_OK;
+    const struct roster *roster = find_roster(ledger, seq_epoch(batch->seq));
+    if (roster == NULL) return STATUS_UNAVAILABLE;
+    if (patrol_is_signed(ledger, roster, batch->member, header)) return STATUS_OK;
+    damage_found(ledger, &(struct damage){DAMAGE_BATCH, batch->member, batch->seq, batch->hash});
+    return STATUS_CORRUPT;
+}
+
+/* The hash of a header does not cover its signature, but before rules 4 the leaf has it as well. */
 static void mend_signature(struct ledger *ledger, uint64_t leaf, const struct damage *damage) {
     uint8_t header[HEADER_BYTES_MAX];
     struct slice bytes, pieces[3];
@@ -41,36 +86,20 @@ static void look_at_batch(struct look *look, uint64_t leaf, const struct hash *l
     if (ledger_read_lane(look->ledger, header->member, header->seq, &damage.hash) != STATUS_OK) return; /* pruned */
     enum status status = ledger_read_batch(look->ledger, &damage.hash, &bytes, &body, &contents);
     if (!is_read(look, status, bytes.bytes + body.bytes + contents.bytes)) return;
-    merkle_leaf(bytes, &found);
-    if (!hash_equal(&found, leaf_hash)) mend_signature(look->ledger, leaf, &damage);
+    uint8_t copy[HEADER_BYTES_MAX];
+    merkle_leaf(header_unsigned(bytes, copy), &found);
+    bool is_signature_in_leaf = !hash_equal(&found, leaf_hash);
+    if (is_signature_in_leaf) {
+        merkle_leaf(bytes, &found);
+        if (!hash_equal(&found, leaf_hash)) mend_signature(look->ledger, leaf, &damage);
+        return;
+    }
+    const struct tip batch = {header->member, header->seq, damage.hash};
+    memcpy(copy, bytes.data, bytes.bytes);
+    (void)is_read(look, ledger_check_signature(look->ledger, &batch, slice_of(copy, bytes.bytes)), 0);
 }
 
 /* --- heights --- */
-
-/* From the log, where nothing is read that is not right: the last leaf but one of the epoch before. */
-static enum status read_roster(struct ledger *ledger, uint64_t epoch, struct roster *ret_roster) {
-    struct slice bytes, finalization;
-    struct genesis genesis;
-    struct handover handover;
-    if (epoch == 0) {
-        TRY(ledger_read_leaf(ledger, 0, &bytes));
-        TRY(genesis_read(bytes, &genesis));
-        roster_of(&genesis, ret_roster);
-        return STATUS_OK;
-    }
-    TRY(ledger_read_epoch(ledger, epoch - 1, 0, &bytes, &finalization));
-    TRY(handover_read(bytes, &handover));
-    TRY(ledger_read_leaf(ledger, handover.checkpoint.size - 2, &bytes));
-    TRY(roster_read(bytes, ret_roster));
-    return ret_roster->epoch == epoch ? STATUS_OK : STATUS_CORRUPT;
-}
-
-static const struct roster *find_roster(struct ledger *ledger, uint64_t epoch) {
-    struct patrol *patrol = &ledger->patrol;
-    if (!patrol->has_roster || patrol->roster.epoch != epoch)
-        patrol->has_roster = read_roster(ledger, epoch, &patrol->roster) == STATUS_OK;
-    return patrol->has_roster ? &patrol->roster : NULL;
-}
 
 /* By the finalization of a later height in the same epoch, or of one to come. */
 static bool is_covered(struct ledger *ledger, uint64_t height, uint64_t epoch) {

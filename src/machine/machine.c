@@ -26,6 +26,13 @@ static uint64_t append_leaf(struct machine *machine, const struct machine_ports 
     return index;
 }
 
+/* The rules of the block decide, whenever the batch was signed. */
+static void append_header(struct machine *machine, const struct machine_ports *ports, struct slice header) {
+    uint8_t buffer[HEADER_BYTES_MAX];
+    if (machine->setting.rules >= RULES_UNSIGNED_LEAVES) header = header_unsigned(header, buffer);
+    append_leaf(machine, ports, header);
+}
+
 /* Whoever is proven to have lied weighs nothing from the next block on. A quorum judged the proof with the block. */
 static void count_proof(struct machine *machine, struct slice bytes) {
     struct proof proof;
@@ -224,7 +231,7 @@ static void execute_batch(struct machine *machine, const struct machine_batch *b
         trial_lane_moved(&machine->trial, batch->member);
     }
     trail_batch(&machine->trail, batch);
-    append_leaf(machine, ports, header);
+    append_header(machine, ports, header);
     execute_body(machine, batch, slice_of(machine->scratch, body.bytes), ports);
 }
 

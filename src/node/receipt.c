@@ -5,6 +5,7 @@
 #include "verifier/receipt.h"
 
 #include "base/check.h"
+#include "ledger/patrol.h"
 #include "node/state.h"
 
 /* The leaves of a height begin where those of the one before end; leaf 0 is the genesis, of no height. */
@@ -21,27 +22,34 @@ static enum status leaves_of(struct node *node, uint64_t height, uint64_t *ret_f
     return STATUS_OK;
 }
 
-/* The leaf that the header of an executed batch became. */
-static enum status find_header(struct node *node, uint32_t member, uint64_t seq, uint64_t *ret_leaf) {
-    struct hash batch;
-    struct hash wanted;
-    struct hash leaf;
-    uint64_t height;
-    uint64_t end;
-    struct slice header;
-    struct slice body;
-    struct slice contents;
-    if (member >= node->config->genesis.members) return STATUS_UNKNOWN_MEMBER;
-    TRY(ledger_read_lane(node->ledger, member, seq, &batch));
-    TRY(ledger_read_executed(node->ledger, &batch, &height));
-    TRY(ledger_read_batch(node->ledger, &batch, &header, &body, &contents));
-    merkle_leaf(header, &wanted);
+/* The leaf that the header of an executed batch became: with its signature or, from rules 4 on, without. */
+static enum status receipt_find_leaf(struct node *node, const struct hash *batch, struct slice header,
+                                     uint64_t *ret_leaf) {
+    uint8_t buffer[HEADER_BYTES_MAX];
+    struct hash with, without, leaf;
+    uint64_t height, end;
+    merkle_leaf(header, &with);
+    merkle_leaf(header_unsigned(header, buffer), &without);
+    TRY(ledger_read_executed(node->ledger, batch, &height));
     TRY(leaves_of(node, height, ret_leaf, &end));
     for (; *ret_leaf < end; (*ret_leaf)++) {
         TRY(ledger_read_node(node->ledger, 0, *ret_leaf, &leaf));
-        if (hash_equal(&leaf, &wanted)) return STATUS_OK;
+        if (hash_equal(&leaf, &with) || hash_equal(&leaf, &without)) return STATUS_OK;
     }
     return STATUS_CORRUPT;
+}
+
+/* The signed header is written only if `entry` asks for it. */
+static enum status receipt_find_batch(struct node *node, const struct http_entry *entry, uint64_t *ret_leaf,
+                                      struct writer *ret_header) {
+    struct tip batch = {.member = entry->member, .seq = entry->seq};
+    struct slice header, body, contents;
+    if (batch.member >= node->config->genesis.members) return STATUS_UNKNOWN_MEMBER;
+    TRY(ledger_read_lane(node->ledger, batch.member, batch.seq, &batch.hash));
+    TRY(ledger_read_batch(node->ledger, &batch.hash, &header, &body, &contents));
+    if (entry->is_header) writer_put(ret_header, header.data, header.bytes);
+    TRY(receipt_find_leaf(node, &batch.hash, header, ret_leaf));
+    return entry->is_header ? ledger_check_signature(node->ledger, &batch, writer_slice(ret_header)) : STATUS_OK;
 }
 
 static enum status find_verdict(struct node *node, const struct question_id *id, uint64_t *ret_leaf) {
@@ -87,12 +95,12 @@ enum status node_receipt(void *context, const struct http_entry *entry, struct s
     struct writer writer = writer_of(node->pieces, CERTIFICATE_BYTES_MAX);
     replica_status(node->replica, &status);
     if (!status.is_member) return STATUS_NOT_ALLOWED; /* its word is nobody's */
-    TRY(entry->is_batch ? find_header(node, entry->member, entry->seq, &leaf)
+    TRY(entry->is_batch ? receipt_find_batch(node, entry, &leaf, &writer)
                         : find_verdict(node, &entry->question, &leaf));
     TRY(newest(node, &checkpoint));
     if (leaf >= checkpoint.size) return STATUS_NOT_FINAL;
     TRY(ledger_read_leaf(node->ledger, leaf, &bytes));
-    writer_put(&writer, bytes.data, bytes.bytes);
+    if (!entry->is_header) writer_put(&writer, bytes.data, bytes.bytes);
     TRY(writer_status(&writer));
     TRY(sign(node, entry, &checkpoint, leaf, ret_receipt));
     *ret_entry = writer_slice(&writer);

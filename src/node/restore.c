@@ -213,6 +213,17 @@ static enum status restore_heights(struct restoring *restoring, uint64_t next) {
     return STATUS_OK;
 }
 
+/* An external engine's blocks carry the signed headers, so its members agree on them under any rules. */
+static void restore_warn_of_old_rules(const struct node *node) {
+    uint32_t rules = replica_roster(node->replica)->rules;
+    if (rules >= RULES_UNSIGNED_LEAVES || node->config->genesis.engine != ENGINE_NATIVE) return;
+    node_log(LOG_WARNING,
+             "this group uses rules %" PRIu32
+             ", under which one dishonest member can split its log. Upgrade every member, "
+             "then have a quorum run: credimus member propose DIR rules %d",
+             rules, RULES_NEWEST);
+}
+
 enum status node_restore(struct node *node) {
     struct restoring restoring = {.node = node, .pace = log_pace_from(uv_hrtime() / 1000)};
     uint64_t next;
@@ -231,5 +242,6 @@ enum status node_restore(struct node *node) {
     if (restoring.mends) mend_pages(node);
     node_log(LOG_INFO, "restored %" PRIu64 " heights and %" PRIu64 " waiting batches from the ledger",
              restoring.heights, restoring.batches);
+    restore_warn_of_old_rules(node);
     return STATUS_OK;
 }

@@ -87,7 +87,7 @@ static enum status check_signatures(const struct handover *handover, const struc
     return member_set_quorum(&signers, roster_heads(roster), roster->threshold) ? STATUS_OK : STATUS_BELOW_THRESHOLD;
 }
 
-static enum status check_leaves(const struct handover *handover) {
+enum status handover_check_leaves(const struct handover *handover) {
     struct merkle_frontier log = handover->log;
     struct hash hash;
     merkle_leaf(handover->roster, &hash);
@@ -105,7 +105,7 @@ enum status handover_verify(const struct handover *handover, const struct hash *
     if (handover->checkpoint.epoch != roster->epoch) return STATUS_WRONG_EPOCH;
     if (handover->checkpoint.height <= roster->height) return STATUS_CONFLICT;
     TRY(check_signatures(handover, chain, roster));
-    TRY(check_leaves(handover));
+    TRY(handover_check_leaves(handover));
     TRY(record_state_read(handover->state, &state));
     TRY(roster_read(handover->roster, &next));
     bool fits = state.height == handover->checkpoint.height && next.height == state.height &&

@@ -26,6 +26,8 @@ struct handover {
 void handover_put(struct writer *writer, const struct handover *handover);
 /* Strict, form only; slices are borrowed from `bytes`. `ret_handover` is scratch when it fails. */
 enum status handover_read(struct slice bytes, struct handover *ret_handover) MUST_USE;
+/* STATUS_BAD_PROOF unless its two records lead to the root of its checkpoint. Signatures are not checked. */
+enum status handover_check_leaves(const struct handover *handover) MUST_USE;
 /* Whether it ends the epoch of `roster`, by its own rules: STATUS_WRONG_EPOCH, STATUS_UNKNOWN_MEMBER, STATUS_BAD_SIGNATURE,
  * STATUS_BELOW_THRESHOLD (its base threshold, by heads), STATUS_BAD_PROOF (the leaves do not lead to the root),
  * STATUS_CONFLICT (they speak of another height), or what roster_read says. On STATUS_OK `ret_next` is the roster of

@@ -139,6 +139,15 @@ enum status header_read(struct slice bytes, const struct hash *chain, struct hea
     return STATUS_OK;
 }
 
+struct slice header_unsigned(struct slice bytes, uint8_t buffer[HEADER_BYTES_MAX]) {
+    static const uint8_t zeros[SIGNATURE_BYTES];
+    struct cose_sign1 object;
+    struct writer writer = writer_of(buffer, HEADER_BYTES_MAX);
+    if (bytes.bytes > HEADER_BYTES_MAX || cose_sign1_read(bytes, &object) != STATUS_OK) return bytes;
+    cose_sign1_put(&writer, object.algorithm, object.member, object.payload, zeros);
+    return writer_slice(&writer);
+}
+
 enum status header_verify(struct slice bytes, const struct hash *chain, const uint8_t key[KEY_BYTES]) {
     struct cose_sign1 object;
     struct header header;

@@ -73,6 +73,11 @@ enum status header_read(struct slice bytes, const struct hash *chain, struct hea
 /* STATUS_OK when the owner's key signed exactly these bytes under `chain`; reads the form first. */
 enum status header_verify(struct slice bytes, const struct hash *chain, const uint8_t key[KEY_BYTES]) MUST_USE;
 
+/* The header with zeros for its signature, written to `buffer`: a batch's leaf from rules 4 on. An author can make many
+ * valid signatures of one header, and members agree only on the hash, which determines every other byte. Bytes that are
+ * not a COSE_Sign1, such as the lab's headers, have no signature and are returned as they are. */
+struct slice header_unsigned(struct slice bytes, uint8_t buffer[HEADER_BYTES_MAX]);
+
 /* Range rules that need no other header: seq >= 1, prev zero iff seq 1, deps ascending without the own lane, each seq
  * >= 1, count and bytes within limits. */
 enum status header_valid(const struct header *header) MUST_USE;

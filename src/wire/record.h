@@ -3,6 +3,7 @@
  * Leaves of the log, in the order of execution:
  *     genesis   leaf 0, the canonical genesis                              [0, ...]
  *     header    the COSE_Sign1 bytes of each executed batch                tag 18
+ *               (from rules 4 on with zeros for the signature)
  *     proof     a misbehaviour proof as the block carried it               [11, byte string]
  *     verdict   [12, question id, title, [hypothesis ...], mode, status, top, [log-odds ...], contributors, items,
  *                flip_margin, margin_exact (0 or 1), [members, low, high] live, [members, low, high] safe,

@@ -1,5 +1,5 @@
 # What released versions stored: an archive each, named by its commit. They start members, so they count as cluster tests too.
-foreach version : ['1194b5d', 'f57490f']
+foreach version : ['1194b5d', 'f57490f', 'c648508']
   test('compat ' + version, python, args: [files('test_stored.py', version + '.tar.xz')], env: cluster_environment,
     suite: ['cluster', 'compat'], depends: credimus)
 endforeach

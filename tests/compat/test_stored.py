@@ -5,6 +5,7 @@ usage: test_stored.py ARCHIVE
 """
 
 import os
+import pathlib
 import signal
 import sys
 
@@ -13,6 +14,11 @@ from stored import Stored, lacks, rows
 # isort: split
 from cluster import Member
 from roster import in_epoch, log_of, settled
+
+sys.path.insert(0, str(pathlib.Path(__file__).parent.parent / "oracle"))
+import readers  # noqa: E402
+
+OLD_RULES = "one dishonest member can split its log"
 
 # Of what `status` says: what is stored, and not how the process happened to stand.
 STATUS = (
@@ -41,6 +47,22 @@ def check_files(cluster: Stored) -> None:
     for name in sorted(os.listdir(cluster.said)):
         if name.endswith(".cert"):
             cluster.run("verify", cluster.file(name), "--genesis", cluster.genesis)
+
+
+def check_receipts(cluster: Stored, seq: int) -> None:
+    """Stored receipts hold, as do new ones for m0's first batch and for its batch `seq`, from the newest rules."""
+    genesis = readers.genesis_of(pathlib.Path(cluster.genesis).read_text(encoding="utf-8"))
+    group = genesis["members"], genesis["chain"]
+    for path in pathlib.Path(cluster.said).glob("*.receipt"):
+        readers.read_receipt(path.read_bytes(), path.with_suffix(".entry").read_bytes(), *group)
+    get = cluster.members[0].get
+    for batch in (1, seq):
+        receipt, entry, header = (get(f"/v1/receipts/batches/0/{batch}{part}") for part in ("", "/entry", "/header"))
+        readers.read_receipt(receipt, entry, *group)
+        readers.read_header(header, *group)
+        assert entry == (header if batch == 1 else header[:-64] + bytes(64))
+    for batch in (1, 2**32 + 1, 1):  # m3 has had two keys
+        assert get(f"/v1/receipts/batches/3/{batch}/header") == get(f"/v1/receipts/batches/3/{batch}/entry")
 
 
 def says_the_same(cluster: Stored) -> None:
@@ -115,6 +137,13 @@ def main() -> None:
         )
         cluster.wait_until(lambda: not back.status()["lane_closed"], "its lane has begun again")
         goes_on(cluster, question, "by-the-new-rules")
+        first = cluster.members[0]
+        first.kill(signal.SIGTERM)
+        first.start()
+        cluster.wait_until(lambda: cluster.answers(first), "it replays both kinds of leaves")
+        assert log_of(first).count(OLD_RULES) == 1, "only the start under the old rules warns"
+        told = first.post("/v1/evidence?ack=final", {"question": question, "observation": "last", "llr": "0.25"})
+        check_receipts(cluster, told["seq"])
         for member in cluster.members:
             assert "proof of misbehaviour" not in log_of(member), f"m{member.number} accuses somebody"
             member.kill(signal.SIGTERM)

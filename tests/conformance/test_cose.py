@@ -29,8 +29,10 @@ with Cluster(4) as cluster:
     genesis = readers.genesis_of(pathlib.Path(cluster.genesis).read_text(encoding="utf-8"))
     member.ask(title="Is it signed as the standard says?", hypotheses=["yes", "no"], mode="pool")
     cluster.settle()
-    receipt, header = member.get("/v1/receipts/batches/0/1"), member.get("/v1/receipts/batches/0/1/entry")
-    root = readers.read_receipt(receipt, header, genesis["members"], genesis["chain"])["root"]
+    receipt, entry = member.get("/v1/receipts/batches/0/1"), member.get("/v1/receipts/batches/0/1/entry")
+    header = member.get("/v1/receipts/batches/0/1/header")
+    assert entry == header[:-64] + bytes(64)
+    root = readers.read_receipt(receipt, entry, genesis["members"], genesis["chain"])["root"]
     public = genesis["members"][0][1]
     assert verifies(header, public, aad=genesis["chain"]) and not verifies(header, public, aad=bytes(32))
     assert verifies(receipt, public, payload=root) and not verifies(receipt, public, payload=bytes(32))

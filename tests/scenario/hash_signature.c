@@ -15,7 +15,21 @@ void __wrap_ed25519_sign(const uint8_t secret[SECRET_BYTES], struct slice messag
                          uint8_t ret_signature[SIGNATURE_BYTES]);
 enum status __wrap_ed25519_key_check_stored(const uint8_t key[KEY_BYTES]);
 enum status __real_ed25519_key_check_stored(const uint8_t key[KEY_BYTES]);
+void __wrap_second_signature_put(uint8_t *header, size_t bytes, const struct hash *chain,
+                                 const uint8_t secret[SECRET_BYTES]);
 /* NOLINTEND(bugprone-reserved-identifier) */
+
+/* A message has two valid signatures here: the hash and its complement. */
+static void complement(uint8_t signature[SIGNATURE_BYTES]) {
+    for (size_t i = 0; i < SIGNATURE_BYTES; i++) signature[i] ^= 0xff;
+}
+
+void __wrap_second_signature_put(uint8_t *header, size_t bytes, const struct hash *chain,
+                                 const uint8_t secret[SECRET_BYTES]) {
+    (void)chain;
+    (void)secret;
+    complement(header + bytes - SIGNATURE_BYTES);
+}
 
 static void hash_of(const uint8_t key[KEY_BYTES], struct slice message, uint8_t ret_signature[SIGNATURE_BYTES]) {
     struct sha256 sha;
@@ -31,6 +45,7 @@ enum status __wrap_ed25519_verify(const uint8_t key[KEY_BYTES], struct slice mes
                                   const uint8_t signature[SIGNATURE_BYTES]) {
     uint8_t right[SIGNATURE_BYTES];
     hash_of(key, message, right);
+    if (signature[0] != right[0]) complement(right);
     return memcmp(right, signature, SIGNATURE_BYTES) == 0 ? STATUS_OK : STATUS_BAD_SIGNATURE;
 }
 

@@ -7,7 +7,7 @@ simulate = executable('simulate', simulator, 'signature_memo.c', include_directo
   link_args: wrapped)
 # `make sim` sweeps with this one, whose signatures are no more than hashes.
 sweep = executable('sweep', simulator, 'hash_signature.c', include_directories: source_root, dependencies: [sim_dep, ledger_dep, jansson],
-  link_args: wrapped + '-Wl,--wrap=ed25519_key_check_stored')
+  link_args: wrapped + ['-Wl,--wrap=ed25519_key_check_stored', '-Wl,--wrap=second_signature_put'])
 
 scenarios = ['bridge_of_five_then_blocks_as_ever', 'clock_an_hour_ahead', 'clock_an_hour_behind', 'clocks_two_minutes_ahead_then_blocks_as_ever', 'disk_full', 'equivocating_leader', 'flipped_bit', 'forked_lane',
   'flapping_link_then_the_level_stays', 'happy_path', 'leader_crash', 'liars_shout_severe_then_the_threshold_stays',
@@ -45,7 +45,7 @@ foreach scenario : scenarios + rules
   test(scenario, find_program('compare'), args: [simulate, files(scenario + '.script')], suite: 'scenario')
 endforeach
 
-# Seeds that found a bug once.
+# Seeds that found a bug once, under the rules that they found it with.
 seeds = {
   'sealed fork': ['--byzantine', '1', '--faults', '30', '--changes', '40', '--network', 'wan', '--seed', '70056'],
   'own batches that wait for ever': ['--faults', '10', '--accidents', '6', '--seed', '3148'],
@@ -54,7 +54,7 @@ seeds = {
   'new key for a member that asks what it signed': ['--accidents', '10', '--changes', '20', '--seed', '307'],
 }
 foreach name, arguments : seeds
-  test(name, simulate, args: ['--members', '4', '--shrink', '0'] + arguments, suite: 'scenario')
+  test(name, simulate, args: ['--members', '4', '--rules', '3', '--shrink', '0'] + arguments, suite: 'scenario')
 endforeach
 test('ledgers are lost, damaged and old, one after the other and together', simulate, args: ['--members', '8', '--accidents', '15', '--every', '2000',
   '--seeds', '4', '--shrink', '0'], suite: 'scenario')
@@ -64,7 +64,13 @@ foreach name, seed : {
   'a member is waited for again in a later epoch': '7725',
 }
   test(name, sweep, args: ['--members', '7', '--accidents', '15', '--faults', '10', '--changes', '10', '--every', '2000', '--seconds', '30',
-    '--seed', seed, '--shrink', '0'], suite: 'scenario')
+    '--rules', '3', '--seed', seed, '--shrink', '0'], suite: 'scenario')
+endforeach
+
+# The sweep's stand-in signatures must not hide this attack.
+foreach version : ['3', '4']
+  test('double signer under rules ' + version, sweep, args: ['--members', '4', '--byzantine', '1', '--attack', 'double-signer',
+    '--rules', version, '--seed', '1', '--seconds', '10', '--shrink', '0'], should_fail: version == '3', suite: 'scenario')
 endforeach
 
 if get_option('canaries')

@@ -29,6 +29,7 @@ static const struct attack *const attacks[] = {
     &attack_twins,
     &attack_withholder_of_batches,
     &attack_withholder_of_votes,
+    &attack_double_signer, /* last: see take_another */
 };
 enum { ATTACKS = sizeof attacks / sizeof *attacks };
 
@@ -54,10 +55,12 @@ bool sim_attack_has_twin(const char *name) {
 
 /* --- the attacker's life --- */
 
-/* Any attack but a twin's, which needs a second copy from the beginning on. */
+/* Any attack but a twin's, which needs a second copy from the beginning on. Older rules are known to fall to the
+ * double signer, so they meet it only by name. */
 static void take_another(struct attacker *a) {
+    uint64_t count = a->sim->config.rules >= RULES_UNSIGNED_LEAVES ? ATTACKS : ATTACKS - 1;
     do {
-        a->attack = attacks[prng_below(&a->dice, ATTACKS)];
+        a->attack = attacks[prng_below(&a->dice, count)];
     } while (a->attack->has_twin);
     a->until_us = a->sim->now_us + prng_below(&a->dice, MIX_US);
     sim_trace(a->sim, "m%u turns to another lie: %s", a->number, a->attack->name);

@@ -178,7 +178,10 @@ uint64_t sample_persist_view(struct sample *sample, const struct replica_storage
 void sample_persist_leaves(struct sample *sample, const struct replica_storage *storage,
                            const struct sample_batch *batches, size_t count) {
     for (size_t i = 0; i < count; i++) {
-        persist_leaf(sample, storage, sample_slice(&batches[i].header_bytes));
+        uint8_t buffer[HEADER_BYTES_MAX];
+        struct slice header = sample_slice(&batches[i].header_bytes);
+        /* As in a group that moved to rules 4 after its first block. */
+        persist_leaf(sample, storage, sample->height == 0 ? header : header_unsigned(header, buffer));
         storage->persist_executed(storage->context, &batches[i].hash, sample->height + 1);
     }
 }

@@ -111,6 +111,27 @@ static void finalization_damaged_then_dropped_unless_it_is_the_newest(void **sta
     }
 }
 
+/* The leaf of batch 1 has the signature, and that of batch 5 does not. */
+static void signature_damaged_then_mended_from_the_leaf_or_by_the_others(void **state) {
+    struct twins *twins = *state;
+    file_sql(twins->path,
+             "UPDATE body SET header = CAST(substr(header, 1, length(header) - 8) || 'rotrotro' AS BLOB) "
+             "WHERE batch IN (1, 5)");
+    twins->ledger = file_open(twins->path, &twins->sample.chain);
+    assert_int_equal(patrol_and_mend(twins, 1), 1);
+    assert_int_equal(health_of(twins).mended, 2);
+    twins_expect_whole(twins);
+}
+
+/* The stored header then equals its leaf. */
+static void signature_zeroed_then_mended_by_the_others(void **state) {
+    struct twins *twins = *state;
+    file_sql(twins->path, "UPDATE body SET header = (SELECT bytes FROM leaf WHERE idx = 3) WHERE batch = 5");
+    twins->ledger = file_open(twins->path, &twins->sample.chain);
+    assert_int_equal(patrol_and_mend(twins, 1), 1);
+    twins_expect_whole(twins);
+}
+
 static void whole_ledger_then_nothing_is_mended(void **state) {
     struct twins *twins = *state;
     twins->ledger = file_open(twins->path, &twins->sample.chain);
@@ -153,6 +174,8 @@ int main(void) {
         CASE(any_bit_flipped_that_nobody_reads_then_found_and_mended),
         CASE(rows_of_all_tables_damaged_at_once_then_opened_and_mended),
         CASE(finalization_damaged_then_dropped_unless_it_is_the_newest),
+        CASE(signature_damaged_then_mended_from_the_leaf_or_by_the_others),
+        CASE(signature_zeroed_then_mended_by_the_others),
         CASE(whole_ledger_then_nothing_is_mended),
         CASE(one_call_then_one_bounded_piece),
         CASE(opened_again_then_it_goes_on_where_it_was),

@@ -600,10 +600,11 @@ static void execute_fixed_script(uint32_t rules, char ret_root[2 * HASH_BYTES + 
  * that goes by those rules would be refused. */
 static void fixed_script_then_the_pinned_root_of_each_rules(void **state) {
     (void)state;
-    static const char *const roots[] = {
+    static const char *const roots[RULES_NEWEST + 1] = {
         [1] = "a535ea64efc0d70a8b51431965e34f5c87b25d3aa96e7fbe4a02757f0db8958a",
         [2] = "93766df7db7087ee65265dcd923a90f7d0e1a35e7654ae0f046cf1d06f5f803a",
         [3] = "b4bbe8f2c679ec202d9070a547bdca7fb1533a897e315ef4bb2a26754a4d4719",
+        [4] = "f07466719500b09ffeafcac236493f138333de5be0350cebfc23f4aa3b9e3b9f",
     };
     for (uint32_t rules = RULES_FIRST; rules <= RULES_NEWEST; rules++) {
         char root[2 * HASH_BYTES + 1];

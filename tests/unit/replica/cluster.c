@@ -253,8 +253,9 @@ struct cluster *cluster_new_by(uint32_t rules) {
     return make(ENGINE_NATIVE, THRESHOLD_DEFAULT, rules, CLUSTER_MEMBERS, 0, NULL);
 }
 
+/* The oldest rules ask the most of an engine: their leaves include signatures. */
 struct cluster *cluster_new_external(uint32_t members, uint32_t vacant) {
-    return make(ENGINE_COMETBFT, THRESHOLD_DEFAULT, RULES_NEWEST, members, vacant, NULL);
+    return make(ENGINE_COMETBFT, THRESHOLD_DEFAULT, ENGINE_RULES_MIN, members, vacant, NULL);
 }
 
 void cluster_free(struct cluster *cluster) {

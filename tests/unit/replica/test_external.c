@@ -5,11 +5,11 @@
 #include <stdlib.h>
 
 #include <cmocka.h>
-#include <sodium.h>
 
 #include "base/prng.h"
 #include "crypto/sha256.h"
 #include "orderer.h"
+#include "sim/second_signature.h"
 
 #define SECOND_US UINT64_C(1000000)
 
@@ -274,32 +274,12 @@ static void decided_version_of_a_fork_wins_and_the_lane_is_sealed(void **state) 
     orderer_restart(orderer, 1, MEMORY_WHOLE);
 }
 
-/* Signs the same header again with the nonce 7, in place of the one that RFC 8032 derives. */
-static void external_sign_twin(struct forged *forged) {
-    const uint8_t *secret = group->nodes[forged->header.member].secret, nonce[32] = {7};
-    uint8_t *signature = forged->header_bytes + forged->header_size - SIGNATURE_BYTES;
-    uint8_t message[1024], digest[64], scalar[32], challenge[32], product[32];
-    struct writer writer = writer_of(message, sizeof message);
-    struct cose_sign1 object;
-    assert_int_equal(cose_sign1_read(forged->frame.batch.header, &object), STATUS_OK);
-    assert_int_equal(crypto_scalarmult_ed25519_base_noclamp(signature, nonce), 0);
-    writer_put(&writer, signature, 32);
-    writer_put(&writer, secret + SECRET_BYTES - KEY_BYTES, KEY_BYTES);
-    cose_sign1_put_to_be_signed(&writer, object.algorithm, object.member, object.payload,
-                                slice_of(group->chain.bytes, HASH_BYTES));
-    crypto_hash_sha512(digest, message, writer.bytes);
-    crypto_core_ed25519_scalar_reduce(challenge, digest);
-    assert_int_equal(crypto_sign_ed25519_sk_to_curve25519(scalar, secret), 0);
-    crypto_core_ed25519_scalar_mul(product, challenge, scalar);
-    crypto_core_ed25519_scalar_add(signature + 32, nonce, product);
-}
-
 static void header_with_two_signatures_gives_one_root(void **state) {
     (void)state;
     cluster_crash(group, 3);
     external_forge(3, "a", &first);
     external_forge(3, "a", &second);
-    external_sign_twin(&second);
+    second_signature_put(second.header_bytes, second.header_size, &group->chain, group->nodes[3].secret);
     cluster_inject(group, 1, 3, &second.frame);
     assert_int_equal(cluster_lane(group, 1, 3).tip.seq, 1);
     external_decide_one(&first.frame);

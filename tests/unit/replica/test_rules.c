@@ -9,6 +9,7 @@
 
 #include "cluster.h"
 #include "codec/cbor.h"
+#include "sim/second_signature.h"
 #include "wire/proof.h"
 
 enum { UNKNOWN_RULES = RULES_NEWEST + 1 };
@@ -189,6 +190,61 @@ static void member_away_while_the_rules_rose_then_it_takes_the_newer_batches_lat
     cluster_free(cluster);
 }
 
+/* Member 3 gives member 0 one signature of its next batch and the others another, and goes silent. */
+static void sign_twice(struct cluster *cluster, struct question_id question) {
+    struct item item = make_tell(question, "signed twice");
+    struct forged forged;
+    forge_item(cluster, 3, &item, COSE_ED25519, &forged);
+    cluster_crash(cluster, 3);
+    cluster_inject(cluster, 0, 3, &forged.frame);
+    second_signature_put(forged.header_bytes, forged.header_size, &cluster->chain, cluster->nodes[3].secret);
+    for (uint32_t m = 1; m < 3; m++) cluster_inject(cluster, m, 3, &forged.frame);
+}
+
+static bool roots_agree(struct cluster *cluster, struct question_id question) {
+    cluster_run(cluster, 10000000);
+    for (uint32_t m = 0; m < 3; m++) {
+        assert_int_equal(cluster_items(cluster, m, question), 1);
+        assert_int_equal(cluster->nodes[m].events[EVENT_MISBEHAVIOUR], 0);
+    }
+    struct checkpoint a = cluster_status(cluster, 0).checkpoint, b = cluster_status(cluster, 1).checkpoint;
+    assert_int_equal(a.height, b.height);
+    return hash_equal(&a.root, &b.root);
+}
+
+static void header_signed_twice_then_roots_agree_from_rules_4_on(void **state) {
+    (void)state;
+    for (uint32_t rules = 3; rules <= RULES_NEWEST; rules++) {
+        struct cluster *cluster = cluster_new_by(rules);
+        struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
+        sign_twice(cluster, question);
+        assert_int_equal(roots_agree(cluster, question), rules >= 4);
+        cluster_free(cluster);
+    }
+}
+
+/* The batch arrives when the last block of rules 3 is proposed but not final. */
+static void header_signed_twice_while_the_rules_rise_then_roots_agree_and_replay(void **state) {
+    (void)state;
+    struct cluster *cluster = cluster_new_by(3);
+    struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
+    for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) tell_rules(cluster, m, 4);
+    for (uint32_t m = 0; m < 3; m++) {
+        cluster_settle(cluster, 20000000);
+        assert_int_equal(propose(cluster, m, 4), STATUS_OK);
+    }
+    uint64_t votes = cluster->frames[FRAME_VOTE];
+    for (int i = 0; i < 1000 && cluster->frames[FRAME_VOTE] == votes; i++) cluster_run(cluster, CLUSTER_DELAY_US);
+    for (uint32_t m = 0; m < 3; m++) assert_int_equal(replica_roster(cluster->nodes[m].replica)->rules, 3);
+    sign_twice(cluster, question);
+    assert_true(roots_agree(cluster, question));
+    cluster_crash(cluster, 0);
+    cluster_start(cluster, 0, MEMORY_WHOLE);
+    assert_true(roots_agree(cluster, question));
+    assert_int_equal(replica_roster(cluster->nodes[0].replica)->rules, 4);
+    cluster_free(cluster);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(newer_rules_proposed_then_refused_until_every_member_is_known_to_know_them),
@@ -196,6 +252,8 @@ int main(void) {
         cmocka_unit_test(batch_that_older_releases_cannot_read_then_taken_under_its_rules_only),
         cmocka_unit_test(proof_that_older_releases_cannot_read_then_taken_under_its_rules_only),
         cmocka_unit_test(member_away_while_the_rules_rose_then_it_takes_the_newer_batches_later),
+        cmocka_unit_test(header_signed_twice_then_roots_agree_from_rules_4_on),
+        cmocka_unit_test(header_signed_twice_while_the_rules_rise_then_roots_agree_and_replay),
     };
     return cmocka_run_group_tests_name("rules", tests, NULL, NULL);
 }
