@@ -69,6 +69,12 @@ const proofLine = (proof, index) => html('div', { class: 'spread' },
     proof.kind === 'fork' ? ` signed two different versions of its batch ${proof.at}.` : ` signed two conflicting votes in view ${proof.at}.`),
   button('Download proof', () => download(`member-${proof.member}-${index + 1}.proof`, `credimus/proof/1 ${proof.proof}\n`)));
 
+function noProofsHint() {
+  const convicted = group.members.filter((who) => who.proof).map(nameOf);
+  if (convicted.length === 0) return hint('No member has been caught signing conflicting statements.');
+  return hint('The log convicts ', theirList(convicted), '. There is no proof to download.');
+}
+
 /** @returns {import('./app.js').View} */
 export function membersView() {
   const element = html('div', { class: 'stack' });
@@ -86,6 +92,6 @@ export function membersView() {
       html('div', { class: 'card', id: 'members' }, table(['Member', 'Connection', 'Weight', 'Reputation', 'Suspicion', 'Batches'], group.members.map(memberRow)),
         hint('Weight is how much a member’s evidence counts. It follows reputation, falls with suspicion, and drops to zero on proof of cheating.')),
       card('proofs', 'Proven misbehaviour', proofs.map(proofLine), proofs.length > 0
-        ? hint('Anyone can check a proof with ', html('code', {}, 'credimus proof verify'), '.') : hint('No member has been caught signing conflicting statements.'))),
+        ? hint('Anyone can check a proof with ', html('code', {}, 'credimus proof verify'), '.') : noProofsHint())),
   };
 }

@@ -215,7 +215,7 @@ uint64_t render_told_seq(struct replica *replica, uint32_t member) {
 
 uint32_t render_proofs(uint32_t signed_proofs, const struct standing_member *standing) {
     bool is_in_log = standing->proof == STANDING_PROOF_ANSWER || standing->proof == STANDING_PROOF_REVEAL;
-    return signed_proofs + is_in_log;
+    return signed_proofs + (is_in_log || (standing->proven && signed_proofs == 0));
 }
 
 void render_threshold(struct text *text, const char *name, struct threshold threshold) {

@@ -62,7 +62,7 @@ void render_family(struct text *text, const struct machine *machine, uint32_t in
 /* The last position in a member's lane; for this member, including queued items. */
 uint64_t render_told_seq(struct replica *replica, uint32_t member);
 /* Counts the proofs against a member: `signed_proofs` (GET /v1/proofs), plus one if the log proves a wrong challenge
- * answer or a false reveal. */
+ * answer or a false reveal. A conviction counts even if this member has no signed proof of it. */
 uint32_t render_proofs(uint32_t signed_proofs, const struct standing_member *standing);
 
 /* "fork" or "votes". */

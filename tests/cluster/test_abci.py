@@ -3,6 +3,7 @@ import glob
 import hashlib
 import json
 import os
+import re
 from pathlib import Path
 
 from abci_client import Client, Message, Method, decode
@@ -109,6 +110,8 @@ def replays_the_newest_block(chain: Chain, response: Message) -> None:
 def convicts_and_removes(chain: Chain) -> None:
     chain.decide(*({1: 1, 2: {1: address(key)}, 3: 1} for key in (bytes(32), chain.keys[4], chain.keys[4])))
     assert [float(one["weight"]) > 0 for one in chain.first.get("/v1/members")["members"]] == [True] * 4 + [False]
+    assert "m4" in chain.cluster.run("proof", "list", chain.first.directory)
+    assert re.search(rb'misbehaviour_proofs{.*"m4"} 1', chain.first.get("/metrics"))
     for member in chain.cluster.members[:4]:
         member.post("/v1/proposals?ack=available", {"change": "remove", "member": "m4"})
     response = chain.decide()

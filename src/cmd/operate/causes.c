@@ -136,7 +136,9 @@ static const json_t *find_accused(const json_t *status, long long member) {
 /* Misbehaviour proven by the log alone counts as one more. */
 static long long count_proofs(const json_t *accused) {
     const char *proof = reply_text(accused, "proof", "");
-    return reply_whole(accused, "proofs") + (strcmp(proof, "answer") == 0 || strcmp(proof, "reveal") == 0);
+    long long proofs = reply_whole(accused, "proofs");
+    return proofs +
+           ((proofs == 0 && proof[0] != '\0') || strcmp(proof, "answer") == 0 || strcmp(proof, "reveal") == 0);
 }
 
 static const json_t *find_most_proofs(const struct causes_witness *witnesses, size_t count, long long member) {

@@ -26,24 +26,40 @@ enum { PROOF_FILE_BYTES_MAX = PROOF_BYTES_MAX / 3 * 4 + 128 };
 
 /* --- what a running member knows --- */
 
-static int fetch(const struct invocation *invocation, struct reply *ret_reply) {
+static int fetch(const struct invocation *invocation, const char *path, struct reply *ret_reply) {
     struct client *client;
     int code = client_open(invocation, invocation->arguments[0], false, &client);
     if (code != COMMAND_DONE) return code;
-    code = client_get(client, "/v1/proofs", ret_reply);
+    code = client_get(client, path, ret_reply);
     client_close(client);
     return code;
 }
 
+/* Convictions that rest on the log alone, such as those from CometBFT's evidence. */
+static int proof_list_logged(const struct invocation *invocation) {
+    struct reply reply;
+    int code = fetch(invocation, "/v1/status", &reply);
+    if (code != COMMAND_DONE) return code;
+    const json_t *all = json_object_get(reply.json, "misbehaviour"), *accused;
+    size_t i;
+    if (json_array_size(all) == 0) (void)printf("no member is known to have misbehaved\n");
+    json_array_foreach(all, i, accused) {
+        if (reply_whole(accused, "proofs") > 0) continue;
+        (void)printf("  -  %-16s  convicted in the log; there is no proof file\n",
+                     screen_name(reply_text(accused, "name", "?")));
+    }
+    reply_free(&reply);
+    return COMMAND_DONE;
+}
+
 static int list(const struct invocation *invocation) {
     struct reply reply;
-    int code = fetch(invocation, &reply);
+    int code = fetch(invocation, "/v1/proofs", &reply);
     if (code != COMMAND_DONE) return code;
     const json_t *proofs = json_object_get(reply.json, "proofs");
     size_t i;
     const json_t *proof;
     if (invocation->json) (void)fputs(reply.text, stdout);
-    if (!invocation->json && json_array_size(proofs) == 0) (void)printf("no member is known to have misbehaved\n");
     if (!invocation->json) {
         json_array_foreach(proofs, i, proof) {
             (void)printf("%3zu  %-16s  %s, at %lld\n", i, screen_name(reply_text(proof, "name", "?")),
@@ -51,7 +67,7 @@ static int list(const struct invocation *invocation) {
         }
     }
     reply_free(&reply);
-    return COMMAND_DONE;
+    return invocation->json ? COMMAND_DONE : proof_list_logged(invocation);
 }
 
 enum { OPTION_OUTPUT };
@@ -68,7 +84,7 @@ static int save(const struct invocation *invocation) {
     if (output == NULL) return command_misuse(invocation, "missing option: -o FILE");
     if (options_number(invocation->arguments[1], 0, 65535, &number) != STATUS_OK)
         return command_misuse(invocation, "NUMBER must be a proof's number, as shown by `credimus proof list`");
-    int code = fetch(invocation, &reply);
+    int code = fetch(invocation, "/v1/proofs", &reply);
     if (code != COMMAND_DONE) return code;
     const json_t *proof = json_array_get(json_object_get(reply.json, "proofs"), number);
     if (proof == NULL) {
