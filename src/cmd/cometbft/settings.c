@@ -27,7 +27,7 @@ const char cometbft_settings_template[] =
     "[p2p]\n"
     "laddr = \"\" # credimus: listen\n"
     "persistent_peers = \"\" # credimus: peers\n"
-    "pex = false\n"
+    "persistent_peers_max_dial_period = \"30s\"\n"
     "addr_book_strict = false\n"
     "allow_duplicate_ip = true\n"
     "max_num_inbound_peers = 256\n"

@@ -25,6 +25,7 @@ enum {
 struct supervisor {
     const struct invocation *invocation;
     struct node_config config;
+    struct client *client;  /* of the member */
     uint8_t key[KEY_BYTES]; /* the public half of the one in the home */
     char program[PATH_MAX];
     char home[CONFIG_PATH_BYTES + sizeof COMETBFT_HOME];
@@ -34,12 +35,13 @@ struct supervisor {
     bool stopping;
 };
 
-/* NULL if the member does not answer. */
+/* NULL if the member does not answer. /readyz has its answer in a 503 as well. */
 static json_t *supervisor_ask(struct client *client, const char *path) {
     struct config_detail detail;
     struct reply reply;
     if (client_call(client, path, slice_of(NULL, 0), NULL, &reply, &detail) != STATUS_OK) return NULL;
-    json_t *json = reply.status == 200 ? json_incref(reply.json) : NULL;
+    json_t *json =
+        reply.status == 200 || json_object_get(reply.json, "causes") != NULL ? json_incref(reply.json) : NULL;
     reply_free(&reply);
     return json;
 }
@@ -74,6 +76,8 @@ static int supervisor_consult_member(struct supervisor *supervisor) {
     struct client *client;
     int code = client_open(supervisor->invocation, supervisor->config.directory, false, &client);
     if (code != COMMAND_DONE) return code;
+    client_close(supervisor->client);
+    supervisor->client = client;
     client_set_timeout(client, SUPERVISOR_ANSWER_SECONDS);
     json_t *members = supervisor_ask(client, "/v1/members");
     json_t *status = members != NULL ? supervisor_ask(client, "/v1/status") : NULL;
@@ -82,7 +86,6 @@ static int supervisor_consult_member(struct supervisor *supervisor) {
     supervisor_take_addresses(&supervisor->config, json_object_get(status, "peers"));
     json_decref(members);
     json_decref(status);
-    client_close(client);
     return COMMAND_DONE;
 }
 
@@ -125,6 +128,18 @@ static bool supervisor_pause(struct supervisor *supervisor) {
 
 static void supervisor_say(const char *news) { (void)fprintf(stderr, "credimus cometbft start: %s\n", news); }
 
+/* CometBFT sometimes hangs while it shuts down over a lost application. Then a member is back and has no node. */
+static bool supervisor_member_is_alone(const struct supervisor *supervisor) {
+    json_t *readiness = supervisor_ask(supervisor->client, "/readyz");
+    const json_t *causes = json_object_get(readiness, "causes");
+    bool is_alone = false;
+    for (size_t i = 0; i < json_array_size(causes); i++) {
+        is_alone |= strcmp(reply_text(json_array_get(causes, i), "cause", ""), "no_engine") == 0;
+    }
+    json_decref(readiness);
+    return is_alone;
+}
+
 /* Why the node should be restarted now, or NULL. The node's view counts, not the member's: validators that leave still
  * vote on the first block of the next epoch. */
 static const char *supervisor_inspect_node(struct supervisor *supervisor, struct cometbft_fact *validators) {
@@ -132,6 +147,10 @@ static const char *supervisor_inspect_node(struct supervisor *supervisor, struct
     config_socket_resolve(&supervisor->config, supervisor->config.cometbft.rpc, rpc);
     if (supervisor->failures > 0 && !cometbft_program_serves(rpc, &supervisor->config.chain)) return NULL;
     supervisor->failures = 0;
+    if (supervisor_member_is_alone(supervisor)) {
+        (void)kill(supervisor->processes.ids[0], SIGKILL);
+        return "the node has lost its member; restarting it";
+    }
     struct cometbft_fact next = cometbft_program_ask(rpc, "header", "header", "next_validators_hash");
     if (validators->text[0] == '\0') *validators = next;
     if (next.text[0] != '\0' && strcmp(next.text, validators->text) != 0)
@@ -216,6 +235,7 @@ static int supervisor_with_home(const struct invocation *invocation, int (*then)
     supervisor->invocation = invocation;
     int code = supervisor_write_home(supervisor);
     if (code == COMMAND_DONE) code = then(supervisor);
+    client_close(supervisor->client);
     free(supervisor);
     return code;
 }
