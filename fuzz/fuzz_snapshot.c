@@ -55,7 +55,7 @@ static enum status read_leaf(void *context, uint64_t index, struct slice *ret_by
 }
 
 static void execute(struct machine *machine, uint32_t member, uint64_t later_us) {
-    const struct machine_ports ports = {NULL, read_batch, leaf, read_leaf, NULL, NULL};
+    const struct machine_ports ports = {NULL, read_batch, leaf, read_leaf, NULL, NULL, NULL};
     static struct block block;
     struct machine_lane lane;
     struct checkpoint checkpoint;

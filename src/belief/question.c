@@ -184,6 +184,10 @@ void question_restart(struct question *question) {
     if (!question->closed && question_is_panel(&question->parameters)) panel_restart(question);
 }
 
+void question_foresee(const struct question *question, uint32_t member, const struct hash *observation) {
+    table_foresee(&question->table, observation->bytes, question_is_panel(&question->parameters) ? 0 : member);
+}
+
 enum status question_check_tell(const struct question *question, const struct question_context *context,
                                 uint32_t member, const struct hash *observation, const int64_t *loglik) {
     int64_t y[HYPOTHESES_MAX];

@@ -166,6 +166,9 @@ enum status question_tell(struct question *question, struct pool *pool, const st
 enum status question_retract(struct question *question, struct pool *pool, const struct question_context *context,
                              uint32_t member, const struct hash *observation, uint64_t now_us) MUST_USE;
 
+/* A hint for the processor's cache: this member is about to tell or retract this observation. */
+void question_foresee(const struct question *question, uint32_t member, const struct hash *observation);
+
 /* What question_tell and question_retract would refuse at the latest time that the question has seen, but for room in
  * the pool. Nothing changes. A window that ends later may still turn an accepted item into STATUS_SEALED. */
 enum status question_check_tell(const struct question *question, const struct question_context *context,

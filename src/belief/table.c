@@ -133,6 +133,7 @@ enum status table_expect(struct table *table, struct holder holder, uint32_t cou
 
 void table_foresee(const struct table *table, const uint8_t observation[HASH_BYTES], uint32_t member) {
     struct hash key;
+    if (table->slot_count == 0) return;
     memcpy(key.bytes, observation, HASH_BYTES);
     __builtin_prefetch(&table->slots[key_hash(&key, member) & (table->slot_count - 1)]);
 }

@@ -2,11 +2,11 @@
 
 #include "crypto/sha256.h"
 
-static void pair_in_turn(uint8_t prefix, const struct slice messages[2], struct hash ret_hashes[2]) {
+static void pair_in_turn(int prefix, const struct slice messages[2], struct hash ret_hashes[2]) {
     struct sha256 sha256[2];
     for (int i = 0; i < 2; i++) {
         sha256_begin(&sha256[i]);
-        sha256_add(&sha256[i], &prefix, sizeof prefix);
+        if (prefix != SHA256_NO_PREFIX) sha256_add(&sha256[i], &(uint8_t){(uint8_t)prefix}, 1);
         sha256_add(&sha256[i], messages[i].data, messages[i].bytes);
     }
     for (int i = 0; i < 2; i++) sha256_end(&sha256[i], &ret_hashes[i]);
@@ -21,7 +21,7 @@ static void pair_in_turn(uint8_t prefix, const struct slice messages[2], struct 
 enum {
     PAIR_BLOCK_BYTES = 64,
     PAIR_PADDED_BYTES_MAX = 8 * PAIR_BLOCK_BYTES, /* longer messages are rare, and are hashed in turn */
-    PAIR_EXTRA_BYTES = 10,                        /* the prefix, the end mark and the length */
+    PAIR_EXTRA_BYTES = 9,                         /* the end mark and the length */
 };
 
 /* FIPS 180-4, sections 4.2.2 and 5.3.3. The instructions want the state as F E B A and H G D C. */
@@ -45,14 +45,15 @@ struct pair_state {
 static __m128i pair_load(const void *bytes) { return _mm_loadu_si128(bytes); }
 
 /* FIPS 180-4, section 5.1.1. Returns the padded length. */
-static size_t pair_pad(uint8_t prefix, struct slice message, uint8_t ret_padded[PAIR_PADDED_BYTES_MAX]) {
-    size_t bytes = (message.bytes + PAIR_EXTRA_BYTES + PAIR_BLOCK_BYTES - 1) / PAIR_BLOCK_BYTES * PAIR_BLOCK_BYTES;
-    const uint64_t bits = __builtin_bswap64((message.bytes + 1) * 8), end_mark = 0x80;
+static size_t pair_pad(int prefix, struct slice message, uint8_t ret_padded[PAIR_PADDED_BYTES_MAX]) {
+    const size_t start = prefix != SHA256_NO_PREFIX, end = start + message.bytes;
+    size_t bytes = (end + PAIR_EXTRA_BYTES + PAIR_BLOCK_BYTES - 1) / PAIR_BLOCK_BYTES * PAIR_BLOCK_BYTES;
+    const uint64_t bits = __builtin_bswap64(end * 8), end_mark = 0x80;
     memset(ret_padded + bytes - PAIR_BLOCK_BYTES, 0, PAIR_BLOCK_BYTES);
-    ret_padded[0] = prefix;
+    ret_padded[0] = (uint8_t)prefix;
     /* Not memcpy: for a bounded length gcc replaces that by a string instruction, which takes as long as the hash. */
-    if (message.bytes > 0) memmove(ret_padded + 1, message.data, message.bytes);
-    memcpy(ret_padded + 1 + message.bytes, &end_mark, sizeof end_mark);
+    if (message.bytes > 0) memmove(ret_padded + start, message.data, message.bytes);
+    memcpy(ret_padded + end, &end_mark, sizeof end_mark);
     memcpy(ret_padded + bytes - sizeof bits, &bits, sizeof bits);
     return bytes;
 }
@@ -92,7 +93,7 @@ WITH_SHA static void pair_store(struct pair_state state, struct hash *ret_hash) 
 }
 
 /* Once the shorter message is done, its stream idles on its first block. */
-WITH_SHA static void pair_at_once(uint8_t prefix, const struct slice messages[2], struct hash ret_hashes[2]) {
+WITH_SHA static void pair_at_once(int prefix, const struct slice messages[2], struct hash ret_hashes[2]) {
     uint8_t padded[2][PAIR_PADDED_BYTES_MAX];
     const size_t bytes[2] = {pair_pad(prefix, messages[0], padded[0]), pair_pad(prefix, messages[1], padded[1])};
     const struct pair_state initial = {pair_load(PAIR_INITIAL), pair_load(PAIR_INITIAL + 4)};
@@ -105,8 +106,8 @@ WITH_SHA static void pair_at_once(uint8_t prefix, const struct slice messages[2]
     }
 }
 
-void sha256_pair(uint8_t prefix, const struct slice messages[2], struct hash ret_hashes[2]) {
-    const size_t most = PAIR_PADDED_BYTES_MAX - PAIR_EXTRA_BYTES;
+void sha256_pair(int prefix, const struct slice messages[2], struct hash ret_hashes[2]) {
+    const size_t most = PAIR_PADDED_BYTES_MAX - PAIR_EXTRA_BYTES - 1;
     if (messages[0].bytes <= most && messages[1].bytes <= most && CPU_FEATURE_ACTIVE(SHA) &&
         CPU_FEATURE_ACTIVE(SSSE3))
         pair_at_once(prefix, messages, ret_hashes);
@@ -116,7 +117,7 @@ void sha256_pair(uint8_t prefix, const struct slice messages[2], struct hash ret
 
 #else
 
-void sha256_pair(uint8_t prefix, const struct slice messages[2], struct hash ret_hashes[2]) {
+void sha256_pair(int prefix, const struct slice messages[2], struct hash ret_hashes[2]) {
     pair_in_turn(prefix, messages, ret_hashes);
 }
 

@@ -5,7 +5,9 @@
 
 #include "base/bytes.h"
 
-/* ret_hashes[i] = SHA-256(prefix || messages[i]). The hashes may overlap the messages. */
-void sha256_pair(uint8_t prefix, const struct slice messages[2], struct hash ret_hashes[2]);
+enum { SHA256_NO_PREFIX = -1 };
+
+/* ret_hashes[i] = SHA-256(prefix || messages[i]); the prefix is one byte or SHA256_NO_PREFIX. The hashes may overlap the messages. */
+void sha256_pair(int prefix, const struct slice messages[2], struct hash ret_hashes[2]);
 
 #endif

@@ -123,9 +123,9 @@ static void score_canary(struct machine *machine, const struct matter *matter) {
 }
 
 static enum status execute_reveal(struct machine *machine, const struct machine_origin *origin, struct matter *matter,
-                                  const struct item *item) {
+                                  const struct hashed_item *hashed) {
     bool is_changed;
-    enum status status = matter_apply(&machine->setting, matter, origin, item, &is_changed);
+    enum status status = matter_apply(&machine->setting, matter, origin, hashed, &is_changed);
     /* The ask and the opening are both signed by the asker, and one of them is a lie. */
     if (status == STATUS_WRONG_OPENING) standing_on_proof(machine->standing, origin->member, STANDING_PROOF_REVEAL);
     if (status == STATUS_OK) {
@@ -136,24 +136,26 @@ static enum status execute_reveal(struct machine *machine, const struct machine_
 }
 
 static enum status execute_about_question(struct machine *machine, const struct machine_origin *origin,
-                                          const struct item *item) {
+                                          const struct hashed_item *hashed) {
+    const struct item *item = hashed->item;
     uint32_t index;
     bool is_changed = true;
     if (!docket_find(&machine->docket, matter_of_item(item), &index)) return STATUS_UNKNOWN_QUESTION;
     struct matter *matter = &machine->docket.matters[index];
     machine->watch.family = detectors_of(matter);
     enum status status = item->kind == ITEM_REVEAL
-                             ? execute_reveal(machine, origin, matter, item)
-                             : matter_apply(&machine->setting, matter, origin, item, &is_changed);
+                             ? execute_reveal(machine, origin, matter, hashed)
+                             : matter_apply(&machine->setting, matter, origin, hashed, &is_changed);
     if (is_changed) marks_set(&machine->docket.touched, index);
     return status;
 }
 
-static enum status execute_item(struct machine *machine, const struct machine_origin *origin, const struct item *item,
-                                struct slice bytes) {
+static enum status execute_item(struct machine *machine, const struct machine_origin *origin,
+                                const struct hashed_item *hashed) {
+    const struct item *item = hashed->item;
     if (!roster_has(&machine->membership.roster, origin->member)) return STATUS_UNKNOWN_MEMBER;
     switch (item->kind) {
-    case ITEM_ASK: return execute_ask(machine, origin->member, &item->ask, bytes);
+    case ITEM_ASK: return execute_ask(machine, origin->member, &item->ask, hashed->bytes);
     case ITEM_ANSWER:
         return trial_answer(&machine->trial, machine->standing, origin->member, item->answer.height,
                             &item->answer.digest);
@@ -167,16 +169,22 @@ static enum status execute_item(struct machine *machine, const struct machine_or
     case ITEM_CLOSE:
     case ITEM_REVEAL: break;
     }
-    return execute_about_question(machine, origin, item);
+    return execute_about_question(machine, origin, hashed);
 }
 
 enum status machine_check_item(const struct machine *machine, uint32_t member, const struct item *item,
                                struct slice item_bytes) {
+    const struct hashed_item hashed = hashed_item_of(item, item_bytes);
+    return machine_check_hashed(machine, member, &hashed);
+}
+
+enum status machine_check_hashed(const struct machine *machine, uint32_t member, const struct hashed_item *hashed) {
+    const struct item *item = hashed->item;
     struct question_id id;
     uint32_t index;
     if (!roster_has(membership_coming(&machine->membership), member)) return STATUS_UNKNOWN_MEMBER;
     if (item->kind == ITEM_ASK) {
-        item_question_id(member, item_bytes, &id);
+        item_question_id(member, hashed->bytes, &id);
         if (docket_find(&machine->docket, &id, &index)) return STATUS_QUESTION_EXISTS;
         return machine_check_ask(machine, &machine->setting, member, &item->ask);
     }
@@ -186,7 +194,7 @@ enum status machine_check_item(const struct machine *machine, uint32_t member, c
     if (item->kind == ITEM_CLOSE_FAMILY)
         return families_check_close(&machine->families, member, item->close_family.family);
     if (!docket_find(&machine->docket, matter_of_item(item), &index)) return STATUS_UNKNOWN_QUESTION;
-    return matter_check(&machine->setting, &machine->docket.matters[index], member, item);
+    return matter_check(&machine->setting, &machine->docket.matters[index], member, hashed);
 }
 
 /* Batches. */
@@ -201,21 +209,31 @@ static struct item_cursor open_body(struct slice body) {
     return cursor;
 }
 
+/* In a large question each tell misses the cache. Asked for together, the slots of a run arrive in the time of one. */
+static void machine_foresee_run(const struct machine *machine, uint32_t member, const struct hashed_run *run) {
+    for (uint32_t i = 0, index; i < run->count; i++) {
+        const struct item *item = &run->items[i];
+        if (item->kind != ITEM_TELL || !docket_find(&machine->docket, &item->tell.question, &index)) continue;
+        const struct question *question = machine->docket.matters[index].question;
+        if (question != NULL) question_foresee(question, member, &run->hashed[i].observation);
+    }
+}
+
 static void execute_body(struct machine *machine, const struct machine_batch *batch, struct slice body,
                          const struct machine_ports *ports) {
     struct item_cursor cursor = open_body(body);
     machine->work += cursor.left + SNAPSHOT_SIGNATURE;
     struct machine_origin origin = {batch->member, batch->seq, batch->wall_us};
-    struct item item;
-    struct slice bytes;
-    enum status next = items_next(&cursor, &item, &bytes);
-    for (uint32_t i = 0; next == STATUS_OK; i++) {
-        enum status status = execute_item(machine, &origin, &item, bytes);
-        if (status != STATUS_OK && ports->refused != NULL)
-            ports->refused(ports->context, batch->member, batch->seq, i, status);
-        next = items_next(&cursor, &item, &bytes);
+    struct hashed_run run;
+    for (uint32_t first = 0; hashed_run_next(&cursor, &run); first += run.count) {
+        machine_foresee_run(machine, batch->member, &run);
+        for (uint32_t i = 0; i < run.count; i++) {
+            enum status status = execute_item(machine, &origin, &run.hashed[i]);
+            if (status != STATUS_OK && ports->refused != NULL)
+                ports->refused(ports->context, batch->member, batch->seq, first + i, status);
+        }
+        if (ports->executed != NULL) ports->executed(ports->context, batch->member, &run);
     }
-    CHECK(next == STATUS_NOT_FOUND);
 }
 
 static void execute_batch(struct machine *machine, const struct machine_batch *batch,

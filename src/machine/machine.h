@@ -15,8 +15,8 @@
 #include "wire/calibrated.h"
 #include "wire/checkpoint.h"
 #include "wire/genesis.h"
+#include "wire/hashed_item.h"
 #include "wire/header.h"
-#include "wire/item.h"
 #include "wire/record.h"
 #include "wire/roster.h"
 #include "wire/snapshot.h"
@@ -65,6 +65,8 @@ struct machine_ports {
     /* A question's belief after the block, for those that the block touched, in the order of creation. May be NULL.
      */
     void (*changed)(void *context, const struct record_belief *belief);
+    /* These items of the member's lane were executed, whether they were refused or not. May be NULL. */
+    void (*executed)(void *context, uint32_t member, const struct hashed_run *run);
 };
 
 /* Executes one block. `batches` are all newly included batches in any order; they are sorted here: topologically by
@@ -152,6 +154,8 @@ uint64_t machine_next_due_us(const struct machine *machine);
  * without changing anything: what a member asks before it accepts a submission into its lane. */
 enum status machine_check_item(const struct machine *machine, uint32_t member, const struct item *item,
                                struct slice item_bytes) MUST_USE;
+enum status machine_check_hashed(const struct machine *machine, uint32_t member,
+                                 const struct hashed_item *hashed) MUST_USE;
 
 uint64_t machine_questions_count(const struct machine *machine);
 /* By order of creation. Text slices belong to the machine, until the next execution. STATUS_UNKNOWN_QUESTION. */

@@ -1,7 +1,6 @@
 #include "machine/matter.h"
 
 #include "base/check.h"
-#include "crypto/sha256.h"
 #include "machine/sheet.h"
 
 /* Budget. */
@@ -198,15 +197,14 @@ static const int64_t *logliks_of(const struct question *question, const struct i
 }
 
 enum status matter_check(const struct setting *setting, const struct matter *matter, uint32_t member,
-                         const struct item *item) {
-    struct hash observation;
+                         const struct hashed_item *hashed) {
+    const struct item *item = hashed->item;
     int64_t ratio[2];
     TRY(check_outside(setting, matter, member, item));
     if (item->kind == ITEM_CLOSE || item->kind == ITEM_REVEAL) return STATUS_OK;
-    sha256_of(item->kind == ITEM_TELL ? item->tell.observation : item->retract.observation, &observation);
     if (item->kind == ITEM_RETRACT)
-        return question_check_retract(matter->question, &setting->context, member, &observation);
-    return question_check_tell(matter->question, &setting->context, member, &observation,
+        return question_check_retract(matter->question, &setting->context, member, &hashed->observation);
+    return question_check_tell(matter->question, &setting->context, member, &hashed->observation,
                                logliks_of(matter->question, &item->tell, ratio));
 }
 
@@ -219,33 +217,26 @@ static uint64_t content_tag(const struct item_tell *tell) {
 }
 
 static enum status apply_tell(struct setting *setting, struct question *question, const struct machine_origin *origin,
-                              const struct item_tell *tell) {
-    struct hash observation;
+                              const struct item_tell *tell, const struct hash *observation) {
     int64_t ratio[2];
     struct question_evidence evidence = {
         .member = origin->member,
-        .observation = &observation,
+        .observation = observation,
         .loglik = logliks_of(question, tell, ratio),
         .seq = origin->seq,
         .clock_us = origin->wall_us,
         .content = content_tag(tell),
     };
-    sha256_of(tell->observation, &observation);
     return question_tell(question, setting->pool, &setting->context, &evidence, setting->now_us);
 }
 
-static enum status apply_retract(struct setting *setting, struct question *question, uint32_t member,
-                                 struct slice text) {
-    struct hash observation;
-    sha256_of(text, &observation);
-    return question_retract(question, setting->pool, &setting->context, member, &observation, setting->now_us);
-}
-
 static enum status apply_item(struct setting *setting, struct matter *matter, const struct machine_origin *origin,
-                              const struct item *item) {
-    switch (item->kind) {
-    case ITEM_TELL: return apply_tell(setting, matter->question, origin, &item->tell);
-    case ITEM_RETRACT: return apply_retract(setting, matter->question, origin->member, item->retract.observation);
+                              const struct hashed_item *hashed) {
+    switch (hashed->item->kind) {
+    case ITEM_TELL: return apply_tell(setting, matter->question, origin, &hashed->item->tell, &hashed->observation);
+    case ITEM_RETRACT:
+        return question_retract(matter->question, setting->pool, &setting->context, origin->member,
+                                &hashed->observation, setting->now_us);
     case ITEM_CLOSE: matter->is_closing = true; return STATUS_OK;
     default: return STATUS_BAD_VALUE;
     }
@@ -268,7 +259,8 @@ static enum status apply_reveal(struct setting *setting, struct matter *matter, 
 }
 
 enum status matter_apply(struct setting *setting, struct matter *matter, const struct machine_origin *origin,
-                         const struct item *item, bool *ret_changed) {
+                         const struct hashed_item *hashed, bool *ret_changed) {
+    const struct item *item = hashed->item;
     *ret_changed = false;
     if (item->kind == ITEM_REVEAL) {
         TRY(apply_reveal(setting, matter, origin->member, item));
@@ -278,7 +270,7 @@ enum status matter_apply(struct setting *setting, struct matter *matter, const s
     TRY(check_outside(setting, matter, origin->member, item));
     bool was_due = question_next_due_us(matter->question) <= setting->now_us;
     size_t before = question_charge(matter->question);
-    enum status status = apply_item(setting, matter, origin, item);
+    enum status status = apply_item(setting, matter, origin, hashed);
     setting->charged = setting->charged - before + question_charge(matter->question);
     *ret_changed = status == STATUS_OK || was_due;
     return status;

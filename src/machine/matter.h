@@ -75,12 +75,12 @@ const struct question_id *matter_of_item(const struct item *item);
  * question_check_retract say; of a reveal STATUS_NOT_ALLOWED, STATUS_TOO_EARLY, STATUS_OPENED, STATUS_EXPIRED,
  * STATUS_WRONG_OPENING. */
 enum status matter_check(const struct setting *setting, const struct matter *matter, uint32_t member,
-                         const struct item *item) MUST_USE;
+                         const struct hashed_item *hashed) MUST_USE;
 /* Executes it, with the same refusals at the time of the block. `ret_changed` says whether the belief may have
  * changed, which a refused item too can cause: windows that ended in the meantime are sealed first. It is always
  * set. */
 enum status matter_apply(struct setting *setting, struct matter *matter, const struct machine_origin *origin,
-                         const struct item *item, bool *ret_changed) MUST_USE;
+                         const struct hashed_item *hashed, bool *ret_changed) MUST_USE;
 
 /* The end of a block for a question that it touched: seals what is due, evaluates, gives the verdict when there is
  * one, writes the record. When that ends the question the evidence is given back. Texts of `ret_belief`

@@ -56,7 +56,8 @@ void machine_preview_apply(struct machine *machine, const struct machine_origin 
     }
     if (!is_about_question(item->kind)) return;
     if (!preview->is_known || !question_id_equal(matter_of_item(item), &preview->id)) return;
-    enum status status = matter_apply(&preview->setting, &preview->matter, origin, item, &is_changed);
+    const struct hashed_item hashed = hashed_item_of(item, item_bytes);
+    enum status status = matter_apply(&preview->setting, &preview->matter, origin, &hashed, &is_changed);
     if (status == STATUS_OK || is_changed) preview->is_changed = true;
 }
 

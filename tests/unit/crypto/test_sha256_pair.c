@@ -21,6 +21,9 @@ static void any_two_lengths_then_the_hashes_of_each_alone(void **state) {
         for (size_t b = 0; b < LONGEST; b++) {
             sha256_pair(7, (struct slice[]){slice_of(texts[0] + 1, a), slice_of(texts[1] + 1, b)}, both);
             assert_true(hash_equal(&both[0], &alone[0][a]) && hash_equal(&both[1], &alone[1][b]));
+            sha256_pair(SHA256_NO_PREFIX, (struct slice[]){slice_of(texts[0], 1 + a), slice_of(texts[1], 1 + b)},
+                        both);
+            assert_true(hash_equal(&both[0], &alone[0][a]) && hash_equal(&both[1], &alone[1][b]));
         }
     }
 }

@@ -72,7 +72,8 @@ static void tell(struct stage *stage, struct prng *prng) {
     item.tell.loglik_count = question_parameters(matter->question)->hypotheses;
     for (uint32_t j = 0; j < item.tell.loglik_count; j++) item.tell.loglik[j] = prng_between(prng, -5000, 5000);
     struct machine_origin origin = {.member = (uint32_t)prng_below(prng, stage->setting.context.members)};
-    enum status status = matter_apply(&stage->setting, matter, &origin, &item, &is_changed);
+    const struct hashed_item hashed = hashed_item_of(&item, slice_of(NULL, 0));
+    enum status status = matter_apply(&stage->setting, matter, &origin, &hashed, &is_changed);
     assert_true(status != STATUS_OK || is_changed);
 }
 

@@ -276,7 +276,7 @@ static void run(struct world *world, size_t from, size_t to, struct prng *prng, 
     struct block block = {
         .view = 1, .height = machine_height(world->machine) + 1, .epoch = world->checkpoint.epoch + (next != NULL)};
     struct hash block_hash = {{(uint8_t)block.height, 0xb1}};
-    struct machine_ports ports = {world, read_batch, keep_leaf, read_leaf, keep_refusal, count_changed};
+    struct machine_ports ports = {world, read_batch, keep_leaf, read_leaf, keep_refusal, count_changed, NULL};
     assert_non_null(batches);
     for (size_t i = 0; i < count; i++) {
         batches[i] = world->book->made[from + i].batch;
