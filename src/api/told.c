@@ -7,68 +7,29 @@
 
 #include "base/check.h"
 #include "base/limits.h"
-#include "crypto/sha256.h"
+#include "base/probe.h"
 
 _Static_assert(BATCH_ITEMS_MAX <= 1 << 16, "an index fits the low bits of a place");
 
 enum { SLOTS_FIRST = 1024 };
 
-static uint64_t first_bytes(const struct hash *hash) {
-    uint64_t number = 0;
-    for (int i = 0; i < 8; i++) number = number << 8 | hash->bytes[i];
-    return number != 0 ? number : 1;
-}
-
-static uint64_t key_of(enum item_kind kind, const struct question_id *question, struct slice observation) {
-    struct sha256 sha;
-    struct hash hash;
-    uint8_t first = (uint8_t)kind;
-    sha256_begin(&sha);
-    sha256_add(&sha, &first, 1);
-    sha256_add(&sha, question->bytes, QUESTION_ID_BYTES);
-    if (observation.bytes > 0) sha256_add(&sha, observation.data, observation.bytes);
-    sha256_end(&sha, &hash);
-    return first_bytes(&hash);
-}
-
-/* A member proposes one thing at a time in an epoch. */
-static uint64_t key_of_epoch(uint64_t epoch) {
-    static const struct question_id nothing;
-    uint8_t bytes[8];
-    for (int i = 0; i < 8; i++) bytes[i] = (uint8_t)(epoch >> (8 * i));
-    return key_of(ITEM_RECONFIGURE, &nothing, slice_of(bytes, sizeof bytes));
-}
-
-/* 0: of a kind that is not remembered. */
-static uint64_t key_of_item(const struct item *item) {
-    switch (item->kind) {
-    case ITEM_TELL: return key_of(ITEM_TELL, &item->tell.question, item->tell.observation);
-    case ITEM_RETRACT: return key_of(ITEM_RETRACT, &item->retract.question, item->retract.observation);
-    case ITEM_CLOSE: return key_of(ITEM_CLOSE, &item->close.question, slice_of(NULL, 0));
-    case ITEM_RECONFIGURE: return key_of_epoch(item->reconfigure.epoch);
-    case ITEM_ASK:
-    case ITEM_ANSWER:
-    case ITEM_LEVEL:
-    case ITEM_REVEAL:
-    case ITEM_CLOSE_FAMILY: return 0;
-    }
-    return 0;
-}
-
-static uint64_t digest_of(struct slice bytes) {
-    struct hash hash;
-    sha256_of(bytes, &hash);
-    return first_bytes(&hash);
+/* 0 for a kind that is not remembered. A member proposes one thing at a time in an epoch. */
+static uint64_t told_key_of(const struct hashed_item *hashed) {
+    enum item_kind kind = hashed->item->kind;
+    if (kind == ITEM_RECONFIGURE) return hashed_key_of_number(kind, hashed->item->reconfigure.epoch);
+    return kind == ITEM_TELL || kind == ITEM_RETRACT || kind == ITEM_CLOSE ? hashed_item_key(hashed) : 0;
 }
 
 static uint64_t pack(struct told_place place) { return place.seq << 16 | place.index; }
 
 /* Tables. */
 
+static struct probe_table told_slots(const struct told_table *table) {
+    return (struct probe_table){(uint64_t *)table->entries, table->slots, sizeof *table->entries / sizeof(uint64_t)};
+}
+
 static struct told_entry *entry_of(const struct told_table *table, uint64_t key) {
-    size_t slot = key & (table->slots - 1);
-    while (table->entries[slot].key != 0 && table->entries[slot].key != key) slot = (slot + 1) & (table->slots - 1);
-    return &table->entries[slot];
+    return (struct told_entry *)probe_find(told_slots(table), key);
 }
 
 static const struct told_entry *find(const struct told_table *table, uint64_t key) {
@@ -83,27 +44,17 @@ static bool make_room(struct told_table *table) {
     struct told_table wider = {.slots = table->slots == 0 ? SLOTS_FIRST : 2 * table->slots};
     wider.entries = calloc(wider.slots, sizeof *wider.entries);
     if (wider.entries == NULL) return false;
-    for (size_t i = 0; i < table->slots; i++)
-        if (table->entries[i].key != 0) *entry_of(&wider, table->entries[i].key) = table->entries[i];
+    probe_copy_all(told_slots(table), told_slots(&wider));
     wider.count = table->count;
     free(table->entries);
     *table = wider;
     return true;
 }
 
-/* Backward-shift deletion keeps the table free of gravestones. */
 static void erase(struct told_table *table, uint64_t key) {
     if (find(table, key) == NULL) return;
-    size_t mask = table->slots - 1;
-    size_t hole = (size_t)(entry_of(table, key) - table->entries);
+    probe_remove(told_slots(table), key);
     table->count--;
-    for (size_t at = (hole + 1) & mask; table->entries[at].key != 0; at = (at + 1) & mask) {
-        size_t home = table->entries[at].key & mask;
-        if (((at - home) & mask) < ((at - hole) & mask)) continue;
-        table->entries[hole] = table->entries[at];
-        hole = at;
-    }
-    table->entries[hole].key = 0;
 }
 
 static void grow_old(struct told *told) {
@@ -123,14 +74,18 @@ static void note(struct told *told, uint64_t key) {
     told->journal[told->journal_count++] = key;
 }
 
-void told_add(struct told *told, const struct item *item, struct slice bytes, struct told_place place) {
-    uint64_t key = key_of_item(item);
+void told_foresee(const struct told *told, const struct hashed_item *hashed) {
+    if (told->young.slots > 0) PROBE_FORESEE(told_slots(&told->young), told_key_of(hashed));
+}
+
+void told_add(struct told *told, const struct hashed_item *hashed, struct told_place place) {
+    uint64_t key = told_key_of(hashed);
     if (key == 0 || !make_room(&told->young)) return;
     struct told_entry *entry = entry_of(&told->young, key);
     /* A later item was accepted because the earlier one was refused. */
     if (entry->key == key && entry->place >= pack(place)) return;
     told->young.count += entry->key == 0;
-    *entry = (struct told_entry){key, digest_of(bytes), pack(place)};
+    *entry = (struct told_entry){key, hashed_item_digest(hashed), pack(place)};
     note(told, key);
 }
 
@@ -160,18 +115,17 @@ static const struct told_entry *look_up(const struct told *told, uint64_t key) {
     return entry;
 }
 
-static bool is_retracted(const struct told *told, const struct item *item) {
-    return item->kind == ITEM_TELL &&
-           look_up(told, key_of(ITEM_RETRACT, &item->tell.question, item->tell.observation)) != NULL;
+static bool is_retracted(const struct told *told, const struct hashed_item *hashed) {
+    return hashed->item->kind == ITEM_TELL &&
+           look_up(told, hashed_key_of(ITEM_RETRACT, &hashed->item->tell.question, &hashed->observation)) != NULL;
 }
 
-enum told_answer told_find(const struct told *told, const struct item *item, struct slice bytes,
-                           struct told_place *ret_place) {
-    const struct told_entry *entry = look_up(told, key_of_item(item));
+enum told_answer told_find(const struct told *told, const struct hashed_item *hashed, struct told_place *ret_place) {
+    const struct told_entry *entry = look_up(told, told_key_of(hashed));
     if (entry == NULL) return TOLD_UNKNOWN;
     *ret_place = (struct told_place){entry->place >> 16, (uint32_t)(entry->place & 0xffff)};
-    if (entry->digest != digest_of(bytes)) return TOLD_OTHERWISE;
-    return is_retracted(told, item) ? TOLD_RETRACTED : TOLD_SAME;
+    if (entry->digest != hashed_item_digest(hashed)) return TOLD_OTHERWISE;
+    return is_retracted(told, hashed) ? TOLD_RETRACTED : TOLD_SAME;
 }
 
 void told_free(struct told *told) {

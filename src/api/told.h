@@ -12,7 +12,7 @@
 #include <stdint.h>
 
 #include "base/bytes.h"
-#include "wire/item.h"
+#include "wire/hashed_item.h"
 
 /* 24 bytes each, in two half-full tables: at most 100 MB, allocated as they fill. */
 #define TOLD_GENERATION (UINT32_C(1) << 20)
@@ -53,15 +53,16 @@ struct told {
 };
 
 /* Records an item's position. Ignores kinds other than tell, retract, close and reconfigure. */
-void told_add(struct told *told, const struct item *item, struct slice bytes, struct told_place place);
+void told_add(struct told *told, const struct hashed_item *hashed, struct told_place place);
 /* Sets the point to rewind to. */
 void told_mark(struct told *told);
 void told_rewind(struct told *told);
 /* Execution refused the item at this position, so it counts as never submitted. */
 void told_refused(struct told *told, struct told_place place);
 /* `ret_place` is set unless the answer is TOLD_UNKNOWN. */
-enum told_answer told_find(const struct told *told, const struct item *item, struct slice bytes,
-                           struct told_place *ret_place);
+enum told_answer told_find(const struct told *told, const struct hashed_item *hashed, struct told_place *ret_place);
+/* A hint for the processor's cache: this item is about to be added. */
+void told_foresee(const struct told *told, const struct hashed_item *hashed);
 void told_free(struct told *told);
 
 #endif

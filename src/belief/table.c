@@ -4,6 +4,7 @@
 
 #include "base/check.h"
 #include "base/num.h"
+#include "base/probe.h"
 
 enum { CHUNK_ENTRIES = 16, SLOTS_FIRST = 16, CHUNKS_FIRST = 4, PIECE_BYTES_MAX = 1 << 26 };
 
@@ -100,19 +101,20 @@ uint32_t table_find(const struct table *table, const struct hash *observation, u
     return TABLE_NONE;
 }
 
-static void put_slot(uint64_t *slots, uint32_t mask, uint64_t slot) {
-    uint32_t at = (uint32_t)(slot >> 32) & mask;
-    while (slots[at] != 0) at = (at + 1) & mask;
-    slots[at] = slot;
+static struct probe_table table_index(const struct table *table) {
+    return (struct probe_table){table->slots, table->slot_count, 1};
+}
+
+/* What the index holds for an entry. */
+static uint64_t table_slot_of(const struct entry *entry, uint32_t number) {
+    return (uint64_t)key_hash(&entry->observation, entry->member) << 32 | (number + 1);
 }
 
 static enum status grow_slots(struct table *table, struct holder holder) {
     uint32_t wider = table->slot_count == 0 ? SLOTS_FIRST : table->slot_count * 2;
     uint64_t *slots = holder_take(holder, wider * sizeof *slots);
     if (slots == NULL) return STATUS_STATE_FULL;
-    for (uint32_t i = 0; i < table->slot_count; i++) {
-        if (table->slots[i] != 0) put_slot(slots, wider - 1, table->slots[i]);
-    }
+    probe_copy_all(table_index(table), (struct probe_table){slots, wider, 1});
     holder_give(holder, table->slots, table->slot_count * sizeof *table->slots);
     table->slots = slots;
     table->slot_count = wider;
@@ -197,30 +199,14 @@ uint32_t table_add(struct table *table, const struct hash *observation, uint32_t
     struct entry *entry = table_entry(table, number);
     entry->observation = *observation;
     entry->member = member;
-    uint64_t hash = key_hash(observation, member);
-    put_slot(table->slots, table->slot_count - 1, hash << 32 | (number + 1));
+    uint64_t slot = table_slot_of(entry, number);
+    *probe_find(table_index(table), slot) = slot;
     return number;
-}
-
-/* The slots behind an emptied one move up where the search for them would end at it (Knuth, The Art of Computer Programming 3, 6.4, algorithm R). */
-static void empty_slot(struct table *table, uint32_t at) {
-    uint32_t mask = table->slot_count - 1;
-    table->slots[at] = 0;
-    for (uint32_t next = (at + 1) & mask; table->slots[next] != 0; next = (next + 1) & mask) {
-        uint32_t home = (uint32_t)(table->slots[next] >> 32) & mask;
-        if (((next - home) & mask) < ((next - at) & mask)) continue;
-        table->slots[at] = table->slots[next];
-        table->slots[next] = 0;
-        at = next;
-    }
 }
 
 void table_remove(struct table *table, uint32_t number) {
     struct entry *entry = table_entry(table, number);
     CHECK(entry->state != TABLE_FREE);
-    uint32_t mask = table->slot_count - 1;
-    uint32_t at = key_hash(&entry->observation, entry->member) & mask;
-    while ((uint32_t)table->slots[at] != number + 1) at = (at + 1) & mask;
-    empty_slot(table, at);
+    probe_remove(table_index(table), table_slot_of(entry, number));
     free_place(table, number);
 }

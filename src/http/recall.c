@@ -21,7 +21,8 @@ static void recall_waiting(void *context, struct replica_place place, struct sli
     if (item_take(&reader, &item, NULL) != STATUS_OK) return;
     struct http *http = context;
     recent_add(&http->recent, &item);
-    told_add(&http->told, &item, bytes, (struct told_place){place.seq, place.index});
+    const struct hashed_item hashed = hashed_item_of(&item, bytes);
+    told_add(&http->told, &hashed, (struct told_place){place.seq, place.index});
 }
 
 void recall_start(struct http *http) {
@@ -73,7 +74,8 @@ bool recall_step(struct http *http) {
             begin_batch(http);
         } else if (items_next(&recall->cursor, &item, &bytes) == STATUS_OK) {
             recent_add(&http->recent, &item);
-            told_add(&http->told, &item, bytes, (struct told_place){recall->seq, recall->index++});
+            const struct hashed_item hashed = hashed_item_of(&item, bytes);
+            told_add(&http->told, &hashed, (struct told_place){recall->seq, recall->index++});
         } else {
             end_batch(http);
         }

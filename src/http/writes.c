@@ -100,8 +100,10 @@ static enum status submit_item(struct request *request, struct replica_time now,
     uint32_t index;
     item_put(&writer, &draft->item);
     TRY(writer_status(&writer));
+    const struct hashed_item hashed = hashed_item_of(&draft->item, writer_slice(&writer));
+    told_foresee(&request->http->told, &hashed);
     enum status status =
-        replica_submit(http_replica(request->http), now, writer_slice(&writer), draft->content, &seq, &index);
+        replica_submit_hashed(http_replica(request->http), now, &hashed, draft->content, &seq, &index);
     if (status != STATUS_OK) {
         /* An unsubmitted item may hold a secret: the salt of a premature reveal. */
         crypto_wipe(bytes, writer.bytes);
@@ -109,7 +111,7 @@ static enum status submit_item(struct request *request, struct replica_time now,
     }
     s->accepted++;
     note_place(s, (struct told_place){seq, index});
-    told_add(&request->http->told, &draft->item, writer_slice(&writer), (struct told_place){seq, index});
+    told_add(&request->http->told, &hashed, (struct told_place){seq, index});
     note_evidence(request, &draft->item);
     return STATUS_OK;
 }
@@ -181,7 +183,8 @@ static enum status judge_repeated(struct request *request, const struct draft *d
     struct writer writer = writer_of(bytes, sizeof bytes);
     struct told_place place;
     item_put(&writer, &draft->item);
-    switch (told_find(&request->http->told, &draft->item, writer_slice(&writer), &place)) {
+    const struct hashed_item hashed = hashed_item_of(&draft->item, writer_slice(&writer));
+    switch (told_find(&request->http->told, &hashed, &place)) {
     case TOLD_SAME:
         if (is_said_again(request->http, place.seq))
             return refusal_say(
@@ -276,10 +279,11 @@ static enum status submit_listed_ask(struct request *request, struct draft *draf
 #define FUTURE_US UINT64_C(300000000)
 
 /* Checks that depend on the question. */
-static enum status settle_tell(const struct request *request, struct draft *draft, struct refusal *ret_refusal) {
+static enum status settle_tell(const struct request *request, uint64_t wall_us, struct draft *draft,
+                               struct refusal *ret_refusal) {
     struct item_tell *tell = &draft->item.tell;
     struct record_belief belief;
-    bool may_be_early = tell->observed_us > http_now(request->http).wall_us + FUTURE_US;
+    bool may_be_early = tell->observed_us > wall_us + FUTURE_US;
     if (!tell->is_value && !may_be_early) return STATUS_OK;
     if (!find_belief(request, &tell->question, &belief)) return STATUS_OK; /* and so it will be refused */
     if (may_be_early && !about_is_plain(&belief.about))
@@ -296,7 +300,7 @@ static enum status submit_all(struct request *request, struct form_list *list, s
     for (;;) {
         TRY(form_list_next(list, &draft, ret_refusal));
         bool is_ask = draft.item.kind == ITEM_ASK;
-        if (draft.item.kind == ITEM_TELL) TRY(settle_tell(request, &draft, ret_refusal));
+        if (draft.item.kind == ITEM_TELL) TRY(settle_tell(request, now.wall_us, &draft, ret_refusal));
         enum status status = is_ask ? submit_listed_ask(request, &draft) : submit_item(request, now, &draft);
         if (!is_ask && may_be_repeated(status)) {
             TRY(judge_repeated(request, &draft, status, ret_refusal));

@@ -124,22 +124,15 @@ static void add_batch(void *context, const struct batch *batch) {
                                                             .deps_count = batch->deps_count};
 }
 
-/* Own items of an executed batch are no longer on their way. */
-static void forget_own(struct replica *r, const struct batch *batch) {
-    struct slice header, body, contents, bytes;
-    struct item_cursor cursor;
-    struct item item;
-    enum status status =
-        r->ports.storage.read_batch(r->ports.storage.context, &batch->hash, &header, &body, &contents);
-    if (status != STATUS_OK || items_open(body, batch->count, &cursor) != STATUS_OK) return;
-    while (items_next(&cursor, &item, &bytes) == STATUS_OK) own_forget(&r->own, &item, bytes);
+/* Own items that were executed are no longer on their way. */
+static void execute_forget_own(void *context, uint32_t member, const struct hashed_run *run) {
+    struct replica *r = ((struct execution *)context)->replica;
+    if (member == r->self && r->own.keys_count > 0) own_forget(&r->own, run);
 }
 
 static void after_batch(void *context, const struct batch *batch) {
     struct execution *e = context;
     struct replica *r = e->replica;
-    /* First: an executed batch leaves the ledger's cache, and would have to be read and hashed again. */
-    if (batch->member == r->self && r->own.keys_count > 0) forget_own(r, batch);
     if (!r->restoring) r->ports.storage.persist_executed(r->ports.storage.context, &batch->hash, e->height);
 }
 
@@ -263,7 +256,8 @@ bool replica_execute_next(struct replica *r) {
                                   .leaf = on_leaf,
                                   .read_leaf = read_leaf,
                                   .refused = on_refused,
-                                  .changed = on_changed};
+                                  .changed = on_changed,
+                                  .executed = execute_forget_own};
     struct checkpoint checkpoint;
     machine_execute(r->machine, r->block, &queued->hash, r->batches, r->batches_count, &ports, &checkpoint);
     finish(r, queued, &checkpoint);

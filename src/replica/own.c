@@ -3,6 +3,7 @@
 
 #include "base/arena.h"
 #include "base/check.h"
+#include "base/probe.h"
 #include "codec/cbor.h"
 #include "crypto/sha256.h"
 #include "wire/frame.h"
@@ -32,46 +33,9 @@ void own_init(struct own *own, void *memory, size_t bytes) {
     own->number = own->kept = 1;
 }
 
-/* 64 bits of SHA-256 over kind, question and a name, never 0. A collision (one in 2^44 at a million items)
- * refuses an honest item at this member's own door, nothing more. */
-static uint64_t key_of(enum item_kind kind, const struct question_id *question, struct slice observation) {
-    struct sha256 sha;
-    struct hash hash;
-    uint8_t first = (uint8_t)kind;
-    sha256_begin(&sha);
-    sha256_add(&sha, &first, 1);
-    sha256_add(&sha, question->bytes, QUESTION_ID_BYTES);
-    if (observation.bytes > 0) sha256_add(&sha, observation.data, observation.bytes);
-    sha256_end(&sha, &hash);
-    uint64_t key = 0;
-    for (int i = 0; i < 8; i++) key = key << 8 | hash.bytes[i];
-    return key != 0 ? key : 1;
-}
-
-static uint64_t key_of_answer(uint64_t height) {
-    const struct question_id nothing = {{0}};
-    uint8_t bytes[8];
-    struct writer writer = writer_of(bytes, sizeof bytes);
-    writer_put_u64(&writer, height);
-    return key_of(ITEM_ANSWER, &nothing, writer_slice(&writer));
-}
-
-static uint64_t key_of_item(const struct item *item, struct slice bytes) {
-    const struct slice none = slice_of(NULL, 0);
-    const struct question_id nothing = {{0}};
-    switch (item->kind) {
-    case ITEM_ASK: return key_of(ITEM_ASK, &nothing, bytes);
-    case ITEM_TELL: return key_of(ITEM_TELL, &item->tell.question, item->tell.observation);
-    case ITEM_RETRACT: return key_of(ITEM_RETRACT, &item->retract.question, item->retract.observation);
-    case ITEM_CLOSE: return key_of(ITEM_CLOSE, &item->close.question, none);
-    case ITEM_ANSWER: return key_of_answer(item->answer.height);
-    case ITEM_RECONFIGURE: return key_of(ITEM_RECONFIGURE, &nothing, bytes);
-    case ITEM_LEVEL: return key_of(ITEM_LEVEL, &nothing, none); /* one at a time, whatever it says */
-    case ITEM_REVEAL: return key_of(ITEM_REVEAL, &item->reveal.question, none);
-    case ITEM_CLOSE_FAMILY: return key_of(ITEM_CLOSE_FAMILY, &nothing, item->close_family.family);
-    }
-    CHECK(false); /* items of other kinds do not pass item_take */
-    return 0;
+static uint64_t own_key_of(const struct item *item, struct slice bytes) {
+    const struct hashed_item hashed = hashed_item_of(item, bytes);
+    return hashed_item_key(&hashed);
 }
 
 /* What execution says to the second one. */
@@ -90,65 +54,58 @@ static enum status said_twice(enum item_kind kind) {
     return STATUS_BAD_VALUE;
 }
 
-static uint64_t *table_of(const struct own *own) { return own->keys + own->keys_width; }
-
-static uint64_t slot_of(const struct own *own, uint64_t key) {
-    const uint64_t *table = table_of(own);
-    uint64_t slot = key % own->keys_width;
-    while (table[slot] != 0 && table[slot] != key) slot = (slot + 1) % own->keys_width;
-    return slot;
+static struct probe_table own_table(const struct own *own) {
+    return (struct probe_table){own->keys + own->keys_width, own->keys_width, 1};
 }
 
-static void widen(struct own *own) {
-    uint64_t *narrow = table_of(own);
-    uint32_t width = own->keys_width;
+static bool own_has_key(const struct own *own, uint64_t key) { return *probe_find(own_table(own), key) == key; }
+
+static void own_widen(struct own *own) {
+    const struct probe_table narrow = own_table(own);
     own->keys_width *= 2;
-    for (uint32_t i = 0; i < width; i++)
-        if (narrow[i] != 0) table_of(own)[slot_of(own, narrow[i])] = narrow[i];
-    memset(narrow, 0, width * sizeof *narrow);
+    probe_copy_all(narrow, own_table(own));
+    memset(narrow.words, 0, narrow.slots * sizeof *narrow.words);
 }
 
-static void remember(struct own *own, uint64_t key) {
-    if (table_of(own)[slot_of(own, key)] == key) return;
+static void own_add_key(struct own *own, uint64_t key) {
+    if (own_has_key(own, key)) return;
     CHECK(own->keys_count < OWN_KEYS_MAX);
-    if (2 * own->keys_count == own->keys_width) widen(own);
-    table_of(own)[slot_of(own, key)] = key;
+    if (2 * own->keys_count == own->keys_width) own_widen(own);
+    *probe_find(own_table(own), key) = key;
     own->keys_count++;
 }
 
-/* Backward-shift deletion keeps the table free of gravestones. */
-static void forget(struct own *own, uint64_t key) {
-    uint64_t *table = table_of(own);
-    uint64_t width = own->keys_width, hole = slot_of(own, key);
-    if (table[hole] != key) return;
+static void own_remove_key(struct own *own, uint64_t key) {
+    if (!own_has_key(own, key)) return;
+    probe_remove(own_table(own), key);
     own->keys_count--;
-    for (uint64_t at = (hole + 1) % width; table[at] != 0; at = (at + 1) % width) {
-        uint64_t home = table[at] % width;
-        bool may_move = (at - home + width) % width >= (at - hole + width) % width;
-        if (!may_move) continue;
-        table[hole] = table[at];
-        hole = at;
-    }
-    table[hole] = 0;
 }
 
-static bool is_known(const struct own *own, uint64_t key) { return table_of(own)[slot_of(own, key)] == key; }
-
 bool own_has_told(const struct own *own, const struct question_id *question, struct slice observation) {
-    return is_known(own, key_of(ITEM_TELL, question, observation)) &&
-           !is_known(own, key_of(ITEM_RETRACT, question, observation));
+    struct hash hash;
+    sha256_of(observation, &hash);
+    return own_has_key(own, hashed_key_of(ITEM_TELL, question, &hash)) &&
+           !own_has_key(own, hashed_key_of(ITEM_RETRACT, question, &hash));
 }
 
 bool own_knows(const struct own *own, const struct item *item, struct slice bytes) {
-    return is_known(own, key_of_item(item, bytes));
+    return own_has_key(own, own_key_of(item, bytes));
 }
 
 void own_remember(struct own *own, const struct item *item, struct slice bytes) {
-    if (own->keys_count < OWN_KEYS_MAX) remember(own, key_of_item(item, bytes));
+    if (own->keys_count < OWN_KEYS_MAX) own_add_key(own, own_key_of(item, bytes));
 }
 
-void own_forget(struct own *own, const struct item *item, struct slice bytes) {
-    forget(own, key_of_item(item, bytes));
+void own_foresee(const struct own *own, uint64_t key) { PROBE_FORESEE(own_table(own), key); }
+
+void own_forget(struct own *own, const struct hashed_run *run) {
+    uint64_t keys[HASHED_RUN_MAX];
+    const uint32_t count = run->count;
+    for (uint32_t i = 0; i < count; i++) {
+        keys[i] = hashed_item_key(&run->hashed[i]);
+        PROBE_FORESEE(own_table(own), keys[i]);
+    }
+    for (uint32_t i = 0; i < count; i++) own_remove_key(own, keys[i]);
 }
 
 /* Whether the item still fits the batch that was begun last. */
@@ -182,15 +139,13 @@ static bool has_room(const struct own *own, enum item_kind kind, size_t bytes, s
            filled->content_bytes + content_bytes <= OWN_CONTENT_BYTES_MAX && own->keys_count < OWN_KEYS_MAX;
 }
 
-enum status own_append(struct own *own, const struct item *item, struct slice bytes, struct slice content,
+enum status own_append(struct own *own, enum item_kind kind, uint64_t key, struct slice bytes, struct slice content,
                        uint32_t *ret_batch, uint32_t *ret_index) {
-    if (!has_room(own, item->kind, bytes.bytes, content.bytes)) return STATUS_BUSY;
-    struct own_item entry = {.bytes = (uint32_t)bytes.bytes,
-                             .content_bytes = (uint32_t)content.bytes,
-                             .key = key_of_item(item, bytes),
-                             .number = own->number};
-    if (is_known(own, entry.key)) return said_twice(item->kind);
-    remember(own, entry.key);
+    if (!has_room(own, kind, bytes.bytes, content.bytes)) return STATUS_BUSY;
+    struct own_item entry = {
+        .bytes = (uint32_t)bytes.bytes, .content_bytes = (uint32_t)content.bytes, .key = key, .number = own->number};
+    if (own_has_key(own, entry.key)) return said_twice(kind);
+    own_add_key(own, entry.key);
     memcpy(own->body + own->filled.bytes, bytes.data, bytes.bytes);
     if (content.bytes > 0) memcpy(own->contents + own->filled.content_bytes, content.data, content.bytes);
     own->items[own->filled.items] = entry;
@@ -205,7 +160,7 @@ void own_rewind(struct own *own, struct replica_mark mark) {
     CHECK(mark.items <= own->filled.items);
     for (uint32_t i = mark.items; i < own->filled.items; i++) {
         CHECK(own->items[i].number >= own->kept);
-        forget(own, own->items[i].key);
+        own_remove_key(own, own->items[i].key);
     }
     own->filled = mark;
 }
@@ -280,7 +235,7 @@ enum status own_restore(struct own *own, uint64_t number, const struct item *ite
     if (number < own->number) return STATUS_CORRUPT;
     if (own_knows(own, item, bytes)) return STATUS_OK;
     own->number = number;
-    enum status status = own_append(own, item, bytes, content, &batch, &index);
+    enum status status = own_append(own, item->kind, own_key_of(item, bytes), bytes, content, &batch, &index);
     own->kept = own->number;
     return status;
 }
@@ -310,7 +265,7 @@ uint64_t own_sift(struct own *own, own_judge *is_new, const void *context) {
             own->items[kept.items] = entry;
             count_in(&kept, &entry);
         } else {
-            forget(own, entry.key);
+            own_remove_key(own, entry.key);
         }
         byte += entry.bytes;
         content += entry.content_bytes;
@@ -320,8 +275,8 @@ uint64_t own_sift(struct own *own, own_judge *is_new, const void *context) {
 }
 
 void own_forget_sealed(struct own *own) {
-    memset(table_of(own), 0, own->keys_width * sizeof *own->keys);
+    memset(own_table(own).words, 0, own->keys_width * sizeof *own->keys);
     own->keys_count = 0;
     own->keys_width = WIDTH_FIRST;
-    for (uint32_t i = 0; i < own->filled.items; i++) remember(own, own->items[i].key);
+    for (uint32_t i = 0; i < own->filled.items; i++) own_add_key(own, own->items[i].key);
 }

@@ -12,7 +12,7 @@
 #include "base/bytes.h"
 #include "base/limits.h"
 #include "replica/replica.h"
-#include "wire/item.h"
+#include "wire/hashed_item.h"
 
 /* What only the member itself can use of the room for own items, for its level and its answers to challenges. */
 enum { OWN_SAID_ITEMS = 16, OWN_SAID_BYTES = 1024 };
@@ -42,10 +42,10 @@ size_t own_bytes(void);
 void own_init(struct own *own, void *memory, size_t bytes);
 /* The lane begins again: what is in batches is no longer on its way, what waits stays. */
 void own_forget_sealed(struct own *own);
-/* Appends an item whose form was checked. `ret_batch` (from 0) and `ret_index`: where it will be among those that wait. When
+/* Appends an item whose form was checked, under its hashed_item_key. `ret_batch` (from 0) and `ret_index`: where it will be among those that wait. When
  * the same one is on its way, what execution would say to the second: STATUS_DUPLICATE_OBSERVATION, STATUS_UNKNOWN_OBSERVATION (a
  * retract), STATUS_QUESTION_EXISTS, STATUS_QUESTION_CLOSED. STATUS_BUSY when one of the limits above is reached. */
-enum status own_append(struct own *own, const struct item *item, struct slice bytes, struct slice content,
+enum status own_append(struct own *own, enum item_kind kind, uint64_t key, struct slice bytes, struct slice content,
                        uint32_t *ret_batch, uint32_t *ret_index) MUST_USE;
 /* Whether what this retract takes back is on its way and not taken back yet. */
 bool own_has_told(const struct own *own, const struct question_id *question, struct slice observation);
@@ -73,6 +73,8 @@ void own_each(const struct own *own, own_visit *visit, void *context);
 bool own_knows(const struct own *own, const struct item *item, struct slice bytes);
 /* Keys of items on their way: remember is for batches that come from elsewhere, forget for executed ones. */
 void own_remember(struct own *own, const struct item *item, struct slice bytes);
-void own_forget(struct own *own, const struct item *item, struct slice bytes);
+void own_forget(struct own *own, const struct hashed_run *run);
+/* A hint for the processor's cache: this key is about to be appended. */
+void own_foresee(const struct own *own, uint64_t key);
 
 #endif

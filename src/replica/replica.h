@@ -111,6 +111,9 @@ uint64_t replica_deadline_us(const struct replica *replica);
  * - STATUS_DIVERGED, or STATUS_NEWER_RULES when it stopped for those. */
 enum status replica_submit(struct replica *replica, struct replica_time now, struct slice bytes, struct slice content,
                            uint64_t *ret_seq, uint32_t *ret_index) MUST_USE;
+/* The same for a caller that has the item both decoded and encoded. */
+enum status replica_submit_hashed(struct replica *replica, struct replica_time now, const struct hashed_item *hashed,
+                                  struct slice content, uint64_t *ret_seq, uint32_t *ret_index) MUST_USE;
 /* The members that are not known to compute by these rules. The first release refuses a batch that proposes any, and all that
  * rests on it, so nobody may propose them before every member is there that far. */
 struct member_set replica_unready(const struct replica *replica, uint32_t rules);

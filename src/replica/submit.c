@@ -57,19 +57,22 @@ static enum status check_content(const struct item *item, struct slice content) 
 }
 
 /* What execution would say, as far as it is known here. A retract may follow its tell before that one is executed. */
-static enum status check_item(const struct replica *r, const struct item *item, struct slice bytes) {
-    enum status status = machine_check_item(r->machine, r->self, item, bytes);
+static enum status check_item(const struct replica *r, const struct hashed_item *hashed) {
+    const struct item *item = hashed->item;
+    enum status status = machine_check_hashed(r->machine, r->self, hashed);
     if (status != STATUS_UNKNOWN_OBSERVATION || item->kind != ITEM_RETRACT) return status;
     return own_has_told(&r->own, &item->retract.question, item->retract.observation) ? STATUS_OK : status;
 }
 
 enum status replica_check_own(const struct replica *r, const struct item *item, struct slice bytes) {
-    TRY(check_item(r, item, bytes));
+    const struct hashed_item hashed = hashed_item_of(item, bytes);
+    TRY(check_item(r, &hashed));
     return own_knows(&r->own, item, bytes) ? STATUS_DUPLICATE : STATUS_OK;
 }
 
 static bool is_new(const void *context, const struct item *item, struct slice bytes) {
-    enum status status = check_item(context, item, bytes);
+    const struct hashed_item hashed = hashed_item_of(item, bytes);
+    enum status status = check_item(context, &hashed);
     return status == STATUS_OK || status == STATUS_UNKNOWN_QUESTION;
 }
 
@@ -117,17 +120,27 @@ enum status replica_submit(struct replica *r, struct replica_time now, struct sl
                            uint64_t *ret_seq, uint32_t *ret_index) {
     struct reader reader = reader_of(bytes);
     struct item item;
-    uint32_t batch;
-    r->now = now;
     if (!replica_will_write(r)) return why_not(r);
     TRY(item_take(&reader, &item, NULL));
     TRY(reader_end(&reader));
-    TRY(check_content(&item, content));
+    const struct hashed_item hashed = hashed_item_of(&item, bytes);
+    return replica_submit_hashed(r, now, &hashed, content, ret_seq, ret_index);
+}
+
+enum status replica_submit_hashed(struct replica *r, struct replica_time now, const struct hashed_item *hashed,
+                                  struct slice content, uint64_t *ret_seq, uint32_t *ret_index) {
+    const struct item *item = hashed->item;
+    uint64_t key = hashed_item_key(hashed);
+    uint32_t batch;
+    r->now = now;
+    if (!replica_will_write(r)) return why_not(r);
+    own_foresee(&r->own, key);
+    TRY(check_content(item, content));
     /* Somebody honest then has the handover of each epoch that ended, or a light client could never pass it. */
-    if (item.kind == ITEM_RECONFIGURE && r->pending.is_open) return STATUS_HANDING_OVER;
-    TRY(check_item(r, &item, bytes));
-    TRY(check_rules(r, &item));
-    TRY(own_append(&r->own, &item, bytes, content, &batch, ret_index));
+    if (item->kind == ITEM_RECONFIGURE && r->pending.is_open) return STATUS_HANDING_OVER;
+    TRY(check_item(r, hashed));
+    TRY(check_rules(r, item));
+    TRY(own_append(&r->own, item->kind, key, hashed->bytes, content, &batch, ret_index));
     *ret_seq = next_seq(r) + batch;
     return STATUS_OK;
 }

@@ -3,6 +3,7 @@
 #include "base/check.h"
 #include "crypto/sha256.h"
 #include "crypto/sha256_pair.h"
+#include "crypto/short_hash.h"
 
 static struct slice hashed_observation_text(const struct item *item) {
     if (item->kind == ITEM_TELL) return item->tell.observation;
@@ -13,6 +14,45 @@ struct hashed_item hashed_item_of(const struct item *item, struct slice bytes) {
     struct hashed_item hashed = {.item = item, .bytes = bytes};
     sha256_of(hashed_observation_text(item), &hashed.observation);
     return hashed;
+}
+
+uint64_t hashed_key_of(enum item_kind kind, const struct question_id *question, const struct hash *observation) {
+    uint8_t message[QUESTION_ID_BYTES + 1] = {[QUESTION_ID_BYTES] = (uint8_t)kind};
+    memcpy(message, question->bytes, QUESTION_ID_BYTES);
+    uint64_t key = short_hash(observation, slice_of(message, sizeof message));
+    return key != 0 ? key : 1;
+}
+
+static uint64_t hashed_key_of_name(enum item_kind kind, struct slice name) {
+    struct hash hash;
+    sha256_of(name, &hash);
+    return hashed_key_of(kind, &(struct question_id){{0}}, &hash);
+}
+
+uint64_t hashed_key_of_number(enum item_kind kind, uint64_t number) {
+    return hashed_key_of_name(kind, slice_of(&number, sizeof number));
+}
+
+uint64_t hashed_item_key(const struct hashed_item *hashed) {
+    const struct item *item = hashed->item;
+    switch (item->kind) {
+    case ITEM_TELL: return hashed_key_of(item->kind, &item->tell.question, &hashed->observation);
+    case ITEM_RETRACT: return hashed_key_of(item->kind, &item->retract.question, &hashed->observation);
+    case ITEM_CLOSE: return hashed_key_of(item->kind, &item->close.question, &hashed->observation);
+    case ITEM_REVEAL: return hashed_key_of(item->kind, &item->reveal.question, &hashed->observation);
+    case ITEM_ANSWER: return hashed_key_of_number(item->kind, item->answer.height);
+    case ITEM_LEVEL: return hashed_key_of_number(item->kind, 0); /* one at a time, whatever it says */
+    case ITEM_CLOSE_FAMILY: return hashed_key_of_name(item->kind, item->close_family.family);
+    case ITEM_ASK:
+    case ITEM_RECONFIGURE: break;
+    }
+    return hashed_key_of_name(item->kind, hashed->bytes);
+}
+
+/* An encoding starts with kind, question and observation, so the key covers at least the observation's length of it. */
+uint64_t hashed_item_digest(const struct hashed_item *hashed) {
+    size_t covered = hashed_observation_text(hashed->item).bytes;
+    return short_hash(&hashed->observation, slice_of(hashed->bytes.data + covered, hashed->bytes.bytes - covered));
 }
 
 bool hashed_run_next(struct item_cursor *cursor, struct hashed_run *ret_run) {

@@ -14,7 +14,7 @@
 struct said {
     struct item item;
     uint8_t bytes[ITEM_BYTES_MAX];
-    struct slice slice;
+    struct hashed_item hashed;
 };
 
 static void say(enum item_kind kind, const char *observation, int64_t llr, struct said *ret_said) {
@@ -29,21 +29,21 @@ static void say(enum item_kind kind, const char *observation, int64_t llr, struc
     }
     item_put(&writer, &ret_said->item);
     assert_int_equal(writer_status(&writer), STATUS_OK);
-    ret_said->slice = writer_slice(&writer);
+    ret_said->hashed = hashed_item_of(&ret_said->item, writer_slice(&writer));
 }
 
 static enum told_answer find(const struct told *told, enum item_kind kind, const char *observation, int64_t llr,
                              struct told_place *ret_place) {
     static struct said said;
     say(kind, observation, llr, &said);
-    return told_find(told, &said.item, said.slice, ret_place);
+    return told_find(told, &said.hashed, ret_place);
 }
 
 static void add(struct told *told, enum item_kind kind, const char *observation, int64_t llr, uint64_t seq,
                 uint32_t index) {
     static struct said said;
     say(kind, observation, llr, &said);
-    told_add(told, &said.item, said.slice, (struct told_place){seq, index});
+    told_add(told, &said.hashed, (struct told_place){seq, index});
 }
 
 static void said_once_then_known_by_its_words(void **state) {

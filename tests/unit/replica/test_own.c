@@ -42,6 +42,18 @@ static int fresh_own(void **state) {
     return 0;
 }
 
+static enum status own_test_append(const struct item *item, struct slice bytes, struct slice content,
+                                   uint32_t *ret_batch, uint32_t *ret_index) {
+    const struct hashed_item hashed = hashed_item_of(item, bytes);
+    return own_append(&own, item->kind, hashed_item_key(&hashed), bytes, content, ret_batch, ret_index);
+}
+
+static void own_test_forget(const struct item *item, struct slice bytes) {
+    static struct hashed_run run = {.count = 1};
+    run.hashed[0] = hashed_item_of(item, bytes);
+    own_forget(&own, &run);
+}
+
 static int free_own(void **state) {
     (void)state;
     region_give(memory, own_bytes());
@@ -59,7 +71,7 @@ static struct item tell_of(const char *text) {
 static enum status append(const struct item *item, size_t bytes, size_t content, uint32_t *ret_batch,
                           uint32_t *ret_index) {
     static uint8_t data[CONTENT_BYTES_MAX];
-    return own_append(&own, item, slice_of(data, bytes), slice_of(data, content), ret_batch, ret_index);
+    return own_test_append(item, slice_of(data, bytes), slice_of(data, content), ret_batch, ret_index);
 }
 
 static enum status append_tell(const char *text, size_t bytes, size_t content) {
@@ -94,19 +106,19 @@ static void same_item_twice_then_refused_until_executed(void **state) {
     for (size_t i = 0; i < 4; i++) {
         uint32_t batch = 9, index = 9;
         struct slice bytes = slice_of(ask_bytes, 3), none = slice_of(NULL, 0);
-        assert_int_equal(own_append(&own, cases[i].item, bytes, none, &batch, &index), STATUS_OK);
+        assert_int_equal(own_test_append(cases[i].item, bytes, none, &batch, &index), STATUS_OK);
         assert_int_equal(batch, 0);
         assert_int_equal(index, i);
-        assert_int_equal(own_append(&own, cases[i].item, bytes, none, &batch, &index), cases[i].twice);
+        assert_int_equal(own_test_append(cases[i].item, bytes, none, &batch, &index), cases[i].twice);
     }
     uint64_t forget;
     assert_int_equal(take(&forget), 4);
     for (size_t i = 0; i < 4; i++) {
         uint32_t batch, index;
         struct slice bytes = slice_of(ask_bytes, 3), none = slice_of(NULL, 0);
-        assert_int_equal(own_append(&own, cases[i].item, bytes, none, &batch, &index), cases[i].twice);
-        own_forget(&own, cases[i].item, bytes);
-        assert_int_equal(own_append(&own, cases[i].item, bytes, none, &batch, &index), STATUS_OK);
+        assert_int_equal(own_test_append(cases[i].item, bytes, none, &batch, &index), cases[i].twice);
+        own_test_forget(cases[i].item, bytes);
+        assert_int_equal(own_test_append(cases[i].item, bytes, none, &batch, &index), STATUS_OK);
     }
 }
 
@@ -257,7 +269,7 @@ static void sifted_then_the_others_follow_each_other(void **state) {
         item = tell_of(TEXTS[i]);
         item_put(&writer, &item);
         if (i % 2 == 1) writer_put(&body, bytes[i], writer.bytes);
-        assert_int_equal(own_append(&own, &item, writer_slice(&writer), slice_of_text(TEXTS[i]), &batch, &index),
+        assert_int_equal(own_test_append(&item, writer_slice(&writer), slice_of_text(TEXTS[i]), &batch, &index),
                          STATUS_OK);
     }
     own_keep(&own, &storage);
@@ -316,7 +328,7 @@ static void keys_come_and_go_then_those_left_are_known(void **state) {
             own_remember(&own, &item, slice_of(NULL, 0));
             known[name] = true;
         } else {
-            own_forget(&own, &item, slice_of(NULL, 0));
+            own_test_forget(&item, slice_of(NULL, 0));
             known[name] = false;
         }
     }
