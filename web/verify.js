@@ -409,7 +409,6 @@ function thresholdOf(text, what) {
 
 // Genesis.
 
-const ENGINES = ['native', 'cometbft'];
 const GENESIS_KEYS = 'created credimus members name state_bytes_max threshold';
 
 /** JSON without what JSON.parse lets pass: keys that come twice, and numbers that are not plain. */
@@ -480,10 +479,22 @@ function readMember(member, i) {
 
 const isWithin = (value, least, most) => Number.isInteger(value) && value >= least && value <= most;
 
+/** The version of a genesis record, then the fields that follow state_bytes_max. */
+function genesisForm(vacant, rules, predecessor, engine = 'native') {
+  if (engine !== 'native') {
+    insist(engine === 'cometbft', 'the genesis names an unknown engine');
+    insist(rules >= 3n, 'this engine needs rules 3 or later');
+    return [4n, vacant, rules, predecessor, 1n];
+  }
+  if (predecessor) return [3n, vacant, rules, predecessor];
+  if (rules > 1n) return [2n, vacant, rules];
+  return vacant > 0n ? [1n, vacant] : [1n];
+}
+
 /** Reads genesis.json. Gives name, members, the roster of the first epoch and the chain id in hex; throws a Refusal. */
 export async function readGenesis(text) {
   insist(text.length <= CERTIFICATE_BYTES_MAX, 'the genesis is too large');
-  const { vacant = 0, rules = 1, engine = 'native', after, ...json } = strictJson(text) ?? {};
+  const { vacant = 0, rules = 1, engine, after, ...json } = strictJson(text) ?? {};
   insist(Object.keys(json).sort().join(' ') === GENESIS_KEYS, 'the genesis has missing or unknown fields');
   insist(json.credimus === 1, 'the genesis has an unsupported version');
   insist(typeof json.name === 'string' && isShown(json.name, 64), 'the genesis has an invalid name');
@@ -494,9 +505,6 @@ export async function readGenesis(text) {
     'a genesis has 4 to 256 members');
   insist(isWithin(vacant, 0, MEMBERS_MAX - json.members.length), 'the genesis has more than 256 places');
   insist(isWithin(rules, 1, 2 ** 32 - 1), 'the rules of the genesis must be a positive number');
-  const engineNumber = ENGINES.indexOf(engine);
-  insist(engineNumber >= 0, 'the genesis names an unknown engine');
-  insist(engineNumber === 0 || rules >= 3, 'this engine needs rules 3 or later');
   const predecessor = after === undefined ? null : readPredecessor(after);
   insist(predecessor === null || rules > 1, 'a successor needs rules 2 or later');
   const isVacant = (member) => predecessor !== null && member === null;
@@ -504,12 +512,9 @@ export async function readGenesis(text) {
   const places = await Promise.all(json.members.map((member, i) => isVacant(member) ? null : readMember(member, i)));
   const members = places.filter((one) => one !== null);
   insist(members.length >= MEMBERS_MIN, 'a genesis has 4 to 256 members');
-  const record = [0n, engineNumber > 0 ? 4n : predecessor ? 3n : rules > 1 ? 2n : 1n, json.name, createdUs(json.created),
-    [inForce.numerator, inForce.denominator], places.map((one) => one && [one.name, one.key]), BigInt(json.state_bytes_max)];
-  if (vacant > 0 || rules > 1) record.push(BigInt(vacant));
-  if (rules > 1) record.push(BigInt(rules));
-  if (engineNumber > 0) record.push(predecessor, BigInt(engineNumber));
-  else if (predecessor) record.push(predecessor);
+  const [version, ...tail] = genesisForm(BigInt(vacant), BigInt(rules), predecessor, engine);
+  const record = [0n, version, json.name, createdUs(json.created),
+    [inForce.numerator, inForce.denominator], places.map((one) => one && [one.name, one.key]), BigInt(json.state_bytes_max), ...tail];
   return {
     name: json.name, members, chain: toHex(await sha256(cborEncode(record))),
     roster: rosterOf(0n, predecessor?.[1] ?? 0n, inForce, [...places, ...Array(vacant).fill(null)], rules),
