@@ -757,8 +757,38 @@ static void restart_with_another_key_before_the_handover_is_signed_then_it_is_si
     cluster_free(cluster);
 }
 
+static void waited_for_in_one_epoch_then_waited_for_in_the_next(void **state) {
+    (void)state;
+    static struct frame wait = {.type = FRAME_WAIT};
+    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    for (uint64_t epoch = 0; epoch <= 1; epoch++) {
+        if (epoch == 1) agree_on(cluster, threshold_of(7, 10), 3);
+        expect_epoch(cluster, epoch);
+        wait.wait = cluster_status(cluster, 0).view + 4;
+        for (uint32_t m = 0; m < 3; m++) cluster_inject(cluster, m, 3, &wait);
+        cluster_run(cluster, 1000000);
+        assert_int_equal(cluster_status(cluster, 0).view, wait.wait);
+    }
+    cluster_free(cluster);
+}
+
+static void stored_vote_has_a_damaged_epoch_then_it_does_not_pass_for_an_old_one(void **state) {
+    (void)state;
+    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct vote vote = {.epoch = 1, .view = 9, .kind = VOTE_NULLIFY};
+    agree_on(cluster, threshold_of(7, 10), 3);
+    vote_sign(&vote, &cluster->chain, cluster->nodes[0].secret);
+    vote.epoch = 0;
+    assert_int_equal(replica_restore_vote(cluster->nodes[0].replica, &vote), STATUS_CORRUPT);
+    vote_sign(&vote, &cluster->chain, cluster->nodes[0].secret);
+    assert_int_equal(replica_restore_vote(cluster->nodes[0].replica, &vote), STATUS_OK);
+    cluster_free(cluster);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(waited_for_in_one_epoch_then_waited_for_in_the_next),
+        cmocka_unit_test(stored_vote_has_a_damaged_epoch_then_it_does_not_pass_for_an_old_one),
         cmocka_unit_test(quorum_proposes_another_threshold_then_the_next_epoch_has_it),
         cmocka_unit_test(change_before_the_handover_is_complete_then_it_is_refused_until_it_is),
         cmocka_unit_test(
