@@ -96,13 +96,17 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("credimus", nargs="+", help="one binary, or several to compare")
     parser.add_argument("--cometbft", help="its binary: adds the first Credimus on CometBFT, and its own store")
+    parser.add_argument("--cbor", action="store_true", help="adds the first Credimus with its load sent as CBOR")
     parser.add_argument("--members", type=int, default=4)
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--only", choices=MEASURES, action="append")
     options = parser.parse_args()
     systems = {binary: functools.partial(groups.credimus, binary) for binary in options.credimus}
+    first = options.credimus[0]
+    if options.cbor:
+        systems[f"{first} with CBOR"] = functools.partial(groups.credimus, first, cbor=True)
     if options.cometbft:
-        first, program = options.credimus[0], shutil.which(options.cometbft) or options.cometbft
+        program = shutil.which(options.cometbft) or options.cometbft
         systems[f"{first} on CometBFT"] = functools.partial(groups.credimus, first, on_cometbft=program)
         systems[options.cometbft] = functools.partial(groups.cometbft, program)
     seen: dict[str, dict[str, list[float]]] = collections.defaultdict(lambda: collections.defaultdict(list))

@@ -15,6 +15,7 @@ from collections.abc import Iterator
 from typing import Any, Protocol
 
 sys.path.insert(0, str(pathlib.Path(__file__).parent.parent / "tests" / "cluster"))
+import encoded  # noqa: E402
 from cluster import Cluster, Refused, free_base_port  # noqa: E402
 
 FILLER = "seen at the gateway of the northern plant, sensor seven, second rack, rule 4711 " * 2
@@ -48,6 +49,7 @@ class Group(Protocol):
 class Credimus:
     items_a_request = 4000
     requests_a_member = 25
+    media_type = "application/x-ndjson"
 
     def __init__(self, cluster: Cluster) -> None:
         self.members = cluster.members
@@ -75,7 +77,7 @@ class Credimus:
     def send(self, member: int, body: bytes) -> None:
         for _ in range(3000):
             try:
-                self.members[member].post("/v1/evidence?ack=local", body, kind="application/x-ndjson")
+                self.members[member].post("/v1/evidence?ack=local", body, kind=self.media_type)
                 return
             except Refused as refused:
                 if refused.code not in (429, 503):
@@ -90,11 +92,24 @@ class Credimus:
         self.members[member].post("/v1/evidence?ack=final", self.tell(member, number))
 
 
+class CredimusCbor(Credimus):
+    """The same items, sent in binary."""
+
+    media_type = encoded.MEDIA_TYPE
+
+    def body(self, member: int, first: int) -> bytes:
+        tells = (self.tell(member, number) for number in range(first, first + self.items_a_request))
+        return b"".join(
+            encoded.tell(self.question, tell["observation"], [round(float(tell["llr"]) * 1e9)], at=tell["observed_at"])
+            for tell in tells
+        )
+
+
 @contextlib.contextmanager
-def credimus(binary: str, members: int, on_cometbft: str | None = None) -> Iterator[Group]:
+def credimus(binary: str, members: int, on_cometbft: str | None = None, cbor: bool = False) -> Iterator[Group]:
     os.environ["COMETBFT"] = on_cometbft or ""
     with Cluster(members, binary, engine="cometbft" if on_cometbft else "native") as cluster:
-        yield Credimus(cluster)
+        yield CredimusCbor(cluster) if cbor else Credimus(cluster)
         cluster.settle()
 
 

@@ -14,6 +14,7 @@ fuzz_targets = {
   'fuzz_handover': {'sources': [], 'dependencies': [wire_dep]},
   'fuzz_header': {'sources': [], 'dependencies': [wire_dep]},
   'fuzz_genesis': {'sources': [], 'dependencies': [wire_dep, node_config_dep]},
+  'fuzz_http_binary': {'sources': [], 'dependencies': [http_dep]},
   'fuzz_http_json': {'sources': [], 'dependencies': [http_dep]},
   'fuzz_http_request': {'sources': [], 'dependencies': [http_dep]},
   'fuzz_import_csv': {'sources': ['import_check.c'], 'dependencies': [cmd_dep]},

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "api/binary.h"
 #include "api/number.h"
 #include "base/decimal.h"
 #include "base/num.h"
@@ -243,6 +244,10 @@ struct form_list form_list_of(uint8_t *text, size_t bytes, form_take take, bool 
     return list;
 }
 
+struct form_list form_list_of_binary(struct slice bytes, enum item_kind kind) {
+    return (struct form_list){.sequence = reader_of(bytes), .kind = kind};
+}
+
 /* Moves to the next object; STATUS_NOT_FOUND after the last. */
 static enum status find_next(struct form_list *list, struct refusal *ret_refusal) {
     bool more = true;
@@ -258,6 +263,10 @@ static enum status find_next(struct form_list *list, struct refusal *ret_refusal
 }
 
 enum status form_list_next(struct form_list *list, struct draft *draft, struct refusal *ret_refusal) {
+    if (list->take == NULL) {
+        list->index = list->line++;
+        return binary_take(&list->sequence, list->kind, draft, ret_refusal);
+    }
     list->index += list->last_line > 0;
     enum status found = find_next(list, ret_refusal);
     (void)json_peek(&list->json);

@@ -20,6 +20,7 @@
 struct draft {
     struct item item;
     uint32_t opening;     /* for an ask, the value to hide: a canary's true hypothesis, or OPENING_ORDINARY */
+    struct slice encoded; /* the item as it arrived in CBOR; stays empty for JSON */
     struct slice content; /* the item's attachment; may be empty */
     uint8_t *scratch;     /* CONTENT_BYTES_MAX bytes, set by the caller */
     uint32_t rules;       /* the rules that will execute an ask, set by the caller */
@@ -50,7 +51,9 @@ enum status form_read_number(struct slice text, uint64_t most, uint64_t *ret_num
  * line. */
 struct form_list {
     struct json json;
-    form_take take;
+    form_take take; /* NULL for a CBOR sequence, in which each item counts as a line */
+    struct reader sequence;
+    enum item_kind kind; /* of the items of the sequence */
     bool is_lines;
     bool is_array;
     bool is_first;
@@ -59,6 +62,8 @@ struct form_list {
     uint64_t last_line; /* where the one before ended */
 };
 struct form_list form_list_of(uint8_t *text, size_t bytes, form_take take, bool is_lines);
+/* The same for api/binary.h. */
+struct form_list form_list_of_binary(struct slice bytes, enum item_kind kind);
 /* Reads the next object; STATUS_NOT_FOUND once all input is consumed. */
 enum status form_list_next(struct form_list *list, struct draft *draft, struct refusal *ret_refusal) MUST_USE;
 

@@ -14,6 +14,7 @@ static const uint16_t codes[STATUS_COUNT] = {
     /* malformed */
     [STATUS_TRUNCATED] = 400,
     [STATUS_TRAILING_BYTES] = 400,
+    [STATUS_NOT_CANONICAL] = 400,
     [STATUS_BAD_TYPE] = 400,
     [STATUS_BAD_FORMAT] = 400,
     [STATUS_TOO_DEEP] = 400,
@@ -48,6 +49,7 @@ static const uint16_t codes[STATUS_COUNT] = {
     /* readable, and against the rules */
     [STATUS_BAD_VALUE] = 422,
     [STATUS_BAD_KEY] = 422,
+    [STATUS_BAD_HASH] = 422,
     [STATUS_OVERFLOW] = 422,
     [STATUS_TOO_MANY] = 422,
     [STATUS_WRONG_HYPOTHESES] = 422,

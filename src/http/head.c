@@ -53,14 +53,17 @@ static enum status head_check_length(const struct request *request, struct refus
     return refusal_say(ret_refusal, STATUS_TOO_LARGE, "a body has at most %zu bytes", most);
 }
 
+static bool head_is_type(const char *type, const char *wanted) {
+    size_t bytes = strlen(wanted);
+    return type != NULL && strncasecmp(type, wanted, bytes) == 0 &&
+           (type[bytes] == '\0' || strchr("; \t", type[bytes]) != NULL);
+}
+
 static bool head_is_json_lines(const char *type) {
     static const char *const types[] = {"application/x-ndjson", "application/jsonl", "application/x-jsonlines",
                                         "application/jsonlines"};
-    for (size_t i = 0; type != NULL && i < sizeof types / sizeof types[0]; i++) {
-        size_t bytes = strlen(types[i]);
-        if (strncasecmp(type, types[i], bytes) == 0 && (type[bytes] == '\0' || strchr("; \t", type[bytes]) != NULL))
-            return true;
-    }
+    for (size_t i = 0; i < sizeof types / sizeof types[0]; i++)
+        if (head_is_type(type, types[i])) return true;
     return false;
 }
 
@@ -125,7 +128,9 @@ static enum status head_route(struct request *request, const char *method, const
     TRY(head_check_length(request, ret_refusal));
     for (int i = 0; i < ROUTE_KEYS_MAX && match.route->keys[i] != NULL; i++)
         TRY(match.route->keys[i](request, match.keys[i], ret_refusal));
-    request->is_lines = head_is_json_lines(head_value(request, MHD_HTTP_HEADER_CONTENT_TYPE));
+    const char *type = head_value(request, MHD_HTTP_HEADER_CONTENT_TYPE);
+    request->is_lines = head_is_json_lines(type);
+    request->is_binary = head_is_type(type, "application/cbor-seq");
     return head_read_query(request, ret_refusal);
 }
 

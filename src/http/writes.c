@@ -21,6 +21,7 @@ static enum status refuse_item(const struct request *request, enum item_kind kin
         enum status status;
         const char *sentence;
     } sentences[] = {
+        {ITEM_TELL, STATUS_BAD_HASH, "content: it does not match the SHA-256 in the item before it"},
         {ITEM_ASK, STATUS_NOT_ALLOWED,
          "the family belongs to the member that asked its first question: choose another name"},
         {ITEM_ASK, STATUS_FAMILY_CLOSED, "the family is already closed: choose another name"},
@@ -92,15 +93,21 @@ static void note_evidence(struct request *request, const struct item *item) {
     if (s->vain.status == STATUS_OK) (void)late_is_weightless(machine, http->self, &s->vain);
 }
 
+/* Encodes the item into `writer`, unless it arrived encoded. */
+static struct hashed_item writes_hash(const struct draft *draft, struct writer *writer) {
+    if (draft->encoded.bytes > 0) return hashed_item_of(&draft->item, draft->encoded);
+    item_put(writer, &draft->item);
+    return hashed_item_of(&draft->item, writer_slice(writer));
+}
+
 static enum status submit_item(struct request *request, struct replica_time now, const struct draft *draft) {
     struct submission *s = &request->submission;
     uint8_t bytes[ITEM_BYTES_MAX];
     struct writer writer = writer_of(bytes, sizeof bytes);
     uint64_t seq;
     uint32_t index;
-    item_put(&writer, &draft->item);
+    const struct hashed_item hashed = writes_hash(draft, &writer);
     TRY(writer_status(&writer));
-    const struct hashed_item hashed = hashed_item_of(&draft->item, writer_slice(&writer));
     told_foresee(&request->http->told, &hashed);
     enum status status =
         replica_submit_hashed(http_replica(request->http), now, &hashed, draft->content, &seq, &index);
@@ -182,8 +189,7 @@ static enum status judge_repeated(struct request *request, const struct draft *d
     uint8_t bytes[ITEM_BYTES_MAX];
     struct writer writer = writer_of(bytes, sizeof bytes);
     struct told_place place;
-    item_put(&writer, &draft->item);
-    const struct hashed_item hashed = hashed_item_of(&draft->item, writer_slice(&writer));
+    const struct hashed_item hashed = writes_hash(draft, &writer);
     switch (told_find(&request->http->told, &hashed, &place)) {
     case TOLD_SAME:
         if (is_said_again(request->http, place.seq))
@@ -284,13 +290,13 @@ static enum status settle_tell(const struct request *request, uint64_t wall_us, 
     struct item_tell *tell = &draft->item.tell;
     struct record_belief belief;
     bool may_be_early = tell->observed_us > wall_us + FUTURE_US;
-    if (!tell->is_value && !may_be_early) return STATUS_OK;
+    bool is_value_text = tell->is_value && draft->encoded.bytes == 0;
+    if (!is_value_text && !may_be_early) return STATUS_OK;
     if (!find_belief(request, &tell->question, &belief)) return STATUS_OK; /* and so it will be refused */
     if (may_be_early && !about_is_plain(&belief.about))
         return refusal_say(ret_refusal, STATUS_BAD_VALUE,
                            "observed_at: this is in the future by this member's clock");
-    return tell->is_value && belief.about.is_number ? form_settle_value(draft, &belief.about, ret_refusal)
-                                                    : STATUS_OK;
+    return is_value_text && belief.about.is_number ? form_settle_value(draft, &belief.about, ret_refusal) : STATUS_OK;
 }
 
 /* Until the end of the list (STATUS_NOT_FOUND) or the first item that is refused. */
@@ -352,16 +358,25 @@ static void answer_dry(struct request *request) {
     answer_json(request, MHD_HTTP_OK, &text);
 }
 
-static void submit_list(struct request *request, form_take form) {
+static struct form_list writes_json_list(const struct request *request, form_take form) {
+    return form_list_of(request->body, request->body_bytes, form, request->is_lines);
+}
+
+static struct form_list writes_evidence_list(const struct request *request, form_take form, enum item_kind kind) {
+    if (request->is_binary) return form_list_of_binary(slice_of(request->body, request->body_bytes), kind);
+    return writes_json_list(request, form);
+}
+
+static void submit_list(struct request *request, struct form_list list) {
     struct submission *s = &request->submission;
     struct replica *replica = http_replica(request->http);
     struct replica_mark mark = replica_mark(replica);
     told_mark(&request->http->told);
-    struct form_list list = form_list_of(request->body, request->body_bytes, form, request->is_lines);
     enum status ended = submit_all(request, &list, &s->refusal);
     if (ended != STATUS_NOT_FOUND || (!s->is_placed && s->asked.bytes == 0)) {
         if (ended == STATUS_NOT_FOUND)
-            (void)refusal_say(&s->refusal, STATUS_BAD_FORMAT, "the body contains no JSON object");
+            (void)refusal_say(&s->refusal, STATUS_BAD_FORMAT, "the body contains no %s",
+                              list.take != NULL ? "JSON object" : "item");
         s->is_cut_short = true;
         s->line = list.line;
         s->position = list.index;
@@ -514,16 +529,22 @@ bool writes_admit(struct request *request) {
 void writes_handle_ask(struct request *request) {
     request->submission.is_ask = true;
     if (is_list(request))
-        submit_list(request, form_take_ask);
+        submit_list(request, writes_json_list(request, form_take_ask));
     else
         submit_one_question(request);
 }
 
-void writes_handle_tell(struct request *request) { submit_list(request, form_take_tell); }
+void writes_handle_tell(struct request *request) {
+    submit_list(request, writes_evidence_list(request, form_take_tell, ITEM_TELL));
+}
 
-void writes_handle_retract(struct request *request) { submit_list(request, form_take_retract); }
+void writes_handle_retract(struct request *request) {
+    submit_list(request, writes_evidence_list(request, form_take_retract, ITEM_RETRACT));
+}
 
-void writes_handle_close(struct request *request) { submit_list(request, form_take_close); }
+void writes_handle_close(struct request *request) {
+    submit_list(request, writes_json_list(request, form_take_close));
+}
 
 void writes_handle_reveal(struct request *request) { submit_one_named(request, ITEM_REVEAL); }
 

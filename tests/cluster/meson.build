@@ -11,6 +11,7 @@ foreach name, arguments : {
   'backup': [],
   'behind_proxy': [],
   'bad_input': [],
+  'bulk': [],
   'canary': [],
   'clone': [],
   'damage': [],

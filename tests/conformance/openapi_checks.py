@@ -27,6 +27,8 @@ def is_beyond_schema(item: dict, field: str) -> bool:
 
 
 def breaks_prose_rule(case: Case, problem: dict) -> bool:
+    if case.media_type == "application/cbor-seq":  # the schema allows any bytes
+        return problem["status"] < 500
     if problem["error"] in PROSE_ERRORS or PROSE_DETAILS.search(problem["detail"]):
         return True
     item = case.body[problem.get("index", 0)] if isinstance(case.body, list) else case.body
@@ -36,6 +38,7 @@ def breaks_prose_rule(case: Case, problem: dict) -> bool:
 
 
 schemathesis.serializer.alias("application/x-ndjson", "application/json")
+schemathesis.serializer.alias("application/cbor-seq", "application/octet-stream")
 
 
 @schemathesis.check

@@ -1,0 +1,13 @@
+/* Evidence as a CBOR sequence (RFC 8742) of items, encoded as they are in a batch (docs/formats.md). A tell that names a content may be
+ * followed by that content, as a byte string. */
+#ifndef API_BINARY_H
+#define API_BINARY_H
+
+#include "api/form.h"
+
+/* Takes an item of this kind, ITEM_TELL or ITEM_RETRACT, and its content. The draft borrows from the reader's bytes. STATUS_NOT_FOUND at
+ * the end. */
+enum status binary_take(struct reader *reader, enum item_kind kind, struct draft *draft,
+                        struct refusal *ret_refusal) MUST_USE;
+
+#endif
