@@ -34,7 +34,7 @@ ifeq ($(MESON_TESTTHREADS),)
 unexport MESON_TESTTHREADS
 endif
 
-.PHONY: all check browser conformance cluster-long soak demo bench lint gcc clang asan tsan valgrind fuzz model sim canaries lab format deb install clean help
+.PHONY: all check browser cometbft conformance cluster-long soak demo bench lint gcc clang asan tsan valgrind fuzz model sim canaries lab format deb install clean help
 .DEFAULT_GOAL := all
 
 all: ## build the binary (build/credimus), installing missing packages first
@@ -72,6 +72,14 @@ browser: ## test the web page and its verifier in Chromium, installing what is n
 	@$(NINJA) $(BUILD) credimus
 	@scripts/install-npm $(BUILD)/browser
 	@scripts/run-tests $(BUILD) --suite browser
+
+cometbft: ## test the CometBFT engine with real nodes (half an hour); builds CometBFT unless COMETBFT names the program
+	$(ENSURE) $(if $(COMETBFT),browser,cometbft)
+	@test -f $(BUILD)/build.ninja || $(CONFIGURE) $(BUILD) --buildtype=release -Dtests=true
+	@! grep -q '^tests = false' $(BUILD)/meson-private/cmd_line.txt || meson configure $(BUILD) -Dtests=true
+	@$(NINJA) $(BUILD)
+	@scripts/install-npm $(BUILD)/browser
+	@scripts/cometbft $(BUILD)
 
 conformance: all ## test a member with third-party TAXII, COSE and OpenAPI tools, installed with pip (minutes)
 	$(ENSURE) check

@@ -1,6 +1,6 @@
 # No test is judged by the time it takes: the limit is there to end one that hangs. It is the same for all, ten times what the longest needs on
 # a slow machine: 20 minutes (40 times Meson's 30 s), and ten times that for long forms and under tools that slow everything down.
-add_test_setup('plain', timeout_multiplier: 40, is_default: true)
+add_test_setup('plain', timeout_multiplier: 40, is_default: true, exclude_suites: ['cometbft'])
 add_test_setup('long', timeout_multiplier: 400)
 
 # Unit tests mirror src/: tests/unit/<room>/test_<file>.c, one executable a file.
@@ -9,7 +9,8 @@ foreach room : rooms
     subdir('unit' / room)
   endif
 endforeach
-foreach suite : ['vectors', 'scenario', 'library', 'python', 'docs', 'standards', 'packaging', 'cluster', 'compat', 'browser']
+foreach suite : ['vectors', 'scenario', 'library', 'python', 'docs', 'standards', 'packaging', 'cluster', 'cometbft',
+  'compat', 'browser']
   if fs.exists(suite / 'meson.build')
     subdir(suite)
   endif

@@ -118,20 +118,21 @@ def report_too_few(cluster, question):
 def copy_liar(cluster):
     """Runs a member twice, on two copies of its directory, until the others have a proof."""
     original, others = cluster.members[LIAR], cluster.members[LIAR + 1:]
+    question = original.ask(title="Who is who?", hypotheses=["one", "two"], mode="pool", decide_at=10000)
     original.kill()
     copied = os.path.join(cluster.directory, f"m{MEMBERS}")
-    shutil.copytree(original.directory, copied)
+    shutil.copytree(original.directory, copied, ignore=shutil.ignore_patterns("cometbft", "abci.sock"))
     port = free_base_port(MEMBERS)
     original.config["listen"], original.config["api"] = f"127.0.0.1:{port}", f"127.0.0.1:{port + 1000}"
     with open(os.path.join(copied, "config.json"), "w") as file:
         json.dump(original.config, file)
     copy = Member(cluster, MEMBERS)
+    copy.node = None  # it needs none to fork its lane
     cluster.members[LIAR] = original = Member(cluster, LIAR)
     cluster.members.append(copy)
     for member in (original, copy):
         member.start()
     cluster.wait_until(lambda: cluster.answers(original) and cluster.answers(copy), "both copies answer")
-    question = original.ask(title="Who is who?", hypotheses=["one", "two"], mode="pool", decide_at=10000)
     count = [0]
 
     def both_speak():

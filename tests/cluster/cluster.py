@@ -14,7 +14,7 @@ import time
 from cometbft import Node
 
 SKIPPED = 77  # what Meson takes for a skipped test
-ENGINE = os.environ.get("CREDIMUS_ENGINE", "native")  # of every cluster that does not name its own
+ENGINE = os.environ.get("CREDIMUS_ENGINE", "native")  # of every cluster that names none, from rules 3 on
 
 
 # Abstract sockets, named after ports: they keep other tests off those ports until this process ends.
@@ -158,7 +158,7 @@ class Cluster:
         self.damages = False  # a test that harms ledgers says so; in all others no member may doubt its own
         self.run("testnet", "new", self.directory, "--members", str(members), "--vacant", str(vacant), "--base-port",
                  str(free_base_port(members + vacant)), *(["--rules", str(rules)] if rules else []),
-                 *(["--engine", engine] if engine != "native" else []))
+                 *(["--engine", engine] if engine != "native" and rules not in (1, 2) else []))
         self.members = [Member(self, i) for i in range(members)]
         self.genesis = os.path.join(self.directory, "genesis.json")
 

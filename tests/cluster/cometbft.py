@@ -18,7 +18,7 @@ def program() -> str:
     if found is None:
         print("skipped: CometBFT is not installed; `make cometbft` gets it and runs this test")
         sys.exit(77)
-    return str(found)
+    return os.path.abspath(found)
 
 
 class Node:

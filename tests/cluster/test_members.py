@@ -72,7 +72,8 @@ def newcomer(cluster):
     shutil.copy(cluster.genesis, os.path.join(directory, "genesis.json"))
     first = cluster.members[0].config
     port = int(first["listen"].rsplit(":", 1)[1]) + PLACE
-    write_secret(os.path.join(directory, "config.json"), json.dumps({
+    engine = {"cometbft": {**first["cometbft"], "rpc": f"tcp://127.0.0.1:{port + 1500}"}} if "cometbft" in first else {}
+    write_secret(os.path.join(directory, "config.json"), json.dumps(engine | {
         "member": PLACE, "listen": f"127.0.0.1:{port}", "api": f"127.0.0.1:{port + 1000}", "peers": first["peers"][:PLACE]}))
     write_secret(os.path.join(directory, "token"), os.urandom(32).hex() + "\n")
     cluster.run("key", "new", os.path.join(directory, "key"))

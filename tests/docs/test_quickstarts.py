@@ -1,7 +1,9 @@
 """Runs docs/quickstart-*.md and docs/python.md as a new user would: their commands, in order, in an empty folder with a copy of examples/, against a real group;
 each must print what stands below it.
 
-usage: test_quickstarts.py SOURCE_FOLDER [--write]    (CREDIMUS: the binary)
+usage: test_quickstarts.py SOURCE_FOLDER [--cometbft] [--write]    (CREDIMUS: the binary)
+
+--cometbft runs docs/cometbft.md instead, or skips where CometBFT is not installed.
 
 Ids, times, heights and sizes differ from run to run and may; probabilities, margins, thresholds and words may not. A line "..." stands
 for any lines, "..." within a line for any text. Three things differ from what a user types: `credimus testnet up`, which a user leaves running
@@ -22,12 +24,14 @@ sys.dont_write_bytecode = True
 SOURCE = pathlib.Path(sys.argv[1])
 sys.path.insert(0, str(SOURCE / "tests" / "cluster"))
 sys.path.insert(0, str(SOURCE / "tests" / "python"))
+import cometbft
 import pages  # pylint: disable=wrong-import-position
 from pages import same  # pylint: disable=wrong-import-position
 from cluster import SKIPPED, free_base_port  # pylint: disable=wrong-import-position
 from installed import python_with_module
 
-PYTHON = python_with_module()
+COMETBFT = cometbft.program() if "--cometbft" in sys.argv else ""
+PYTHON = None if COMETBFT else python_with_module()
 MEMBERS_MAX = 8
 FIRST_PORT, FIRST_API = 7100, 8100  # those of a group that was made without --base-port
 SECONDS_MAX = 120
@@ -59,6 +63,7 @@ def as_typed(block, base):
         return f"'{PYTHON}' - <<'END'\n{block}END\n"
     up = UP.fullmatch(block)
     if up is None:
+        block = block.replace(f"127.0.0.1:{FIRST_API + 500}", f"127.0.0.1:{base + 1500}")
         return block.replace(f"127.0.0.1:{FIRST_API}", f"127.0.0.1:{base + 1000}").replace("pgrep -f", "pgrep -P $up -f")
     return (f": >up.log\ncredimus testnet up {up[1]}{up[2]} --base-port {base} >up.log 2>&1 &\nup=$!\n"
             "until grep -q running up.log || ! kill -0 $up 2>/dev/null; do sleep 0.1; done\ncat up.log\n")
@@ -89,7 +94,7 @@ def run_page(blocks, folder):
     (tools / "credimus").symlink_to(os.path.abspath(os.environ.get("CREDIMUS", SOURCE / "build" / "credimus")))
     base = free_base_port(2 * MEMBERS_MAX)
     environment = {"PATH": f"{tools}:{os.environ['PATH']}", "LC_ALL": "C.UTF-8", "HOME": str(work), "BASE_PORT": str(base + MEMBERS_MAX),
-                   "TMPDIR": str(folder)}
+                   "TMPDIR": str(folder), "COMETBFT": COMETBFT}
     end = '[ -z "${up:-}" ] || { kill -TERM $up; wait $up; }\n'
     try:
         settle = SETTLE.replace("{ports}", " ".join(str(base + 1000 + i) for i in range(MEMBERS_MAX)))
@@ -104,8 +109,8 @@ def run_page(blocks, folder):
 def check_page(path):
     began = time.monotonic()
     blocks = pages.BLOCKS.findall(path.read_text(encoding="utf-8"))
-    assert any(is_python(block) for block, _ in blocks), f"{path.name} has no Python"
-    if PYTHON is None:
+    assert COMETBFT or any(is_python(block) for block, _ in blocks), f"{path.name} has no Python"
+    if PYTHON is None and not COMETBFT:
         assert "--write" not in sys.argv, "writing the pages takes the Python module"
         blocks = [block for block in blocks if not is_python(block[0])]
     with tempfile.TemporaryDirectory(prefix="credimus-quickstart-") as name:
@@ -125,6 +130,8 @@ def main():
             print(f"skipped: {tool} is not installed")
             sys.exit(SKIPPED)
     check_comparison()
+    if COMETBFT:
+        sys.exit(0 if check_page(SOURCE / "docs" / "cometbft.md") else 1)
     paths = sorted((SOURCE / "docs").glob("quickstart-*.md"))
     assert len(paths) == 3, paths
     sys.exit(0 if all([check_page(path) for path in [*paths, SOURCE / "docs" / "python.md"]]) else 1)
