@@ -21,7 +21,7 @@ static void fuzz_abci_walk(struct slice message) {
         while (abci_next_validator(&request.init_chain.validators, &validator))
             fuzz_abci_inside(message, validator.key);
     }
-    if (method != ABCI_PREPARE_PROPOSAL && method != ABCI_PROCESS_PROPOSAL && method != ABCI_FINALIZE_BLOCK) return;
+    if (method != ABCI_PROCESS_PROPOSAL && method != ABCI_FINALIZE_BLOCK) return;
     while (abci_next_tx(&request.block.txs, &tx)) fuzz_abci_inside(message, tx);
     while (abci_next_misbehaviour(&request.block.misbehaviours, &misbehaviour))
         fuzz_abci_inside(message, misbehaviour.address);

@@ -7,7 +7,6 @@
 enum request_shape {
     SHAPE_NUMBER,
     SHAPE_BYTES,
-    SHAPE_TIME,
     SHAPE_NESTED, /* its fields go into the same structure */
     SHAPE_LIST,
 };
@@ -20,14 +19,8 @@ struct request_rule {
     const struct request_rule *inner; /* of a nested message, or of the elements of a list */
 };
 
-struct request_time {
-    uint64_t seconds;
-    uint64_t nanoseconds;
-};
-
 union request_element {
     struct abci_validator validator;
-    struct abci_vote vote;
     struct abci_misbehaviour misbehaviour;
 };
 
@@ -39,12 +32,8 @@ union request_element {
 #define LIST(number, member, rules)        {number, SHAPE_LIST, offsetof(struct abci_request, member), rules}
 
 static const struct request_rule request_no_rules[] = {{0}};
-static const struct request_rule request_time_rules[] = {
-    PART(1, NUMBER, request_time, seconds), PART(2, NUMBER, request_time, nanoseconds), {0}};
 static const struct request_rule request_validator_rules[] = {
     NESTED(1, PART(1, BYTES, abci_validator, key)), PART(2, NUMBER, abci_validator, power), {0}};
-static const struct request_rule request_vote_rules[] = {
-    NESTED(1, PART(1, BYTES, abci_vote, address)), PART(3, BYTES, abci_vote, extension), {0}};
 static const struct request_rule request_misbehaviour_rules[] = {
     PART(1, NUMBER, abci_misbehaviour, kind),
     NESTED(2, PART(1, BYTES, abci_misbehaviour, address)),
@@ -53,10 +42,7 @@ static const struct request_rule request_misbehaviour_rules[] = {
 static const struct request_rule request_block_rules[] = {
     LIST(1, block.txs, NULL),
     LIST(3, block.misbehaviours, request_misbehaviour_rules),
-    FIELD(4, BYTES, block.hash),
     FIELD(5, NUMBER, block.height),
-    FIELD(6, TIME, block.time_us),
-    FIELD(7, BYTES, block.next_validators_hash),
     FIELD(8, BYTES, block.proposer),
     {0}};
 
@@ -69,38 +55,27 @@ static const struct request_rule *const request_methods[ABCI_METHOD_END] = {
         NESTED(3, NESTED(1, FIELD(1, NUMBER, init_chain.block_bytes_max)),
                   NESTED(5, FIELD(1, NUMBER, init_chain.vote_extensions_height))),
         LIST(4, init_chain.validators, request_validator_rules),
-        FIELD(5, BYTES, init_chain.app_state),
         FIELD(6, NUMBER, init_chain.initial_height)),
     [ABCI_QUERY] = RULES(FIELD(2, BYTES, query.path)),
     [ABCI_CHECK_TX] = RULES(FIELD(1, BYTES, check_tx.tx), FIELD(2, NUMBER, check_tx.recheck)),
     [ABCI_COMMIT] = request_no_rules,
     [ABCI_LIST_SNAPSHOTS] = request_no_rules,
     [ABCI_OFFER_SNAPSHOT] = RULES(
-        NESTED(1, FIELD(1, NUMBER, offer_snapshot.snapshot.height),
-                  FIELD(2, NUMBER, offer_snapshot.snapshot.format),
-                  FIELD(3, NUMBER, offer_snapshot.snapshot.chunk_count),
-                  FIELD(4, BYTES, offer_snapshot.snapshot.hash),
-                  FIELD(5, BYTES, offer_snapshot.snapshot.metadata)),
-        FIELD(2, BYTES, offer_snapshot.app_hash)),
+        NESTED(1, FIELD(1, NUMBER, offer_snapshot.height),
+                  FIELD(2, NUMBER, offer_snapshot.format),
+                  FIELD(3, NUMBER, offer_snapshot.chunk_count),
+                  FIELD(4, BYTES, offer_snapshot.hash),
+                  FIELD(5, BYTES, offer_snapshot.metadata))),
     [ABCI_LOAD_SNAPSHOT_CHUNK] = RULES(
         FIELD(1, NUMBER, load_chunk.height), FIELD(2, NUMBER, load_chunk.format), FIELD(3, NUMBER, load_chunk.index)),
     [ABCI_APPLY_SNAPSHOT_CHUNK] = RULES(
-        FIELD(1, NUMBER, apply_chunk.index), FIELD(2, BYTES, apply_chunk.chunk), FIELD(3, BYTES, apply_chunk.sender)),
-    [ABCI_PREPARE_PROPOSAL] = RULES(
-        FIELD(1, NUMBER, block.tx_bytes_max),
-        LIST(2, block.txs, NULL),
-        NESTED(3, LIST(2, block.votes, request_vote_rules)),
-        LIST(4, block.misbehaviours, request_misbehaviour_rules),
-        FIELD(5, NUMBER, block.height),
-        FIELD(6, TIME, block.time_us),
-        FIELD(7, BYTES, block.next_validators_hash),
-        FIELD(8, BYTES, block.proposer)),
+        FIELD(1, NUMBER, apply_chunk.index), FIELD(2, BYTES, apply_chunk.chunk)),
+    [ABCI_PREPARE_PROPOSAL] = RULES(FIELD(1, NUMBER, block.tx_bytes_max), FIELD(5, NUMBER, block.height)),
     [ABCI_PROCESS_PROPOSAL] = request_block_rules,
-    [ABCI_EXTEND_VOTE] = RULES(FIELD(1, BYTES, block.hash), FIELD(2, NUMBER, block.height)),
+    [ABCI_EXTEND_VOTE] = request_no_rules,
     [ABCI_VERIFY_VOTE_EXTENSION] = RULES(
-        FIELD(2, BYTES, verify_vote.vote.address),
-        FIELD(3, NUMBER, verify_vote.height),
-        FIELD(4, BYTES, verify_vote.vote.extension)),
+        FIELD(2, BYTES, verify_vote.address),
+        FIELD(4, BYTES, verify_vote.extension)),
     [ABCI_FINALIZE_BLOCK] = request_block_rules,
 };
 /* clang-format on */
@@ -108,16 +83,6 @@ static const struct request_rule *const request_methods[ABCI_METHOD_END] = {
 /* The functions below recurse as deep as the tables above are nested, whatever the input. */
 // NOLINTBEGIN(misc-no-recursion)
 static enum status request_read(struct slice message, const struct request_rule *rules, void *target);
-
-static enum status request_read_time(struct slice message, uint64_t *ret_us) {
-    struct request_time time = {0};
-    TRY(request_read(message, request_time_rules, &time));
-    bool before_1970 = time.seconds > INT64_MAX;
-    if (time.nanoseconds >= 1000000000 || (!before_1970 && time.seconds >= INT64_MAX / 1000000))
-        return STATUS_BAD_VALUE;
-    *ret_us = before_1970 ? 0 : time.seconds * 1000000 + time.nanoseconds / 1000;
-    return STATUS_OK;
-}
 
 static enum status request_store(struct slice message, const struct protobuf_field *field,
                                  const struct request_rule *rule, void *target) {
@@ -127,7 +92,6 @@ static enum status request_store(struct slice message, const struct protobuf_fie
     switch (rule->shape) {
     case SHAPE_NUMBER: *(uint64_t *)place = field->value; break;
     case SHAPE_BYTES: *(struct slice *)place = field->bytes; break;
-    case SHAPE_TIME: return request_read_time(field->bytes, place);
     case SHAPE_NESTED: return request_read(field->bytes, rule->inner, target);
     case SHAPE_LIST:
         *list = (struct abci_list){list->count + 1, reader_of(message), rule->number};
@@ -190,10 +154,6 @@ static bool request_next(struct abci_list *list, const struct request_rule *rule
 
 bool abci_next_validator(struct abci_list *validators, struct abci_validator *ret_validator) {
     return request_next(validators, request_validator_rules, ret_validator, sizeof *ret_validator);
-}
-
-bool abci_next_vote(struct abci_list *votes, struct abci_vote *ret_vote) {
-    return request_next(votes, request_vote_rules, ret_vote, sizeof *ret_vote);
 }
 
 bool abci_next_misbehaviour(struct abci_list *misbehaviours, struct abci_misbehaviour *ret_misbehaviour) {

@@ -43,10 +43,9 @@ struct abci_validator {
     uint64_t power;   /* in an update, 0 removes the validator */
 };
 
-/* A validator's place in the commit of the height before. */
 struct abci_vote {
     struct slice address;
-    struct slice extension; /* empty if it did not vote for the block */
+    struct slice extension;
 };
 
 enum { ABCI_DUPLICATE_VOTE = 1, ABCI_LIGHT_CLIENT_ATTACK = 2 };
@@ -67,14 +66,11 @@ struct abci_snapshot {
 
 struct abci_block {
     uint64_t height;
-    uint64_t time_us;      /* since 1970; 0 for earlier times */
-    struct slice hash;     /* not in ABCI_PREPARE_PROPOSAL */
     struct slice proposer; /* its address */
-    struct slice next_validators_hash;
     struct abci_list txs;
     struct abci_list misbehaviours;
-    struct abci_list votes; /* only in ABCI_PREPARE_PROPOSAL */
-    uint64_t tx_bytes_max;  /* likewise; it counts each transaction with its protobuf tag and length */
+    uint64_t
+        tx_bytes_max; /* only in ABCI_PREPARE_PROPOSAL, which has only the height besides; it counts each transaction with its protobuf tag and length */
 };
 
 struct abci_request {
@@ -87,7 +83,6 @@ struct abci_request {
         } info;
         struct {
             struct slice chain_id;
-            struct slice app_state;
             struct abci_list validators;
             uint64_t initial_height;
             uint64_t block_bytes_max;        /* UINT64_MAX: no limit but CometBFT's own */
@@ -100,16 +95,10 @@ struct abci_request {
             struct slice tx;
             uint64_t recheck; /* not 0 if it is in the mempool already */
         } check_tx;
-        /* ABCI_PREPARE_PROPOSAL, ABCI_PROCESS_PROPOSAL, ABCI_FINALIZE_BLOCK; height and hash for ABCI_EXTEND_VOTE */
+        /* ABCI_PREPARE_PROPOSAL, ABCI_PROCESS_PROPOSAL, ABCI_FINALIZE_BLOCK */
         struct abci_block block;
-        struct {
-            uint64_t height;
-            struct abci_vote vote;
-        } verify_vote;
-        struct {
-            struct abci_snapshot snapshot;
-            struct slice app_hash; /* verified by the node's light client */
-        } offer_snapshot;
+        struct abci_vote verify_vote;
+        struct abci_snapshot offer_snapshot;
         struct {
             uint64_t height;
             uint64_t format;
@@ -118,7 +107,6 @@ struct abci_request {
         struct {
             uint64_t index;
             struct slice chunk;
-            struct slice sender;
         } apply_chunk;
     };
 };
@@ -130,7 +118,6 @@ enum status abci_request_decode(struct slice bytes, struct abci_request *ret_req
 /* Each returns false at the end of the list. */
 bool abci_next_tx(struct abci_list *txs, struct slice *ret_tx);
 bool abci_next_validator(struct abci_list *validators, struct abci_validator *ret_validator);
-bool abci_next_vote(struct abci_list *votes, struct abci_vote *ret_vote);
 bool abci_next_misbehaviour(struct abci_list *misbehaviours, struct abci_misbehaviour *ret_misbehaviour);
 
 #endif

@@ -2,6 +2,8 @@
 
 #include "abci/protobuf.h"
 
+enum { RESPONSE_ACCEPT = 1, RESPONSE_REJECT = 2, RESPONSE_REJECT_OFFER = 3, RESPONSE_REJECT_CHUNK = 5 };
+
 void abci_put_info(struct writer *response, const char *version, uint64_t app_version, uint64_t height,
                    struct slice app_hash) {
     protobuf_put_bytes(response, 1, slice_of_text("credimus"));
@@ -25,15 +27,13 @@ void abci_put_status(struct writer *response, enum status status) {
     protobuf_end(response, log);
 }
 
-void abci_put_verdict(struct writer *response, bool accept) { protobuf_put_number(response, 1, accept ? 1 : 2); }
+void abci_put_verdict(struct writer *response, bool accept) {
+    protobuf_put_number(response, 1, accept ? RESPONSE_ACCEPT : RESPONSE_REJECT);
+}
 
 void abci_put_payload(struct writer *response, struct slice payload) { protobuf_put_bytes(response, 1, payload); }
 
-void abci_put_tx_result(struct writer *response, enum status status) {
-    size_t result = protobuf_begin(response, 2);
-    abci_put_status(response, status);
-    protobuf_end(response, result);
-}
+void abci_put_tx_success(struct writer *response) { protobuf_put_bytes(response, 2, slice_of(NULL, 0)); }
 
 void abci_put_validator_update(struct writer *response, struct abci_validator validator) {
     size_t update = protobuf_begin(response, 3);
@@ -58,16 +58,10 @@ void abci_put_snapshot(struct writer *response, const struct abci_snapshot *snap
     protobuf_end(response, start);
 }
 
-void abci_put_offer_result(struct writer *response, enum abci_offer_result result) {
-    protobuf_put_number(response, 1, result);
+void abci_put_offer_result(struct writer *response, bool accept) {
+    protobuf_put_number(response, 1, accept ? RESPONSE_ACCEPT : RESPONSE_REJECT_OFFER);
 }
 
-void abci_put_chunk_result(struct writer *response, const struct abci_request *request,
-                           enum abci_chunk_result result) {
-    protobuf_put_number(response, 1, result);
-    if (result != ABCI_CHUNK_RETRY) return;
-    size_t refetch = protobuf_begin(response, 2);
-    protobuf_put_varint(response, request->apply_chunk.index);
-    protobuf_end(response, refetch);
-    protobuf_put_bytes(response, 3, request->apply_chunk.sender);
+void abci_put_chunk_result(struct writer *response, bool accept) {
+    protobuf_put_number(response, 1, accept ? RESPONSE_ACCEPT : RESPONSE_REJECT_CHUNK);
 }

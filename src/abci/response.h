@@ -5,9 +5,6 @@
 
 #include "abci/request.h"
 
-enum abci_offer_result { ABCI_OFFER_ACCEPT = 1, ABCI_OFFER_ABORT, ABCI_OFFER_REJECT, ABCI_OFFER_REJECT_FORMAT };
-enum abci_chunk_result { ABCI_CHUNK_ACCEPT = 1, ABCI_CHUNK_ABORT, ABCI_CHUNK_RETRY, ABCI_CHUNK_REJECT_SNAPSHOT = 5 };
-
 /* `height` and `app_hash` are those of the last committed block. */
 void abci_put_info(struct writer *response, const char *version, uint64_t app_version, uint64_t height,
                    struct slice app_hash);
@@ -20,9 +17,8 @@ void abci_put_verdict(struct writer *response, bool accept);
 /* The extension for ABCI_EXTEND_VOTE, the chunk for ABCI_LOAD_SNAPSHOT_CHUNK, or one more transaction for ABCI_PREPARE_PROPOSAL. */
 void abci_put_payload(struct writer *response, struct slice payload);
 
-/* ABCI_FINALIZE_BLOCK takes one result for each transaction, any number of validator updates, and the hash. Only whether a transaction
- * was refused goes into the next block's header, so releases that name the cause differently still agree. */
-void abci_put_tx_result(struct writer *response, enum status status);
+/* ABCI_FINALIZE_BLOCK takes one result for each transaction, any number of validator updates, and the hash. */
+void abci_put_tx_success(struct writer *response);
 void abci_put_validator_update(struct writer *response, struct abci_validator validator);
 void abci_put_app_hash(struct writer *response, struct slice app_hash);
 /* ABCI_COMMIT: the node may delete blocks below `height`. */
@@ -30,9 +26,8 @@ void abci_put_retain_height(struct writer *response, uint64_t height);
 
 /* One more snapshot for ABCI_LIST_SNAPSHOTS. */
 void abci_put_snapshot(struct writer *response, const struct abci_snapshot *snapshot);
-void abci_put_offer_result(struct writer *response, enum abci_offer_result result);
-/* With ABCI_CHUNK_RETRY the node fetches the chunk of `request` again, from another sender. */
-void abci_put_chunk_result(struct writer *response, const struct abci_request *request,
-                           enum abci_chunk_result result);
+/* After a rejection the node tries another snapshot. */
+void abci_put_offer_result(struct writer *response, bool accept);
+void abci_put_chunk_result(struct writer *response, bool accept);
 
 #endif

@@ -53,16 +53,15 @@ func main() {
 	write("verify", ToRequestVerifyVoteExtension(&RequestVerifyVoteExtension{ValidatorAddress: address, Height: 300, VoteExtension: root}),
 		ToResponseVerifyVoteExtension(&ResponseVerifyVoteExtension{Status: ResponseVerifyVoteExtension_ACCEPT}))
 	write("finalize", ToRequestFinalizeBlock(&RequestFinalizeBlock{Txs: txs, Misbehavior: lies, Hash: key, Height: 300, Time: when}),
-		ToResponseFinalizeBlock(&ResponseFinalizeBlock{TxResults: []*ExecTxResult{{}, {Code: 1, Log: refusal}, {}},
+		ToResponseFinalizeBlock(&ResponseFinalizeBlock{TxResults: []*ExecTxResult{{}, {}, {}},
 			ValidatorUpdates: []ValidatorUpdate{Ed25519ValidatorUpdate(key, 0), Ed25519ValidatorUpdate(key, 1)}, AppHash: root}))
 	write("commit", ToRequestCommit(), ToResponseCommit(&ResponseCommit{RetainHeight: 300}))
 	write("list", ToRequestListSnapshots(&RequestListSnapshots{}),
 		ToResponseListSnapshots(&ResponseListSnapshots{Snapshots: []*Snapshot{snapshot}}))
 	write("offer", ToRequestOfferSnapshot(&RequestOfferSnapshot{Snapshot: snapshot, AppHash: key}),
-		ToResponseOfferSnapshot(&ResponseOfferSnapshot{Result: ResponseOfferSnapshot_REJECT_FORMAT}))
+		ToResponseOfferSnapshot(&ResponseOfferSnapshot{Result: ResponseOfferSnapshot_REJECT}))
 	write("load", ToRequestLoadSnapshotChunk(&RequestLoadSnapshotChunk{Height: 300, Format: 1, Chunk: 2}),
 		ToResponseLoadSnapshotChunk(&ResponseLoadSnapshotChunk{Chunk: root}))
 	write("apply", ToRequestApplySnapshotChunk(&RequestApplySnapshotChunk{Index: 200, Chunk: root, Sender: "peer"}),
-		ToResponseApplySnapshotChunk(&ResponseApplySnapshotChunk{Result: ResponseApplySnapshotChunk_RETRY,
-			RefetchChunks: []uint32{200}, RejectSenders: []string{"peer"}}))
+		ToResponseApplySnapshotChunk(&ResponseApplySnapshotChunk{Result: ResponseApplySnapshotChunk_REJECT_SNAPSHOT}))
 }

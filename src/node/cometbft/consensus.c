@@ -71,7 +71,7 @@ enum abci_outcome consensus_extend(struct node *node, const struct abci_request 
 /* A member's vote counts even if its extension is useless: it could as well have sent none, and ABCI requires all
  * members to give the same verdict. */
 enum abci_outcome consensus_verify(struct node *node, const struct abci_request *request, struct writer *response) {
-    const struct abci_vote *vote = &request->verify_vote.vote;
+    const struct abci_vote *vote = &request->verify_vote;
     uint32_t member = consensus_voter(node, vote->address);
     enum status status = replica_take_extension(node->replica, node_now(node), member, vote->extension);
     if (status != STATUS_OK)
@@ -123,7 +123,7 @@ enum abci_outcome consensus_finalize(struct node *node, const struct abci_reques
                              consensus_refusal(status));
     }
     node->bridge->finalized = block->height;
-    for (size_t i = 0; i < block->txs.count; i++) abci_put_tx_result(response, STATUS_OK);
+    for (size_t i = 0; i < block->txs.count; i++) abci_put_tx_success(response);
     if (block->height == replica_executed_view(node->replica)) validators_put_updates(machine, response);
     machine_checkpoint(machine, &checkpoint);
     abci_put_app_hash(response, slice_of(checkpoint.root.bytes, HASH_BYTES));

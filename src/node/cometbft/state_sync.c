@@ -70,10 +70,10 @@ static void state_sync_reject(struct node *node, enum status status) {
 }
 
 enum abci_outcome state_sync_offer(struct node *node, const struct abci_request *request, struct writer *response) {
-    node->bridge->offered = request->offer_snapshot.snapshot.height;
-    enum status status = state_sync_begin(node, &request->offer_snapshot.snapshot);
+    node->bridge->offered = request->offer_snapshot.height;
+    enum status status = state_sync_begin(node, &request->offer_snapshot);
     if (status != STATUS_OK) state_sync_reject(node, status);
-    abci_put_offer_result(response, status == STATUS_OK ? ABCI_OFFER_ACCEPT : ABCI_OFFER_REJECT);
+    abci_put_offer_result(response, status == STATUS_OK);
     return ABCI_ANSWERED;
 }
 
@@ -94,6 +94,6 @@ static enum status state_sync_take(struct node *node, uint64_t index, struct sli
 enum abci_outcome state_sync_apply(struct node *node, const struct abci_request *request, struct writer *response) {
     enum status status = state_sync_take(node, request->apply_chunk.index, request->apply_chunk.chunk);
     if (status != STATUS_OK) state_sync_reject(node, status);
-    abci_put_chunk_result(response, request, status == STATUS_OK ? ABCI_CHUNK_ACCEPT : ABCI_CHUNK_REJECT_SNAPSHOT);
+    abci_put_chunk_result(response, status == STATUS_OK);
     return ABCI_ANSWERED;
 }

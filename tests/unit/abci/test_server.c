@@ -42,44 +42,46 @@ static void app_init_chain(struct abci_request request, struct writer *response)
 
 static void app_finalize(struct abci_block block, struct writer *response) {
     struct abci_misbehaviour lie;
-    struct slice tx;
+    struct slice tx = slice_of_text("");
     assert_true(abci_next_misbehaviour(&block.misbehaviours, &lie) && lie.kind == ABCI_DUPLICATE_VOTE &&
                 lie.height == 298);
     assert_slice(lie.address, ADDRESS);
-    while (abci_next_tx(&block.txs, &tx)) abci_put_tx_result(response, tx.bytes > 0 ? STATUS_OK : STATUS_TRUNCATED);
+    while (abci_next_tx(&block.txs, &tx)) abci_put_tx_success(response);
+    assert_true(tx.bytes == 300 && tx.data[0] == 'x');
     for (uint64_t power = 0; power < 2; power++)
         abci_put_validator_update(response, (struct abci_validator){slice_of_text(KEY), power});
     abci_put_app_hash(response, ROOT);
 }
 
 static void app_block(enum abci_method method, struct abci_block block, struct writer *response) {
-    struct slice tx;
+    char long_tx[300];
+    memset(long_tx, 'x', sizeof long_tx);
     assert_int_equal(block.height, 300);
     if (method == ABCI_FINALIZE_BLOCK) app_finalize(block, response);
     if (method == ABCI_PROCESS_PROPOSAL) abci_put_verdict(response, block.txs.count != 3);
-    if (method == ABCI_EXTEND_VOTE) abci_put_payload(response, ROOT);
     if (method != ABCI_PREPARE_PROPOSAL) return;
     assert_int_equal(block.tx_bytes_max, 1 << 20);
-    while (abci_next_tx(&block.txs, &tx)) abci_put_payload(response, tx);
+    abci_put_payload(response, slice_of_text("first"));
+    abci_put_payload(response, slice_of(NULL, 0));
+    abci_put_payload(response, slice_of(long_tx, sizeof long_tx));
 }
 
 static void app_snapshots(const struct abci_request *request, struct writer *response) {
-    const struct abci_snapshot *offered = &request->offer_snapshot.snapshot;
+    const struct abci_snapshot *offered = &request->offer_snapshot;
     if (request->method == ABCI_LIST_SNAPSHOTS) {
         abci_put_snapshot(response, &(struct abci_snapshot){300, 1, 2, ROOT, slice_of_text("about")});
     } else if (request->method == ABCI_OFFER_SNAPSHOT) {
         assert_true(offered->height == 300 && offered->format == 1 && offered->chunk_count == 2);
         assert_slice(offered->hash, "root");
         assert_slice(offered->metadata, "about");
-        assert_slice(request->offer_snapshot.app_hash, KEY);
-        abci_put_offer_result(response, ABCI_OFFER_REJECT_FORMAT);
+        abci_put_offer_result(response, false);
     } else if (request->method == ABCI_LOAD_SNAPSHOT_CHUNK) {
         assert_true(request->load_chunk.height == 300 && request->load_chunk.format == 1 &&
                     request->load_chunk.index == 2);
         abci_put_payload(response, ROOT);
     } else {
         assert_slice(request->apply_chunk.chunk, "root");
-        abci_put_chunk_result(response, request, ABCI_CHUNK_RETRY);
+        abci_put_chunk_result(response, request->apply_chunk.index != 200);
     }
 }
 
@@ -101,14 +103,15 @@ static enum abci_outcome app_on_request(void *context, const struct abci_request
     case ABCI_INFO: return app_info(request, response);
     case ABCI_INIT_CHAIN: app_init_chain(*request, response); break;
     case ABCI_QUERY: assert_slice(request->query.path, "/p2p"); break;
+    case ABCI_EXTEND_VOTE: abci_put_payload(response, ROOT); break;
     case ABCI_COMMIT: abci_put_retain_height(response, 300); break;
     case ABCI_CHECK_TX:
         assert_slice(request->check_tx.tx, "first");
         abci_put_status(response, STATUS_TRUNCATED);
         break;
     case ABCI_VERIFY_VOTE_EXTENSION:
-        assert_slice(request->verify_vote.vote.address, ADDRESS);
-        abci_put_verdict(response, slice_equal(request->verify_vote.vote.extension, ROOT));
+        assert_slice(request->verify_vote.address, ADDRESS);
+        abci_put_verdict(response, slice_equal(request->verify_vote.extension, ROOT));
         break;
     default:
         if (request->method < ABCI_PREPARE_PROPOSAL)
