@@ -28,6 +28,7 @@ rules = [
   'rule_1_idle_cluster_arms_no_timer',
   'rule_1_notarized_block_that_is_not_final_gets_an_empty_one',
   'rule_2_leader_proves_skipped_views_nullified',
+  'rule_2_skipped_block_is_final_elsewhere',
   'rule_2_unproven_parent_gets_no_vote',
   'rule_3_first_valid_proposal_gets_the_only_notarize_vote',
   'rule_4_notarize_before_and_after_nullify',
