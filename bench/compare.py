@@ -5,7 +5,6 @@ import collections
 import concurrent.futures
 import functools
 import os
-import pathlib
 import shutil
 import statistics
 import subprocess
@@ -13,18 +12,12 @@ import time
 from collections.abc import Callable
 
 import groups
-from groups import Cluster, Group
+from groups import Cluster, Group, cpu_seconds
 
 SINGLES = 100
 SYNC_DELAY_MS = 50
 SYNC_PAUSE_S = 1.5  # until the slowed group is at rest again
 Figures = dict[str, float]
-
-
-def cpu_seconds(group: Group) -> float:
-    """Of all threads of all members, in user space and in the kernel."""
-    threads = (path for pid in group.pids for path in pathlib.Path(f"/proc/{pid}/task").glob("*/schedstat"))
-    return sum(int(path.read_text().split()[0]) for path in threads) / 1e9
 
 
 def latencies_ms(group: Group, numbers: range, pause: float) -> list[float]:
@@ -39,10 +32,10 @@ def latencies_ms(group: Group, numbers: range, pause: float) -> list[float]:
 
 
 def single(group: Group) -> Figures:
-    before = cpu_seconds(group)
+    before = cpu_seconds(group.pids)
     taken = latencies_ms(group, range(100, 100 + SINGLES), 0.02)
     return {
-        "one item: CPU over all members, ms": (cpu_seconds(group) - before) * 1000 / SINGLES,
+        "one item: CPU over all members, ms": (cpu_seconds(group.pids) - before) * 1000 / SINGLES,
         "one item: until final, p50, ms": statistics.median(taken),
         "one item: until final, p90, ms": statistics.quantiles(taken, n=10)[-1],
     }
@@ -79,12 +72,12 @@ def load(group: Group) -> Figures:
         for body in bodies[member]:
             group.send(member, body)
 
-    goal, before, began = group.committed() + items, cpu_seconds(group), time.monotonic()
+    goal, before, began = group.committed() + items, cpu_seconds(group.pids), time.monotonic()
     with concurrent.futures.ThreadPoolExecutor(len(members)) as pool:
         list(pool.map(send_all, members))
     Cluster.wait_until(lambda: group.committed() >= goal, "everything is committed", 300)
     return {
-        "load: CPU an item over all members, us": (cpu_seconds(group) - before) * 1e6 / items,
+        "load: CPU an item over all members, us": (cpu_seconds(group.pids) - before) * 1e6 / items,
         "load: committed, thousand items a second": items / (time.monotonic() - began) / 1000,
     }
 

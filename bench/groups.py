@@ -11,12 +11,12 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Any, Protocol
 
 sys.path.insert(0, str(pathlib.Path(__file__).parent.parent / "tests" / "cluster"))
 import encoded  # noqa: E402
-from cluster import Cluster, Refused, free_base_port  # noqa: E402
+from cluster import Cluster, Member, Refused, free_base_port  # noqa: E402
 
 FILLER = "seen at the gateway of the northern plant, sensor seven, second rack, rule 4711 " * 2
 OBSERVATION_BYTES = 120
@@ -25,6 +25,20 @@ ITEM_BYTES = 157  # a tell with such an observation, encoded
 
 def observation(member: int, number: int) -> str:
     return f"{member}/{number} {FILLER}"[:OBSERVATION_BYTES]
+
+
+def cpu_seconds(pids: list[int]) -> float:
+    """Of all threads of all members, in user space and in the kernel."""
+    threads = (path for pid in pids for path in pathlib.Path(f"/proc/{pid}/task").glob("*/schedstat"))
+    return sum(int(path.read_text().split()[0]) for path in threads) / 1e9
+
+
+def cpu_milliseconds(member: Member, request: Callable[[], object]) -> float:
+    """How long a request occupies the member's loop."""
+    before = cpu_seconds([member.process.pid])
+    request()
+    time.sleep(0.02)  # the kernel counts the time once the member waits again
+    return (cpu_seconds([member.process.pid]) - before) * 1000
 
 
 class Group(Protocol):

@@ -1,16 +1,14 @@
-"""How long lists of questions and TAXII pages take in a group of four with many verdicts.
+"""One member's CPU time for pages of questions and of TAXII objects, in a group of four with many verdicts.
 
 usage: python3 bench/lists.py [QUESTIONS]      (default: 100000)
 """
 
-import contextlib
 import pathlib
 import statistics
 import sys
 import time
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tests" / "cluster"))
-from cluster import Cluster, Member  # noqa: E402
+from groups import Cluster, Member, cpu_milliseconds
 
 PORTION = 5000
 OBJECTS = "/taxii2/root/collections/verdicts/objects/"
@@ -28,13 +26,7 @@ def fill(cluster: Cluster, count: int) -> None:
 
 
 def milliseconds(member: Member, path: str) -> float:
-    with contextlib.closing(member.connection()) as connection:
-        began = time.monotonic()
-        connection.request("GET", path)
-        response = connection.getresponse()
-        response.read()
-        assert response.status == 200, path
-        return (time.monotonic() - began) * 1000
+    return cpu_milliseconds(member, lambda: member.get(path))
 
 
 def main(count: int) -> None:

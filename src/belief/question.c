@@ -79,7 +79,7 @@ void question_free(struct question *question, struct pool *pool) {
 }
 
 static enum status clone_parts(const struct question *question, struct holder holder, struct question *copy) {
-    TRY(table_clone(&question->table, holder, &copy->table));
+    table_clone(&question->table, holder, &copy->table);
     if (question_is_panel(&question->parameters)) return panel_clone(question, holder, copy);
     return pooling_clone(question, holder, copy);
 }
@@ -91,7 +91,6 @@ enum status question_clone(const struct question *question, struct pool *pool, s
     copy->charge = pool_rounded(sizeof *copy);
     copy->panel = (struct panel){.open = QUEUE_EMPTY, .answer = TABLE_NONE};
     copy->pooling = (struct pooling){0};
-    table_init(&copy->table, question->table.entry_bytes);
     if (clone_parts(question, question_holder(copy, pool), copy) != STATUS_OK) {
         question_free(copy, pool);
         return STATUS_STATE_FULL;

@@ -138,7 +138,7 @@ enum status question_create(struct pool *pool, const struct question_parameters 
                             struct question **ret_question) MUST_USE;
 /* Gives back everything. NULL is ignored. */
 void question_free(struct question *question, struct pool *pool);
-/* A deep copy in another pool (or the same one). STATUS_STATE_FULL, nothing left behind, when it has no room. */
+/* A copy to try evidence on, in a pool with room for it. It is made lazily, so the original must stay as it is while the copy is used. */
 enum status question_clone(const struct question *question, struct pool *pool,
                            struct question **ret_question) MUST_USE;
 

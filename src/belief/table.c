@@ -28,46 +28,89 @@ void table_init(struct table *table, size_t entry_bytes) {
 
 static uint32_t chunk_count(const struct table *table) { return (table->count + CHUNK_ENTRIES - 1) / CHUNK_ENTRIES; }
 
+static size_t table_chunk_bytes(const struct table *table) { return CHUNK_ENTRIES * table->entry_bytes; }
+
+/* Clones. They have the layout and the charge of a full copy, but fetch chunks and blocks of slots at their first use. */
+
+enum { TABLE_BLOCK_SLOTS = 512 };
+
+struct table_source {
+    struct table table;
+    struct pool *pool;
+    bool is_fetched[]; /* for each block of slots */
+};
+
+static size_t table_source_bytes(const struct table *original) {
+    return sizeof(struct table_source) + original->slot_count / TABLE_BLOCK_SLOTS + 1;
+}
+
+static bool table_shares_chunk(const struct table *table, uint32_t chunk) {
+    return table->source != NULL && chunk < table->source->table.chunk_capacity && table->chunks[chunk] != NULL &&
+           table->chunks[chunk] == table->source->table.chunks[chunk];
+}
+
+static void table_fetch_chunk(const struct table *table, uint32_t chunk) {
+    uint8_t *own = pool_take_raw(table->source->pool, table_chunk_bytes(table));
+    CHECK(own != NULL);
+    table->chunks[chunk] = memcpy(own, table->chunks[chunk], table_chunk_bytes(table));
+}
+
+/* An index that has grown was fetched whole. */
+static bool table_shares_slots(const struct table *table) {
+    return table->source != NULL && table->slot_count == table->source->table.slot_count;
+}
+
+static uint64_t table_fetch_slot(const struct table *table, uint32_t at) {
+    uint32_t block = at / TABLE_BLOCK_SLOTS, first = block * TABLE_BLOCK_SLOTS;
+    size_t bytes = num_min_size(TABLE_BLOCK_SLOTS, table->slot_count) * sizeof *table->slots;
+    if (!table->source->is_fetched[block]) memcpy(&table->slots[first], &table->source->table.slots[first], bytes);
+    table->source->is_fetched[block] = true;
+    return table->slots[at];
+}
+
+/* The slots that finding, adding or removing can touch: from the hash's own up to the first empty one. */
+static void table_fetch_cluster(const struct table *table, uint32_t hash) {
+    while (table_shares_slots(table) && table_fetch_slot(table, hash & (table->slot_count - 1)) != 0) hash++;
+}
+
 void table_free(struct table *table, struct holder holder) {
-    size_t entry_bytes = table->entry_bytes;
-    for (uint32_t i = 0; i < table->chunk_capacity; i++)
-        holder_give(holder, table->chunks[i], CHUNK_ENTRIES * entry_bytes);
+    size_t chunk_charge = pool_rounded(table_chunk_bytes(table));
+    for (uint32_t i = 0; i < table->chunk_capacity; i++) {
+        if (table_shares_chunk(table, i))
+            *holder.charge -= chunk_charge;
+        else
+            holder_give(holder, table->chunks[i], table_chunk_bytes(table));
+    }
     holder_give(holder, table->chunks, table->chunk_capacity * sizeof *table->chunks);
     holder_give(holder, table->slots, table->slot_count * sizeof *table->slots);
-    table_init(table, entry_bytes);
+    if (table->source != NULL) pool_give(holder.pool, table->source, table_source_bytes(&table->source->table));
+    table_init(table, table->entry_bytes);
 }
 
-static enum status clone_chunks(const struct table *table, struct holder holder, struct table *copy) {
-    for (uint32_t i = 0; i < table->chunk_capacity; i++) {
-        size_t bytes = CHUNK_ENTRIES * table->entry_bytes;
-        if (table->chunks[i] == NULL) continue;
-        copy->chunks[i] = holder_take(holder, bytes);
-        if (copy->chunks[i] == NULL) return STATUS_STATE_FULL;
-        memcpy(copy->chunks[i], table->chunks[i], bytes);
-    }
-    return STATUS_OK;
+static void *table_take_raw(struct holder holder, size_t bytes) {
+    if (bytes == 0) return NULL;
+    void *piece = pool_take_raw(holder.pool, bytes);
+    CHECK(piece != NULL);
+    *holder.charge += pool_rounded(bytes);
+    return piece;
 }
 
-enum status table_clone(const struct table *table, struct holder holder, struct table *copy) {
-    table_init(copy, table->entry_bytes);
-    if (table->chunk_capacity > 0) {
-        copy->chunks = holder_take(holder, table->chunk_capacity * sizeof *copy->chunks);
-        if (copy->chunks != NULL) copy->chunk_capacity = table->chunk_capacity;
-    }
-    if (table->slot_count > 0) {
-        copy->slots = holder_take(holder, table->slot_count * sizeof *copy->slots);
-        if (copy->slots != NULL) copy->slot_count = table->slot_count;
-    }
-    bool full = copy->chunk_capacity < table->chunk_capacity || copy->slot_count < table->slot_count;
-    if (full || clone_chunks(table, holder, copy) != STATUS_OK) {
-        table_free(copy, holder);
-        return STATUS_STATE_FULL;
-    }
-    if (table->slot_count > 0) memcpy(copy->slots, table->slots, table->slot_count * sizeof *copy->slots);
-    copy->count = table->count;
-    copy->free = table->free;
-    return STATUS_OK;
+void table_clone(const struct table *table, struct holder holder, struct table *copy) {
+    struct table_source *source = pool_take(holder.pool, table_source_bytes(table));
+    CHECK(source != NULL && table->source == NULL);
+    source->table = *copy = *table;
+    source->pool = holder.pool;
+    copy->source = source;
+    copy->slots = table_take_raw(holder, table->slot_count * sizeof *copy->slots);
+    copy->chunks = table_take_raw(holder, table->chunk_capacity * sizeof *copy->chunks);
+    if (copy->chunks == NULL) return;
+    memcpy(copy->chunks, table->chunks, table->chunk_capacity * sizeof *copy->chunks);
+    uint32_t chunks = chunk_count(table);
+    if (chunks < table->chunk_capacity && table->chunks[chunks] != NULL) chunks++; /* reserved, and still empty */
+    *holder.charge += chunks * pool_rounded(table_chunk_bytes(table));
 }
+
+/* Entries. */
 
 /* Mixes the whole key into 32 bits: the multiply-and-fold of wyhash. The order of the bytes in a word differs between
  * machines; only the layout of the index depends on it. */
@@ -84,6 +127,7 @@ static uint32_t key_hash(const struct hash *observation, uint32_t member) {
 
 struct entry *table_entry(const struct table *table, uint32_t number) {
     CHECK(number < table->count);
+    if (table_shares_chunk(table, number / CHUNK_ENTRIES)) table_fetch_chunk(table, number / CHUNK_ENTRIES);
     uint8_t *chunk = table->chunks[number / CHUNK_ENTRIES];
     return (struct entry *)(void *)(chunk + (number % CHUNK_ENTRIES) * table->entry_bytes);
 }
@@ -92,6 +136,7 @@ uint32_t table_find(const struct table *table, const struct hash *observation, u
     if (table->slot_count == 0) return TABLE_NONE;
     uint32_t hash = key_hash(observation, member);
     uint32_t mask = table->slot_count - 1;
+    table_fetch_cluster(table, hash);
     for (uint32_t at = hash & mask; table->slots[at] != 0; at = (at + 1) & mask) {
         if ((uint32_t)(table->slots[at] >> 32) != hash) continue;
         uint32_t number = (uint32_t)table->slots[at] - 1;
@@ -114,6 +159,8 @@ static enum status grow_slots(struct table *table, struct holder holder) {
     uint32_t wider = table->slot_count == 0 ? SLOTS_FIRST : table->slot_count * 2;
     uint64_t *slots = holder_take(holder, wider * sizeof *slots);
     if (slots == NULL) return STATUS_STATE_FULL;
+    for (uint32_t at = 0; table_shares_slots(table) && at < table->slot_count; at += TABLE_BLOCK_SLOTS)
+        (void)table_fetch_slot(table, at);
     probe_copy_all(table_index(table), (struct probe_table){slots, wider, 1});
     holder_give(holder, table->slots, table->slot_count * sizeof *table->slots);
     table->slots = slots;
@@ -156,7 +203,7 @@ static enum status reserve_chunk(struct table *table, struct holder holder) {
     uint32_t chunk = table->count / CHUNK_ENTRIES;
     if (chunk == table->chunk_capacity) TRY(grow_chunks(table, holder));
     if (table->chunks[chunk] != NULL) return STATUS_OK;
-    table->chunks[chunk] = holder_take(holder, CHUNK_ENTRIES * table->entry_bytes);
+    table->chunks[chunk] = holder_take(holder, table_chunk_bytes(table));
     return table->chunks[chunk] == NULL ? STATUS_STATE_FULL : STATUS_OK;
 }
 
@@ -200,6 +247,7 @@ uint32_t table_add(struct table *table, const struct hash *observation, uint32_t
     entry->observation = *observation;
     entry->member = member;
     uint64_t slot = table_slot_of(entry, number);
+    table_fetch_cluster(table, (uint32_t)(slot >> 32));
     *probe_find(table_index(table), slot) = slot;
     return number;
 }
@@ -207,6 +255,8 @@ uint32_t table_add(struct table *table, const struct hash *observation, uint32_t
 void table_remove(struct table *table, uint32_t number) {
     struct entry *entry = table_entry(table, number);
     CHECK(entry->state != TABLE_FREE);
-    probe_remove(table_index(table), table_slot_of(entry, number));
+    uint64_t slot = table_slot_of(entry, number);
+    table_fetch_cluster(table, (uint32_t)(slot >> 32));
+    probe_remove(table_index(table), slot);
     free_place(table, number);
 }

@@ -42,6 +42,7 @@ struct table {
     uint8_t **chunks;
     uint32_t chunk_capacity;
     uint32_t free; /* a free place, its number + 1, each with the next one in `member`; 0: there is none */
+    struct table_source *source; /* of a clone, otherwise NULL */
 };
 
 /* The state of a free place; no mode has it. */
@@ -50,8 +51,8 @@ struct table {
 void table_init(struct table *table, size_t entry_bytes);
 /* Gives everything back and leaves an empty table. */
 void table_free(struct table *table, struct holder holder);
-/* `copy` must be uninitialised or empty. STATUS_STATE_FULL: the copy is empty. */
-enum status table_clone(const struct table *table, struct holder holder, struct table *copy) MUST_USE;
+/* A lazy copy. The original is never written to, and must stay as it is while the copy is used; the pool has room for all of it. */
+void table_clone(const struct table *table, struct holder holder, struct table *copy);
 
 /* The number of the entry, or TABLE_NONE. */
 uint32_t table_find(const struct table *table, const struct hash *observation, uint32_t member);

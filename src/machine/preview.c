@@ -6,10 +6,10 @@
 #include "base/check.h"
 #include "machine/state.h"
 
-static void copy_from_state(struct machine *machine, uint32_t index) {
-    struct preview *preview = &machine->preview;
-    matter_clone(&machine->docket.matters[index], &preview->setting, &preview->matter);
-    preview->is_known = true;
+/* Most previews find nothing to apply, and need no copy. */
+static void preview_copy_once(struct preview *preview) {
+    if (preview->committed != NULL) matter_clone(preview->committed, &preview->setting, &preview->matter);
+    preview->committed = NULL;
 }
 
 void machine_preview_begin(struct machine *machine, const struct question_id *id) {
@@ -17,7 +17,6 @@ void machine_preview_begin(struct machine *machine, const struct question_id *id
     uint32_t index;
     CHECK(!preview->is_open && !machine->is_unusable);
     preview->is_open = true;
-    preview->is_known = false;
     preview->is_changed = false;
     preview->id = *id;
     pool_init(&preview->pool, preview->region, preview->region_bytes);
@@ -26,7 +25,8 @@ void machine_preview_begin(struct machine *machine, const struct question_id *id
     /* What may never be agreed on is nothing for the detectors. */
     preview->setting.context.on_seal = NULL;
     preview->setting.context.had_seen = NULL;
-    if (docket_find(&machine->docket, id, &index)) copy_from_state(machine, index);
+    preview->is_known = docket_find(&machine->docket, id, &index);
+    preview->committed = preview->is_known ? &machine->docket.matters[index] : NULL;
 }
 
 static void apply_ask(struct machine *machine, uint32_t member, const struct item_ask *ask, struct slice bytes) {
@@ -56,6 +56,7 @@ void machine_preview_apply(struct machine *machine, const struct machine_origin 
     }
     if (!is_about_question(item->kind)) return;
     if (!preview->is_known || !question_id_equal(matter_of_item(item), &preview->id)) return;
+    preview_copy_once(preview);
     const struct hashed_item hashed = hashed_item_of(item, item_bytes);
     enum status status = matter_apply(&preview->setting, &preview->matter, origin, &hashed, &is_changed);
     if (status == STATUS_OK || is_changed) preview->is_changed = true;
@@ -78,7 +79,7 @@ enum status machine_preview_end(struct machine *machine, struct record_belief *r
     if (preview->is_changed) {
         settle(preview, ret_belief);
     } else {
-        matter_belief(&preview->matter, ret_belief);
+        matter_belief(preview->committed != NULL ? preview->committed : &preview->matter, ret_belief);
     }
     return STATUS_OK;
 }

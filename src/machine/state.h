@@ -21,6 +21,7 @@ struct preview {
     size_t region_bytes;
     struct pool pool;
     struct setting setting;
+    const struct matter *committed; /* in the state, until `matter` is a copy of it */
     struct matter matter;
 };
 

@@ -90,11 +90,10 @@ static struct question *reloaded(const struct question *question) {
 static void move_house(struct story *story) {
     uint64_t how = prng_below(&story->prng, 20);
     if (how > 1) return;
-    struct question *other = NULL;
-    if (how == 0)
-        other = reloaded(story->question);
-    else
-        assert_int_equal(question_clone(story->question, &pool, &other), STATUS_OK);
+    struct question *clone = NULL;
+    if (how == 1) assert_int_equal(question_clone(story->question, &pool, &clone), STATUS_OK);
+    struct question *other = reloaded(how == 1 ? clone : story->question);
+    question_free(clone, &pool);
     question_free(story->question, &pool);
     story->question = other;
 }
