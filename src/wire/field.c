@@ -14,22 +14,31 @@ static bool has_late_control(struct slice text) {
     return false;
 }
 
-/* How many bytes at the front are printable ASCII, in whole words. The first byte below 0x20 borrows into its own top bit, and 0x7f
- * carries into it; a word without either has no borrow or carry between its bytes. */
-static size_t field_printable_bytes(struct slice text) {
-    const uint64_t each = UINT64_C(0x0101010101010101);
-    size_t at = 0;
-    for (uint64_t word; at + sizeof word <= text.bytes; at += sizeof word) {
-        memcpy(&word, text.data + at, sizeof word);
-        if (((word | (word - 0x20 * each) | (word + each)) & 0x80 * each) != 0) break;
-    }
-    return at;
+typedef int8_t field_block __attribute__((vector_size(16)));
+
+/* Bytes from 0x80 on are negative here. */
+static field_block field_unprintable(const uint8_t *bytes) {
+    field_block block;
+    memcpy(&block, bytes, sizeof block);
+    return (field_block)((block < 0x20) | (block == 0x7f));
+}
+
+/* Whether a text of at least one block is all printable ASCII. The last block may overlap the one before it. */
+static bool field_is_long_ascii(struct slice text) {
+    uint64_t halves[2];
+    if (text.bytes < sizeof(field_block)) return false;
+    size_t last = text.bytes - sizeof(field_block);
+    field_block wrong = field_unprintable(text.data + last);
+    for (size_t at = 0; at < last; at += sizeof wrong) wrong |= field_unprintable(text.data + at);
+    memcpy(halves, &wrong, sizeof halves);
+    return (halves[0] | halves[1]) == 0;
 }
 
 bool field_text_valid(struct slice text, size_t max) {
     if (text.bytes == 0 || text.bytes > max) return false;
+    if (field_is_long_ascii(text)) return true;
     uint8_t seen = 0;
-    for (size_t at = field_printable_bytes(text); at < text.bytes; at++) {
+    for (size_t at = 0; at < text.bytes; at++) {
         uint8_t byte = text.data[at];
         if (byte < 0x20 || byte == 0x7f) return false;
         seen |= byte;

@@ -8,7 +8,7 @@
 
 static void any_two_bytes_at_any_place_then_only_printable_text_is_valid(void **state) {
     (void)state;
-    uint8_t text[19];
+    uint8_t text[35];
     for (size_t at = 0; at + 1 < sizeof text; at++) {
         for (unsigned pair = 0; pair <= 0xffff; pair++) {
             memset(text, 'a', sizeof text);
