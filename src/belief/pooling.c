@@ -130,7 +130,8 @@ enum status pooling_tell(struct question *question, struct holder holder, const 
     uint32_t k = question->parameters.hypotheses;
     uint32_t member = evidence->member;
     TRY(pooling_check_tell(question, member, evidence->observation, y));
-    uint32_t said = table_find(&question->table, evidence->observation, member);
+    uint32_t said =
+        question_is_standing(question) ? table_find(&question->table, evidence->observation, member) : TABLE_NONE;
     if (said != TABLE_NONE) pooling_forget_item(question, said);
     TRY(pooling_widen(question, holder, context->members));
     TRY(table_reserve(&question->table, holder));

@@ -184,7 +184,9 @@ void table_foresee(const struct table *table, const uint8_t observation[HASH_BYT
     struct hash key;
     if (table->slot_count == 0) return;
     memcpy(key.bytes, observation, HASH_BYTES);
-    __builtin_prefetch(&table->slots[key_hash(&key, member) & (table->slot_count - 1)]);
+    size_t home = key_hash(&key, member);
+    __builtin_prefetch(probe_slot(table_index(table), home));
+    __builtin_prefetch(probe_slot(table_index(table), home + 8)); /* a search often runs into the next cache line */
 }
 
 static enum status grow_chunks(struct table *table, struct holder holder) {

@@ -200,6 +200,7 @@ enum status matter_check(const struct setting *setting, const struct matter *mat
                          const struct hashed_item *hashed) {
     const struct item *item = hashed->item;
     int64_t ratio[2];
+    if (matter->question != NULL) question_foresee(matter->question, member, &hashed->observation);
     TRY(check_outside(setting, matter, member, item));
     if (item->kind == ITEM_CLOSE || item->kind == ITEM_REVEAL) return STATUS_OK;
     if (item->kind == ITEM_RETRACT)
