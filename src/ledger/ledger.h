@@ -1,5 +1,5 @@
-/* The ledger: everything that one member must not forget, in one SQLite file that an auditor can read with the
- * sqlite3 shell (ledger/schema.c has the tables and their comments).
+/* The ledger: everything that one member must not forget, in an SQLite file that an auditor can read with the
+ * sqlite3 shell (ledger/schema.c has the tables and their comments). Large batches are beside it (ledger/segment.h).
  *
  * It is the durable side of replica/ports.h: the persist functions collect what a replica hands over in one
  * transaction, and ledger_commit makes all of it durable with one sync (docs/protocol.md 2 and 4: a batch is durable

@@ -45,7 +45,7 @@ void segment_roll_back(struct segment *segment);
 void segment_sweep(const struct segment *segment, sqlite3 *database);
 void segment_close(struct segment *segment);
 
-/* For those who move or remove a closed ledger. Linking gives each segment a second name, beside `other_path`; STATUS_IO. */
+/* For those who rename a closed ledger. Linking gives each segment a second name, beside `other_path`; STATUS_IO. */
 enum status segment_link_all(const char *ledger_path, const char *other_path) MUST_USE;
 void segment_remove_all(const char *ledger_path);
 

@@ -146,7 +146,6 @@ void node_remove_ledger(const char *path) {
         (void)snprintf(name, sizeof name, "%s%s", path, ENDS[i]);
         (void)unlink(name);
     }
-    segment_remove_all(path);
 }
 
 static enum status make_ledger(struct node *node, const char *path, const struct machine *machine) {
@@ -203,7 +202,8 @@ static enum status put_in_place(struct node *node, const char *path) {
     (void)unlink(log);
     if (rename(path, node->config->ledger_path) != 0) return STATUS_IO;
     TRY(file_sync_name(path));
-    segment_remove_all(node->config->ledger_path); /* they are the old ledger's: a seeded one has none */
+    /* A seeded ledger has no segments. Unless they were just kept, they may be those of a ledger that was moved aside. */
+    if (height > 0) segment_remove_all(node->config->ledger_path);
     return STATUS_OK;
 }
 

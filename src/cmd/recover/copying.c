@@ -57,7 +57,7 @@ int copying_refuse_leftovers(const struct invocation *invocation, const char *le
         if (lstat(path, &found) == 0)
             return command_refuse(invocation, status_name(STATUS_CONFLICT),
                                   "%s already exists, and a ledger is never replaced; first move it away, along with "
-                                  "any -wal and -shm files",
+                                  "any -wal, -shm and -bodies files",
                                   path);
     }
     return COMMAND_DONE;
