@@ -233,6 +233,8 @@ enum status own_restore(struct own *own, uint64_t number, const struct item *ite
                         struct slice content) {
     uint32_t batch, index;
     if (number < own->number) return STATUS_CORRUPT;
+    /* Its row stays in the ledger even if the item is in a batch already, so its number is taken. */
+    own->number = own->kept = number + 1;
     if (own_knows(own, item, bytes)) return STATUS_OK;
     own->number = number;
     enum status status = own_append(own, item->kind, own_key_of(item, bytes), bytes, content, &batch, &index);

@@ -238,15 +238,16 @@ static void put_back_then_as_it_was_and_what_is_in_a_batch_is_passed_over(void *
     assert_int_equal(own_restore(&own, 8, &b, slice_of(bytes, 2), none), STATUS_OK);
     assert_int_equal(own_restore(&own, 20, &c, slice_of(bytes, 3), none), STATUS_OK);
     assert_int_equal(own_restore(&own, 20, &c, slice_of(bytes, 3), none), STATUS_CORRUPT);
+    assert_int_equal(own_restore(&own, 21, &b, slice_of(bytes, 2), none), STATUS_OK);
     own_each(&own, note_place, &places);
     assert_int_equal(places, 1013);
     own_keep(&own, &storage);
     assert_int_equal(kept.count, 0);
     assert_int_equal(append_tell("d", 4, 0), STATUS_OK);
     own_keep(&own, &storage);
-    assert_int_equal(kept.numbers[0], 21);
+    assert_int_equal(kept.numbers[0], 22);
     assert_int_equal(take(&forget), 3);
-    assert_int_equal(forget, 22);
+    assert_int_equal(forget, 23);
 }
 
 static bool is_no_b(const void *context, const struct item *item, struct slice bytes) {
