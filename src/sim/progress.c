@@ -12,12 +12,14 @@ enum { SETTLE_VIEWS_PER_MEMBER = 12 };
 #define CALM_US UINT64_C(40000000)
 
 uint64_t sim_newest_view(const struct sim *sim) {
-    uint64_t newest = 0;
+    uint64_t newest = 0, epoch = 0;
     for (uint32_t i = 0; i < sim->config.members; i++) {
         if (!sim_counts(sim, i) || sim->members[i].replica == NULL) continue;
         struct replica_status status;
         replica_status(sim->members[i].replica, &status);
-        newest = num_max_u64(newest, status.view);
+        if (status.epoch < epoch) continue;
+        newest = status.epoch > epoch ? status.view : num_max_u64(newest, status.view);
+        epoch = status.epoch;
     }
     return newest;
 }

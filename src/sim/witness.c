@@ -179,6 +179,15 @@ static void heard_vote(struct sim_member *body, const struct vote *vote) {
     if (vote_contradicts(heard, vote)) contradicts(&heard->batches, 0, &due);
 }
 
+/* A place that its lane left behind unexecuted: no version of it counts, and members no longer compare them. */
+static bool witness_is_void(const struct sim_member *body, const struct header *header) {
+    struct replica_lane lane;
+    struct replica_batch batch;
+    replica_lane(body->replica, header->member, &lane);
+    return header->seq <= lane.begun &&
+           replica_batch(body->replica, header->member, header->seq, &batch) == STATUS_NOT_FOUND;
+}
+
 /* A batch beside a kept one with the same place: seq 0 of `batches` marks that a proof is due. */
 static void heard_batch(struct sim_member *body, const struct header *header, const struct hash *hash,
                         const struct frame *frame) {
@@ -187,7 +196,7 @@ static void heard_batch(struct sim_member *body, const struct header *header, co
     struct said *heard = &body->heard_since[header->member];
     if (is_set(&heard->batches, 0)) expect_proof(body, header->member, "batches");
     const struct hash *known = known_at(&heard->batches, header->seq);
-    if (known == NULL || hash_equal(known, hash)) return;
+    if (known == NULL || hash_equal(known, hash) || witness_is_void(body, header)) return;
     bool whole = header_verify(frame->batch.header, &sim->chain, sim->genesis.keys[header->member]) == STATUS_OK &&
                  frame->batch.body.bytes == header->bytes &&
                  items_expect(frame->batch.body, header->count, &header->root) == STATUS_OK &&
