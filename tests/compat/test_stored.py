@@ -65,22 +65,15 @@ def check_receipts(cluster: Stored, seq: int) -> None:
         assert get(f"/v1/receipts/batches/3/{batch}/header") == get(f"/v1/receipts/batches/3/{batch}/entry")
 
 
-def says_the_same(cluster: Stored) -> None:
-    """Right after the start; the first evidence changes some of it."""
-    first = cluster.members[0]
-    wrong = lacks(
-        [first.show(question["question"]) for question in cluster.json("show.json")], cluster.json("show.json"), "show"
-    )
-    before = cluster.json("status.json")
-    for member in cluster.members:
-        wrong += lacks(
-            member.status(),
-            {name: before[name] for name in STATUS if name not in ("member", "name")},
-            f"status of m{member.number}",
-        )
+def says_the_same(cluster: Stored, member: Member) -> None:
+    cluster.wait_until(lambda: cluster.answers(member), "it answers")
+    shown, before = cluster.json("show.json"), cluster.json("status.json")
+    wrong = lacks([member.show(question["question"]) for question in shown], shown, "show")
+    kept = {name: before[name] for name in STATUS if name not in ("member", "name")}
+    wrong += lacks(member.status(), kept, f"status of m{member.number}")
     names = ("name", "key", "weight", "reputation", "suspicion", "detectors", "proof")
-    known = [{name: member[name] for name in names} for member in cluster.json("members.json")["members"]]
-    wrong += lacks(first.get("/v1/members")["members"], known, "members")
+    known = [{name: one[name] for name in names} for one in cluster.json("members.json")["members"]]
+    wrong += lacks(member.get("/v1/members")["members"], known, "members")
     assert not wrong, "\n".join(wrong)
 
 
@@ -125,8 +118,14 @@ def main() -> None:
     check_files(cluster)
     before = [rows(ledger(member)) for member in cluster.members]
     question = next(q["question"] for q in cluster.json("show.json") if q["status"] == "open")
+    # One at a time: with a quorum the group would act at once on deadlines that have passed since.
+    for member in cluster.members:
+        member.start()
+        try:
+            says_the_same(cluster, member)
+        finally:
+            member.kill(signal.SIGTERM)
     with cluster:
-        says_the_same(cluster)
         goes_on(cluster, question, "by-the-old-rules")
         back = cluster.members[1]
         restores_the_backup(cluster, back)
@@ -141,7 +140,7 @@ def main() -> None:
         first.kill(signal.SIGTERM)
         first.start()
         cluster.wait_until(lambda: cluster.answers(first), "it replays both kinds of leaves")
-        assert log_of(first).count(OLD_RULES) == 1, "only the start under the old rules warns"
+        assert log_of(first).count(OLD_RULES) == 2, "only the two starts under the old rules warn"
         told = first.post("/v1/evidence?ack=final", {"question": question, "observation": "last", "llr": "0.25"})
         check_receipts(cluster, told["seq"])
         for member in cluster.members:
