@@ -352,8 +352,9 @@ static void delay(uint32_t runs) {
         {.n = 100, .k = 2, .liars = 32},
     };
     printf("%u runs each, attack from the first panel on\n\n", runs);
-    printf("| bias, spreads | Lorden | liars | k | push | first liar | each liar | honest members alarmed | lowest "
-           "honest weight |\n|---|---|---|---|---|---|---|---|---|\n");
+    printf(
+        "| bias, spreads | Lorden | liars | k | push | first liar | each liar | honest members alarmed | lowest honest weight |\n"
+        "|---|---|---|---|---|---|---|---|---|\n");
     for (size_t g = 0; g < sizeof groups / sizeof groups[0]; g++) {
         for (size_t b = 0; b < sizeof biases / sizeof biases[0]; b++) {
             struct scenario scenario = groups[g];

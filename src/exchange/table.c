@@ -107,10 +107,11 @@ static enum status take_kind(struct table *table, enum report_kind *ret_kind) {
 static enum status take_time(struct table *table, uint64_t *ret_us) {
     if (table->row.fields[TIME].bytes == 0) return STATUS_OK;
     enum status status = moment_from_text(table->row.fields[TIME], ret_us);
-    return status == STATUS_OK ? status
-                               : refuse(table, TIME, status,
-                                        "is not a time, or its day and month are ambiguous, or it is a spreadsheet's "
-                                        "day number: write it as 2026-03-01T12:00:00Z");
+    return status == STATUS_OK
+               ? status
+               : refuse(table, TIME, status,
+                        "is not a time, or its day and month are ambiguous, or it is a spreadsheet's day number: "
+                        "write it as 2026-03-01T12:00:00Z");
 }
 
 static enum status take_whole(struct table *table, enum column column, int64_t least, int64_t most,

@@ -101,8 +101,8 @@ static enum status access_check_stranger(const struct request *request, struct r
                            "send a token, or address this member as localhost or by its IP address");
     if (readers == HTTP_READERS_MACHINE || request->route->is_probe || access_is_person(request)) return STATUS_OK;
     return refusal_say(ret_refusal, STATUS_UNAUTHORIZED,
-                       "system services need a token to read, because they could be proxies; send one, or set "
-                       "\"reads_without_token\" to \"machine\"");
+                       "system services need a token to read, because they could be proxies; "
+                       "send one, or set \"reads_without_token\" to \"machine\"");
 }
 
 enum status access_check(const struct request *request, struct refusal *ret_refusal) {

@@ -43,10 +43,12 @@ static enum status refuse_item(const struct request *request, enum item_kind kin
             ret_refusal, status,
             "this member's evidence is no longer accepted: it signed two different batches for the same position");
     if (status == STATUS_BUSY)
-        return refusal_say(ret_refusal, status,
-                           "%" PRIu32 " items are already queued at this member (the limits are %u items, %u MiB, "
-                           "and %u MiB of contents); try again later",
-                           self.waiting, OWN_ITEMS_MAX, OWN_BYTES_MAX >> 20, OWN_CONTENT_BYTES_MAX >> 20);
+        return refusal_say(
+            ret_refusal, status,
+            "%" PRIu32
+            " items are already queued at this member (the limits are %u items, %u MiB, and %u MiB of contents); "
+            "try again later",
+            self.waiting, OWN_ITEMS_MAX, OWN_BYTES_MAX >> 20, OWN_CONTENT_BYTES_MAX >> 20);
     for (size_t i = 0; i < sizeof sentences / sizeof sentences[0]; i++) {
         if (sentences[i].kind == kind && sentences[i].status == status)
             return refusal_say(ret_refusal, status, "%s", sentences[i].sentence);

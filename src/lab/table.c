@@ -72,10 +72,8 @@ void sweep_print_table(FILE *out, const struct sweep *sweep) {
         sweep_table_print_row(out, cell);
     }
     (void)fprintf(
-        out,
-        "\nshift: from the mean of what all would have told honestly, by each estimator on the same reports; ! where "
-        "the\nwrong hypothesis ended on top; a pool's capped sum has no shift. weights: of liars at the end, of "
-        "honest\n"
-        "members at the lowest. first alarm: median of all liars, observations; else how many were alarmed at "
-        "all.\n");
+        out, "\nshift: from the mean of what all would have told honestly, by each estimator on the same reports; "
+             "! where the\nwrong hypothesis ended on top; a pool's capped sum has no shift. "
+             "weights: of liars at the end, of honest\nmembers at the lowest. "
+             "first alarm: median of all liars, observations; else how many were alarmed at all.\n");
 }

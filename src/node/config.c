@@ -88,10 +88,10 @@ static enum status address_take(const struct source *source, const char *what, c
     const char *address = json_is_string(value) ? json_string_value(value) : "";
     enum status status = config_address_split(address, host, &port);
     if (status != STATUS_OK) {
-        config_detail_set(ret_detail,
-                          "%s, line %u: %s \"%.*s\" is not an address like 127.0.0.1:7100 or [::1]:7100, with a port "
-                          "from 1 to 65535",
-                          source->path, source->line, what, CONFIG_ADDRESS_BYTES, address);
+        config_detail_set(
+            ret_detail,
+            "%s, line %u: %s \"%.*s\" is not an address like 127.0.0.1:7100 or [::1]:7100, with a port from 1 to 65535",
+            source->path, source->line, what, CONFIG_ADDRESS_BYTES, address);
         return status;
     }
     (void)snprintf(ret_address, CONFIG_ADDRESS_BYTES, "%s", address);
@@ -133,8 +133,7 @@ static enum status peers_take(const struct source *source, const json_t *peers, 
     if (!json_is_array(peers) || count < heads || count > config->genesis.members) {
         config_detail_set(
             ret_detail,
-            "%s, line %u: \"peers\" must be an array of %u addresses, one for each member of the genesis "
-            "in its order, and up to %u more for its vacant places",
+            "%s, line %u: \"peers\" must be an array of %u addresses, one for each member of the genesis in its order, and up to %u more for its vacant places",
             source->path, source->line, heads, config->genesis.vacant);
         return STATUS_BAD_VALUE;
     }
@@ -203,10 +202,10 @@ static enum status readers_take(const struct source *source, const json_t *value
         config->readers = (enum config_readers)i;
         return STATUS_OK;
     }
-    config_detail_set(ret_detail,
-                      "%s, line %u: \"reads_without_token\" must be \"people\" (local users), \"machine\" (any local "
-                      "process) or \"nobody\"",
-                      source->path, source->line);
+    config_detail_set(
+        ret_detail,
+        "%s, line %u: \"reads_without_token\" must be \"people\" (local users), \"machine\" (any local process) or \"nobody\"",
+        source->path, source->line);
     return STATUS_BAD_VALUE;
 }
 
@@ -393,10 +392,10 @@ enum status node_config_check_key(const struct node_config *config, const char *
     const struct genesis *genesis = &config->genesis;
     for (uint32_t i = 0; i < genesis_heads(genesis); i++) {
         if (i == config->member || memcmp(key, genesis->keys[i], KEY_BYTES) != 0) continue;
-        config_detail_set(ret_detail,
-                          "%s should hold the key of member %u, but holds that of member %u (%s): put the right key "
-                          "there, or correct \"member\" in %s",
-                          path, config->member, i, genesis->member_names[i], CONFIG_FILE);
+        config_detail_set(
+            ret_detail,
+            "%s should hold the key of member %u, but holds that of member %u (%s): put the right key there, or correct \"member\" in %s",
+            path, config->member, i, genesis->member_names[i], CONFIG_FILE);
         return STATUS_BAD_KEY;
     }
     return STATUS_OK;
@@ -472,8 +471,8 @@ bool node_config_is_misplaced(const char *directory, struct config_detail *ret_d
     bool exists = access(directory, F_OK) == 0;
     if (strstr(directory, "://") != NULL)
         config_detail_set(ret_detail,
-                          "%s is a URL, but this command works on a member's files: run it on the member's host, "
-                          "with its directory",
+                          "%s is a URL, but this command works on a member's files: "
+                          "run it on the member's host, with its directory",
                           directory);
     else if (!exists)
         config_detail_set(ret_detail, "there is no directory %s; give the path of a member's directory%s", directory,

@@ -98,8 +98,8 @@ static enum status file_judge(int file, const char *path, bool secret, struct co
     }
     if (secret && (about.st_mode & 077) != 0) {
         config_detail_set(ret_detail,
-                          "%s is accessible to other users (mode %04o); run chmod 600 %s, or replace it if someone "
-                          "may have read it",
+                          "%s is accessible to other users (mode %04o); "
+                          "run chmod 600 %s, or replace it if someone may have read it",
                           path, (unsigned)(about.st_mode & 07777), path);
         return STATUS_NOT_ALLOWED;
     }

@@ -144,11 +144,10 @@ void node_note_acquaintance(const struct node *node, uint32_t member) {
     int64_t ahead_us = acquaintance.ahead_us;
     const char *trouble = acquaintance_trouble(&acquaintance, &node->config->chain);
     if (trouble != NULL && strcmp(trouble, "other_group") == 0)
-        node_log(
-            LOG_ERROR,
-            "%s is in another group: its genesis differs from this one's. Compare the fingerprints: credimus group "
-            "show DIR",
-            node_member_name(node, member));
+        node_log(LOG_ERROR,
+                 "%s is in another group: its genesis differs from this one's. "
+                 "Compare the fingerprints: credimus group show DIR",
+                 node_member_name(node, member));
     if (ahead_us > ACQUAINTANCE_APART_US || ahead_us < -ACQUAINTANCE_APART_US)
         node_log(LOG_WARNING, "the clock of %s is %" PRId64 " s %s this one's: synchronise both with NTP",
                  node_member_name(node, member), ((ahead_us < 0 ? -ahead_us : ahead_us) + 500000) / 1000000,

@@ -77,8 +77,8 @@ static void log_outdated(const struct node *node, uint64_t height) {
     const struct roster *next = machine_next_roster(replica_machine(node->replica));
     node_log(LOG_ERROR,
              "the group uses rules %" PRIu32 " after height %" PRIu64
-             ", but this release only supports rules up to %d: upgrade it. This member has stopped; a newer release "
-             "will resume from its ledger",
+             ", but this release only supports rules up to %d: upgrade it. This member has stopped; "
+             "a newer release will resume from its ledger",
              next->rules, height, RULES_NEWEST);
 }
 

@@ -157,10 +157,10 @@ static enum status make_replica(struct node *node) {
     node->memory_bytes = replica_bytes(&config);
     node->memory = region_take(node->memory_bytes);
     if (node->memory == NULL) {
-        node_log(LOG_ERROR,
-                 "can't reserve %zu GiB of address space (mostly never used): raise the limit (ulimit -v) or lower "
-                 "state_bytes_max in the genesis",
-                 node->memory_bytes >> 30);
+        node_log(
+            LOG_ERROR,
+            "can't reserve %zu GiB of address space (mostly never used): raise the limit (ulimit -v) or lower state_bytes_max in the genesis",
+            node->memory_bytes >> 30);
         return STATUS_IO;
     }
     node->replica = replica_init(node->memory, node->memory_bytes, &config, &ports);
@@ -218,9 +218,8 @@ static void restore_warn_of_old_rules(const struct node *node) {
     uint32_t rules = replica_roster(node->replica)->rules;
     if (rules >= RULES_UNSIGNED_LEAVES || node->config->genesis.engine != ENGINE_NATIVE) return;
     node_log(LOG_WARNING,
-             "this group uses rules %" PRIu32
-             ", under which one dishonest member can split its log. Upgrade every member, "
-             "then have a quorum run: credimus member propose DIR rules %d",
+             "this group uses rules %" PRIu32 ", under which one dishonest member can split its log. "
+             "Upgrade every member, then have a quorum run: credimus member propose DIR rules %d",
              rules, RULES_NEWEST);
 }
 

@@ -122,14 +122,14 @@ static void tell_where_they_stand(struct sim *sim) {
         if (sim->members[i].replica == NULL) continue;
         replica_status(sim->members[i].replica, &s);
         replica_lane(sim->members[i].replica, i, &own);
-        sim_trace(sim,
-                  "m%u%s stands at view %llu of epoch %llu, height %llu, final %llu, certified %llu, own lane%s %llu "
-                  "of %llu, votes from %llu%s",
-                  i, sim->liar[i] ? " (a liar)" : "", (unsigned long long)s.view, (unsigned long long)s.epoch,
-                  (unsigned long long)s.checkpoint.height, (unsigned long long)s.finalized_height,
-                  (unsigned long long)s.certified_height, s.lane_closed ? " (closed)" : "",
-                  (unsigned long long)own.committed_seq, (unsigned long long)own.tip.seq,
-                  (unsigned long long)s.votes_from, doubt_of(&s));
+        sim_trace(
+            sim,
+            "m%u%s stands at view %llu of epoch %llu, height %llu, final %llu, certified %llu, own lane%s %llu of %llu, votes from %llu%s",
+            i, sim->liar[i] ? " (a liar)" : "", (unsigned long long)s.view, (unsigned long long)s.epoch,
+            (unsigned long long)s.checkpoint.height, (unsigned long long)s.finalized_height,
+            (unsigned long long)s.certified_height, s.lane_closed ? " (closed)" : "",
+            (unsigned long long)own.committed_seq, (unsigned long long)own.tip.seq, (unsigned long long)s.votes_from,
+            doubt_of(&s));
     }
 }
 

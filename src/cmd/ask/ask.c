@@ -166,8 +166,9 @@ static int check_evidence(const struct invocation *invocation) {
     if (option_given(invocation, OPTION_MODE)) return option_word(invocation, OPTION_MODE, modes, NULL, &word);
     if (option_given(invocation, OPTION_EVIDENCE))
         return option_word(invocation, OPTION_EVIDENCE, kinds, NULL, &word);
-    return command_misuse(invocation, "missing option: --evidence same (all members judge the same thing) or "
-                                      "--evidence own (each brings its own evidence)");
+    return command_misuse(
+        invocation,
+        "missing option: --evidence same (all members judge the same thing) or --evidence own (each brings its own evidence)");
 }
 
 /* The member would refuse these too, but it only knows about seconds. */
@@ -202,12 +203,12 @@ const struct command command_ask = {
     .help = "Ask the group a question and print its id",
     .more =
         "The id depends only on the question's content, so asking twice changes nothing.\n"
-        "With --evidence same, members who judge one thing (a picture, say) report it under the same --observation, "
-        "and it counts once. With --evidence own their evidence adds up; if their sources overlap, add --rho 0.2.\n"
+        "With --evidence same, members who judge one thing (a picture, say) report it under the same --observation, and it counts once. "
+        "With --evidence own their evidence adds up; if their sources overlap, add --rho 0.2.\n"
         "With --tolerance, members report a --value, and liars can't move the group's number far.\n"
         "A canary looks like any other question until you reveal it; give each one a different title.\n"
-        "A family belongs to the member that asks its first question. All its questions need --evidence same and the "
-        "same number of hypotheses.",
+        "A family belongs to the member that asks its first question. "
+        "All its questions need --evidence same and the same number of hypotheses.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,

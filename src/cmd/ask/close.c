@@ -18,8 +18,8 @@ const struct command command_close = {
     .name = "close",
     .arguments = "MEMBER_DIR QUESTION",
     .help = "Close a question that this member asked, decided or not",
-    .more = "You can then reveal whether it was a canary (credimus reveal). To close a whole family: credimus family "
-            "MEMBER_DIR NAME --close.",
+    .more = "You can then reveal whether it was a canary (credimus reveal). "
+            "To close a whole family: credimus family MEMBER_DIR NAME --close.",
     .options = options,
     .arguments_min = 2,
     .arguments_max = 2,

@@ -244,8 +244,10 @@ const struct command command_family = {
     .name = "family",
     .arguments = "MEMBER_DIR [NAME]",
     .help = "Show or close a family of questions, with its labels and members' skill",
-    .more = "Without NAME, lists all families. Closing a family closes its open questions, and every member then "
-            "computes the same labels from the answers. Reveal its canaries before you close it.",
+    .more =
+        "Without NAME, lists all families. "
+        "Closing a family closes its open questions, and every member then computes the same labels from the answers. "
+        "Reveal its canaries before you close it.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 2,

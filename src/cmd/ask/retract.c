@@ -21,8 +21,8 @@ const struct command command_retract = {
     .name = "retract",
     .arguments = "MEMBER_DIR QUESTION OBSERVATION",
     .help = "Withdraw a piece of evidence that this member reported",
-    .more = "It no longer counts, and its observation name can't be reused. A question that is already decided does "
-            "not change.",
+    .more = "It no longer counts, and its observation name can't be reused. "
+            "A question that is already decided does not change.",
     .options = options,
     .arguments_min = 3,
     .arguments_max = 3,

@@ -24,8 +24,8 @@ static int print_opening(struct client *client, const char *question) {
     if (code != COMMAND_DONE) return code;
     const char *canary = reply_text(reply.json, "canary", NULL);
     if (canary != NULL) {
-        (void)printf("revealed: a canary, the true answer is %s; the members who answered have been scored (credimus "
-                     "members)\n",
+        (void)printf("revealed: a canary, the true answer is %s; "
+                     "the members who answered have been scored (credimus members)\n",
                      screen_cleaned(canary, text, sizeof text));
     } else {
         (void)printf("revealed: an ordinary question\n");
@@ -64,9 +64,9 @@ const struct command command_reveal = {
     .name = "reveal",
     .arguments = "MEMBER_DIR QUESTION",
     .help = "Reveal whether a question was a canary",
-    .more =
-        "Only the member that asked can do this, once, within a week of the verdict. Members who answered a canary "
-        "are then scored on it. In a family, reveal canaries before closing it, or they won't inform its labels.",
+    .more = "Only the member that asked can do this, once, within a week of the verdict. "
+            "Members who answered a canary are then scored on it. "
+            "In a family, reveal canaries before closing it, or they won't inform its labels.",
     .options = options,
     .arguments_min = 2,
     .arguments_max = 2,

@@ -69,8 +69,8 @@ static void print_margin(const json_t *belief, uint32_t members) {
     bool is_decided = strcmp(reply_text(belief, "status", ""), "decided") == 0;
     if (undecided_print(stdout, belief)) return;
     if (margin <= 0 && is_decided) {
-        (void)printf("  The current evidence would not be enough to decide this; the verdict stands until it is "
-                     "overturned.\n");
+        (void)printf("  The current evidence would not be enough to decide this; "
+                     "the verdict stands until it is overturned.\n");
     } else if (margin <= 0) {
         (void)printf("  Not enough evidence for a decision.\n");
     } else {
@@ -332,9 +332,10 @@ const struct command command_show = {
     .name = "show",
     .arguments = "MEMBER_DIR [QUESTION]",
     .help = "Show what the group believes, and how many liars it would take to change it",
-    .more = "QUESTION is an id, the start of an id, a title or a subject. Without it, all questions are listed.\n"
-            "--read final waits for a certificate. If none arrives, it shows the provisional answer, how many "
-            "members have signed and who is missing, and exits with status 1.",
+    .more =
+        "QUESTION is an id, the start of an id, a title or a subject. Without it, all questions are listed.\n"
+        "--read final waits for a certificate. "
+        "If none arrives, it shows the provisional answer, how many members have signed and who is missing, and exits with status 1.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 2,

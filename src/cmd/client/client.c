@@ -110,8 +110,9 @@ int client_open(const struct invocation *invocation, const char *directory, bool
     if (options_is_url(directory)) {
         const char *token = token_file(invocation);
         if (writes && token == NULL)
-            return command_misuse(invocation, "this command needs a token: add --token FILE, a copy of the file "
-                                              "token or token-write from the member's directory");
+            return command_misuse(
+                invocation, "this command needs a token: "
+                            "add --token FILE, a copy of the file token or token-write from the member's directory");
         return client_open_url(invocation, directory, token, ret_client);
     }
     load_config *load = writes ? node_config_load_client : load_for_reads;
@@ -353,8 +354,8 @@ int question_parse(const struct invocation *invocation, const char *text, char r
     }
     if (invocation->command->remote) return find_question(invocation, text, ret_question);
     return command_misuse(invocation,
-                          "\"%s\" is not a question id; this command needs all 32 hex digits, as printed by "
-                          "`credimus ask` or `credimus log`",
+                          "\"%s\" is not a question id; "
+                          "this command needs all 32 hex digits, as printed by `credimus ask` or `credimus log`",
                           text);
 }
 

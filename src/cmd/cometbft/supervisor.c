@@ -96,8 +96,8 @@ static int supervisor_write_home(struct supervisor *supervisor) {
     enum status status = node_config_load(invocation->arguments[0], config, &detail);
     if (status == STATUS_OK && config->genesis.engine != ENGINE_COMETBFT) {
         config_detail_set(&detail,
-                          "the group of %s uses the native engine; the engine is chosen when a group is founded "
-                          "(--engine cometbft)",
+                          "the group of %s uses the native engine; "
+                          "the engine is chosen when a group is founded (--engine cometbft)",
                           config->directory);
         status = STATUS_CONFLICT;
     }
@@ -252,11 +252,9 @@ const struct command command_cometbft_init = {
     .name = "cometbft init",
     .arguments = "MEMBER_DIR",
     .help = "Write the home of a member's CometBFT node",
-    .more = "Creates MEMBER_DIR/cometbft with the node's genesis, keys and config.toml. Run again, it updates the "
-            "keys and the marked "
-            "lines of config.toml, and keeps everything else. You need it only to edit config.toml before the first "
-            "start, or to run "
-            "CometBFT yourself.",
+    .more = "Creates MEMBER_DIR/cometbft with the node's genesis, keys and config.toml. "
+            "Run again, it updates the keys and the marked lines of config.toml, and keeps everything else. "
+            "You need it only to edit config.toml before the first start, or to run CometBFT yourself.",
     .arguments_min = 1,
     .arguments_max = 1,
     .run = supervisor_run_init,
@@ -266,9 +264,10 @@ const struct command command_cometbft_start = {
     .name = "cometbft start",
     .arguments = "MEMBER_DIR",
     .help = "Run a member's CometBFT node in the foreground",
-    .more = "Run it beside `credimus start`, in either order. It does what `credimus cometbft init` does, and "
-            "restarts the node after the member has restarted or the members have changed. The program is $COMETBFT, "
-            "or cometbft on the PATH or in ~/go/bin.",
+    .more =
+        "Run it beside `credimus start`, in either order. "
+        "It does what `credimus cometbft init` does, and restarts the node after the member has restarted or the members have changed. "
+        "The program is $COMETBFT, or cometbft on the PATH or in ~/go/bin.",
     .arguments_min = 1,
     .arguments_max = 1,
     .run = supervisor_run_start,

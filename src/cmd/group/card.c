@@ -83,8 +83,8 @@ enum status card_next(struct slice *text, struct card *ret_card, struct config_d
         return STATUS_OK;
     }
     config_detail_set(ret_detail,
-                      "\"%.*s\" is damaged: part of it is missing or was changed. Copy it again, or ask its owner to "
-                      "reprint it (credimus member card DIR)",
+                      "\"%.*s\" is damaged: part of it is missing or was changed. "
+                      "Copy it again, or ask its owner to reprint it (credimus member card DIR)",
                       (int)(word.bytes < CARD_BYTES ? word.bytes : CARD_BYTES), (const char *)word.data);
     return STATUS_BAD_FORMAT;
 }

@@ -108,8 +108,8 @@ static int add_all(struct founding *founding) {
         const char *text = invocation->arguments[i];
         if (!card_is_meant(text))
             return command_misuse(invocation,
-                                  "\"%.40s\" is not a member's line; `credimus member new` prints one, and it begins "
-                                  "with credimus-member:",
+                                  "\"%.40s\" is not a member's line; "
+                                  "`credimus member new` prints one, and it begins with credimus-member:",
                                   text);
         int code = add_cards(founding, slice_of_text(text));
         if (code != COMMAND_DONE) return code;
@@ -173,8 +173,8 @@ static int found(struct founding *founding) {
     if (code != COMMAND_DONE) return code;
     if (founding->count == 0)
         return command_refuse(invocation, status_name(STATUS_NOT_FOUND),
-                              "no member's line found in the input; `credimus member new` prints one, and it begins "
-                              "with credimus-member:");
+                              "no member's line found in the input; "
+                              "`credimus member new` prints one, and it begins with credimus-member:");
     if (founding->count < MEMBERS_MIN)
         return command_refuse(invocation, status_name(STATUS_BAD_VALUE),
                               "a group needs at least %d members, but only %u %s given", MEMBERS_MIN, founding->count,
@@ -282,9 +282,10 @@ const struct command command_group_new = {
     .name = "group new",
     .arguments = "FILE [CARD...]",
     .help = "Found a group from the lines that its members sent you",
-    .more = "Each CARD is a line printed by `credimus member new`; you need at least 4. With no CARD, the lines are "
-            "read from standard input: paste the whole chat, and everything else in it is ignored.\n"
-            "Send FILE to every member. It contains no secrets.",
+    .more = "Each CARD is a line printed by `credimus member new`; you need at least 4. "
+            "With no CARD, the lines are read from standard input: "
+            "paste the whole chat, and everything else in it is ignored.\nSend FILE to every member. "
+            "It contains no secrets.",
     .options = new_options,
     .arguments_min = 1,
     .arguments_max = COMMAND_ARGUMENTS_MAX,

@@ -169,8 +169,8 @@ static int make_newcomer(const struct invocation *invocation, struct newcomer *n
     if (status != STATUS_OK) return fail(invocation, status, &detail);
     if (!invocation->json)
         (void)fprintf(stderr,
-                      "Created %s; keep this directory private. Send the line below, which is not secret, to the "
-                      "group's founder or to an existing member.\n",
+                      "Created %s; keep this directory private. "
+                      "Send the line below, which is not secret, to the group's founder or to an existing member.\n",
                       invocation->arguments[0]);
     return print_card(invocation, &newcomer->card);
 }
@@ -264,11 +264,13 @@ static int find_place(struct joining *joining) {
         return COMMAND_DONE;
     }
     card_put(&joining->newcomer.card, card);
-    return command_refuse(joining->invocation, status_name(STATUS_UNKNOWN_MEMBER),
-                          "the key in %s is not in this group. For a new group, ask the founder to recreate the file "
-                          "with the current line of %s. For a running group, ask its members to add you (credimus "
-                          "member propose DIR add CARD) and send you a new file (credimus group save). Your line: %s",
-                          joining->invocation->arguments[0], joining->newcomer.card.name, card);
+    return command_refuse(
+        joining->invocation, status_name(STATUS_UNKNOWN_MEMBER),
+        "the key in %s is not in this group. "
+        "For a new group, ask the founder to recreate the file with the current line of %s. "
+        "For a running group, ask its members to add you (credimus member propose DIR add CARD) and send you a new file (credimus group save). "
+        "Your line: %s",
+        joining->invocation->arguments[0], joining->newcomer.card.name, card);
 }
 
 /* Without a config.json, existing files are left over from a failed attempt. */
@@ -351,9 +353,9 @@ const struct command command_member_new = {
     .name = "member new",
     .arguments = "DIR",
     .help = "Create a member and print the line to share with the others",
-    .more =
-        "Creates a key and a token in DIR, which you should keep private. The printed line holds the member's name, "
-        "address and public key, and is not secret. The founder passes everyone's lines to `credimus group new`.",
+    .more = "Creates a key and a token in DIR, which you should keep private. "
+            "The printed line holds the member's name, address and public key, and is not secret. "
+            "The founder passes everyone's lines to `credimus group new`.",
     .options = new_options,
     .arguments_min = 1,
     .arguments_max = 1,
@@ -375,9 +377,9 @@ const struct command command_member_join = {
     .name = "member join",
     .arguments = "MEMBER_DIR FILE",
     .help = "Join a group, using the file from its founder or a member",
-    .more = "Writes the member's configuration and prints the group's fingerprint. Before you start, compare the "
-            "fingerprint with the other members by phone or in person: the file could have been altered on its way "
-            "to you.",
+    .more = "Writes the member's configuration and prints the group's fingerprint. "
+            "Before you start, compare the fingerprint with the other members by phone or in person: "
+            "the file could have been altered on its way to you.",
     .arguments_min = 2,
     .arguments_max = 2,
     .json = true,

@@ -69,9 +69,10 @@ const struct command command_key_next = {
     .name = "key next",
     .arguments = "MEMBER_DIR",
     .help = "Create a member's replacement key (key.next) and print its public key",
-    .more = "The member loads the key at startup or on SIGHUP. Once the group approves it, the member starts signing "
-            "with it and renames the files: key becomes key.old, and key.next becomes key. key.old is destroyed when "
-            "every other member has caught up.",
+    .more = "The member loads the key at startup or on SIGHUP. "
+            "Once the group approves it, the member starts signing with it and renames the files: "
+            "key becomes key.old, and key.next becomes key. "
+            "key.old is destroyed when every other member has caught up.",
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,

@@ -300,11 +300,12 @@ const struct command command_member_propose = {
     .name = "member propose",
     .arguments = "MEMBER_DIR VERB WHAT [KEY]",
     .help = "Propose adding or removing a member, or changing a key, the threshold or the rules",
-    .more = "The change is one of `add CARD`, `remove NAME`, `replace-key CARD`, `threshold FRACTION` or `rules "
-            "NUMBER`. CARD is the line printed by `credimus member new`; NAME KEY also works.\n"
-            "It takes effect, and a new epoch begins, once a quorum has proposed the same change. Only each member's "
-            "latest proposal counts. Keys can't be reused, and newer rules are refused until every member is known "
-            "to support them.",
+    .more =
+        "The change is one of `add CARD`, `remove NAME`, `replace-key CARD`, `threshold FRACTION` or `rules NUMBER`. "
+        "CARD is the line printed by `credimus member new`; NAME KEY also works.\n"
+        "It takes effect, and a new epoch begins, once a quorum has proposed the same change. "
+        "Only each member's latest proposal counts. "
+        "Keys can't be reused, and newer rules are refused until every member is known to support them.",
     .options = propose_options,
     .arguments_min = 3,
     .arguments_max = 4,

@@ -47,8 +47,8 @@ static void print(const struct learning *learning, bool is_new) {
         (void)printf("%s is in epoch %" PRIu64 ", which this member already knew: nothing has changed\n",
                      learning->url, epoch);
     } else {
-        (void)printf("%s/%s: saved epoch %" PRIu64 " with its %u members, verified back to the genesis. Start this "
-                     "member, or send it SIGHUP if it is running\n",
+        (void)printf("%s/%s: saved epoch %" PRIu64 " with its %u members, verified back to the genesis. "
+                     "Start this member, or send it SIGHUP if it is running\n",
                      learning->config.directory, HANDOVERS_FILE, epoch, roster_heads(&learning->succession.roster));
     }
 }
@@ -101,9 +101,9 @@ const struct command command_member_learn = {
     .name = "member learn",
     .arguments = "MEMBER_DIR",
     .help = "Catch up on membership changes after a long absence",
-    .more = "Use this when a member can't connect because all the others changed their keys while it was away, or "
-            "since its backup was made. It fetches the signed membership changes from another member and verifies "
-            "them against genesis.json.",
+    .more =
+        "Use this when a member can't connect because all the others changed their keys while it was away, or since its backup was made. "
+        "It fetches the signed membership changes from another member and verifies them against genesis.json.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,

@@ -181,8 +181,8 @@ static bool is_explained(const struct work *work, const struct topic *topic) {
 
 static int refuse_topic(const struct work *work, const struct topic *topic) {
     const struct report *report = &work->reports.list[topic->from];
-    char why[200] = "there is no question about this; create one with --ask, "
-                    "name one with --question, or use --skip-unknown";
+    char why[200] = "there is no question about this; "
+                    "create one with --ask, name one with --question, or use --skip-unknown";
     if (!is_explained(work, topic))
         (void)snprintf(why, sizeof why,
                        "unknown id; import the indicator or attribute first, or use --question or --skip-unknown");
@@ -375,8 +375,8 @@ int convert_open_past(const struct convert *convert, struct past **ret_past) {
     *ret_past = past_open(path, &chain, &is_kept);
     if (*ret_past == NULL)
         return command_refuse(convert->invocation, status_name(STATUS_BUSY),
-                              "another import is running for this member; try again "
-                              "when it has finished; nothing was submitted");
+                              "another import is running for this member; try again when it has finished; "
+                              "nothing was submitted");
     if (!is_kept && !convert->invocation->json)
         (void)fprintf(stderr, "credimus %s: can't write %s, so the next run will start from scratch\n",
                       convert->invocation->command->name, path);

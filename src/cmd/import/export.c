@@ -382,9 +382,10 @@ const struct command command_export = {
     .name = "export",
     .arguments = "MEMBER_DIR [QUESTION [QUESTION [QUESTION]]]",
     .help = "Export the group's verdicts as STIX, CSV or JSON",
-    .more = "Exports all questions unless you name some. In STIX, a question becomes an indicator if it is "
-            "certified, decided as a threat, and about a domain, address, URL, file hash or pattern. Its "
-            "confidence is the probability, and it carries the SHA-256 of its certificate.",
+    .more =
+        "Exports all questions unless you name some. "
+        "In STIX, a question becomes an indicator if it is certified, decided as a threat, and about a domain, address, URL, file hash or pattern. "
+        "Its confidence is the probability, and it carries the SHA-256 of its certificate.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 4,

@@ -176,10 +176,10 @@ const struct command command_feed = {
     .name = "feed",
     .arguments = "MEMBER_DIR",
     .help = "Keep a member in step with a TAXII 2.1 collection or a MISP server",
-    .more = "Give --taxii or --misp. Each run fetches what is new and imports it page by page, as `credimus import` "
-            "would. "
-            "A run that is stopped resumes where it left off. Without --ask, only subjects that already have a "
-            "question are imported.",
+    .more = "Give --taxii or --misp. "
+            "Each run fetches what is new and imports it page by page, as `credimus import` would. "
+            "A run that is stopped resumes where it left off. "
+            "Without --ask, only subjects that already have a question are imported.",
     .options = feed_options,
     .arguments_min = 1,
     .arguments_max = 1,

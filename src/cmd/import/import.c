@@ -158,10 +158,10 @@ static void say_passed(const struct import *import, struct upload_reading *readi
     screen_clean(reading->further);
     if (reading->further[0] != '\0') (void)fprintf(stderr, "credimus import: ignored fields: %s\n", reading->further);
     if (reading->votes > 0)
-        (void)fprintf(stderr,
-                      "credimus import: %u all-or-nothing votes were weighed "
-                      "as right with probability %s (--certain)\n",
-                      reading->votes, reading->certain);
+        (void)fprintf(
+            stderr,
+            "credimus import: %u all-or-nothing votes were weighed as right with probability %s (--certain)\n",
+            reading->votes, reading->certain);
 }
 
 static int read_lines(struct import *import, const char *format, const char *question) {
@@ -382,8 +382,8 @@ const struct command command_import = {
             "question, content and observed_at are optional.\n"
             "Reports are STIX 2, MISP or, with --model or --ask, CSV with subject, source, report and time. "
             "A model weighs each report, which then goes to the open question about its subject.\n"
-            "Importing again submits only what is new or changed. If any part of a file is refused, "
-            "nothing is submitted.",
+            "Importing again submits only what is new or changed. "
+            "If any part of a file is refused, nothing is submitted.",
     .options = options,
     .arguments_min = 2,
     .arguments_max = 2,

@@ -58,8 +58,8 @@ static int refuse_weight(const struct telling *telling, const struct report *rep
                               "%s:%llu: the model has no row for \"%s\"; nothing was submitted", telling->file,
                               (unsigned long long)report->line, report_kind_name(report->kind));
     return command_refuse(invocation, status_name(status),
-                          "%s:%llu: \"%s\" by %.*s, %llu times: %s; use a larger \"repeat\" "
-                          "or milder probabilities in the model; nothing was submitted",
+                          "%s:%llu: \"%s\" by %.*s, %llu times: %s; "
+                          "use a larger \"repeat\" or milder probabilities in the model; nothing was submitted",
                           telling->file, (unsigned long long)report->line, report_kind_name(report->kind),
                           (int)source.bytes, (const char *)source.data, (unsigned long long)report->count,
                           status_text(status));

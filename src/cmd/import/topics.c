@@ -70,8 +70,8 @@ static int refuse_model(const struct topics *topics, const char *question) {
                                   topics->model->hypotheses[i]);
     }
     return command_refuse(topics->invocation, status_name(STATUS_WRONG_HYPOTHESES),
-                          "question %s: its hypotheses don't match the model's "
-                          "(%s); use a matching --model; nothing was submitted",
+                          "question %s: its hypotheses don't match the model's (%s); use a matching --model; "
+                          "nothing was submitted",
                           question, names);
 }
 

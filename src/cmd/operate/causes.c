@@ -29,12 +29,12 @@ static const struct {
     {"no_engine", "NO COMETBFT NODE",
      "Start it (credimus cometbft start). If it exits, its log and the member's say why.", NULL},
     {"key_copied", "KEY IN USE ELSEWHERE",
-     "Look for a second process running from a copy of its directory, and stop one of them. If you have none, the "
-     "key has been stolen: replace it (credimus key next).",
+     "Look for a second process running from a copy of its directory, and stop one of them. "
+     "If you have none, the key has been stolen: replace it (credimus key next).",
      NULL},
     {"memory_lost", "TOO MANY FORGOT AT ONCE",
-     "There is no way to tell what they signed, so this group can't continue. Move its evidence to a new group with "
-     "credimus refound (docs/backup.md). Keep every remaining ledger.",
+     "There is no way to tell what they signed, so this group can't continue. "
+     "Move its evidence to a new group with credimus refound (docs/backup.md). Keep every remaining ledger.",
      "others that forgot"},
     {"recovering", "FORGOT WHAT IT SIGNED",
      "Start the missing members. It will resume once enough of them have answered.", "no answer from"},
@@ -47,8 +47,8 @@ static const struct {
      "Check whether two processes are using its key (credimus proof list), then replace the key (credimus key next).",
      NULL},
     {"lane_closed", "LANE CLOSED",
-     "It reopens in a few seconds. Under rules 1 it stays closed until the group moves to newer rules: credimus "
-     "member propose DIR rules 2.",
+     "It reopens in a few seconds. "
+     "Under rules 1 it stays closed until the group moves to newer rules: credimus member propose DIR rules 2.",
      NULL},
     {"clock_ahead", "CLOCK AHEAD", "Synchronise the clock with NTP. Pending evidence is then resent automatically.",
      NULL},

@@ -347,10 +347,10 @@ const struct command command_config_check = {
     .name = "config check",
     .arguments = "MEMBER_DIR",
     .help = "Check a member's files without starting it",
-    .more = "Each problem is reported with its file, line and fix, and makes the exit status 1. The ledger is not "
-            "opened; use `credimus log --check` for that.\n"
-            "--peers also explains why another member can't be reached (firewall, address, key, different genesis) "
-            "and reports clocks that disagree.",
+    .more =
+        "Each problem is reported with its file, line and fix, and makes the exit status 1. "
+        "The ledger is not opened; use `credimus log --check` for that.\n"
+        "--peers also explains why another member can't be reached (firewall, address, key, different genesis) and reports clocks that disagree.",
     .options = check_options,
     .arguments_min = 1,
     .arguments_max = 1,
@@ -362,8 +362,8 @@ const struct command command_config_show = {
     .name = "config show",
     .arguments = "MEMBER_DIR",
     .help = "Show a member's settings and where each comes from",
-    .more = "The last column says how to apply a change: send SIGHUP to the running member, or restart it. Secrets "
-            "are never shown.",
+    .more = "The last column says how to apply a change: send SIGHUP to the running member, or restart it. "
+            "Secrets are never shown.",
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,

@@ -353,10 +353,10 @@ const struct command command_debug_bundle = {
     .name = "debug bundle",
     .arguments = "MEMBER_DIR",
     .help = "Collect diagnostics in a tar file, without secrets",
-    .more = "The bundle holds versions, a directory listing and the configuration, plus the status, members and "
-            "metrics of a running member or a ledger check of a stopped one. It includes member names and addresses, "
-            "but no keys or tokens.\n"
-            "To include a service's log: journalctl -u credimus@NAME > FILE, then --log FILE.",
+    .more =
+        "The bundle holds versions, a directory listing and the configuration, plus the status, members and metrics of a running member or a ledger check of a stopped one. "
+        "It includes member names and addresses, but no keys or tokens.\n"
+        "To include a service's log: journalctl -u credimus@NAME > FILE, then --log FILE.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,

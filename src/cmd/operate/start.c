@@ -21,8 +21,8 @@ const struct command command_start = {
     .name = "start",
     .arguments = "MEMBER_DIR",
     .help = "Run one member in the foreground",
-    .more = "SIGINT or SIGTERM stops the member, and SIGHUP reloads its configuration. After a crash it resumes from "
-            "its ledger.",
+    .more = "SIGINT or SIGTERM stops the member, and SIGHUP reloads its configuration. "
+            "After a crash it resumes from its ledger.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,

@@ -57,8 +57,8 @@ const struct command command_token_new = {
     .name = "token new",
     .arguments = "FILE",
     .help = "Create or replace an API token and print it",
-    .more = "FILE is `token`, `token-write` or `token-read` (read-only access) in a member's directory. A running "
-            "member picks it up on SIGHUP (systemctl reload).",
+    .more = "FILE is `token`, `token-write` or `token-read` (read-only access) in a member's directory. "
+            "A running member picks it up on SIGHUP (systemctl reload).",
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,

@@ -62,10 +62,11 @@ const struct command command_backup = {
     .name = "backup",
     .arguments = "MEMBER_DIR FILE",
     .help = "Back up a member's ledger to one file, even while it runs",
-    .more = "The backup is a consistent copy, checked row by row as in `credimus log --check` and saved with mode "
-            "0600. The member keeps running; ledger.db-wal grows until the copy is finished. FILE appears only when "
-            "it is complete, and an existing file is never overwritten.\n"
-            "The key and tokens are not included: back up the key separately.",
+    .more =
+        "The backup is a consistent copy, checked row by row as in `credimus log --check` and saved with mode 0600. "
+        "The member keeps running; ledger.db-wal grows until the copy is finished. "
+        "FILE appears only when it is complete, and an existing file is never overwritten.\n"
+        "The key and tokens are not included: back up the key separately.",
     .arguments_min = 2,
     .arguments_max = 2,
     .json = true,

@@ -56,8 +56,8 @@ int copying_refuse_leftovers(const struct invocation *invocation, const char *le
         (void)snprintf(path, sizeof path, "%s%s", ledger_path, SUFFIXES[i]);
         if (lstat(path, &found) == 0)
             return command_refuse(invocation, status_name(STATUS_CONFLICT),
-                                  "%s already exists, and a ledger is never replaced; first move it away, along with "
-                                  "any -wal, -shm and -bodies files",
+                                  "%s already exists, and a ledger is never replaced; "
+                                  "first move it away, along with any -wal, -shm and -bodies files",
                                   path);
     }
     return COMMAND_DONE;

@@ -123,8 +123,8 @@ int last_state_of_ledger(struct last_state *state, const char *what, struct ledg
                               "REFUSED %s: it contains no blocks, so there is nothing to carry over", what);
     if (certified.height == 0 && !uncertified)
         return command_refuse(state->invocation, status_name(STATUS_BELOW_THRESHOLD),
-                              "REFUSED %s: it contains no certified state. Add --uncertified to use its newest state "
-                              "anyway, trusting this ledger alone",
+                              "REFUSED %s: it contains no certified state. "
+                              "Add --uncertified to use its newest state anyway, trusting this ledger alone",
                               what);
     uint64_t until = uncertified ? state->newest : certified.height;
     if (member >= state->genesis->members || until > state->newest) return refuse(state, what, until, STATUS_CORRUPT);

@@ -280,8 +280,8 @@ static int check_ledger(struct walk *walk) {
     if (status == STATUS_CORRUPT) {
         return command_refuse(walk->invocation, status_name(status),
                               "%s: %" PRIu64
-                              " rows do not match their hashes or signatures. Start the member to repair them; if it "
-                              "rejects the file, move it away and the member will rebuild it from the others",
+                              " rows do not match their hashes or signatures. Start the member to repair them; "
+                              "if it rejects the file, move it away and the member will rebuild it from the others",
                               walk->config.ledger_path, checked.findings);
     }
     if (status != STATUS_OK) return explain_open(walk, status, "");

@@ -432,11 +432,12 @@ const struct command command_refound = {
     .name = "refound",
     .arguments = "SOURCE NEW_DIR",
     .help = "Create a successor to a group that can't continue",
-    .more = "Use this when `credimus status` reports that too many members forgot what they signed. SOURCE is the "
-            "newest surviving copy: a stopped member's directory, a backup or a snapshot. NEW_DIR receives a "
-            "genesis.json that refers to the old group, and the last state its members signed. The same source and "
-            "options always produce the same files, and the old group's certificates stay valid.\n"
-            "--uncertified trusts this one ledger, so compare it with others first.",
+    .more =
+        "Use this when `credimus status` reports that too many members forgot what they signed. "
+        "SOURCE is the newest surviving copy: a stopped member's directory, a backup or a snapshot. "
+        "NEW_DIR receives a genesis.json that refers to the old group, and the last state its members signed. "
+        "The same source and options always produce the same files, and the old group's certificates stay valid.\n"
+        "--uncertified trusts this one ledger, so compare it with others first.",
     .options = options,
     .arguments_min = 2,
     .arguments_max = 2,

@@ -28,10 +28,10 @@ static void print(const struct restoring *restoring, const struct ledger_copied 
     const struct invocation *invocation = restoring->invocation;
     const char *name = restoring->config.genesis.member_names[restoring->config.member];
     if (!invocation->json) {
-        (void)printf("%s: the ledger of %s at height %" PRIu64 ", %" PRIu64
-                     " bytes, all checked. At startup it will ask the others what it has signed since, then vote and "
-                     "accept evidence again (under rules 1 it only votes)\n",
-                     restoring->config.ledger_path, name, copied->height, copied->bytes);
+        (void)printf(
+            "%s: the ledger of %s at height %" PRIu64 ", %" PRIu64 " bytes, all checked. "
+            "At startup it will ask the others what it has signed since, then vote and accept evidence again (under rules 1 it only votes)\n",
+            restoring->config.ledger_path, name, copied->height, copied->bytes);
         return;
     }
     json_t *json = json_pack("{s:s, s:s, s:I, s:I}", "file", restoring->config.ledger_path, "name", name, "height",
@@ -82,9 +82,10 @@ const struct command command_restore = {
     .name = "restore",
     .arguments = "FILE MEMBER_DIR",
     .help = "Restore a backup to a member that has no ledger",
-    .more = "The backup must be complete and belong to this member of this group; it is checked row by row before "
-            "anything changes. The member may have signed more since the backup, so at its next start it checks with "
-            "the others first. It then votes and accepts evidence again (under rules 1 it only votes).",
+    .more = "The backup must be complete and belong to this member of this group; "
+            "it is checked row by row before anything changes. "
+            "The member may have signed more since the backup, so at its next start it checks with the others first. "
+            "It then votes and accepts evidence again (under rules 1 it only votes).",
     .arguments_min = 2,
     .arguments_max = 2,
     .json = true,

@@ -96,8 +96,8 @@ static int read_parts(const struct invocation *invocation, const char *path, int
     enum status status = snapshot_file_read(beginning, file_bytes, &parts);
     if (status != STATUS_OK)
         return command_refuse(invocation, status_name(status),
-                              "REFUSED %s: not a complete snapshot file: %s. Copy it again, or make another one with "
-                              "`credimus snapshot save`",
+                              "REFUSED %s: not a complete snapshot file: %s. "
+                              "Copy it again, or make another one with `credimus snapshot save`",
                               path, status_text(status));
     int code = snapshot_case_certify(invocation, path, parts.certificate, judged);
     if (code != COMMAND_DONE) return code;

@@ -90,8 +90,8 @@ static int check_url(const struct restoring *restoring) {
 
 static int refuse_state(const struct restoring *restoring, enum status status) {
     return command_refuse(restoring->invocation, status_name(status),
-                          "REFUSED %s: it is certified, but this release can't load it: %s. Use the same version as "
-                          "the rest of the group",
+                          "REFUSED %s: it is certified, but this release can't load it: %s. "
+                          "Use the same version as the rest of the group",
                           restoring->invocation->arguments[0], status_text(status));
 }
 
@@ -211,13 +211,14 @@ static void print(const struct restoring *restoring) {
         command_print_json(json, JSON_COMPACT);
         return;
     }
-    (void)printf("%s: a ledger that begins after height %" PRIu64 ", all verified. %s; start it with: credimus start "
-                 "%s\n",
-                 config->ledger_path, height,
-                 must_ask ? "The member has run before: at startup it will ask the others what it has signed since, "
-                            "then vote and accept evidence again (under rules 1 it only votes)"
-                          : "The member has never run: it will fetch the later blocks and join in",
-                 config->directory);
+    (void)printf(
+        "%s: a ledger that begins after height %" PRIu64 ", all verified. %s; start it with: credimus start %s\n",
+        config->ledger_path, height,
+        must_ask
+            ? "The member has run before: "
+              "at startup it will ask the others what it has signed since, then vote and accept evidence again (under rules 1 it only votes)"
+            : "The member has never run: it will fetch the later blocks and join in",
+        config->directory);
 }
 
 static int restore(struct restoring *restoring) {
@@ -268,10 +269,11 @@ const struct command command_snapshot_restore = {
     .name = "snapshot restore",
     .arguments = "FILE MEMBER_DIR",
     .help = "Create a member's ledger from a snapshot",
-    .more = "The member must not have a ledger. The snapshot is verified against its genesis.json before anything "
-            "changes. It then fetches only the later blocks, so the others must still have them; --url checks that.\n"
-            "A member that has run before first asks the others what it has signed since, then votes and accepts "
-            "evidence again (under rules 1 it only votes).",
+    .more =
+        "The member must not have a ledger. "
+        "The snapshot is verified against its genesis.json before anything changes. "
+        "It then fetches only the later blocks, so the others must still have them; --url checks that.\n"
+        "A member that has run before first asks the others what it has signed since, then votes and accepts evidence again (under rules 1 it only votes).",
     .options = options,
     .arguments_min = 2,
     .arguments_max = 2,

@@ -106,9 +106,8 @@ static void print(const struct saving *saving) {
     const struct record_snapshot *named = &saving->judged->result.parameters.snapshot;
     const char *path = invocation->arguments[0];
     if (!invocation->json) {
-        (void)printf("%s: a snapshot of height %" PRIu64
-                     ", %zu bytes with its certificate, all verified; put it into "
-                     "a member's directory with: credimus snapshot restore %s MEMBER_DIR\n",
+        (void)printf("%s: a snapshot of height %" PRIu64 ", %zu bytes with its certificate, all verified; "
+                     "put it into a member's directory with: credimus snapshot restore %s MEMBER_DIR\n",
                      path, named->height, saving->judged->file_bytes, path);
         return;
     }
@@ -169,8 +168,8 @@ const struct command command_snapshot_save = {
     .arguments = "FILE --genesis FILE",
     .help = "Fetch a running member's newest snapshot into one file",
     .more = "The snapshot and its certificate are verified against the genesis, so you need not trust the member. "
-            "FILE (mode 0600) appears only when it is complete, and an existing file is never overwritten. A group "
-            "takes its first snapshot within 1024 blocks.",
+            "FILE (mode 0600) appears only when it is complete, and an existing file is never overwritten. "
+            "A group takes its first snapshot within 1024 blocks.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,

@@ -249,13 +249,13 @@ static int group_forms(struct demo *demo) {
     if (code != COMMAND_DONE) return code;
     uint32_t n = demo->genesis.members;
     struct threshold t = demo->genesis.threshold;
+    demo_say("%u processes, m0 to m%u, each with its own key and ledger in %s. "
+             "All they share is one genesis file: the members' keys and the threshold %u/%u. Nobody is in charge.",
+             n, n - 1, demo->directory, t.numerator, t.denominator);
     demo_say(
-        "%u processes, m0 to m%u, each with its own key and ledger in %s. All they share is one genesis file: the "
-        "members' keys and the threshold %u/%u. Nobody is in charge.",
-        n, n - 1, demo->directory, t.numerator, t.denominator);
-    demo_say("A decision needs %u of %u signatures. Any two quorums share at least %u members, so even %u liars "
-             "can't create two histories, and the group keeps deciding with up to %u members down.",
-             quorum_size(n, t), n, quorum_available(n, t), quorum_safe(n, t), quorum_live(n, t));
+        "A decision needs %u of %u signatures. "
+        "Any two quorums share at least %u members, so even %u liars can't create two histories, and the group keeps deciding with up to %u members down.",
+        quorum_size(n, t), n, quorum_available(n, t), quorum_safe(n, t), quorum_live(n, t));
     return COMMAND_DONE;
 }
 
@@ -266,11 +266,11 @@ static int explain_belief(struct demo *demo, double sum) {
     json_decref(answer);
     if (!is_true) return demo_fail(demo, "the group should have found the page malicious, but did not");
     if (margin < BORNE) return demo_fail(demo, "expected a margin of %d, got %lld", BORNE, margin);
-    demo_say("A plain sum of these reports gives %+.1f: \"%s\". Credimus caps how far each report can pull the "
-             "answer from the middle, so shouting does not help.",
+    demo_say("A plain sum of these reports gives %+.1f: \"%s\". "
+             "Credimus caps how far each report can pull the answer from the middle, so shouting does not help.",
              sum, sum > 0 ? "malicious" : "benign");
-    demo_say("%lld of %u members would have to lie to change this, on top of any who already do. Nobody can know who "
-             "is honest, so every answer says how much lying it can withstand.",
+    demo_say("%lld of %u members would have to lie to change this, on top of any who already do. "
+             "Nobody can know who is honest, so every answer says how much lying it can withstand.",
              margin, demo->genesis.members);
     return COMMAND_DONE;
 }
@@ -279,9 +279,10 @@ static int liars_lie(struct demo *demo) {
     double sum;
     int code = ask(demo, FIRST_TITLE, "panel", "malicious", "benign");
     if (code != COMMAND_DONE) return code;
-    demo_say("m%d asks: %s Each member reports how strongly its evidence favours yes, in nats (1 nat multiplies the "
-             "odds by e). m0 and m1 claim the opposite, as strongly as the format allows.",
-             ASKER, FIRST_TITLE);
+    demo_say(
+        "m%d asks: %s Each member reports how strongly its evidence favours yes, in nats (1 nat multiplies the odds by e). "
+        "m0 and m1 claim the opposite, as strongly as the format allows.",
+        ASKER, FIRST_TITLE);
     code = tell_all(demo, "the page as it was found", 0, DEMO_MEMBERS, seen_by_all);
     if (code == COMMAND_DONE) code = demo_wait(demo, "the first verdict is final everywhere", is_final_for_all);
     if (code == COMMAND_DONE) code = print_evidence(demo, &sum);
@@ -306,8 +307,9 @@ static int member_forks(struct demo *demo) {
     double before = weight_of_guilty(demo, READER);
     int code = ask(demo, SECOND_TITLE, "pool", "yes", "no");
     if (code != COMMAND_DONE) return code;
-    demo_say("m0 starts a second process with the same key and a copy of its ledger. Asked \"%s\", one says yes and "
-             "the other no. Both sign as m0, at the same position in m0's lane (its own chain of reports).",
+    demo_say("m0 starts a second process with the same key and a copy of its ledger. "
+             "Asked \"%s\", one says yes and the other no. "
+             "Both sign as m0, at the same position in m0's lane (its own chain of reports).",
              SECOND_TITLE);
     code = demo_copy_ledger(demo);
     if (code == COMMAND_DONE) code = demo_start(demo, DEMO_COPY);
@@ -335,9 +337,10 @@ static int signal_cut(struct demo *demo, int number) {
 static int explain_cut(struct demo *demo) {
     json_t *status = status_of(demo, READER);
     size_t missing = json_array_size(json_object_get(status, "unreachable"));
-    demo_say("The others have noticed: level %s, %zu of %u missing. They record this in the log, so certificates now "
-             "need %s of the members instead of %s. Ordering still needs only %u signatures, so work continues. Five "
-             "members answer a third question honestly, and m1 lies again.",
+    demo_say("The others have noticed: level %s, %zu of %u missing. "
+             "They record this in the log, so certificates now need %s of the members instead of %s. "
+             "Ordering still needs only %u signatures, so work continues. "
+             "Five members answer a third question honestly, and m1 lies again.",
              reply_text(status, "level", "?"), missing, demo->genesis.members, reply_text(status, "threshold", "?"),
              reply_text(status, "base_threshold", "?"), quorum_size(demo->genesis.members, demo->genesis.threshold));
     json_decref(status);
@@ -359,16 +362,16 @@ static int explain_provisional(struct demo *demo) {
     int code = demo_run(demo, COMMAND_REFUSED,
                         (const char *const[DEMO_ARGUMENTS_MAX]){"show", "m3", demo->question, "--read", "final"});
     if (code != COMMAND_DONE) return code;
-    demo_say("If a provisional answer will do, you have it. If you ask for a final one, you learn that %lld of %lld "
-             "have signed, and who is missing. The other side is too small to decide anything, so there can't be a "
-             "second history.",
+    demo_say("If a provisional answer will do, you have it. "
+             "If you ask for a final one, you learn that %lld of %lld have signed, and who is missing. "
+             "The other side is too small to decide anything, so there can't be a second history.",
              heads, needed);
     return COMMAND_DONE;
 }
 
 static int quarter_is_cut_off(struct demo *demo) {
-    demo_say("m%d and m%d fall silent, one liar and one honest member. Their processes are paused, which looks like "
-             "a cut cable to the others.",
+    demo_say("m%d and m%d fall silent, one liar and one honest member. "
+             "Their processes are paused, which looks like a cut cable to the others.",
              CUT_FIRST, CUT_SECOND);
     int code = signal_cut(demo, SIGSTOP);
     if (code == COMMAND_DONE) code = demo_wait(demo, "the others agree that two are missing", cut_is_agreed);
@@ -398,9 +401,10 @@ static int cut_heals(struct demo *demo) {
     demo_say("m%d and m%d are back. %.1f s later the verdict is final at all %u members, without any new evidence: "
              "they fetched the blocks they missed, computed the same state and signed it.",
              CUT_FIRST, CUT_SECOND, took, demo->genesis.members);
-    demo_say("All members are at height %lld with root %.16s: one history. m0's signature still counts, because it "
-             "computes the same state as the others, but its evidence has no weight.",
-             reply_whole(status, "height"), reply_text(status, "root", "?"));
+    demo_say(
+        "All members are at height %lld with root %.16s: one history. "
+        "m0's signature still counts, because it computes the same state as the others, but its evidence has no weight.",
+        reply_whole(status, "height"), reply_text(status, "root", "?"));
     json_decref(status);
     return COMMAND_DONE;
 }
@@ -438,9 +442,9 @@ static int judge_certificates(struct demo *demo, const char *before, const char 
         demo, 0,
         (const char *const[DEMO_ARGUMENTS_MAX]){"verify", CERTIFICATE, "--genesis", GENESIS_FILE, "--expect", "yes"});
     if (code != COMMAND_DONE) return code;
-    demo_say("A certificate holds signatures over one root, and the hashes that link that root to the verdict. If "
-             "you trust the genesis file, you need to trust nobody else. Now we change one byte in a copy: %s "
-             "becomes %s in the title.",
+    demo_say("A certificate holds signatures over one root, and the hashes that link that root to the verdict. "
+             "If you trust the genesis file, you need to trust nobody else. "
+             "Now we change one byte in a copy: %s becomes %s in the title.",
              before, after);
     code = demo_run(demo, COMMAND_REFUSED,
                     (const char *const[DEMO_ARGUMENTS_MAX]){"verify", FORGED, "--genesis", GENESIS_FILE});
@@ -464,8 +468,8 @@ static int certificate_is_judged(struct demo *demo) {
     reply_free(&reply);
     if (code == COMMAND_DONE && !is_forged) code = demo_fail(demo, "the certificate does not contain the verdict");
     if (code != COMMAND_DONE) return code;
-    demo_say("m%d hands out a certificate for the verdict, %zu bytes long. Checking it needs only the genesis file, "
-             "not a running member.",
+    demo_say("m%d hands out a certificate for the verdict, %zu bytes long. "
+             "Checking it needs only the genesis file, not a running member.",
              READER, bytes);
     return judge_certificates(demo, before, after);
 }
@@ -506,10 +510,11 @@ static int explain_number(struct demo *demo) {
     const char *value = reply_text(answer, "outcome", "?");
     bool is_near = strtod(value, NULL) > 21 && strtod(value, NULL) < 22;
     if (is_near)
-        demo_say("m1 to m7 say how warm the server room is: %s. The average is %.1f °C; the group's answer is %s °C, "
-                 "and whatever any %lld of them had said instead, it would be %s to %s °C.",
-                 told, average, value, reply_whole(range, "members"), reply_text(range, "low", "?"),
-                 reply_text(range, "high", "?"));
+        demo_say(
+            "m1 to m7 say how warm the server room is: %s. The average is %.1f °C; "
+            "the group's answer is %s °C, and whatever any %lld of them had said instead, it would be %s to %s °C.",
+            told, average, value, reply_whole(range, "members"), reply_text(range, "low", "?"),
+            reply_text(range, "high", "?"));
     json_decref(answer);
     return is_near ? COMMAND_DONE : demo_fail(demo, "the group should have found about 21.5 degrees, but did not");
 }
@@ -544,8 +549,9 @@ static int what_next(struct demo *demo) {
     if (demo->is_kept || demo->is_web) {
         print_commands(demo);
     } else {
-        demo_say("The demo has cleaned up after itself. Use `credimus demo --keep DIR` to keep the directory, or "
-                 "`credimus demo --web` to leave the members running and open their web page.");
+        demo_say(
+            "The demo has cleaned up after itself. "
+            "Use `credimus demo --keep DIR` to keep the directory, or `credimus demo --web` to leave the members running and open their web page.");
     }
     return COMMAND_DONE;
 }

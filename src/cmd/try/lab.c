@@ -62,10 +62,10 @@ static const struct option_spec options[] = {
 /* Lists. */
 
 static int refuse_fraction(const struct invocation *invocation, const char *name) {
-    return command_misuse(invocation,
-                          "--%s is at most %d: if half or more lie, their answer fits the log as well as the truth "
-                          "does, and no method can tell them apart",
-                          name, LAB_PERCENT_MAX);
+    return command_misuse(
+        invocation,
+        "--%s is at most %d: if half or more lie, their answer fits the log as well as the truth does, and no method can tell them apart",
+        name, LAB_PERCENT_MAX);
 }
 
 static int list_of(const struct invocation *invocation, uint32_t option, const char *otherwise, uint32_t low,
@@ -325,9 +325,10 @@ const struct command command_lab = {
     .arguments = "",
     .help = "Measure how far simulated liars can move a belief",
     .more =
-        "Evidence is generated from a seed. Some members lie according to an attack, knowing in advance what the "
-        "honest ones will say, and the real state machine decides. For comparison, the same reports go through a "
-        "plain sum, a median, a trimmed mean and an unweighted robust location. --labels uses real answers instead.",
+        "Evidence is generated from a seed. "
+        "Some members lie according to an attack, knowing in advance what the honest ones will say, and the real state machine decides. "
+        "For comparison, the same reports go through a plain sum, a median, a trimmed mean and an unweighted robust location. "
+        "--labels uses real answers instead.",
     .options = options,
     .arguments_min = 0,
     .arguments_max = 0,

@@ -287,9 +287,9 @@ const struct command command_sim = {
     .name = "sim",
     .arguments = "",
     .help = "Run a group in a simulated world and check what it agreed on",
-    .more = "Members run the real replica code; time, disks and the network are simulated. At the end all faults are "
-            "healed, and every member must execute and certify everything. A failure prints the seed and the faults "
-            "needed to reproduce it.",
+    .more = "Members run the real replica code; time, disks and the network are simulated. "
+            "At the end all faults are healed, and every member must execute and certify everything. "
+            "A failure prints the seed and the faults needed to reproduce it.",
     .options = options,
     .arguments_min = 0,
     .arguments_max = 0,

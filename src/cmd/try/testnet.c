@@ -208,8 +208,8 @@ const struct command command_testnet_new = {
     .name = "testnet new",
     .arguments = "DIR",
     .help = "Create a test group on this machine",
-    .more = "For testing only: all keys are created in one place. In production, each organisation creates its own "
-            "member with `credimus member new`.",
+    .more = "For testing only: all keys are created in one place. "
+            "In production, each organisation creates its own member with `credimus member new`.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,

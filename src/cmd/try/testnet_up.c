@@ -240,8 +240,9 @@ const struct command command_testnet_up = {
     .name = "testnet up",
     .arguments = "DIR",
     .help = "Run a test group on this machine, creating it if needed",
-    .more = "Each member is a separate process, with its pid and log in DIR/m0, DIR/m1 and so on. With CometBFT, "
-            "each also has a node, with its files in DIR/m0/cometbft and so on. Ctrl-C stops them all.",
+    .more = "Each member is a separate process, with its pid and log in DIR/m0, DIR/m1 and so on. "
+            "With CometBFT, each also has a node, with its files in DIR/m0/cometbft and so on. "
+            "Ctrl-C stops them all.",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,

@@ -141,8 +141,9 @@ const struct command command_roster_save = {
     .name = "roster save",
     .arguments = "MEMBER_DIR -o FILE",
     .help = "Save the current list of members, for offline verification",
-    .more = "Give the file to anyone who verifies this group's certificates. With --roster FILE they trust the "
-            "current members and reject keys that have been replaced. Save a new roster after every key change.",
+    .more = "Give the file to anyone who verifies this group's certificates. "
+            "With --roster FILE they trust the current members and reject keys that have been replaced. "
+            "Save a new roster after every key change.",
     .options = save_options,
     .arguments_min = 1,
     .arguments_max = 1,
@@ -155,8 +156,8 @@ const struct command command_roster_check = {
     .name = "roster check",
     .arguments = "FILE --genesis FILE",
     .help = "Show the members listed in a roster file",
-    .more = "This does not prove that the file is genuine. Get it from a source you trust, or compare its SHA-256 "
-            "with several members.",
+    .more = "This does not prove that the file is genuine. "
+            "Get it from a source you trust, or compare its SHA-256 with several members.",
     .options = check_options,
     .arguments_min = 1,
     .arguments_max = 1,

@@ -74,9 +74,11 @@ static void panel_waits_for_reports_then_how_many_it_takes(void **state) {
                    ", " NOTE("waiting", "\"a\"", "null",
                              "3 of 5 members have reported, and the quorum is 4") "], \"in_vain\": 0");
     tell(teller, 3, "a");
-    expect(teller, ", \"notes\": [" NONE_SO_FAR ", " NOTE("waiting", "\"a\"", "null",
-                                                          "4 of 5 members have reported: it counts once the rest "
-                                                          "have, or when its window ends") "], \"in_vain\": 0");
+    expect(
+        teller,
+        ", \"notes\": [" NONE_SO_FAR ", " NOTE(
+            "waiting", "\"a\"", "null",
+            "4 of 5 members have reported: it counts once the rest have, or when its window ends") "], \"in_vain\": 0");
     tell(teller, 4, "a");
     expect(teller, ", \"notes\": [], \"in_vain\": 0");
     end(teller);
@@ -97,9 +99,11 @@ static void too_few_report_in_time_then_void(void **state) {
     assert_int_equal(late_explain(machine, &teller->question, false, STATUS_SEALED, &refusal), STATUS_SEALED);
     assert_non_null(strstr(refusal.detail, "too late: the observation is void, because fewer than 4 members"));
     assert_int_equal(say(&teller->stage, 0, make_close(teller->question), NULL), STATUS_OK);
-    expect(teller, ", \"notes\": [" NOTE("uncounted", "null", "null",
-                                         "none of it counted: there was no observation on which 4 of 5 members had "
-                                         "reported") "], \"in_vain\": 0");
+    expect(
+        teller,
+        ", \"notes\": [" NOTE(
+            "uncounted", "null", "null",
+            "none of it counted: there was no observation on which 4 of 5 members had reported") "], \"in_vain\": 0");
     assert_int_equal(late_explain(machine, &teller->question, true, STATUS_QUESTION_CLOSED, &refusal),
                      STATUS_QUESTION_CLOSED);
     assert_string_equal(refusal.detail, "too late: the question is already closed, undecided");
@@ -128,12 +132,13 @@ static void told_after_the_verdict_then_named_with_its_reason(void **state) {
     item.is_retract = true;
     item.index = 1;
     vain_add(&teller->vain, &teller->question, &item);
-    expect(teller,
-           ", \"notes\": [" NOTE("refused", "\"late\"", "\"QUESTION_CLOSED\"",
-                                 "was not retracted; too late: the question is already closed, it was decided; the "
-                                 "verdict can't change") ", " NOTE("refused", "\"late\"", "\"QUESTION_CLOSED\"",
-                                                                   "did not count; too late: the question is already "
-                                                                   "closed, it was decided") "], \"in_vain\": 2");
+    expect(
+        teller,
+        ", \"notes\": [" NOTE(
+            "refused", "\"late\"", "\"QUESTION_CLOSED\"",
+            "was not retracted; too late: the question is already closed, it was decided; "
+            "the verdict can't change") ", " NOTE("refused", "\"late\"", "\"QUESTION_CLOSED\"",
+                                                  "did not count; too late: the question is already closed, it was decided") "], \"in_vain\": 2");
     end(teller);
 }
 
@@ -191,16 +196,10 @@ static void word_without_weight_then_said_of_what_it_told(void **state) {
     tell(teller, SELF, "a");
     expect(
         teller,
-        ", \"notes\": [" NOTE(
-            "uncounted", "null", "null",
-            "none of it counts: the members who reported it have no weight") ", " NOTE("weightless", "\"a\"",
-                                                                                       "\"NOT_ALLOWED\"",
-                                                                                       "this member's evidence has "
-                                                                                       "no weight: "
-                                                                                       "there is proof that it "
-                                                                                       "revealed something other "
-                                                                                       "than what it had committed "
-                                                                                       "to") "], \"in_vain\": "
+        ", \"notes\": [" NOTE("uncounted", "null", "null", "none of it counts: the members who reported it have no weight") ", " NOTE(
+            "weightless", "\"a\"", "\"NOT_ALLOWED\"",
+            "this member's evidence has no weight: "
+            "there is proof that it revealed something other than what it had committed to") "], \"in_vain\": "
                                                                                              "0");
     end(teller);
 }

@@ -138,8 +138,8 @@ static void records_of_interest_then_one_line_and_others_none(void **state) {
     writer = writer_of(bytes, sizeof bytes);
     record_calibration_put(&writer, &calibration);
     expect_record(&roster, writer_slice(&writer),
-                  "  calibration of the family birds: 11 of 12 questions decided, 2 canaries, results "
-                  "0000000000000000\n");
+                  "  calibration of the family birds: "
+                  "11 of 12 questions decided, 2 canaries, results 0000000000000000\n");
     writer = writer_of(bytes, sizeof bytes);
     record_state_put(&writer, &last);
     expect_record(&roster, writer_slice(&writer), "");

@@ -51,8 +51,8 @@ static void list_of_indicators_publishes_them(void **state) {
 
 static void lists_to_be_blocked_are_taken(void **state) {
     (void)state;
-    assert_int_equal(read_text("# Terms: see \"here\"\r\n#\r\n# id,dateadded,url,threat\r\n\"3\",\"2026-10-02 "
-                               "07:20:00\",\"http://Shop.example\",\"x\"\r\n"
+    assert_int_equal(read_text("# Terms: see \"here\"\r\n#\r\n# id,dateadded,url,threat\r\n"
+                               "\"3\",\"2026-10-02 07:20:00\",\"http://Shop.example\",\"x\"\r\n"
                                "# Number of entries: 1\r\n"),
                      STATUS_OK);
     assert_int_equal(reports.count, 1);
