@@ -18,20 +18,16 @@ const struct cache_entry *cache_get(const struct cache *cache, const struct hash
     return entry;
 }
 
-static void unlink_entry(struct cache *cache, struct cache_entry *entry) {
-    if (entry->newer != NULL) entry->newer->older = entry->older;
-    if (entry->older != NULL) entry->older->newer = entry->newer;
-    if (cache->newest == entry) cache->newest = entry->older;
-    if (cache->oldest == entry) cache->oldest = entry->newer;
-}
-
 void cache_drop(struct cache *cache, const struct hash *hash) {
     struct cache_entry **link = bucket_of(cache, hash);
     while (*link != NULL && !hash_equal(&(*link)->hash, hash)) link = &(*link)->chain;
     struct cache_entry *entry = *link;
     if (entry == NULL) return;
     *link = entry->chain;
-    unlink_entry(cache, entry);
+    if (entry->newer != NULL) entry->newer->older = entry->older;
+    if (entry->older != NULL) entry->older->newer = entry->newer;
+    if (cache->newest == entry) cache->newest = entry->older;
+    if (cache->oldest == entry) cache->oldest = entry->newer;
     cache->bytes -= entry->bytes;
     pending_release(entry->batch);
     free(entry);

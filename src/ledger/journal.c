@@ -157,13 +157,6 @@ static void apply(struct memory_ledger *ledger, size_t position) {
     }
 }
 
-static void replay(struct memory_ledger *ledger) {
-    state_give(&ledger->state);
-    memset(&ledger->state, 0, sizeof ledger->state);
-    merkle_frontier_init(&ledger->state.frontier);
-    for (size_t i = 0; i < ledger->count; i++) apply(ledger, i);
-}
-
 void journal_append(struct memory_ledger *ledger, struct entry entry) {
     ledger->journal = grow(ledger->journal, ledger->count, &ledger->capacity, sizeof *ledger->journal);
     ledger->journal[ledger->count] = entry;
@@ -224,7 +217,10 @@ static void cut_back(struct memory_ledger *ledger) {
     if (ledger->count == ledger->durable) return;
     for (size_t i = ledger->durable; i < ledger->count; i++) entry_give(&ledger->journal[i]);
     ledger->count = ledger->durable;
-    replay(ledger);
+    state_give(&ledger->state);
+    memset(&ledger->state, 0, sizeof ledger->state);
+    merkle_frontier_init(&ledger->state.frontier);
+    for (size_t i = 0; i < ledger->count; i++) apply(ledger, i);
 }
 
 enum status memory_ledger_commit(struct memory_ledger *ledger) {

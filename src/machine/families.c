@@ -255,11 +255,6 @@ static void fill_record(const struct family *family, const struct calibration_in
     }
 }
 
-static void leave(struct docket *docket, uint32_t question, struct setting *setting) {
-    matter_leave_family(&docket->matters[question], setting);
-    docket_update(docket, question);
-}
-
 bool families_calibrate(struct families *families, uint32_t number, struct docket *docket, struct setting *setting,
                         struct record_calibration *ret_record) {
     struct family *family = &families->families[number];
@@ -273,8 +268,10 @@ bool families_calibrate(struct families *families, uint32_t number, struct docke
     family->version = input.version;
     fill_record(family, &input, &result, setting, ret_record);
     results_root(family, docket, &ret_record->results);
-    for (uint32_t q = family->first; q != FAMILIES_NONE; q = docket->matters[q].next_of_family)
-        leave(docket, q, setting);
+    for (uint32_t q = family->first; q != FAMILIES_NONE; q = docket->matters[q].next_of_family) {
+        matter_leave_family(&docket->matters[q], setting);
+        docket_update(docket, q);
+    }
     return true;
 }
 

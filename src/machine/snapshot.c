@@ -47,10 +47,6 @@ static bool is_due(const struct machine *machine) {
     return machine->setting.height / interval > machine->snapshot.height / interval || is_worth_it(machine);
 }
 
-static const struct merkle_frontier *log_of(const struct machine *machine, bool is_sealed) {
-    return is_sealed ? &machine->before_log : &machine->log;
-}
-
 static void save_head(const struct machine *machine, bool is_sealed, struct outlet *outlet) {
     const struct snapshot_head head = {
         .chain = machine->chain,
@@ -59,7 +55,7 @@ static void save_head(const struct machine *machine, bool is_sealed, struct outl
         .view = machine->view,
         .block = machine->block,
         .time_us = machine->setting.now_us,
-        .log = *log_of(machine, is_sealed),
+        .log = *(is_sealed ? &machine->before_log : &machine->log),
     };
     snapshot_head_put(outlet, &head);
 }

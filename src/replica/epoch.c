@@ -133,11 +133,6 @@ static bool has_new_key(const struct replica *r) {
     return memcmp(r->previous.keys[r->self], r->roster.keys[r->self], KEY_BYTES) != 0;
 }
 
-/* What is not executed by the last block of the epoch stays behind with the key that signed it. */
-static void collect_unsaid(struct replica *r, const struct roster *next) {
-    if (memcmp(r->roster.keys[r->self], next->keys[r->self], KEY_BYTES) != 0) replica_resay_collect(r);
-}
-
 /* Under a key that was only kept ready nothing was signed yet, so there is nothing that could have been forgotten. Under
  * one that this member started with, it may have been in this epoch before the ledger was lost, and asks again before it
  * votes. An epoch of a key that it has no more, or of none in its place, tells nothing about the key that it has. */
@@ -181,7 +176,8 @@ void replica_end_epoch(struct replica *r, const struct queued_block *last, bool 
     CHECK(next != NULL && next->epoch == r->roster.epoch + 1);
     uint64_t height = last->height, last_view = last->view;
     struct hash hash = last->hash;
-    collect_unsaid(r, next);
+    /* What is not executed by the last block of the epoch stays behind with the key that signed it. */
+    if (memcmp(r->roster.keys[r->self], next->keys[r->self], KEY_BYTES) != 0) replica_resay_collect(r);
     if (!is_proven) keep_tail(r);
     if (!rules_known(next->rules)) {
         stop_outdated(r, height);

@@ -125,12 +125,6 @@ void replica_build(void *context, const struct hash *parent, struct block *block
     block->entries_count = lanes_build_cut(&r->lanes, &r->scratch_cut, most, block->entries);
 }
 
-/* All at once: a block that waits for several lanes shall not wait for one after the other. */
-static void want_entries(struct replica *r, const struct block *block) {
-    for (uint32_t i = 0; i < block->entries_count; i++)
-        replica_want_up_to(r, &block->entries[i], WANTED_BY_PROPOSAL, r->delta_us / 4);
-}
-
 enum status replica_check(void *context, const struct block *block) {
     struct replica *r = context;
     struct member_set seals;
@@ -144,7 +138,9 @@ enum status replica_check(void *context, const struct block *block) {
     enum status status = lanes_check_cut(&r->lanes, &r->scratch_cut, &stay, block, &missing);
     if (status == STATUS_MISSING) {
         replica_want_up_to(r, &missing, WANTED_BY_PROPOSAL, r->delta_us / 4);
-        want_entries(r, block);
+        /* All at once: a block that waits for several lanes shall not wait for one after the other. */
+        for (uint32_t i = 0; i < block->entries_count; i++)
+            replica_want_up_to(r, &block->entries[i], WANTED_BY_PROPOSAL, r->delta_us / 4);
     }
     return status;
 }

@@ -80,16 +80,12 @@ static void finish_when_ready(struct replica *r) {
     replica_resay(r);
 }
 
-static void ask_again(struct replica *r) {
+void replica_forget(struct replica *r) {
+    r->forgot = r->lane_closed = true;
     r->recovering = true;
     r->recover_view = r->recover_done_us = 0;
     r->recover_at_us = r->recover_since_us = r->now.mono_us;
     for (uint32_t m = 0; m < r->members; m++) r->peers[m].recovered = false;
-}
-
-void replica_forget(struct replica *r) {
-    r->forgot = r->lane_closed = true;
-    ask_again(r);
     agreement_mute(r->agreement);
 }
 

@@ -31,10 +31,6 @@ static uint32_t member_of_change(const struct sim *sim, uint64_t epoch) {
     return member;
 }
 
-static struct threshold other_threshold(const struct sim *sim, uint64_t epoch) {
-    return epoch % cycle_of(sim) == 0 ? (struct threshold){7, 10} : sim->config.threshold;
-}
-
 /* Whoever left keeps the next key of its own, so who comes to its place has the one behind that. */
 static uint32_t next_generation(const struct sim_epoch *now, const struct reconfigure *change) {
     return now->generations[change->member] + (change->change == CHANGE_ADD ? 2 : 1);
@@ -49,7 +45,7 @@ static struct reconfigure planned(const struct sim *sim) {
                                  .change = sim->config.vacant == 0 ? fixed_members[place] : moving_members[place]};
     uint8_t secret[SECRET_BYTES];
     if (change.change == CHANGE_THRESHOLD) {
-        change.threshold = other_threshold(sim, epoch);
+        change.threshold = epoch % cycle_of(sim) == 0 ? (struct threshold){7, 10} : sim->config.threshold;
         return change;
     }
     change.member = change.change == CHANGE_ADD ? member_set_next(&now->absent, 0) : member_of_change(sim, epoch);

@@ -133,16 +133,12 @@ static void cut(struct sim *sim, const struct sim_fault *fault) {
 
 /* --- members --- */
 
-static void restart_later(struct sim *sim, struct sim_member *body, uint64_t for_us) {
-    sim_schedule(sim, (struct event){
-                          .at_us = sim->now_us + for_us, .kind = ON_RESTART, .body = body->body, .life = body->life});
-}
-
 static void crash(struct sim *sim, struct sim_member *body, uint64_t for_us, enum sim_start how) {
     if (body->replica == NULL) return; /* it is down already, for another reason that will end */
     sim_body_crash(body);
     body->restart = how;
-    restart_later(sim, body, for_us);
+    sim_schedule(sim, (struct event){
+                          .at_us = sim->now_us + for_us, .kind = ON_RESTART, .body = body->body, .life = body->life});
 }
 
 void sim_on_deferral(struct sim *sim) {

@@ -98,19 +98,15 @@ void sim_after_input(struct sim_member *body) {
     sim_follow_epoch(body);
 }
 
-static void report_flip(struct sim_member *body, enum status restored, const char *what) {
-    if (restored == STATUS_OK)
-        sim_violation(body->sim, "a flipped bit was not noticed", "member %u, in %s", body->number, what);
-    sim_trace(body->sim, "m%u: a bit of %s has flipped: %s", body->number, what, status_text(restored));
-}
-
 /* With a flipped bit the member must not start; what it says is to move the ledger away and to come back without. */
 static bool restore_flipped(struct sim_member *body, struct replica *replica) {
     const char *what = "nothing";
     enum status restored = body->sim->disk->restore_flipped(body->disk, replica, body->flip, &what);
     body->flip = 0;
     if (restored == STATUS_NOT_FOUND) return false;
-    report_flip(body, restored, what);
+    if (restored == STATUS_OK)
+        sim_violation(body->sim, "a flipped bit was not noticed", "member %u, in %s", body->number, what);
+    sim_trace(body->sim, "m%u: a bit of %s has flipped: %s", body->number, what, status_text(restored));
     return true;
 }
 

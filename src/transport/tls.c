@@ -64,13 +64,6 @@ static bool tls_forbid_resumption(SSL_CTX *context) {
     return SSL_CTX_set_num_tickets(context, 0) == 1 && SSL_CTX_set_max_early_data(context, 0) == 1;
 }
 
-static void tls_set_verification(struct tls *tls) {
-    SSL_CTX_set_verify(tls->context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, NULL);
-    SSL_CTX_set_cert_verify_callback(tls->context, tls_on_certificate, tls);
-    SSL_CTX_set_alpn_select_cb(tls->context, tls_on_offer, NULL);
-    SSL_CTX_set_max_cert_list(tls->context, CERTIFICATE_BYTES_MAX);
-}
-
 static enum status identity_make(const uint8_t secret[SECRET_BYTES], struct identity *identity) {
     uint8_t public_key[KEY_BYTES];
     identity->key = certificate_key(secret);
@@ -106,7 +99,10 @@ enum status tls_open(struct tls *tls, const uint8_t *secret, const uint8_t *spar
     *tls = (struct tls){.context = SSL_CTX_new(TLS_method()), .method = pipe_method(), .judge = judge};
     if (tls->context == NULL || tls->method == NULL) return STATUS_IO;
     if (!tls_set_algorithms(tls->context) || !tls_forbid_resumption(tls->context)) return STATUS_IO;
-    tls_set_verification(tls);
+    SSL_CTX_set_verify(tls->context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, NULL);
+    SSL_CTX_set_cert_verify_callback(tls->context, tls_on_certificate, tls);
+    SSL_CTX_set_alpn_select_cb(tls->context, tls_on_offer, NULL);
+    SSL_CTX_set_max_cert_list(tls->context, CERTIFICATE_BYTES_MAX);
     return tls_set_identities(tls, secret, spare);
 }
 

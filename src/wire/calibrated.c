@@ -74,13 +74,6 @@ static enum status take_skill(struct reader *reader, struct record_skill *ret_sk
     return take_flag(reader, &ret_skill->discounted);
 }
 
-static enum status take_margin(struct reader *reader, struct record_calibration *ret_calibration) {
-    ret_calibration->margin = 0;
-    ret_calibration->rivalled = !cbor_next_is_null(reader);
-    if (!ret_calibration->rivalled) return cbor_take_null(reader);
-    return cbor_take_int(reader, &ret_calibration->margin);
-}
-
 static enum status take_counts(struct reader *reader, struct record_calibration *ret_calibration) {
     TRY(field_take_text(reader, &ret_calibration->family));
     TRY(field_take_u32(reader, HYPOTHESES_MAX, &ret_calibration->labels));
@@ -91,7 +84,10 @@ static enum status take_counts(struct reader *reader, struct record_calibration 
     TRY(cbor_take_array_exactly(reader, 2));
     TRY(take_flag(reader, &ret_calibration->leak));
     TRY(take_flag(reader, &ret_calibration->alarm));
-    return take_margin(reader, ret_calibration);
+    ret_calibration->margin = 0;
+    ret_calibration->rivalled = !cbor_next_is_null(reader);
+    if (!ret_calibration->rivalled) return cbor_take_null(reader);
+    return cbor_take_int(reader, &ret_calibration->margin);
 }
 
 /* The first version is written by leaving the field out. */

@@ -48,11 +48,6 @@ static enum status vote_read(struct slice bytes, struct vote *ret_vote) {
     return reader_end(&reader);
 }
 
-static enum status votes_read(const struct proof *proof, struct vote *ret_a, struct vote *ret_b) {
-    TRY(vote_read(proof->a, ret_a));
-    return vote_read(proof->b, ret_b);
-}
-
 static enum status pair_read(struct slice bytes, struct proof *ret_proof) {
     if (bytes.bytes > PROOF_BYTES_MAX) return STATUS_TOO_LARGE;
     struct reader reader = reader_of(bytes);
@@ -76,7 +71,8 @@ static enum status objects_read(struct proof *proof, const struct hash *chain, b
     } else {
         struct vote a;
         struct vote b;
-        TRY(votes_read(proof, &a, &b));
+        TRY(vote_read(proof->a, &a));
+        TRY(vote_read(proof->b, &b));
         *ret_conflict = vote_conflicts(&a, &b);
         proof->member = a.member;
         proof->at = a.view;
