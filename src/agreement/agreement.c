@@ -1,4 +1,4 @@
-/* The current view and own votes (docs/protocol.md 4, rule 1 and "Never"); restoring; what others may read.
+/* The current view and this member's votes (docs/protocol.md 4, rule 1 and "Never"), restoring, and accessors.
  *
  * Invariant: a vote is signed in agreement_vote alone, which keeps the Never rules whatever led there. */
 #include "agreement/agreement.h"

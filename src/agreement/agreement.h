@@ -134,7 +134,7 @@ void agreement_remind(struct agreement *agreement, uint32_t member);
 /* A peer says where it is: when it is behind it gets the certificate that brings it here. */
 void agreement_on_heartbeat(struct agreement *agreement, uint64_t now_us, uint32_t from, uint64_t view,
                             uint64_t height);
-/* Sends a member the certificates that prove the own view. */
+/* Sends a peer the certificates that justify this member's current view. */
 void agreement_prove_view(struct agreement *agreement, uint32_t to);
 /* Finalized blocks from elsewhere (catching up): `blocks` follow the newest final one without gaps, `finalization` is
  * of the last. All or nothing: STATUS_STALE, STATUS_MISSING (they begin further on), STATUS_NOT_LINKED, or what the

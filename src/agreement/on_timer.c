@@ -1,4 +1,4 @@
-/* Time: the view timer and the other reasons to nullify (rule 4), and what is said again when nothing moves.
+/* The view timer, the other reasons to nullify (rule 4), and retransmission when there is no progress.
  *
  * Invariant: a member for which nothing is pending wants no tick and sends nothing. */
 #include "agreement/state.h"

@@ -1,4 +1,4 @@
-/* Votes: counted once a head, the second different one is a proof; q of a kind make a certificate (rules 4 to 6).
+/* Votes count once per member, two conflicting ones are a proof, and q of a kind make a certificate (rules 4 to 6).
  *
  * Invariant: a vote is kept at most once for each view of the window, kind and member. */
 #include "agreement/state.h"

@@ -1,6 +1,5 @@
-/* Told: what this member has said through its lane, so that a client that repeats itself is answered as the first time
- * instead of refused. A repetition is known by its bytes: the item as it is encoded, under what makes it one of a kind
- * (kind, question, observation; the epoch of a proposal).
+/* Remembers this member's submissions, so that a client's retry gets the original answer instead of a refusal. Items
+ * are keyed by kind, question and observation (a proposal by its epoch) and compared by their encoded bytes.
  *
  * Only a help: what was said is in the lane, and who may say what is the replica's to judge. What is not remembered
  * is merely refused as a second one. The newest TOLD_GENERATION items are remembered, and up to as many before them. */

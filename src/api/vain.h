@@ -1,5 +1,5 @@
-/* Vain: what this member told, or took back, that changed nothing when it was executed, question by question. Whoever said it has its
- * acknowledgement by then, so it is shown beside the question (api/notes.h).
+/* This member's reports and retractions that execution ignored, by question. The client has been acknowledged by
+ * then, so they are shown with the question (api/notes.h).
  *
  * Bounded: VAIN_QUESTIONS questions, of each the newest VAIN_NAMED items by name and the number of all. The one that was added to
  * longest ago gives way. Each question has a number, under which the member's ledger keeps it (vain_put). */

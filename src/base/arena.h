@@ -1,5 +1,5 @@
-/* Arena: takes pieces of a region of the caller's, one after another; all are given back at once by reset.
- * Pieces are aligned to 16 bytes and not cleared. */
+/* A bump allocator over the caller's region; a reset frees everything. Allocations are 16-byte aligned, not
+ * zeroed. */
 #ifndef BASE_ARENA_H
 #define BASE_ARENA_H
 

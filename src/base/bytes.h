@@ -1,4 +1,4 @@
-/* Bytes: a borrowed slice, and big-endian cursors over a buffer of the caller's for reading and writing. */
+/* Borrowed slices, and big-endian cursors for reading and writing the caller's buffers. */
 #ifndef BASE_BYTES_H
 #define BASE_BYTES_H
 
@@ -16,7 +16,7 @@ struct hash {
     uint8_t bytes[HASH_BYTES];
 };
 
-/* A borrowed run of bytes. Who owns them, and until when, is said where a slice is handed out. */
+/* Borrowed bytes. Each function that returns a slice documents its owner and lifetime. */
 struct slice {
     const uint8_t *data;
     size_t bytes;

@@ -1,4 +1,4 @@
-/* Which canary is planted. Compiled with the build option `canaries` alone. */
+/* Selects the planted bug. Compiled only with the build option `planted_bugs`. */
 #include "base/canary.h"
 
 #include <string.h>

@@ -1,5 +1,5 @@
-/* Canaries: known bugs, one of which at a time can be planted, so that the simulator has to show that its checkers find
- * it (docs/TESTING.md). A checker that never fires is worth nothing.
+/* Known bugs that can be switched on one at a time, to show that the simulator's checkers find them
+ * (docs/TESTING.md).
  *
  * Only the build option `canaries` compiles them in. In any other build CANARY() is the constant false, and what it
  * guards is removed by the compiler. The one mutable variable is part of that build alone, and is written once, before

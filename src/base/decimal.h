@@ -1,5 +1,5 @@
-/* Decimal: exact decimal text to an integer count of 10^-scale, and back. No binary fraction comes in between, so
- * nothing is ever rounded: what a scale cannot hold is refused (docs/belief.md 1). Independent of any locale. */
+/* Converts between decimal text and integer multiples of 10^-scale, in any locale. Nothing is ever rounded: a value
+ * too fine for the scale is refused (docs/belief.md 1). */
 #ifndef BASE_DECIMAL_H
 #define BASE_DECIMAL_H
 

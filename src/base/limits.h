@@ -1,5 +1,4 @@
-/* Limits: the one commented home of every bound. Past a limit: a refusal that names it, nothing partial, nothing
- * lost. */
+/* Every bound, with its reason. Input that exceeds a limit is refused whole, and the refusal names the limit. */
 #ifndef BASE_LIMITS_H
 #define BASE_LIMITS_H
 
@@ -108,11 +107,11 @@
 /* Blocks between two snapshots that the state commits to: one costs every member a pass over the whole state, so they are
  * rare; and a newcomer executes half as many blocks on average before it has caught up, so not too rare. */
 #define SNAPSHOT_INTERVAL 1024
-/* Under rules 2 the next one is due sooner when much was executed since: a start executes that again, and it is not to take a second. In
- * items, and a signature costs as much as so many of them. */
+/* Under rules 2 the next snapshot comes sooner after much work, because a restart replays that work and should take
+ * under a second. Work is counted in items; a signature counts as a fixed number of them. */
 #define SNAPSHOT_WORK      (UINT64_C(1) << 19)
 #define SNAPSHOT_SIGNATURE 32
-/* Nor more often than its bytes are worth: so many of them for each item. */
+/* Large snapshots are rarer: at most this many bytes of snapshot per executed item. */
 #define SNAPSHOT_ITEM_BYTES 64
 /* A snapshot is fetched and proven in pieces of this size: far below a frame, and 1 GiB has a proof of 14 hashes. */
 #define SNAPSHOT_CHUNK_BYTES 65536

@@ -1,6 +1,5 @@
-/* Outlet: fields one after another that are too many for one buffer. What is full is handed on, in pieces of one size;
- * the last one may be shorter. And the other way round: fields of many numbers read back from a reader (base/bytes.h),
- * each within its range. Big-endian, signed numbers as two's complement.
+/* A streaming writer for output too large for one buffer: it passes on chunks of a fixed size, except that the last
+ * may be shorter. Also the range-checked readers for the arrays it writes. Big-endian, two's complement.
  *
  * Invariant: what is handed on does not depend on how the fields were put, only on the bytes and the size of a piece. */
 #ifndef BASE_OUTLET_H

@@ -1,4 +1,4 @@
-/* Pool: pieces of many sizes from one region of the caller's, given back one at a time.
+/* An allocator over the caller's region, for blocks of many sizes that are freed individually.
  *
  * Sizes are rounded up to a class (powers of two and the steps half-way between them), each class keeps a list of
  * free pieces. Whether a piece can be had depends on history (which classes were used before), so a pool must never

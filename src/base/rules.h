@@ -1,5 +1,5 @@
-/* Rules: whatever all members of a group must compute alike has a number, so that a group can go on with a newer release
- * and move to newer rules together, at the end of an epoch (docs/protocol.md 8).
+/* Everything that members must compute identically is versioned, so a group can run a newer release and then switch
+ * to newer rules together, at the end of an epoch (docs/protocol.md 8).
  *
  * | rules | what is new                                                                                            |
  * |-------|--------------------------------------------------------------------------------------------------------|

@@ -96,7 +96,7 @@ enum status {
 
 #define MUST_USE __attribute__((warn_unused_result))
 
-/* The sentence for people, without a final full stop. Static storage, never NULL. */
+/* A human-readable message, without a final full stop. Static storage, never NULL. */
 const char *status_text(enum status status);
 
 /* The stable name for machines: upper case, underscores ("TOO_FINE"). Static storage, never NULL. */

@@ -1,4 +1,4 @@
-/* Table: what was told about a question, found by (observation, member) or by observation alone.
+/* A question's evidence, indexed by (observation, member) or by observation alone.
  *
  * What was retracted, sealed or void must stay known to be refused, so most questions only add entries. Standing ones remove what has aged,
  * and its place is taken by the next one: the table is as large as it ever had to be. Entries stay in chunks and never move; an
@@ -58,9 +58,9 @@ void table_clone(const struct table *table, struct holder holder, struct table *
 uint32_t table_find(const struct table *table, const struct hash *observation, uint32_t member);
 /* Makes sure that the next table_add has room. STATUS_STATE_FULL. */
 enum status table_reserve(struct table *table, struct holder holder) MUST_USE;
-/* The same for so many entries in all, into an empty table; it comes out as if they had been reserved one by one. */
+/* Reserves all entries of an empty table at once, with the same result as reserving them one by one. */
 enum status table_expect(struct table *table, struct holder holder, uint32_t count) MUST_USE;
-/* Free places, up to `count` of them in all, in an empty table that expects so many. */
+/* Adds free places, up to `count` in all, to an empty table that has reserved that many. */
 enum status table_widen(struct table *table, struct holder holder, uint32_t count) MUST_USE;
 /* This key is looked for soon: a hint for the processor's cache, without which most of the time would go by waiting for memory. */
 void table_foresee(const struct table *table, const uint8_t observation[HASH_BYTES], uint32_t member);

@@ -1,5 +1,5 @@
-/* Known cases for the library that is loaded (crypto/ed25519.h). It is shared, so another version may come between two
- * starts of a member; and what it says of a signature decides what the member agrees with.
+/* Known-answer tests for the loaded Ed25519 library (crypto/ed25519.h). A shared library can change between two
+ * starts, and members must agree on which signatures are valid.
  *
  * The disputed signatures are those of ed25519-speccheck on which one known implementation or another differs from libsodium; all of
  * them and many more stand in tests/vectors/ed25519. */

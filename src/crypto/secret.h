@@ -1,4 +1,4 @@
-/* Handling of secret bytes: comparison and clearing that tell nothing by their timing. */
+/* Constant-time comparison and wiping of secrets. */
 #ifndef CRYPTO_SECRET_H
 #define CRYPTO_SECRET_H
 

@@ -120,7 +120,8 @@ const struct batch *lane_ancestor(const struct batch *batch, uint64_t seq);
 /* Newest held tip of a lane: the base when nothing is held beyond it. */
 struct cut_tip lanes_tip(const struct lanes *lanes, uint32_t member);
 uint64_t lanes_tip_wall_us(const struct lanes *lanes, uint32_t member);
-/* Fills deps, seq, prev of the next header of the own lane: every lane whose tip moved since the last batch. */
+/* Fills in seq, prev and deps of this member's next header. Deps are the lanes whose tip moved since its last
+ * batch. */
 void lanes_next_header(const struct lanes *lanes, uint32_t self, uint64_t wall_us, struct header *ret_header);
 /* Batches accepted beyond the base, own version only. */
 uint32_t lanes_outstanding(const struct lanes *lanes, uint32_t member);
@@ -136,8 +137,7 @@ void lanes_vacate(struct lanes *lanes, uint32_t member);
  * batch by hash: it lives its next life, or has another key from now on. What was not executed of it is forgotten, and
  * it is neither forked nor sealed (docs/protocol.md 2, 8). */
 void lanes_reopen(struct lanes *lanes, uint32_t member, uint64_t seq);
-/* Whether no batch stands at this place at or below the lane's base: it was left out when the lane began again. A dep on
- * it binds nobody. */
+/* Whether this position, at or below the lane's base, was skipped by a renewal. A dep on it is ignored. */
 bool lanes_skipped(const struct lanes *lanes, uint32_t member, uint64_t seq);
 
 /* A peer says which tip of a lane it holds. Unknown tips are remembered too: they tell whom to ask. */
@@ -158,7 +158,7 @@ void lanes_execute(struct lanes *lanes, const struct block *block);
  * lane the last place that it may go to; NULL: any. */
 uint32_t lanes_build_cut(const struct lanes *lanes, const struct cut *parent, const uint64_t *most,
                          struct tip ret_entries[MEMBERS_MAX]);
-/* The newest batch of the lane's own version that so many members hold, by its place; the base when there is none. */
+/* The seq of the newest batch, in our version of the lane, that the given number of members hold; else the base. */
 uint64_t lanes_held_by(const struct lanes *lanes, uint32_t self, uint32_t member, uint32_t holders);
 /* Whether `block`'s entries are a valid extension of `parent` made of held batches: STATUS_MISSING (with the first
  * one in `ret_missing`; what `parent` itself includes has to be held as well), STATUS_INCONSISTENT_CUT, STATUS_NOT_LINKED, STATUS_STALE, STATUS_FORKED (sealed lane),

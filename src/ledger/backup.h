@@ -1,4 +1,4 @@
-/* Whole copies of a ledger: a backup of one that its member goes on writing, and the way back.
+/* Backs up a ledger while its member keeps writing, and restores such a copy.
  *
  * The file itself is written only when its log (`-wal`) is folded into it; between two folds the log grows and nothing
  * else changes. Whoever copies holds a shared lock (flock) on the file, and a member that finds it puts the folding off

@@ -1,5 +1,5 @@
-/* A hash table of chains and one list by age. The keys are SHA-256 hashes of signed headers: their first bytes spread well enough,
- * and who makes them collide on purpose slows down a table that holds LANE_OUTSTANDING_MAX batches of his. */
+/* A chained hash table and a list by age. Keys are SHA-256 hashes of signed headers, so their first bytes spread
+ * well; a member that grinds collisions gets at most LANE_OUTSTANDING_MAX batches into the table. */
 #include "ledger/cache.h"
 
 #include <stdlib.h>

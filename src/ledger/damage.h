@@ -1,12 +1,12 @@
-/* Damaged rows: SQLite keeps no checksums of its pages, but each row has a hash, and none is handed out that does not match it. What can
- * be made from the rest of the ledger is written anew at once; the others are remembered here until a replica has fetched them
- * (replica/heal.c). Inside this room only. */
+/* SQLite has no page checksums, so each row is checked against its own hash before it is returned. A damaged row is
+ * rebuilt at once if the rest of the ledger allows; otherwise it is listed here until the replica has refetched it
+ * (replica/heal.c). Private to this room. */
 #ifndef LEDGER_DAMAGE_H
 #define LEDGER_DAMAGE_H
 
 #include "ledger/ledger.h"
 
-/* What is found beyond that is forgotten, and found again when these are mended. */
+/* Further damage is not recorded; it is found again once these rows are repaired. */
 enum { DAMAGES_MAX = 256 };
 
 struct damages {

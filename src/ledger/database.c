@@ -1,5 +1,5 @@
-/* SQLite's integers have 64 bits and a sign; numbers of the protocol have none. They are stored by their bits, and nothing that stays
- * below 2^63, as counters and clocks do, looks different. */
+/* SQLite's integers are signed and the protocol's are not. Values are stored bit for bit, so anything below 2^63,
+ * such as a counter or a clock, reads the same. */
 #include "ledger/database.h"
 
 #include <errno.h>

@@ -111,7 +111,7 @@ enum status ledger_row(struct ledger *ledger, enum statement statement) MUST_USE
 /* The encoded array of the contents of a batch, by its id, in `buffer`. STATUS_CORRUPT when they are beyond every limit. */
 enum status ledger_contents(struct ledger *ledger, uint64_t batch, struct ledger_buffer *buffer,
                             struct slice *ret_contents) MUST_USE;
-/* Says for people what SQLite stumbled over last; `what` is what it was doing. */
+/* Sets the error message from SQLite's last error; `what` names the operation. */
 void ledger_say(struct ledger *ledger, enum status status, const char *what);
 /* Notes the first failure of a write, and says so. */
 void ledger_fail(struct ledger *ledger, enum status status, const char *what);

@@ -1,4 +1,4 @@
-/* One sentence for people (ledger/detail.h). */
+/* Error messages (ledger/detail.h). */
 #include "ledger/detail.h"
 
 #include <stdio.h>

@@ -1,4 +1,4 @@
-/* What a function has to say to people besides its status: one sentence, the first that is said. Inside this room only. */
+/* A one-sentence error message to go with a status; the first one set wins. Private to this room. */
 #ifndef LEDGER_DETAIL_H
 #define LEDGER_DETAIL_H
 

@@ -1,5 +1,5 @@
-/* The folding of the log, put off while somebody copies the file (ledger/fold.h). A log that is not folded costs room and nothing else:
- * what is committed is durable in it, and the next commit asks again. */
+/* Defers WAL checkpoints while the file is being copied (ledger/fold.h). That costs only disk space: commits are
+ * durable in the WAL, and the next commit tries again. */
 #include "ledger/fold.h"
 
 #include <sys/file.h>

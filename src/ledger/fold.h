@@ -1,5 +1,5 @@
-/* When the log of a ledger is folded into its file (SQLite's checkpoint), and when not: a copy that is being made of the file
- * (ledger/backup.h) holds a shared lock on it, and folding takes an exclusive one. Inside this room only. */
+/* Decides when the WAL is folded into the database file (SQLite's checkpoint). Folding needs an exclusive lock, and a
+ * running backup (ledger/backup.h) holds a shared one. Private to this room. */
 #ifndef LEDGER_FOLD_H
 #define LEDGER_FOLD_H
 

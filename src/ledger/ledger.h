@@ -58,8 +58,8 @@ bool ledger_reach_equal(const struct ledger_reach *a, const struct ledger_reach 
 /* Whether nothing of `known` is beyond `reach`. */
 bool ledger_reach_covers(const struct ledger_reach *reach, const struct ledger_reach *known);
 
-/* What is wrong with what the last life left, a part of a sentence about the ledger, when this may make the ledger older than what was
- * signed; else the empty text. It is kept in the ledger until somebody has acted on it and says so. */
+/* Why the ledger may be older than what this member has signed, as a sentence fragment, or the empty string. The
+ * reason stays in the ledger until the caller reports that it has been dealt with. */
 const char *ledger_doubt(const struct ledger *ledger);
 /* Whoever reads it at the start found out that something is missing that this member may have signed. */
 void ledger_raise_doubt(struct ledger *ledger, const char *text);
@@ -86,7 +86,7 @@ void ledger_health(const struct ledger *ledger, struct ledger_health *ret_health
  * the first failure on nothing is taken any more and every commit returns the same status, because the replica is then
  * ahead of its ledger; reads go on. Never called between the leaves of a block and its height (CHECK). */
 enum status ledger_commit(struct ledger *ledger) MUST_USE;
-/* What the last commit stumbled over, for people; the empty text when nothing. Valid until the next commit. */
+/* The error message of the last commit, or the empty string. Valid until the next commit. */
 const char *ledger_error_text(const struct ledger *ledger);
 
 /* What a replica asks of it (replica/ports.h); valid as long as the ledger. Handing over again what is kept already

@@ -1,4 +1,4 @@
-/* What a start does with a ledger in memory, as the daemon does it with its own (node/restore.c). */
+/* Restores a replica from a memory ledger, the way node/restore.c does from SQLite. */
 #include <stdlib.h>
 
 #include "base/check.h"

@@ -1,5 +1,4 @@
-/* What an end without order left in the log of a ledger, looked at when it is opened: before anything new is written and before anybody
- * signs by what it says. Inside this room only.
+/* Inspects the WAL after an unclean shutdown, before anything is written or signed. Private to this room.
  *
  * - Bytes that were synced once and are damaged now are a doubt (ledger/wal.h). It is kept in the ledger itself, because whoever closes
  * it next folds the log and what it shows away.

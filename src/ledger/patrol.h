@@ -1,5 +1,5 @@
-/* A slow look at all that the log speaks of, so that a row which the disk has damaged is found before somebody needs it. It reads like
- * everybody else, and what does not match its hash is mended, or remembered until the others have brought it (ledger_health).
+/* A background scrub of everything the log refers to, to find damaged rows before they are needed. It uses ordinary
+ * reads, so a row that fails its hash is repaired, or listed until peers supply it (ledger_health).
  *
  * It goes leaf by leaf: the bytes, the nodes that the leaf completes, the batch or the height that it stands for. Everything else in a
  * ledger is read at each start, or written anew all the time. */

@@ -1,5 +1,5 @@
-/* Pending: what was written since the last commit, in memory and in order, so that a step that found the disk full can be written once
- * more. It holds copies, so it is bounded by what one turn of its owner hands over. */
+/* Copies of the writes since the last commit, in order, to be replayed after a full disk. Bounded by what the owner
+ * writes in one turn. */
 #ifndef LEDGER_PENDING_H
 #define LEDGER_PENDING_H
 

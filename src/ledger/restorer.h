@@ -1,4 +1,4 @@
-/* The visitor that hands a ledger's contents straight to a replica (replica/replica.h, restoring): for whoever has nothing to say in between. */
+/* A visitor that feeds a ledger's contents straight into a replica (replica/replica.h, restoring). */
 #ifndef LEDGER_RESTORER_H
 #define LEDGER_RESTORER_H
 

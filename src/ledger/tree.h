@@ -1,5 +1,5 @@
-/* The hashes of the log's tree as they are kept: each can be held against what is below it and what is above it, up to the peaks,
- * which are in memory. So a damaged one is found when it is read, and written anew from its neighbours. Inside this room only. */
+/* The stored nodes of the log's Merkle tree. Each can be checked against its children and ancestors, up to the peaks
+ * held in memory, so a damaged node is detected on reading and rebuilt from its neighbours. Private to this room. */
 #ifndef LEDGER_TREE_H
 #define LEDGER_TREE_H
 
@@ -12,8 +12,8 @@ struct ledger;
 enum status tree_kept(struct ledger *ledger, uint32_t level, uint64_t index, struct hash *ret_hash) MUST_USE;
 /* What the bytes of the leaf make it, or the two rows below. STATUS_NOT_FOUND: they were before the ledger began. */
 enum status tree_made(struct ledger *ledger, uint32_t level, uint64_t index, struct hash *ret_hash) MUST_USE;
-/* What it must be, by the peak above it; damaged rows on the way are written anew. STATUS_NOT_FOUND: it was before the ledger began, or
- * is not complete. STATUS_CORRUPT: too much around it is damaged. */
+/* The node's correct hash, verified against its peak; damaged rows on the path are rewritten. STATUS_NOT_FOUND: the
+ * node predates the ledger or is incomplete. STATUS_CORRUPT: too many of its neighbours are damaged. */
 enum status tree_true(struct ledger *ledger, uint32_t level, uint64_t index, struct hash *ret_hash) MUST_USE;
 /* When the log is loaded: its peaks have to give this root. One that is damaged is made from what is below it. STATUS_CONFLICT: the rows
  * agree on peaks that give another root. STATUS_CORRUPT. */

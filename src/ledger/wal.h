@@ -1,5 +1,5 @@
-/* SQLite's write-ahead log, read as bytes (https://www.sqlite.org/fileformat2.html, section 4): what SQLite will take of it, and
- * whether something was lost that it once held.
+/* Parses SQLite's write-ahead log (https://www.sqlite.org/fileformat2.html, section 4) to find out how much of it
+ * SQLite will accept, and whether any of it has been lost.
  *
  * A log is a header and frames, each a page of the file. The sum of a frame goes on from that of the frame before, so SQLite takes what
  * fits together from the beginning up to the last frame that ends a transaction, and silently leaves the rest. After a power loss

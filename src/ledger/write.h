@@ -1,5 +1,5 @@
-/* A write: one thing that a persist port was handed, as a value. So it can be applied to the open transaction, kept until that one is
- * committed, and applied once more when the disk was full. Inside this room only. */
+/* One call of a persist port, captured as a value, so that it can be applied to the open transaction, kept until the
+ * commit, and replayed after a full disk. Private to this room. */
 #ifndef LEDGER_WRITE_H
 #define LEDGER_WRITE_H
 

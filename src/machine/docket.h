@@ -1,5 +1,5 @@
-/* Docket: all questions ever asked, in the order of their creation, and where to find them: by id, by the time they
- * wait for, by whether the block under execution touched them, and by their leaf in the questions tree.
+/* The registry of all questions ever asked, in creation order. It finds them by id, by due time, by whether the
+ * current block touched them, and by their leaf in the questions tree.
  *
  * Invariant: leaf i of the tree is the hash of the record of matter i, except for matters that are marked as touched.
  */

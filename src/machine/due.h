@@ -1,6 +1,5 @@
-/* Due: which question waits for which block time. A binary heap with the place of every question in it, so that a
- * time can be changed in O(log n) and a block looks only at the questions whose time has come (docs/protocol.md 5:
- * time is the block's). */
+/* Questions ordered by the block time at which they are next due (docs/protocol.md 5). An indexed binary heap: a time
+ * changes in O(log n), and a block visits only the questions that are due. */
 #ifndef MACHINE_DUE_H
 #define MACHINE_DUE_H
 

@@ -1,4 +1,4 @@
-/* Epoch: what another roster makes of the state (docs/protocol.md 8).
+/* Applies a new roster to the state (docs/protocol.md 8).
  *
  * Invariants: n, quorum and base threshold are those of the roster wherever heads are counted. A place that is vacant has
  * no weight and no level, and nothing that was told from there is left where it could be taken for the word of who comes

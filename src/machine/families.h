@@ -79,7 +79,7 @@ bool families_calibrate(struct families *families, uint32_t number, struct docke
                         struct record_calibration *ret_record);
 /* Keeps the encoded calibration record of a family that has just been calibrated. */
 void families_keep_record(struct family *family, struct pool *pool, struct slice record);
-/* The result of the question that stands at `place` of the family, which is closed. */
+/* The result of the question at index `place` of a closed family. */
 void families_result(const struct family *family, const struct docket *docket, uint32_t place, uint32_t question,
                      struct record_calibrated *ret_result);
 

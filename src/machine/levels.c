@@ -1,4 +1,4 @@
-/* Levels: what the members say of their reach, and the threshold that follows (docs/protocol.md 6).
+/* The partition levels that members report, and the resulting threshold (docs/protocol.md 6).
  *
  * Invariant: the threshold in force is a function of the levels in the members' records and of the roster, so whoever
  * sees those records, a verifier too, knows which one it has to be. It is settled after the items of a block and

@@ -118,8 +118,8 @@ void machine_standing(const struct machine *machine, uint32_t member, struct sta
  * nothing. */
 enum status machine_challenge(const struct machine *machine, uint32_t member, uint64_t *ret_height,
                               struct hash *ret_digest) MUST_USE;
-/* Which leaves the end of the next block, which has this height and hash, may ask for: the i-th, false past the last. Who can't read one of
- * them can't execute that block. */
+/* The i-th leaf that executing the next block, with this height and hash, may read; false past the last. A member
+ * that can't read them all can't execute the block. */
 bool machine_asks_for(const struct machine *machine, uint64_t height, const struct hash *block, uint32_t i,
                       uint64_t *ret_leaf) MUST_USE;
 /* The state record of the last executed height and its index in the log (height 0: STATUS_NOT_FOUND). The bytes
@@ -208,8 +208,8 @@ bool machine_family_next(const struct machine *machine, uint32_t family, uint32_
 bool machine_calibrated(const struct machine *machine, uint64_t question, struct record_calibrated *ret_result,
                         uint32_t *ret_version);
 
-/* What became of the questions that a member asked: how many have their verdict, and of how many of those it has
- * opened the commitment since. Who asks canaries and never opens them is seen here. */
+/* How many of a member's questions have a verdict, and how many of those it has revealed. This exposes a member that
+ * asks canaries and never reveals them. */
 struct machine_asked {
     uint64_t closed;
     uint64_t opened;
@@ -244,7 +244,8 @@ void machine_counts(const struct machine *machine, struct machine_counts *ret_co
  *   leaves may be gone. (A state that does not commit to its own snapshot needs those from machine_challenge_from on.)
  * - The lanes go on behind machine_lane; batches up to there may be gone. Their newest hashes are there still. */
 
-/* For tests and simulations: every so many blocks instead, the same on all members, before the first block (checked). */
+/* For tests and simulations: sets the snapshot interval in blocks. Call it on all members, before the first block
+ * (checked). */
 void machine_snapshot_every(struct machine *machine, uint64_t blocks);
 /* The same for the work after which there is one sooner (SNAPSHOT_WORK). */
 void machine_snapshot_after(struct machine *machine, uint64_t work);

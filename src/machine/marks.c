@@ -1,4 +1,4 @@
-/* Marks: invariant, a bit of an upper level is set exactly when the word below it is not zero. */
+/* Invariant: a bit of an upper level is set exactly when the word below it is not zero. */
 #include "machine/marks.h"
 
 #include "base/check.h"

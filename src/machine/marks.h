@@ -1,4 +1,4 @@
-/* Marks: a set of small numbers, taken out in ascending order.
+/* A hierarchical bitset: a set of small numbers, removed in ascending order.
  *
  * The questions that a block touches are marked as they are met and evaluated in the order of their creation; so the
  * order in which items met them leaves no trace. A tree of bits, 64 to a word: setting and taking are a few words

@@ -1,5 +1,5 @@
-/* Matter: one question with what the machine keeps about it, and what the four kinds of items do to it
- * (docs/protocol.md 5, docs/belief.md 1, 3). Used on the agreed state and on previews alike: a setting says which.
+/* A question's entry in the state, and how items change it (docs/protocol.md 5, docs/belief.md 1, 3). The same code
+ * serves the agreed state and previews; `struct setting` says which.
  *
  * Invariants: a refused item changes neither the evidence nor the numbers. A question takes evidence until its
  * deadline or its verdict, whichever comes first; after the verdict its evidence is given back and its record stays.

@@ -1,5 +1,5 @@
-/* Pages: what was told long ago about a question that is open still, cut into chunks of its own behind the rest of a snapshot
- * (docs/formats.md). Such a chunk is the same in every later snapshot, so its leaf is remembered, and a snapshot costs what is new.
+/* Pages hold the old evidence of open questions, as separate chunks at the end of a snapshot (docs/formats.md). A
+ * page is identical in later snapshots, so its leaf is cached and a snapshot pays only for new data.
  *
  * Only a help: a leaf that is forgotten is made again. What is remembered has no influence on anything but time. */
 #ifndef MACHINE_PAGES_H
@@ -22,7 +22,7 @@ struct pages {
     uint8_t *scratch; /* one page */
 };
 
-/* What pages_init takes from an arena, bytes, for a state of so many bytes. */
+/* The arena bytes that pages_init needs for a state of this size. */
 size_t pages_bytes(uint64_t state_bytes);
 /* The arena must have room (checked) over zeroed memory. */
 void pages_init(struct pages *pages, struct arena *arena, uint64_t state_bytes);

@@ -1,4 +1,4 @@
-/* Reads: what the state says, without changing it. */
+/* Read-only queries of the state. */
 #include "base/check.h"
 #include "machine/machine.h"
 #include "machine/state.h"

@@ -1,4 +1,4 @@
-/* Sheet: the labels of all members, then their probabilities, member after member, big-endian. */
+/* Layout: the labels of all members, then each member's probabilities, big-endian. */
 #include "machine/sheet.h"
 
 #include "base/check.h"

@@ -1,5 +1,5 @@
-/* Sheet: what each member had said of a question when it got its verdict, small enough to be kept until the question
- * turns out to be a canary or its family closes (docs/belief.md, "Canaries", "Calibration").
+/* Each member's opinion of a question at the time of its verdict, compact enough to keep until the question is
+ * revealed as a canary or its family closes (docs/belief.md, "Canaries", "Calibration").
  *
  * A member's evidence about the question, all of it together with the prior, is a posterior of its own: its
  * probabilities for the hypotheses, of which the likeliest is its label. */
@@ -19,7 +19,7 @@
 size_t sheet_bytes(uint32_t members, uint32_t hypotheses);
 /* Fills a sheet of `members` from the evidence of the question. */
 void sheet_fill(uint8_t *sheet, const struct question *question, uint32_t members, const struct fixed_tables *tables);
-/* What this member said is nobody's any more. */
+/* Erases this member's opinion. */
 void sheet_silence(uint8_t *sheet, uint32_t members, uint32_t hypotheses, uint32_t member);
 /* The hypothesis that a member held likeliest, the lowest among equals; SHEET_SILENT. */
 uint8_t sheet_label(const uint8_t *sheet, uint32_t member);

@@ -1,4 +1,4 @@
-/* State: the insides of the machine, shared by the files of this room alone. */
+/* The internals of the machine. Private to this room. */
 #ifndef MACHINE_STATE_H
 #define MACHINE_STATE_H
 

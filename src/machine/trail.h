@@ -1,6 +1,5 @@
-/* Trail: how far each lane is executed, and the hashes of its newest executed batches. Nothing in the machine looks at
- * it: it is what a member that starts from a snapshot needs to take up the lanes (docs/protocol.md 3, 9), and the state
- * vouches for it as for the rest.
+/* How far each lane has been executed, with the hashes of its latest executed batches. The machine never reads this;
+ * it is part of the certified state so that a member can resume the lanes from a snapshot (docs/protocol.md 3, 9).
  *
  * Invariant: it follows from the executed blocks alone. */
 #ifndef MACHINE_TRAIL_H

@@ -1,4 +1,4 @@
-/* Trial: the honesty challenge that is under way (docs/protocol.md 7).
+/* The current round of the honesty challenge (docs/protocol.md 7).
  *
  * After a block whose height is a multiple of the interval, every member owes an answer: proof that it holds the log
  * and computes what the protocol says. All expected answers are computed here at once, from the leaves themselves; so
@@ -45,7 +45,7 @@ enum status trial_answer(struct trial *trial, struct standing *standing, uint32_
                          const struct hash *digest) MUST_USE;
 /* A batch of `member` is executed. */
 void trial_lane_moved(struct trial *trial, uint32_t member);
-/* Who is at this place, or was, owes nothing to the challenge that is under way. */
+/* Excuses the current or former holder of this place from the running challenge. */
 void trial_excuse(struct trial *trial, uint32_t member);
 /* The block that has just been executed. */
 struct trial_block {

@@ -1,6 +1,5 @@
-/* Watch: hears every observation that seals, and tells the detectors what they need to know about it (docs/belief.md,
- * "Detectors"): the location without each reporter, who told after having seen whom, who was silent although its lane
- * moved.
+/* Turns each sealed observation into input for the detectors (docs/belief.md, "Detectors"): the location without each
+ * reporter, who reported after seeing whom, and who stayed silent although its lane advanced.
  *
  * Everything follows from the executed batches, so all members hear the same. */
 #ifndef MACHINE_WATCH_H
@@ -35,7 +34,7 @@ void watch_batch(struct watch *watch, const struct machine_batch *batch, uint64_
 /* The member is no member any more: what it had seen is no more known. */
 void watch_depart(struct watch *watch, uint32_t member);
 
-/* All lanes begin anew: nobody has seen anything in them. */
+/* All lanes restart: forgets who has seen what. */
 void watch_forget(struct watch *watch);
 
 /* For question_context; the user is the watch. */

@@ -1,4 +1,4 @@
-/* Words between members (node/acquaintance.h). */
+/* What peers report about themselves (node/acquaintance.h). */
 #include "node/acquaintance.h"
 
 #include <stdio.h>

@@ -1,5 +1,5 @@
-/* What members say of themselves to each other with each link, and why there is none: for people whose members don't find each other. Nothing else
- * depends on it, for the words are nobody's signature.
+/* What each peer reports about itself on connecting, or why there is no link to it. This is unsigned, and is used
+ * only to help operators diagnose connection problems.
  *
  *     <64 hex digits of the chain id> <address>            the address as config.json has it among the peers; it may be missing */
 #ifndef NODE_ACQUAINTANCE_H

@@ -1,4 +1,4 @@
-/* A snapshot that others handed over (replica/arrive.c): kept in memory as it comes, and once it is whole this member begins again with it.
+/* Buffers a snapshot fetched from peers (replica/arrive.c), and restarts the member from it once it is complete.
  *
  * The new ledger is made beside the old one and takes its place when it is durable. What is waiting in the old one comes along: batches that
  * are not executed, own votes and what they rest on; so nothing is forgotten that was signed. The old one stays under another name, when

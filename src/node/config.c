@@ -1,5 +1,5 @@
-/* A member's directory (node/config.h). Each file is judged alone first and then against the others, so that the
- * sentence a person gets names the file that is wrong. */
+/* A member's directory (node/config.h). Each file is validated alone before it is compared with the others, so that
+ * an error names the right file. */
 #include "node/config.h"
 
 #include <errno.h>

@@ -1,4 +1,4 @@
-/* A member's directory: what stands in it, read strictly and written whole.
+/* The files in a member's directory, parsed strictly and written whole.
  *
  *     config.json    which member this is, where it listens, where the others are
  *     genesis.json   the group at its beginning: names, keys, threshold (a copy; the same for every member)
@@ -123,8 +123,7 @@ struct node_config {
     uint32_t lines[CONFIG_KEYS];  /* where each stands in config.json, from 1; 0: nowhere, the default holds */
 };
 
-/* Why something was refused, in one sentence for people: which file, what is wrong, what to do. Written on failure
- * only. */
+/* A one-sentence error message: which file, what is wrong, what to do. Written on failure only. */
 struct config_detail {
     char text[2 * CONFIG_PATH_BYTES + 512];
 };
@@ -148,8 +147,8 @@ bool node_config_is_misplaced(const char *directory, struct config_detail *ret_d
  * answer to anybody. */
 enum status node_config_load_public(const char *directory, struct node_config *ret_config,
                                     struct config_detail *ret_detail) MUST_USE;
-/* STATUS_BAD_KEY when the key, which stands in the file `path`, is that of another member of the genesis. One that does
- * not stand there may be of a later epoch, or of a member to come. */
+/* STATUS_BAD_KEY if the key read from `path` belongs to another member of the genesis. A key that is not in the
+ * genesis is accepted: it may belong to a later epoch or a future member. */
 enum status node_config_check_key(const struct node_config *config, const char *path, const uint8_t key[KEY_BYTES],
                                   struct config_detail *ret_detail) MUST_USE;
 /* Reads the handovers beside config.json into `learned`; without them, or when they are no good, it is the roster of the

@@ -1,5 +1,5 @@
-/* Holding a member's directory, and the marks of a restored ledger (node/directory.h). The order is that of caution: what closes the lane
- * comes first, and all of them are durable before a ledger is put there. */
+/* Locks a member's directory, and writes the marker files of a restored ledger (node/directory.h). The marker that
+ * closes the lane comes first, and all are durable before the ledger is put in place. */
 #include "node/directory.h"
 
 #include <errno.h>

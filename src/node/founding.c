@@ -1,5 +1,5 @@
-/* The first start of a member of a successor (docs/protocol.md 9): its ledger begins with the founding state, which stands beside the genesis that
- * names it. One that lost its ledger begins like that again, and asks the others as any other would.
+/* A member's first start in a successor group (docs/protocol.md 9): its ledger begins from the founding state stored
+ * next to the genesis. A member that loses its ledger starts this way again, then recovers as usual.
  *
  * Invariant: every member begins with the same state, or not at all. */
 #include <inttypes.h>

@@ -1,5 +1,5 @@
-/* The file that makes a member of a group out of a directory with a key: the genesis, where the members are, and, when they have changed since,
- * what proves who they are by now.
+/* The group file, which a directory with a key needs to become a member: the genesis, the members' addresses, and
+ * proof of the current roster if it has changed.
  *
  *     {"credimus_group": 1, "genesis": {...},               as in genesis.json (node/config.h)
  *      "addresses": ["alpha.example:7100", null, ...],      one a place; null: none is known

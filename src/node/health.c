@@ -1,4 +1,4 @@
-/* Says in the log that the disk damages the ledger: when it is found out, and when all that was found is mended. */
+/* Logs when ledger damage is found, and when all of it has been repaired. */
 #include <inttypes.h>
 
 #include "node/state.h"

@@ -1,4 +1,4 @@
-/* Lines for whoever operates the member (node/log.h). */
+/* The operator's log (node/log.h). */
 #include "node/log.h"
 
 #include <stdarg.h>

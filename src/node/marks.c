@@ -1,4 +1,4 @@
-/* Marks: files by which a member tells itself, at its next start, what its ledger can't (docs/operations.md).
+/* Marker files that tell a member, at its next start, what its ledger can't (docs/operations.md).
  *
  * Two of them are about a key, which they hold in hex: with another key nothing can have been forgotten. Invariant: a mark
  * is on the disk before anything is signed because of which it is needed; one that can't be read counts. */

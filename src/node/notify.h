@@ -1,5 +1,5 @@
-/* Telling the service manager where this process stands: the protocol of sd_notify(3), which is datagrams of lines
- * "NAME=value" to the socket that the environment names. Written here so that nothing has to be linked for it.
+/* Reports status to the service manager by the sd_notify(3) protocol: datagrams of "NAME=value" lines, sent to the
+ * socket named in the environment. Implemented here to avoid a dependency.
  *
  * Invariant: nothing here waits, and nothing here fails for the caller: without a manager, or when it does not listen,
  * the member runs as it would in a shell. */
@@ -20,7 +20,7 @@ void notify_stopping(void);
 void notify_alive(void);
 /* READY, RELOADING and WATCHDOG are kept while the manager's queue is full. This sends them; false: call it again soon. */
 bool notify_flush(void);
-/* STATUS=: one line for people, as printf; what would end the line is replaced. */
+/* STATUS=: one line, formatted as by printf, with line breaks replaced. */
 void notify_status(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
 /* How often the manager wants to hear notify_alive, in microseconds, from WATCHDOG_USEC; 0: never, or it is meant for

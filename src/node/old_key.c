@@ -1,5 +1,5 @@
-/* The end of the key before (docs/protocol.md 8). Whoever has old keys of q members can sign another end of their epoch, and with it
- * any later history; so a member destroys its own as soon as nobody needs it any more.
+/* Destroys the previous key as soon as it is no longer needed (docs/protocol.md 8). Anyone holding the old keys of q
+ * members could sign a different end to their epoch, and so forge all later history.
  *
  * Invariant: key.old is there until
  * - everything that was asked under it is executed, and the salts of all that can still be revealed are kept (node/salts.h);

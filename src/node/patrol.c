@@ -1,5 +1,5 @@
-/* Looks for damage in the ledger while the member runs (ledger/patrol.h), at its leisure: after each look it rests a hundred times as long as
- * that took, so that it has a hundredth of one core and of the disk, whatever these are like. What it mends is committed with the next turn. */
+/* Schedules the ledger scrub (ledger/patrol.h). After each step it sleeps 100 times as long as the step took, so it
+ * uses about 1 % of a core and of the disk on any hardware. Repairs are committed with the next turn. */
 #include "ledger/patrol.h"
 #include "base/check.h"
 #include "base/num.h"

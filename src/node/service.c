@@ -1,5 +1,4 @@
-/* The member as a service: what its manager hears of it, and the signal to read the configuration again
- * (docs/operations.md).
+/* Running as a service: status notifications, and the signal to reload the configuration (docs/operations.md).
  *
  * Invariant: the manager hears that the member is alive only from the loop itself, so a loop that hangs is restarted;
  * a member that waits for room on the disk or for its quorum turns, and is left alone. */

@@ -114,11 +114,11 @@ struct replica_time node_now(struct node *node);
 struct replica_ports node_ports(struct node *node);
 void node_release(struct node *node);
 
-/* members.c: a name for people, good until the next call: that of the roster, or "place 4". */
+/* members.c: the member's name in the roster, or "place 4". Valid until the next call. */
 const char *node_member_name(const struct node *node, uint32_t member);
 /* The key that this member signs with, or would sign with if it were a member. */
 const uint8_t *node_own_key(const struct node *node);
-/* Once the key to come stands in the roster it becomes the key, in memory and on the disk. */
+/* Switches to the next key, in memory and on disk, once the roster lists it. */
 void node_take_key(struct node *node);
 /* old_key.c: destroys the key before when nobody needs it any more. Called whenever a turn is durable. */
 void node_end_old_key(struct node *node);

@@ -1,5 +1,5 @@
-/* The witness: how far this member has signed, kept apart from its ledger. When a log of SQLite's is gone or cut, or an older copy of the
- * ledger stands in its place, nothing in the ledger tells. The witness does: a ledger that knows less than it says has lost something.
+/* The witness file records, outside the ledger, how far this member has signed. A ledger can't tell that its WAL was
+ * lost or truncated, or that it is an old copy; but one that is behind the witness has lost data.
  *
  * It is written after each commit and before anything of that step leaves, so it never claims more than what was durable: whatever ends a
  * member, a crash or the power, no sound ledger is ever behind it. It isn't synced then, which would cost a second sync for

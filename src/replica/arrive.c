@@ -1,6 +1,5 @@
-/* Snapshots from others (docs/protocol.md 9): a newcomer begins with one instead of the whole history, and so does a member that is behind
- * what the others still have. One member after the other is asked for a certificate of a state that names a snapshot, then for its
- * bytes, as many as a frame carries at a time.
+/* Fetches a snapshot (docs/protocol.md 9) for a newcomer, or for a member that needs history the others have pruned.
+ * Peers are asked in turn for a certificate of a state that names a snapshot, then for its bytes, a frame at a time.
  *
  * Invariant: nothing is believed that a quorum of the roster did not sign, which the handovers lead to from the genesis; and nothing changes
  * here before all bytes have come and have the root that the certificate names. Whoever lies or stops is passed over. */

@@ -1,4 +1,4 @@
-/* Asking for what is missing, and answering (docs/protocol.md 3, 9).
+/* Requests missing data, and serves such requests (docs/protocol.md 3, 9).
  *
  * Invariant: what one member can make this one ask for is bounded, and takes no room from what others need. For each
  * lane there is a row of places: one for each of the next FETCH_WINDOW positions, and one for each lane whose batches

@@ -1,6 +1,6 @@
-/* Signatures that do not hold. A vote of a hundred bytes costs a verification, so whoever sends nothing but garbage could keep a core busy.
- * Each member may send a few such frames, more with time; then it is not listened to for a second, and twice as long each time that it
- * goes on. What it signs rightly comes over others meanwhile (relay.c).
+/* Rate-limits invalid signatures. Even a 100-byte vote costs a verification, so garbage could keep a core busy. Each
+ * member has a small allowance that refills over time; past it, the member is ignored for a second, doubling with
+ * each repeat. Meanwhile its valid messages still arrive through other members (relay.c).
  *
  * Invariant: an honest member is never hit. What is signed with a key that this member does not know yet, or no more, is told by its epoch
  * before any signature is looked at, and counts for nothing here. */

@@ -1,5 +1,5 @@
-/* What a disk has damaged comes back from the others (docs/protocol.md 9). The ledger says what it can't hand out any more, and by which
- * hash the right bytes are known; so it does not matter who sends them.
+/* Refetches damaged ledger rows from other members (docs/protocol.md 9). The ledger knows the hash of each row it has
+ * lost, so the sender need not be trusted.
  *
  * Invariant: only bytes with that very hash are handed to the ledger. */
 #include "base/check.h"

@@ -1,5 +1,4 @@
-/* Frames from other members: decoded strictly, then handed to the room that knows what they mean (a table, by
- * type). */
+/* Decodes frames from other members strictly, and dispatches them by type. */
 #include "base/canary.h"
 #include "base/check.h"
 #include "base/num.h"

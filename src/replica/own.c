@@ -1,4 +1,4 @@
-/* What waits for the own lane, and what is on its way in it (docs/protocol.md 2). */
+/* Items queued for this member's lane, or in flight in it (docs/protocol.md 2). */
 #include "replica/own.h"
 
 #include "base/arena.h"

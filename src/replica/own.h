@@ -1,5 +1,5 @@
-/* The own lane's waiting room: items that were taken and are in no batch yet, in their order, and the keys of own items
- * that are not executed yet, so that one that comes twice is refused at the door (docs/protocol.md 2).
+/* The queue for this member's lane: accepted items that are not in a batch yet, in order, and the keys of its
+ * unexecuted items, so that duplicates are refused on submission (docs/protocol.md 2).
  *
  * Mostly they leave at the end of the turn in which they came, in one batch, or several when they pass its limits. When the
  * lane has no place for them, or can't be signed in for the moment, they stay, and the ledger keeps them. What came last can be

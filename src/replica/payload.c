@@ -1,4 +1,4 @@
-/* What the agreement asks about blocks: building one, judging one, and whether there is work (docs/protocol.md 3). */
+/* The agreement's callbacks: build a block, validate one, and say whether there is work (docs/protocol.md 3). */
 #include "base/check.h"
 #include "replica/state.h"
 

@@ -1,4 +1,4 @@
-/* What a replica knows (replica/replica.h). Invariant: nothing here changes what it does. */
+/* Read-only queries (replica/replica.h). Invariant: none of them affects the replica's behaviour. */
 #include "base/check.h"
 #include "base/num.h"
 #include "replica/state.h"

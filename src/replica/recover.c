@@ -1,6 +1,6 @@
-/* Making sure: at every start a member asks the others whether they hold anything of its own that is newer than its ledger,
- * before it signs anything (docs/protocol.md 2). Mostly nobody does, and it goes on where it was. If somebody shows a batch
- * or a vote that it does not remember, or if it knows by itself that something is lost, that is amnesia.
+/* Recovery: at every start, before signing anything, a member asks the others for anything it signed that is newer
+ * than its ledger (docs/protocol.md 2). Usually there is nothing and it carries on. If a peer shows a batch or vote
+ * that it does not remember, or it detects a loss itself, it has amnesia.
  *
  * Votes: it signed in its last view w because of a certificate of w - 1 or of w, which q members signed. Any q
  * answers share an honest member with those, whose view is at least w - 1. So nothing was signed above the largest

@@ -1,4 +1,4 @@
-/* Relaying: where some links are missing, others carry what is said (docs/protocol.md 4).
+/* Relays messages between members that have no direct link (docs/protocol.md 4).
  *
  * Whoever does not hear a member says so with its heartbeats. Batches, votes and proposals of that member are then passed on to it, once
  * each, by one of those who hear both: which one follows from the word itself, so that everybody finds the same one, and another one for

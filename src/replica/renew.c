@@ -1,5 +1,5 @@
-/* Lives of lanes: a lane whose owner can't know any more what it signed there, or whose newest batches can't be ordered,
- * begins again at places that nobody ever signed (docs/protocol.md 2).
+/* Lane renewal: if the owner no longer knows what it signed, or its newest batches can't be ordered, the lane starts
+ * a new life at sequence numbers that were never signed (docs/protocol.md 2).
  *
  * The owner signs a request that names the life that runs. It travels to everybody, a leader puts it into a block, and with
  * that block the old life ends where the cut before has it. Before it asks, the owner lets what the others hold of the old

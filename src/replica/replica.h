@@ -135,8 +135,8 @@ void replica_flush(struct replica *replica, struct replica_time now);
  * told nothing meanwhile; replica_deadline_us says when to ask again. An owner that never asks is just as correct. */
 bool replica_may_defer(const struct replica *replica, struct replica_time now);
 
-/* Up to where the own lane is durable after the next commit, counted from its end: the last item that waits, or all of
- * its newest batch (`index` UINT32_MAX). */
+/* How far this member's lane will be durable after the next commit: up to the last queued item, or through its newest
+ * batch (`index` UINT32_MAX). */
 struct replica_place {
     uint64_t seq;
     uint32_t index;
@@ -204,7 +204,7 @@ struct replica_status {
  * roster it stands; the one that signs now goes on until then. */
 void replica_set_next_secret(struct replica *replica, const uint8_t *secret);
 
-/* Who the members are in the epoch that runs. */
+/* The roster of the current epoch. */
 const struct roster *replica_roster(const struct replica *replica);
 void replica_status(const struct replica *replica, struct replica_status *ret_status);
 /* Whom this member hears (docs/protocol.md 6): its own view, which is what its lane says as soon as it is committed. */

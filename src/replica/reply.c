@@ -1,6 +1,6 @@
-/* How much one member can make this one send. Questions are small and their answers are not: a batch, a range, certificates. So each
- * member has an allowance of bytes, filled with time up to a burst, and what is sent to it alone is taken from it (base/limits.h says
- * how much and why). A question beyond it is passed over: an honest asker asks somebody else, and here again soon.
+/* Limits how much a peer can make this member send: requests are small, but batches, ranges and certificates are not.
+ * Each peer has a token bucket of bytes (sized in base/limits.h) that pays for everything sent to it alone. Requests
+ * beyond it are dropped; an honest peer asks another member, and retries here soon.
  *
  * Invariant: over any time t a member is sent at most REPLY_BURST_BYTES + t * REPLY_BYTES_PER_S and one answer more, and no more
  * answers than that makes at REPLY_BYTES_MIN each; what others ask for takes nothing from it. */

@@ -1,5 +1,5 @@
-/* What was said in a part of the own lane that is left behind, under another key or in another life, and was not executed
- * there, is said again: so nothing that was accepted is lost (docs/protocol.md 2, 8).
+/* Resubmits unexecuted items from an abandoned part of this member's lane (an old key or an earlier life), so that no
+ * accepted item is lost (docs/protocol.md 2, 8).
  *
  * Invariant: each batch becomes one batch again, in the same order, before anything that waits for the lane; what is known
  * already is left out, so it does no harm to say a batch again that somebody else still had. */

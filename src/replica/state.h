@@ -132,7 +132,7 @@ struct peer {
     uint64_t carried_us;      /* when a vote of it came over somebody else */
 };
 
-/* The own lane on its way to its next life (renew.c). */
+/* A renewal of this member's lane that is in progress (renew.c). */
 struct renewing {
     uint64_t nonce; /* of the newest request; 0: there is none */
     uint64_t
@@ -154,7 +154,7 @@ struct lag {
     uint64_t since_us;
 };
 
-/* Own batches that the lane left behind when it began again: what is in them is said again. */
+/* Batches that this member's lane abandoned when it restarted; their items are resubmitted. */
 struct unsaid {
     uint32_t first;
     uint32_t count;
@@ -340,11 +340,11 @@ void replica_greet(struct replica *r, uint32_t member);
 void replica_seal_batch(struct replica *r, struct slice body, uint32_t count, struct slice contents);
 /* Whether execution would take it, and nothing like it is on its way. */
 enum status replica_check_own(const struct replica *r, const struct item *item, struct slice bytes);
-/* It has begun again, behind all that was signed in it: what waits for it stays, and has other places now. What is said again
- * of the batches that it left behind was said before, and is sealed first. */
+/* The lane has restarted past everything signed in it. Queued items stay, at new positions. Items resubmitted from
+ * abandoned batches are older, so they are emitted first. */
 void replica_lane_began(struct replica *r);
-/* Whether the next position of the own lane may be signed now. Not when it is unknown what was signed before; not in a lane
- * that nobody follows any more; not when a batch for that very position is on hold. */
+/* Whether this member may sign the next position of its lane. It may not if it doesn't know what it signed before, if
+ * nobody follows the lane any more, or if a batch for that position is on hold. */
 bool replica_may_write(const struct replica *r);
 /* Whether it may be signed now, or will be without anybody's doing: until then items wait. */
 bool replica_will_write(const struct replica *r);
@@ -356,8 +356,7 @@ void replica_answer_challenge(struct replica *r);
 void replica_tell_time(struct replica *r);
 
 /* epoch.c */
-/* The secret of the key that stands there for this member: the present one, or the one that was kept ready; NULL when it has
- * none. */
+/* The secret for this member's key in that roster, current or next; NULL if it has neither. */
 const uint8_t *replica_secret_in(const struct replica *r, const struct roster *roster);
 /* The one of the epoch that ended last, the key before among them. A handover is no vote: signed twice it is the same. */
 const uint8_t *replica_secret_of_ended(const struct replica *r);
@@ -369,9 +368,9 @@ void replica_end_epoch(struct replica *r, const struct queued_block *last, bool 
 const struct roster *replica_roster_of(const struct replica *r, uint64_t epoch);
 
 /* resay.c */
-/* Notes the own batches that are not executed, oldest first, before the lane begins again. */
+/* Records this member's unexecuted batches, oldest first, before its lane restarts. */
 void replica_resay_collect(struct replica *r);
-/* Notes one that the own lane left behind. */
+/* Records one abandoned batch. */
 void replica_resay_note(struct replica *r, const struct hash *batch);
 /* Says again what is noted, once the lane may be signed in. */
 void replica_resay(struct replica *r);
@@ -387,7 +386,7 @@ enum status replica_on_renewal(struct replica *r, uint32_t from, const struct fr
 /* A block that carries it was executed; the executed cut says where the next life begins. */
 void replica_renewed(struct replica *r, const struct renewal *renewal);
 void replica_renew_tick(struct replica *r);
-/* A batch of the ledger stands at a place that its lane left behind. */
+/* Handles a stored batch at a position that its lane has abandoned. */
 void replica_left_over(struct replica *r, const struct tip *tip);
 /* Its owner has it. */
 void replica_taken_back(struct replica *r, const struct tip *tip);

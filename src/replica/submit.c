@@ -1,4 +1,4 @@
-/* The own lane: what is submitted, sealed into batches, kept and sent (docs/protocol.md 2).
+/* This member's lane: submitted items are packed into batches, persisted and sent (docs/protocol.md 2).
  *
  * A lane has a bounded number of places for batches that are not executed yet. So that a member goes on taking evidence when
  * nothing gets final, the fewer places are left the more items share a batch; what is in no batch at the end of a turn is kept by

@@ -1,6 +1,6 @@
-/* Waiting for those who forgot how they voted. After amnesia a member votes again only in views above all that it may have
- * voted in (recover.c); in an idle group no view would ever get there. So it says which view it waits for, and the others
- * leave the views before it at once, as far as there is nothing to decide in them (docs/protocol.md 2).
+/* After amnesia a member may vote only in views above any it might have voted in (recover.c), which an idle group
+ * would never reach. So it announces the view it needs, and the others skip ahead through views that have nothing to
+ * decide (docs/protocol.md 2).
  *
  * Invariant: a liar can't keep a group busy with it: a member is waited for once for each height, and for as many views as
  * there can be members, and two. */

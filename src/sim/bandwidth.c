@@ -1,5 +1,5 @@
-/* Links that carry so many bytes a second (--bandwidth). What does not fit waits as it does in the daemon: the bulky in one queue, the rest in
- * another one that goes first. Who finds its queue full is dropped, and the protocol asks or says again. */
+/* Links with limited bandwidth (--bandwidth). As in the daemon, bulk frames wait in one queue and the rest in another
+ * that has priority. A frame that finds its queue full is dropped, and the protocol retries. */
 #include "base/limits.h"
 #include "base/num.h"
 #include "sim/world.h"

@@ -1,4 +1,4 @@
-/* Checkers: what must never happen, looked at after every event (docs/TESTING.md). The first contradiction ends the run. */
+/* Safety invariants, checked after every event (docs/TESTING.md). The first violation ends the run. */
 #include <stdarg.h>
 #include <stdlib.h>
 

@@ -1,4 +1,4 @@
-/* How long a frame is on its way. */
+/* Network latency. */
 #include "base/check.h"
 #include "sim/world.h"
 

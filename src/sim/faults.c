@@ -1,5 +1,5 @@
-/* Faults: a schedule drawn from the seed before the world begins, so that a run that fails can be repeated with a part of it
- * (sim/shrink.c). Each entry is complete in itself: what it breaks, it puts right again. */
+/* The fault schedule, drawn from the seed before the run so that a failure can be replayed with a subset of it
+ * (sim/run.c). Each entry is self-contained: it repairs whatever it breaks. */
 #include <inttypes.h>
 #include <stdlib.h>
 

@@ -1,5 +1,6 @@
-/* Keys. What a key file is to the daemon is the body's generation here: it outlives the ledger, the next key is always ready, and it takes
- * the place of the one before once the epoch that has it (sim/epochs.c) is durable, before anything that it signed leaves. */
+/* A body's key generation stands in for the daemon's key file, and survives the loss of the ledger. The next key is
+ * always ready; it replaces the old one once its epoch (sim/epochs.c) is durable, before anything it signed is
+ * sent. */
 #include "crypto/ed25519.h"
 #include "sim/world.h"
 

@@ -1,5 +1,5 @@
-/* Losses by hand: frames of one kind from one member to another are lost, as long as a script wants it. That is how a scenario reaches a
- * case that chance rarely does. A frame that is lost meets no dice, as on a blocked link. */
+/* Scripted loss of one kind of frame between two members, for scenarios that chance rarely produces. As on a blocked
+ * link, a lost frame consumes no random numbers. */
 #include <stdlib.h>
 
 #include "base/check.h"

@@ -1,5 +1,5 @@
-/* A body's life: it starts from its disk, runs, crashes. What the daemon does at the end of a turn of its loop is done here: flush,
- * commit, and only then let the sends go, unless the commit may be deferred. */
+/* A body (one simulated process) starts from its disk, runs and crashes. It ends each turn as the daemon does: flush,
+ * commit, and only then send, unless the commit may be deferred. */
 #include <stdlib.h>
 
 #include "base/check.h"

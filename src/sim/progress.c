@@ -1,4 +1,4 @@
-/* Progress: what must happen once the world is well again, and that nothing happens when there is nothing to do. */
+/* Liveness checks: the group makes progress once faults have ended, and is silent when idle. */
 #include "base/check.h"
 #include "base/num.h"
 #include "quorum/quorum.h"

@@ -1,5 +1,5 @@
-/* The queue of events: a heap by (time, order of scheduling), so that ties are the same in every run. With four children a place it is
- * half as deep as with two, and they lie side by side. */
+/* The event queue: a heap ordered by (time, order of scheduling), so ties break the same way in every run. It is
+ * 4-ary, which halves the depth and keeps siblings adjacent in memory. */
 #include <stdlib.h>
 
 #include "base/check.h"

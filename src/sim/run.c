@@ -1,4 +1,4 @@
-/* One whole life of a world, and the search for the shortest schedule of faults that ends one badly. */
+/* Runs a world from start to end, and shrinks a failing fault schedule. */
 #include <stdlib.h>
 
 #include "base/check.h"

@@ -1,4 +1,4 @@
-/* The witness: what members signed, and what honest members could know of it.
+/* Audits what members signed, and how much of it honest members could have seen.
  *
  * An honest key never signs two things where it may sign one, across all its lives. Votes are looked at as they leave: after amnesia none may
  * contradict another, even one that reached nobody. Batches are looked at where they arrive, for a member that lost its disk may say again what

@@ -355,7 +355,7 @@ void sim_on_coming_or_going(struct sim *sim, const struct event *event);
 void sim_key(uint32_t member, uint32_t generation, uint8_t ret_secret[SECRET_BYTES], uint8_t ret_key[KEY_BYTES]);
 /* Fills in the keys that the body starts with; `room` stays as long as they are looked at. */
 void sim_configure_keys(const struct sim_member *body, uint8_t room[3][SECRET_BYTES], struct replica_config *config);
-/* Once the next key stands in the roster it is the body's key. */
+/* Switches to the next key once the roster lists it. */
 void sim_take_key(struct sim_member *body);
 
 /* workload.c */

@@ -1,6 +1,5 @@
-/* Listener: the accepting side. Connections that have not proved themselves are few, short-lived and little read:
- * when there are too many, the oldest gives way, since an honest member needs a moment and a stranger may take
- * forever. */
+/* The accepting side. Unauthenticated connections are limited in number, lifetime and bytes read. When there are too
+ * many the oldest is dropped, since an honest member authenticates quickly. */
 #ifndef TRANSPORT_LISTENER_H
 #define TRANSPORT_LISTENER_H
 

@@ -1,5 +1,4 @@
-/* Peers: the table of the other members: whose key is whose, which link is whose, and what happens to a member when
- * its link comes or goes. */
+/* The table of other members: their keys, their links, and what happens when a link goes up or down. */
 #ifndef TRANSPORT_PEERS_H
 #define TRANSPORT_PEERS_H
 

@@ -1,5 +1,5 @@
-/* Pipe: the ends that OpenSSL reads from and writes to instead of a socket. What came from the socket is lent as a
- * slice, without a copy; what must go to the socket gathers in a buffer. Keeps every byte once and in order. */
+/* The BIO that OpenSSL uses instead of a socket. Input is borrowed without copying; output collects in a buffer. No
+ * byte is lost, repeated or reordered. */
 #ifndef TRANSPORT_PIPE_H
 #define TRANSPORT_PIPE_H
 
@@ -29,7 +29,7 @@ BIO_METHOD *pipe_method(void);
 /* Makes `session` read and write through `pipe`, which outlives it. False when there is no memory. */
 bool pipe_attach(struct pipe *pipe, BIO_METHOD *method, SSL *session);
 
-/* Hands over the gathered bytes, which the caller frees with free(); the pipe gathers anew. */
+/* Returns the buffered output, which the caller must free(), and starts a new buffer. */
 uint8_t *pipe_detach_output(struct pipe *pipe, size_t *ret_bytes);
 
 /* Gives a large buffer back, when nothing is gathered. */

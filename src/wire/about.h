@@ -1,5 +1,5 @@
-/* About: what a question of rules 3 or later is about, beside its words (docs/formats.md): the thing, in one canonical spelling, so that everybody's question
- * about it is the same one; how long evidence counts, for a question that stays open; the measure, for one whose answer is a number. */
+/* Optional attributes of a question from rules 3 on (docs/formats.md): its subject, spelled canonically so that all
+ * members ask the same question; the lifetime of evidence, for a standing question; the unit, for a numeric one. */
 #ifndef WIRE_ABOUT_H
 #define WIRE_ABOUT_H
 

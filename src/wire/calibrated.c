@@ -1,5 +1,4 @@
-/* Calibrated: encode and decode. Invariant, as everywhere in this room: what is read would be written to the very same
- * bytes. */
+/* Encodes and decodes calibration records. Invariant: reading and writing again reproduces the same bytes. */
 #include "wire/calibrated.h"
 
 #include "base/check.h"

@@ -1,5 +1,4 @@
-/* Calibrated: what a family of label questions came to when it closed, as records (docs/formats.md; docs/belief.md,
- * "Calibration").
+/* Records of the calibration of a closed family of label questions (docs/formats.md; docs/belief.md, "Calibration").
  *
  *     calibration  [18, family, labels, questions, answers, decided, canaries, [leak, alarm], margin or null,
  *                   [[reports, skill, group, discounted] ...], results, height]

@@ -1,4 +1,4 @@
-/* Certificate files: write and take apart (docs/formats.md). Form only; verifier/ judges.
+/* Writes and parses certificate files (docs/formats.md). Syntax only; verifier/ checks the contents.
  *
  * Invariant: certificate_read accepts exactly the bytes that certificate_put writes. */
 #include "wire/certificate.h"

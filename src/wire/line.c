@@ -1,4 +1,4 @@
-/* Lines of text. Invariant: what a take accepts, the put beside it writes again byte for byte. */
+/* Lines of text. Invariant: reading and writing again reproduces the same bytes. */
 #include "wire/line.h"
 
 #include "base/num.h"

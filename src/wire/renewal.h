@@ -1,6 +1,5 @@
-/* Renewals: a member asks that its lane begins again, because it can't know any more what it signed there, or because
- * what it signed there can't be ordered (docs/protocol.md 2). A block carries the request, and from then on the lane
- * lives its next life.
+/* A member's request to restart its lane, because it no longer knows what it signed there or its batches can't be
+ * ordered (docs/protocol.md 2). The lane's next life begins with the block that carries the request.
  *
  * A renewal signs, fixed width and big-endian:
  *     "credimus/renewal/1" || chain (32) || member (4) || begun (8) || nonce (8)

@@ -1,5 +1,5 @@
-/* Snapshot: the whole state of the machine at a height as bytes, which the state itself vouches for (docs/protocol.md 9,
- * docs/formats.md "Snapshot"). This is what can be said of one without a machine: its head, and its root.
+/* A snapshot is the machine's serialised state at one height, and the state commits to it (docs/protocol.md 9,
+ * docs/formats.md "Snapshot"). This file covers the parts that need no machine: the header and the root.
  *
  * Every SNAPSHOT_INTERVAL blocks the parameters record names the newest one: [height, bytes, root]. Root is that of the
  * RFC 9162 tree whose leaves are the chunks, SNAPSHOT_CHUNK_BYTES each, the last one shorter. So a certificate of that
@@ -33,7 +33,7 @@ void snapshot_head_put(struct outlet *outlet, const struct snapshot_head *head);
 enum status snapshot_head_take(struct reader *reader, const struct hash *chain,
                                struct snapshot_head *ret_head) MUST_USE;
 
-/* Chunks of a snapshot of so many bytes. */
+/* The number of chunks in a snapshot of this size. */
 static inline uint64_t snapshot_chunks(uint64_t bytes) {
     return bytes / SNAPSHOT_CHUNK_BYTES + (bytes % SNAPSHOT_CHUNK_BYTES != 0);
 }

@@ -1,5 +1,4 @@
-/* An attack: what a liar does with its own key and with the frames of the real replica that it runs. One attack a file; attacks.c has the
- * table of them.
+/* An attack uses a liar's key and the frames of the real replica that it runs. One file each, listed in attacks.c.
  *
  * The liar's replica is the daemon's own code and keeps its own ledger; the attack stands between it and the network. It may drop, change,
  * multiply and delay what is sent, send different things to different members, sign anything with its key, and keep what it has seen. All

@@ -1,5 +1,5 @@
-/* Says again what was said before, by itself, in another order and to others, and says it as if it were of another chain or another epoch:
- * signatures must not count where they were not made for. */
+/* Replays its earlier frames, out of order and to other members, and signs for other chains and epochs. A signature
+ * must count only in the context it was made for. */
 #include "sim/attacks/attack.h"
 
 static void replay(struct attacker *a) {

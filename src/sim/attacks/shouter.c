@@ -1,5 +1,5 @@
-/* Says levels that it does not see, now one and now another, mostly the worst: if words alone could raise the threshold, nothing would
- * become final any more, and if they could lower it, a partition would (docs/protocol.md 6). */
+/* Reports false and changing partition levels, usually the worst. If claims alone could raise the threshold, nothing
+ * would become final; if they could lower it, results would become final during a partition (docs/protocol.md 6). */
 #include "base/check.h"
 #include "sim/attacks/attack.h"
 
