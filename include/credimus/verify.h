@@ -136,7 +136,8 @@ struct credimus_signer {
     uint64_t first_epoch;
     uint64_t last_epoch;
     uint32_t member;
-    uint32_t is_current; /* 0: the key was retired, and a receipt does not prove that it was signed before that */
+    /* 0: the key was retired, and a receipt does not prove that it was signed before that. */
+    uint32_t is_current;
     char name[CREDIMUS_NAME_SIZE];
 };
 

@@ -69,8 +69,9 @@ struct abci_block {
     struct slice proposer; /* its address */
     struct abci_list txs;
     struct abci_list misbehaviours;
-    uint64_t
-        tx_bytes_max; /* only in ABCI_PREPARE_PROPOSAL, which has only the height besides; it counts each transaction with its protobuf tag and length */
+    /* Only in ABCI_PREPARE_PROPOSAL, which has only the height besides; it counts each transaction with its protobuf
+     * tag and length. */
+    uint64_t tx_bytes_max;
 };
 
 struct abci_request {

@@ -17,7 +17,8 @@
 
 enum abci_outcome {
     ABCI_ANSWERED, /* `response` holds the fields of abci/response.h */
-    ABCI_REFUSED, /* `response` holds a sentence. The node prints it and stops; the rest of this connection is ignored. */
+    /* `response` holds a sentence. The node prints it and stops; the rest of this connection is ignored. */
+    ABCI_REFUSED,
     ABCI_POSTPONED, /* this connection waits, and abci_server_resume presents the request again */
 };
 

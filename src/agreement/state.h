@@ -94,8 +94,9 @@ struct agreement {
     uint64_t armed_us;    /* since when */
     uint64_t deadline_us; /* of the view, when armed */
     uint64_t took_us;     /* from there to the notarization, in the newest view that was notarized */
-    uint64_t empty_us;    /* from then on the leader helps an unfinalized block with an empty one; 0: that is past */
-    uint32_t empties;     /* empty blocks notarized in a row */
+    /* From then on the leader helps an unfinalized block with an empty one; 0: that is past. */
+    uint64_t empty_us;
+    uint32_t empties; /* empty blocks notarized in a row */
     uint64_t resend_us;
     uint64_t resend_wait_us;
     uint32_t doublings; /* of the view timer */

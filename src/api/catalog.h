@@ -44,7 +44,8 @@ struct catalog {
 
 /* All zeros: every question, oldest first. */
 struct catalog_query {
-    const char *text;    /* a part of the title or the subject in any letter case, or the beginning of the id */
+    /* A part of the title or the subject in any letter case, or the beginning of the id. */
+    const char *text;
     const char *subject; /* the canonical spelling of the text, which matches too; NULL: none */
     const char *outcome; /* decided for exactly this */
     bool has_status;

@@ -64,9 +64,10 @@ struct huber_walk {
     const uint8_t *turned;
     uint32_t enter;
     uint32_t leave;
-    int64_t at;     /* the last breakpoint */
-    int128 force;   /* F there */
-    uint64_t slope; /* weight of the points that are in: F falls by this much a unit to the right of `at` */
+    int64_t at;   /* the last breakpoint */
+    int128 force; /* F there */
+    /* Weight of the points that are in: F falls by this much a unit to the right of `at`. */
+    uint64_t slope;
 };
 
 static uint32_t walk_skip(const struct huber_walk *walk, uint32_t index) {

@@ -59,12 +59,15 @@ struct question_parameters {
     uint32_t mode;                 /* QUESTION_PANEL, QUESTION_POOL or QUESTION_NUMBER */
     int64_t prior[HYPOTHESES_MAX]; /* the first k count; |.| <= PARAMETER_LIMIT_QUANTA; only differences matter */
     int64_t cap;                   /* 1 .. PARAMETER_LIMIT_QUANTA; of a number in its units */
-    int64_t decide_at;        /* log-odds over every rival, 1 .. PARAMETER_LIMIT_QUANTA; of a number the tolerance */
-    uint32_t min_margin;      /* members, at most MEMBERS_MAX; 0: more than a third of them, QUESTION_POOL: a sixth */
+    /* log-odds over every rival, 1 .. PARAMETER_LIMIT_QUANTA; of a number the tolerance. */
+    int64_t decide_at;
+    /* Members, at most MEMBERS_MAX; 0: more than a third of them, QUESTION_POOL: a sixth. */
+    uint32_t min_margin;
     uint32_t rho_thousandths; /* pool: 0 independent evidence .. 1000 all saw the same */
     uint64_t window_us;       /* panel: 1 .. QUESTION_DURATION_MAX_US, counted from an observation's first report */
     uint64_t deadline_us;     /* counted from the question's creation; 0: none */
-    uint64_t lifetime_us;     /* of evidence, up to QUESTION_DURATION_MAX_US; 0: the question isn't a standing one */
+    /* Of evidence, up to QUESTION_DURATION_MAX_US; 0: the question isn't a standing one. */
+    uint64_t lifetime_us;
 };
 
 static inline bool question_is_number(const struct question_parameters *parameters) {
@@ -100,8 +103,9 @@ struct question_evidence {
 /* One live report of an observation that seals or becomes void. */
 struct question_report {
     uint32_t member;
-    uint32_t copied; /* the member that told the same vector or content first, in a batch that this member's lane had
-                          seen; QUESTION_ORIGINAL when nobody is known to */
+    /* The member that told the same vector or content first, in a batch that this member's lane had seen;
+     * QUESTION_ORIGINAL when nobody is known to. */
+    uint32_t copied;
     uint64_t clock_us; /* by the reporter's own clock */
     const int64_t *y;  /* centred, scale k */
 };
@@ -121,8 +125,8 @@ struct question_context {
     uint32_t members; /* places, up to MEMBERS_MAX; whatever members beyond them told is ignored */
     uint32_t heads;   /* n: how many of the places are taken, 1 or more */
     uint32_t quorum;  /* q, 1 .. n */
-    const uint32_t
-        *weights; /* one a place, 0 where nobody is; HUBER_WEIGHT_ONE is one full member, <= HUBER_WEIGHT_MAX */
+    /* One a place, 0 where nobody is; HUBER_WEIGHT_ONE is one full member, <= HUBER_WEIGHT_MAX. */
+    const uint32_t *weights;
     /* Called once for each observation that seals or becomes void, in order; NULL for nobody. */
     void (*on_seal)(void *user, const struct question_seal *seal);
     /* Whether the batch of `member` that is being executed had seen batch `seq` of `other`; NULL: never. */
@@ -208,11 +212,12 @@ int64_t question_scaled_cap(const struct question *question);
 const int64_t *question_told_by(const struct question *question, uint32_t member);
 
 struct question_counts {
-    uint64_t told;      /* accepted tells */
-    uint64_t retracted; /* of those, neutralised: in a standing question or a number also those that count no more */
-    uint64_t sealed;    /* panel: observations sealed */
-    uint64_t voided;    /* panel: observations that became void */
-    uint64_t open;      /* panel: observations that wait for reports */
+    uint64_t told; /* accepted tells */
+    /* Of those, neutralised: in a standing question or a number also those that count no more. */
+    uint64_t retracted;
+    uint64_t sealed; /* panel: observations sealed */
+    uint64_t voided; /* panel: observations that became void */
+    uint64_t open;   /* panel: observations that wait for reports */
 };
 struct question_counts question_counts(const struct question *question);
 
@@ -255,8 +260,9 @@ struct question_result {
     uint32_t top;                     /* the largest L; the lowest index wins ties */
     uint32_t runner_up;               /* the largest L of the others; the lowest index wins ties */
     int128 lead;                      /* L_top - L_runner_up, scale k */
-    uint32_t contributors;            /* pool: members of positive weight with a live tell; panel: distinct members of
-                                         positive weight in sealed observations, each by its weight at the seal */
+    /* Pool: members of positive weight with a live tell; panel: distinct members of positive weight in sealed
+     * observations, each by its weight at the seal. */
+    uint32_t contributors;
     /* The least number of contributors whose lies could have made lead < k * decide_at for this top; 0 when it is so
      * already. Exact for a pool with k = 2 (margin_is_exact). Else "at least": never larger than the truth, and never
      * above (n - 1) / 2 + 1. It reckons with lies, not with silence: a member that withholds its report takes its
@@ -266,9 +272,9 @@ struct question_result {
     struct question_interval live; /* over n - q members */
     struct question_interval safe; /* over 2q - n - 1 members */
     bool decided;                  /* lead >= k * decide_at, a quorum of contributors, flip_margin >= min_margin */
-    int64_t
-        value; /* of a number, and then there is no posterior; the intervals are where it would be, and the margin counts against a move by more than
-                      the tolerance */
+    /* Of a number, and then there is no posterior; the intervals are where it would be, and the margin counts against
+     * a move by more than the tolerance. */
+    int64_t value;
 };
 
 /* The belief now, with the members and weights of `context`. Panel: O(k log n). Pool: O(k n log n), and a margin with

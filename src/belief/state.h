@@ -27,7 +27,8 @@ struct panel {
     uint32_t *unbounded; /* by level */
     uint32_t *heard;     /* by member */
     uint32_t answer;     /* of a number: the one observation that counts; TABLE_NONE */
-    uint64_t answer_us; /* when its window ended, or would have: one that was opened earlier doesn't take its place */
+    /* When its window ended, or would have: one that was opened earlier doesn't take its place. */
+    uint64_t answer_us;
 };
 
 struct pooling {
@@ -44,8 +45,8 @@ struct question {
     size_t charge;
     struct question_counts counts;
     struct table table;
-    struct expiry_queue
-        counting; /* what is forgotten one day, by when: words of a standing pool, settled observations where panel_lets_go */
+    /* What is forgotten one day, by when: words of a standing pool, settled observations where panel_lets_go. */
+    struct expiry_queue counting;
     struct panel panel;     /* of a panel */
     struct pooling pooling; /* of a pool */
 };

@@ -41,7 +41,8 @@ struct table {
     uint32_t count; /* entries, the free places included */
     uint8_t **chunks;
     uint32_t chunk_capacity;
-    uint32_t free; /* a free place, its number + 1, each with the next one in `member`; 0: there is none */
+    /* A free place, its number + 1, each with the next one in `member`; 0: there is none. */
+    uint32_t free;
     struct table_source *source; /* of a clone, otherwise NULL */
 };
 

@@ -73,13 +73,14 @@ struct calibration_input {
 
 /* What was learnt about a member. */
 struct calibration_member {
-    int32_t skill;       /* Q12: 4096 always right, 0 no better than chance, below 0 worse; see `reports` */
-    int32_t first_skill; /* Q12: the same under the first candidate, before the choice; leaks are judged by it */
-    uint32_t reports;    /* answers given; with none, the skill means nothing */
-    uint16_t voice;      /* Q12: the mean share of a full voice that copying leaves; 0 with no report */
-    uint16_t group;      /* the smallest member of the group that it agrees with too well; itself when alone */
-    bool head;           /* has reported often enough to be counted as a head */
-    bool discounted;     /* the group around it is no majority, so its copies count as one voice */
+    int32_t skill; /* Q12: 4096 always right, 0 no better than chance, below 0 worse; see `reports` */
+    /* Q12: the same under the first candidate, before the choice; leaks are judged by it. */
+    int32_t first_skill;
+    uint32_t reports; /* answers given; with none, the skill means nothing */
+    uint16_t voice;   /* Q12: the mean share of a full voice that copying leaves; 0 with no report */
+    uint16_t group;   /* the smallest member of the group that it agrees with too well; itself when alone */
+    bool head;        /* has reported often enough to be counted as a head */
+    bool discounted;  /* the group around it is no majority, so its copies count as one voice */
 };
 
 /* Where a candidate's inference began. */
@@ -124,8 +125,9 @@ struct calibration_result {
      * otherwise; below 4096 some questions are undecided for it. INT64_MAX: no kept candidate disagrees. */
     int64_t margin;
     uint32_t decided_count;
-    bool alarm; /* version 1: far too sure on canaries, so that only questions with a 3/4 majority are decided */
-    bool leak;  /* liars behave on canaries as nowhere else: the canaries were not used */
+    /* Version 1: far too sure on canaries, so that only questions with a 3/4 majority are decided. */
+    bool alarm;
+    bool leak; /* liars behave on canaries as nowhere else: the canaries were not used */
 };
 
 /* How many bytes calibration_run needs for an input of these sizes (members, labels, questions and entry_count are

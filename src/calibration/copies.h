@@ -19,7 +19,8 @@ enum {
 };
 
 struct copies {
-    uint32_t *tally;        /* [pair][2 * labels + 1]: equal answers; the first's answers by label; the second's */
+    /* [pair][2 * labels + 1]: equal answers; the first's answers by label; the second's. */
+    uint32_t *tally;
     uint16_t *phi;          /* [pair], Q12, over the whole log */
     uint32_t *mass;         /* [member], Q12, over the whole log */
     uint16_t *near;         /* [member]: it and those in near agreement with it, over the whole log */

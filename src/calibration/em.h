@@ -30,10 +30,11 @@ extern const struct em_stage EM_HOT[], EM_END[], EM_COLD[], EM_LOW[];
 struct em {
     const struct answers *answers;
     const struct fixed_tables *tables;
-    bool by_record;         /* the pseudo-counts of a member are divided as its own answers were, right and wrong */
-    uint32_t *count;        /* [row * labels + right label], Q12: below 2^31 */
-    int32_t *evidence;      /* the same shape: log2 P(said | right), Q12, in -2^18 .. 0 */
-    struct em_tally *tally; /* [member] */
+    /* The pseudo-counts of a member are divided as its own answers were, right and wrong. */
+    bool by_record;
+    uint32_t *count;                /* [row * labels + right label], Q12: below 2^31 */
+    int32_t *evidence;              /* the same shape: log2 P(said | right), Q12, in -2^18 .. 0 */
+    struct em_tally *tally;         /* [member] */
     uint64_t total[HYPOTHESES_MAX]; /* Q12: the sum of beliefs by label */
 };
 

@@ -17,9 +17,10 @@
 #include "base/limits.h"
 
 enum subject_kind {
-    SUBJECT_TEXT,    /* anything else, as it is (exchange/plain.h) */
-    SUBJECT_DOMAIN,  /* lower case, internationalised labels as xn--... (RFC 5891), no dot at the end */
-    SUBJECT_ADDRESS, /* IPv4, or IPv6 as RFC 5952 writes it; an IPv4 address within IPv6 is the IPv4 address */
+    SUBJECT_TEXT,   /* anything else, as it is (exchange/plain.h) */
+    SUBJECT_DOMAIN, /* lower case, internationalised labels as xn--... (RFC 5891), no dot at the end */
+    /* IPv4, or IPv6 as RFC 5952 writes it; an IPv4 address within IPv6 is the IPv4 address. */
+    SUBJECT_ADDRESS,
     SUBJECT_NETWORK, /* ADDRESS/BITS, the other bits zero */
     SUBJECT_URL,     /* as RFC 3986, section 6.2, makes them equal (exchange/url.h) */
     SUBJECT_EMAIL,   /* lower case, its domain as above */

@@ -159,8 +159,8 @@ struct http_config {
     const char *directory;              /* for the files of http/sidecar.h; copied; NULL: they are kept in memory */
     enum http_readers readers;
     size_t body_bytes_max; /* 0: HTTP_BODY_BYTES_MAX */
-    uint32_t
-        requests_per_second; /* per address, with bursts of twice that; 0: 5000, and unlimited for this machine */
+    /* Per address, with bursts of twice that; 0: 5000, and unlimited for this machine. */
+    uint32_t requests_per_second;
 };
 
 /* Listens. On failure nothing listens, and `ret_detail` (`detail_bytes`, always ended by a NUL; may be NULL with 0)

@@ -30,8 +30,9 @@ enum { ROUTE_KEYS_MAX = 2, ROUTE_ARGUMENTS_MAX = 10 };
 
 struct route {
     const char *method; /* GET answers HEAD as well */
-    const char *path;   /* {name} is one segment; {+name} may contain slashes (RFC 6570); a final slash is optional */
-    enum role role;     /* the least that is needed; only routes above ROLE_READ keep a body */
+    /* {name} is one segment; {+name} may contain slashes (RFC 6570); a final slash is optional. */
+    const char *path;
+    enum role role;                          /* the least that is needed; only routes above ROLE_READ keep a body */
     void (*handle)(struct request *request); /* answers it or lets it wait; a waiting read is handled again */
     route_key *keys[ROUTE_KEYS_MAX];
     struct route_argument arguments[ROUTE_ARGUMENTS_MAX];

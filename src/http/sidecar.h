@@ -19,7 +19,8 @@ struct sidecar {
     char *path;  /* NULL: in memory */
     sqlite3 *db; /* NULL until it is first used */
     sqlite3_stmt *statements[SIDECAR_STATEMENTS_MAX];
-    int error; /* SQLite's code for the first failure; from then on nothing runs until sidecar_close */
+    /* SQLite's code for the first failure; from then on nothing runs until sidecar_close. */
+    int error;
 };
 
 /* Touches no file yet. `directory` NULL: the data is kept in memory. */

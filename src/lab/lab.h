@@ -58,7 +58,8 @@ struct lab_figures {
     uint64_t delays_room;
     uint64_t unlike_sum; /* pool: questions whose belief was not the sum of what was told, to the quantum */
     int64_t lead;        /* of the last question at its end, truth over rival, quanta */
-    int64_t lowest_lead; /* and, with two hypotheses, what n - q members can make of it by the machine's word */
+    /* And, with two hypotheses, what n - q members can make of it by the machine's word. */
+    int64_t lowest_lead;
     int64_t highest_lead;
     struct hash root; /* of the last run's log */
 };

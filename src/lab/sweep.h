@@ -31,7 +31,8 @@ struct sweep_plan {
 struct sweep_cell {
     struct lab_config config;
     struct lab_figures figures;
-    uint64_t delay; /* median, UINT64_MAX: more than half of the liars were never alarmed, or there are none */
+    /* Median, UINT64_MAX: more than half of the liars were never alarmed, or there are none. */
+    uint64_t delay;
 };
 
 struct sweep {

@@ -39,8 +39,8 @@ struct lane {
     uint64_t begun;    /* behind which place its life began; 0 for the first one */
     struct batch *tip; /* NULL: at the base */
     uint32_t held;
-    uint64_t
-        forgotten; /* of executed batches up to here only some hashes are known: it was taken up from a snapshot */
+    /* Of executed batches up to here only some hashes are known: it was taken up from a snapshot. */
+    uint64_t forgotten;
     struct hash expected; /* a final or notarized batch that is still to come, zeros for none */
     bool expects_final;
     bool forked;

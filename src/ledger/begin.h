@@ -9,8 +9,8 @@ struct ledger_beginning {
     const struct machine *machine; /* in the state of the snapshot */
     struct record_snapshot record; /* that the certificate names */
     struct slice bytes;
-    struct slice
-        certificate; /* the file, verified; its handovers come with the ledger. Not looked at in the first epoch */
+    /* The file, verified; its handovers come with the ledger. Not looked at in the first epoch. */
+    struct slice certificate;
     void *context;
     /* After each chunk; false ends it. May be NULL. */
     bool (*step)(void *context, size_t bytes);

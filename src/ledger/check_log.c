@@ -13,9 +13,10 @@ struct log {
     sqlite3_stmt *node;
     sqlite3_stmt *last;
     struct merkle_frontier frontier;
-    struct hash parent;  /* block hash of the height before */
-    uint64_t height;     /* the height before */
-    uint64_t nodes;      /* that the leaves so far complete, above level 0, and those that the log began with */
+    struct hash parent; /* block hash of the height before */
+    uint64_t height;    /* the height before */
+    /* That the leaves so far complete, above level 0, and those that the log began with. */
+    uint64_t nodes;
     uint64_t first;      /* the first height that is kept */
     bool leaves_ended;   /* a statement that has ended would start again */
     bool began_late;     /* with a snapshot: leaves before it are not there */

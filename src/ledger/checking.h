@@ -11,9 +11,9 @@ struct checking {
     sqlite3 *database;
     struct hash chain;
     uint64_t member;
-    bool has_waiting;       /* the table */
-    struct roster *rosters; /* by epoch, as the log has them; none while leaf 0 is not there: then no signature can be
-                               judged */
+    bool has_waiting; /* the table */
+    /* By epoch, as the log has them; none while leaf 0 is not there: then no signature can be judged. */
+    struct roster *rosters;
     size_t rosters_count;
     ledger_finding *finding;
     void *context;

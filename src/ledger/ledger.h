@@ -45,9 +45,10 @@ bool ledger_is_new(const struct ledger *ledger);
  * is lost: so whoever has kept an earlier answer elsewhere can tell. */
 struct ledger_reach {
     uint64_t epoch;
-    uint64_t view;   /* the newest in which it voted, or that of a newer block */
-    uint32_t votes;  /* of that view: 1 << kind */
-    uint64_t seq;    /* the newest batch of its own; a pruned ledger may have forgotten that, the state has it then */
+    uint64_t view;  /* the newest in which it voted, or that of a newer block */
+    uint32_t votes; /* of that view: 1 << kind */
+    /* The newest batch of its own; a pruned ledger may have forgotten that, the state has it then. */
+    uint64_t seq;
     uint64_t height; /* executed */
 };
 /* Of what is committed. */

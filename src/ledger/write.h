@@ -25,7 +25,8 @@ enum write_kind {
     WRITE_EPOCH,
     WRITE_SNAPSHOT,
     WRITE_CHUNK,
-    WRITE_PAGE, /* the same, kept once for all snapshots: pieces are its leaf, and its bytes unless they are there already */
+    /* The same, kept once for all snapshots: pieces are its leaf, and its bytes unless they are there already. */
+    WRITE_PAGE,
     WRITE_FORGET,
     WRITE_PRUNE,
     WRITE_SEED,

@@ -303,7 +303,8 @@ void machine_block(const struct machine *machine, struct hash *ret_block, uint64
  * member has been away for so long. */
 #define MACHINE_LANE_HASHES 512
 struct machine_lane {
-    uint64_t seq;   /* of the newest executed batch, or the place behind which a life began that has none; 0: none */
+    /* Of the newest executed batch, or the place behind which a life began that has none; 0: none. */
+    uint64_t seq;
     uint64_t begun; /* behind which place its life began; 0 for the first one */
     struct hash hash;
     uint64_t wall_us;

@@ -28,7 +28,8 @@ struct matter {
     uint8_t *record;           /* its encoded question record; texts are borrowed from here */
     uint32_t record_bytes;
     uint32_t record_capacity;
-    uint64_t verdict; /* index of the newest verdict in the log; 0 when there was none, for leaf 0 is the genesis */
+    /* Index of the newest verdict in the log; 0 when there was none, for leaf 0 is the genesis. */
+    uint64_t verdict;
 
     struct hash commitment;
     uint32_t opening;         /* OPENING_NONE, OPENING_ORDINARY, or of a canary the true hypothesis */

@@ -54,8 +54,9 @@ struct machine {
     uint32_t snapshot_pages; /* of the newest one */
     uint64_t work;           /* since the newest one (base/limits.h) */
     struct record_snapshot snapshot;
-    uint64_t challenge_from; /* the first leaf that challenges draw from: the state record of the snapshot's height */
-    bool is_unusable;        /* a snapshot that was refused may be half in here */
+    /* The first leaf that challenges draw from: the state record of the snapshot's height. */
+    uint64_t challenge_from;
+    bool is_unusable; /* a snapshot that was refused may be half in here */
 
     struct hash block;                 /* the last executed one */
     uint64_t view;                     /* and its view */
@@ -68,8 +69,8 @@ struct machine {
     uint8_t state_record[RECORD_STATE_BYTES_MAX];
 
     uint32_t *order; /* scratch of order_batches */
-    uint8_t
-        *scratch; /* SCRATCH_BYTES: the body of the batch that is being executed, then a leaf that is being made */
+    /* SCRATCH_BYTES: the body of the batch that is being executed, then a leaf that is being made. */
+    uint8_t *scratch;
     struct preview preview;
 };
 

@@ -10,7 +10,8 @@
 #include "machine/machine.h"
 
 struct trail_lane {
-    uint64_t seq;   /* of the newest executed batch, or the place behind which a life began that has none; 0: none */
+    /* Of the newest executed batch, or the place behind which a life began that has none; 0: none. */
+    uint64_t seq;
     uint64_t begun; /* behind which place its life began; 0 for the first one */
     uint64_t wall_us;
     bool is_sealed;

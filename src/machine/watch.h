@@ -15,8 +15,9 @@
 struct watch {
     struct standing *standing;
     uint32_t members;
-    uint32_t family;    /* of the question that is being executed, as the detectors count families */
-    uint64_t *seen;     /* seen[member * members + other]: the newest batch of other that member's lane refers to */
+    uint32_t family; /* of the question that is being executed, as the detectors count families */
+    /* seen[member * members + other]: the newest batch of other that member's lane refers to. */
+    uint64_t *seen;
     uint64_t *moved_us; /* block time of each lane's newest batch */
     struct huber_steps *steps;
     struct huber_point *points;

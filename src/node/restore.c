@@ -19,9 +19,10 @@ struct restoring {
     uint64_t bytes; /* of the snapshot that is being read */
     uint64_t heights;
     uint64_t batches;
-    bool mends;      /* a snapshot was damaged */
-    bool is_behind;  /* so is a height: that one and what came after it are had from the others */
-    bool is_another; /* a height was executed and gave another state than the ledger has: nobody can mend that */
+    bool mends;     /* a snapshot was damaged */
+    bool is_behind; /* so is a height: that one and what came after it are had from the others */
+    /* A height was executed and gave another state than the ledger has: nobody can mend that. */
+    bool is_another;
 };
 
 /* What is done, in the log and for the service manager, once a second. */

@@ -66,8 +66,8 @@ struct node {
     uv_timer_t patrol;  /* patrol.c */
     int hold;           /* of its directory: node/directory.h */
     struct ledger *ledger;
-    bool
-        drops_ledger; /* a start that fails leaves none where there was none: the next one would take it for this member's memory */
+    /* A start that fails leaves none where there was none: the next one would take it for this member's memory. */
+    bool drops_ledger;
     struct transport *transport;
     struct http *http;
     struct replica *replica;

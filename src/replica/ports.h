@@ -28,13 +28,16 @@ enum replica_event_kind {
     EVENT_REFUSED,         /* item `item` of own batch `seq` changed nothing: `status` */
     EVENT_MISBEHAVIOUR,    /* a proof against `member` became known */
     EVENT_PEER_REFUSED,    /* a frame of `member` was refused: `frame`, `status` */
-    EVENT_PEER_IGNORED,    /* `member` sent too many signatures that do not hold: it is not listened to for a while */
-    EVENT_LEVEL,           /* this member's own partition level has changed: `level` */
-    EVENT_THRESHOLD,       /* another threshold than before is in force from `height` on */
-    EVENT_EPOCH,           /* the block at `height` was the last of its epoch: another one has begun */
-    EVENT_OUTDATED, /* the epoch after `height` goes by rules that are not known here: this member has stopped */
-    EVENT_LANE, /* the own lane is closed from now on, or has begun again, as replica_status tells; or is about to, because its clock was
-                 * ahead: `status` is STATUS_CLOCK_AHEAD then */
+    /* `member` sent too many signatures that do not hold: it is not listened to for a while. */
+    EVENT_PEER_IGNORED,
+    EVENT_LEVEL,     /* this member's own partition level has changed: `level` */
+    EVENT_THRESHOLD, /* another threshold than before is in force from `height` on */
+    EVENT_EPOCH,     /* the block at `height` was the last of its epoch: another one has begun */
+    /* The epoch after `height` goes by rules that are not known here: this member has stopped. */
+    EVENT_OUTDATED,
+    /* The own lane is closed from now on, or has begun again, as replica_status tells; or is about to, because its
+     * clock was ahead: `status` is STATUS_CLOCK_AHEAD then. */
+    EVENT_LANE,
     EVENT_SNAPSHOT, /* the snapshot of `height` has arrived: this member can begin again with it */
     EVENT_DIVERGED, /* an honest majority has another root at `height`: this member has stopped */
 };

@@ -17,10 +17,10 @@ struct replica_config {
     const struct genesis *genesis; /* copied */
     uint32_t self;
     const uint8_t *secret; /* SECRET_BYTES, copied */
-    const uint8_t
-        *next_secret; /* copied, NULL for none: of the key that the group is asked to take for this member */
-    const uint8_t
-        *old_secret; /* copied, NULL for none: of the key before, which signs the end of its own epoch at most */
+    /* Copied, NULL for none: of the key that the group is asked to take for this member. */
+    const uint8_t *next_secret;
+    /* Copied, NULL for none: of the key before, which signs the end of its own epoch at most. */
+    const uint8_t *old_secret;
     bool wants_key_tables; /* they pay off in a member that lives for more than a few blocks */
     bool wants_history;    /* of a newcomer: no snapshot instead, as long as others have all of it */
     uint64_t delta_us;     /* the delay that a message is expected to need at most; 0: 100 ms */
@@ -75,10 +75,12 @@ enum status replica_restore_certified(struct replica *replica, const struct chec
 enum status replica_restore_proof(struct replica *replica, struct slice proof) MUST_USE;
 /* What the ledger knows of what was signed. */
 enum replica_memory {
-    MEMORY_WHOLE,     /* as far as the ledger can tell: the others are asked all the same */
-    MEMORY_NEW,       /* nothing was ever signed with this key, whoever may say so: nobody is asked */
-    MEMORY_LANE_LOST, /* it was amnesia once, and the lane has not begun again since: the votes since then are known */
-    MEMORY_LOST,      /* amnesia: the ledger was lost, or is a copy that may be older than what was signed */
+    MEMORY_WHOLE, /* as far as the ledger can tell: the others are asked all the same */
+    MEMORY_NEW,   /* nothing was ever signed with this key, whoever may say so: nobody is asked */
+    /* It was amnesia once, and the lane has not begun again since: the votes since then are known. */
+    MEMORY_LANE_LOST,
+    /* Amnesia: the ledger was lost, or is a copy that may be older than what was signed. */
+    MEMORY_LOST,
 };
 /* After amnesia nothing is signed until q members told what they know, and nothing at all in the own lane any more
  * (docs/protocol.md 2): the owner has to start it with MEMORY_LANE_LOST at least from then on. An own batch of the
@@ -185,15 +187,17 @@ struct replica_status {
     uint64_t view;
     uint64_t finalized_height; /* agreed on; executed may lag while batches are fetched */
     uint64_t certified_height;
-    bool is_asking;  /* the others are asked for what is newer of this member; nothing is signed meanwhile */
+    /* The others are asked for what is newer of this member; nothing is signed meanwhile. */
+    bool is_asking;
     bool recovering; /* that, after amnesia: waiting for q answers */
-    uint64_t
-        votes_from; /* amnesia, after the answers: it votes in this view and in later ones; 0 while it forgot nothing */
+    /* Amnesia, after the answers: it votes in this view and in later ones; 0 while it forgot nothing. */
+    uint64_t votes_from;
     bool forgetful;   /* amnesia: a restart before this is false has to be one with amnesia again */
     bool lane_closed; /* after amnesia: nothing is signed in the own lane until it begins again */
     bool is_copied;   /* lately somebody else has signed with this member's key */
     bool diverged;
-    bool outdated;        /* the next epoch goes by rules that this release does not know: it has stopped before it */
+    /* The next epoch goes by rules that this release does not know: it has stopped before it. */
+    bool outdated;
     uint32_t outstanding; /* own batches not executed yet */
     uint32_t unsaid;      /* and those that a lane left behind, which are yet to be said again */
     uint32_t waiting;     /* own items that are in no batch yet */

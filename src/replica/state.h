@@ -135,8 +135,8 @@ struct peer {
 /* A renewal of this member's lane that is in progress (renew.c). */
 struct renewing {
     uint64_t nonce; /* of the newest request; 0: there is none */
-    uint64_t
-        since_us; /* when it was wanted first, or last got on with what is left of the old life; 0: it is not wanted */
+    /* When it was wanted first, or last got on with what is left of the old life; 0: it is not wanted. */
+    uint64_t since_us;
     uint64_t executed; /* how far that was then */
     uint64_t say_us;   /* when it is asked for again */
 };
@@ -195,8 +195,8 @@ struct replica {
     bool has_next_secret;
     uint8_t old_secret[SECRET_BYTES]; /* of the key before */
     bool has_old_secret;
-    const uint8_t
-        *signer; /* the secret of this member's key in the roster; NULL: it is not in it, and signs nothing */
+    /* The secret of this member's key in the roster; NULL: it is not in it, and signs nothing. */
+    const uint8_t *signer;
     struct roster roster;   /* of the epoch that runs */
     struct roster previous; /* of the one before; of the first epoch in the first */
     uint32_t heads;         /* members in the roster */
@@ -249,7 +249,8 @@ struct replica {
     uint64_t tick_batch_us; /* when the last empty batch was written, monotonic */
 
     struct replica_peer *known; /* members of them; small and apart, because every input goes over all of them */
-    struct peer *peers; /* members of them; the own entry holds own attestations and proofs against this member */
+    /* Members of them; the own entry holds own attestations and proofs against this member. */
+    struct peer *peers;
     struct attestation *attestations; /* one of each member for each height modulo that */
     struct checkpoint checkpoints[ATTESTED_HEIGHTS];
     struct machine_member standing[ATTESTED_HEIGHTS][MEMBERS_MAX]; /* in the states of these heights */
@@ -267,8 +268,8 @@ struct replica {
     uint32_t carried;          /* how many are heard over others alone (relay.c) */
     uint64_t missed_until_us;  /* so long somebody misses somebody */
     struct clocks clocks;
-    int64_t
-        taken_us; /* a quorum takes batches that are dated so far ahead of the monotonic clock, as far as is known */
+    /* A quorum takes batches that are dated so far ahead of the monotonic clock, as far as is known. */
+    int64_t taken_us;
     struct threshold threshold; /* of the newest executed height */
 
     uint64_t commit_due_us; /* of the writes that may wait; 0: there are none */
@@ -280,7 +281,8 @@ struct replica {
     bool recovering;  /* the others are asked what was signed; nothing is signed meanwhile */
     bool forgot;      /* amnesia: it is known, or as good as known, that something was */
     bool lane_closed; /* after amnesia, until the lane lives its next life */
-    bool is_sure; /* after amnesia the lane lives a life that this process asked for: nobody else can have newer */
+    /* After amnesia the lane lives a life that this process asked for: nobody else can have newer. */
+    bool is_sure;
     uint64_t copied_us; /* when somebody had, all the same; 0: never */
     bool diverged;      /* it has stopped, and follows the others no further */
     bool outdated;      /* that is because of the rules of the next epoch */

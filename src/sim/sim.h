@@ -18,20 +18,24 @@ struct sim;
 enum sim_fault_kind {
     FAULT_CRASH,       /* at once */
     FAULT_CRASH_WRITE, /* at the amount-th write from now on: nothing of that step is committed */
-    FAULT_CRASH_TORN, /* the same, but the step's writes up to that one survive, as far as the ledger's contract allows */
+    /* The same, but the step's writes up to that one survive, as far as the ledger's contract allows. */
+    FAULT_CRASH_TORN,
     FAULT_CRASH_SENT, /* the same, but the step is committed and none of its frames leave */
     FAULT_FORGET,     /* the disk is lost */
     FAULT_OLD_COPY,   /* the disk is replaced by a copy that is `amount` microseconds old */
-    FAULT_FLIP,    /* a bit of the ledger flips while it is down; it has to notice, and starts without its ledger */
-    FAULT_IO,      /* the disk fails, then the member stops */
-    FAULT_FULL,    /* the disk is full, then the member stops */
-    FAULT_CUT,     /* the network falls into two sides */
-    FAULT_BRIDGE,  /* two sides that one member still joins */
-    FAULT_ONE_WAY, /* some links lose everything in one direction */
+    /* A bit of the ledger flips while it is down; it has to notice, and starts without its ledger. */
+    FAULT_FLIP,
+    FAULT_IO,          /* the disk fails, then the member stops */
+    FAULT_FULL,        /* the disk is full, then the member stops */
+    FAULT_CUT,         /* the network falls into two sides */
+    FAULT_BRIDGE,      /* two sides that one member still joins */
+    FAULT_ONE_WAY,     /* some links lose everything in one direction */
     FAULT_CLOCK_STEP,  /* of the wall clock, by `amount` microseconds, for good */
     FAULT_CLOCK_DRIFT, /* the wall clock gains `amount` millionths, for good */
-    FAULT_CLONE,       /* as FAULT_OLD_COPY, but nobody knows: the member starts as if the copy were its ledger */
-    FAULT_BLACKOUT,    /* most members lose power at once, when `amount` more steps have sent ahead of their commit */
+    /* As FAULT_OLD_COPY, but nobody knows: the member starts as if the copy were its ledger. */
+    FAULT_CLONE,
+    /* Most members lose power at once, when `amount` more steps have sent ahead of their commit. */
+    FAULT_BLACKOUT,
     FAULT_KINDS,
 };
 
@@ -53,9 +57,10 @@ struct sim_faults {
 };
 
 enum sim_network {
-    NETWORK_LAN,      /* 0.2 to 2 ms */
-    NETWORK_WAN,      /* five regions, up to 0.16 s apart */
-    NETWORK_CALM_WAN, /* the same without queues on the way, which elsewhere hold a frame in 256 up, some for seconds */
+    NETWORK_LAN, /* 0.2 to 2 ms */
+    NETWORK_WAN, /* five regions, up to 0.16 s apart */
+    /* The same without queues on the way, which elsewhere hold a frame in 256 up, some for seconds. */
+    NETWORK_CALM_WAN,
 };
 
 struct sim_config {

@@ -126,7 +126,8 @@ struct standing_member {
     enum detector reason;       /* which one that is; the first among equals; DETECTORS when all are 0 */
     uint32_t family;            /* and in which family of questions */
     uint32_t ratios[DETECTORS]; /* S/h, the largest over families; at most STANDING_RATIO_MAX */
-    bool alarmed; /* any detector in any family has crossed its threshold and not come back under half */
+    /* Any detector in any family has crossed its threshold and not come back under half. */
+    bool alarmed;
     bool proven;
     enum standing_proof proof;
     uint32_t probation_left; /* blocks */

@@ -23,13 +23,15 @@
 /* One report on the observation. Vectors are at scale k, centred, as in the question: k values each. */
 struct voice_report {
     uint16_t member;
-    uint16_t copied;        /* a member whose report of the same vector or content the reporter's lane had provably
-                               seen (its deps) before it told this one; or VOICE_ORIGINAL */
-    int32_t offset;         /* when told, by the reporter's own clock: 0 the first report .. STANDING_ONE the end of
-                               the window; clamped to this range */
-    const int64_t *y;       /* what was told */
-    const int64_t *without; /* the location of each hypothesis without this report; NULL when it was the only one of
-                               positive weight */
+    /* A member whose report of the same vector or content the reporter's lane had provably seen (its deps) before it
+     * told this one; or VOICE_ORIGINAL. */
+    uint16_t copied;
+    /* When told, by the reporter's own clock: 0 the first report .. STANDING_ONE the end of the window; clamped to
+     * this range. */
+    int32_t offset;
+    const int64_t *y; /* what was told */
+    /* The location of each hypothesis without this report; NULL when it was the only one of positive weight. */
+    const int64_t *without;
 };
 
 struct voice {

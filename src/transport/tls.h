@@ -18,7 +18,8 @@ typedef enum status tls_judge(void *session_context, const uint8_t *key);
 /* Under which of its keys a member shows itself. */
 enum tls_identity {
     TLS_OWN,
-    TLS_SPARE, /* for those who know it by another key than TLS_OWN, since they are of another epoch */
+    /* For those who know it by another key than TLS_OWN, since they are of another epoch. */
+    TLS_SPARE,
     TLS_IDENTITIES
 };
 

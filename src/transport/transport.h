@@ -154,7 +154,8 @@ void transport_acquaintance(const struct transport *transport, uint32_t member,
 
 /* What a frame waits for. Each has a queue of its own with a bound of its own, a peer. */
 enum transport_haste {
-    TRANSPORT_URGENT, /* short, and somebody waits for it: it leaves before all bulky ones, at the end of a frame */
+    /* Short, and somebody waits for it: it leaves before all bulky ones, at the end of a frame. */
+    TRANSPORT_URGENT,
     TRANSPORT_BULK,
 };
 

@@ -62,7 +62,8 @@ struct verify_policy {
      * none. One that roster_file_read accepted. */
     const struct roster *pinned;
     bool has_expect;
-    struct slice expect; /* the name of the hypothesis that the question must be decided for: no calibration is */
+    /* The name of the hypothesis that the question must be decided for: no calibration is. */
+    struct slice expect;
     bool has_threshold;
     struct threshold threshold; /* heads and weight must reach this one too, whatever the checkpoint asks for */
     uint32_t min_margin;        /* the flip margin must be at least this; 0: any, and calibrations */

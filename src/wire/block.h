@@ -20,8 +20,8 @@ struct block {
     uint32_t renewals_count;
     struct renewal renewals[BLOCK_RENEWALS_MAX];
     uint32_t entries_count;
-    struct tip
-        entries[MEMBERS_MAX]; /* last, because mostly only a few of them are in use, and only these are copied */
+    /* Last, because mostly only a few of them are in use, and only these are copied. */
+    struct tip entries[MEMBERS_MAX];
 };
 
 #define BLOCK_BYTES_ENCODED_MAX (MEMBERS_MAX * 48 + BLOCK_PROOFS_MAX * (PROOF_BYTES_MAX + 8) + 1024)

@@ -16,9 +16,10 @@
 /* What a family taught about a member. */
 struct record_skill {
     uint32_t reports; /* questions that it answered */
-    int32_t skill;    /* Q12: 4096 always right, 0 no better than chance, negative worse; 0 without reports */
-    uint32_t group;   /* the smallest member of the group that agrees too well; itself when alone */
-    bool discounted;  /* the group counts as one voice */
+    /* Q12: 4096 always right, 0 no better than chance, negative worse; 0 without reports. */
+    int32_t skill;
+    uint32_t group;  /* the smallest member of the group that agrees too well; itself when alone */
+    bool discounted; /* the group counts as one voice */
 };
 
 struct record_calibration {
@@ -29,9 +30,11 @@ struct record_calibration {
     uint32_t decided;
     uint32_t canaries; /* opened before the family closed */
     bool leak;         /* members behave on canaries as nowhere else: the canaries were not used */
-    bool alarm;        /* version 1: far too sure on canaries; only questions with a 3/4 majority are decided */
-    bool rivalled;     /* there is another story that the log fits too; then by how much the chosen one is ahead: */
-    int64_t margin;    /* Q12; 0 when not rivalled */
+    /* Version 1: far too sure on canaries; only questions with a 3/4 majority are decided. */
+    bool alarm;
+    /* There is another story that the log fits too; then by how much the chosen one is ahead:. */
+    bool rivalled;
+    int64_t margin; /* Q12; 0 when not rivalled */
     uint32_t members;
     struct record_skill skills[MEMBERS_MAX];
     struct hash results;

@@ -151,8 +151,8 @@ struct frame {
             struct tip tip;
             uint64_t epoch; /* the sender's, of its views */
             uint64_t view;  /* the sender's */
-            uint64_t
-                signed_view; /* the last one that the sender may have signed in: more than `view` after it forgot itself */
+            /* The last one that the sender may have signed in: more than `view` after it forgot itself. */
+            uint64_t signed_view;
         } recovered;
         struct slice proof;
         uint64_t fetch_handover;

@@ -64,10 +64,10 @@ struct item_ask {
     uint32_t hypotheses_count;               /* 0 for a number, which has no prior either */
     struct slice hypotheses[HYPOTHESES_MAX]; /* UTF-8, distinct, 1 .. HYPOTHESIS_BYTES_MAX, no control characters */
     enum question_mode mode;
-    int64_t
-        prior[HYPOTHESES_MAX]; /* log-probabilities, quanta; |.| <= PARAMETER_LIMIT_QUANTA; only differences matter */
-    int64_t
-        cap; /* quanta of a binary log-likelihood ratio, 1 .. PARAMETER_LIMIT_QUANTA; of a number in its last decimal */
+    /* log-probabilities, quanta; |.| <= PARAMETER_LIMIT_QUANTA; only differences matter. */
+    int64_t prior[HYPOTHESES_MAX];
+    /* Quanta of a binary log-likelihood ratio, 1 .. PARAMETER_LIMIT_QUANTA; of a number in its last decimal. */
+    int64_t cap;
     uint32_t rho_thousandths; /* 0 .. 1000 */
     int64_t decide_at;        /* quanta, 1 .. PARAMETER_LIMIT_QUANTA; of a number the tolerance, as the cap */
     uint32_t min_margin;      /* members; 0: more than a third of them, or of a pool's a sixth */
@@ -84,9 +84,10 @@ struct item_tell {
     struct slice observation; /* UTF-8, 1 .. OBSERVATION_BYTES_MAX, no control characters */
     bool is_value;            /* loglik[0] is no log-likelihood but a number, within plus or minus VALUE_MAX */
     bool has_content;
-    struct hash content;   /* SHA-256 of the content, when has_content */
-    uint64_t observed_us;  /* microseconds since the epoch, 0 when not told */
-    uint32_t loglik_count; /* k, or 1 for a question with two hypotheses: log P(data|first) - log P(data|second) */
+    struct hash content;  /* SHA-256 of the content, when has_content */
+    uint64_t observed_us; /* microseconds since the epoch, 0 when not told */
+    /* k, or 1 for a question with two hypotheses: log P(data|first) - log P(data|second). */
+    uint32_t loglik_count;
     int64_t loglik[HYPOTHESES_MAX]; /* last, so that a copy can end with what is used */
 };
 

@@ -75,8 +75,8 @@ struct record_belief {
     struct threshold threshold;  /* in force */
     uint64_t height;             /* of the last change */
     struct hash commitment;      /* of the ask */
-    uint32_t opening;    /* what it turned out to hide: OPENING_NONE, OPENING_ORDINARY, or of a canary the true
-                                    hypothesis */
+    /* What it turned out to hide: OPENING_NONE, OPENING_ORDINARY, or of a canary the true hypothesis. */
+    uint32_t opening;
     struct slice family; /* empty: none */
     struct about about;
     /* Of a standing question. */
@@ -86,8 +86,8 @@ struct record_belief {
     /* Of a number, in its last decimal; the intervals are where it would be. */
     int64_t tolerance;
     int64_t value; /* of those who contributed; 0 when there are none */
-    int64_t
-        verdict; /* 0 unless it is decided: a standing question keeps its number while it is within the tolerance */
+    /* 0 unless it is decided: a standing question keeps its number while it is within the tolerance. */
+    int64_t verdict;
 };
 
 /* Whether it takes evidence. */
@@ -125,8 +125,8 @@ enum status record_state_read(struct slice bytes, struct record_state *ret_state
 
 struct record_member {
     uint32_t number;
-    struct slice
-        name; /* empty: nobody is at this place, and the key is zeros, weight, level, suspicion and reason 0 */
+    /* Empty: nobody is at this place, and the key is zeros, weight, level, suspicion and reason 0. */
+    struct slice name;
     uint8_t key[KEY_BYTES];
     uint32_t weight;     /* 0 .. 65536: 65536 is one full member */
     enum level level;    /* the last committed one (quorum/level.h) */

@@ -14,7 +14,8 @@
 struct renewal {
     uint32_t member;
     uint64_t begun; /* seq behind which the life that is to end began; 0 for the first one */
-    uint64_t nonce; /* by which the member knows its own newest request again, after it forgot an older one */
+    /* By which the member knows its own newest request again, after it forgot an older one. */
+    uint64_t nonce;
     uint8_t signature[SIGNATURE_BYTES];
 };
 

@@ -28,8 +28,8 @@ struct processes {
 struct process_plan {
     const char *program;      /* NULL: this one */
     const char *arguments[4]; /* from its name on; those left over are NULL */
-    const char *
-        log_directory; /* gets the files `log`, to which the output is appended, and `pid`; NULL: the output is ours */
+    /* Gets the files `log`, to which the output is appended, and `pid`; NULL: the output is ours. */
+    const char *log_directory;
     const char *working_directory; /* NULL: ours */
 };
 

@@ -14,7 +14,8 @@ struct input {
 };
 
 struct output {
-    uint8_t *data; /* as large as the whole input: no encoding here is longer than what it was read from */
+    /* As large as the whole input: no encoding here is longer than what it was read from. */
+    uint8_t *data;
     size_t bytes;
 };
 
