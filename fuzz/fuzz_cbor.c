@@ -5,12 +5,9 @@
 #include "codec/cbor.h"
 
 #include "../tests/unit/codec/cbor_oracle.h"
+#include "require.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);
-
-static void require(bool condition) {
-    if (!condition) abort();
-}
 
 /* A refused take leaves the reader where it was; an accepted one gives the same bytes when it is put again. */
 static void take_and_put_again(struct slice input) {

@@ -3,12 +3,9 @@
 
 #include "codec/cbor.h"
 #include "codec/cose.h"
+#include "require.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);
-
-static void require(bool condition) {
-    if (!condition) abort();
-}
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     struct cose_sign1 object;

@@ -10,13 +10,10 @@
 #include "exchange/exchange.h"
 #include "exchange/model.h"
 #include "exchange/subject.h"
+#include "require.h"
 #include "wire/field.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);
-
-static inline void require(bool holds) {
-    if (!holds) abort();
-}
 
 static inline bool is_printable(const char *text) {
     for (; *text != '\0'; text++) {

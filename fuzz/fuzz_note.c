@@ -3,12 +3,9 @@
 #include <stdlib.h>
 
 #include "codec/note.h"
+#include "require.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);
-
-static void require(bool condition) {
-    if (!condition) abort();
-}
 
 static void write_checkpoint_again(struct slice text) {
     struct note_checkpoint checkpoint;

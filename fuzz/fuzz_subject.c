@@ -4,13 +4,10 @@
 
 #include "codec/utf8.h"
 #include "exchange/subject.h"
+#include "require.h"
 #include "wire/field.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);
-
-static void require(bool holds) {
-    if (!holds) abort();
-}
 
 static void check_same(struct slice text, const struct subject *subject) {
     struct subject again;

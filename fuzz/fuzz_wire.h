@@ -5,12 +5,9 @@
 #include <stdlib.h>
 
 #include "base/bytes.h"
+#include "require.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);
-
-static inline void require(bool condition) {
-    if (!condition) abort();
-}
 
 /* Memory for what is written again: a byte more than the input, so that too much shows as a difference. */
 static inline struct writer writer_for(size_t bytes) {

@@ -1,11 +1,8 @@
 #include "import_check.h"
 
+#include "require.h"
 #include <jansson.h>
 #include <stdlib.h>
-
-static void require(bool holds) {
-    if (!holds) abort();
-}
 
 static const json_t *hypotheses(void *context, const char *question) {
     (void)question;
