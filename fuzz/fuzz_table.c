@@ -9,7 +9,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     char *text = malloc(bytes + 1);
     if (text == NULL) abort();
     if (model.hypotheses_count == 0) model_default(&model);
-    (void)sniff(slice_of(data, num_min_size(bytes, SNIFF_BYTES)));
+    (void)sniff_format(slice_of(data, num_min_size(bytes, SNIFF_BYTES)));
     if (bytes > 0) memcpy(text, data, bytes);
     enum status status = exchange_read_table(text, bytes, &reports, &blame);
     if (status == STATUS_OK) {

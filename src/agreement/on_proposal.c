@@ -78,7 +78,7 @@ static bool choose_parent(struct agreement *a, uint64_t now_us, struct hash *ret
 }
 
 /* Asks the host for the payload. False when there is nothing to propose. */
-static bool build(struct agreement *a, const struct hash *parent, uint64_t height, bool may_be_empty) {
+static bool proposal_build_block(struct agreement *a, const struct hash *parent, uint64_t height, bool may_be_empty) {
     *a->block = (struct block){.epoch = a->config.epoch, .view = a->view, .height = height, .parent = *parent};
     a->host.build(a->host.context, parent, a->block);
     return may_be_empty || !block_is_empty(a->block);
@@ -108,7 +108,7 @@ void agreement_try_propose(struct agreement *a, uint64_t now_us) {
     struct hash parent, hash;
     uint64_t parent_height;
     if (!may_propose(view) || !choose_parent(a, now_us, &parent, &parent_height)) return;
-    a->nothing_to_build = !build(a, &parent, parent_height + 1, may_be_empty);
+    a->nothing_to_build = !proposal_build_block(a, &parent, parent_height + 1, may_be_empty);
     if (a->nothing_to_build || !keep_built(a, view, &hash)) return;
     agreement_trace(a, TRACE_PROPOSAL_MADE, a->view, (struct agreement_trace){.block = &hash});
     agreement_persist_chain(a, &hash);
@@ -149,7 +149,8 @@ static enum status keep_proposal(struct agreement *a, uint64_t now_us, struct sl
 
 /* The leader's signature comes first: it makes the block the leader's own, or a proof against it. The certificates come
  * second: they may be what brings the block into reach. */
-static enum status proposal_take(struct agreement *a, uint64_t now_us, const struct frame *frame, struct vote vote) {
+static enum status proposal_accept(struct agreement *a, uint64_t now_us, const struct frame *frame,
+                                   struct vote vote) {
     if (vote.epoch != a->config.epoch) return STATUS_WRONG_EPOCH;
     if (vote.view <= a->final_view) return STATUS_STALE;
     if (vote.view > a->final_view + VIEWS_UNFINALIZED_MAX) return STATUS_TOO_MANY;
@@ -170,7 +171,7 @@ enum status agreement_on_proposal(struct agreement *a, uint64_t now_us, uint32_t
     TRY(block_read(frame->proposal.block, &a->config.chain, a->block, &vote.block));
     vote.epoch = a->block->epoch;
     vote.view = a->block->view;
-    enum status status = proposal_take(a, now_us, frame, vote);
+    enum status status = proposal_accept(a, now_us, frame, vote);
     if (status != STATUS_OK && status != STATUS_DUPLICATE)
         agreement_trace(a, TRACE_PROPOSAL_REFUSED, vote.view,
                         (struct agreement_trace){.block = &vote.block, .reason = status_text(status)});

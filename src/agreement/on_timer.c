@@ -26,7 +26,7 @@ static uint64_t view_timeout_us(const struct agreement *a) {
     return 3 * a->config.delta_us << doublings;
 }
 
-static void lengthen(struct agreement *a) {
+static void view_timer_lengthen(struct agreement *a) {
     if (a->doublings < AGREEMENT_DOUBLINGS_MAX) a->doublings++;
 }
 
@@ -37,9 +37,9 @@ void agreement_came_late(struct agreement *a, uint64_t now_us, struct view *view
     uint64_t since_us = view->given_up_us;
     view->given_up_us = 0;
     if (since_us == 0 || view->number + 1 < a->view) return;
-    lengthen(a);
+    view_timer_lengthen(a);
     while (a->doublings < AGREEMENT_DOUBLINGS_MAX && 3 * a->config.delta_us << a->doublings < 2 * (now_us - since_us))
-        lengthen(a);
+        view_timer_lengthen(a);
 }
 
 /* A view that fails in silence is its leader's fault, and a longer timer makes the next such leader more expensive. But
@@ -47,7 +47,7 @@ void agreement_came_late(struct agreement *a, uint64_t now_us, struct view *view
 void agreement_left_unfinalized(struct agreement *a, uint64_t next) {
     uint64_t n = keyring_heads(&a->config.keyring);
     uint64_t left = num_max_u64(a->view - 1, a->final_view); /* a range makes views final that were never entered */
-    if ((next - 1 - a->final_view) / n > (left - a->final_view) / n) lengthen(a);
+    if ((next - 1 - a->final_view) / n > (left - a->final_view) / n) view_timer_lengthen(a);
 }
 
 void agreement_view_succeeded(struct agreement *a, uint64_t now_us) {
@@ -103,7 +103,7 @@ void agreement_arm(struct agreement *a, uint64_t now_us) {
 }
 
 /* Rule 4. Never after a finalize vote in the same view. */
-static void nullify(struct agreement *a, uint64_t now_us, const char *reason) {
+static void view_timer_nullify(struct agreement *a, uint64_t now_us, const char *reason) {
     const struct view *view = agreement_view_at(a, a->view);
     if (view != NULL && (view->voted[VOTE_NULLIFY] || view->voted[VOTE_FINALIZE])) return;
     if (!agreement_may_sign(a, a->view)) return;
@@ -151,7 +151,7 @@ static const char *timer_early_reason(const struct agreement *a) {
 
 void agreement_try_nullify(struct agreement *a, uint64_t now_us) {
     const char *reason = a->armed && !agreement_window_is_scarce(a) ? timer_early_reason(a) : NULL;
-    if (reason != NULL) nullify(a, now_us, reason);
+    if (reason != NULL) view_timer_nullify(a, now_us, reason);
 }
 
 /* Something moved: the waiting before the next resend starts again. */
@@ -162,7 +162,7 @@ void agreement_moved(struct agreement *a, uint64_t now_us) {
 
 /* Standstill: own votes of the newest views, the certificate that led here, the newest finalization, and an own
  * proposal. Lost messages and members that were away are the reason; a duplicate costs its receiver next to nothing. */
-static void resend(struct agreement *a) {
+static void view_timer_resend(struct agreement *a) {
     uint64_t first = a->view > RESEND_VIEWS ? a->view - RESEND_VIEWS : 1;
     if (a->view == a->final_view + 1 && a->final_finalization.bytes > 0)
         agreement_send_certificate(a, AGREEMENT_EVERYONE, a->final_finalization);
@@ -184,14 +184,14 @@ static void resend_when_due(struct agreement *a, uint64_t now_us) {
     struct view *view = agreement_view_at(a, a->view);
     if (view != NULL) view->payload_waits = false;
     a->nothing_to_build = false;
-    resend(a);
+    view_timer_resend(a);
 }
 
 void agreement_on_tick(struct agreement *a, uint64_t now_us) {
     if (a->armed && now_us >= a->deadline_us) {
         a->deadline_us = UINT64_MAX; /* it fires once a view */
         a->fired = true;
-        nullify(a, now_us, "the timer fired");
+        view_timer_nullify(a, now_us, "the timer fired");
         struct view *view = agreement_view_at(a, a->view);
         if (view != NULL) view->given_up_us = a->armed_us;
         /* The view before is given up as well, although its block may have got a finalize vote. */

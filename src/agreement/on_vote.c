@@ -50,7 +50,8 @@ static uint32_t votes_for(const struct view_votes *votes, const struct hash *blo
 }
 
 /* Joins the votes of one kind for one block to a certificate. */
-static void collect(struct agreement *a, const struct view *view, enum vote_kind kind, const struct hash *block) {
+static void votes_make_certificate(struct agreement *a, const struct view *view, enum vote_kind kind,
+                                   const struct hash *block) {
     struct vote_certificate *c = a->scratch;
     c->epoch = a->config.epoch;
     c->view = view->number;
@@ -71,7 +72,7 @@ static void collect(struct agreement *a, const struct view *view, enum vote_kind
 void agreement_act_on_votes(struct agreement *a, uint64_t now_us, const struct view *view, enum vote_kind kind,
                             const struct hash *block) {
     if (agreement_certificate_of(view, kind) != NULL || votes_for(&view->votes[kind], block) < a->quorum) return;
-    collect(a, view, kind, block);
+    votes_make_certificate(a, view, kind, block);
     enum status taken = agreement_take_certificate(a, now_us, a->scratch);
     CHECK(taken == STATUS_OK);
 }

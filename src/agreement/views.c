@@ -15,19 +15,20 @@ enum { LARGE_BLOCKS_MAX = 2 * (VIEWS_AHEAD_MAX + 1) };
 
 static size_t votes_bytes(uint32_t members) { return members * sizeof(struct block_vote); }
 
-static size_t certificate_bytes(uint32_t members) { return (size_t)members * 72 + 80; }
+static size_t views_certificate_bytes(uint32_t members) { return (size_t)members * 72 + 80; }
 
-static size_t block_bytes(uint32_t members, size_t bytes) {
+static size_t views_block_bytes(uint32_t members, size_t bytes) {
     size_t small = block_plain_bytes(members);
     return bytes <= small ? small : BLOCK_BYTES_ENCODED_MAX;
 }
 
 size_t agreement_pool_bytes(uint32_t members) {
     size_t block = pool_rounded(sizeof(struct agreement_block));
-    size_t view = (KINDS - 1) * (pool_rounded(votes_bytes(members)) + pool_rounded(certificate_bytes(members))) +
-                  2 * (pool_rounded(block_plain_bytes(members)) + block);
+    size_t view =
+        (KINDS - 1) * (pool_rounded(votes_bytes(members)) + pool_rounded(views_certificate_bytes(members))) +
+        2 * (pool_rounded(block_plain_bytes(members)) + block);
     /* Two more certificates: the newest finalization, while it replaces the one before. */
-    return VIEWS_UNFINALIZED_MAX * view + 2 * pool_rounded(certificate_bytes(members)) +
+    return VIEWS_UNFINALIZED_MAX * view + 2 * pool_rounded(views_certificate_bytes(members)) +
            LARGE_BLOCKS_MAX * pool_rounded(BLOCK_BYTES_ENCODED_MAX);
 }
 
@@ -68,11 +69,11 @@ struct view_votes *agreement_votes_open(struct agreement *a, struct view *view, 
 
 struct agreement_block *agreement_block_new(struct agreement *a, const struct block *block, const struct hash *hash,
                                             struct slice bytes) {
-    uint8_t *copy = pool_take_raw(&a->pool, block_bytes(a->config.members, bytes.bytes));
+    uint8_t *copy = pool_take_raw(&a->pool, views_block_bytes(a->config.members, bytes.bytes));
     if (copy == NULL) return NULL;
     struct agreement_block *held = pool_take_raw(&a->pool, sizeof *held);
     if (held == NULL) {
-        pool_give(&a->pool, copy, block_bytes(a->config.members, bytes.bytes));
+        pool_give(&a->pool, copy, views_block_bytes(a->config.members, bytes.bytes));
         return NULL;
     }
     memcpy(copy, bytes.data, bytes.bytes);
@@ -88,13 +89,14 @@ struct agreement_block *agreement_block_new(struct agreement *a, const struct bl
 static void drop_block(struct agreement *a, struct agreement_block **block) {
     if (*block == NULL) return;
     struct slice bytes = (*block)->bytes;
-    pool_give(&a->pool, (void *)(uintptr_t)bytes.data, block_bytes(a->config.members, bytes.bytes));
+    pool_give(&a->pool, (void *)(uintptr_t)bytes.data, views_block_bytes(a->config.members, bytes.bytes));
     pool_give(&a->pool, *block, sizeof **block);
     *block = NULL;
 }
 
 static void drop_certificate(struct agreement *a, struct slice bytes) {
-    if (bytes.bytes > 0) pool_give(&a->pool, (void *)(uintptr_t)bytes.data, certificate_bytes(a->config.members));
+    if (bytes.bytes > 0)
+        pool_give(&a->pool, (void *)(uintptr_t)bytes.data, views_certificate_bytes(a->config.members));
 }
 
 static void drop_view(struct agreement *a, struct view *view) {
@@ -109,9 +111,9 @@ static void drop_view(struct agreement *a, struct view *view) {
 }
 
 static struct view_certificate views_encode(struct agreement *a, const struct vote_certificate *certificate) {
-    uint8_t *bytes = pool_take_raw(&a->pool, certificate_bytes(a->config.members));
+    uint8_t *bytes = pool_take_raw(&a->pool, views_certificate_bytes(a->config.members));
     CHECK(bytes != NULL); /* the pool has room for every view's */
-    struct writer writer = writer_of(bytes, certificate_bytes(a->config.members));
+    struct writer writer = writer_of(bytes, views_certificate_bytes(a->config.members));
     vote_certificate_put(&writer, certificate);
     CHECK(writer_status(&writer) == STATUS_OK);
     return (struct view_certificate){writer_slice(&writer), certificate->block};
@@ -145,10 +147,10 @@ enum status agreement_keep_certificate(struct agreement *a, const struct vote_ce
  * that they are behind. An empty `finalization` forgets the older one. */
 void agreement_keep_final(struct agreement *a, uint64_t view, struct slice finalization) {
     CHECK(view >= a->final_view);
-    CHECK(finalization.bytes <= certificate_bytes(a->config.members));
+    CHECK(finalization.bytes <= views_certificate_bytes(a->config.members));
     uint8_t *bytes = NULL;
     if (finalization.bytes > 0) {
-        bytes = pool_take_raw(&a->pool, certificate_bytes(a->config.members));
+        bytes = pool_take_raw(&a->pool, views_certificate_bytes(a->config.members));
         CHECK(bytes != NULL);
         memcpy(bytes, finalization.data, finalization.bytes);
     }

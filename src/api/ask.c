@@ -17,19 +17,19 @@ struct ask_form {
     bool is_standing;
 };
 
-static struct item_ask *ask_of(void *form) { return ((struct ask_form *)form)->ask; }
+static struct item_ask *ask_form_item(void *form) { return ((struct ask_form *)form)->ask; }
 
-static enum status take_text(struct json *json, size_t bytes_max, struct slice *ret_text) {
+static enum status ask_form_take_text(struct json *json, size_t bytes_max, struct slice *ret_text) {
     TRY(json_take_string(json, ret_text));
     return ret_text->bytes <= bytes_max ? STATUS_OK : STATUS_TOO_LARGE;
 }
 
 static enum status take_title(struct json *json, void *form) {
-    return take_text(json, TITLE_BYTES_MAX, &ask_of(form)->title);
+    return ask_form_take_text(json, TITLE_BYTES_MAX, &ask_form_item(form)->title);
 }
 
-static enum status take_hypotheses(struct json *json, void *form) {
-    struct item_ask *ask = ask_of(form);
+static enum status ask_form_take_hypotheses(struct json *json, void *form) {
+    struct item_ask *ask = ask_form_item(form);
     bool is_first = true;
     bool more;
     ask->hypotheses_count = 0;
@@ -38,30 +38,32 @@ static enum status take_hypotheses(struct json *json, void *form) {
         TRY(json_next_element(json, &is_first, &more));
         if (!more) break;
         if (ask->hypotheses_count == HYPOTHESES_MAX) return STATUS_TOO_MANY;
-        TRY(take_text(json, HYPOTHESIS_BYTES_MAX, &ask->hypotheses[ask->hypotheses_count]));
+        TRY(ask_form_take_text(json, HYPOTHESIS_BYTES_MAX, &ask->hypotheses[ask->hypotheses_count]));
         ask->hypotheses_count++;
     }
     return ask->hypotheses_count >= HYPOTHESES_MIN ? STATUS_OK : STATUS_WRONG_HYPOTHESES;
 }
 
-static enum status take_mode(struct json *json, void *form) {
+static enum status ask_form_take_mode(struct json *json, void *form) {
     struct slice text;
     TRY(json_take_string(json, &text));
     for (uint32_t mode = 0; mode <= MODE_NUMBER; mode++) {
         if (!slice_equal(text, slice_of_text(question_mode_name((enum question_mode)mode)))) continue;
-        ask_of(form)->mode = (enum question_mode)mode;
-        ask_of(form)->about.is_number = mode == MODE_NUMBER;
+        ask_form_item(form)->mode = (enum question_mode)mode;
+        ask_form_item(form)->about.is_number = mode == MODE_NUMBER;
         return STATUS_OK;
     }
     return STATUS_BAD_VALUE;
 }
 
 static enum status take_prior(struct json *json, void *form) {
-    return number_take_prior(json, HYPOTHESES_MAX, ask_of(form)->prior, &((struct ask_form *)form)->prior_count);
+    return number_take_prior(json, HYPOTHESES_MAX, ask_form_item(form)->prior,
+                             &((struct ask_form *)form)->prior_count);
 }
 
 static enum status take_prior_quanta(struct json *json, void *form) {
-    return number_take_many(json, 0, HYPOTHESES_MAX, ask_of(form)->prior, &((struct ask_form *)form)->prior_count);
+    return number_take_many(json, 0, HYPOTHESES_MAX, ask_form_item(form)->prior,
+                            &((struct ask_form *)form)->prior_count);
 }
 
 static enum status take_cap(struct json *json, void *form) {
@@ -72,24 +74,24 @@ static enum status take_tolerance(struct json *json, void *form) {
     return json_take_number(json, &((struct ask_form *)form)->tolerance);
 }
 
-static enum status take_unit(struct json *json, void *form) {
-    return take_text(json, UNIT_BYTES_MAX, &ask_of(form)->about.unit);
+static enum status ask_form_take_unit(struct json *json, void *form) {
+    return ask_form_take_text(json, UNIT_BYTES_MAX, &ask_form_item(form)->about.unit);
 }
 
 static enum status take_decimals(struct json *json, void *form) {
     int64_t decimals;
     enum status status = number_take(json, 0, 0, DECIMALS_MAX, &decimals);
     if (status != STATUS_OK) return status == STATUS_TOO_FINE ? STATUS_BAD_VALUE : status;
-    ask_of(form)->about.decimals = (uint32_t)decimals;
+    ask_form_item(form)->about.decimals = (uint32_t)decimals;
     return STATUS_OK;
 }
 
 /* Accepts any text; it is normalised later. */
-static enum status take_subject(struct json *json, void *form) {
-    return take_text(json, 8 * SUBJECT_BYTES_MAX, &((struct ask_form *)form)->subject);
+static enum status ask_form_take_subject(struct json *json, void *form) {
+    return ask_form_take_text(json, 8 * SUBJECT_BYTES_MAX, &((struct ask_form *)form)->subject);
 }
 
-static enum status take_standing(struct json *json, void *form) {
+static enum status ask_form_take_standing(struct json *json, void *form) {
     return json_take_bool(json, &((struct ask_form *)form)->is_standing);
 }
 
@@ -97,19 +99,19 @@ static enum status take_rho(struct json *json, void *form) {
     int64_t thousandths;
     enum status status = number_take(json, 3, 0, 1000, &thousandths);
     if (status != STATUS_OK) return status == STATUS_TOO_FINE ? STATUS_BAD_VALUE : status;
-    ask_of(form)->rho_thousandths = (uint32_t)thousandths;
+    ask_form_item(form)->rho_thousandths = (uint32_t)thousandths;
     return STATUS_OK;
 }
 
 static enum status take_decide_at(struct json *json, void *form) {
-    return number_take(json, 9, 1, PARAMETER_LIMIT_QUANTA, &ask_of(form)->decide_at);
+    return number_take(json, 9, 1, PARAMETER_LIMIT_QUANTA, &ask_form_item(form)->decide_at);
 }
 
 static enum status take_min_margin(struct json *json, void *form) {
     int64_t members;
     enum status status = number_take(json, 0, 0, MEMBERS_MAX, &members);
     if (status != STATUS_OK) return status == STATUS_TOO_FINE ? STATUS_BAD_VALUE : status;
-    ask_of(form)->min_margin = (uint32_t)members;
+    ask_form_item(form)->min_margin = (uint32_t)members;
     return STATUS_OK;
 }
 
@@ -122,25 +124,25 @@ static enum status take_seconds(struct json *json, int64_t low, uint64_t *ret_us
 }
 
 static enum status take_window(struct json *json, void *form) {
-    return take_seconds(json, 1, &ask_of(form)->window_us);
+    return take_seconds(json, 1, &ask_form_item(form)->window_us);
 }
 
 static enum status take_deadline(struct json *json, void *form) {
-    return take_seconds(json, 0, &ask_of(form)->deadline_us);
+    return take_seconds(json, 0, &ask_form_item(form)->deadline_us);
 }
 
 static enum status take_lifetime(struct json *json, void *form) {
-    return take_seconds(json, 1, &ask_of(form)->about.lifetime_us);
+    return take_seconds(json, 1, &ask_form_item(form)->about.lifetime_us);
 }
 
 static enum status take_canary(struct json *json, void *form) {
-    return take_text(json, HYPOTHESIS_BYTES_MAX, &((struct ask_form *)form)->canary);
+    return ask_form_take_text(json, HYPOTHESIS_BYTES_MAX, &((struct ask_form *)form)->canary);
 }
 
 /* An empty name would be the same as none. */
 static enum status take_family(struct json *json, void *form) {
-    struct slice *family = &ask_of(form)->family;
-    TRY(take_text(json, FAMILY_BYTES_MAX, family));
+    struct slice *family = &ask_form_item(form)->family;
+    TRY(ask_form_take_text(json, FAMILY_BYTES_MAX, family));
     return family->bytes > 0 ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
@@ -169,9 +171,9 @@ enum {
 
 static const struct json_field ask_fields[ASK_FIELDS] = {
     [TITLE] = {"title", take_title, true, "expected text of 1 to 512 bytes"},
-    [HYPOTHESES] = {"hypotheses", take_hypotheses, false,
+    [HYPOTHESES] = {"hypotheses", ask_form_take_hypotheses, false,
                     "a question needs at least two hypotheses (at most 64, of up to 128 bytes each)"},
-    [MODE] = {"mode", take_mode, true, "expected panel, pool or number"},
+    [MODE] = {"mode", ask_form_take_mode, true, "expected panel, pool or number"},
     [PRIOR] = {"prior", take_prior, false, "expected a list of probabilities above 0 that add up to 1"},
     [PRIOR_QUANTA] = {"prior_quanta", take_prior_quanta, false, NULL},
     [CAP] = {"cap", take_cap, false, NULL},
@@ -182,15 +184,15 @@ static const struct json_field ask_fields[ASK_FIELDS] = {
     [DEADLINE] = {"deadline", take_deadline, false, "expected seconds, or 0 for none"},
     [CANARY] = {"canary", take_canary, false, NULL},
     [FAMILY] = {"family", take_family, false, "expected text of 1 to 64 bytes"},
-    [SUBJECT] = {"subject", take_subject, false, NULL},
-    [STANDING] = {"standing", take_standing, false, "expected true or false"},
+    [SUBJECT] = {"subject", ask_form_take_subject, false, NULL},
+    [STANDING] = {"standing", ask_form_take_standing, false, "expected true or false"},
     [LIFETIME] = {"lifetime", take_lifetime, false, "expected seconds above 0, with at most 6 decimals"},
-    [UNIT] = {"unit", take_unit, false, "expected text of up to 32 bytes"},
+    [UNIT] = {"unit", ask_form_take_unit, false, "expected text of up to 32 bytes"},
     [DECIMALS] = {"decimals", take_decimals, false, "expected a whole number from 0 to 15"},
     [TOLERANCE] = {"tolerance", take_tolerance, false, NULL},
 };
 
-static bool has(uint32_t present, int field) { return (present >> field & 1) != 0; }
+static bool ask_form_has_field(uint32_t present, int field) { return (present >> field & 1) != 0; }
 
 /* Which hypothesis a canary names. */
 static enum status find_canary(const struct item_ask *ask, struct slice canary, uint32_t *ret_opening,
@@ -214,8 +216,8 @@ static bool has_blank(const struct item_ask *ask) {
 
 static enum status check_ask(const struct draft *draft, uint32_t present, uint32_t prior_count,
                              struct refusal *ret_refusal) {
-    bool has_both = has(present, PRIOR) && has(present, PRIOR_QUANTA);
-    bool has_prior = has(present, PRIOR) || has(present, PRIOR_QUANTA);
+    bool has_both = ask_form_has_field(present, PRIOR) && ask_form_has_field(present, PRIOR_QUANTA);
+    bool has_prior = ask_form_has_field(present, PRIOR) || ask_form_has_field(present, PRIOR_QUANTA);
     if (has_both) return refusal_say(ret_refusal, STATUS_DUPLICATE, "give either prior or prior_quanta, not both");
     if (has_prior && prior_count != draft->item.ask.hypotheses_count)
         return refusal_say(ret_refusal, STATUS_WRONG_HYPOTHESES, "prior: expected one number for each hypothesis");
@@ -240,10 +242,10 @@ static enum status check_kind(bool is_number, uint32_t present, struct refusal *
     size_t count = is_number ? sizeof of_labels / sizeof *strange : sizeof of_numbers / sizeof *strange;
     int needed = is_number ? TOLERANCE : HYPOTHESES;
     for (size_t i = 0; i < count; i++)
-        if (has(present, strange[i]))
+        if (ask_form_has_field(present, strange[i]))
             return refusal_say(ret_refusal, STATUS_BAD_VALUE, "%s: not allowed in a question whose answer is %s",
                                ask_fields[strange[i]].name, is_number ? "a number" : "one of its hypotheses");
-    if (has(present, needed)) return STATUS_OK;
+    if (ask_form_has_field(present, needed)) return STATUS_OK;
     return refusal_say(ret_refusal, STATUS_MISSING, "%s: the field is missing", ask_fields[needed].name);
 }
 
@@ -268,12 +270,13 @@ static enum status settle_number(const struct ask_form *form, struct refusal *re
 
 static enum status settle_standing(const struct ask_form *form, uint32_t present, struct refusal *ret_refusal) {
     struct item_ask *ask = form->ask;
-    if (has(present, LIFETIME) && has(present, STANDING) && !form->is_standing)
+    if (ask_form_has_field(present, LIFETIME) && ask_form_has_field(present, STANDING) && !form->is_standing)
         return refusal_say(ret_refusal, STATUS_BAD_VALUE, "lifetime: only standing questions have one");
-    if (form->is_standing && !has(present, LIFETIME)) ask->about.lifetime_us = QUESTION_DURATION_MAX_US;
-    if (ask->about.lifetime_us > 0 && has(present, FAMILY))
+    if (form->is_standing && !ask_form_has_field(present, LIFETIME))
+        ask->about.lifetime_us = QUESTION_DURATION_MAX_US;
+    if (ask->about.lifetime_us > 0 && ask_form_has_field(present, FAMILY))
         return refusal_say(ret_refusal, STATUS_BAD_VALUE, "family: a standing question can't belong to one");
-    if (ask->about.lifetime_us > 0 && !has(present, WINDOW))
+    if (ask->about.lifetime_us > 0 && !ask_form_has_field(present, WINDOW))
         ask->window_us = num_min_u64(ask->window_us, ask->about.lifetime_us);
     return STATUS_OK;
 }
@@ -301,12 +304,12 @@ enum status form_take_ask(struct json *json, struct draft *draft, struct refusal
     else
         ask->cap =
             ask->mode == MODE_POOL && draft->rules >= 2 ? question_pool_cap(ask->decide_at) : QUESTION_CAP_DEFAULT;
-    if (has(present, CAP))
+    if (ask_form_has_field(present, CAP))
         TRY(settle_amount(form.cap, ask->about.is_number ? ask->about.decimals : NATS_SCALE, "cap", &ask->cap,
                           ret_refusal));
     TRY(settle_standing(&form, present, ret_refusal));
-    if (has(present, SUBJECT)) TRY(settle_subject(draft, &form, ret_refusal));
+    if (ask_form_has_field(present, SUBJECT)) TRY(settle_subject(draft, &form, ret_refusal));
     TRY(check_ask(draft, present, form.prior_count, ret_refusal));
-    if (!has(present, CANARY)) return STATUS_OK;
+    if (!ask_form_has_field(present, CANARY)) return STATUS_OK;
     return find_canary(ask, form.canary, &draft->opening, ret_refusal);
 }

@@ -10,7 +10,7 @@ static int digit_of(char c) {
 }
 
 /* Without leading zeros, up to `end`. */
-static bool read_number(const char **at, char end, uint64_t *ret_number) {
+static bool cursor_read_number(const char **at, char end, uint64_t *ret_number) {
     uint64_t number = 0;
     unsigned digits = 0;
     bool leads_with_zero = **at == '0';
@@ -26,11 +26,11 @@ void cursor_put(struct text *text, const struct cursor *cursor) {
 
 enum status cursor_read(const char *text, struct cursor *ret_cursor) {
     struct cursor cursor;
-    if (!read_number(&text, '.', &cursor.major)) return STATUS_BAD_FORMAT;
+    if (!cursor_read_number(&text, '.', &cursor.major)) return STATUS_BAD_FORMAT;
     text++;
-    if (!read_number(&text, '.', &cursor.minor)) return STATUS_BAD_FORMAT;
+    if (!cursor_read_number(&text, '.', &cursor.minor)) return STATUS_BAD_FORMAT;
     text++;
-    if (!read_number(&text, '\0', &cursor.least)) return STATUS_BAD_FORMAT;
+    if (!cursor_read_number(&text, '\0', &cursor.least)) return STATUS_BAD_FORMAT;
     *ret_cursor = cursor;
     return STATUS_OK;
 }

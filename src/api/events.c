@@ -22,7 +22,7 @@ uint64_t events_oldest(const struct events *events) {
     return events->appended >= EVENTS_KEPT ? events->appended - EVENTS_KEPT + 1 : 1;
 }
 
-const struct event *events_at(const struct events *events, uint64_t number) {
+const struct api_event *events_at(const struct events *events, uint64_t number) {
     CHECK(number >= events_oldest(events) && number <= events->appended);
     return &events->ring[number % EVENTS_KEPT];
 }
@@ -38,9 +38,9 @@ void events_free(struct events *events) {
 }
 
 /* The slot's memory is reused. */
-static struct text *begin(struct events *events, enum event_type type) {
+static struct text *events_begin(struct events *events, enum event_type type) {
     uint64_t number = ++events->appended;
-    struct event *event = &events->ring[number % EVENTS_KEPT];
+    struct api_event *event = &events->ring[number % EVENTS_KEPT];
     event->type = type;
     event->text.bytes = 0;
     event->text.failed = false;
@@ -48,12 +48,12 @@ static struct text *begin(struct events *events, enum event_type type) {
     return &event->text;
 }
 
-static void end(struct text *text) { text_put_text(text, "}\n\n"); }
+static void events_end(struct text *text) { text_put_text(text, "}\n\n"); }
 
 /* Questions. */
 
 static struct text *begin_question(struct events *events, enum event_type type, const struct record_belief *belief) {
-    struct text *text = begin(events, type);
+    struct text *text = events_begin(events, type);
     events->ring[events->appended % EVENTS_KEPT].question = belief->question;
     text_put_text(text, "\"question\": ");
     text_put_hex(text, belief->question.bytes, QUESTION_ID_BYTES);
@@ -61,7 +61,7 @@ static struct text *begin_question(struct events *events, enum event_type type, 
     return text;
 }
 
-static void take_posterior(struct events *events, const struct record_belief *belief) {
+static void events_take_posterior(struct events *events, const struct record_belief *belief) {
     struct text *text = begin_question(events, TYPE_POSTERIOR, belief);
     render_probabilities(text, "probabilities", belief);
     text_format(text, ", \"margin\": %" PRIu32, belief->flip_margin);
@@ -69,55 +69,55 @@ static void take_posterior(struct events *events, const struct record_belief *be
         text_put_text(text, ", \"value\": ");
         purpose_put_value(text, &belief->about, belief->value);
     }
-    end(text);
+    events_end(text);
 }
 
-static void take_verdict(struct events *events, const struct record_belief *belief) {
+static void events_take_verdict(struct events *events, const struct record_belief *belief) {
     struct text *text = begin_question(events, TYPE_VERDICT, belief);
     text_put_text(text, ", \"hypothesis\": ");
     purpose_put_outcome(text, belief);
     text_format(text, ", \"margin\": %" PRIu32, belief->flip_margin);
-    end(text);
+    events_end(text);
 }
 
 /* A reveal changes a closed question, but its verdict was already announced. A standing question announces every
  * change of verdict, including its loss. */
-static bool has_new_verdict(const struct record_belief *belief) {
+static bool events_has_new_verdict(const struct record_belief *belief) {
     if (belief->about.lifetime_us > 0) return belief->verdict_height == belief->height;
     return belief->status != QUESTION_OPEN && belief->opening == OPENING_NONE;
 }
 
 /* The group. */
 
-static void take_certificate(struct events *events, struct replica *replica) {
+static void events_take_certificate(struct events *events, struct replica *replica) {
     struct checkpoint checkpoint;
     struct checkpoint_signature signatures[MEMBERS_MAX];
     uint32_t count;
     if (replica_certified(replica, &checkpoint, signatures, &count) != STATUS_OK) return;
     bool is_provisional = machine_height(replica_machine(replica)) > checkpoint.height;
-    struct text *text = begin(events, TYPE_CERTIFICATE);
+    struct text *text = events_begin(events, TYPE_CERTIFICATE);
     text_format(text, "\"height\": %" PRIu64, checkpoint.height);
     render_threshold(text, "threshold", checkpoint.threshold);
     text_format(text, ", \"signers\": %" PRIu32 ", \"provisional\": %s", count, is_provisional ? "true" : "false");
-    end(text);
+    events_end(text);
 }
 
-static void take_epoch(struct events *events, struct replica *replica, uint64_t height) {
+static void events_take_epoch(struct events *events, struct replica *replica, uint64_t height) {
     const struct roster *roster = replica_roster(replica);
-    struct text *text = begin(events, TYPE_EPOCH);
+    struct text *text = events_begin(events, TYPE_EPOCH);
     text_format(text, "\"epoch\": %" PRIu64 ", \"height\": %" PRIu64 ", \"members\": %" PRIu32, roster->epoch, height,
                 roster_heads(roster));
     render_threshold(text, "threshold", roster->threshold);
-    end(text);
+    events_end(text);
 }
 
-static void take_partition(struct events *events, struct replica *replica) {
+static void events_take_partition(struct events *events, struct replica *replica) {
     struct replica_reach reach;
     struct machine_partition partition;
     bool is_first = true;
     replica_reach(replica, &reach);
     machine_partition(replica_machine(replica), &partition);
-    struct text *text = begin(events, TYPE_PARTITION);
+    struct text *text = events_begin(events, TYPE_PARTITION);
     text_format(text, "\"level\": \"%s\", \"unreachable\": [", level_name(reach.level));
     for (uint32_t m = member_set_next(&reach.unreachable, 0); m < MEMBERS_MAX;
          m = member_set_next(&reach.unreachable, m + 1)) {
@@ -127,21 +127,21 @@ static void take_partition(struct events *events, struct replica *replica) {
     }
     text_put_text(text, "]");
     render_threshold(text, "threshold", partition.threshold);
-    end(text);
+    events_end(text);
 }
 
 /* Members. */
 
 static struct text *begin_member(struct events *events, enum event_type type, struct replica *replica,
                                  uint32_t member) {
-    struct text *text = begin(events, type);
+    struct text *text = events_begin(events, type);
     text_put_text(text, "\"member\": ");
     render_name(text, replica_roster(replica), member);
     return text;
 }
 
 /* The event is about the newest proof against the member. */
-static void take_misbehaviour(struct events *events, struct replica *replica, uint32_t member) {
+static void events_take_misbehaviour(struct events *events, struct replica *replica, uint32_t member) {
     struct replica_peer peer;
     struct slice bytes;
     struct proof proof;
@@ -151,10 +151,10 @@ static void take_misbehaviour(struct events *events, struct replica *replica, ui
     struct text *text = begin_member(events, TYPE_MISBEHAVIOUR, replica, member);
     text_format(text, ", \"kind\": \"%s\", \"proof\": \"%" PRIu32 "-%" PRIu32 "\"", render_proof_kind(proof.kind),
                 member, peer.proofs - 1);
-    end(text);
+    events_end(text);
 }
 
-static void take_suspicion(struct events *events, struct replica *replica, uint32_t member) {
+static void events_take_suspicion(struct events *events, struct replica *replica, uint32_t member) {
     struct standing_member standing;
     machine_standing(replica_machine(replica), member, &standing);
     if (events->seen[member].reputation == standing.reputation &&
@@ -172,40 +172,40 @@ static void take_suspicion(struct events *events, struct replica *replica, uint3
     } else {
         text_put_text(text, ", \"detector\": null");
     }
-    end(text);
+    events_end(text);
 }
 
-static void take_lane(struct events *events, struct replica *replica, uint32_t member) {
+static void events_take_lane(struct events *events, struct replica *replica, uint32_t member) {
     struct replica_lane lane;
     replica_lane(replica, member, &lane);
     if (lane.committed_seq == events->seen[member].seq) return;
     events->seen[member].seq = lane.committed_seq;
     struct text *text = begin_member(events, TYPE_LANE, replica, member);
     text_format(text, ", \"seq\": %" PRIu64, lane.committed_seq);
-    end(text);
+    events_end(text);
 }
 
-static void take_executed(struct events *events, struct replica *replica) {
+static void events_take_executed(struct events *events, struct replica *replica) {
     const struct roster *roster = replica_roster(replica);
     for (uint32_t m = 0; m < roster->members; m++) {
         if (!roster_has(roster, m)) continue;
-        take_lane(events, replica, m);
-        take_suspicion(events, replica, m);
+        events_take_lane(events, replica, m);
+        events_take_suspicion(events, replica, m);
     }
 }
 
 void events_take(struct events *events, struct replica *replica, const struct replica_event *event) {
     switch (event->kind) {
     case EVENT_BELIEF:
-        take_posterior(events, event->belief);
-        if (has_new_verdict(event->belief)) take_verdict(events, event->belief);
+        events_take_posterior(events, event->belief);
+        if (events_has_new_verdict(event->belief)) events_take_verdict(events, event->belief);
         break;
-    case EVENT_CERTIFIED: take_certificate(events, replica); break;
+    case EVENT_CERTIFIED: events_take_certificate(events, replica); break;
     case EVENT_LEVEL:
-    case EVENT_THRESHOLD: take_partition(events, replica); break;
-    case EVENT_MISBEHAVIOUR: take_misbehaviour(events, replica, event->member); break;
-    case EVENT_EXECUTED: take_executed(events, replica); break;
-    case EVENT_EPOCH: take_epoch(events, replica, event->height); break;
+    case EVENT_THRESHOLD: events_take_partition(events, replica); break;
+    case EVENT_MISBEHAVIOUR: events_take_misbehaviour(events, replica, event->member); break;
+    case EVENT_EXECUTED: events_take_executed(events, replica); break;
+    case EVENT_EPOCH: events_take_epoch(events, replica, event->height); break;
     default: break; /* of interest to this member alone */
     }
 }

@@ -33,7 +33,7 @@ enum event_type {
 /* Minutes' worth for a busy group; 4 MiB of typical events. */
 enum { EVENTS_KEPT = 4096, EVENTS_BOOT_BYTES = 17 };
 
-struct event {
+struct api_event {
     enum event_type type;
     struct question_id question; /* of the first two types */
     struct text text;            /* the whole of what a stream gets */
@@ -43,7 +43,7 @@ struct events {
     char boot[EVENTS_BOOT_BYTES];
     uint64_t appended;  /* number of the newest; 0: none yet */
     uint64_t published; /* up to this one they may be told */
-    struct event ring[EVENTS_KEPT];
+    struct api_event ring[EVENTS_KEPT];
     /* As it was told last. */
     struct {
         uint32_t reputation;
@@ -63,7 +63,7 @@ void events_free(struct events *events);
 /* The oldest that is kept; appended + 1 when there is none. */
 uint64_t events_oldest(const struct events *events);
 /* oldest <= number <= appended. */
-const struct event *events_at(const struct events *events, uint64_t number);
+const struct api_event *events_at(const struct events *events, uint64_t number);
 
 /* Parses "posterior,verdict" as a set. STATUS_BAD_VALUE for an unknown type. */
 enum status events_read_types(const char *text, uint32_t *ret_types) MUST_USE;

@@ -25,47 +25,47 @@ enum status form_read_number(struct slice text, uint64_t most, uint64_t *ret_num
     return STATUS_OK;
 }
 
-static enum status take_id(struct json *json, struct question_id *ret_question) {
+static enum status evidence_form_take_id(struct json *json, struct question_id *ret_question) {
     struct slice text;
     TRY(json_take_string(json, &text));
     return form_read_question(text, ret_question);
 }
 
-static enum status take_question(struct json *json, void *form) {
-    return take_id(json, &((struct draft *)form)->item.tell.question);
+static enum status evidence_form_take_question(struct json *json, void *form) {
+    return evidence_form_take_id(json, &((struct draft *)form)->item.tell.question);
 }
 
 /* Distinguishes a name that is too long from an invalid one. */
-static enum status take_name(struct json *json, struct slice *ret_observation) {
+static enum status evidence_form_take_name(struct json *json, struct slice *ret_observation) {
     TRY(json_take_string(json, ret_observation));
     return ret_observation->bytes <= OBSERVATION_BYTES_MAX ? STATUS_OK : STATUS_TOO_LARGE;
 }
 
-static enum status take_observation(struct json *json, void *form) {
-    return take_name(json, &((struct draft *)form)->item.tell.observation);
+static enum status evidence_form_take_observation(struct json *json, void *form) {
+    return evidence_form_take_name(json, &((struct draft *)form)->item.tell.observation);
 }
 
-static enum status take_llr(struct json *json, void *form) {
+static enum status evidence_form_take_llr(struct json *json, void *form) {
     struct item_tell *tell = &((struct draft *)form)->item.tell;
     TRY(number_take_quanta(json, &tell->loglik[0]));
     tell->loglik_count = 1;
     return STATUS_OK;
 }
 
-static enum status take_loglik(struct json *json, void *form) {
+static enum status evidence_form_take_loglik(struct json *json, void *form) {
     struct item_tell *tell = &((struct draft *)form)->item.tell;
     TRY(number_take_many(json, 9, HYPOTHESES_MAX, tell->loglik, &tell->loglik_count));
     return tell->loglik_count >= HYPOTHESES_MIN ? STATUS_OK : STATUS_WRONG_HYPOTHESES;
 }
 
-static enum status take_probability(struct json *json, void *form) {
+static enum status evidence_form_take_probability(struct json *json, void *form) {
     struct item_tell *tell = &((struct draft *)form)->item.tell;
     TRY(number_take_odds(json, &tell->loglik[0]));
     tell->loglik_count = 1;
     return STATUS_OK;
 }
 
-static enum status take_value(struct json *json, void *form) {
+static enum status evidence_form_take_value(struct json *json, void *form) {
     struct draft *draft = form;
     TRY(json_take_number(json, &draft->value));
     draft->item.tell.loglik[0] = 0;
@@ -74,19 +74,19 @@ static enum status take_value(struct json *json, void *form) {
     return STATUS_OK;
 }
 
-static enum status take_unit(struct json *json, void *form) {
+static enum status evidence_form_take_unit(struct json *json, void *form) {
     TRY(json_take_string(json, &((struct draft *)form)->unit));
     return ((struct draft *)form)->unit.bytes <= UNIT_BYTES_MAX ? STATUS_OK : STATUS_TOO_LARGE;
 }
 
-static enum status take_content(struct json *json, void *form) {
+static enum status evidence_form_take_content(struct json *json, void *form) {
     struct draft *draft = form;
     TRY(json_take_string(json, &draft->content));
     if (draft->content.bytes == 0) return STATUS_BAD_VALUE;
     return draft->content.bytes <= CONTENT_BYTES_MAX ? STATUS_OK : STATUS_TOO_LARGE;
 }
 
-static enum status take_content_base64(struct json *json, void *form) {
+static enum status evidence_form_take_content_base64(struct json *json, void *form) {
     struct draft *draft = form;
     struct slice text;
     size_t bytes;
@@ -98,7 +98,7 @@ static enum status take_content_base64(struct json *json, void *form) {
     return STATUS_OK;
 }
 
-static enum status take_observed_at(struct json *json, void *form) {
+static enum status evidence_form_take_observed_at(struct json *json, void *form) {
     return number_take_time(json, &((struct draft *)form)->item.tell.observed_us);
 }
 
@@ -117,16 +117,18 @@ enum {
 };
 
 static const struct json_field tell_fields[TELL_FIELDS] = {
-    [QUESTION] = {"question", take_question, true, "expected 32 hexadecimal digits"},
-    [OBSERVATION] = {"observation", take_observation, true, "expected text of 1 to 128 bytes"},
-    [LLR] = {"llr", take_llr, false, NULL},
-    [LOGLIK] = {"loglik", take_loglik, false, "expected a list with one number for each hypothesis"},
-    [PROBABILITY] = {"probability", take_probability, false, "expected a number above 0 and below 1"},
-    [VALUE] = {"value", take_value, false, NULL},
-    [UNIT] = {"unit", take_unit, false, "expected text of up to 32 bytes"},
-    [CONTENT] = {"content", take_content, false, "expected text of 1 to 65536 bytes"},
-    [CONTENT_BASE64] = {"content_base64", take_content_base64, false, "expected 1 to 65536 bytes in padded base64"},
-    [OBSERVED_AT] = {"observed_at", take_observed_at, false, "expected an RFC 3339 time, or microseconds since 1970"},
+    [QUESTION] = {"question", evidence_form_take_question, true, "expected 32 hexadecimal digits"},
+    [OBSERVATION] = {"observation", evidence_form_take_observation, true, "expected text of 1 to 128 bytes"},
+    [LLR] = {"llr", evidence_form_take_llr, false, NULL},
+    [LOGLIK] = {"loglik", evidence_form_take_loglik, false, "expected a list with one number for each hypothesis"},
+    [PROBABILITY] = {"probability", evidence_form_take_probability, false, "expected a number above 0 and below 1"},
+    [VALUE] = {"value", evidence_form_take_value, false, NULL},
+    [UNIT] = {"unit", evidence_form_take_unit, false, "expected text of up to 32 bytes"},
+    [CONTENT] = {"content", evidence_form_take_content, false, "expected text of 1 to 65536 bytes"},
+    [CONTENT_BASE64] = {"content_base64", evidence_form_take_content_base64, false,
+                        "expected 1 to 65536 bytes in padded base64"},
+    [OBSERVED_AT] = {"observed_at", evidence_form_take_observed_at, false,
+                     "expected an RFC 3339 time, or microseconds since 1970"},
 };
 
 /* How many of the fields in `mask` are there. */
@@ -142,7 +144,7 @@ static enum status evidence_check_item(const struct item *item, struct refusal *
     return status == STATUS_OK ? STATUS_OK : refusal_of(ret_refusal, status, NULL);
 }
 
-static enum status check_tell(struct draft *draft, uint32_t present, struct refusal *ret_refusal) {
+static enum status evidence_form_check_tell(struct draft *draft, uint32_t present, struct refusal *ret_refusal) {
     unsigned values = count_of(present, 1u << LLR | 1u << LOGLIK | 1u << PROBABILITY | 1u << VALUE);
     if (values == 0)
         return refusal_say(
@@ -167,13 +169,13 @@ enum status form_take_tell(struct json *json, struct draft *draft, struct refusa
     TRY(json_take_object(json, tell_fields, TELL_FIELDS, draft, &present, ret_refusal));
     tell->has_content = draft->content.bytes > 0;
     tell->content = (struct hash){{0}};
-    TRY(check_tell(draft, present, ret_refusal));
+    TRY(evidence_form_check_tell(draft, present, ret_refusal));
     if (tell->has_content) sha256_of(draft->content, &tell->content);
     return STATUS_OK;
 }
 
 /* The text comes from the request, so it is truncated and shown without control characters. */
-static int shown(struct slice text) { return (int)num_min_size(text.bytes, 40); }
+static int evidence_form_shown_bytes(struct slice text) { return (int)num_min_size(text.bytes, 40); }
 
 /* The unit comes from the state and has no control characters; refusal_say would turn a degree sign into "??". */
 static enum status evidence_refuse_unit(struct slice unit, struct refusal *ret_refusal) {
@@ -192,27 +194,27 @@ enum status form_settle_value(struct draft *draft, const struct about *about, st
     enum status status = decimal_parse(said, about->decimals, &value);
     if (status == STATUS_TOO_FINE)
         return refusal_say(ret_refusal, status, "value: \"%.*s\" has more decimals than the question takes: %" PRIu32,
-                           shown(said), (const char *)said.data, about->decimals);
+                           evidence_form_shown_bytes(said), (const char *)said.data, about->decimals);
     if (status == STATUS_OVERFLOW || (status == STATUS_OK && (value > VALUE_MAX || value < -VALUE_MAX)))
-        return refusal_say(ret_refusal, STATUS_OVER_ITEM_LIMIT, "value: \"%.*s\" is too large", shown(said),
-                           (const char *)said.data);
+        return refusal_say(ret_refusal, STATUS_OVER_ITEM_LIMIT, "value: \"%.*s\" is too large",
+                           evidence_form_shown_bytes(said), (const char *)said.data);
     if (status != STATUS_OK) return refusal_of(ret_refusal, status, "value");
     draft->item.tell.loglik[0] = value;
     return STATUS_OK;
 }
 
-static enum status take_retract_question(struct json *json, void *form) {
-    return take_id(json, &((struct draft *)form)->item.retract.question);
+static enum status evidence_form_take_retract_question(struct json *json, void *form) {
+    return evidence_form_take_id(json, &((struct draft *)form)->item.retract.question);
 }
 
-static enum status take_retract_observation(struct json *json, void *form) {
-    return take_name(json, &((struct draft *)form)->item.retract.observation);
+static enum status evidence_form_take_retract_observation(struct json *json, void *form) {
+    return evidence_form_take_name(json, &((struct draft *)form)->item.retract.observation);
 }
 
 enum status form_take_retract(struct json *json, struct draft *draft, struct refusal *ret_refusal) {
     static const struct json_field fields[] = {
-        {"question", take_retract_question, true, "expected 32 hexadecimal digits"},
-        {"observation", take_retract_observation, true, "expected text of 1 to 128 bytes"},
+        {"question", evidence_form_take_retract_question, true, "expected 32 hexadecimal digits"},
+        {"observation", evidence_form_take_retract_observation, true, "expected text of 1 to 128 bytes"},
     };
     uint32_t present;
     draft->item.kind = ITEM_RETRACT;
@@ -221,13 +223,13 @@ enum status form_take_retract(struct json *json, struct draft *draft, struct ref
     return evidence_check_item(&draft->item, ret_refusal);
 }
 
-static enum status take_close_question(struct json *json, void *form) {
-    return take_id(json, &((struct draft *)form)->item.close.question);
+static enum status evidence_form_take_close_question(struct json *json, void *form) {
+    return evidence_form_take_id(json, &((struct draft *)form)->item.close.question);
 }
 
 enum status form_take_close(struct json *json, struct draft *draft, struct refusal *ret_refusal) {
     static const struct json_field fields[] = {
-        {"question", take_close_question, true, "expected 32 hexadecimal digits"}};
+        {"question", evidence_form_take_close_question, true, "expected 32 hexadecimal digits"}};
     uint32_t present;
     draft->item.kind = ITEM_CLOSE;
     draft->content = slice_of(NULL, 0);

@@ -11,7 +11,7 @@ static const char *name_of_bool(bool value) { return value ? "true" : "false"; }
 static void put_q12(struct text *text, int64_t value) { text_put_double(text, (double)value / ONE_Q12); }
 
 /* An open family has no record, and gets height 0. */
-static void read_record(const struct machine_family *family, struct record_calibration *ret_record) {
+static void families_read_record(const struct machine_family *family, struct record_calibration *ret_record) {
     *ret_record = (struct record_calibration){.height = 0};
     if (family->record.bytes > 0) CHECK(record_calibration_read(family->record, ret_record) == STATUS_OK);
 }
@@ -22,8 +22,8 @@ static const char *finality_of(const struct record_calibration *record, uint64_t
 }
 
 /* Everything but the members and the questions; the object stays open. */
-static void put_head(struct text *text, const struct machine *machine, const struct machine_family *family,
-                     const struct record_calibration *record, uint64_t certified_height) {
+static void families_put_head(struct text *text, const struct machine *machine, const struct machine_family *family,
+                              const struct record_calibration *record, uint64_t certified_height) {
     bool is_closed = family->record.bytes > 0;
     text_put_text(text, "{\"family\": ");
     text_put_string(text, family->name);
@@ -62,9 +62,9 @@ void render_families(struct text *text, const struct machine *machine, uint64_t 
         struct machine_family family;
         struct record_calibration record;
         CHECK(machine_family_at(machine, (uint32_t)at, &family) == STATUS_OK);
-        read_record(&family, &record);
+        families_read_record(&family, &record);
         if (at > from) text_put_text(text, ", ");
-        put_head(text, machine, &family, &record, certified_height);
+        families_put_head(text, machine, &family, &record, certified_height);
         text_put_text(text, "}");
     }
     text_format(text, "], \"total\": %" PRIu64, count);
@@ -112,8 +112,8 @@ static void put_result(struct text *text, const struct record_belief *belief,
     put_posterior(text, result);
 }
 
-static void put_question(struct text *text, const struct machine *machine, uint32_t question,
-                         const struct record_calibrated *result) {
+static void families_put_question(struct text *text, const struct machine *machine, uint32_t question,
+                                  const struct record_calibrated *result) {
     struct record_belief belief;
     CHECK(machine_belief_at(machine, question, &belief) == STATUS_OK);
     text_put_text(text, "{\"question\": ");
@@ -134,13 +134,13 @@ void render_family(struct text *text, const struct machine *machine, uint32_t in
     uint32_t question = UINT32_MAX;
     uint32_t place = 0;
     CHECK(machine_family_at(machine, index, &family) == STATUS_OK);
-    read_record(&family, &record);
-    put_head(text, machine, &family, &record, certified_height);
+    families_read_record(&family, &record);
+    families_put_head(text, machine, &family, &record, certified_height);
     if (family.record.bytes > 0) put_skills(text, machine, &record);
     text_put_text(text, ", \"questions\": [");
     while ((place < from || place - from < limit) && machine_family_next(machine, index, place, &question, &result)) {
         if (place > from) text_put_text(text, ", ");
-        if (place >= from) put_question(text, machine, question, family.record.bytes > 0 ? &result : NULL);
+        if (place >= from) families_put_question(text, machine, question, family.record.bytes > 0 ? &result : NULL);
         place++;
     }
     text_put_text(text, "]");

@@ -6,7 +6,7 @@
 
 enum { FIELDS_MAX = 32 };
 
-static bool is_digit(uint8_t c) { return c >= '0' && c <= '9'; }
+static bool json_is_digit(uint8_t c) { return c >= '0' && c <= '9'; }
 
 uint8_t json_peek(struct json *json) {
     while (json->at < json->end) {
@@ -28,7 +28,7 @@ enum status json_take_mark(struct json *json, char mark) {
 static enum status other_kind(struct json *json) {
     uint8_t c = json_peek(json);
     size_t left = (size_t)(json->end - json->at);
-    bool is_value = c == '"' || c == '{' || c == '[' || c == '-' || is_digit(c) ||
+    bool is_value = c == '"' || c == '{' || c == '[' || c == '-' || json_is_digit(c) ||
                     (left >= 4 && (memcmp(json->at, "true", 4) == 0 || memcmp(json->at, "null", 4) == 0)) ||
                     (left >= 5 && memcmp(json->at, "false", 5) == 0);
     return is_value ? STATUS_BAD_TYPE : STATUS_BAD_FORMAT;
@@ -36,7 +36,7 @@ static enum status other_kind(struct json *json) {
 
 /* Strings. */
 
-static enum status take_hex4(struct json *json, uint32_t *ret_unit) {
+static enum status json_take_hex4(struct json *json, uint32_t *ret_unit) {
     uint8_t bytes[2];
     if (json->end - json->at < 4) return STATUS_BAD_FORMAT;
     TRY(bytes_from_hex(slice_of(json->at, 4), bytes, sizeof bytes));
@@ -46,10 +46,10 @@ static enum status take_hex4(struct json *json, uint32_t *ret_unit) {
 }
 
 /* After "\u": one code point, from two UTF-16 units above U+FFFF. */
-static enum status take_code_point(struct json *json, uint32_t *ret_point) {
+static enum status json_take_code_point(struct json *json, uint32_t *ret_point) {
     uint32_t high;
     uint32_t low;
-    TRY(take_hex4(json, &high));
+    TRY(json_take_hex4(json, &high));
     if (high == 0 || (high >= 0xdc00 && high <= 0xdfff)) return STATUS_BAD_FORMAT;
     if (high < 0xd800 || high > 0xdbff) {
         *ret_point = high;
@@ -57,7 +57,7 @@ static enum status take_code_point(struct json *json, uint32_t *ret_point) {
     }
     if (json->end - json->at < 2 || json->at[0] != '\\' || json->at[1] != 'u') return STATUS_BAD_FORMAT;
     json->at += 2;
-    TRY(take_hex4(json, &low));
+    TRY(json_take_hex4(json, &low));
     if (low < 0xdc00 || low > 0xdfff) return STATUS_BAD_FORMAT;
     *ret_point = 0x10000 + ((high - 0xd800) << 10 | (low - 0xdc00));
     return STATUS_OK;
@@ -75,7 +75,7 @@ static uint8_t *put_utf8(uint8_t *to, uint32_t point) {
     return to + bytes;
 }
 
-static enum status take_escape(struct json *json, uint8_t **to) {
+static enum status json_take_escape(struct json *json, uint8_t **to) {
     static const char names[] = "\"\\/bfnrt";
     static const char values[] = "\"\\/\b\f\n\r\t";
     uint32_t point;
@@ -83,7 +83,7 @@ static enum status take_escape(struct json *json, uint8_t **to) {
     if (json->at == json->end) return STATUS_BAD_FORMAT;
     uint8_t c = *json->at++;
     if (c == 'u') {
-        TRY(take_code_point(json, &point));
+        TRY(json_take_code_point(json, &point));
         *to = put_utf8(*to, point);
         return STATUS_OK;
     }
@@ -105,7 +105,7 @@ static uint8_t *json_skip_plain(uint8_t *at, const uint8_t *end) {
 }
 
 /* From behind the opening quote; what follows an escape moves to the front of it. */
-static enum status take_string_tail(struct json *json, struct slice *ret_text) {
+static enum status json_take_string_tail(struct json *json, struct slice *ret_text) {
     uint8_t *start = json->at;
     json->at = json_skip_plain(start, json->end);
     uint8_t *to = json->at;
@@ -113,7 +113,7 @@ static enum status take_string_tail(struct json *json, struct slice *ret_text) {
     while (json->at < json->end && *json->at != '"') {
         if (*json->at < 0x20) return STATUS_BAD_FORMAT;
         if (*json->at == '\\') {
-            TRY(take_escape(json, &to));
+            TRY(json_take_escape(json, &to));
             continue;
         }
         seen |= *json->at;
@@ -132,14 +132,14 @@ static enum status take_string_tail(struct json *json, struct slice *ret_text) {
 enum status json_take_string(struct json *json, struct slice *ret_text) {
     if (json_peek(json) != '"') return other_kind(json);
     json->at++;
-    return take_string_tail(json, ret_text);
+    return json_take_string_tail(json, ret_text);
 }
 
 /* Numbers. */
 
 static bool skip_digits(struct json *json) {
     const uint8_t *start = json->at;
-    while (json->at < json->end && is_digit(*json->at)) json->at++;
+    while (json->at < json->end && json_is_digit(*json->at)) json->at++;
     return json->at > start;
 }
 
@@ -164,8 +164,8 @@ static bool is_not_a_number(const struct json *json) {
 enum status json_take_number(struct json *json, struct slice *ret_text) {
     uint8_t c = json_peek(json);
     if (c == '"') return json_take_string(json, ret_text);
-    if (!is_digit(c) && is_not_a_number(json)) return STATUS_NOT_A_NUMBER;
-    if (c != '-' && !is_digit(c)) return other_kind(json);
+    if (!json_is_digit(c) && is_not_a_number(json)) return STATUS_NOT_A_NUMBER;
+    if (c != '-' && !json_is_digit(c)) return other_kind(json);
     const uint8_t *start = json->at;
     (void)skip_one_of(json, '-', '-');
     if (!skip_one_of(json, '0', '0') && !skip_digits(json)) return STATUS_BAD_FORMAT;
@@ -225,8 +225,8 @@ static enum status json_refuse_value(const struct json_field *field, enum status
     return refusal_say(ret_refusal, status, "%s: %s; %s", field->name, status_text(status), field->hint);
 }
 
-static enum status take_field(struct json *json, const struct json_field *fields, size_t count, void *form,
-                              uint32_t *present, struct refusal *ret_refusal) {
+static enum status json_take_field(struct json *json, const struct json_field *fields, size_t count, void *form,
+                                   uint32_t *present, struct refusal *ret_refusal) {
     struct slice name = {NULL, 0};
     if (json_take_string(json, &name) != STATUS_OK || json_take_mark(json, ':') != STATUS_OK)
         return refusal_say(ret_refusal, STATUS_BAD_FORMAT, "not JSON: expected a field name and a colon");
@@ -265,7 +265,7 @@ enum status json_take_object(struct json *json, const struct json_field *fields,
         if (next_of(json, '}', &is_first, &more) != STATUS_OK)
             return refusal_say(ret_refusal, STATUS_BAD_FORMAT, "not JSON: a comma or a closing brace was expected");
         if (!more) break;
-        TRY(take_field(json, fields, fields_count, form, &present, ret_refusal));
+        TRY(json_take_field(json, fields, fields_count, form, &present, ret_refusal));
     }
     TRY(check_required(fields, fields_count, present, ret_refusal));
     *ret_present = present;

@@ -48,8 +48,8 @@ static void put_reach(struct text *text, struct replica *replica, const struct m
                 render_told_seq(replica, member), lane.committed_seq, peer.proofs);
 }
 
-static void put_member(struct text *text, struct replica *replica, const struct member_set *unreachable,
-                       uint32_t member) {
+static void members_put_member(struct text *text, struct replica *replica, const struct member_set *unreachable,
+                               uint32_t member) {
     const struct machine *machine = replica_machine(replica);
     struct standing_member standing;
     struct machine_asked asked;
@@ -97,7 +97,7 @@ void render_members(struct text *text, struct replica *replica, uint64_t from, u
         if (!roster_has(roster, (uint32_t)m)) continue;
         if (put == limit) break;
         if (put++ > 0) text_put_text(text, ", ");
-        put_member(text, replica, &reach.unreachable, (uint32_t)m);
+        members_put_member(text, replica, &reach.unreachable, (uint32_t)m);
     }
     text_put_text(text, "], \"next\": ");
     render_next(text, &(struct cursor){.major = m}, m < roster->members);

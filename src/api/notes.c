@@ -9,12 +9,12 @@
 /* The most observations listed for a question. */
 enum { NOTES_NAMED = 4 };
 
-struct list {
+struct note_list {
     struct text *text;
     unsigned count;
 };
 
-static void put_note(struct list *list, const char *kind, struct slice observation, const char *error,
+static void put_note(struct note_list *list, const char *kind, struct slice observation, const char *error,
                      const char *sentence) {
     struct text *text = list->text;
     text_format(text, "%s{\"kind\": \"%s\", \"observation\": ", list->count++ > 0 ? ", " : "", kind);
@@ -30,7 +30,7 @@ static void put_note(struct list *list, const char *kind, struct slice observati
 }
 
 /* Explains why a question has evidence but no contributors. */
-static void put_uncounted(struct list *list, const struct machine *machine, const struct record_belief *belief) {
+static void put_uncounted(struct note_list *list, const struct machine *machine, const struct record_belief *belief) {
     struct refusal sentence;
     uint32_t heads = machine_heads(machine), quorum = late_quorum(machine);
     if (belief->contributors > 0 || belief->items == 0) return;
@@ -52,8 +52,8 @@ static void put_uncounted(struct list *list, const struct machine *machine, cons
 }
 
 /* Whether this member has a report on it that can still be retracted. */
-static enum status standing_of(const struct machine *machine, const struct question_id *id, uint32_t member,
-                               struct slice observation) {
+static enum status notes_standing_of(const struct machine *machine, const struct question_id *id, uint32_t member,
+                                     struct slice observation) {
     struct item retract = {.kind = ITEM_RETRACT, .retract = {*id, observation}};
     return machine_check_item(machine, member, &retract, slice_of(NULL, 0));
 }
@@ -61,11 +61,11 @@ static enum status standing_of(const struct machine *machine, const struct quest
 static uint32_t count_reports(const struct machine *machine, const struct question_id *id, struct slice observation) {
     uint32_t reports = 0;
     for (uint32_t m = 0; m < machine_members(machine); m++)
-        reports += machine_weight(machine, m) > 0 && standing_of(machine, id, m, observation) == STATUS_OK;
+        reports += machine_weight(machine, m) > 0 && notes_standing_of(machine, id, m, observation) == STATUS_OK;
     return reports;
 }
 
-static void put_waiting(struct list *list, const struct machine *machine, const struct record_belief *belief,
+static void put_waiting(struct note_list *list, const struct machine *machine, const struct record_belief *belief,
                         struct slice observation) {
     struct refusal sentence;
     uint32_t reports = count_reports(machine, &belief->question, observation), quorum = late_quorum(machine);
@@ -92,7 +92,7 @@ static bool is_in_vain(const struct vain_question *vain, struct slice observatio
 }
 
 /* Lists this member's latest observations, while the question is open and none of them counts. */
-static void put_own(struct list *list, const struct notes *notes, const struct record_belief *belief,
+static void put_own(struct note_list *list, const struct notes *notes, const struct record_belief *belief,
                     const struct vain_question *vain) {
     const struct machine *machine = notes->machine;
     struct slice observation;
@@ -102,7 +102,7 @@ static void put_own(struct list *list, const struct notes *notes, const struct r
     if (!record_belief_is_open(belief)) return;
     if (!is_weightless && (belief->contributors > 0 || belief->mode == MODE_POOL)) return;
     for (unsigned i = 0; i < NOTES_NAMED && recent_next(notes->recent, &belief->question, &at, &observation); i++) {
-        enum status standing = standing_of(machine, &belief->question, notes->self, observation);
+        enum status standing = notes_standing_of(machine, &belief->question, notes->self, observation);
         if (standing == STATUS_OK && is_weightless) {
             put_note(list, "weightless", observation, status_name(why.status), why.detail);
         } else if (standing == STATUS_OK) {
@@ -121,11 +121,11 @@ static bool is_told_again(const struct notes *notes, const struct record_belief 
                           const struct vain_item *item) {
     struct slice observation = slice_of(item->observation, item->observation_bytes);
     return !item->is_retract && record_belief_is_open(belief) &&
-           standing_of(notes->machine, &belief->question, notes->self, observation) == STATUS_OK;
+           notes_standing_of(notes->machine, &belief->question, notes->self, observation) == STATUS_OK;
 }
 
 /* Returns how many there are in all. */
-static uint64_t put_vain(struct list *list, const struct notes *notes, const struct record_belief *belief,
+static uint64_t put_vain(struct note_list *list, const struct notes *notes, const struct record_belief *belief,
                          const struct vain_question *vain) {
     uint64_t count = vain->count;
     for (uint32_t i = 0; i < vain->named; i++) {
@@ -146,7 +146,7 @@ static uint64_t put_vain(struct list *list, const struct notes *notes, const str
 
 void notes_put(struct text *text, const struct notes *notes, const struct record_belief *belief) {
     const struct vain_question *vain = vain_find(notes->vain, &belief->question);
-    struct list list = {text, 0};
+    struct note_list list = {text, 0};
     text_put_text(text, ", \"notes\": [");
     put_uncounted(&list, notes->machine, belief);
     put_own(&list, notes, belief, vain);

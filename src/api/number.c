@@ -10,7 +10,7 @@
 enum { PROBABILITY_SCALE = 36, TIME_BYTES_MIN = 20 };
 
 /* 10^36: probability one. */
-static int128 one(void) { return (int128)UINT64_C(1000000000000000000) * UINT64_C(1000000000000000000); }
+static int128 number_one(void) { return (int128)UINT64_C(1000000000000000000) * UINT64_C(1000000000000000000); }
 
 enum status number_take(struct json *json, uint32_t scale, int64_t low, int64_t high, int64_t *ret_value) {
     struct slice text;
@@ -26,12 +26,12 @@ enum status number_take_quanta(struct json *json, int64_t *ret_quanta) {
     return number_take(json, 9, INT64_MIN, INT64_MAX, ret_quanta);
 }
 
-static enum status take_probability(struct json *json, int128 *ret_value) {
+static enum status number_take_probability(struct json *json, int128 *ret_value) {
     struct slice text;
     int128 value;
     TRY(json_take_number(json, &text));
     TRY(decimal_parse_wide(text, PROBABILITY_SCALE, &value));
-    if (value <= 0 || value >= one()) return STATUS_BAD_VALUE;
+    if (value <= 0 || value >= number_one()) return STATUS_BAD_VALUE;
     *ret_value = value;
     return STATUS_OK;
 }
@@ -43,8 +43,8 @@ static int64_t log_ratio(int128 a, int128 b) {
 
 enum status number_take_odds(struct json *json, int64_t *ret_quanta) {
     int128 value;
-    TRY(take_probability(json, &value));
-    *ret_quanta = log_ratio(value, one() - value);
+    TRY(number_take_probability(json, &value));
+    *ret_quanta = log_ratio(value, number_one() - value);
     return STATUS_OK;
 }
 
@@ -60,12 +60,12 @@ enum status number_take_prior(struct json *json, uint32_t most, int64_t *ret_qua
         TRY(json_next_element(json, &is_first, &more));
         if (!more) break;
         if (count == most || count == HYPOTHESES_MAX) return STATUS_TOO_MANY;
-        TRY(take_probability(json, &values[count]));
+        TRY(number_take_probability(json, &values[count]));
         sum += values[count];
         if (values[count] > largest) largest = values[count];
         count++;
     }
-    if (sum < one() - one() / 100 || sum > one() + one() / 100) return STATUS_BAD_VALUE;
+    if (sum < number_one() - number_one() / 100 || sum > number_one() + number_one() / 100) return STATUS_BAD_VALUE;
     for (uint32_t i = 0; i < count; i++) ret_quanta[i] = log_ratio(values[i], largest);
     *ret_count = count;
     return STATUS_OK;

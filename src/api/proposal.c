@@ -24,7 +24,7 @@ struct form {
     struct slice member;
 };
 
-static enum status take_change(struct json *json, void *form) {
+static enum status proposal_form_take_change(struct json *json, void *form) {
     struct slice text;
     TRY(json_take_string(json, &text));
     for (unsigned i = CHANGE_ADD; i < CHANGES; i++) {
@@ -35,35 +35,35 @@ static enum status take_change(struct json *json, void *form) {
     return STATUS_BAD_VALUE;
 }
 
-static enum status take_place(struct json *json, void *form) {
+static enum status proposal_form_take_place(struct json *json, void *form) {
     int64_t place;
     TRY(number_take(json, 0, 0, MEMBERS_MAX - 1, &place));
     ((struct form *)form)->change.member = (uint32_t)place;
     return STATUS_OK;
 }
 
-static enum status take_epoch(struct json *json, void *form) {
+static enum status proposal_form_take_epoch(struct json *json, void *form) {
     int64_t epoch;
     TRY(number_take(json, 0, 0, INT64_MAX, &epoch));
     ((struct form *)form)->change.epoch = (uint64_t)epoch;
     return STATUS_OK;
 }
 
-static enum status take_a_name(struct json *json, struct slice *ret_name) {
+static enum status proposal_form_take_a_name(struct json *json, struct slice *ret_name) {
     TRY(json_take_string(json, ret_name));
     if (ret_name->bytes > MEMBER_NAME_BYTES_MAX) return STATUS_TOO_LARGE;
     return ret_name->bytes > 0 ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
-static enum status take_name(struct json *json, void *form) {
-    return take_a_name(json, &((struct form *)form)->change.name);
+static enum status proposal_form_take_name(struct json *json, void *form) {
+    return proposal_form_take_a_name(json, &((struct form *)form)->change.name);
 }
 
-static enum status take_member(struct json *json, void *form) {
-    return take_a_name(json, &((struct form *)form)->member);
+static enum status proposal_form_take_member(struct json *json, void *form) {
+    return proposal_form_take_a_name(json, &((struct form *)form)->member);
 }
 
-static enum status take_key(struct json *json, void *form) {
+static enum status proposal_form_take_key(struct json *json, void *form) {
     struct slice text;
     uint8_t *key = ((struct form *)form)->change.key;
     TRY(json_take_string(json, &text));
@@ -71,13 +71,13 @@ static enum status take_key(struct json *json, void *form) {
     return ed25519_key_check(key);
 }
 
-static enum status take_threshold(struct json *json, void *form) {
+static enum status proposal_form_take_threshold(struct json *json, void *form) {
     struct slice text;
     TRY(json_take_string(json, &text));
     return threshold_parse(text, &((struct form *)form)->change.threshold);
 }
 
-static enum status take_rules(struct json *json, void *form) {
+static enum status proposal_form_take_rules(struct json *json, void *form) {
     int64_t rules;
     TRY(number_take(json, 0, RULES_FIRST + 1, UINT32_MAX, &rules));
     ((struct form *)form)->change.rules = (uint32_t)rules;
@@ -97,15 +97,15 @@ enum {
 };
 
 static const struct json_field fields[FIELDS] = {
-    [FIELD_CHANGE] = {"change", take_change, true, "expected add, remove, key, threshold or rules"},
-    [FIELD_PLACE] = {"place", take_place, false, NULL},
-    [FIELD_NAME] = {"name", take_name, false, "expected text of 1 to 64 bytes"},
-    [FIELD_MEMBER] = {"member", take_member, false, NULL},
-    [FIELD_KEY] = {"key", take_key, false, "expected an Ed25519 public key of 64 hexadecimal digits"},
-    [FIELD_THRESHOLD] = {"threshold", take_threshold, false,
+    [FIELD_CHANGE] = {"change", proposal_form_take_change, true, "expected add, remove, key, threshold or rules"},
+    [FIELD_PLACE] = {"place", proposal_form_take_place, false, NULL},
+    [FIELD_NAME] = {"name", proposal_form_take_name, false, "expected text of 1 to 64 bytes"},
+    [FIELD_MEMBER] = {"member", proposal_form_take_member, false, NULL},
+    [FIELD_KEY] = {"key", proposal_form_take_key, false, "expected an Ed25519 public key of 64 hexadecimal digits"},
+    [FIELD_THRESHOLD] = {"threshold", proposal_form_take_threshold, false,
                          "expected a fraction above 2/3 and at most 1, such as 4/5"},
-    [FIELD_RULES] = {"rules", take_rules, false, "expected a whole number, 2 or more"},
-    [FIELD_EPOCH] = {"epoch", take_epoch, false, NULL},
+    [FIELD_RULES] = {"rules", proposal_form_take_rules, false, "expected a whole number, 2 or more"},
+    [FIELD_EPOCH] = {"epoch", proposal_form_take_epoch, false, NULL},
 };
 
 #define BIT(field) (UINT32_C(1) << (field))
@@ -136,8 +136,8 @@ static enum status check_fields(enum change change, uint32_t present, struct ref
     return STATUS_OK;
 }
 
-static enum status find_member(const struct roster *roster, struct slice name, uint32_t *ret_place,
-                               struct refusal *ret_refusal) {
+static enum status proposal_form_find_member(const struct roster *roster, struct slice name, uint32_t *ret_place,
+                                             struct refusal *ret_refusal) {
     for (uint32_t m = 0; m < roster->members; m++) {
         if (!roster_has(roster, m) || !slice_equal(name, slice_of_text(roster->names[m]))) continue;
         *ret_place = m;
@@ -166,13 +166,13 @@ static enum status check_vacant(const struct roster *roster, uint32_t place, str
                        roster->names[place]);
 }
 
-static enum status find_place(const struct roster *roster, const struct form *form, bool has_place,
-                              uint32_t *ret_place, struct refusal *ret_refusal) {
+static enum status proposal_form_find_place(const struct roster *roster, const struct form *form, bool has_place,
+                                            uint32_t *ret_place, struct refusal *ret_refusal) {
     switch (form->change.change) {
     case CHANGE_THRESHOLD:
     case CHANGE_RULES: return STATUS_OK;
     case CHANGE_REMOVE:
-    case CHANGE_KEY: return find_member(roster, form->member, ret_place, ret_refusal);
+    case CHANGE_KEY: return proposal_form_find_member(roster, form->member, ret_place, ret_refusal);
     case CHANGE_ADD: break;
     }
     return has_place ? check_vacant(roster, form->change.member, ret_refusal)
@@ -199,7 +199,7 @@ enum status proposal_take(struct json *json, const struct roster *roster, struct
     TRY(check_fields(form.change.change, present, ret_refusal));
     if (form.change.epoch != roster->epoch)
         return proposal_explain(roster, &form.change, STATUS_WRONG_EPOCH, ret_refusal);
-    TRY(find_place(roster, &form, (present & BIT(FIELD_PLACE)) != 0, &form.change.member, ret_refusal));
+    TRY(proposal_form_find_place(roster, &form, (present & BIT(FIELD_PLACE)) != 0, &form.change.member, ret_refusal));
     TRY(check_valid(&form.change, ret_refusal));
     *ret_change = form.change;
     return STATUS_OK;

@@ -20,33 +20,33 @@ void purpose_put_outcome(struct text *text, const struct record_belief *belief) 
         text_put_text(text, "null");
 }
 
-static void put_string_or_null(struct text *text, struct slice string) {
+static void purpose_put_string_or_null(struct text *text, struct slice string) {
     if (string.bytes > 0)
         text_put_string(text, string);
     else
         text_put_text(text, "null");
 }
 
-static void put_end(struct text *text, const struct record_belief *belief, int64_t value) {
+static void purpose_put_end(struct text *text, const struct record_belief *belief, int64_t value) {
     if (value == INT64_MIN || value == INT64_MAX)
         text_put_text(text, "null");
     else
         purpose_put_value(text, &belief->about, value);
 }
 
-static void put_range(struct text *text, const char *name, const struct record_belief *belief,
-                      const struct record_interval *interval) {
+static void purpose_put_range(struct text *text, const char *name, const struct record_belief *belief,
+                              const struct record_interval *interval) {
     text_format(text, "\"%s\": {\"members\": %" PRIu32 ", \"low\": ", name, interval->members);
-    put_end(text, belief, interval->low);
+    purpose_put_end(text, belief, interval->low);
     text_put_text(text, ", \"high\": ");
-    put_end(text, belief, interval->high);
+    purpose_put_end(text, belief, interval->high);
     text_put_text(text, "}");
 }
 
 /* Without contributors there is no value and no range. */
-static void put_number(struct text *text, const struct record_belief *belief) {
+static void purpose_put_number(struct text *text, const struct record_belief *belief) {
     text_put_text(text, "{\"unit\": ");
-    put_string_or_null(text, belief->about.unit);
+    purpose_put_string_or_null(text, belief->about.unit);
     text_format(text, ", \"decimals\": %" PRIu32 ", \"tolerance\": ", belief->about.decimals);
     purpose_put_value(text, &belief->about, belief->tolerance);
     if (belief->contributors == 0) {
@@ -56,14 +56,14 @@ static void put_number(struct text *text, const struct record_belief *belief) {
     text_put_text(text, ", \"value\": ");
     purpose_put_value(text, &belief->about, belief->value);
     text_put_text(text, ", \"ranges\": {");
-    put_range(text, "live", belief, &belief->live);
+    purpose_put_range(text, "live", belief, &belief->live);
     text_put_text(text, ", ");
-    put_range(text, "safe", belief, &belief->safe);
+    purpose_put_range(text, "safe", belief, &belief->safe);
     text_put_text(text, "}}");
 }
 
 /* In seconds, with at most six decimals. */
-static void put_standing(struct text *text, const struct record_belief *belief) {
+static void purpose_put_standing(struct text *text, const struct record_belief *belief) {
     uint64_t lifetime_us = belief->about.lifetime_us;
     text_format(text, "{\"closed\": %s, \"lifetime\": ", belief->is_closed ? "true" : "false");
     if (lifetime_us >= QUESTION_DURATION_MAX_US)
@@ -76,15 +76,15 @@ static void put_standing(struct text *text, const struct record_belief *belief) 
 
 void purpose_put(struct text *text, const struct record_belief *belief) {
     text_put_text(text, ", \"subject\": ");
-    put_string_or_null(text, belief->about.subject);
+    purpose_put_string_or_null(text, belief->about.subject);
     text_put_text(text, ", \"standing\": ");
     if (belief->about.lifetime_us > 0)
-        put_standing(text, belief);
+        purpose_put_standing(text, belief);
     else
         text_put_text(text, "null");
     text_put_text(text, ", \"number\": ");
     if (belief->about.is_number)
-        put_number(text, belief);
+        purpose_put_number(text, belief);
     else
         text_put_text(text, "null");
 }

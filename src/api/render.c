@@ -28,7 +28,7 @@ void render_posterior(const struct record_belief *belief, double *ret_posterior)
     for (uint32_t i = 0; i < belief->hypotheses_count; i++) ret_posterior[i] /= sum;
 }
 
-static void put_hypotheses(struct text *text, const struct record_belief *belief) {
+static void render_put_hypotheses(struct text *text, const struct record_belief *belief) {
     text_put_text(text, ", \"hypotheses\": [");
     for (uint32_t i = 0; i < belief->hypotheses_count; i++) {
         if (i > 0) text_put_text(text, ", ");
@@ -48,7 +48,7 @@ void render_probabilities(struct text *text, const char *name, const struct reco
     text_put_text(text, "]");
 }
 
-static void put_numbers(struct text *text, const struct record_belief *belief) {
+static void render_put_numbers(struct text *text, const struct record_belief *belief) {
     render_probabilities(text, "posterior", belief);
     text_put_text(text, ", \"log_odds_quanta\": [");
     for (uint32_t i = 0; i < belief->hypotheses_count; i++) {
@@ -57,7 +57,7 @@ static void put_numbers(struct text *text, const struct record_belief *belief) {
     text_put_text(text, "]");
 }
 
-static void put_end(struct text *text, const char *name, int64_t value) {
+static void render_put_end(struct text *text, const char *name, int64_t value) {
     if (value == INT64_MIN || value == INT64_MAX) {
         text_format(text, ", \"%s\": null", name);
     } else {
@@ -65,10 +65,10 @@ static void put_end(struct text *text, const char *name, int64_t value) {
     }
 }
 
-static void put_interval(struct text *text, const char *name, const struct record_interval *interval) {
+static void render_put_interval(struct text *text, const char *name, const struct record_interval *interval) {
     text_format(text, "\"%s\": {\"members\": %" PRIu32, name, interval->members);
-    put_end(text, "low", interval->low);
-    put_end(text, "high", interval->high);
+    render_put_end(text, "low", interval->low);
+    render_put_end(text, "high", interval->high);
     text_put_text(text, "}");
 }
 
@@ -93,7 +93,7 @@ void render_opening(struct text *text, const struct record_belief *belief) {
     }
 }
 
-static void put_family(struct text *text, const struct record_belief *belief) {
+static void render_put_family(struct text *text, const struct record_belief *belief) {
     text_put_text(text, ", \"family\": ");
     if (belief->family.bytes > 0) {
         text_put_string(text, belief->family);
@@ -102,7 +102,8 @@ static void put_family(struct text *text, const struct record_belief *belief) {
     }
 }
 
-static void put_calibrated(struct text *text, const struct machine *machine, const struct record_belief *belief) {
+static void render_put_calibrated(struct text *text, const struct machine *machine,
+                                  const struct record_belief *belief) {
     enum { ONE_Q12 = 4096 };
     struct record_calibrated result;
     uint64_t index;
@@ -145,17 +146,17 @@ void render_belief(struct text *text, const struct notes *notes, const struct re
     text_put_text(text, ", \"title\": ");
     text_put_string(text, belief->title);
     text_format(text, ", \"mode\": \"%s\"", question_mode_name(belief->mode));
-    put_hypotheses(text, belief);
+    render_put_hypotheses(text, belief);
     render_outcome(text, belief);
-    put_family(text, belief);
-    put_calibrated(text, notes != NULL ? notes->machine : NULL, belief);
+    render_put_family(text, belief);
+    render_put_calibrated(text, notes != NULL ? notes->machine : NULL, belief);
     render_opening(text, belief);
     text_format(text, ", \"finality\": \"%s\"", finalities[finality]);
-    put_numbers(text, belief);
+    render_put_numbers(text, belief);
     text_format(text, ", \"flip_margin\": %" PRIu32 ", \"intervals\": {", belief->flip_margin);
-    put_interval(text, "live", &belief->live);
+    render_put_interval(text, "live", &belief->live);
     text_put_text(text, ", ");
-    put_interval(text, "safe", &belief->safe);
+    render_put_interval(text, "safe", &belief->safe);
     text_format(text, "}, \"contributors\": %" PRIu32 ", \"items\": %" PRIu64, belief->contributors, belief->items);
     text_format(text, ", \"height\": %" PRIu64 ", \"threshold\": \"%" PRIu32 "/%" PRIu32 "\"", belief->height,
                 belief->threshold.numerator, belief->threshold.denominator);

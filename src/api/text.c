@@ -7,7 +7,7 @@
 
 #include "base/num.h"
 
-static bool reserve(struct text *text, size_t bytes) {
+static bool text_reserve(struct text *text, size_t bytes) {
     if (text->failed || bytes > TEXT_BYTES_MAX - text->bytes) {
         text->failed = true;
         return false;
@@ -27,7 +27,7 @@ static bool reserve(struct text *text, size_t bytes) {
 }
 
 void text_put(struct text *text, const void *data, size_t bytes) {
-    if (bytes == 0 || !reserve(text, bytes)) return;
+    if (bytes == 0 || !text_reserve(text, bytes)) return;
     memcpy(text->data + text->bytes, data, bytes);
     text->bytes += bytes;
 }
@@ -47,7 +47,7 @@ void text_format(struct text *text, const char *format, ...) {
     text_put(text, line, (size_t)bytes);
 }
 
-static void put_escaped(struct text *text, uint8_t c) {
+static void text_put_escaped(struct text *text, uint8_t c) {
     switch (c) {
     case '"': text_put_text(text, "\\\""); break;
     case '\\': text_put_text(text, "\\\\"); break;
@@ -63,7 +63,7 @@ void text_put_string(struct text *text, struct slice string) {
         uint8_t c = string.data[i];
         if (c >= 0x20 && c != '"' && c != '\\' && c != 0x7f) continue;
         text_put(text, string.data + from, i - from);
-        put_escaped(text, c);
+        text_put_escaped(text, c);
         from = i + 1;
     }
     if (string.bytes > from) text_put(text, string.data + from, string.bytes - from);
@@ -80,7 +80,7 @@ void text_put_double(struct text *text, double value) {
 }
 
 void text_put_hex(struct text *text, const void *data, size_t bytes) {
-    if (!reserve(text, 2 * bytes + 3)) return;
+    if (!text_reserve(text, 2 * bytes + 3)) return;
     text->data[text->bytes] = '"';
     bytes_to_hex(data, bytes, text->data + text->bytes + 1);
     text->data[text->bytes + 2 * bytes + 1] = '"';

@@ -20,7 +20,7 @@ static uint64_t told_key_of(const struct hashed_item *hashed) {
     return kind == ITEM_TELL || kind == ITEM_RETRACT || kind == ITEM_CLOSE ? hashed_item_key(hashed) : 0;
 }
 
-static uint64_t pack(struct told_place place) { return place.seq << 16 | place.index; }
+static uint64_t dedup_pack_place(struct told_place place) { return place.seq << 16 | place.index; }
 
 /* Tables. */
 
@@ -32,14 +32,14 @@ static struct told_entry *entry_of(const struct told_table *table, uint64_t key)
     return (struct told_entry *)probe_find(told_slots(table), key);
 }
 
-static const struct told_entry *find(const struct told_table *table, uint64_t key) {
+static const struct told_entry *dedup_find_entry(const struct told_table *table, uint64_t key) {
     if (table->slots == 0) return NULL;
     const struct told_entry *entry = entry_of(table, key);
     return entry->key == key ? entry : NULL;
 }
 
 /* False when memory runs out: then nothing more is remembered. */
-static bool make_room(struct told_table *table) {
+static bool dedup_make_room(struct told_table *table) {
     if (table->count < table->slots / 2) return true;
     struct told_table wider = {.slots = table->slots == 0 ? SLOTS_FIRST : 2 * table->slots};
     wider.entries = calloc(wider.slots, sizeof *wider.entries);
@@ -51,8 +51,8 @@ static bool make_room(struct told_table *table) {
     return true;
 }
 
-static void erase(struct told_table *table, uint64_t key) {
-    if (find(table, key) == NULL) return;
+static void dedup_erase_key(struct told_table *table, uint64_t key) {
+    if (dedup_find_entry(table, key) == NULL) return;
     probe_remove(told_slots(table), key);
     table->count--;
 }
@@ -63,7 +63,7 @@ static void grow_old(struct told *told) {
     told->young = (struct told_table){0};
 }
 
-static void note(struct told *told, uint64_t key) {
+static void dedup_journal_key(struct told *told, uint64_t key) {
     if (told->journal_count == told->journal_capacity) {
         size_t capacity = told->journal_capacity == 0 ? 64 : 2 * told->journal_capacity;
         uint64_t *journal = realloc(told->journal, capacity * sizeof *journal);
@@ -80,13 +80,13 @@ void told_foresee(const struct told *told, const struct hashed_item *hashed) {
 
 void told_add(struct told *told, const struct hashed_item *hashed, struct told_place place) {
     uint64_t key = told_key_of(hashed);
-    if (key == 0 || !make_room(&told->young)) return;
+    if (key == 0 || !dedup_make_room(&told->young)) return;
     struct told_entry *entry = entry_of(&told->young, key);
     /* A later item was accepted because the earlier one was refused. */
-    if (entry->key == key && entry->place >= pack(place)) return;
+    if (entry->key == key && entry->place >= dedup_pack_place(place)) return;
     told->young.count += entry->key == 0;
-    *entry = (struct told_entry){key, hashed_item_digest(hashed), pack(place)};
-    note(told, key);
+    *entry = (struct told_entry){key, hashed_item_digest(hashed), dedup_pack_place(place)};
+    dedup_journal_key(told, key);
 }
 
 void told_mark(struct told *told) {
@@ -95,7 +95,7 @@ void told_mark(struct told *told) {
 }
 
 void told_rewind(struct told *told) {
-    for (size_t i = 0; i < told->journal_count; i++) erase(&told->young, told->journal[i]);
+    for (size_t i = 0; i < told->journal_count; i++) dedup_erase_key(&told->young, told->journal[i]);
     told->journal_count = 0;
 }
 
@@ -104,12 +104,12 @@ static size_t refused_slot(uint64_t place) {
 }
 
 void told_refused(struct told *told, struct told_place place) {
-    told->refused[refused_slot(pack(place))] = pack(place);
+    told->refused[refused_slot(dedup_pack_place(place))] = dedup_pack_place(place);
 }
 
-static const struct told_entry *look_up(const struct told *told, uint64_t key) {
-    const struct told_entry *young = key != 0 ? find(&told->young, key) : NULL;
-    const struct told_entry *old = key != 0 ? find(&told->old, key) : NULL;
+static const struct told_entry *dedup_look_up(const struct told *told, uint64_t key) {
+    const struct told_entry *young = key != 0 ? dedup_find_entry(&told->young, key) : NULL;
+    const struct told_entry *old = key != 0 ? dedup_find_entry(&told->old, key) : NULL;
     const struct told_entry *entry = young != NULL && (old == NULL || young->place > old->place) ? young : old;
     if (entry == NULL || told->refused[refused_slot(entry->place)] == entry->place) return NULL;
     return entry;
@@ -117,11 +117,12 @@ static const struct told_entry *look_up(const struct told *told, uint64_t key) {
 
 static bool is_retracted(const struct told *told, const struct hashed_item *hashed) {
     return hashed->item->kind == ITEM_TELL &&
-           look_up(told, hashed_key_of(ITEM_RETRACT, &hashed->item->tell.question, &hashed->observation)) != NULL;
+           dedup_look_up(told, hashed_key_of(ITEM_RETRACT, &hashed->item->tell.question, &hashed->observation)) !=
+               NULL;
 }
 
 enum told_answer told_find(const struct told *told, const struct hashed_item *hashed, struct told_place *ret_place) {
-    const struct told_entry *entry = look_up(told, told_key_of(hashed));
+    const struct told_entry *entry = dedup_look_up(told, told_key_of(hashed));
     if (entry == NULL) return TOLD_UNKNOWN;
     *ret_place = (struct told_place){entry->place >> 16, (uint32_t)(entry->place & 0xffff)};
     if (entry->digest != hashed_item_digest(hashed)) return TOLD_OTHERWISE;

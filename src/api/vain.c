@@ -9,7 +9,7 @@
 
 _Static_assert(VAIN_BYTES >= 64 + VAIN_NAMED * (OBSERVATION_BYTES_MAX + 80), "a question always fits");
 
-static uint32_t number_of(const struct vain *vain, const struct question_id *id) {
+static uint32_t ignored_number_of(const struct vain *vain, const struct question_id *id) {
     uint32_t number = 0;
     while (number < vain->taken && !question_id_equal(&vain->ids[number], id)) number++;
     return number;
@@ -20,7 +20,7 @@ static uint64_t newest_seq(const struct vain_question *question) {
 }
 
 /* Takes a free slot, or the least recently updated one. */
-static uint32_t make_place(struct vain *vain, const struct question_id *id) {
+static uint32_t ignored_make_slot(struct vain *vain, const struct question_id *id) {
     uint32_t place = 0;
     if (vain->taken < VAIN_QUESTIONS) {
         place = vain->taken++;
@@ -33,15 +33,15 @@ static uint32_t make_place(struct vain *vain, const struct question_id *id) {
     return place;
 }
 
-static bool is_behind(const struct vain_item *item, const struct vain_item *other) {
+static bool ignored_is_behind(const struct vain_item *item, const struct vain_item *other) {
     return item->seq > other->seq || (item->seq == other->seq && item->index > other->index);
 }
 
 void vain_add(struct vain *vain, const struct question_id *id, const struct vain_item *item) {
-    uint32_t number = number_of(vain, id);
-    if (number == vain->taken) number = make_place(vain, id);
+    uint32_t number = ignored_number_of(vain, id);
+    if (number == vain->taken) number = ignored_make_slot(vain, id);
     struct vain_question *question = &vain->questions[number];
-    if (question->named > 0 && !is_behind(item, &question->newest[0])) return;
+    if (question->named > 0 && !ignored_is_behind(item, &question->newest[0])) return;
     if (question->named < VAIN_NAMED) question->named++;
     memmove(question->newest + 1, question->newest, (question->named - 1) * sizeof *item);
     question->newest[0] = *item;
@@ -50,7 +50,7 @@ void vain_add(struct vain *vain, const struct question_id *id, const struct vain
 }
 
 const struct vain_question *vain_find(const struct vain *vain, const struct question_id *id) {
-    uint32_t number = number_of(vain, id);
+    uint32_t number = ignored_number_of(vain, id);
     return number < vain->taken && vain->questions[number].count > 0 ? &vain->questions[number] : NULL;
 }
 
@@ -76,7 +76,7 @@ uint32_t vain_changed(struct vain *vain) {
     return VAIN_QUESTIONS;
 }
 
-static void put_item(const struct vain_item *item, struct writer *writer) {
+static void ignored_put_item(const struct vain_item *item, struct writer *writer) {
     cbor_put_array(writer, 6);
     cbor_put_uint(writer, item->seq);
     cbor_put_uint(writer, item->index);
@@ -93,10 +93,10 @@ void vain_put(const struct vain *vain, uint32_t number, struct writer *writer) {
     cbor_put_bytes(writer, slice_of(vain->ids[number].bytes, QUESTION_ID_BYTES));
     cbor_put_uint(writer, question->count);
     cbor_put_array(writer, question->named);
-    for (uint32_t i = 0; i < question->named; i++) put_item(&question->newest[i], writer);
+    for (uint32_t i = 0; i < question->named; i++) ignored_put_item(&question->newest[i], writer);
 }
 
-static enum status take_item(struct reader *reader, struct vain_item *ret_item) {
+static enum status ignored_take_item(struct reader *reader, struct vain_item *ret_item) {
     struct slice why, observation;
     uint64_t index, is_retract;
     TRY(cbor_take_array_exactly(reader, 6));
@@ -115,8 +115,8 @@ static enum status take_item(struct reader *reader, struct vain_item *ret_item) 
     return STATUS_OK;
 }
 
-static enum status take_question(struct reader *reader, struct question_id *ret_id,
-                                 struct vain_question *ret_question) {
+static enum status ignored_take_question(struct reader *reader, struct question_id *ret_id,
+                                         struct vain_question *ret_question) {
     uint64_t named;
     TRY(cbor_take_array_exactly(reader, 3));
     TRY(cbor_take_bytes_exactly(reader, ret_id->bytes, QUESTION_ID_BYTES));
@@ -124,8 +124,9 @@ static enum status take_question(struct reader *reader, struct question_id *ret_
     TRY(cbor_take_array(reader, &named));
     if (named > VAIN_NAMED || named > ret_question->count) return STATUS_BAD_VALUE;
     for (uint32_t i = 0; i < named; i++) {
-        TRY(take_item(reader, &ret_question->newest[i]));
-        if (i > 0 && !is_behind(&ret_question->newest[i - 1], &ret_question->newest[i])) return STATUS_BAD_VALUE;
+        TRY(ignored_take_item(reader, &ret_question->newest[i]));
+        if (i > 0 && !ignored_is_behind(&ret_question->newest[i - 1], &ret_question->newest[i]))
+            return STATUS_BAD_VALUE;
     }
     ret_question->named = (uint32_t)named;
     return reader_end(reader);
@@ -136,8 +137,8 @@ enum status vain_take(struct vain *vain, uint32_t number, struct slice bytes) {
     struct question_id id;
     struct reader reader = reader_of(bytes);
     if (number >= VAIN_QUESTIONS) return STATUS_BAD_VALUE;
-    TRY(take_question(&reader, &id, &question));
-    uint32_t other = number_of(vain, &id);
+    TRY(ignored_take_question(&reader, &id, &question));
+    uint32_t other = ignored_number_of(vain, &id);
     if (other < vain->taken && vain->questions[other].count > 0) return STATUS_DUPLICATE;
     vain->ids[number] = id;
     vain->questions[number] = question;

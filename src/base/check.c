@@ -4,7 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 
-static void put(const char *text) {
+static void check_write_stderr(const char *text) {
     /* A short write is of no interest: the process ends on the next line. */
     ssize_t written = write(STDERR_FILENO, text, strlen(text));
     (void)written;
@@ -18,12 +18,12 @@ void check_failed(const char *expression, const char *file, int line) {
         digits[--at] = (char)('0' + line % 10);
         line /= 10;
     } while (line > 0 && at > 0);
-    put("CHECK failed: ");
-    put(expression);
-    put(" at ");
-    put(file);
-    put(":");
-    put(&digits[at]);
-    put("\n");
+    check_write_stderr("CHECK failed: ");
+    check_write_stderr(expression);
+    check_write_stderr(" at ");
+    check_write_stderr(file);
+    check_write_stderr(":");
+    check_write_stderr(&digits[at]);
+    check_write_stderr("\n");
     abort();
 }

@@ -10,14 +10,14 @@ enum { EXPONENT_MAX = 1000000 };
 
 /* The parts of the text: the value is sign * (the digits of whole and fraction in a row) * 10^(exponent - fraction).
  */
-struct parts {
+struct decimal_parts {
     bool is_negative;
     struct slice whole;
     struct slice fraction;
     int64_t exponent;
 };
 
-static bool take_one_of(struct reader *reader, char a, char b, char *ret_taken) {
+static bool decimal_take_one_of(struct reader *reader, char a, char b, char *ret_taken) {
     if (reader->bytes == 0 || (reader->data[0] != (uint8_t)a && reader->data[0] != (uint8_t)b)) return false;
     *ret_taken = (char)reader->data[0];
     reader->data++;
@@ -26,7 +26,7 @@ static bool take_one_of(struct reader *reader, char a, char b, char *ret_taken) 
 }
 
 /* The digits in front, maybe none. */
-static struct slice take_digits(struct reader *reader) {
+static struct slice decimal_take_digits(struct reader *reader) {
     struct slice digits = slice_of(reader->data, 0);
     while (reader->bytes > 0 && reader->data[0] >= '0' && reader->data[0] <= '9') {
         digits.bytes++;
@@ -36,10 +36,10 @@ static struct slice take_digits(struct reader *reader) {
     return digits;
 }
 
-static enum status take_exponent(struct reader *reader, int64_t *ret_exponent) {
+static enum status decimal_take_exponent(struct reader *reader, int64_t *ret_exponent) {
     char sign = '+';
-    (void)take_one_of(reader, '+', '-', &sign);
-    struct slice digits = take_digits(reader);
+    (void)decimal_take_one_of(reader, '+', '-', &sign);
+    struct slice digits = decimal_take_digits(reader);
     if (digits.bytes == 0) return STATUS_NOT_A_NUMBER;
     int64_t exponent = 0;
     for (size_t i = 0; i < digits.bytes && exponent < EXPONENT_MAX; i++) {
@@ -49,19 +49,19 @@ static enum status take_exponent(struct reader *reader, int64_t *ret_exponent) {
     return STATUS_OK;
 }
 
-static enum status take_parts(struct slice text, struct parts *ret_parts) {
+static enum status decimal_take_parts(struct slice text, struct decimal_parts *ret_parts) {
     struct reader reader = reader_of(text);
-    struct parts parts = {.fraction = {text.data, 0}};
+    struct decimal_parts parts = {.fraction = {text.data, 0}};
     char taken = '+';
-    (void)take_one_of(&reader, '+', '-', &taken);
+    (void)decimal_take_one_of(&reader, '+', '-', &taken);
     parts.is_negative = taken == '-';
-    parts.whole = take_digits(&reader);
+    parts.whole = decimal_take_digits(&reader);
     if (parts.whole.bytes == 0) return STATUS_NOT_A_NUMBER;
-    if (take_one_of(&reader, '.', '.', &taken)) {
-        parts.fraction = take_digits(&reader);
+    if (decimal_take_one_of(&reader, '.', '.', &taken)) {
+        parts.fraction = decimal_take_digits(&reader);
         if (parts.fraction.bytes == 0) return STATUS_NOT_A_NUMBER;
     }
-    if (take_one_of(&reader, 'e', 'E', &taken)) TRY(take_exponent(&reader, &parts.exponent));
+    if (decimal_take_one_of(&reader, 'e', 'E', &taken)) TRY(decimal_take_exponent(&reader, &parts.exponent));
     if (reader.bytes > 0) return STATUS_NOT_A_NUMBER;
     *ret_parts = parts;
     return STATUS_OK;
@@ -91,8 +91,8 @@ static enum status push_digits(struct slice digits, int64_t kept, bool is_negati
 
 enum status decimal_parse_wide(struct slice text, uint32_t scale, int128 *ret_value) {
     CHECK(scale <= DECIMAL_WIDE_SCALE_MAX);
-    struct parts parts;
-    TRY(take_parts(text, &parts));
+    struct decimal_parts parts;
+    TRY(decimal_take_parts(text, &parts));
     int64_t kept = (int64_t)parts.whole.bytes + parts.exponent + scale;
     int128 value = 0;
     TRY(push_digits(parts.whole, kept, parts.is_negative, &value));
@@ -115,7 +115,7 @@ enum status decimal_parse(struct slice text, uint32_t scale, int64_t *ret_value)
 }
 
 /* Ends behind the last digit that isn't zero, or with them all. */
-static void put(struct writer *writer, int64_t value, uint32_t scale, bool is_full) {
+static void decimal_put_digits(struct writer *writer, int64_t value, uint32_t scale, bool is_full) {
     CHECK(scale <= DECIMAL_SCALE_MAX);
     uint64_t magnitude = value < 0 ? 0 - (uint64_t)value : (uint64_t)value;
     uint64_t unit = 1;
@@ -132,6 +132,10 @@ static void put(struct writer *writer, int64_t value, uint32_t scale, bool is_fu
     }
 }
 
-void decimal_put(struct writer *writer, int64_t value, uint32_t scale) { put(writer, value, scale, false); }
+void decimal_put(struct writer *writer, int64_t value, uint32_t scale) {
+    decimal_put_digits(writer, value, scale, false);
+}
 
-void decimal_put_full(struct writer *writer, int64_t value, uint32_t scale) { put(writer, value, scale, true); }
+void decimal_put_full(struct writer *writer, int64_t value, uint32_t scale) {
+    decimal_put_digits(writer, value, scale, true);
+}

@@ -30,37 +30,37 @@ void outlet_put(struct outlet *outlet, const void *data, size_t bytes) {
     }
 }
 
-static void put_big_endian(struct outlet *outlet, uint64_t value, size_t bytes) {
+static void outlet_put_big_endian(struct outlet *outlet, uint64_t value, size_t bytes) {
     uint8_t field[8];
     for (size_t i = 0; i < bytes; i++) field[i] = (uint8_t)(value >> (8 * (bytes - 1 - i)));
     outlet_put(outlet, field, bytes);
 }
 
-void outlet_put_u8(struct outlet *outlet, uint8_t value) { put_big_endian(outlet, value, 1); }
-void outlet_put_u16(struct outlet *outlet, uint16_t value) { put_big_endian(outlet, value, 2); }
-void outlet_put_u32(struct outlet *outlet, uint32_t value) { put_big_endian(outlet, value, 4); }
-void outlet_put_u64(struct outlet *outlet, uint64_t value) { put_big_endian(outlet, value, 8); }
+void outlet_put_u8(struct outlet *outlet, uint8_t value) { outlet_put_big_endian(outlet, value, 1); }
+void outlet_put_u16(struct outlet *outlet, uint16_t value) { outlet_put_big_endian(outlet, value, 2); }
+void outlet_put_u32(struct outlet *outlet, uint32_t value) { outlet_put_big_endian(outlet, value, 4); }
+void outlet_put_u64(struct outlet *outlet, uint64_t value) { outlet_put_big_endian(outlet, value, 8); }
 void outlet_put_flag(struct outlet *outlet, bool flag) { outlet_put_u8(outlet, flag ? 1 : 0); }
 void outlet_put_hash(struct outlet *outlet, const struct hash *hash) { outlet_put(outlet, hash->bytes, HASH_BYTES); }
 
 void outlet_put_i16s(struct outlet *outlet, const int16_t *values, size_t count) {
-    for (size_t i = 0; i < count; i++) put_big_endian(outlet, (uint16_t)values[i], 2);
+    for (size_t i = 0; i < count; i++) outlet_put_big_endian(outlet, (uint16_t)values[i], 2);
 }
 
 void outlet_put_i32s(struct outlet *outlet, const int32_t *values, size_t count) {
-    for (size_t i = 0; i < count; i++) put_big_endian(outlet, (uint32_t)values[i], 4);
+    for (size_t i = 0; i < count; i++) outlet_put_big_endian(outlet, (uint32_t)values[i], 4);
 }
 
 void outlet_put_i64s(struct outlet *outlet, const int64_t *values, size_t count) {
-    for (size_t i = 0; i < count; i++) put_big_endian(outlet, (uint64_t)values[i], 8);
+    for (size_t i = 0; i < count; i++) outlet_put_big_endian(outlet, (uint64_t)values[i], 8);
 }
 
 void outlet_put_u32s(struct outlet *outlet, const uint32_t *values, size_t count) {
-    for (size_t i = 0; i < count; i++) put_big_endian(outlet, values[i], 4);
+    for (size_t i = 0; i < count; i++) outlet_put_big_endian(outlet, values[i], 4);
 }
 
 void outlet_put_u64s(struct outlet *outlet, const uint64_t *values, size_t count) {
-    for (size_t i = 0; i < count; i++) put_big_endian(outlet, values[i], 8);
+    for (size_t i = 0; i < count; i++) outlet_put_big_endian(outlet, values[i], 8);
 }
 
 enum status reader_flag(struct reader *reader, bool *ret_flag) {

@@ -3,9 +3,9 @@
 #include "base/check.h"
 #include "base/num.h"
 
-static uint64_t rotated(uint64_t x, int k) { return x << k | x >> (64 - k); }
+static uint64_t prng_rotate_left(uint64_t x, int k) { return x << k | x >> (64 - k); }
 
-static uint64_t splitmix(uint64_t *state) {
+static uint64_t prng_splitmix(uint64_t *state) {
     uint64_t z = *state += 0x9e3779b97f4a7c15u;
     z = (z ^ z >> 30) * 0xbf58476d1ce4e5b9u;
     z = (z ^ z >> 27) * 0x94d049bb133111ebu;
@@ -14,20 +14,20 @@ static uint64_t splitmix(uint64_t *state) {
 
 struct prng prng_seeded(uint64_t seed) {
     struct prng prng;
-    for (int i = 0; i < 4; i++) prng.state[i] = splitmix(&seed);
+    for (int i = 0; i < 4; i++) prng.state[i] = prng_splitmix(&seed);
     return prng;
 }
 
 uint64_t prng_next(struct prng *prng) {
     uint64_t *s = prng->state;
-    uint64_t result = rotated(s[1] * 5, 7) * 9;
+    uint64_t result = prng_rotate_left(s[1] * 5, 7) * 9;
     uint64_t t = s[1] << 17;
     s[2] ^= s[0];
     s[3] ^= s[1];
     s[1] ^= s[2];
     s[0] ^= s[3];
     s[2] ^= t;
-    s[3] = rotated(s[3], 45);
+    s[3] = prng_rotate_left(s[3], 45);
     return result;
 }
 

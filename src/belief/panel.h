@@ -34,7 +34,7 @@ struct panel_reports {
 };
 
 struct observation {
-    struct entry entry;
+    struct table_entry entry;
     struct panel_reports *reports; /* NULL unless open or kept */
     struct wait wait;              /* for the end of its window, then for the end of its life */
 };

@@ -197,7 +197,7 @@ void pooling_depart(struct question *question, uint32_t member) {
         return;
     }
     for (uint32_t i = 0; i < question->table.count; i++) {
-        struct entry *entry = table_entry(&question->table, i);
+        struct table_entry *entry = table_entry(&question->table, i);
         if (entry->member != member) continue;
         entry->member = POOL_NOBODY;
         entry->state = ITEM_RETRACTED;

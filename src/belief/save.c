@@ -17,7 +17,7 @@ OUTLET_COVERS(struct question_counts, 40);
 OUTLET_COVERS(struct question, sizeof(struct question_parameters) + 32 + sizeof(struct question_counts) +
                                    sizeof(struct table) + sizeof(struct expiry_queue) + 4 + sizeof(struct panel) +
                                    sizeof(struct pooling));
-OUTLET_COVERS(struct observation, sizeof(struct entry) + sizeof(void *) + sizeof(struct wait));
+OUTLET_COVERS(struct observation, sizeof(struct table_entry) + sizeof(void *) + sizeof(struct wait));
 OUTLET_COVERS(struct panel_report, 32);
 OUTLET_COVERS(struct panel_reports, sizeof(struct member_set) + 8);
 

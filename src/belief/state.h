@@ -114,7 +114,7 @@ enum { ITEM_LIVE = 0, ITEM_RETRACTED = 1 };
 
 /* The first k - 1 centred values; the last is what makes their sum zero. */
 struct pooled_item {
-    struct entry entry;
+    struct table_entry entry;
     int64_t y[];
 };
 

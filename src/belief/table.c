@@ -22,7 +22,7 @@ void holder_give(struct holder holder, void *piece, size_t bytes) {
 }
 
 void table_init(struct table *table, size_t entry_bytes) {
-    CHECK(entry_bytes >= sizeof(struct entry) && entry_bytes % 8 == 0);
+    CHECK(entry_bytes >= sizeof(struct table_entry) && entry_bytes % 8 == 0);
     *table = (struct table){.entry_bytes = entry_bytes};
 }
 
@@ -125,11 +125,11 @@ static uint32_t key_hash(const struct hash *observation, uint32_t member) {
     return (uint32_t)(mixed ^ (mixed >> 32));
 }
 
-struct entry *table_entry(const struct table *table, uint32_t number) {
+struct table_entry *table_entry(const struct table *table, uint32_t number) {
     CHECK(number < table->count);
     if (table_shares_chunk(table, number / CHUNK_ENTRIES)) table_fetch_chunk(table, number / CHUNK_ENTRIES);
     uint8_t *chunk = table->chunks[number / CHUNK_ENTRIES];
-    return (struct entry *)(void *)(chunk + (number % CHUNK_ENTRIES) * table->entry_bytes);
+    return (struct table_entry *)(void *)(chunk + (number % CHUNK_ENTRIES) * table->entry_bytes);
 }
 
 uint32_t table_find(const struct table *table, const struct hash *observation, uint32_t member) {
@@ -140,7 +140,7 @@ uint32_t table_find(const struct table *table, const struct hash *observation, u
     for (uint32_t at = hash & mask; table->slots[at] != 0; at = (at + 1) & mask) {
         if ((uint32_t)(table->slots[at] >> 32) != hash) continue;
         uint32_t number = (uint32_t)table->slots[at] - 1;
-        const struct entry *entry = table_entry(table, number);
+        const struct table_entry *entry = table_entry(table, number);
         if (entry->member == member && hash_equal(&entry->observation, observation)) return number;
     }
     return TABLE_NONE;
@@ -151,7 +151,7 @@ static struct probe_table table_index(const struct table *table) {
 }
 
 /* What the index holds for an entry. */
-static uint64_t table_slot_of(const struct entry *entry, uint32_t number) {
+static uint64_t table_slot_of(const struct table_entry *entry, uint32_t number) {
     return (uint64_t)key_hash(&entry->observation, entry->member) << 32 | (number + 1);
 }
 
@@ -215,8 +215,8 @@ enum status table_reserve(struct table *table, struct holder holder) {
     return reserve_chunk(table, holder);
 }
 
-static void free_place(struct table *table, uint32_t number) {
-    struct entry *entry = table_entry(table, number);
+static void table_free_place(struct table *table, uint32_t number) {
+    struct table_entry *entry = table_entry(table, number);
     entry->state = TABLE_FREE;
     entry->member = table->free;
     table->free = number + 1;
@@ -225,27 +225,27 @@ static void free_place(struct table *table, uint32_t number) {
 enum status table_widen(struct table *table, struct holder holder, uint32_t count) {
     while (table->count < count) {
         TRY(reserve_chunk(table, holder));
-        free_place(table, table->count++);
+        table_free_place(table, table->count++);
     }
     return STATUS_OK;
 }
 
 /* A free place, cleared, or the one behind the last. */
-static uint32_t take_place(struct table *table) {
+static uint32_t table_take_place(struct table *table) {
     if (table->free == 0) {
         CHECK((uint64_t)(table->count + 1) * 4 <= (uint64_t)table->slot_count * 3);
         return table->count++;
     }
     uint32_t number = table->free - 1;
-    struct entry *entry = table_entry(table, number);
+    struct table_entry *entry = table_entry(table, number);
     table->free = entry->member;
     memset(entry, 0, table->entry_bytes);
     return number;
 }
 
 uint32_t table_add(struct table *table, const struct hash *observation, uint32_t member) {
-    uint32_t number = take_place(table);
-    struct entry *entry = table_entry(table, number);
+    uint32_t number = table_take_place(table);
+    struct table_entry *entry = table_entry(table, number);
     entry->observation = *observation;
     entry->member = member;
     uint64_t slot = table_slot_of(entry, number);
@@ -255,10 +255,10 @@ uint32_t table_add(struct table *table, const struct hash *observation, uint32_t
 }
 
 void table_remove(struct table *table, uint32_t number) {
-    struct entry *entry = table_entry(table, number);
+    struct table_entry *entry = table_entry(table, number);
     CHECK(entry->state != TABLE_FREE);
     uint64_t slot = table_slot_of(entry, number);
     table_fetch_cluster(table, (uint32_t)(slot >> 32));
     probe_remove(table_index(table), slot);
-    free_place(table, number);
+    table_free_place(table, number);
 }

@@ -26,7 +26,7 @@ void *holder_take(struct holder holder, size_t bytes);
 void holder_give(struct holder holder, void *piece, size_t bytes);
 
 /* How every entry begins. `state` and what follows it belong to the mode of the question. */
-struct entry {
+struct table_entry {
     struct hash observation;
     uint32_t member; /* 0 where entries are per observation */
     uint32_t state;
@@ -70,6 +70,6 @@ uint32_t table_add(struct table *table, const struct hash *observation, uint32_t
 /* Takes it out; its number is the next one's that is added. */
 void table_remove(struct table *table, uint32_t number);
 /* Valid until the table is freed. */
-struct entry *table_entry(const struct table *table, uint32_t number);
+struct table_entry *table_entry(const struct table *table, uint32_t number);
 
 #endif

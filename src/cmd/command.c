@@ -19,7 +19,8 @@ void command_print_json(json_t *json, size_t flags) {
 }
 
 /* Messages quote users, files and members, so they are sanitised for the terminal. */
-static void say(const struct invocation *invocation, const char *error, char *sentence, const char *hint) {
+static void command_print_error(const struct invocation *invocation, const char *error, char *sentence,
+                                const char *hint) {
     screen_clean(sentence);
     if (!invocation->json) {
         (void)fflush(stdout);
@@ -36,7 +37,7 @@ int command_refuse(const struct invocation *invocation, const char *error, const
     va_start(arguments, format);
     (void)vsnprintf(sentence, sizeof sentence, format, arguments);
     va_end(arguments);
-    say(invocation, error, sentence, "");
+    command_print_error(invocation, error, sentence, "");
     return COMMAND_REFUSED;
 }
 
@@ -48,7 +49,7 @@ int command_misuse(const struct invocation *invocation, const char *format, ...)
     (void)vsnprintf(sentence, sizeof sentence, format, arguments);
     va_end(arguments);
     (void)snprintf(hint, sizeof hint, " (see: credimus %s --help)", invocation->command->name);
-    say(invocation, status_name(STATUS_USAGE), sentence, hint);
+    command_print_error(invocation, status_name(STATUS_USAGE), sentence, hint);
     return COMMAND_USAGE;
 }
 

@@ -314,7 +314,7 @@ static void print_zsh(void) {
                  "fi\n");
 }
 
-static int run(const struct invocation *invocation) {
+static int completion_run(const struct invocation *invocation) {
     static const struct {
         const char *name;
         void (*print)(void);
@@ -334,5 +334,5 @@ const struct command command_completion = {
     .more = "To use it in this session: source <(credimus completion bash). The package installs it for all users.",
     .arguments_min = 1,
     .arguments_max = 1,
-    .run = run,
+    .run = completion_run,
 };

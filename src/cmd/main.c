@@ -23,7 +23,7 @@ static bool is_help(const char *word) {
 }
 
 /* "key" is not a command, but some commands begin with it. */
-static bool print_family(FILE *out, const char *word) {
+static bool main_print_family(FILE *out, const char *word) {
     bool found = false;
     size_t bytes = strlen(word);
     for (const struct command *const *at = commands; *at != NULL; at++) {
@@ -34,7 +34,7 @@ static bool print_family(FILE *out, const char *word) {
     return found;
 }
 
-static int run(const struct command *command, int count, char **arguments) {
+static int main_run_command(const struct command *command, int count, char **arguments) {
     struct invocation invocation;
     char error[OPTIONS_ERROR_BYTES];
     if (options_parse(command, count, arguments, &invocation, error) != STATUS_OK) {
@@ -53,7 +53,7 @@ static int main_refuse_unknown(int count, char **arguments) {
     struct typo one = {.typed = arguments[0]}, two = {.typed = both};
     for (const struct command *const *at = commands; *at != NULL; at++)
         typo_offer(strchr((*at)->name, ' ') != NULL ? &two : &one, (*at)->name);
-    if (two.nearest == NULL && print_family(stderr, arguments[0])) return COMMAND_USAGE;
+    if (two.nearest == NULL && main_print_family(stderr, arguments[0])) return COMMAND_USAGE;
     const struct typo *typo = two.nearest != NULL ? &two : &one;
     (void)fprintf(stderr, "credimus: unknown command \"%s\"; ", screen_cleaned(typo->typed, shown, sizeof shown));
     if (typo->nearest != NULL)
@@ -63,39 +63,39 @@ static int main_refuse_unknown(int count, char **arguments) {
     return COMMAND_USAGE;
 }
 
-static int help(int count, char **arguments) {
+static int main_help(int count, char **arguments) {
     for (const struct command *const *at = commands; count > 0 && *at != NULL; at++) {
         if (words_matched(*at, count, arguments) != count) continue;
         options_print_help(stdout, *at);
         return COMMAND_DONE;
     }
-    if (count > 0 && print_family(stdout, arguments[0])) return COMMAND_DONE;
+    if (count > 0 && main_print_family(stdout, arguments[0])) return COMMAND_DONE;
     if (count > 0) return main_refuse_unknown(count, arguments);
     options_print_commands(stdout);
     return COMMAND_DONE;
 }
 
-static int dispatch(int count, char **arguments) {
+static int main_dispatch(int count, char **arguments) {
     if (count == 0) {
         options_print_commands(stderr);
         return COMMAND_USAGE;
     }
-    if (is_help(arguments[0])) return help(count - 1, arguments + 1);
+    if (is_help(arguments[0])) return main_help(count - 1, arguments + 1);
     if (strcmp(arguments[0], "--version") == 0) {
         (void)printf("credimus %s\n", CREDIMUS_VERSION);
         return COMMAND_DONE;
     }
     for (const struct command *const *at = commands; *at != NULL; at++) {
         int words = words_matched(*at, count, arguments);
-        if (words > 0) return run(*at, count - words, arguments + words);
+        if (words > 0) return main_run_command(*at, count - words, arguments + words);
     }
-    if (count == 2 && is_help(arguments[1]) && print_family(stdout, arguments[0])) return COMMAND_DONE;
+    if (count == 2 && is_help(arguments[1]) && main_print_family(stdout, arguments[0])) return COMMAND_DONE;
     return main_refuse_unknown(count, arguments);
 }
 
 /* Lost output is a failure. The original errno is gone and the buffer may be empty, so one more byte is written to
  * learn the reason. */
-static int finish(int status) {
+static int main_flush_output(int status) {
     errno = 0;
     if (ferror(stdout) != 0) (void)putchar('\n');
     bool is_written = fflush(stdout) == 0 && ferror(stdout) == 0;
@@ -108,5 +108,5 @@ static int finish(int status) {
 int main(int count, char **arguments) {
     /* A closed peer or pipe should fail the write, not kill the process. */
     (void)signal(SIGPIPE, SIG_IGN);
-    return finish(dispatch(count - 1, arguments + 1));
+    return main_flush_output(main_dispatch(count - 1, arguments + 1));
 }

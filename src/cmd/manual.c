@@ -18,7 +18,7 @@ enum { PATH_BYTES = 4096, NAME_BYTES = 128, LINE_BYTES = 4096, LINE_COLUMNS = 66
 /* The date of the text, not of the build, so that builds are reproducible. */
 #define MANUAL_DATE "November 22, 2026"
 
-static _Noreturn void fail(const char *what, const char *path) {
+static _Noreturn void manual_fail(const char *what, const char *path) {
     (void)fprintf(stderr, "credimus-manual: %s %s: %s\n", what, path, strerror(errno));
     exit(1);
 }
@@ -34,7 +34,7 @@ static void page_name(const struct command *command, char ret_name[NAME_BYTES]) 
 /* --- roff --- */
 
 /* One character of a text. Backquotes come in pairs. */
-static void put_character(FILE *out, char character, bool *is_quoted) {
+static void manual_put_character(FILE *out, char character, bool *is_quoted) {
     switch (character) {
     case '\\': (void)fputs("\\e", out); return;
     case '-': (void)fputs("\\-", out); return;
@@ -76,7 +76,7 @@ static void put_text(FILE *out, const char *text) {
         if (is_hyphen(text, at)) {
             (void)fputc('-', out);
         } else {
-            put_character(out, *at, &is_quoted);
+            manual_put_character(out, *at, &is_quoted);
         }
     }
 }
@@ -180,7 +180,7 @@ static void put_fragment(FILE *out, const char *sources, const char *name, bool 
     bool is_examples = false;
     (void)snprintf(path, sizeof path, "%s/%s.in", sources, name);
     FILE *in = fopen(path, "r");
-    if (in == NULL && errno != ENOENT) fail("cannot read", path);
+    if (in == NULL && errno != ENOENT) manual_fail("cannot read", path);
     while (in != NULL && fgets(line, sizeof line, in) != NULL) {
         is_examples |= strcmp(line, ".Sh EXAMPLES\n") == 0;
         if (is_examples == examples) (void)fputs(line, out);
@@ -188,11 +188,11 @@ static void put_fragment(FILE *out, const char *sources, const char *name, bool 
     if (in != NULL) (void)fclose(in);
 }
 
-static FILE *open_page(const char *folder, const char *name) {
+static FILE *manual_open_page(const char *folder, const char *name) {
     char path[PATH_BYTES];
     (void)snprintf(path, sizeof path, "%s/%s.1", folder, name);
     FILE *out = fopen(path, "w");
-    if (out == NULL) fail("cannot write", path);
+    if (out == NULL) manual_fail("cannot write", path);
     (void)fprintf(out, ".Dd %s\n.Dt ", MANUAL_DATE);
     for (const char *at = name; *at != '\0'; at++) (void)fputc(toupper((unsigned char)*at), out);
     (void)fprintf(out, " 1\n.Os\n.Sh NAME\n.Nm %s\n", name);
@@ -200,13 +200,13 @@ static FILE *open_page(const char *folder, const char *name) {
 }
 
 static void close_page(FILE *out, const char *name) {
-    if (ferror(out) != 0 || fclose(out) != 0) fail("cannot write", name);
+    if (ferror(out) != 0 || fclose(out) != 0) manual_fail("cannot write", name);
 }
 
 static void write_command(const char *sources, const char *folder, const struct command *command) {
     char name[NAME_BYTES];
     page_name(command, name);
-    FILE *out = open_page(folder, name);
+    FILE *out = manual_open_page(folder, name);
     (void)fprintf(out, ".Nd ");
     put_words(out, command->help);
     (void)fputc('\n', out);
@@ -248,8 +248,8 @@ static void write_main(const char *sources, const char *folder) {
     char line[LINE_BYTES];
     (void)snprintf(path, sizeof path, "%s/credimus.in", sources);
     FILE *in = fopen(path, "r");
-    if (in == NULL) fail("cannot read", path);
-    FILE *out = open_page(folder, "credimus");
+    if (in == NULL) manual_fail("cannot read", path);
+    FILE *out = manual_open_page(folder, "credimus");
     while (fgets(line, sizeof line, in) != NULL) {
         if (strcmp(line, "@COMMANDS@\n") == 0) {
             put_commands(out);
@@ -267,10 +267,10 @@ static void make_folders(char *path) {
     for (char *at = path + 1; *at != '\0'; at++) {
         if (*at != '/') continue;
         *at = '\0';
-        if (mkdir(path, 0755) != 0 && errno != EEXIST) fail("cannot make", path);
+        if (mkdir(path, 0755) != 0 && errno != EEXIST) manual_fail("cannot make", path);
         *at = '/';
     }
-    if (mkdir(path, 0755) != 0 && errno != EEXIST) fail("cannot make", path);
+    if (mkdir(path, 0755) != 0 && errno != EEXIST) manual_fail("cannot make", path);
 }
 
 int main(int count, char **arguments) {

@@ -94,7 +94,8 @@ static int option_index(const struct command *command, int found) {
     return -1;
 }
 
-static enum status take_option(struct invocation *invocation, int index, char ret_error[OPTIONS_ERROR_BYTES]) {
+static enum status options_take_option(struct invocation *invocation, int index,
+                                       char ret_error[OPTIONS_ERROR_BYTES]) {
     if (index == VALUE_HELP) invocation->help = true;
     if (index == VALUE_JSON) invocation->json = true;
     if (index == VALUE_URL) invocation->url = optarg;
@@ -155,7 +156,7 @@ static enum status take_options(struct invocation *invocation, int count, char *
             (void)snprintf(ret_error, OPTIONS_ERROR_BYTES, "%s needs a value", arguments[optind - 1]);
             return STATUS_USAGE;
         }
-        TRY(take_option(invocation, option_index(invocation->command, found), ret_error));
+        TRY(options_take_option(invocation, option_index(invocation->command, found), ret_error));
     }
 }
 
@@ -173,7 +174,7 @@ static bool options_takes_member(const struct command *command) {
 }
 
 /* The default for MEMBER_DIR, or NULL if the arguments include it. */
-static const char *member_of(const struct invocation *invocation, int count, char **arguments) {
+static const char *options_member_of(const struct invocation *invocation, int count, char **arguments) {
     const char *usual = getenv(OPTIONS_MEMBER_VARIABLE);
     if (!options_takes_member(invocation->command)) return NULL;
     if (invocation->url != NULL) return invocation->url;
@@ -183,7 +184,7 @@ static const char *member_of(const struct invocation *invocation, int count, cha
 }
 
 /* Names the required arguments after the first `count`. */
-static void name_missing(const struct command *command, uint32_t count, char ret_error[OPTIONS_ERROR_BYTES]) {
+static void options_name_missing(const struct command *command, uint32_t count, char ret_error[OPTIONS_ERROR_BYTES]) {
     const char *at = command->arguments;
     for (uint32_t i = 0; i < count && strchr(at, ' ') != NULL; i++) at = strchr(at, ' ') + 1;
     if (count > 0) {
@@ -203,11 +204,11 @@ static enum status take_arguments(struct invocation *invocation, int count, char
                        "--url needs an address like http://192.0.2.1:8100, not \"%.80s\"", invocation->url);
         return STATUS_USAGE;
     }
-    const char *member = member_of(invocation, count, arguments);
+    const char *member = options_member_of(invocation, count, arguments);
     uint32_t taken = 0;
     if (member != NULL) invocation->arguments[taken++] = member;
     if (count + (int)taken < (int)command->arguments_min) {
-        name_missing(command, (uint32_t)count + taken, ret_error);
+        options_name_missing(command, (uint32_t)count + taken, ret_error);
         return STATUS_USAGE;
     }
     if (count + (int)taken > (int)command->arguments_max) {

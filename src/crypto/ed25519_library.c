@@ -81,18 +81,18 @@ static const struct key_case keys[] = {
     {"0200000000000000000000000000000000000000000000000000000000000000", STATUS_BAD_KEY, STATUS_BAD_KEY},
 };
 
-static void take(const char *hex, uint8_t *ret_bytes, size_t bytes) {
+static void ed25519_case_from_hex(const char *hex, uint8_t *ret_bytes, size_t bytes) {
     CHECK(bytes_from_hex(slice_of_text(hex), ret_bytes, bytes) == STATUS_OK);
 }
 
-static bool judges(const struct signature_case *known) {
+static bool ed25519_case_passes(const struct signature_case *known) {
     uint8_t message[32];
     uint8_t key[KEY_BYTES];
     uint8_t signature[SIGNATURE_BYTES];
-    take(known->message, message, sizeof message);
-    take(known->key, key, sizeof key);
-    take(known->signature[0], signature, SIGNATURE_BYTES / 2);
-    take(known->signature[1], signature + SIGNATURE_BYTES / 2, SIGNATURE_BYTES / 2);
+    ed25519_case_from_hex(known->message, message, sizeof message);
+    ed25519_case_from_hex(known->key, key, sizeof key);
+    ed25519_case_from_hex(known->signature[0], signature, SIGNATURE_BYTES / 2);
+    ed25519_case_from_hex(known->signature[1], signature + SIGNATURE_BYTES / 2, SIGNATURE_BYTES / 2);
     return ed25519_verify(key, slice_of(message, sizeof message), signature) == known->verdict;
 }
 
@@ -105,10 +105,10 @@ static bool signs_as_published(void) {
     uint8_t key[KEY_BYTES];
     uint8_t published[SIGNATURE_BYTES];
     uint8_t signature[SIGNATURE_BYTES];
-    take("4ccd089b28ff96da9db6c346ec114e0f5b8a319f35aba624da8cf6ed4fb8a6fb", seed, sizeof seed);
-    take("92a009a9f0d4cab8720e820b5f642540a2b27b5416503f8fb3762223ebdb69da"
-         "085ac1e43e15996e458f3613d0f11d8c387b2eaeb4302aeeb00d291612bb0c00",
-         published, sizeof published);
+    ed25519_case_from_hex("4ccd089b28ff96da9db6c346ec114e0f5b8a319f35aba624da8cf6ed4fb8a6fb", seed, sizeof seed);
+    ed25519_case_from_hex("92a009a9f0d4cab8720e820b5f642540a2b27b5416503f8fb3762223ebdb69da"
+                          "085ac1e43e15996e458f3613d0f11d8c387b2eaeb4302aeeb00d291612bb0c00",
+                          published, sizeof published);
     ed25519_from_seed(seed, secret, key);
     ed25519_sign(secret, slice_of(message, sizeof message), signature);
     return memcmp(signature, published, sizeof published) == 0 &&
@@ -118,10 +118,10 @@ static bool signs_as_published(void) {
 enum status ed25519_library_check(void) {
     if (!signs_as_published()) return STATUS_BAD_SIGNATURE;
     for (size_t i = 0; i < sizeof disputed / sizeof disputed[0]; i++)
-        if (!judges(&disputed[i])) return STATUS_BAD_SIGNATURE;
+        if (!ed25519_case_passes(&disputed[i])) return STATUS_BAD_SIGNATURE;
     for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
         uint8_t key[KEY_BYTES];
-        take(keys[i].key, key, sizeof key);
+        ed25519_case_from_hex(keys[i].key, key, sizeof key);
         if (ed25519_key_check(key) != keys[i].brought) return STATUS_BAD_KEY;
         if (ed25519_key_check_stored(key) != keys[i].stored) return STATUS_BAD_KEY;
     }

@@ -161,7 +161,7 @@ enum status merkle_consistency_check(uint64_t old_size, const struct hash *old_r
 
 /* Making proofs. */
 
-struct source {
+struct merkle_source {
     merkle_read *read;
     void *context;
     uint64_t size; /* leaves of the whole tree */
@@ -169,7 +169,8 @@ struct source {
 
 /* The root over leaves begin .. end - 1, which must be a subtree of the RFC's splits: then it is the fold of one
  * complete node for each bit of its size, the largest leftmost. */
-static enum status subtree_root(const struct source *source, uint64_t begin, uint64_t end, struct hash *ret_root) {
+static enum status subtree_root(const struct merkle_source *source, uint64_t begin, uint64_t end,
+                                struct hash *ret_root) {
     uint64_t rest = end - begin;
     struct hash root;
     bool is_first = true;
@@ -196,7 +197,8 @@ struct path {
 
 /* Adds the sibling of every node on the way from node `index` of `level` up to the root. The last node of a level has
  * none when it is a left one; a right sibling may be cut short by the end of the tree. */
-static enum status add_siblings(const struct source *source, uint32_t level, uint64_t index, struct path *path) {
+static enum status add_siblings(const struct merkle_source *source, uint32_t level, uint64_t index,
+                                struct path *path) {
     uint64_t last = (source->size - 1) >> level;
     for (; last > 0; level++, index >>= 1, last >>= 1) {
         uint64_t sibling = index ^ 1;
@@ -210,7 +212,7 @@ static enum status add_siblings(const struct source *source, uint32_t level, uin
     return STATUS_OK;
 }
 
-static void hand_out(const struct path *path, struct hash ret_proof[MERKLE_PROOF_MAX], size_t *ret_count) {
+static void merkle_copy_proof(const struct path *path, struct hash ret_proof[MERKLE_PROOF_MAX], size_t *ret_count) {
     for (size_t i = 0; i < path->count; i++) ret_proof[i] = path->hashes[i];
     *ret_count = path->count;
 }
@@ -218,17 +220,17 @@ static void hand_out(const struct path *path, struct hash ret_proof[MERKLE_PROOF
 enum status merkle_inclusion_make(uint64_t index, uint64_t size, merkle_read *read, void *context,
                                   struct hash ret_proof[MERKLE_PROOF_MAX], size_t *ret_count) {
     if (index >= size) return STATUS_BAD_VALUE;
-    struct source source = {read, context, size};
+    struct merkle_source source = {read, context, size};
     struct path path = {.count = 0};
     TRY(add_siblings(&source, 0, index, &path));
-    hand_out(&path, ret_proof, ret_count);
+    merkle_copy_proof(&path, ret_proof, ret_count);
     return STATUS_OK;
 }
 
 enum status merkle_consistency_make(uint64_t old_size, uint64_t new_size, merkle_read *read, void *context,
                                     struct hash ret_proof[MERKLE_PROOF_MAX], size_t *ret_count) {
     if (old_size > new_size) return STATUS_BAD_VALUE;
-    struct source source = {read, context, new_size};
+    struct merkle_source source = {read, context, new_size};
     struct path path = {.count = 0};
     if (old_size > 0 && old_size < new_size) {
         /* The last complete node of the old tree is where both trees meet; as the old root it needs no sending. */
@@ -240,7 +242,7 @@ enum status merkle_consistency_make(uint64_t old_size, uint64_t new_size, merkle
         }
         TRY(add_siblings(&source, level, index, &path));
     }
-    hand_out(&path, ret_proof, ret_count);
+    merkle_copy_proof(&path, ret_proof, ret_count);
     return STATUS_OK;
 }
 
@@ -249,6 +251,6 @@ enum status merkle_root_of_size(uint64_t size, merkle_read *read, void *context,
         empty_root(ret_root);
         return STATUS_OK;
     }
-    struct source source = {read, context, size};
+    struct merkle_source source = {read, context, size};
     return subtree_root(&source, 0, size, ret_root);
 }

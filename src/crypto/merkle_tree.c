@@ -52,7 +52,7 @@ void merkle_tree_set(struct merkle_tree *tree, uint64_t index, const struct hash
 
 uint64_t merkle_tree_count(const struct merkle_tree *tree) { return tree->count; }
 
-static enum status read_node(void *context, uint32_t level, uint64_t index, struct hash *ret_hash) {
+static enum status merkle_tree_read_node(void *context, uint32_t level, uint64_t index, struct hash *ret_hash) {
     const struct merkle_tree *tree = context;
     CHECK(level < MERKLE_LEVELS_MAX && index < tree->count >> level);
     *ret_hash = tree->nodes[level_start(tree->capacity, level) + index];
@@ -61,11 +61,11 @@ static enum status read_node(void *context, uint32_t level, uint64_t index, stru
 
 void merkle_tree_root(const struct merkle_tree *tree, struct hash *ret_root) {
     struct merkle_tree view = *tree;
-    CHECK(merkle_root_of_size(view.count, read_node, &view, ret_root) == STATUS_OK);
+    CHECK(merkle_root_of_size(view.count, merkle_tree_read_node, &view, ret_root) == STATUS_OK);
 }
 
 enum status merkle_tree_inclusion(const struct merkle_tree *tree, uint64_t index,
                                   struct hash ret_proof[MERKLE_PROOF_MAX], size_t *ret_count) {
     struct merkle_tree view = *tree;
-    return merkle_inclusion_make(index, view.count, read_node, &view, ret_proof, ret_count);
+    return merkle_inclusion_make(index, view.count, merkle_tree_read_node, &view, ret_proof, ret_count);
 }

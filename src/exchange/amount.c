@@ -27,7 +27,7 @@ static size_t without_blanks(struct slice text, char *ret_text) {
     return kept;
 }
 
-static void drop(char *text, char sign) {
+static void amount_drop_sign(char *text, char sign) {
     char *to = text;
     for (const char *at = text; *at != '\0'; at++)
         if (*at != sign) *to++ = *at;
@@ -41,12 +41,12 @@ static enum status settle_commas(char *text, bool has_decimal_comma) {
     if (comma == NULL) return STATUS_OK;
     bool is_group = strspn(comma + 1, "0123456789") == GROUP_DIGITS && comma[1 + GROUP_DIGITS] == '\0';
     if ((point != NULL && comma < point) || strchr(text, ',') != comma) {
-        drop(text, ',');
+        amount_drop_sign(text, ',');
         return STATUS_OK;
     }
     if (point == NULL && !has_decimal_comma && is_group) return STATUS_BAD_VALUE;
     *comma = ';';
-    drop(text, '.');
+    amount_drop_sign(text, '.');
     *strchr(text, ';') = '.';
     return STATUS_OK;
 }

@@ -13,7 +13,7 @@ static bool at_break(const char *at, const char *end, char separator) {
 }
 
 /* From the character after the opening quote; doubled quotes become one. */
-static enum status take_quoted(char **at, char *end, char separator, uint64_t *lines, struct slice *ret_field) {
+static enum status csv_take_quoted(char **at, char *end, char separator, uint64_t *lines, struct slice *ret_field) {
     char *from = *at;
     char *to = from;
     for (char *next = from;; next++) {
@@ -67,7 +67,7 @@ enum status csv_next(struct csv *csv, struct csv_record *ret_record) {
         struct slice *field = &record.fields[record.count++];
         bool quoted = at < csv->end && *at == '"';
         if (quoted) at++;
-        TRY(quoted ? take_quoted(&at, csv->end, csv->separator, &lines, field)
+        TRY(quoted ? csv_take_quoted(&at, csv->end, csv->separator, &lines, field)
                    : take_bare(&at, csv->end, csv->separator, field));
         if (at == csv->end || *at != csv->separator) break;
         at++;

@@ -10,7 +10,7 @@ enum { LABEL_BYTES_MAX = 63, PORT_DIGITS_MAX = 5, V4_BYTES = 4, V6_BYTES = 16 };
 
 /* Domains. */
 
-static bool is_plain(struct slice text) {
+static bool host_is_plain(struct slice text) {
     for (size_t i = 0; i < text.bytes; i++)
         if (text.data[i] >= 0x80) return false;
     return true;
@@ -57,7 +57,7 @@ bool host_domain(struct slice text, char ret_host[HOST_BYTES_MAX + 1]) {
     char host[HOST_BYTES_MAX + 1] = "";
     if (text.bytes > 0 && text.data[text.bytes - 1] == '.') text.bytes--;
     if (text.bytes == 0 || memchr(text.data, '\0', text.bytes) != NULL) return false;
-    if (!is_plain(text)) {
+    if (!host_is_plain(text)) {
         if (!to_ascii(text, host)) return false;
     } else if (text.bytes <= HOST_BYTES_MAX) {
         memcpy(host, text.data, text.bytes);
@@ -79,7 +79,7 @@ struct address {
     uint8_t bytes[V6_BYTES];
 };
 
-static bool read_number(const char *text, unsigned most, unsigned *ret_number) {
+static bool host_read_number(const char *text, unsigned most, unsigned *ret_number) {
     unsigned number = 0;
     size_t digits = strspn(text, "0123456789");
     if (digits == 0 || digits > 3 || text[digits] != '\0' || (digits > 1 && text[0] == '0')) return false;
@@ -89,7 +89,7 @@ static bool read_number(const char *text, unsigned most, unsigned *ret_number) {
 }
 
 /* ::ffff:192.0.2.1 is how IPv6 sockets show an IPv4 address (RFC 4291, 2.5.5.2). */
-static void unmap(struct address *address) {
+static void host_unmap(struct address *address) {
     static const uint8_t mapped[] = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff};
     if (address->family != AF_INET6 || address->bits < 8 * sizeof mapped) return;
     if (memcmp(address->bytes, mapped, sizeof mapped) != 0) return;
@@ -112,31 +112,31 @@ static bool read_address(struct slice text, struct address *ret_address) {
     }
     unsigned most = address.family == AF_INET ? 8 * V4_BYTES : 8 * V6_BYTES;
     address.bits = most;
-    if (slash != NULL && !read_number(slash + 1, most, &address.bits)) return false;
-    unmap(&address);
+    if (slash != NULL && !host_read_number(slash + 1, most, &address.bits)) return false;
+    host_unmap(&address);
     *ret_address = address;
     return true;
 }
 
-static bool is_whole(const struct address *address) {
+static bool host_is_whole(const struct address *address) {
     return address->bits == (address->family == AF_INET ? 8 * V4_BYTES : 8 * V6_BYTES);
 }
 
-static bool put_address(const struct address *address, char ret_host[HOST_BYTES_MAX + 1]) {
+static bool host_put_address(const struct address *address, char ret_host[HOST_BYTES_MAX + 1]) {
     return inet_ntop(address->family, address->bytes, ret_host, HOST_BYTES_MAX + 1) != NULL;
 }
 
 bool host_address(struct slice text, char ret_host[HOST_BYTES_MAX + 1]) {
     struct address address;
-    return read_address(text, &address) && is_whole(&address) && put_address(&address, ret_host);
+    return read_address(text, &address) && host_is_whole(&address) && host_put_address(&address, ret_host);
 }
 
 bool host_network(struct slice text, char ret_host[HOST_BYTES_MAX + 1]) {
     struct address address;
-    if (!read_address(text, &address) || is_whole(&address)) return false;
+    if (!read_address(text, &address) || host_is_whole(&address)) return false;
     for (unsigned bit = address.bits; bit < 8 * V6_BYTES; bit++)
         address.bytes[bit / 8] &= (uint8_t) ~(0x80u >> bit % 8);
-    if (!put_address(&address, ret_host)) return false;
+    if (!host_put_address(&address, ret_host)) return false;
     size_t bytes = strlen(ret_host);
     (void)snprintf(ret_host + bytes, HOST_BYTES_MAX + 1 - bytes, "/%u", address.bits);
     return true;

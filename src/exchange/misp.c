@@ -18,7 +18,7 @@
 #include "exchange/misp_value.h"
 #include "exchange/moment.h"
 
-enum field {
+enum misp_field {
     ID,
     UUID,
     TYPE,
@@ -41,11 +41,11 @@ static const char *const names[FIELDS] = {"id",           "uuid",         "type"
 
 enum { TEXT_BYTES_MAX = 100, DERIVED_BYTES = 16, NO_FIELD = FIELDS };
 
-enum role { ROLE_OTHER, ROLE_SIGHTING, ROLE_ATTRIBUTE, ROLE_ORGANISATION, ROLE_EVENT, ROLE_OBJECT, ROLE_TAG };
+enum misp_role { ROLE_OTHER, ROLE_SIGHTING, ROLE_ATTRIBUTE, ROLE_ORGANISATION, ROLE_EVENT, ROLE_OBJECT, ROLE_TAG };
 
 /* One open object, by its depth. */
-struct frame {
-    enum role role;
+struct misp_frame {
+    enum misp_role role;
     uint64_t line;
     unsigned field;        /* whose value comes next; NO_FIELD: none of ours */
     uint32_t reports_from; /* how many reports there were before it */
@@ -61,10 +61,10 @@ struct frame {
 struct misp {
     struct tokens *tokens;
     struct reports *reports;
-    struct frame frames[TOKENS_DEPTH_MAX];
+    struct misp_frame frames[TOKENS_DEPTH_MAX];
 };
 
-static struct frame *frame_at(struct misp *misp, uint32_t depth) {
+static struct misp_frame *frame_at(struct misp *misp, uint32_t depth) {
     CHECK(depth < TOKENS_DEPTH_MAX);
     return &misp->frames[depth];
 }
@@ -78,10 +78,10 @@ static bool stands_under(const struct misp *misp, uint32_t depth, const char *ke
     return slice_equal(slice_of(level->key, level->key_bytes), slice_of_text(key));
 }
 
-static enum role role_of(const struct misp *misp, uint32_t depth) {
+static enum misp_role role_of(const struct misp *misp, uint32_t depth) {
     static const struct {
         const char *key;
-        enum role role;
+        enum misp_role role;
     } roles[] = {{"Sighting", ROLE_SIGHTING}, {"Attribute", ROLE_ATTRIBUTE}, {"Organisation", ROLE_ORGANISATION},
                  {"Orgc", ROLE_ORGANISATION}, {"Event", ROLE_EVENT},         {"Tag", ROLE_TAG},
                  {"Object", ROLE_OBJECT}};
@@ -108,7 +108,7 @@ static enum status keep_field(struct misp *misp, const char *name, const char *b
     return value_keep(misp->tokens, misp->reports, slice_of(text, (size_t)bytes), ret_text);
 }
 
-static enum status take_kind(struct misp *misp, const struct value *type, enum report_kind *ret_kind) {
+static enum status misp_take_kind(struct misp *misp, const struct value *type, enum report_kind *ret_kind) {
     static const enum report_kind kinds[] = {REPORT_SEEN, REPORT_FALSE_POSITIVE, REPORT_EXPIRED};
     if (!value_is_there(type)) return value_missing(misp->tokens, "type");
     if (type->kind != VALUE_TEXT && type->kind != VALUE_NUMBER)
@@ -120,7 +120,7 @@ static enum status take_kind(struct misp *misp, const struct value *type, enum r
     return STATUS_OK;
 }
 
-static enum status take_date(struct misp *misp, const char *name, const struct value *date, uint64_t *ret_us) {
+static enum status misp_take_date(struct misp *misp, const char *name, const struct value *date, uint64_t *ret_us) {
     if (!value_is_there(date)) return value_missing(misp->tokens, name);
     if (date->kind != VALUE_TEXT && date->kind != VALUE_NUMBER)
         return value_blame(misp->tokens, name, date, STATUS_BAD_TYPE, "a number was expected");
@@ -129,7 +129,8 @@ static enum status take_date(struct misp *misp, const char *name, const struct v
                        "whole seconds since 1970 were expected, up to the year 9999");
 }
 
-static enum status take_source(struct misp *misp, const struct frame *frame, struct report_text *ret_source) {
+static enum status misp_take_source(struct misp *misp, const struct misp_frame *frame,
+                                    struct report_text *ret_source) {
     if (is_said(&frame->organisation))
         return keep_field(misp, "Organisation.uuid", "", &frame->organisation, ret_source);
     if (is_said(&frame->fields[ORG_ID]))
@@ -137,15 +138,15 @@ static enum status take_source(struct misp *misp, const struct frame *frame, str
     return value_keep(misp->tokens, misp->reports, slice_of_text("unknown"), ret_source);
 }
 
-static enum status take_id(struct misp *misp, const struct frame *frame, struct report_text *ret_id) {
+static enum status misp_take_id(struct misp *misp, const struct misp_frame *frame, struct report_text *ret_id) {
     if (is_said(&frame->fields[UUID])) return keep_field(misp, "uuid", "", &frame->fields[UUID], ret_id);
     if (is_said(&frame->fields[ID])) return keep_field(misp, "id", "misp-", &frame->fields[ID], ret_id);
     return STATUS_OK;
 }
 
 /* Derives the subject from a type and value, and records it under the uuid for later references. */
-static enum status take_thing(struct misp *misp, const struct value *type, const struct value *value,
-                              struct report_text uuid, struct report_text *ret_subject) {
+static enum status misp_take_thing(struct misp *misp, const struct value *type, const struct value *value,
+                                   struct report_text uuid, struct report_text *ret_subject) {
     struct report_subject row = {.id = uuid};
     struct subject *subject = malloc(sizeof *subject);
     CHECK(subject != NULL);
@@ -162,7 +163,7 @@ static enum status take_thing(struct misp *misp, const struct value *type, const
 
 /* Takes the subject from the sighting itself, or leaves it empty. An attribute's number is local to one server, so it
  * can't serve as a shared name. */
-static enum status take_subject(struct misp *misp, const struct frame *frame, struct report *report) {
+static enum status misp_take_subject(struct misp *misp, const struct misp_frame *frame, struct report *report) {
     bool has_value = is_said(&frame->fields[VALUE]);
     if (is_said(&frame->fields[ATTRIBUTE_UUID])) {
         TRY(keep_field(misp, "attribute_uuid", "", &frame->fields[ATTRIBUTE_UUID], &report->about));
@@ -173,10 +174,12 @@ static enum status take_subject(struct misp *misp, const struct frame *frame, st
     }
     const struct value *value = has_value ? &frame->fields[VALUE] : &frame->content;
     if (!is_said(value) || value->is_cut) return STATUS_OK;
-    return take_thing(misp, has_value ? NULL : &frame->kind, value, report->about, &report->subject);
+    return misp_take_thing(misp, has_value ? NULL : &frame->kind, value, report->about, &report->subject);
 }
 
-static bool is_known(const struct report *report) { return report->subject.bytes > 0 || report->about.bytes > 0; }
+static bool misp_is_known(const struct report *report) {
+    return report->subject.bytes > 0 || report->about.bytes > 0;
+}
 
 /* An id for a report that has none: 16 bytes of the SHA-256 over what it says. */
 static enum status derive_id(struct misp *misp, struct report *report) {
@@ -205,25 +208,25 @@ static bool is_in_attribute(const struct misp *misp) {
     return false;
 }
 
-static enum status add(struct misp *misp, const struct report *report) {
+static enum status misp_add_report(struct misp *misp, const struct report *report) {
     enum status status = reports_add(misp->reports, report);
     if (status == STATUS_OK) return STATUS_OK;
     return tokens_blame(misp->tokens, status, "more than %u reports in one file; split it", REPORTS_MAX);
 }
 
-static enum status judge_sighting(struct misp *misp, const struct frame *frame) {
+static enum status misp_finish_sighting(struct misp *misp, const struct misp_frame *frame) {
     struct report report = {.count = 1, .confidence = CONFIDENCE_FULL, .line = frame->line};
-    TRY(take_kind(misp, &frame->fields[TYPE], &report.kind));
-    TRY(take_date(misp, "date_sighting", &frame->fields[DATE_SIGHTING], &report.at_us));
-    TRY(take_source(misp, frame, &report.source));
-    TRY(take_id(misp, frame, &report.id));
-    TRY(take_subject(misp, frame, &report));
-    if (is_known(&report)) {
+    TRY(misp_take_kind(misp, &frame->fields[TYPE], &report.kind));
+    TRY(misp_take_date(misp, "date_sighting", &frame->fields[DATE_SIGHTING], &report.at_us));
+    TRY(misp_take_source(misp, frame, &report.source));
+    TRY(misp_take_id(misp, frame, &report.id));
+    TRY(misp_take_subject(misp, frame, &report));
+    if (misp_is_known(&report)) {
         TRY(derive_id(misp, &report));
     } else if (!is_in_attribute(misp)) {
         return tokens_blame(misp->tokens, STATUS_MISSING, "the sighting has neither attribute_uuid nor value");
     }
-    return add(misp, &report);
+    return misp_add_report(misp, &report);
 }
 
 /* Attributes. */
@@ -239,7 +242,7 @@ static bool is_false(const struct value *value) {
 
 /* The organisation is filled in from the event. An attribute that lost "to_ids" or was deleted is no longer an
  * indicator. */
-static enum status publish(struct misp *misp, const struct frame *frame, const struct report *named) {
+static enum status misp_publish(struct misp *misp, const struct misp_frame *frame, const struct report *named) {
     struct report report = {.kind = REPORT_PUBLISHED,
                             .count = 1,
                             .confidence = CONFIDENCE_FULL,
@@ -249,15 +252,15 @@ static enum status publish(struct misp *misp, const struct frame *frame, const s
                             .id = named->about};
     if (!value_is_there(&frame->fields[TO_IDS])) return STATUS_OK;
     if (value_is_there(&frame->fields[TIMESTAMP]))
-        TRY(take_date(misp, "timestamp", &frame->fields[TIMESTAMP], &report.at_us));
+        TRY(misp_take_date(misp, "timestamp", &frame->fields[TIMESTAMP], &report.at_us));
     report.version_us = report.at_us;
     report.is_withdrawn = is_true(&frame->fields[DELETED]) || !is_true(&frame->fields[TO_IDS]);
     TRY(derive_id(misp, &report));
-    return add(misp, &report);
+    return misp_add_report(misp, &report);
 }
 
 /* Gives an attribute's sightings its subject. */
-static enum status name_sightings(struct misp *misp, const struct frame *frame, const struct report *named) {
+static enum status name_sightings(struct misp *misp, const struct misp_frame *frame, const struct report *named) {
     struct reports *reports = misp->reports;
     bool is_context = is_false(&frame->fields[TO_IDS]);
     uint32_t kept = frame->reports_from;
@@ -265,7 +268,7 @@ static enum status name_sightings(struct misp *misp, const struct frame *frame, 
         struct report report = reports->list[i];
         if (named->about.bytes > 0) report.about = named->about;
         if (named->subject.bytes > 0) report.subject = named->subject;
-        if (!is_known(&report))
+        if (!misp_is_known(&report))
             return tokens_blame(misp->tokens, STATUS_MISSING, "an attribute has sightings but no uuid or value");
         TRY(derive_id(misp, &report));
         bool says_nothing = is_context && report.kind == REPORT_SEEN;
@@ -276,14 +279,14 @@ static enum status name_sightings(struct misp *misp, const struct frame *frame, 
     return STATUS_OK;
 }
 
-static enum status judge_attribute(struct misp *misp, const struct frame *frame) {
+static enum status judge_attribute(struct misp *misp, const struct misp_frame *frame) {
     const struct value *value = &frame->fields[VALUE];
     struct report named = {0};
     if (is_said(&frame->fields[UUID])) TRY(keep_field(misp, "uuid", "", &frame->fields[UUID], &named.about));
     if (is_said(value) && !value->is_cut)
-        TRY(take_thing(misp, &frame->fields[TYPE], value, named.about, &named.subject));
+        TRY(misp_take_thing(misp, &frame->fields[TYPE], value, named.about, &named.subject));
     TRY(name_sightings(misp, frame, &named));
-    if (named.subject.bytes > 0) return publish(misp, frame, &named);
+    if (named.subject.bytes > 0) return misp_publish(misp, frame, &named);
     misp->reports->ignored++;
     return STATUS_OK;
 }
@@ -292,7 +295,7 @@ static enum status judge_attribute(struct misp *misp, const struct frame *frame)
 
 /* A distribution restricts without a tag: 0, "your organisation only", is TLP:AMBER+STRICT, and 4, a sharing group, is
  * a closed circle like TLP:AMBER. */
-static enum marking marking_of(const struct frame *frame) {
+static enum marking marking_of(const struct misp_frame *frame) {
     const struct value *distribution = &frame->fields[DISTRIBUTION];
     if (!is_said(distribution) || distribution->bytes != 1) return frame->marking;
     if (distribution->text[0] == '0') return marking_stricter(frame->marking, MARKING_AMBER_STRICT);
@@ -300,7 +303,7 @@ static enum marking marking_of(const struct frame *frame) {
 }
 
 /* The marking of an event, object or attribute covers everything in it, and its organisation is the publisher. */
-static enum status misp_hand_down(struct misp *misp, const struct frame *frame) {
+static enum status misp_hand_down(struct misp *misp, const struct misp_frame *frame) {
     struct reports *reports = misp->reports;
     struct report_text source = {0};
     enum marking marking = marking_of(frame);
@@ -327,7 +330,7 @@ static enum status name_sources(struct misp *misp) {
 
 static void open_object(struct misp *misp) {
     uint32_t depth = misp->tokens->depth - 1;
-    struct frame *frame = frame_at(misp, depth);
+    struct misp_frame *frame = frame_at(misp, depth);
     frame->role = role_of(misp, depth);
     frame->line = misp->tokens->line;
     frame->field = NO_FIELD;
@@ -339,7 +342,7 @@ static void open_object(struct misp *misp) {
 }
 
 /* Passes an object's fields up to the enclosing one. */
-static void tell_around(const struct frame *frame, struct frame *around) {
+static void tell_around(const struct misp_frame *frame, struct misp_frame *around) {
     if (frame->role == ROLE_ORGANISATION) around->organisation = frame->fields[UUID];
     if (frame->role == ROLE_TAG && is_said(&frame->fields[NAME])) {
         enum marking marking = marking_find(value_text(&frame->fields[NAME]));
@@ -357,14 +360,14 @@ static void tell_around(const struct frame *frame, struct frame *around) {
 }
 
 /* The object around an open value, past the list that it may be in. */
-static struct frame *frame_around(struct misp *misp, uint32_t depth) {
+static struct misp_frame *frame_around(struct misp *misp, uint32_t depth) {
     if (depth > 0 && !misp->tokens->levels[depth - 1].is_object) depth--;
     return depth > 0 && misp->tokens->levels[depth - 1].is_object ? frame_at(misp, depth - 1) : NULL;
 }
 
-static enum status misp_judge(struct misp *misp, const struct frame *frame, const struct frame *around) {
+static enum status misp_judge(struct misp *misp, const struct misp_frame *frame, const struct misp_frame *around) {
     if (frame->role == ROLE_SIGHTING || value_is_there(&frame->fields[DATE_SIGHTING])) {
-        TRY(judge_sighting(misp, frame));
+        TRY(misp_finish_sighting(misp, frame));
     } else if (frame->role == ROLE_ATTRIBUTE && (around == NULL || around->role != ROLE_SIGHTING)) {
         TRY(judge_attribute(misp, frame));
     }
@@ -372,8 +375,8 @@ static enum status misp_judge(struct misp *misp, const struct frame *frame, cons
 }
 
 static enum status close_object(struct misp *misp) {
-    const struct frame *frame = frame_at(misp, misp->tokens->depth);
-    struct frame *around = frame_around(misp, misp->tokens->depth);
+    const struct misp_frame *frame = frame_at(misp, misp->tokens->depth);
+    struct misp_frame *around = frame_around(misp, misp->tokens->depth);
     if (around != NULL) tell_around(frame, around);
     enum status status = misp_judge(misp, frame, around);
     if (status == STATUS_OK) return STATUS_OK;
@@ -382,21 +385,21 @@ static enum status close_object(struct misp *misp) {
     return reports_tolerate(misp->reports, status, &misp->tokens->blame);
 }
 
-static void take_key(struct misp *misp) {
-    struct frame *frame = frame_at(misp, misp->tokens->depth - 1);
+static void misp_take_key(struct misp *misp) {
+    struct misp_frame *frame = frame_at(misp, misp->tokens->depth - 1);
     unsigned field = 0;
     while (field < FIELDS && !tokens_text_is(misp->tokens, names[field])) field++;
     frame->field = field;
 }
 
 /* A value that is neither an object nor a list. */
-static enum status take_scalar(struct misp *misp, enum token token) {
+static enum status misp_take_scalar(struct misp *misp, enum token token) {
     struct tokens *tokens = misp->tokens;
     if (stands_under(misp, tokens->depth, "Sighting"))
         return tokens_blame(tokens, STATUS_BAD_TYPE, "a sighting, or a list of them, was expected");
     if (tokens->depth == 0) return tokens_blame(tokens, STATUS_BAD_TYPE, "an object or a list was expected");
     if (!tokens->levels[tokens->depth - 1].is_object) return STATUS_OK;
-    struct frame *frame = frame_at(misp, tokens->depth - 1);
+    struct misp_frame *frame = frame_at(misp, tokens->depth - 1);
     return frame->field == NO_FIELD ? STATUS_OK : value_take(tokens, token, &frame->fields[frame->field]);
 }
 
@@ -404,14 +407,14 @@ static enum status take_scalar(struct misp *misp, enum token token) {
 static void mark_field(struct misp *misp, enum token token) {
     uint32_t depth = misp->tokens->depth - 1;
     if (depth == 0 || !misp->tokens->levels[depth - 1].is_object) return;
-    struct frame *frame = frame_at(misp, depth - 1);
+    struct misp_frame *frame = frame_at(misp, depth - 1);
     if (frame->field == NO_FIELD) return;
     struct value *value = &frame->fields[frame->field];
     value->kind = token == TOKEN_OBJECT ? VALUE_OBJECT : VALUE_LIST;
     value->line = misp->tokens->line;
 }
 
-static enum status walk(struct misp *misp) {
+static enum status misp_walk(struct misp *misp) {
     enum token token;
     for (;;) {
         TRY(tokens_next(misp->tokens, &token));
@@ -424,8 +427,8 @@ static enum status walk(struct misp *misp) {
         case TOKEN_ARRAY: mark_field(misp, token); break;
         case TOKEN_OBJECT_END: TRY(close_object(misp)); break;
         case TOKEN_ARRAY_END: break;
-        case TOKEN_KEY: take_key(misp); break;
-        default: TRY(take_scalar(misp, token)); break;
+        case TOKEN_KEY: misp_take_key(misp); break;
+        default: TRY(misp_take_scalar(misp, token)); break;
         }
     }
 }
@@ -436,7 +439,7 @@ enum status exchange_read_misp(struct tokens *tokens, struct reports *reports) {
     CHECK(misp != NULL);
     misp->tokens = tokens;
     misp->reports = reports;
-    enum status status = walk(misp);
+    enum status status = misp_walk(misp);
     if (status == STATUS_OK) status = name_sources(misp);
     free(misp);
     TRY(status);

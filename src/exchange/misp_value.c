@@ -8,7 +8,7 @@ enum { TYPE_BYTES_MAX = 64 };
 
 enum part { PART_ALL, PART_FIRST, PART_SECOND, PART_NUMBER };
 
-static const struct row {
+static const struct misp_value_row {
     const char *type;
     const char *property; /* of STIX */
     enum part part;
@@ -70,7 +70,7 @@ static void name_other(struct slice type, struct slice value, struct subject *re
 }
 
 /* Without a type both parts are tried, the hash of a file before its name. */
-static void guess(struct slice value, struct subject *ret_subject) {
+static void misp_value_guess(struct slice value, struct subject *ret_subject) {
     subject_of(part_of(value, PART_SECOND), ret_subject);
     if (ret_subject->kind == SUBJECT_HASH) return;
     subject_of(part_of(value, PART_FIRST), ret_subject);
@@ -79,7 +79,7 @@ static void guess(struct slice value, struct subject *ret_subject) {
 
 void misp_value_subject(struct slice type, struct slice value, struct subject *ret_subject) {
     if (type.bytes == 0 || type.bytes > TYPE_BYTES_MAX) {
-        guess(value, ret_subject);
+        misp_value_guess(value, ret_subject);
         return;
     }
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {

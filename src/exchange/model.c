@@ -40,7 +40,7 @@ void model_default(struct model *ret_model) {
 
 /* Reading. */
 
-static enum status expect(struct tokens *tokens, enum token wanted, const char *what) {
+static enum status model_expect(struct tokens *tokens, enum token wanted, const char *what) {
     enum token token;
     TRY(tokens_next(tokens, &token));
     if (token == wanted) return STATUS_OK;
@@ -48,7 +48,7 @@ static enum status expect(struct tokens *tokens, enum token wanted, const char *
 }
 
 /* A decimal, as a number or as a text. */
-static enum status take_decimal(struct tokens *tokens, uint32_t scale, int64_t *ret_value) {
+static enum status model_take_decimal(struct tokens *tokens, uint32_t scale, int64_t *ret_value) {
     enum token token;
     TRY(tokens_next(tokens, &token));
     if (token != TOKEN_NUMBER && token != TOKEN_TEXT)
@@ -59,9 +59,9 @@ static enum status take_decimal(struct tokens *tokens, uint32_t scale, int64_t *
     return status == STATUS_OK ? STATUS_OK : tokens_blame(tokens, status, "%s", status_text(status));
 }
 
-static enum status take_probability(struct tokens *tokens, uint64_t *ret_probability) {
+static enum status model_take_probability(struct tokens *tokens, uint64_t *ret_probability) {
     int64_t value = 0;
-    TRY(take_decimal(tokens, PROBABILITY_SCALE, &value));
+    TRY(model_take_decimal(tokens, PROBABILITY_SCALE, &value));
     if (value == 0)
         return tokens_blame(tokens, STATUS_BAD_VALUE,
                             "a probability of 0 would make one report a proof; say how rare it is instead");
@@ -71,18 +71,18 @@ static enum status take_probability(struct tokens *tokens, uint64_t *ret_probabi
     return STATUS_OK;
 }
 
-static enum status take_repeat(struct tokens *tokens, struct model_table *table) {
+static enum status model_take_repeat(struct tokens *tokens, struct model_table *table) {
     int64_t value = 0;
-    TRY(take_decimal(tokens, REPEAT_SCALE, &value));
+    TRY(model_take_decimal(tokens, REPEAT_SCALE, &value));
     if (value < 0 || value > MODEL_REPEAT_FULL)
         return tokens_blame(tokens, STATUS_BAD_VALUE, "repeat must be from 0 to 1");
     table->repeat = (uint32_t)value;
     return STATUS_OK;
 }
 
-static enum status take_hypotheses(struct tokens *tokens, struct model *model) {
+static enum status model_take_hypotheses(struct tokens *tokens, struct model *model) {
     enum token token;
-    TRY(expect(tokens, TOKEN_ARRAY, "a list of hypotheses"));
+    TRY(model_expect(tokens, TOKEN_ARRAY, "a list of hypotheses"));
     for (;;) {
         TRY(tokens_next(tokens, &token));
         if (token == TOKEN_ARRAY_END) break;
@@ -101,17 +101,18 @@ static enum status take_hypotheses(struct tokens *tokens, struct model *model) {
     return tokens_blame(tokens, STATUS_BAD_VALUE, "at least two hypotheses are needed");
 }
 
-static enum status take_row(struct tokens *tokens, uint32_t hypotheses, uint64_t *ret_row) {
+static enum status model_take_row(struct tokens *tokens, uint32_t hypotheses, uint64_t *ret_row) {
     enum token token;
-    TRY(expect(tokens, TOKEN_ARRAY, "a list with one probability for each hypothesis"));
-    for (uint32_t i = 0; i < hypotheses; i++) TRY(take_probability(tokens, &ret_row[i]));
+    TRY(model_expect(tokens, TOKEN_ARRAY, "a list with one probability for each hypothesis"));
+    for (uint32_t i = 0; i < hypotheses; i++) TRY(model_take_probability(tokens, &ret_row[i]));
     TRY(tokens_next(tokens, &token));
     if (token == TOKEN_ARRAY_END) return STATUS_OK;
     return tokens_blame(tokens, STATUS_TOO_MANY, "more probabilities than the %u hypotheses", (unsigned)hypotheses);
 }
 
 /* Mutually exclusive reports must sum to at most 1. There are at most 11 rows of at most 1e18. */
-static enum status check_sums(struct tokens *tokens, const struct model *model, const struct model_table *table) {
+static enum status model_check_sums(struct tokens *tokens, const struct model *model,
+                                    const struct model_table *table) {
     static const char *const channels[CHANNELS] = {"published, benign and revoked",
                                                    "seen, not-seen, false-positive and expired", "the five opinions"};
     for (unsigned channel = 0; channel < CHANNELS; channel++) {
@@ -129,24 +130,24 @@ static enum status check_sums(struct tokens *tokens, const struct model *model, 
     return STATUS_OK;
 }
 
-static enum status take_reports(struct tokens *tokens, const struct model *model, struct model_table *table) {
+static enum status model_take_reports(struct tokens *tokens, const struct model *model, struct model_table *table) {
     enum token token;
     enum report_kind kind;
     if (model->hypotheses_count == 0)
         return tokens_blame(tokens, STATUS_MISSING, "hypotheses must be named before any probabilities");
-    TRY(expect(tokens, TOKEN_OBJECT, "an object with a row for each kind of report"));
+    TRY(model_expect(tokens, TOKEN_OBJECT, "an object with a row for each kind of report"));
     for (;;) {
         TRY(tokens_next(tokens, &token));
         if (token == TOKEN_OBJECT_END) break;
         if (report_kind_find(tokens_text(tokens), &kind) != STATUS_OK)
             return tokens_blame(tokens, STATUS_BAD_VALUE, "there is no such kind of report");
-        TRY(take_row(tokens, model->hypotheses_count, table->probability[kind]));
+        TRY(model_take_row(tokens, model->hypotheses_count, table->probability[kind]));
         table->has[kind] = true;
     }
-    return check_sums(tokens, model, table);
+    return model_check_sums(tokens, model, table);
 }
 
-static enum status take_name(struct tokens *tokens, char *ret_name, uint32_t *ret_bytes) {
+static enum status model_take_name(struct tokens *tokens, char *ret_name, uint32_t *ret_bytes) {
     if (tokens->text_cut || tokens->text_bytes == 0 || tokens->text_bytes > MODEL_NAME_BYTES_MAX)
         return tokens_blame(tokens, STATUS_TOO_LARGE, "a name must have 1 to %d bytes", MODEL_NAME_BYTES_MAX);
     memcpy(ret_name, tokens->text, tokens->text_bytes);
@@ -155,51 +156,51 @@ static enum status take_name(struct tokens *tokens, char *ret_name, uint32_t *re
 }
 
 /* A source inherits the shared rows and overrides them by kind. */
-static enum status take_source(struct tokens *tokens, const struct model *model, struct model_source *source) {
+static enum status model_take_source(struct tokens *tokens, const struct model *model, struct model_source *source) {
     enum token token;
     source->table = model->table;
-    TRY(expect(tokens, TOKEN_OBJECT, "an object with reports or repeat"));
+    TRY(model_expect(tokens, TOKEN_OBJECT, "an object with reports or repeat"));
     for (;;) {
         TRY(tokens_next(tokens, &token));
         if (token == TOKEN_OBJECT_END) return STATUS_OK;
         if (tokens_text_is(tokens, "reports")) {
-            TRY(take_reports(tokens, model, &source->table));
+            TRY(model_take_reports(tokens, model, &source->table));
         } else if (tokens_text_is(tokens, "repeat")) {
-            TRY(take_repeat(tokens, &source->table));
+            TRY(model_take_repeat(tokens, &source->table));
         } else {
             return tokens_blame(tokens, STATUS_BAD_VALUE, "a source can only have reports and repeat");
         }
     }
 }
 
-static enum status take_sources(struct tokens *tokens, struct model *model, bool has_reports) {
+static enum status model_take_sources(struct tokens *tokens, struct model *model, bool has_reports) {
     enum token token;
     if (!has_reports) return tokens_blame(tokens, STATUS_MISSING, "reports must come before sources");
-    TRY(expect(tokens, TOKEN_OBJECT, "an object with a name for each source"));
+    TRY(model_expect(tokens, TOKEN_OBJECT, "an object with a name for each source"));
     for (;;) {
         TRY(tokens_next(tokens, &token));
         if (token == TOKEN_OBJECT_END) return STATUS_OK;
         if (model->sources_count == MODEL_SOURCES_MAX)
             return tokens_blame(tokens, STATUS_TOO_MANY, "at most %d sources", MODEL_SOURCES_MAX);
         struct model_source *source = &model->sources[model->sources_count];
-        TRY(take_name(tokens, source->name, &source->name_bytes));
-        TRY(take_source(tokens, model, source));
+        TRY(model_take_name(tokens, source->name, &source->name_bytes));
+        TRY(model_take_source(tokens, model, source));
         model->sources_count++;
     }
 }
 
-static enum status take_questions(struct tokens *tokens, struct model *model) {
+static enum status model_take_questions(struct tokens *tokens, struct model *model) {
     enum token token;
     uint8_t id[MODEL_QUESTION_BYTES / 2];
-    TRY(expect(tokens, TOKEN_OBJECT, "an object with a question for each subject"));
+    TRY(model_expect(tokens, TOKEN_OBJECT, "an object with a question for each subject"));
     for (;;) {
         TRY(tokens_next(tokens, &token));
         if (token == TOKEN_OBJECT_END) return STATUS_OK;
         if (model->questions_count == MODEL_QUESTIONS_MAX)
             return tokens_blame(tokens, STATUS_TOO_MANY, "at most %d questions", MODEL_QUESTIONS_MAX);
         struct model_question *question = &model->questions[model->questions_count];
-        TRY(take_name(tokens, question->subject, &question->subject_bytes));
-        TRY(expect(tokens, TOKEN_TEXT, "the id of a question"));
+        TRY(model_take_name(tokens, question->subject, &question->subject_bytes));
+        TRY(model_expect(tokens, TOKEN_TEXT, "the id of a question"));
         if (bytes_from_hex(tokens_text(tokens), id, sizeof id) != STATUS_OK)
             return tokens_blame(tokens, STATUS_BAD_FORMAT, "the id of a question is 32 hexadecimal digits");
         bytes_to_hex(id, sizeof id, question->question);
@@ -208,27 +209,27 @@ static enum status take_questions(struct tokens *tokens, struct model *model) {
     }
 }
 
-static enum status take_version(struct tokens *tokens) {
+static enum status model_take_version(struct tokens *tokens) {
     int64_t version = 0;
-    TRY(take_decimal(tokens, 0, &version));
+    TRY(model_take_decimal(tokens, 0, &version));
     if (version == MODEL_VERSION) return STATUS_OK;
     return tokens_blame(tokens, STATUS_VERSION, "only models of version %d are supported", MODEL_VERSION);
 }
 
-static enum status take_field(struct tokens *tokens, struct model *model, bool *has_reports) {
-    if (tokens_text_is(tokens, "credimus_model")) return take_version(tokens);
-    if (tokens_text_is(tokens, "hypotheses")) return take_hypotheses(tokens, model);
+static enum status model_take_field(struct tokens *tokens, struct model *model, bool *has_reports) {
+    if (tokens_text_is(tokens, "credimus_model")) return model_take_version(tokens);
+    if (tokens_text_is(tokens, "hypotheses")) return model_take_hypotheses(tokens, model);
     if (tokens_text_is(tokens, "repeat") && model->sources_count > 0)
         return tokens_blame(tokens, STATUS_BAD_VALUE, "repeat must come before sources, which inherit it");
-    if (tokens_text_is(tokens, "repeat")) return take_repeat(tokens, &model->table);
-    if (tokens_text_is(tokens, "questions")) return take_questions(tokens, model);
-    if (tokens_text_is(tokens, "sources")) return take_sources(tokens, model, *has_reports);
+    if (tokens_text_is(tokens, "repeat")) return model_take_repeat(tokens, &model->table);
+    if (tokens_text_is(tokens, "questions")) return model_take_questions(tokens, model);
+    if (tokens_text_is(tokens, "sources")) return model_take_sources(tokens, model, *has_reports);
     if (!tokens_text_is(tokens, "reports"))
         return tokens_blame(
             tokens, STATUS_BAD_VALUE,
             "unknown key; a model has credimus_model, hypotheses, repeat, reports, sources and questions");
     *has_reports = true;
-    return take_reports(tokens, model, &model->table);
+    return model_take_reports(tokens, model, &model->table);
 }
 
 enum status model_read(struct tokens *tokens, struct model *ret_model) {
@@ -237,12 +238,12 @@ enum status model_read(struct tokens *tokens, struct model *ret_model) {
     bool has_version = false;
     memset(ret_model, 0, sizeof *ret_model);
     ret_model->table.repeat = DEFAULT_REPEAT;
-    TRY(expect(tokens, TOKEN_OBJECT, "an object: the model"));
+    TRY(model_expect(tokens, TOKEN_OBJECT, "an object: the model"));
     for (;;) {
         TRY(tokens_next(tokens, &token));
         if (token == TOKEN_OBJECT_END) break;
         has_version = has_version || tokens_text_is(tokens, "credimus_model");
-        TRY(take_field(tokens, ret_model, &has_reports));
+        TRY(model_take_field(tokens, ret_model, &has_reports));
     }
     if (!has_version) return tokens_blame(tokens, STATUS_MISSING, "\"credimus_model\": %d is missing", MODEL_VERSION);
     if (!has_reports) return tokens_blame(tokens, STATUS_MISSING, "reports are missing");
@@ -259,7 +260,7 @@ const char *model_question_of(const struct model *model, struct slice subject) {
 
 /* Weighing. */
 
-static const struct model_table *table_of(const struct model *model, struct slice source) {
+static const struct model_table *model_table_of(const struct model *model, struct slice source) {
     for (uint32_t i = 0; i < model->sources_count; i++) {
         const struct model_source *found = &model->sources[i];
         if (slice_equal(source, slice_of(found->name, found->name_bytes))) return &found->table;
@@ -268,7 +269,7 @@ static const struct model_table *table_of(const struct model *model, struct slic
 }
 
 /* round(quanta * E(n)), half away from zero. |quanta| < 2^37 and n < 2^51, so the product is below 2^98. */
-static int128 repeated(int64_t quanta, uint64_t n, uint32_t repeat) {
+static int128 model_repeated(int64_t quanta, uint64_t n, uint32_t repeat) {
     if (n == 0) return 0;
     int128 above = (int128)quanta * (int128)n * MODEL_REPEAT_FULL;
     int128 below = (int128)MODEL_REPEAT_FULL + (int128)(n - 1) * repeat;
@@ -276,20 +277,21 @@ static int128 repeated(int64_t quanta, uint64_t n, uint32_t repeat) {
 }
 
 /* c P + (1 - c) mean, times 100 k: at most 6400 * 1e18 for each part. */
-static uint128 mixed(const uint64_t *row, uint32_t hypotheses, uint32_t h, uint32_t confidence) {
+static uint128 model_mixed(const uint64_t *row, uint32_t hypotheses, uint32_t h, uint32_t confidence) {
     uint128 sum = 0;
     for (uint32_t i = 0; i < hypotheses; i++) sum += row[i];
     return (uint128)row[h] * hypotheses * confidence + sum * (CONFIDENCE_FULL - confidence);
 }
 
-static int128 worth(const struct report *report, uint32_t repeat, uint128 a, uint128 b) {
+static int128 model_worth(const struct report *report, uint32_t repeat, uint128 a, uint128 b) {
     int64_t quanta = logarithm_ratio(a, b);
-    return repeated(quanta, report->before + report->count, repeat) - repeated(quanta, report->before, repeat);
+    return model_repeated(quanta, report->before + report->count, repeat) -
+           model_repeated(quanta, report->before, repeat);
 }
 
 enum status model_weigh(const struct model *model, const struct reports *reports, const struct report *report,
                         int64_t ret_quanta[HYPOTHESES_MAX], uint32_t *ret_count) {
-    const struct model_table *table = table_of(model, reports_text(reports, report->source));
+    const struct model_table *table = model_table_of(model, reports_text(reports, report->source));
     uint32_t k = model->hypotheses_count;
     uint128 weights[HYPOTHESES_MAX];
     int64_t quanta[HYPOTHESES_MAX];
@@ -297,12 +299,12 @@ enum status model_weigh(const struct model *model, const struct reports *reports
     CHECK(k >= HYPOTHESES_MIN && k <= HYPOTHESES_MAX && report->confidence <= CONFIDENCE_FULL);
     if (!table->has[report->kind]) return STATUS_NOT_FOUND;
     for (uint32_t h = 0; h < k; h++) {
-        weights[h] = mixed(table->probability[report->kind], k, h, report->confidence);
+        weights[h] = model_mixed(table->probability[report->kind], k, h, report->confidence);
         if (k > 2 && weights[h] > weights[best]) best = h;
     }
     uint32_t count = k == 2 ? 1 : k;
     for (uint32_t h = 0; h < count; h++) {
-        int128 value = worth(report, table->repeat, weights[h], weights[best]);
+        int128 value = model_worth(report, table->repeat, weights[h], weights[best]);
         if (value > ITEM_LIMIT_QUANTA || value < -ITEM_LIMIT_QUANTA) return STATUS_OVER_ITEM_LIMIT;
         quanta[h] = (int64_t)value;
     }

@@ -33,7 +33,7 @@ enum {
 };
 
 /* A time in parts, as it is written. */
-struct parts {
+struct moment_parts {
     uint32_t year;
     uint32_t month;
     uint32_t day;
@@ -45,7 +45,7 @@ struct parts {
 };
 
 /* Consumes digits and returns how many. */
-static size_t take_digits(const char **at, uint32_t *ret_number) {
+static size_t moment_take_digits(const char **at, uint32_t *ret_number) {
     size_t digits = strspn(*at, "0123456789");
     uint32_t number = 0;
     for (size_t i = 0; i < digits && i < 9; i++) number = number * 10 + (uint32_t)((*at)[i] - '0');
@@ -57,7 +57,7 @@ static size_t take_digits(const char **at, uint32_t *ret_number) {
 static void skip_blanks(const char **at) { *at += strspn(*at, " "); }
 
 /* The length gives the unit: eleven digits of seconds cover three thousand years. */
-static enum status take_unix(const char *text, uint64_t *ret_us) {
+static enum status moment_take_unix(const char *text, uint64_t *ret_us) {
     size_t digits = strspn(text, "0123456789");
     if (digits == DAY_NUMBER_DIGITS) return STATUS_BAD_VALUE;
     uint32_t scale = digits <= SECONDS_DIGITS_MAX ? 6 : digits <= MILLISECONDS_DIGITS_MAX ? 3 : 0;
@@ -81,7 +81,7 @@ static enum status moment_from_compact(struct slice digits, uint64_t *ret_us) {
 }
 
 /* "Mar", "march": by the first three letters. */
-static uint32_t take_month(const char **at) {
+static uint32_t moment_take_month(const char **at) {
     static const char names[] = "janfebmaraprmayjunjulaugsepoctnovdec";
     size_t letters = 0;
     char month[4] = "";
@@ -93,18 +93,18 @@ static uint32_t take_month(const char **at) {
 }
 
 /* Year first or day first. With slashes the month may also come first, and only a number above 12 settles which. */
-static enum status take_date(const char **at, struct parts *parts) {
+static enum status moment_take_date(const char **at, struct moment_parts *parts) {
     uint32_t first;
     uint32_t last;
-    size_t first_digits = take_digits(at, &first);
+    size_t first_digits = moment_take_digits(at, &first);
     char separator = **at;
     if (first_digits == 0 || separator == '\0' || strchr("-/. ", separator) == NULL) return STATUS_BAD_FORMAT;
     ++*at;
-    bool has_name = take_digits(at, &parts->month) == 0;
-    if (has_name) parts->month = take_month(at);
+    bool has_name = moment_take_digits(at, &parts->month) == 0;
+    if (has_name) parts->month = moment_take_month(at);
     if (**at != separator) return STATUS_BAD_FORMAT;
     ++*at;
-    size_t last_digits = take_digits(at, &last);
+    size_t last_digits = moment_take_digits(at, &last);
     bool is_year_first = first_digits == 4;
     if (!is_year_first && last_digits != 4) return STATUS_BAD_FORMAT;
     parts->year = is_year_first ? first : last;
@@ -116,21 +116,21 @@ static enum status take_date(const char **at, struct parts *parts) {
     return STATUS_OK;
 }
 
-static enum status take_clock(const char **at, struct parts *parts) {
+static enum status moment_take_clock(const char **at, struct moment_parts *parts) {
     char fraction[] = "000000";
-    if (take_digits(at, &parts->hour) == 0 || **at != ':') return STATUS_BAD_FORMAT;
+    if (moment_take_digits(at, &parts->hour) == 0 || **at != ':') return STATUS_BAD_FORMAT;
     ++*at;
-    if (take_digits(at, &parts->minute) != 2) return STATUS_BAD_FORMAT;
+    if (moment_take_digits(at, &parts->minute) != 2) return STATUS_BAD_FORMAT;
     if (**at == ':') {
         ++*at;
-        if (take_digits(at, &parts->second) != 2) return STATUS_BAD_FORMAT;
+        if (moment_take_digits(at, &parts->second) != 2) return STATUS_BAD_FORMAT;
     }
     if (**at == '.' || **at == ',') {
         size_t digits = strspn(++*at, "0123456789");
         const char *part = fraction;
         if (digits == 0) return STATUS_BAD_FORMAT;
         memcpy(fraction, *at, digits < 6 ? digits : 6);
-        (void)take_digits(&part, &parts->us);
+        (void)moment_take_digits(&part, &parts->us);
         *at += digits;
     }
     skip_blanks(at);
@@ -144,7 +144,7 @@ static enum status take_clock(const char **at, struct parts *parts) {
 }
 
 /* "Z", "UTC", "+02:00" or "-0130"; the default is UTC. */
-static enum status take_zone(const char **at, struct parts *parts) {
+static enum status moment_take_zone(const char **at, struct moment_parts *parts) {
     uint32_t number;
     skip_blanks(at);
     if ((**at | 0x20) == 'z') ++*at;
@@ -152,12 +152,12 @@ static enum status take_zone(const char **at, struct parts *parts) {
     if (**at != '+' && **at != '-') return **at == '\0' ? STATUS_OK : STATUS_BAD_FORMAT;
     int32_t sign = **at == '-' ? -1 : 1;
     ++*at;
-    size_t digits = take_digits(at, &number);
+    size_t digits = moment_take_digits(at, &number);
     uint32_t minutes = digits == 4 ? number % 100 : 0;
     if (digits == 4) number /= 100;
     if (digits == 2 && **at == ':') {
         ++*at;
-        if (take_digits(at, &minutes) != 2) return STATUS_BAD_FORMAT;
+        if (moment_take_digits(at, &minutes) != 2) return STATUS_BAD_FORMAT;
     }
     if (digits == 0 || digits == 3 || digits > 4 || **at != '\0' || number > 14 || minutes > 59)
         return STATUS_BAD_FORMAT;
@@ -165,20 +165,20 @@ static enum status take_zone(const char **at, struct parts *parts) {
     return STATUS_OK;
 }
 
-static enum status take_parts(const char *text, struct parts *ret_parts) {
-    TRY(take_date(&text, ret_parts));
+static enum status moment_take_parts(const char *text, struct moment_parts *ret_parts) {
+    TRY(moment_take_date(&text, ret_parts));
     if (*text == ',') text++;
     if (*text == 'T' || *text == 't') text++;
     skip_blanks(&text);
     if (*text == '\0') return STATUS_OK;
-    TRY(take_clock(&text, ret_parts));
-    return take_zone(&text, ret_parts);
+    TRY(moment_take_clock(&text, ret_parts));
+    return moment_take_zone(&text, ret_parts);
 }
 
 enum status moment_from_text(struct slice text, uint64_t *ret_us) {
     char whole[TEXT_BYTES_MAX + 1];
     char standard[96];
-    struct parts parts = {0};
+    struct moment_parts parts = {0};
     uint64_t us;
     if (text.bytes == 0 || text.bytes > TEXT_BYTES_MAX || memchr(text.data, '\0', text.bytes) != NULL)
         return STATUS_BAD_FORMAT;
@@ -187,8 +187,8 @@ enum status moment_from_text(struct slice text, uint64_t *ret_us) {
     if (strspn(whole, "0123456789") == text.bytes && moment_is_compact(text))
         return moment_from_compact(text, ret_us);
     if (strspn(whole, "0123456789.") == text.bytes && strchr(whole, '.') == strrchr(whole, '.'))
-        return take_unix(whole, ret_us);
-    TRY(take_parts(whole, &parts));
+        return moment_take_unix(whole, ret_us);
+    TRY(moment_take_parts(whole, &parts));
     (void)snprintf(standard, sizeof standard, "%04u-%02u-%02uT%02u:%02u:%02u.%06uZ", parts.year, parts.month,
                    parts.day, parts.hour, parts.minute, parts.second, parts.us);
     TRY(rfc3339_read_utc(slice_of_text(standard), &us));

@@ -20,7 +20,7 @@ enum kind {
     KIND_CONSTANT, /* t'...', h'...', b'...' */
 };
 
-struct token {
+struct pattern_token {
     enum kind kind;
     struct slice text;
 };
@@ -28,7 +28,7 @@ struct token {
 struct scan {
     const uint8_t *at;
     const uint8_t *end;
-    struct token token;
+    struct pattern_token token;
 };
 
 /* Tokens. */
@@ -39,7 +39,7 @@ static bool is_word(uint8_t byte) {
 }
 
 /* Blanks and the two kinds of comments. */
-static void skip(struct scan *scan) {
+static void pattern_skip(struct scan *scan) {
     while (scan->at < scan->end) {
         size_t left = (size_t)(scan->end - scan->at);
         const uint8_t *close = NULL;
@@ -58,7 +58,7 @@ static void skip(struct scan *scan) {
 }
 
 /* Starts at the opening quote; the text is the content. */
-static enum status take_quoted(struct scan *scan, struct slice *ret_text) {
+static enum status pattern_take_quoted(struct scan *scan, struct slice *ret_text) {
     uint8_t quote = *scan->at++;
     const uint8_t *from = scan->at;
     for (; scan->at < scan->end && *scan->at != quote; scan->at++)
@@ -69,14 +69,14 @@ static enum status take_quoted(struct scan *scan, struct slice *ret_text) {
 }
 
 /* The quoted names and the indices that a path may have, "hashes.'SHA-256'" and "values[*].name". */
-static enum status take_rest_of_path(struct scan *scan) {
+static enum status pattern_take_rest_of_path(struct scan *scan) {
     struct slice part;
     while (scan->at < scan->end) {
         bool after_dot = scan->at[-1] == '.';
         if (is_word(*scan->at)) {
             scan->at++;
         } else if (after_dot && (*scan->at == '\'' || *scan->at == '"')) {
-            TRY(take_quoted(scan, &part));
+            TRY(pattern_take_quoted(scan, &part));
         } else if (!after_dot && *scan->at == '[') {
             const uint8_t *close = memchr(scan->at, ']', (size_t)(scan->end - scan->at));
             if (close == NULL) return STATUS_BAD_FORMAT;
@@ -88,31 +88,31 @@ static enum status take_rest_of_path(struct scan *scan) {
     return STATUS_OK;
 }
 
-static enum status take_word(struct scan *scan) {
+static enum status pattern_take_word(struct scan *scan) {
     const uint8_t *from = scan->at;
     while (scan->at < scan->end && is_word(*scan->at)) scan->at++;
     size_t bytes = (size_t)(scan->at - from);
     scan->token.kind = memchr(from, ':', bytes) != NULL ? KIND_PATH : KIND_WORD;
-    if (scan->token.kind == KIND_PATH) TRY(take_rest_of_path(scan));
+    if (scan->token.kind == KIND_PATH) TRY(pattern_take_rest_of_path(scan));
     bool is_constant = bytes == 1 && strchr("thb", *from) != NULL && scan->at < scan->end && *scan->at == '\'';
     if (is_constant) {
         scan->token.kind = KIND_CONSTANT;
-        TRY(take_quoted(scan, &scan->token.text));
+        TRY(pattern_take_quoted(scan, &scan->token.text));
     }
     scan->token.text = slice_of(from, (size_t)(scan->at - from));
     return STATUS_OK;
 }
 
-static enum status take_token(struct scan *scan) {
-    skip(scan);
-    scan->token = (struct token){KIND_END, slice_of(scan->at, 0)};
+static enum status pattern_take_token(struct scan *scan) {
+    pattern_skip(scan);
+    scan->token = (struct pattern_token){KIND_END, slice_of(scan->at, 0)};
     if (scan->at == scan->end) return STATUS_OK;
     uint8_t byte = *scan->at;
     if (byte == '\'' || byte == '"') {
         scan->token.kind = KIND_VALUE;
-        return take_quoted(scan, &scan->token.text);
+        return pattern_take_quoted(scan, &scan->token.text);
     }
-    if (is_word(byte)) return take_word(scan);
+    if (is_word(byte)) return pattern_take_word(scan);
     bool is_operator = strchr("=!<>", byte) != NULL;
     if (!is_operator && strchr("[](),", byte) == NULL) return STATUS_BAD_FORMAT;
     scan->token.kind = is_operator ? KIND_OPERATOR : KIND_SIGN;
@@ -123,13 +123,13 @@ static enum status take_token(struct scan *scan) {
     return STATUS_OK;
 }
 
-static bool token_is(const struct token *token, const char *text) {
+static bool token_is(const struct pattern_token *token, const char *text) {
     return token->text.bytes == strlen(text) &&
            strncasecmp((const char *)token->text.data, text, token->text.bytes) == 0;
 }
 
 /* Undoes the escapes of a value; `ret_text` has room for all of it. */
-static struct slice unquote(struct slice raw, char *ret_text) {
+static struct slice pattern_unquote(struct slice raw, char *ret_text) {
     size_t bytes = 0;
     for (size_t i = 0; i < raw.bytes; i++) {
         bool is_escape = raw.data[i] == '\\' && i + 1 < raw.bytes && strchr("\\'\"", raw.data[i + 1]) != NULL;
@@ -220,7 +220,7 @@ static const struct property {
     {"network-traffic:protocols[0]", {0}, 0},
 };
 
-static const struct property *property_of(struct slice path) {
+static const struct property *pattern_property_of(struct slice path) {
     char spelled[PATH_BYTES_MAX + 1];
     spell_path(path, spelled);
     for (size_t i = 0; i < sizeof properties / sizeof properties[0]; i++)
@@ -242,17 +242,18 @@ struct thing {
 };
 
 /* "PATH = VALUE"; `scratch` has room for the value. STATUS_NOT_FOUND: it is about something else, or about two things. */
-static enum status take_comparison(struct scan *scan, char *scratch, struct thing *thing) {
+static enum status pattern_take_comparison(struct scan *scan, char *scratch, struct thing *thing) {
     struct subject subject;
-    const struct property *property = scan->token.kind == KIND_PATH ? property_of(scan->token.text) : NULL;
+    const struct property *property = scan->token.kind == KIND_PATH ? pattern_property_of(scan->token.text) : NULL;
     if (property == NULL) return STATUS_NOT_FOUND;
-    TRY(take_token(scan));
+    TRY(pattern_take_token(scan));
     if (!token_is(&scan->token, "=") && !token_is(&scan->token, "==") && !token_is(&scan->token, "ISSUBSET"))
         return STATUS_NOT_FOUND;
-    TRY(take_token(scan));
+    TRY(pattern_take_token(scan));
     bool is_value = scan->token.kind == KIND_VALUE;
     if (property->rank == 0) return is_value || scan->token.kind == KIND_WORD ? STATUS_OK : STATUS_NOT_FOUND;
-    if (!is_value || !read_thing(property, unquote(scan->token.text, scratch), &subject)) return STATUS_NOT_FOUND;
+    if (!is_value || !read_thing(property, pattern_unquote(scan->token.text, scratch), &subject))
+        return STATUS_NOT_FOUND;
     bool is_same = slice_equal(subject_text(&subject), subject_text(&thing->subject));
     if (thing->rank == property->rank && !is_same) return STATUS_NOT_FOUND;
     if (thing->rank < property->rank) *thing = (struct thing){property->rank, subject};
@@ -260,21 +261,21 @@ static enum status take_comparison(struct scan *scan, char *scratch, struct thin
 }
 
 static enum status read_thing_alone(struct scan *scan, char *scratch, struct thing *thing) {
-    TRY(take_token(scan));
+    TRY(pattern_take_token(scan));
     if (!token_is(&scan->token, "[")) return STATUS_NOT_FOUND;
     do {
-        TRY(take_token(scan));
-        TRY(take_comparison(scan, scratch, thing));
-        TRY(take_token(scan));
+        TRY(pattern_take_token(scan));
+        TRY(pattern_take_comparison(scan, scratch, thing));
+        TRY(pattern_take_token(scan));
     } while (token_is(&scan->token, "AND"));
     if (!token_is(&scan->token, "]")) return STATUS_NOT_FOUND;
-    TRY(take_token(scan));
+    TRY(pattern_take_token(scan));
     return scan->token.kind == KIND_END && thing->rank > 0 ? STATUS_OK : STATUS_NOT_FOUND;
 }
 
 /* Anything else. */
 
-static void put_word(struct writer *writer, const struct token *token) {
+static void pattern_put_word(struct writer *writer, const struct pattern_token *token) {
     static const char *const keywords[] = {"AND",      "OR",         "NOT",    "IN",         "LIKE",   "MATCHES",
                                            "ISSUBSET", "ISSUPERSET", "EXISTS", "REPEATS",    "WITHIN", "SECONDS",
                                            "TIMES",    "START",      "STOP",   "FOLLOWEDBY", "true",   "false"};
@@ -286,7 +287,7 @@ static void put_word(struct writer *writer, const struct token *token) {
     writer_put(writer, token->text.data, token->text.bytes);
 }
 
-static void put_path(struct writer *writer, struct slice path) {
+static void pattern_put_path(struct writer *writer, struct slice path) {
     char spelled[PATH_BYTES_MAX + 1];
     spell_path(path, spelled);
     writer_put(writer, spelled[0] != '\0' ? (const uint8_t *)spelled : path.data,
@@ -294,19 +295,19 @@ static void put_path(struct writer *writer, struct slice path) {
 }
 
 /* Writes the value in its kind's canonical spelling, if it is valid. */
-static void put_value(struct writer *writer, const struct property *property, struct slice value) {
+static void pattern_put_literal(struct writer *writer, const struct property *property, struct slice value) {
     struct subject subject;
     bool is_known = property != NULL && property->rank > 0 && read_thing(property, value, &subject) &&
                     subject.kind != SUBJECT_TEXT;
     pattern_put_value(writer, is_known ? subject_text(&subject) : value);
 }
 
-static void put_token(struct writer *writer, const struct token *token, const struct property *property,
-                      char *scratch) {
+static void pattern_put_token(struct writer *writer, const struct pattern_token *token,
+                              const struct property *property, char *scratch) {
     switch (token->kind) {
-    case KIND_VALUE: put_value(writer, property, unquote(token->text, scratch)); break;
-    case KIND_PATH: put_path(writer, token->text); break;
-    case KIND_WORD: put_word(writer, token); break;
+    case KIND_VALUE: pattern_put_literal(writer, property, pattern_unquote(token->text, scratch)); break;
+    case KIND_PATH: pattern_put_path(writer, token->text); break;
+    case KIND_WORD: pattern_put_word(writer, token); break;
     case KIND_OPERATOR:
         writer_put_text(writer, token_is(token, "==") ? "=" : "");
         if (token_is(token, "<>")) writer_put_text(writer, "!=");
@@ -318,20 +319,21 @@ static void put_token(struct writer *writer, const struct token *token, const st
     }
 }
 
-static bool is_one_of(const struct token *token, const char *signs) {
+static bool pattern_is_one_of(const struct pattern_token *token, const char *signs) {
     return token->kind == KIND_SIGN && strchr(signs, token->text.data[0]) != NULL;
 }
 
-static enum status put_all(struct scan *scan, struct writer *writer, char *scratch) {
+static enum status pattern_put_all(struct scan *scan, struct writer *writer, char *scratch) {
     const struct property *property = NULL;
-    struct token last = {.kind = KIND_END};
+    struct pattern_token last = {.kind = KIND_END};
     for (;;) {
-        TRY(take_token(scan));
-        const struct token *token = &scan->token;
+        TRY(pattern_take_token(scan));
+        const struct pattern_token *token = &scan->token;
         if (token->kind == KIND_END) break;
-        if (last.kind != KIND_END && !is_one_of(&last, "[(") && !is_one_of(token, "]),")) writer_put_u8(writer, ' ');
-        if (token->kind == KIND_PATH) property = property_of(token->text);
-        put_token(writer, token, property, scratch);
+        if (last.kind != KIND_END && !pattern_is_one_of(&last, "[(") && !pattern_is_one_of(token, "]),"))
+            writer_put_u8(writer, ' ');
+        if (token->kind == KIND_PATH) property = pattern_property_of(token->text);
+        pattern_put_token(writer, token, property, scratch);
         last = *token;
     }
     TRY(writer_status(writer));
@@ -348,7 +350,7 @@ enum status pattern_read(struct slice text, struct writer *writer, struct subjec
         *ret_subject = thing.subject;
     } else {
         scan = (struct scan){.at = text.data, .end = text.data + text.bytes};
-        status = put_all(&scan, writer, scratch);
+        status = pattern_put_all(&scan, writer, scratch);
         if (status == STATUS_OK) status = STATUS_NOT_FOUND;
     }
     free(scratch);

@@ -37,7 +37,7 @@ static size_t without_controls(char *text, size_t bytes) {
     return kept;
 }
 
-static size_t trimmed(char *text, size_t bytes) {
+static size_t plain_trimmed(char *text, size_t bytes) {
     size_t from = 0;
     size_t blank;
     while ((blank = blank_at(text + from, bytes - from)) > 0) from += blank;
@@ -46,7 +46,7 @@ static size_t trimmed(char *text, size_t bytes) {
     return bytes - from;
 }
 
-static char *composed(struct slice text, size_t *ret_bytes) {
+static char *plain_to_nfc(struct slice text, size_t *ret_bytes) {
     size_t bytes = 0;
     uint8_t *result = u8_normalize(UNINORM_NFC, text.data, text.bytes, NULL, &bytes);
     CHECK(result != NULL);
@@ -60,7 +60,7 @@ char *plain_composed(struct slice text, size_t *ret_bytes) {
     char *result;
     size_t bytes = text.bytes;
     if (bytes > 0 && utf8_valid(text)) {
-        result = composed(text, &bytes);
+        result = plain_to_nfc(text, &bytes);
     } else {
         result = malloc(bytes + 1);
         CHECK(result != NULL);
@@ -74,7 +74,7 @@ char *plain_composed(struct slice text, size_t *ret_bytes) {
 char *plain_text(struct slice text, size_t *ret_bytes) {
     size_t bytes;
     char *result = plain_composed(text, &bytes);
-    if (utf8_valid(slice_of(result, bytes))) bytes = trimmed(result, without_controls(result, bytes));
+    if (utf8_valid(slice_of(result, bytes))) bytes = plain_trimmed(result, without_controls(result, bytes));
     result[bytes] = '\0';
     *ret_bytes = bytes;
     return result;

@@ -50,7 +50,7 @@ void reports_free(struct reports *reports) {
 }
 
 /* Makes room for one more element. Running out of memory aborts, as everywhere above floor 5. */
-static void *grown(void *list, uint32_t count, uint32_t *capacity, size_t size) {
+static void *reports_grow_list(void *list, uint32_t count, uint32_t *capacity, size_t size) {
     if (count < *capacity) return list;
     *capacity = 2 * *capacity + 64;
     list = realloc(list, *capacity * size);
@@ -77,15 +77,15 @@ enum status reports_keep(struct reports *reports, struct slice text, struct repo
 
 enum status reports_add(struct reports *reports, const struct report *report) {
     if (reports->count == REPORTS_MAX) return STATUS_TOO_MANY;
-    reports->list = grown(reports->list, reports->count, &reports->capacity, sizeof *reports->list);
+    reports->list = reports_grow_list(reports->list, reports->count, &reports->capacity, sizeof *reports->list);
     reports->list[reports->count++] = *report;
     return STATUS_OK;
 }
 
 enum status reports_add_subject(struct reports *reports, const struct report_subject *subject) {
     if (reports->subjects_count == REPORTS_MAX) return STATUS_TOO_MANY;
-    reports->subjects =
-        grown(reports->subjects, reports->subjects_count, &reports->subjects_capacity, sizeof *reports->subjects);
+    reports->subjects = reports_grow_list(reports->subjects, reports->subjects_count, &reports->subjects_capacity,
+                                          sizeof *reports->subjects);
     reports->subjects[reports->subjects_count++] = *subject;
     return STATUS_OK;
 }
@@ -217,8 +217,8 @@ static bool turn_round(struct report *report) {
 }
 
 /* Resolves an id to a subject from this file or an earlier one; otherwise the id itself is the subject. */
-static enum status explain(struct reports *reports, const struct report_subject *found, struct report *report,
-                           struct report_traits *traits) {
+static enum status reports_resolve_subject(struct reports *reports, const struct report_subject *found,
+                                           struct report *report, struct report_traits *traits) {
     char subject[SUBJECT_BYTES_MAX + 1];
     if (report->subject.bytes > 0) return STATUS_OK;
     report->subject = found != NULL ? found->subject : report->about;
@@ -236,7 +236,7 @@ static enum status find_subjects(struct reports *reports) {
         struct report report = reports->list[i];
         const struct report_subject *found = reports_find_subject(reports, reports_text(reports, report.about));
         struct report_traits traits = found != NULL ? found->traits : (struct report_traits){0};
-        TRY(explain(reports, found, &report, &traits));
+        TRY(reports_resolve_subject(reports, found, &report, &traits));
         report.marking = marking_stricter(report.marking, traits.marking);
         if (traits.is_benign && !turn_round(&report)) {
             reports->ignored++;
@@ -287,17 +287,17 @@ static void drop_summaries(struct reports *reports) {
     reports->count = kept;
 }
 
-static void sort(struct reports *reports, int (*compare)(const void *a, const void *b, void *context)) {
+static void reports_sort_by(struct reports *reports, int (*compare)(const void *a, const void *b, void *context)) {
     if (reports->count > 0) qsort_r(reports->list, reports->count, sizeof *reports->list, compare, reports);
 }
 
 enum status reports_order(struct reports *reports, uint64_t *ret_line) {
     order_subjects(reports);
-    sort(reports, by_id);
+    reports_sort_by(reports, by_id);
     TRY(drop_repetitions(reports, ret_line));
     TRY(find_subjects(reports));
     drop_marked(reports);
-    sort(reports, by_time);
+    reports_sort_by(reports, by_time);
     drop_summaries(reports);
     count_before(reports);
     return STATUS_OK;

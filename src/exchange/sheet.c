@@ -26,7 +26,7 @@ static enum status blame_row(struct blame *blame, uint64_t line, enum status sta
 }
 
 /* Without spaces and no-break spaces around it. */
-static struct slice trim(struct slice text) {
+static struct slice sheet_trim(struct slice text) {
     for (;;) {
         size_t bytes = text.bytes;
         if (bytes > 0 && (text.data[0] == ' ' || text.data[0] == '\t')) text = slice_of(text.data + 1, bytes - 1);
@@ -44,9 +44,9 @@ static struct slice trim(struct slice text) {
  * `ret_rank` is the name's index among the column's aliases. */
 static int find_column(const struct sheet *sheet, struct slice name, size_t *ret_rank) {
     char spelled[WORDS_BYTES_MAX + 1];
-    name = trim(name);
+    name = sheet_trim(name);
     /* Lists of indicators have their header in a comment. */
-    if (name.bytes > 0 && name.data[0] == '#') name = trim(slice_of(name.data + 1, name.bytes - 1));
+    if (name.bytes > 0 && name.data[0] == '#') name = sheet_trim(slice_of(name.data + 1, name.bytes - 1));
     words_spell(name, spelled);
     for (char *at = spelled; *at != '\0'; at++)
         if (*at == '-') *at = '_';
@@ -59,7 +59,7 @@ static int find_column(const struct sheet *sheet, struct slice name, size_t *ret
     return -1;
 }
 
-struct header {
+struct sheet_header {
     char separator;
     const char *at;
     uint64_t line;
@@ -79,16 +79,16 @@ static uint32_t count_names(const struct sheet *sheet, char separator, char *lin
     return found;
 }
 
-static bool is_blank(const char *line, size_t bytes) {
+static bool sheet_is_blank(const char *line, size_t bytes) {
     size_t at = 0;
     while (at < bytes && line[at] != '\0' && strchr(" \t\r,;|", line[at]) != NULL) at++;
     return at == bytes;
 }
 
 /* The header is the line with the most wanted names. Anything may precede it. */
-static struct header find_header(const struct sheet *sheet, const char *text, size_t bytes) {
+static struct sheet_header sheet_find_header(const struct sheet *sheet, const char *text, size_t bytes) {
     static const char separators[] = {',', ';', '\t', '|'};
-    struct header best = {0};
+    struct sheet_header best = {0};
     const char *end = text + bytes;
     uint32_t titles = 0;
     char *copy = malloc(HEADER_BYTES_MAX);
@@ -101,9 +101,9 @@ static struct header find_header(const struct sheet *sheet, const char *text, si
         for (size_t i = 0; i < sizeof separators; i++) {
             memcpy(copy, at, looked_at);
             uint32_t found = count_names(sheet, separators[i], copy, looked_at);
-            if (found > best.found) best = (struct header){separators[i], at, line, titles, found};
+            if (found > best.found) best = (struct sheet_header){separators[i], at, line, titles, found};
         }
-        titles += !is_blank(at, line_bytes);
+        titles += !sheet_is_blank(at, line_bytes);
         at += line_bytes + 1;
     }
     free(copy);
@@ -112,7 +112,7 @@ static struct header find_header(const struct sheet *sheet, const char *text, si
 
 static void add_further(struct sheet *sheet, struct slice name) {
     size_t used = strlen(sheet->further);
-    name = trim(name);
+    name = sheet_trim(name);
     if (name.bytes == 0 || !utf8_valid(name)) return;
     if (used + name.bytes + 8 > sizeof sheet->further) {
         if (used > 3 && strcmp(sheet->further + used - 3, "...") != 0)
@@ -148,7 +148,7 @@ static enum status take_header(struct sheet *sheet, const struct csv_record *rec
         places[column] = i;
         sheet->has[column] = true;
     }
-    while (sheet->width > 0 && trim(record->fields[sheet->width - 1]).bytes == 0) sheet->width--;
+    while (sheet->width > 0 && sheet_trim(record->fields[sheet->width - 1]).bytes == 0) sheet->width--;
     return STATUS_OK;
 }
 
@@ -185,7 +185,7 @@ enum status sheet_open(char *text, size_t bytes, const struct sheet_column *colu
     CHECK(count <= SHEET_COLUMNS_MAX);
     if (bytes > 0) end_lines(text, bytes);
     *ret_sheet = (struct sheet){.csv = csv_of(text, bytes), .columns = columns, .count = count};
-    struct header header = find_header(ret_sheet, text, bytes);
+    struct sheet_header header = sheet_find_header(ret_sheet, text, bytes);
     if (header.found == 0) return refuse_header(ret_sheet, text, bytes, ret_blame);
     ret_sheet->titles = header.titles;
     ret_sheet->csv.separator = header.separator;
@@ -202,7 +202,7 @@ static bool is_total_word(struct slice text) {
     static const char *const words[] = {"total",    "totals",  "grand-total", "sum",        "summe",       "gesamt",
                                         "subtotal", "average", "mean",        "mittelwert", "durchschnitt"};
     char spelled[WORDS_BYTES_MAX + 1];
-    text = trim(text);
+    text = sheet_trim(text);
     if (text.bytes > 0 && text.data[text.bytes - 1] == ':') text.bytes--;
     words_spell(text, spelled);
     for (size_t i = 0; i < sizeof words / sizeof words[0]; i++)
@@ -213,7 +213,7 @@ static bool is_total_word(struct slice text) {
 /* The first non-empty field, if any. */
 static struct slice first_field(const struct csv_record *record) {
     for (uint32_t i = 0; i < record->count; i++)
-        if (trim(record->fields[i]).bytes > 0) return record->fields[i];
+        if (sheet_trim(record->fields[i]).bytes > 0) return record->fields[i];
     return slice_of(NULL, 0);
 }
 
@@ -234,7 +234,7 @@ static bool only_totals_follow(const struct sheet *sheet) {
 
 static enum status check_width(const struct sheet *sheet, const struct csv_record *record, struct blame *ret_blame) {
     uint32_t count = record->count;
-    while (count > sheet->width && trim(record->fields[count - 1]).bytes == 0) count--;
+    while (count > sheet->width && sheet_trim(record->fields[count - 1]).bytes == 0) count--;
     if (count == sheet->width) return STATUS_OK;
     return blame_row(ret_blame, record->line, STATUS_BAD_FORMAT, "%u fields, but the header has %u",
                      (unsigned)record->count, (unsigned)sheet->width);
@@ -255,6 +255,6 @@ enum status sheet_next(struct sheet *sheet, struct sheet_row *ret_row, struct bl
     TRY(check_width(sheet, &record, ret_blame));
     *ret_row = (struct sheet_row){.line = record.line};
     for (uint32_t i = 0; i < sheet->width; i++)
-        if (sheet->place[i] >= 0) ret_row->fields[sheet->place[i]] = trim(record.fields[i]);
+        if (sheet->place[i] >= 0) ret_row->fields[sheet->place[i]] = sheet_trim(record.fields[i]);
     return STATUS_OK;
 }

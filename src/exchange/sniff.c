@@ -30,7 +30,7 @@ static enum sniffed look_at_keys(struct tokens *tokens) {
     return SNIFFED_EVIDENCE;
 }
 
-enum sniffed sniff(struct slice beginning) {
+enum sniffed sniff_format(struct slice beginning) {
     struct slice rest = beginning;
     if (rest.bytes >= 4 && memcmp(rest.data, "PK\x03\x04", 4) == 0) return SNIFFED_SPREADSHEET;
     if (rest.bytes >= 2 && memcmp(rest.data, "\x1f\x8b", 2) == 0) return SNIFFED_COMPRESSED;

@@ -16,6 +16,6 @@ enum sniffed {
 
 /* How much to read; pass less only if the file is shorter. */
 enum { SNIFF_BYTES = 65536 };
-enum sniffed sniff(struct slice beginning);
+enum sniffed sniff_format(struct slice beginning);
 
 #endif

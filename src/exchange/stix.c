@@ -20,7 +20,7 @@
 
 enum { REFS_MAX = 64, ID_BYTES_MAX = 120 };
 
-enum field {
+enum stix_field {
     TYPE,
     ID,
     SPEC_VERSION,
@@ -189,7 +189,7 @@ static const struct {
 };
 
 /* The field whose key was read last. */
-static enum status take_field(struct stix *stix) {
+static enum status stix_take_field(struct stix *stix) {
     struct tokens *tokens = stix->tokens;
     enum token token;
     size_t taker = 0;
@@ -217,13 +217,13 @@ static enum status take_fields(struct stix *stix) {
     for (;;) {
         TRY(tokens_next(stix->tokens, &token));
         if (token == TOKEN_OBJECT_END) return STATUS_OK;
-        TRY(take_field(stix));
+        TRY(stix_take_field(stix));
     }
 }
 
 /* Judging it. */
 
-static const struct value *field_of(const struct stix *stix, enum field field) { return &stix->fields[field]; }
+static const struct value *field_of(const struct stix *stix, enum stix_field field) { return &stix->fields[field]; }
 
 /* Types are in lower case (3.2), but "Sighting " from a file edited by hand must not pass for an unknown one. */
 static bool has_type(const struct stix *stix, const char *type) {
@@ -285,8 +285,8 @@ static enum status take_common(struct stix *stix, struct report *report, bool *r
 }
 
 /* The object's report number `index` about something that has an id. */
-static enum status add(struct stix *stix, struct report *report, struct slice about, struct slice source,
-                       uint32_t index) {
+static enum status stix_add_report(struct stix *stix, struct report *report, struct slice about, struct slice source,
+                                   uint32_t index) {
     char id[ID_BYTES_MAX + 16];
     const struct value *own = field_of(stix, ID);
     int bytes =
@@ -349,7 +349,7 @@ static enum status judge_indicator(struct stix *stix) {
         return STATUS_OK;
     }
     report.kind = is_revoked ? REPORT_REVOKED : stix->says_benign ? REPORT_BENIGN : REPORT_PUBLISHED;
-    return add(stix, &report, value_text(field_of(stix, ID)), creator_of(stix), 0);
+    return stix_add_report(stix, &report, value_text(field_of(stix, ID)), creator_of(stix), 0);
 }
 
 /* An observable (6) is not evidence, but other objects refer to it by id. */
@@ -368,7 +368,7 @@ static struct slice observer_of(const struct stix *stix) {
 
 /* A sighting (5.2). A count of 0 says that it was looked for and not seen; one that is revoked is taken back. "summary" means that it sums
  * up others: it counts only where those are missing. */
-static enum status judge_sighting(struct stix *stix) {
+static enum status stix_finish_sighting(struct stix *stix) {
     struct tokens *tokens = stix->tokens;
     struct report report;
     uint64_t last_us = 0;
@@ -387,7 +387,7 @@ static enum status judge_sighting(struct stix *stix) {
         return value_blame(tokens, "last_seen", field_of(stix, LAST_SEEN), STATUS_BAD_VALUE, "before first_seen");
     report.kind = is_negative ? REPORT_FALSE_POSITIVE : report.count == 0 ? REPORT_NOT_SEEN : REPORT_SEEN;
     if (report.count == 0) report.count = 1;
-    return add(stix, &report, value_text(field_of(stix, SIGHTING_OF_REF)), observer_of(stix), 0);
+    return stix_add_report(stix, &report, value_text(field_of(stix, SIGHTING_OF_REF)), observer_of(stix), 0);
 }
 
 static enum status find_opinion(struct stix *stix, enum report_kind *ret_kind) {
@@ -412,7 +412,7 @@ static enum status judge_opinion(struct stix *stix) {
     TRY(check_list(stix, "object_refs", &stix->objects));
     for (uint32_t i = 0; i < stix->objects.count; i++) {
         struct report own = report;
-        TRY(add(stix, &own, value_text(&stix->objects.list[i]), creator_of(stix), i));
+        TRY(stix_add_report(stix, &own, value_text(&stix->objects.list[i]), creator_of(stix), i));
     }
     return STATUS_OK;
 }
@@ -422,8 +422,8 @@ static enum status judge_object(struct stix *stix) {
         const char *type;
         enum status (*judge)(struct stix *stix);
     } types[] = {
-        {"indicator", judge_indicator},    {"sighting", judge_sighting},     {"opinion", judge_opinion},
-        {"domain-name", judge_observable}, {"ipv4-addr", judge_observable},  {"ipv6-addr", judge_observable},
+        {"indicator", judge_indicator},    {"sighting", stix_finish_sighting}, {"opinion", judge_opinion},
+        {"domain-name", judge_observable}, {"ipv4-addr", judge_observable},    {"ipv6-addr", judge_observable},
         {"url", judge_observable},         {"email-addr", judge_observable},
     };
     if (!value_is_there(field_of(stix, TYPE))) return value_missing(stix->tokens, "type");
@@ -437,7 +437,7 @@ static enum status judge_object(struct stix *stix) {
 
 /* What is around the objects. */
 
-static enum status take_list(struct stix *stix) {
+static enum status stix_take_list(struct stix *stix) {
     enum token token;
     for (;;) {
         TRY(tokens_next(stix->tokens, &token));
@@ -452,7 +452,7 @@ static enum status take_objects(struct stix *stix) {
     enum token token;
     TRY(tokens_next(stix->tokens, &token));
     if (token != TOKEN_ARRAY) return tokens_blame(stix->tokens, STATUS_BAD_TYPE, "a list of objects was expected");
-    return take_list(stix);
+    return stix_take_list(stix);
 }
 
 /* The answer of a TAXII server says so when it is one page of several. */
@@ -483,7 +483,7 @@ static enum status take_root(struct stix *stix) {
         } else if (tokens_text_is(tokens, "more")) {
             TRY(take_more(stix));
         } else {
-            TRY(take_field(stix));
+            TRY(stix_take_field(stix));
         }
     }
     if (value_is_there(field_of(stix, TYPE))) type = *field_of(stix, TYPE);
@@ -498,7 +498,7 @@ static enum status take_document(struct stix *stix) {
     TRY(tokens_next(stix->tokens, &token));
     if (token != TOKEN_OBJECT && token != TOKEN_ARRAY)
         return tokens_blame(stix->tokens, STATUS_BAD_TYPE, "a STIX bundle is an object");
-    TRY(token == TOKEN_OBJECT ? take_root(stix) : take_list(stix));
+    TRY(token == TOKEN_OBJECT ? take_root(stix) : stix_take_list(stix));
     return tokens_next(stix->tokens, &token);
 }
 

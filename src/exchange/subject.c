@@ -23,7 +23,7 @@ const char *subject_kind_name(enum subject_kind kind) {
 
 /* An overlong text becomes its prefix and hash. The separator occurs in no pattern, so the result is not a
  * pattern. */
-static void set(enum subject_kind kind, struct slice text, struct subject *ret_subject) {
+static void subject_set(enum subject_kind kind, struct slice text, struct subject *ret_subject) {
     struct hash hash;
     char hex[HASH_HEX_BYTES + 1];
     *ret_subject = (struct subject){.kind = kind, .bytes = (uint32_t)text.bytes};
@@ -47,7 +47,7 @@ static bool read_url(struct slice text, struct subject *ret_subject) {
     struct writer writer = writer_of(malloc(url_room(text)), url_room(text));
     CHECK(writer.data != NULL);
     bool is_url = url_put(&writer, text);
-    if (is_url) set(SUBJECT_URL, writer_slice(&writer), ret_subject);
+    if (is_url) subject_set(SUBJECT_URL, writer_slice(&writer), ret_subject);
     free(writer.data);
     return is_url;
 }
@@ -67,17 +67,17 @@ static bool read_email(struct slice text, struct subject *ret_subject) {
     }
     whole[local] = '@';
     if (!host_domain(slice_of(at + 1, text.bytes - local - 1), whole + local + 1)) return false;
-    set(SUBJECT_EMAIL, slice_of_text(whole), ret_subject);
+    subject_set(SUBJECT_EMAIL, slice_of_text(whole), ret_subject);
     return true;
 }
 
-static bool read_hash(struct slice text, struct subject *ret_subject) {
+static bool subject_read_hash(struct slice text, struct subject *ret_subject) {
     uint8_t digest[64];
     char hex[2 * sizeof digest + 1];
     bool has_length = text.bytes == 32 || text.bytes == 40 || text.bytes == 64 || text.bytes == 128;
     if (!has_length || bytes_from_hex(text, digest, text.bytes / 2) != STATUS_OK) return false;
     bytes_to_hex(digest, text.bytes / 2, hex);
-    set(SUBJECT_HASH, slice_of_text(hex), ret_subject);
+    subject_set(SUBJECT_HASH, slice_of_text(hex), ret_subject);
     return true;
 }
 
@@ -86,7 +86,7 @@ static bool read_host(enum subject_kind kind, struct slice text, struct subject 
     bool is_one = kind == SUBJECT_DOMAIN    ? host_domain(host_without_port(text), host)
                   : kind == SUBJECT_ADDRESS ? host_address(host_without_port(text), host)
                                             : host_network(text, host);
-    if (is_one) set(kind, slice_of_text(host), ret_subject);
+    if (is_one) subject_set(kind, slice_of_text(host), ret_subject);
     return is_one;
 }
 
@@ -97,7 +97,7 @@ bool subject_read(enum subject_kind kind, struct slice text, struct subject *ret
     case SUBJECT_NETWORK: return read_host(kind, text, ret_subject);
     case SUBJECT_URL: return read_url(text, ret_subject);
     case SUBJECT_EMAIL: return read_email(text, ret_subject);
-    case SUBJECT_HASH: return read_hash(text, ret_subject);
+    case SUBJECT_HASH: return subject_read_hash(text, ret_subject);
     case SUBJECT_TEXT:
     case SUBJECT_PATTERN:
     case SUBJECT_KINDS: break;
@@ -111,7 +111,7 @@ static bool read_pattern(struct slice text, struct subject *ret_subject) {
     struct writer writer = writer_of(malloc(pattern_room(text)), pattern_room(text));
     CHECK(writer.data != NULL);
     enum status status = pattern_read(text, &writer, ret_subject);
-    if (status == STATUS_NOT_FOUND) set(SUBJECT_PATTERN, writer_slice(&writer), ret_subject);
+    if (status == STATUS_NOT_FOUND) subject_set(SUBJECT_PATTERN, writer_slice(&writer), ret_subject);
     free(writer.data);
     return status == STATUS_OK || status == STATUS_NOT_FOUND;
 }
@@ -127,7 +127,7 @@ static bool read_any(struct slice text, struct subject *ret_subject) {
 }
 
 /* Undoes defanging, as in "hxxps://evil[.]example", in place. */
-static struct slice refang(char *text) {
+static struct slice subject_refang(char *text) {
     static const char *const written[] = {"[.]", "(.)",  "{.}",  "[dot]", "(dot)", "[@]",
                                           "(@)", "[at]", "(at)", "[:]",   "[://]", "[/]"};
     static const char *const meant[] = {".", ".", ".", ".", ".", "@", "@", "@", "@", ":", "://", "/"};
@@ -155,7 +155,7 @@ void subject_of(struct slice text, struct subject *ret_subject) {
     if (!is_pattern && !read_any(whole, ret_subject)) {
         char *copy = strdup(plain);
         CHECK(copy != NULL);
-        if (!read_any(refang(copy), ret_subject)) set(SUBJECT_TEXT, whole, ret_subject);
+        if (!read_any(subject_refang(copy), ret_subject)) subject_set(SUBJECT_TEXT, whole, ret_subject);
         free(copy);
     }
     free(plain);
@@ -176,7 +176,7 @@ void subject_of_property(const char *property, struct slice value, struct subjec
 
 /* Back to STIX. */
 
-static const char *property_of(const struct subject *subject) {
+static const char *subject_stix_property(const struct subject *subject) {
     bool is_v6 = memchr(subject->text, ':', subject->bytes) != NULL;
     switch (subject->kind) {
     case SUBJECT_DOMAIN: return "domain-name:value = ";
@@ -198,7 +198,7 @@ static const char *property_of(const struct subject *subject) {
 
 size_t subject_pattern(const struct subject *subject, char ret_pattern[SUBJECT_PATTERN_BYTES]) {
     struct writer writer = writer_of(ret_pattern, SUBJECT_PATTERN_BYTES - 1);
-    const char *property = property_of(subject);
+    const char *property = subject_stix_property(subject);
     if (property != NULL) {
         writer_put_text(&writer, "[");
         writer_put_text(&writer, property);

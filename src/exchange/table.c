@@ -20,7 +20,7 @@
 
 enum { SHOWN_BYTES = 40, SOURCE_BYTES_MAX = 80 };
 
-enum column { SUBJECT, SOURCE, REPORT, TIME, COUNT, CONFIDENCE, OBSERVATION, ID, COLUMNS };
+enum table_column { SUBJECT, SOURCE, REPORT, TIME, COUNT, CONFIDENCE, OBSERVATION, ID, COLUMNS };
 
 static const struct sheet_column columns[COLUMNS] = {
     [SUBJECT] = {{"subject", "thing", "indicator", "ioc", "value", "domain", "ip", "url", "hash"}},
@@ -56,14 +56,15 @@ static const struct {
     {"malicious", REPORT_PUBLISHED},
 };
 
-struct table {
+struct report_table {
     struct sheet sheet;
     struct sheet_row row;
     struct reports *reports;
     struct blame *blame;
 };
 
-static enum status refuse(struct table *table, enum column column, enum status status, const char *why) {
+static enum status table_refuse(struct report_table *table, enum table_column column, enum status status,
+                                const char *why) {
     struct slice value = table->row.fields[column];
     *table->blame = (struct blame){.line = table->row.line};
     (void)snprintf(table->blame->path, sizeof table->blame->path, "%s", columns[column].names[0]);
@@ -74,17 +75,18 @@ static enum status refuse(struct table *table, enum column column, enum status s
     return status;
 }
 
-static enum status keep(struct table *table, enum column column, struct slice text, struct report_text *ret_text) {
+static enum status table_keep_text(struct report_table *table, enum table_column column, struct slice text,
+                                   struct report_text *ret_text) {
     enum status status = reports_keep(table->reports, text, ret_text);
     return status == STATUS_OK
                ? status
-               : refuse(table, column, status,
-                        "is one too many: the texts of all rows take more than 256 MiB; split the file");
+               : table_refuse(table, column, status,
+                              "is one too many: the texts of all rows take more than 256 MiB; split the file");
 }
 
 /* Fields. */
 
-static enum status take_kind(struct table *table, enum report_kind *ret_kind) {
+static enum status table_take_kind(struct report_table *table, enum report_kind *ret_kind) {
     char word[WORDS_BYTES_MAX + 1];
     *ret_kind = table->sheet.has[REPORT] ? REPORT_SEEN : REPORT_PUBLISHED;
     if (table->row.fields[REPORT].bytes == 0) return STATUS_OK;
@@ -100,54 +102,55 @@ static enum status take_kind(struct table *table, enum report_kind *ret_kind) {
         *ret_kind = number == 1 ? REPORT_SEEN : REPORT_NOT_SEEN;
         return STATUS_OK;
     }
-    return refuse(table, REPORT, STATUS_BAD_VALUE,
-                  "is not a kind of report; use seen, not-seen, false-positive, published ...");
+    return table_refuse(table, REPORT, STATUS_BAD_VALUE,
+                        "is not a kind of report; use seen, not-seen, false-positive, published ...");
 }
 
-static enum status take_time(struct table *table, uint64_t *ret_us) {
+static enum status table_take_time(struct report_table *table, uint64_t *ret_us) {
     if (table->row.fields[TIME].bytes == 0) return STATUS_OK;
     enum status status = moment_from_text(table->row.fields[TIME], ret_us);
     return status == STATUS_OK
                ? status
-               : refuse(table, TIME, status,
-                        "is not a time, or its day and month are ambiguous, or it is a spreadsheet's day number: "
-                        "write it as 2026-03-01T12:00:00Z");
+               : table_refuse(
+                     table, TIME, status,
+                     "is not a time, or its day and month are ambiguous, or it is a spreadsheet's day number: "
+                     "write it as 2026-03-01T12:00:00Z");
 }
 
-static enum status take_whole(struct table *table, enum column column, int64_t least, int64_t most,
-                              int64_t *ret_whole) {
+static enum status table_take_whole(struct report_table *table, enum table_column column, int64_t least, int64_t most,
+                                    int64_t *ret_whole) {
     if (table->row.fields[column].bytes == 0) return STATUS_OK;
     enum status status = decimal_parse(table->row.fields[column], 0, ret_whole);
     if (status == STATUS_OK && *ret_whole >= least && *ret_whole <= most) return STATUS_OK;
-    return refuse(table, column, STATUS_BAD_VALUE,
-                  column == COUNT ? "is not a count of 1 or more" : "is not a confidence from 0 to 100");
+    return table_refuse(table, column, STATUS_BAD_VALUE,
+                        column == COUNT ? "is not a count of 1 or more" : "is not a confidence from 0 to 100");
 }
 
-static enum status take_subject(struct table *table, struct report *report) {
+static enum status table_take_subject(struct report_table *table, struct report *report) {
     struct subject *subject = malloc(sizeof *subject);
     CHECK(subject != NULL);
     subject_of(table->row.fields[SUBJECT], subject);
-    enum status status = keep(table, SUBJECT, subject_text(subject), &report->subject);
+    enum status status = table_keep_text(table, SUBJECT, subject_text(subject), &report->subject);
     free(subject);
     report->about = report->subject;
     report->is_unexplained = report->subject.bytes == 0;
     return status;
 }
 
-static enum status take_name(struct table *table, enum column column, size_t most, const char *otherwise,
-                             struct report_text *ret_text) {
+static enum status table_take_name(struct report_table *table, enum table_column column, size_t most,
+                                   const char *otherwise, struct report_text *ret_text) {
     size_t bytes;
     struct slice text = table->row.fields[column];
     char *plain = plain_text(text.bytes > 0 ? text : slice_of_text(otherwise), &bytes);
-    enum status status = bytes == 0     ? refuse(table, column, STATUS_BAD_VALUE, "is not a valid name")
-                         : bytes > most ? refuse(table, column, STATUS_TOO_LARGE, "is too long for a name")
-                                        : keep(table, column, slice_of(plain, bytes), ret_text);
+    enum status status = bytes == 0     ? table_refuse(table, column, STATUS_BAD_VALUE, "is not a valid name")
+                         : bytes > most ? table_refuse(table, column, STATUS_TOO_LARGE, "is too long for a name")
+                                        : table_keep_text(table, column, slice_of(plain, bytes), ret_text);
     free(plain);
     return status;
 }
 
 /* ".../1790925600.25": microseconds since 1970, without zeros at the end. */
-static void put_time(struct writer *writer, uint64_t at_us) {
+static void table_put_time(struct writer *writer, uint64_t at_us) {
     enum { MICRO = 6 };
     if (at_us == 0) return;
     writer_put_text(writer, "/");
@@ -155,66 +158,68 @@ static void put_time(struct writer *writer, uint64_t at_us) {
 }
 
 /* A row number is not enough for an id, because the next file may start from 1 again. */
-static enum status take_id(struct table *table, struct report *report) {
+static enum status table_take_id(struct report_table *table, struct report *report) {
     char id[OBSERVATION_BYTES_MAX + 1];
     enum { LONG_BYTES = 32 };
     struct writer writer = writer_of(id, OBSERVATION_BYTES_MAX);
     struct slice source = reports_text(table->reports, report->source);
     struct slice own = table->row.fields[ID];
-    if (own.bytes >= LONG_BYTES) return take_name(table, ID, OBSERVATION_BYTES_MAX, "", &report->id);
+    if (own.bytes >= LONG_BYTES) return table_take_name(table, ID, OBSERVATION_BYTES_MAX, "", &report->id);
     writer_put(&writer, source.data, source.bytes);
     writer_put_text(&writer, "/");
     writer_put_text(&writer, report_kind_name(report->kind));
-    put_time(&writer, report->at_us);
+    table_put_time(&writer, report->at_us);
     if (own.bytes > 0) writer_put_text(&writer, "#");
     writer_put(&writer, own.data, own.bytes);
-    if (writer_status(&writer) != STATUS_OK) return refuse(table, SOURCE, STATUS_TOO_LARGE, "is too long for a name");
+    if (writer_status(&writer) != STATUS_OK)
+        return table_refuse(table, SOURCE, STATUS_TOO_LARGE, "is too long for a name");
     id[writer.bytes] = '\0';
-    return take_name(table, OBSERVATION, OBSERVATION_BYTES_MAX, id, &report->id);
+    return table_take_name(table, OBSERVATION, OBSERVATION_BYTES_MAX, id, &report->id);
 }
 
-static enum status check_texts(struct table *table) {
+static enum status table_check_texts(struct report_table *table) {
     for (unsigned i = 0; i < COLUMNS; i++) {
         struct slice text = table->row.fields[i];
         if (!utf8_valid(text))
-            return refuse(table, (enum column)i, STATUS_BAD_FORMAT, "is not UTF-8: save the file as UTF-8");
+            return table_refuse(table, (enum table_column)i, STATUS_BAD_FORMAT,
+                                "is not UTF-8: save the file as UTF-8");
         if (plain_has_controls(text))
-            return refuse(table, (enum column)i, STATUS_BAD_FORMAT, "contains control characters");
+            return table_refuse(table, (enum table_column)i, STATUS_BAD_FORMAT, "contains control characters");
     }
     return STATUS_OK;
 }
 
-static enum status take_row(struct table *table) {
+static enum status table_take_row(struct report_table *table) {
     struct report report = {.line = table->row.line};
     int64_t count = 1;
     int64_t confidence = CONFIDENCE_FULL;
-    TRY(check_texts(table));
-    TRY(take_kind(table, &report.kind));
-    TRY(take_time(table, &report.at_us));
-    TRY(take_whole(table, COUNT, 1, (int64_t)REPORT_COUNT_MAX, &count));
-    TRY(take_whole(table, CONFIDENCE, 0, CONFIDENCE_FULL, &confidence));
-    TRY(take_subject(table, &report));
-    TRY(take_name(table, SOURCE, SOURCE_BYTES_MAX, "unknown", &report.source));
-    TRY(take_id(table, &report));
+    TRY(table_check_texts(table));
+    TRY(table_take_kind(table, &report.kind));
+    TRY(table_take_time(table, &report.at_us));
+    TRY(table_take_whole(table, COUNT, 1, (int64_t)REPORT_COUNT_MAX, &count));
+    TRY(table_take_whole(table, CONFIDENCE, 0, CONFIDENCE_FULL, &confidence));
+    TRY(table_take_subject(table, &report));
+    TRY(table_take_name(table, SOURCE, SOURCE_BYTES_MAX, "unknown", &report.source));
+    TRY(table_take_id(table, &report));
     report.count = (uint64_t)count;
     report.confidence = (uint32_t)confidence;
     enum status status = reports_add(table->reports, &report);
-    return status == STATUS_OK ? status : refuse(table, SUBJECT, status, "is one row too many; split the file");
+    return status == STATUS_OK ? status : table_refuse(table, SUBJECT, status, "is one row too many; split the file");
 }
 
-static enum status take_rows(struct table *table) {
+static enum status table_take_rows(struct report_table *table) {
     for (;;) {
         enum status status = sheet_next(&table->sheet, &table->row, table->blame);
         if (status == STATUS_NOT_FOUND) return STATUS_OK;
         if (status != STATUS_OK) return status;
-        TRY(take_row(table));
+        TRY(table_take_row(table));
     }
 }
 
 /* Lists. */
 
 /* A line of a list without a header, without its comment. */
-static struct slice take_line(char **at, const char *end) {
+static struct slice table_take_line(char **at, const char *end) {
     char *newline = memchr(*at, '\n', (size_t)(end - *at));
     struct slice line = slice_of(*at, (size_t)((newline != NULL ? newline : end) - *at));
     const uint8_t *comment = line.bytes > 0 ? memchr(line.data, '#', line.bytes) : NULL;
@@ -227,45 +232,45 @@ static struct slice take_line(char **at, const char *end) {
 }
 
 /* Reads a blocklist. Every line must be a domain, an address or similar, or the file is not a list. */
-static enum status take_list(struct table *table, char *text, size_t bytes) {
+static enum status table_take_list(struct report_table *table, char *text, size_t bytes) {
     const char *end = text + bytes;
     struct subject subject;
     table->row = (struct sheet_row){.line = 0};
     for (char *at = text; at < end;) {
-        struct slice line = take_line(&at, end);
+        struct slice line = table_take_line(&at, end);
         table->row.line++;
         if (line.bytes == 0) continue;
         subject_of(line, &subject);
         if (subject.kind == SUBJECT_TEXT) return STATUS_MISSING;
         table->row.fields[SUBJECT] = line;
-        TRY(take_row(table));
+        TRY(table_take_row(table));
     }
     return STATUS_OK;
 }
 
-static enum status take_table(struct table *table, char *text, size_t bytes) {
+static enum status table_take_table(struct report_table *table, char *text, size_t bytes) {
     struct blame header;
     enum status status = sheet_open(text, bytes, columns, COLUMNS, &table->sheet, &header);
     if (status == STATUS_MISSING) {
-        status = take_list(table, text, bytes);
+        status = table_take_list(table, text, bytes);
         if (status == STATUS_MISSING) *table->blame = header;
         return status;
     }
     *table->blame = header;
     TRY(status);
-    if (table->sheet.has[SUBJECT] || table->sheet.has[REPORT]) return take_rows(table);
+    if (table->sheet.has[SUBJECT] || table->sheet.has[REPORT]) return table_take_rows(table);
     *table->blame =
         (struct blame){.line = table->sheet.line, .text = "the table needs a subject column or a report column"};
     return STATUS_MISSING;
 }
 
 enum status exchange_read_table(char *text, size_t bytes, struct reports *reports, struct blame *ret_blame) {
-    struct table *table = calloc(1, sizeof *table);
+    struct report_table *table = calloc(1, sizeof *table);
     uint64_t line = 0;
     CHECK(table != NULL);
     table->reports = reports;
     table->blame = ret_blame;
-    enum status status = take_table(table, text, bytes);
+    enum status status = table_take_table(table, text, bytes);
     (void)snprintf(reports->further, sizeof reports->further, "%s", table->sheet.further);
     free(table);
     TRY(status);

@@ -10,7 +10,7 @@
 /* No field needs a longer number. */
 enum { NUMBER_BYTES_MAX = 128, NOTHING = -1 };
 
-void tokens_init(struct tokens *tokens, struct source source) {
+void tokens_init(struct tokens *tokens, struct byte_source source) {
     memset(tokens, 0, sizeof *tokens);
     tokens->source = source;
     tokens->line = 1;
@@ -23,7 +23,7 @@ bool tokens_text_is(const struct tokens *tokens, const char *word) {
 
 /* Blame. */
 
-static void put_path(const struct tokens *tokens, char ret_path[BLAME_PATH_BYTES]) {
+static void tokens_put_path(const struct tokens *tokens, char ret_path[BLAME_PATH_BYTES]) {
     size_t bytes = 0;
     ret_path[0] = '\0';
     for (uint32_t i = 0; i < tokens->depth && bytes < BLAME_PATH_BYTES; i++) {
@@ -45,7 +45,7 @@ enum status tokens_blame(struct tokens *tokens, enum status status, const char *
     (void)vsnprintf(tokens->blame.text, sizeof tokens->blame.text, format, arguments);
     va_end(arguments);
     tokens->blame.line = tokens->line;
-    put_path(tokens, tokens->blame.path);
+    tokens_put_path(tokens, tokens->blame.path);
     return status;
 }
 
@@ -92,7 +92,7 @@ static enum status fill_raw(struct tokens *tokens, bool *ret_is_last) {
 }
 
 /* A byte-order mark or a partial character produces no output yet. */
-static enum status fill(struct tokens *tokens) {
+static enum status tokens_refill(struct tokens *tokens) {
     struct writer writer = writer_of(tokens->buffer, sizeof tokens->buffer);
     bool is_last = false;
     while (writer.bytes == 0 && !is_last) {
@@ -111,24 +111,24 @@ static enum status fill(struct tokens *tokens) {
 }
 
 /* The next byte, without consuming it; NOTHING at the end. */
-static enum status peek(struct tokens *tokens, int *ret_byte) {
-    if (tokens->at == tokens->filled && !tokens->at_end) TRY(fill(tokens));
+static enum status tokens_peek_byte(struct tokens *tokens, int *ret_byte) {
+    if (tokens->at == tokens->filled && !tokens->at_end) TRY(tokens_refill(tokens));
     *ret_byte = tokens->at_end ? NOTHING : tokens->buffer[tokens->at];
     return STATUS_OK;
 }
 
-static enum status take(struct tokens *tokens, int *ret_byte) {
-    TRY(peek(tokens, ret_byte));
+static enum status tokens_take_byte(struct tokens *tokens, int *ret_byte) {
+    TRY(tokens_peek_byte(tokens, ret_byte));
     if (*ret_byte == NOTHING) return STATUS_OK;
     tokens->at++;
     if (*ret_byte == '\n') tokens->line_now++;
     return STATUS_OK;
 }
 
-static enum status skip_space(struct tokens *tokens, int *ret_byte) {
+static enum status tokens_skip_space(struct tokens *tokens, int *ret_byte) {
     int byte = NOTHING;
     for (;;) {
-        TRY(peek(tokens, &byte));
+        TRY(tokens_peek_byte(tokens, &byte));
         if (byte != ' ' && byte != '\n' && byte != '\r' && byte != '\t') break;
         tokens->at++;
         if (byte == '\n') tokens->line_now++;
@@ -147,7 +147,7 @@ static void begin_text(struct tokens *tokens) {
 
 /* Stores a whole character or none of it, and hashes it (FNV-1a). Equal keys always have equal hashes; a crafted
  * collision only gets its own file refused. */
-static void keep(struct tokens *tokens, const uint8_t *data, size_t bytes) {
+static void tokens_keep_character(struct tokens *tokens, const uint8_t *data, size_t bytes) {
     for (size_t i = 0; i < bytes; i++) tokens->text_hash = (tokens->text_hash ^ data[i]) * UINT64_C(0x100000001b3);
     if (tokens->text_cut || tokens->text_bytes + bytes >= sizeof tokens->text) {
         tokens->text_cut = true;
@@ -157,11 +157,11 @@ static void keep(struct tokens *tokens, const uint8_t *data, size_t bytes) {
     tokens->text_bytes += bytes;
 }
 
-static enum status take_hex(struct tokens *tokens, uint32_t *ret_value) {
+static enum status tokens_take_hex(struct tokens *tokens, uint32_t *ret_value) {
     uint32_t value = 0;
     for (int i = 0; i < 4; i++) {
         int byte = NOTHING;
-        TRY(take(tokens, &byte));
+        TRY(tokens_take_byte(tokens, &byte));
         uint32_t digit = byte >= '0' && byte <= '9'   ? (uint32_t)byte - '0'
                          : byte >= 'a' && byte <= 'f' ? (uint32_t)byte - 'a' + 10
                          : byte >= 'A' && byte <= 'F' ? (uint32_t)byte - 'A' + 10
@@ -182,20 +182,20 @@ static void keep_code_point(struct tokens *tokens, uint32_t point) {
         point >>= 6;
     }
     bytes[0] = (uint8_t)(leads[count] | point);
-    keep(tokens, bytes, count);
+    tokens_keep_character(tokens, bytes, count);
 }
 
-static enum status take_code_point(struct tokens *tokens) {
+static enum status tokens_take_code_point(struct tokens *tokens) {
     uint32_t point = 0;
-    TRY(take_hex(tokens, &point));
+    TRY(tokens_take_hex(tokens, &point));
     if (point == 0) return blame_here(tokens, STATUS_BAD_FORMAT, "\\u0000 in a string");
     if (point >= 0xd800 && point <= 0xdfff) {
         int backslash = NOTHING;
         int letter = NOTHING;
         uint32_t low = 0;
-        if (point <= 0xdbff) TRY(take(tokens, &backslash));
-        if (backslash == '\\') TRY(take(tokens, &letter));
-        if (letter == 'u') TRY(take_hex(tokens, &low));
+        if (point <= 0xdbff) TRY(tokens_take_byte(tokens, &backslash));
+        if (backslash == '\\') TRY(tokens_take_byte(tokens, &letter));
+        if (letter == 'u') TRY(tokens_take_hex(tokens, &low));
         if (low < 0xdc00 || low > 0xdfff)
             return blame_here(tokens, STATUS_BAD_FORMAT, "an unpaired surrogate in a \\u escape");
         point = 0x10000 + ((point - 0xd800) << 10) + (low - 0xdc00);
@@ -204,50 +204,50 @@ static enum status take_code_point(struct tokens *tokens) {
     return STATUS_OK;
 }
 
-static enum status take_escape(struct tokens *tokens) {
+static enum status tokens_take_escape(struct tokens *tokens) {
     static const char letters[] = "\"\\/bfnrt";
     static const char meanings[] = "\"\\/\b\f\n\r\t";
     int byte = NOTHING;
-    TRY(take(tokens, &byte));
-    if (byte == 'u') return take_code_point(tokens);
+    TRY(tokens_take_byte(tokens, &byte));
+    if (byte == 'u') return tokens_take_code_point(tokens);
     const char *found = byte > 0 ? strchr(letters, byte) : NULL;
     if (found == NULL) return blame_byte(tokens, byte, "one of \"\\/bfnrtu after a backslash was");
-    keep(tokens, (const uint8_t *)&meanings[found - letters], 1);
+    tokens_keep_character(tokens, (const uint8_t *)&meanings[found - letters], 1);
     return STATUS_OK;
 }
 
 /* Reads a multi-byte character whose `first` byte is already consumed. */
-static enum status take_character(struct tokens *tokens, int first) {
+static enum status tokens_take_character(struct tokens *tokens, int first) {
     uint8_t bytes[4] = {(uint8_t)first};
     size_t count = first >= 0xf0 ? 4 : first >= 0xe0 ? 3 : first >= 0xc0 ? 2 : 1;
     for (size_t i = 1; i < count; i++) {
         int byte = NOTHING;
-        TRY(peek(tokens, &byte));
+        TRY(tokens_peek_byte(tokens, &byte));
         if (byte == NOTHING || byte >> 6 != 2) break;
         tokens->at++;
         bytes[i] = (uint8_t)byte;
     }
     if (!utf8_valid(slice_of(bytes, count))) return blame_here(tokens, STATUS_BAD_FORMAT, "a string is not UTF-8");
-    keep(tokens, bytes, count);
+    tokens_keep_character(tokens, bytes, count);
     return STATUS_OK;
 }
 
 /* After the opening quote. */
-static enum status take_text(struct tokens *tokens) {
+static enum status tokens_take_text(struct tokens *tokens) {
     begin_text(tokens);
     for (;;) {
         int byte = NOTHING;
-        TRY(take(tokens, &byte));
+        TRY(tokens_take_byte(tokens, &byte));
         if (byte == '"') break;
         if (byte == NOTHING) return blame_here(tokens, STATUS_TRUNCATED, "the file ends inside a string");
         if (byte < ' ') return blame_here(tokens, STATUS_BAD_FORMAT, "a control character or line break in a string");
         if (byte == '\\') {
-            TRY(take_escape(tokens));
+            TRY(tokens_take_escape(tokens));
         } else if (byte < 0x80) {
             uint8_t plain = (uint8_t)byte;
-            keep(tokens, &plain, 1);
+            tokens_keep_character(tokens, &plain, 1);
         } else {
-            TRY(take_character(tokens, byte));
+            TRY(tokens_take_character(tokens, byte));
         }
     }
     tokens->text[tokens->text_bytes] = '\0';
@@ -256,58 +256,58 @@ static enum status take_text(struct tokens *tokens) {
 
 /* Numbers. */
 
-static bool is_digit(int byte) { return byte >= '0' && byte <= '9'; }
+static bool tokens_is_digit(int byte) { return byte >= '0' && byte <= '9'; }
 
-static enum status take_one(struct tokens *tokens) {
+static enum status tokens_take_one(struct tokens *tokens) {
     int byte = NOTHING;
-    TRY(take(tokens, &byte));
+    TRY(tokens_take_byte(tokens, &byte));
     uint8_t plain = (uint8_t)byte;
-    keep(tokens, &plain, 1);
+    tokens_keep_character(tokens, &plain, 1);
     return STATUS_OK;
 }
 
-static enum status take_digits(struct tokens *tokens) {
+static enum status tokens_take_digits(struct tokens *tokens) {
     int byte = NOTHING;
-    TRY(peek(tokens, &byte));
-    if (!is_digit(byte)) return blame_byte(tokens, byte, "a digit was");
-    while (is_digit(byte)) {
-        TRY(take_one(tokens));
-        TRY(peek(tokens, &byte));
+    TRY(tokens_peek_byte(tokens, &byte));
+    if (!tokens_is_digit(byte)) return blame_byte(tokens, byte, "a digit was");
+    while (tokens_is_digit(byte)) {
+        TRY(tokens_take_one(tokens));
+        TRY(tokens_peek_byte(tokens, &byte));
     }
     return STATUS_OK;
 }
 
-static enum status take_fraction_and_exponent(struct tokens *tokens) {
+static enum status tokens_take_fraction_and_exponent(struct tokens *tokens) {
     int byte = NOTHING;
-    TRY(peek(tokens, &byte));
+    TRY(tokens_peek_byte(tokens, &byte));
     if (byte == '.') {
-        TRY(take_one(tokens));
-        TRY(take_digits(tokens));
-        TRY(peek(tokens, &byte));
+        TRY(tokens_take_one(tokens));
+        TRY(tokens_take_digits(tokens));
+        TRY(tokens_peek_byte(tokens, &byte));
     }
     if (byte == 'e' || byte == 'E') {
-        TRY(take_one(tokens));
-        TRY(peek(tokens, &byte));
-        if (byte == '+' || byte == '-') TRY(take_one(tokens));
-        TRY(take_digits(tokens));
+        TRY(tokens_take_one(tokens));
+        TRY(tokens_peek_byte(tokens, &byte));
+        if (byte == '+' || byte == '-') TRY(tokens_take_one(tokens));
+        TRY(tokens_take_digits(tokens));
     }
     return STATUS_OK;
 }
 
-static enum status take_number(struct tokens *tokens) {
+static enum status tokens_take_number(struct tokens *tokens) {
     int byte = NOTHING;
     begin_text(tokens);
-    TRY(peek(tokens, &byte));
-    if (byte == '-') TRY(take_one(tokens));
-    TRY(peek(tokens, &byte));
+    TRY(tokens_peek_byte(tokens, &byte));
+    if (byte == '-') TRY(tokens_take_one(tokens));
+    TRY(tokens_peek_byte(tokens, &byte));
     if (byte == '0') {
-        TRY(take_one(tokens));
+        TRY(tokens_take_one(tokens));
     } else {
-        TRY(take_digits(tokens));
+        TRY(tokens_take_digits(tokens));
     }
-    TRY(take_fraction_and_exponent(tokens));
-    TRY(peek(tokens, &byte));
-    if (is_digit(byte) || (byte >= 'a' && byte <= 'z') || (byte >= 'A' && byte <= 'Z'))
+    TRY(tokens_take_fraction_and_exponent(tokens));
+    TRY(tokens_peek_byte(tokens, &byte));
+    if (tokens_is_digit(byte) || (byte >= 'a' && byte <= 'z') || (byte >= 'A' && byte <= 'Z'))
         return blame_byte(tokens, byte, "the end of a number was");
     if (tokens->text_cut || tokens->text_bytes > NUMBER_BYTES_MAX)
         return blame_here(tokens, STATUS_TOO_LARGE, "a number of more than 128 characters");
@@ -315,10 +315,10 @@ static enum status take_number(struct tokens *tokens) {
     return STATUS_OK;
 }
 
-static enum status take_word(struct tokens *tokens, const char *word) {
+static enum status tokens_take_word(struct tokens *tokens, const char *word) {
     for (const char *at = word; *at != '\0'; at++) {
         int byte = NOTHING;
-        TRY(take(tokens, &byte));
+        TRY(tokens_take_byte(tokens, &byte));
         if (byte != *at) return blame_byte(tokens, byte, "true, false or null was");
     }
     return STATUS_OK;
@@ -326,14 +326,14 @@ static enum status take_word(struct tokens *tokens, const char *word) {
 
 /* Structure. */
 
-static enum status open_level(struct tokens *tokens, bool is_object) {
+static enum status tokens_open_level(struct tokens *tokens, bool is_object) {
     if (tokens->depth == TOKENS_DEPTH_MAX)
         return tokens_blame(tokens, STATUS_TOO_DEEP, "nested more than %d deep", TOKENS_DEPTH_MAX);
     tokens->levels[tokens->depth++] = (struct tokens_level){.is_object = is_object, .is_empty = true};
     return STATUS_OK;
 }
 
-static enum status take_value(struct tokens *tokens, int byte, enum token *ret_token) {
+static enum status tokens_take_value(struct tokens *tokens, int byte, enum token *ret_token) {
     static const struct {
         const char *word;
         enum token token;
@@ -343,21 +343,21 @@ static enum status take_value(struct tokens *tokens, int byte, enum token *ret_t
     if (byte == '{' || byte == '[') {
         tokens->at++;
         *ret_token = byte == '{' ? TOKEN_OBJECT : TOKEN_ARRAY;
-        return open_level(tokens, byte == '{');
+        return tokens_open_level(tokens, byte == '{');
     }
     if (byte == '"') {
         tokens->at++;
         *ret_token = TOKEN_TEXT;
-        return take_text(tokens);
+        return tokens_take_text(tokens);
     }
-    if (byte == '-' || is_digit(byte)) {
+    if (byte == '-' || tokens_is_digit(byte)) {
         *ret_token = TOKEN_NUMBER;
-        return take_number(tokens);
+        return tokens_take_number(tokens);
     }
     for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
         if (byte != words[i].word[0]) continue;
         *ret_token = words[i].token;
-        return take_word(tokens, words[i].word);
+        return tokens_take_word(tokens, words[i].word);
     }
     return blame_byte(tokens, byte, "a value was");
 }
@@ -385,13 +385,13 @@ static enum status remember_key(struct tokens *tokens) {
     return STATUS_OK;
 }
 
-static enum status take_key(struct tokens *tokens, int byte) {
+static enum status tokens_take_key(struct tokens *tokens, int byte) {
     if (byte != '"') return blame_byte(tokens, byte, "a key was");
     tokens->line = tokens->line_now;
     tokens->at++;
-    TRY(take_text(tokens));
+    TRY(tokens_take_text(tokens));
     TRY(remember_key(tokens));
-    TRY(skip_space(tokens, &byte));
+    TRY(tokens_skip_space(tokens, &byte));
     if (byte != ':') return blame_byte(tokens, byte, "':' was");
     tokens->at++;
     tokens->has_key = true;
@@ -406,29 +406,29 @@ static enum status close_level(struct tokens *tokens, enum token *ret_token) {
 }
 
 /* Reads the next element of an object or array, or its end. */
-static enum status take_inside(struct tokens *tokens, int byte, enum token *ret_token) {
+static enum status tokens_take_inside(struct tokens *tokens, int byte, enum token *ret_token) {
     struct tokens_level *level = &tokens->levels[tokens->depth - 1];
     if (byte == (level->is_object ? '}' : ']')) return close_level(tokens, ret_token);
     if (!level->is_empty) {
         if (byte != ',') return blame_byte(tokens, byte, level->is_object ? "',' or '}' was" : "',' or ']' was");
         tokens->at++;
         level->index++;
-        TRY(skip_space(tokens, &byte));
+        TRY(tokens_skip_space(tokens, &byte));
     }
     level->is_empty = false;
-    if (!level->is_object) return take_value(tokens, byte, ret_token);
+    if (!level->is_object) return tokens_take_value(tokens, byte, ret_token);
     *ret_token = TOKEN_KEY;
-    return take_key(tokens, byte);
+    return tokens_take_key(tokens, byte);
 }
 
 enum status tokens_next(struct tokens *tokens, enum token *ret_token) {
     int byte = NOTHING;
-    TRY(skip_space(tokens, &byte));
-    if (tokens->has_key) return take_value(tokens, byte, ret_token);
-    if (tokens->depth > 0) return take_inside(tokens, byte, ret_token);
+    TRY(tokens_skip_space(tokens, &byte));
+    if (tokens->has_key) return tokens_take_value(tokens, byte, ret_token);
+    if (tokens->depth > 0) return tokens_take_inside(tokens, byte, ret_token);
     if (!tokens->has_root || (tokens->is_sequence && byte != NOTHING)) {
         tokens->has_root = true;
-        return take_value(tokens, byte, ret_token);
+        return tokens_take_value(tokens, byte, ret_token);
     }
     if (byte != NOTHING)
         return blame_here(tokens, STATUS_TRAILING_BYTES, "unexpected data after the end of the document");
@@ -452,6 +452,6 @@ static enum status tokens_read_slice(void *context, uint8_t *data, size_t capaci
     return STATUS_OK;
 }
 
-struct source source_of_slice(struct slice *rest) {
-    return (struct source){tokens_read_slice, rest};
+struct byte_source source_of_slice(struct slice *rest) {
+    return (struct byte_source){tokens_read_slice, rest};
 }

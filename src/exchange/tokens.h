@@ -27,13 +27,13 @@
 enum { TOKENS_BUFFER_BYTES = 65536, TOKENS_KEY_BYTES = 64, BLAME_PATH_BYTES = 256, BLAME_TEXT_BYTES = 256 };
 
 /* Where bytes come from: at most `capacity` of them, 0 at the end. */
-struct source {
+struct byte_source {
     enum status (*read)(void *context, uint8_t *data, size_t capacity, size_t *ret_bytes);
     void *context;
 };
 
 /* A source that hands out `*rest` and shortens it. */
-struct source source_of_slice(struct slice *rest);
+struct byte_source source_of_slice(struct slice *rest);
 
 /* Where and why a file is refused. All texts are printable ASCII. */
 struct blame {
@@ -67,7 +67,7 @@ struct tokens_level {
 
 /* Private, except that callers may read `text`, `text_bytes`, `text_cut`, `line`, `depth` and `blame`. */
 struct tokens {
-    struct source source;
+    struct byte_source source;
     struct encoding encoding;
     uint8_t raw[TOKENS_BUFFER_BYTES]; /* as the source has it */
     size_t raw_at;
@@ -93,7 +93,7 @@ struct tokens {
 };
 
 /* The structure is about 380 KiB, so keep it off the stack. */
-void tokens_init(struct tokens *tokens, struct source source);
+void tokens_init(struct tokens *tokens, struct byte_source source);
 /* The next token; TOKEN_END once the whole document was read. On failure `tokens->blame` says where and why, and
  * nothing more can be read: BAD_FORMAT, DUPLICATE, TOO_DEEP, TOO_MANY, TOO_LARGE, TRUNCATED, TRAILING_BYTES, or what
  * the source said. */

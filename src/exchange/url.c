@@ -12,16 +12,16 @@ static const struct {
 enum { SCHEMES = sizeof schemes / sizeof schemes[0] };
 
 static bool is_letter(uint8_t byte) { return (byte | 0x20) >= 'a' && (byte | 0x20) <= 'z'; }
-static bool is_digit(uint8_t byte) { return byte >= '0' && byte <= '9'; }
+static bool url_is_digit(uint8_t byte) { return byte >= '0' && byte <= '9'; }
 
 /* Characters that mean the same with and without a '%' (2.3). */
 static bool is_unreserved(uint8_t byte) {
-    return is_letter(byte) || is_digit(byte) || byte == '-' || byte == '.' || byte == '_' || byte == '~';
+    return is_letter(byte) || url_is_digit(byte) || byte == '-' || byte == '.' || byte == '_' || byte == '~';
 }
 
 static bool needs_escape(uint8_t byte) { return byte <= ' ' || byte >= 127 || strchr("\"<>\\^`{|}%", byte) != NULL; }
 
-static void put_escaped(struct writer *writer, uint8_t byte) {
+static void url_put_escaped(struct writer *writer, uint8_t byte) {
     static const char digits[] = "0123456789ABCDEF";
     const char text[] = {'%', digits[byte >> 4], digits[byte & 15]};
     writer_put(writer, text, sizeof text);
@@ -36,7 +36,7 @@ static void put_part(struct writer *writer, struct slice part) {
         if (is_code) i += 2;
         if (!is_code) meant = byte;
         if (is_code ? !is_unreserved(meant) : needs_escape(meant)) {
-            put_escaped(writer, meant);
+            url_put_escaped(writer, meant);
         } else {
             writer_put_u8(writer, meant);
         }
@@ -44,7 +44,7 @@ static void put_part(struct writer *writer, struct slice part) {
 }
 
 /* Takes everything before the first of `ends`. */
-static struct slice take_until(struct slice *rest, const char *ends) {
+static struct slice url_take_until(struct slice *rest, const char *ends) {
     size_t bytes = 0;
     while (bytes < rest->bytes && (rest->data[bytes] == '\0' || strchr(ends, rest->data[bytes]) == NULL)) bytes++;
     struct slice part = slice_of(rest->data, bytes);
@@ -55,12 +55,12 @@ static struct slice take_until(struct slice *rest, const char *ends) {
 /* Copies "SCHEME://"; gives the scheme's row, or SCHEMES if it is unknown. */
 static bool take_scheme(struct writer *writer, struct slice *rest, size_t *ret_row) {
     char scheme[SCHEME_BYTES_MAX + 1] = "";
-    struct slice part = take_until(rest, ":/?#");
+    struct slice part = url_take_until(rest, ":/?#");
     if (part.bytes == 0 || part.bytes > SCHEME_BYTES_MAX || !is_letter(part.data[0])) return false;
     if (rest->bytes < 3 || memcmp(rest->data, "://", 3) != 0) return false;
     for (size_t i = 0; i < part.bytes; i++) {
         uint8_t byte = part.data[i];
-        if (!is_letter(byte) && !is_digit(byte) && byte != '+' && byte != '-' && byte != '.') return false;
+        if (!is_letter(byte) && !url_is_digit(byte) && byte != '+' && byte != '-' && byte != '.') return false;
         scheme[i] = (char)(is_letter(byte) ? byte | 0x20 : byte);
     }
     for (*ret_row = 0; *ret_row < SCHEMES && strcmp(scheme, schemes[*ret_row].scheme) != 0;) ++*ret_row;
@@ -93,9 +93,9 @@ static bool put_host(struct writer *writer, struct slice host) {
     return true;
 }
 
-static struct slice port_of(struct slice authority) {
+static struct slice url_port_of(struct slice authority) {
     size_t digits = 0;
-    while (digits < authority.bytes && is_digit(authority.data[authority.bytes - digits - 1])) digits++;
+    while (digits < authority.bytes && url_is_digit(authority.data[authority.bytes - digits - 1])) digits++;
     bool has_port = digits < authority.bytes && authority.data[authority.bytes - digits - 1] == ':';
     return slice_of(authority.data + authority.bytes - digits, has_port ? digits : 0);
 }
@@ -108,7 +108,7 @@ static bool put_authority(struct writer *writer, struct slice authority, size_t 
         writer_put_u8(writer, '@');
         authority = slice_of(at + 1, authority.bytes - bytes - 1);
     }
-    struct slice port = port_of(authority);
+    struct slice port = url_port_of(authority);
     size_t colon = authority.bytes - port.bytes;
     bool has_colon = colon > 0 && authority.data[colon - 1] == ':';
     struct slice host = slice_of(authority.data, has_colon ? colon - 1 : authority.bytes);
@@ -146,9 +146,9 @@ bool url_put(struct writer *writer, struct slice text) {
     struct slice rest = text;
     size_t row;
     if (!take_scheme(writer, &rest, &row)) return false;
-    if (!put_authority(writer, take_until(&rest, "/?#"), row)) return false;
+    if (!put_authority(writer, url_take_until(&rest, "/?#"), row)) return false;
     size_t begin = writer->bytes;
-    put_part(writer, take_until(&rest, "?#"));
+    put_part(writer, url_take_until(&rest, "?#"));
     if (writer->bytes == begin && row < SCHEMES) writer_put_u8(writer, '/');
     if (writer_status(writer) != STATUS_OK) return false;
     if (row < SCHEMES) writer->bytes = begin + without_dots((char *)writer->data + begin, writer->bytes - begin);

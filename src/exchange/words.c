@@ -11,7 +11,7 @@ void words_spell(struct slice word, char ret_word[WORDS_BYTES_MAX + 1]) {
     ret_word[bytes] = '\0';
 }
 
-static bool is_one_of(struct slice word, const char *const *words) {
+static bool words_include(struct slice word, const char *const *words) {
     char spelled[WORDS_BYTES_MAX + 1];
     words_spell(word, spelled);
     while (*words != NULL && strcmp(spelled, *words) != 0) words++;
@@ -23,15 +23,15 @@ bool words_say_benign(struct slice word) {
         "benign",      "harmless",      "false-positive", "falsepositive", "known-good",  "goodware",
         "clean",       "legitimate",    "safe",           "whitelist",     "whitelisted", "allowlist",
         "allowlisted", "not-malicious", "non-malicious",  "nonmalicious",  NULL};
-    return is_one_of(word, words);
+    return words_include(word, words);
 }
 
 bool words_say_malicious(struct slice word) {
     static const char *const words[] = {"malicious-activity", "malicious", "compromised", "malware", NULL};
-    return is_one_of(word, words);
+    return words_include(word, words);
 }
 
 bool words_name_threat(struct slice word) {
     static const char *const words[] = {"hostile", "phishing", "threat", "dangerous", "suspicious", NULL};
-    return words_say_malicious(word) || is_one_of(word, words);
+    return words_say_malicious(word) || words_include(word, words);
 }

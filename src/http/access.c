@@ -77,7 +77,7 @@ static bool access_names_this_machine(const struct request *request) {
 
 /* Looked up once per connection, since the peer process doesn't change. */
 static bool access_is_person(const struct request *request) {
-    struct link *link = request->link;
+    struct guard_link *link = request->link;
     if (link == NULL) return false;
     if (link->person == 0) link->person = origin_is_person(link->fd) ? 'y' : 'n';
     return link->person == 'y';

@@ -95,16 +95,16 @@ static bool has_tag_already(const struct request *request) {
 
 /* Headers. */
 
-static bool add(struct MHD_Response *response, const char *name, const char *value) {
+static bool answer_add_header(struct MHD_Response *response, const char *name, const char *value) {
     return MHD_add_response_header(response, name, value) == MHD_YES;
 }
 
 /* Clients may cache but must revalidate; shared caches must not store. */
-static bool add_common(struct MHD_Response *response, const char *tag) {
+static bool answer_add_common_headers(struct MHD_Response *response, const char *tag) {
     const char *cache = tag[0] != '\0' ? "private, no-cache" : "no-store";
-    return add(response, MHD_HTTP_HEADER_CACHE_CONTROL, cache) &&
-           add(response, "X-Content-Type-Options", "nosniff") &&
-           (tag[0] == '\0' || add(response, MHD_HTTP_HEADER_ETAG, tag));
+    return answer_add_header(response, MHD_HTTP_HEADER_CACHE_CONTROL, cache) &&
+           answer_add_header(response, "X-Content-Type-Options", "nosniff") &&
+           (tag[0] == '\0' || answer_add_header(response, MHD_HTTP_HEADER_ETAG, tag));
 }
 
 struct MHD_Response *answer_response(struct text *text, const char *type, const char *tag) {
@@ -115,17 +115,17 @@ struct MHD_Response *answer_response(struct text *text, const char *type, const 
     }
     *text = (struct text){0};
     const char *policy = page_policy(type);
-    if (add(response, MHD_HTTP_HEADER_CONTENT_TYPE, type) && add_common(response, tag) &&
-        (policy == NULL || add(response, "Content-Security-Policy", policy)))
+    if (answer_add_header(response, MHD_HTTP_HEADER_CONTENT_TYPE, type) && answer_add_common_headers(response, tag) &&
+        (policy == NULL || answer_add_header(response, "Content-Security-Policy", policy)))
         return response;
     MHD_destroy_response(response);
     return NULL;
 }
 
-static struct MHD_Response *unchanged(struct request *request) {
+static struct MHD_Response *answer_not_modified(struct request *request) {
     struct MHD_Response *response = MHD_create_response_from_buffer(0, out_of_memory, MHD_RESPMEM_PERSISTENT);
     request->code = MHD_HTTP_NOT_MODIFIED;
-    if (response == NULL || add_common(response, request->tag)) return response;
+    if (response == NULL || answer_add_common_headers(response, request->tag)) return response;
     MHD_destroy_response(response);
     return NULL;
 }
@@ -135,8 +135,8 @@ static struct MHD_Response *too_large(struct request *request) {
         MHD_create_response_from_buffer(sizeof out_of_memory - 1, out_of_memory, MHD_RESPMEM_PERSISTENT);
     text_free(&request->text);
     request->code = MHD_HTTP_SERVICE_UNAVAILABLE;
-    if (response == NULL ||
-        (add(response, MHD_HTTP_HEADER_CONTENT_TYPE, answer_problem_type) && add_common(response, "")))
+    if (response == NULL || (answer_add_header(response, MHD_HTTP_HEADER_CONTENT_TYPE, answer_problem_type) &&
+                             answer_add_common_headers(response, "")))
         return response;
     MHD_destroy_response(response);
     return NULL;
@@ -146,11 +146,12 @@ static struct MHD_Response *too_large(struct request *request) {
 static bool add_by_code(struct MHD_Response *response, const struct request *request) {
     unsigned code = request->code;
     for (unsigned i = 0; i < request->headers_count; i++)
-        if (!add(response, request->headers[i].name, request->headers[i].value)) return false;
-    if (code == MHD_HTTP_UNAUTHORIZED) return add(response, MHD_HTTP_HEADER_WWW_AUTHENTICATE, "Bearer");
+        if (!answer_add_header(response, request->headers[i].name, request->headers[i].value)) return false;
+    if (code == MHD_HTTP_UNAUTHORIZED) return answer_add_header(response, MHD_HTTP_HEADER_WWW_AUTHENTICATE, "Bearer");
     if (code == MHD_HTTP_SERVICE_UNAVAILABLE || code == MHD_HTTP_TOO_MANY_REQUESTS || request->is_temporary)
-        return add(response, MHD_HTTP_HEADER_RETRY_AFTER, "1");
-    if (code == MHD_HTTP_OK && request->is_packed) return add(response, MHD_HTTP_HEADER_CONTENT_ENCODING, "gzip");
+        return answer_add_header(response, MHD_HTTP_HEADER_RETRY_AFTER, "1");
+    if (code == MHD_HTTP_OK && request->is_packed)
+        return answer_add_header(response, MHD_HTTP_HEADER_CONTENT_ENCODING, "gzip");
     return true;
 }
 
@@ -161,22 +162,22 @@ static struct MHD_Response *response_of(struct request *request) {
         answer_tag(slice_of(request->text.data, request->text.bytes), request->tag);
     if (has_tag_already(request)) {
         text_free(&request->text);
-        return unchanged(request);
+        return answer_not_modified(request);
     }
     return answer_response(&request->text, request->type, request->tag);
 }
 
-static enum MHD_Result queue(struct request *request, struct MHD_Response *response) {
+static enum MHD_Result answer_queue(struct request *request, struct MHD_Response *response) {
     if (request->code / 100 <= 5) request->http->metrics.answers[request->code / 100]++;
     return MHD_queue_response(request->connection, request->code, response);
 }
 
 enum MHD_Result answer_send(struct request *request) {
     CHECK(request->is_answered);
-    if (request->ready != NULL && !has_tag_already(request)) return queue(request, request->ready->response);
+    if (request->ready != NULL && !has_tag_already(request)) return answer_queue(request, request->ready->response);
     struct MHD_Response *response = response_of(request);
     if (response == NULL) return MHD_NO;
-    enum MHD_Result queued = add_by_code(response, request) ? queue(request, response) : MHD_NO;
+    enum MHD_Result queued = add_by_code(response, request) ? answer_queue(request, response) : MHD_NO;
     MHD_destroy_response(response);
     return queued;
 }

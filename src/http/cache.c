@@ -5,19 +5,19 @@
  * height. */
 #include "http/state.h"
 
-static struct cached *slot_of(struct http *http, const struct question_id *id) {
+static struct cached *cache_slot_of(struct http *http, const struct question_id *id) {
     uint64_t number;
     memcpy(&number, id->bytes, sizeof number); /* ids are hashes: any of their bits will do */
     return &http->cache[number % CACHE_SLOTS];
 }
 
-static void drop(struct cached *cached) {
+static void cache_release_entry(struct cached *cached) {
     ready_release(cached->ready);
     cached->ready = NULL;
 }
 
 const struct cached *cache_find(struct http *http, const struct question_id *id) {
-    const struct cached *cached = slot_of(http, id);
+    const struct cached *cached = cache_slot_of(http, id);
     /* Notes are incomplete until the lane has been read back. */
     bool is_it = cached->ready != NULL && recall_is_whole(http) && question_id_equal(&cached->id, id) &&
                  cached->height == machine_height(http_machine(http)) &&
@@ -27,13 +27,13 @@ const struct cached *cache_find(struct http *http, const struct question_id *id)
 
 bool cache_answer(struct request *request, struct text *text, bool is_final) {
     struct http *http = request->http;
-    struct cached *cached = slot_of(http, &request->id);
+    struct cached *cached = cache_slot_of(http, &request->id);
     char tag[ANSWER_TAG_BYTES];
     if (text->failed) {
         text_free(text);
         return false;
     }
-    drop(cached);
+    cache_release_entry(cached);
     cached->id = request->id;
     cached->height = machine_height(http_machine(http));
     cached->certified_height = http->certified_height;
@@ -46,5 +46,5 @@ bool cache_answer(struct request *request, struct text *text, bool is_final) {
 }
 
 void cache_free(struct http *http) {
-    for (unsigned i = 0; i < CACHE_SLOTS; i++) drop(&http->cache[i]);
+    for (unsigned i = 0; i < CACHE_SLOTS; i++) cache_release_entry(&http->cache[i]);
 }

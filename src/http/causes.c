@@ -15,9 +15,9 @@
 /* A busy group advances several heights between heartbeats. */
 enum { HEIGHTS_BEHIND = 10 };
 
-static bool say(struct cause *ret_cause, const char *format, ...) __attribute__((format(printf, 2, 3)));
+static bool causes_describe(struct cause *ret_cause, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
-static bool say(struct cause *ret_cause, const char *format, ...) {
+static bool causes_describe(struct cause *ret_cause, const char *format, ...) {
     va_list arguments;
     va_start(arguments, format);
     (void)vsnprintf(ret_cause->detail, sizeof ret_cause->detail, format, arguments);
@@ -25,51 +25,54 @@ static bool say(struct cause *ret_cause, const char *format, ...) {
     return true;
 }
 
-static uint32_t heads_of(const struct situation *s) { return roster_heads(s->roster); }
-static uint32_t spare_of(const struct situation *s) { return quorum_live(heads_of(s), s->roster->threshold); }
-static uint32_t heard_of(const struct situation *s) { return heads_of(s) - member_set_count(&s->unheard); }
+static uint32_t causes_heads_of(const struct situation *s) { return roster_heads(s->roster); }
+static uint32_t spare_of(const struct situation *s) { return quorum_live(causes_heads_of(s), s->roster->threshold); }
+static uint32_t heard_of(const struct situation *s) { return causes_heads_of(s) - member_set_count(&s->unheard); }
 
 static bool has_quorum(const struct situation *s) {
-    return quorum_met(heard_of(s), heads_of(s), s->roster->threshold);
+    return quorum_met(heard_of(s), causes_heads_of(s), s->roster->threshold);
 }
 
 static bool is_diverged(const struct situation *s, struct cause *ret_cause) {
     return s->status.diverged &&
-           say(ret_cause, "an honest majority has certified a different state, so this member has stopped");
+           causes_describe(ret_cause,
+                           "an honest majority has certified a different state, so this member has stopped");
 }
 
 static bool is_outdated(const struct situation *s, struct cause *ret_cause) {
-    return s->status.outdated &&
-           say(ret_cause,
-               "it has stopped: the group now uses rules %" PRIu32 ", but this release only knows rules up to %d",
-               s->rules_ahead, RULES_NEWEST);
+    return s->status.outdated && causes_describe(ret_cause,
+                                                 "it has stopped: the group now uses rules %" PRIu32
+                                                 ", but this release only knows rules up to %d",
+                                                 s->rules_ahead, RULES_NEWEST);
 }
 
 static bool is_outdated_soon(const struct situation *s, struct cause *ret_cause) {
     return s->rules_proposed > RULES_NEWEST &&
-           say(ret_cause,
-               "members propose rules %" PRIu32 ", but this release only knows rules up to %d and would stop",
-               s->rules_proposed, RULES_NEWEST);
+           causes_describe(ret_cause,
+                           "members propose rules %" PRIu32
+                           ", but this release only knows rules up to %d and would stop",
+                           s->rules_proposed, RULES_NEWEST);
 }
 
 static bool is_disk_full(const struct situation *s, struct cause *ret_cause) {
     return s->disk == HTTP_DISK_FULL &&
-           say(ret_cause, "it can't save its latest changes, and only serves reads until there is space");
+           causes_describe(ret_cause, "it can't save its latest changes, and only serves reads until there is space");
 }
 
 static bool is_disk_low(const struct situation *s, struct cause *ret_cause) {
     return s->disk == HTTP_DISK_LOW &&
-           say(ret_cause, "it accepts no evidence until there is more space; everything else still works");
+           causes_describe(ret_cause,
+                           "it accepts no evidence until there is more space; everything else still works");
 }
 
 static bool is_without_engine(const struct situation *s, struct cause *ret_cause) {
     return s->lacks_engine &&
-           say(ret_cause, "its consensus node is not connected, so it neither votes nor executes blocks");
+           causes_describe(ret_cause, "its consensus node is not connected, so it neither votes nor executes blocks");
 }
 
 static bool is_copied(const struct situation *s, struct cause *ret_cause) {
     return s->status.is_copied &&
-           say(ret_cause, "someone else is using its key: the others hold signatures that it never made");
+           causes_describe(ret_cause, "someone else is using its key: the others hold signatures that it never made");
 }
 
 /* A member that forgot can't remind others. Even if the quorum is everybody, one may forget, because all the others
@@ -79,53 +82,60 @@ static bool is_memory_lost(const struct situation *s, struct cause *ret_cause) {
     uint32_t most = spare_of(s) > 0 ? spare_of(s) : 1;
     if (count <= most || !has_quorum(s)) return false;
     ret_cause->members = s->forgetful;
-    return say(ret_cause,
-               "%" PRIu32 " members%s have lost track of what they signed, and the group tolerates only %" PRIu32
-               " at a time",
-               count, s->status.recovering ? ", this one among them," : "", most);
+    return causes_describe(ret_cause,
+                           "%" PRIu32
+                           " members%s have lost track of what they signed, and the group tolerates only %" PRIu32
+                           " at a time",
+                           count, s->status.recovering ? ", this one among them," : "", most);
 }
 
-static bool is_behind(const struct situation *s, struct cause *ret_cause) {
+static bool causes_is_behind(const struct situation *s, struct cause *ret_cause) {
     uint64_t others = num_max_u64(s->height_of_others, s->status.finalized_height);
     return others > s->height + HEIGHTS_BEHIND &&
-           say(ret_cause, "it is at height %" PRIu64 " and the others at %" PRIu64 ": it is catching up", s->height,
-               others);
+           causes_describe(ret_cause, "it is at height %" PRIu64 " and the others at %" PRIu64 ": it is catching up",
+                           s->height, others);
 }
 
 /* A member that is behind can't check the answers yet. */
 static bool is_recovering(const struct situation *s, struct cause *ret_cause) {
     struct cause other;
     if (!s->status.recovering || is_memory_lost(s, &other)) return false;
-    if (is_behind(s, &other))
-        return say(ret_cause, "it asked the others what it has signed, and signs nothing until it has caught up");
+    if (causes_is_behind(s, &other))
+        return causes_describe(ret_cause,
+                               "it asked the others what it has signed, and signs nothing until it has caught up");
     ret_cause->members = s->unreminded;
-    return say(ret_cause, "it is asking the others what it has signed, and signs nothing until enough have answered");
+    return causes_describe(
+        ret_cause, "it is asking the others what it has signed, and signs nothing until enough have answered");
 }
 
 static bool is_without_quorum(const struct situation *s, struct cause *ret_cause) {
     if (has_quorum(s)) return false;
     ret_cause->members = s->unheard;
-    return say(ret_cause, "%" PRIu32 " of %" PRIu32 " members are reachable, and %" PRIu32 " have to agree",
-               heard_of(s), heads_of(s), quorum_size(heads_of(s), s->roster->threshold));
+    return causes_describe(ret_cause,
+                           "%" PRIu32 " of %" PRIu32 " members are reachable, and %" PRIu32 " have to agree",
+                           heard_of(s), causes_heads_of(s), quorum_size(causes_heads_of(s), s->roster->threshold));
 }
 
 static bool is_voting_later(const struct situation *s, struct cause *ret_cause) {
     return !s->status.recovering && s->status.votes_from > s->status.view &&
-           say(ret_cause,
-               "it forgot what it signed and votes from view %" PRIu64 " on; the group is in view %" PRIu64,
-               s->status.votes_from, s->status.view);
+           causes_describe(ret_cause,
+                           "it forgot what it signed and votes from view %" PRIu64
+                           " on; the group is in view %" PRIu64,
+                           s->status.votes_from, s->status.view);
 }
 
 static bool is_lane_forked(const struct situation *s, struct cause *ret_cause) {
     return s->lane.forked &&
-           say(ret_cause, "its evidence is rejected: it signed two different batches for the same position");
+           causes_describe(ret_cause,
+                           "its evidence is rejected: it signed two different batches for the same position");
 }
 
 static bool is_lane_closed(const struct situation *s, struct cause *ret_cause) {
     if (!s->status.lane_closed) return false;
     if (s->roster->rules < 2)
-        return say(ret_cause, "it votes but accepts no evidence: it forgot what it signed in its lane");
-    return say(ret_cause, "it forgot what it signed in its lane; evidence is held until the lane has restarted");
+        return causes_describe(ret_cause, "it votes but accepts no evidence: it forgot what it signed in its lane");
+    return causes_describe(ret_cause,
+                           "it forgot what it signed in its lane; evidence is held until the lane has restarted");
 }
 
 /* After a brief stall a machine's clock seems fast, so that alone is not a cause. */
@@ -136,12 +146,14 @@ static bool is_held_for_clock(const struct situation *s) {
 
 static bool is_clock_ahead(const struct situation *s, struct cause *ret_cause) {
     if (is_held_for_clock(s))
-        return say(ret_cause,
-                   "its clock is %" PRId64 " s ahead of the others', so its evidence is held until theirs catch up",
-                   (s->clock_ahead_us + 999999) / 1000000);
+        return causes_describe(ret_cause,
+                               "its clock is %" PRId64
+                               " s ahead of the others', so its evidence is held until theirs catch up",
+                               (s->clock_ahead_us + 999999) / 1000000);
     if (s->lane.wall_us <= s->now.wall_us + (uint64_t)CLOCK_AHEAD_MAX_US) return false;
-    return say(ret_cause, "its newest evidence is dated %" PRIu64 " s ahead of its clock, so nobody accepts it",
-               (s->lane.wall_us - s->now.wall_us + 999999) / 1000000);
+    return causes_describe(ret_cause,
+                           "its newest evidence is dated %" PRIu64 " s ahead of its clock, so nobody accepts it",
+                           (s->lane.wall_us - s->now.wall_us + 999999) / 1000000);
 }
 
 /* A missing quorum, a fork or a closed lane explains the wait, and is reported instead. */
@@ -154,16 +166,17 @@ static bool is_held_up(const struct situation *s) {
 static bool is_lane_waiting(const struct situation *s, struct cause *ret_cause) {
     struct cause clock;
     return is_held_up(s) && !s->is_acknowledged && !is_clock_ahead(s, &clock) &&
-           say(ret_cause, "nobody has acknowledged its evidence for %" PRIu64 " s, though a quorum is reachable",
-               s->waiting_us / 1000000);
+           causes_describe(ret_cause,
+                           "nobody has acknowledged its evidence for %" PRIu64 " s, though a quorum is reachable",
+                           s->waiting_us / 1000000);
 }
 
 static bool is_not_ordered(const struct situation *s, struct cause *ret_cause) {
     return is_held_up(s) && s->is_acknowledged &&
-           say(ret_cause,
-               "its evidence is acknowledged but has been waiting for a block for %" PRIu64
-               " s, though a quorum is reachable",
-               s->waiting_us / 1000000);
+           causes_describe(ret_cause,
+                           "its evidence is acknowledged but has been waiting for a block for %" PRIu64
+                           " s, though a quorum is reachable",
+                           s->waiting_us / 1000000);
 }
 
 /* clang-format off */
@@ -188,7 +201,7 @@ static const struct {
     {"clock_ahead", is_clock_ahead, false},
     {"lane_waiting", is_lane_waiting, false},
     {"not_ordered", is_not_ordered, false},
-    {"behind", is_behind, false},
+    {"behind", causes_is_behind, false},
 };
 /* clang-format on */
 

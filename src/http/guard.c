@@ -15,7 +15,7 @@ void guard_init(struct guard *guard, uint32_t most, uint32_t requests_per_second
     *guard = (struct guard){.most = most, .requests_per_second = requests_per_second};
 }
 
-static void leave(struct link *link) {
+static void guard_unlink(struct guard_link *link) {
     struct links *list = link->list;
     if (list == NULL) return;
     if (link->next != NULL) link->next->previous = link->previous;
@@ -25,8 +25,8 @@ static void leave(struct link *link) {
     link->list = NULL;
 }
 
-static void enter(struct links *list, struct link *link, uint64_t now_ms) {
-    leave(link);
+static void guard_enlist(struct links *list, struct guard_link *link, uint64_t now_ms) {
+    guard_unlink(link);
     link->since_ms = now_ms;
     link->list = list;
     link->next = NULL;
@@ -36,54 +36,54 @@ static void enter(struct links *list, struct link *link, uint64_t now_ms) {
     list->last = link;
 }
 
-void guard_shut(struct guard *guard, struct link *link) {
+void guard_shut(struct guard *guard, struct guard_link *link) {
     if (link == NULL) return;
-    leave(link);
+    guard_unlink(link);
     guard->ended++;
     (void)shutdown(link->fd, SHUT_RDWR);
 }
 
-struct link *guard_begin(struct guard *guard, int fd, uint64_t now_ms) {
+struct guard_link *guard_begin(struct guard *guard, int fd, uint64_t now_ms) {
     guard->count++;
     if (guard->count + GUARD_SPARE > guard->most) guard_shut(guard, guard->heads.first);
-    struct link *link = calloc(1, sizeof *link);
+    struct guard_link *link = calloc(1, sizeof *link);
     if (link == NULL) return NULL;
     link->fd = fd;
-    enter(&guard->heads, link, now_ms);
+    guard_enlist(&guard->heads, link, now_ms);
     return link;
 }
 
-void guard_end(struct guard *guard, struct link *link) {
+void guard_end(struct guard *guard, struct guard_link *link) {
     guard->count--;
     if (link == NULL) return;
-    leave(link);
+    guard_unlink(link);
     free(link);
 }
 
-void guard_expect_head(struct guard *guard, struct link *link, uint64_t now_ms) {
-    if (link != NULL) enter(&guard->heads, link, now_ms);
+void guard_expect_head(struct guard *guard, struct guard_link *link, uint64_t now_ms) {
+    if (link != NULL) guard_enlist(&guard->heads, link, now_ms);
 }
 
-void guard_expect_body(struct guard *guard, struct link *link, uint64_t now_ms) {
-    if (link != NULL) enter(&guard->bodies, link, now_ms);
+void guard_expect_body(struct guard *guard, struct guard_link *link, uint64_t now_ms) {
+    if (link != NULL) guard_enlist(&guard->bodies, link, now_ms);
 }
 
-void guard_expect_nothing(struct guard *guard, struct link *link) {
+void guard_expect_nothing(struct guard *guard, struct guard_link *link) {
     (void)guard;
-    if (link != NULL) leave(link);
+    if (link != NULL) guard_unlink(link);
 }
 
-static void sweep(struct guard *guard, const struct links *list, uint64_t now_ms, uint64_t patience_ms) {
+static void guard_sweep_list(struct guard *guard, const struct links *list, uint64_t now_ms, uint64_t patience_ms) {
     while (list->first != NULL && now_ms - list->first->since_ms > patience_ms) guard_shut(guard, list->first);
 }
 
 void guard_sweep(struct guard *guard, uint64_t now_ms) {
-    sweep(guard, &guard->heads, now_ms, GUARD_HEAD_MS);
-    sweep(guard, &guard->bodies, now_ms, GUARD_BODY_MS);
+    guard_sweep_list(guard, &guard->heads, now_ms, GUARD_HEAD_MS);
+    guard_sweep_list(guard, &guard->bodies, now_ms, GUARD_BODY_MS);
 }
 
 /* An IPv4 address, or the /64 prefix of an IPv6 one, since a client controls its whole prefix. */
-static uint64_t number_of(const struct sockaddr *address) {
+static uint64_t guard_number_of(const struct sockaddr *address) {
     uint64_t number = 0;
     if (address->sa_family == AF_INET) {
         struct sockaddr_in v4;
@@ -101,7 +101,7 @@ bool guard_admits(struct guard *guard, const struct sockaddr *address, bool is_l
     uint64_t rate = guard->requests_per_second;
     if (rate == 0 && is_local) return true;
     if (rate == 0) rate = RATE_OF_OTHERS;
-    uint64_t number = address != NULL ? number_of(address) : 0;
+    uint64_t number = address != NULL ? guard_number_of(address) : 0;
     struct bucket *bucket = &guard->buckets[number * UINT64_C(0x9e3779b97f4a7c15) >> 54];
     /* The bucket drains by a thousandth of the rate each millisecond. */
     uint64_t passed_ms = now_ms - bucket->at_ms;

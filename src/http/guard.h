@@ -22,9 +22,9 @@ enum { GUARD_SPARE = 32 };
 enum { GUARD_BUCKETS = 1024 };
 
 /* A connection. In a list while it waits for a head or a body. */
-struct link {
-    struct link *next;
-    struct link *previous;
+struct guard_link {
+    struct guard_link *next;
+    struct guard_link *previous;
     struct links *list; /* NULL: in none */
     uint64_t since_ms;
     int fd;
@@ -33,8 +33,8 @@ struct link {
 
 /* Ascending by since_ms. */
 struct links {
-    struct link *first;
-    struct link *last;
+    struct guard_link *first;
+    struct guard_link *last;
 };
 
 struct bucket {
@@ -55,17 +55,17 @@ struct guard {
 
 void guard_init(struct guard *guard, uint32_t most, uint32_t requests_per_second);
 /* Starts watching a connection. NULL if memory runs out; it is then not watched. */
-struct link *guard_begin(struct guard *guard, int fd, uint64_t now_ms);
+struct guard_link *guard_begin(struct guard *guard, int fd, uint64_t now_ms);
 /* It ended; frees the link. NULL is ignored. */
-void guard_end(struct guard *guard, struct link *link);
+void guard_end(struct guard *guard, struct guard_link *link);
 /* It waits for a head, for the body of its request, or for neither. NULL is ignored. */
-void guard_expect_head(struct guard *guard, struct link *link, uint64_t now_ms);
-void guard_expect_body(struct guard *guard, struct link *link, uint64_t now_ms);
-void guard_expect_nothing(struct guard *guard, struct link *link);
+void guard_expect_head(struct guard *guard, struct guard_link *link, uint64_t now_ms);
+void guard_expect_body(struct guard *guard, struct guard_link *link, uint64_t now_ms);
+void guard_expect_nothing(struct guard *guard, struct guard_link *link);
 /* Closes the connections that have timed out, in time proportional to their number. */
 void guard_sweep(struct guard *guard, uint64_t now_ms);
 /* Ends this one; NULL is ignored. */
-void guard_shut(struct guard *guard, struct link *link);
+void guard_shut(struct guard *guard, struct guard_link *link);
 
 /* Counts one request; false if the address is over its rate. `is_local`: the address is this machine's. */
 bool guard_admits(struct guard *guard, const struct sockaddr *address, bool is_local, uint64_t now_ms);

@@ -17,7 +17,7 @@ enum { BATCHES_LOOKED_AT = 2048, HEIGHTS_LOOKED_AT = 512 };
 
 /* Evidence. */
 
-struct page {
+struct history_page {
     struct request *request;
     struct text text;
     struct cursor at; /* member, seq, index: what comes next */
@@ -80,7 +80,7 @@ static void put_tell(struct text *text, const struct about *about, const struct 
     }
 }
 
-static void put_item(struct page *page, const struct item *item) {
+static void history_put_item(struct history_page *page, const struct item *item) {
     struct text *text = &page->text;
     bool is_tell = item->kind == ITEM_TELL;
     text_format(text, "%s{\"member\": %" PRIu64 ", \"name\": ", page->put++ > 0 ? ", " : "", page->at.major);
@@ -99,7 +99,7 @@ static bool is_about(const struct item *item, const struct question_id *question
 }
 
 /* The items of one batch from at.least on. False when the page is full: then `at` is the next item to be put. */
-static bool put_batch(struct page *page, const struct header *header, struct slice body) {
+static bool put_batch(struct history_page *page, const struct header *header, struct slice body) {
     struct item_cursor cursor;
     struct item item;
     struct slice bytes;
@@ -110,13 +110,13 @@ static bool put_batch(struct page *page, const struct header *header, struct sli
         if (index < page->at.least || !is_about(&item, &page->request->id)) continue;
         page->at.least = index;
         if (page->put == page->request->limit) return false;
-        put_item(page, &item);
+        history_put_item(page, &item);
     }
     return true;
 }
 
 /* The rest of a lane. False when the page ends inside it. */
-static bool put_lane(struct page *page) {
+static bool put_lane(struct history_page *page) {
     struct http *http = page->request->http;
     struct replica_lane lane;
     struct replica_batch batch;
@@ -172,7 +172,7 @@ static void history_put_counted(struct text *text, const struct machine *machine
 
 void history_handle_evidence(struct request *request) {
     const struct machine *machine = http_machine(request->http);
-    struct page page = {.request = request, .at = request->from};
+    struct history_page page = {.request = request, .at = request->from};
     struct record_belief belief;
     uint64_t question;
     if (!questions_find(request, &question, &belief)) return;
@@ -203,7 +203,7 @@ struct heights {
     uint64_t height[HISTORY_BATCHES_MAX];
 };
 
-static uint64_t height_of(const struct heights *heights, uint64_t committed, uint64_t seq) {
+static uint64_t history_height_of(const struct heights *heights, uint64_t committed, uint64_t seq) {
     return seq <= committed && committed - seq < HISTORY_BATCHES_MAX ? heights->height[committed - seq] : 0;
 }
 
@@ -267,7 +267,7 @@ static bool put_newest(struct request *request, struct text *text, uint32_t memb
     replica_lane(http_replica(http), member, &lane);
     for (uint64_t i = 0; i < request->limit && i < lane.tip.seq && *bytes < BODY_BYTES_LOOKED_AT; i++) {
         uint64_t seq = lane.tip.seq - i;
-        uint64_t height = height_of(heights, lane.committed_seq, seq);
+        uint64_t height = history_height_of(heights, lane.committed_seq, seq);
         if (http_read_batch(http, member, seq, &batch, &header) != STATUS_OK) break;
         *bytes += batch.header.bytes + batch.body.bytes;
         if (i > 0) text_put_text(text, ", ");

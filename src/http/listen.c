@@ -11,7 +11,7 @@
 
 enum { BACKLOG = 512 };
 
-static uint16_t port_of(const struct sockaddr_storage *address) {
+static uint16_t listen_port_of(const struct sockaddr_storage *address) {
     struct sockaddr_in v4;
     struct sockaddr_in6 v6;
     if (address->ss_family == AF_INET6) {
@@ -33,7 +33,7 @@ static int listen_at(const struct addrinfo *info, int *ret_socket, uint16_t *ret
         bind(fd, info->ai_addr, info->ai_addrlen) == 0 && listen(fd, BACKLOG) == 0 &&
         getsockname(fd, (struct sockaddr *)&bound, &bytes) == 0) {
         *ret_socket = fd;
-        *ret_port = port_of(&bound);
+        *ret_port = listen_port_of(&bound);
         return 0;
     }
     int error = errno;

@@ -13,18 +13,18 @@ struct metric {
     uint64_t value;
 };
 
-static void put_head(struct text *text, const char *name, const char *type, const char *help) {
+static void metrics_put_head(struct text *text, const char *name, const char *type, const char *help) {
     text_format(text, "# HELP credimus_%s %s\n# TYPE credimus_%s %s\n", name, help, name, type);
 }
 
-static void put_all(struct text *text, const struct metric *metrics, size_t count) {
+static void metrics_put_all(struct text *text, const struct metric *metrics, size_t count) {
     for (size_t i = 0; i < count; i++) {
-        put_head(text, metrics[i].name, metrics[i].type, metrics[i].help);
+        metrics_put_head(text, metrics[i].name, metrics[i].type, metrics[i].help);
         text_format(text, "credimus_%s %" PRIu64 "\n", metrics[i].name, metrics[i].value);
     }
 }
 
-static void put_state(struct text *text, struct replica *replica) {
+static void metrics_put_state(struct text *text, struct replica *replica) {
     struct replica_status status;
     replica_status(replica, &status);
     struct machine *machine = replica_machine(replica);
@@ -46,11 +46,12 @@ static void put_state(struct text *text, struct replica *replica) {
         {"diverged", "gauge", "1 when an honest majority has a different state.", status.diverged},
         {"block_time_seconds", "gauge", "Time of the last executed block.", machine_time_us(machine) / 1000000},
     };
-    put_all(text, metrics, sizeof metrics / sizeof metrics[0]);
+    metrics_put_all(text, metrics, sizeof metrics / sizeof metrics[0]);
 }
 
 /* A fast clock delays this member's lane and a slow one delays the others', so monitors compare clocks. */
-static void put_clock(struct text *text, struct replica *replica, struct replica_time now, uint64_t lane_waits_us) {
+static void metrics_put_clock(struct text *text, struct replica *replica, struct replica_time now,
+                              uint64_t lane_waits_us) {
     struct replica_status status;
     struct replica_lane lane;
     replica_status(replica, &status);
@@ -63,7 +64,7 @@ static void put_clock(struct text *text, struct replica *replica, struct replica
          lane_waits_us},
     };
     for (size_t i = 0; i < sizeof metrics / sizeof metrics[0]; i++) {
-        put_head(text, metrics[i].name, metrics[i].type, metrics[i].help);
+        metrics_put_head(text, metrics[i].name, metrics[i].type, metrics[i].help);
         text_format(text, "credimus_%s ", metrics[i].name);
         text_put_double(text, (double)metrics[i].value / 1e6);
         text_put_text(text, "\n");
@@ -71,7 +72,7 @@ static void put_clock(struct text *text, struct replica *replica, struct replica
 }
 
 /* Levels: 0 connected, 1 degraded, 2 major, 3 severe (docs/protocol.md 6). */
-static void put_partition(struct text *text, struct replica *replica) {
+static void metrics_put_partition(struct text *text, struct replica *replica) {
     struct machine_partition partition;
     struct replica_reach reach;
     replica_reach(replica, &reach);
@@ -85,10 +86,10 @@ static void put_partition(struct text *text, struct replica *replica) {
         {"threshold_raised", "gauge", "1 while certificates need the raised threshold.", partition.is_raised},
         {"monitoring_enhanced", "gauge", "1 while detectors and challenges are stricter.", partition.is_enhanced},
     };
-    put_all(text, metrics, sizeof metrics / sizeof metrics[0]);
+    metrics_put_all(text, metrics, sizeof metrics / sizeof metrics[0]);
 }
 
-static void put_counters(struct text *text, struct replica *replica) {
+static void metrics_put_counters(struct text *text, struct replica *replica) {
     struct replica_status status;
     replica_status(replica, &status);
     const struct replica_counters *counters = &status.counters;
@@ -105,11 +106,11 @@ static void put_counters(struct text *text, struct replica *replica) {
         {"replies_withheld_total", "counter", "Requests from members that were over their limit.",
          counters->replies_withheld},
     };
-    put_all(text, metrics, sizeof metrics / sizeof metrics[0]);
+    metrics_put_all(text, metrics, sizeof metrics / sizeof metrics[0]);
 }
 
 /* Counted in the state since the genesis, so these survive a restart. */
-static void put_standing(struct text *text, const struct machine *machine) {
+static void metrics_put_standing(struct text *text, const struct machine *machine) {
     struct machine_counts counts;
     machine_counts(machine, &counts);
     const struct {
@@ -118,14 +119,14 @@ static void put_standing(struct text *text, const struct machine *machine) {
     } answers[] = {
         {"right", counts.answers_right}, {"wrong", counts.answers_wrong}, {"missing", counts.answers_missing}};
     const struct metric alarms[] = {{"alarms_total", "counter", "Alarms of the detectors.", counts.alarms}};
-    put_all(text, alarms, 1);
-    put_head(text, "challenge_answers_total", "counter", "Answers to honesty challenges from all members.");
+    metrics_put_all(text, alarms, 1);
+    metrics_put_head(text, "challenge_answers_total", "counter", "Answers to honesty challenges from all members.");
     for (size_t i = 0; i < sizeof answers / sizeof answers[0]; i++)
         text_format(text, "credimus_challenge_answers_total{outcome=\"%s\"} %" PRIu64 "\n", answers[i].outcome,
                     answers[i].value);
 }
 
-static void put_http(struct text *text, const struct metrics_http *http) {
+static void metrics_put_http(struct text *text, const struct metrics_http *http) {
     const struct metric metrics[] = {
         {"http_items_accepted_total", "counter", "Items accepted through the API.", http->items_accepted},
         {"http_items_repeated_total", "counter", "Items that were exact duplicates.", http->items_repeated},
@@ -143,14 +144,14 @@ static void put_http(struct text *text, const struct metrics_http *http) {
         {"disk_full", "gauge", "1 while the member waits for disk space and only serves reads.",
          http->disk == HTTP_DISK_FULL},
     };
-    put_all(text, metrics, sizeof metrics / sizeof metrics[0]);
-    put_head(text, "http_answers_total", "counter", "Answers by the first digit of their code.");
+    metrics_put_all(text, metrics, sizeof metrics / sizeof metrics[0]);
+    metrics_put_head(text, "http_answers_total", "counter", "Answers by the first digit of their code.");
     for (unsigned i = 2; i <= 5; i++) {
         text_format(text, "credimus_http_answers_total{code=\"%uxx\"} %" PRIu64 "\n", i, http->answers[i]);
     }
 }
 
-static void put_ledger(struct text *text, const struct http_kept *kept) {
+static void metrics_put_ledger(struct text *text, const struct http_kept *kept) {
     const struct metric metrics[] = {
         {"ledger_damaged_rows", "gauge", "Damaged ledger rows waiting for a copy from other members.", kept->damaged},
         {"ledger_mended_rows_total", "counter", "Damaged ledger rows that were repaired.", kept->mended},
@@ -159,7 +160,7 @@ static void put_ledger(struct text *text, const struct http_kept *kept) {
         {"ledger_patrol_ended_seconds", "gauge", "When the last full scan for damage finished, since 1970; 0: never.",
          kept->patrol_ended_us / 1000000},
     };
-    put_all(text, metrics, sizeof metrics / sizeof metrics[0]);
+    metrics_put_all(text, metrics, sizeof metrics / sizeof metrics[0]);
 }
 
 /* What is known of one member. */
@@ -173,7 +174,7 @@ struct known {
     enum level level; /* committed */
 };
 
-static uint64_t link_of(const struct known *k) { return k->peer.link_up; }
+static uint64_t metrics_link_of(const struct known *k) { return k->peer.link_up; }
 /* A member that was never heard from has been silent since startup. */
 static uint64_t silent_of(const struct known *k) {
     uint64_t since_us = num_max_u64(k->peer.heard_us, k->started_us);
@@ -181,14 +182,14 @@ static uint64_t silent_of(const struct known *k) {
 }
 static uint64_t forged_of(const struct known *k) { return k->peer.forged; }
 static uint64_t ignored_of(const struct known *k) { return k->peer.is_ignored; }
-static uint64_t height_of(const struct known *k) { return k->peer.height; }
+static uint64_t metrics_height_of(const struct known *k) { return k->peer.height; }
 static uint64_t seq_of(const struct known *k) { return k->lane.tip.seq; }
 static uint64_t committed_of(const struct known *k) { return k->lane.committed_seq; }
 static uint64_t forked_of(const struct known *k) { return k->lane.forked; }
 static uint64_t proofs_of(const struct known *k) { return render_proofs(k->peer.proofs, &k->standing); }
-static uint64_t weight_of(const struct known *k) { return k->standing.weight; }
+static uint64_t metrics_weight_of(const struct known *k) { return k->standing.weight; }
 static uint64_t reputation_of(const struct known *k) { return k->standing.reputation; }
-static uint64_t suspicion_of(const struct known *k) { return k->standing.suspicion; }
+static uint64_t metrics_suspicion_of(const struct known *k) { return k->standing.suspicion; }
 static uint64_t alarmed_of(const struct known *k) { return k->standing.alarmed; }
 static uint64_t level_of_member(const struct known *k) { return k->level; }
 static uint64_t closed_of(const struct known *k) { return k->asked.closed; }
@@ -201,19 +202,19 @@ static const struct {
     bool is_of_self; /* also told of this member itself */
     double unit;     /* the value is divided by this */
 } by_member[] = {
-    {"peer_link_up", "1 while the link to the member is up.", link_of, false, 1},
+    {"peer_link_up", "1 while the link to the member is up.", metrics_link_of, false, 1},
     {"peer_silence_seconds", "Time since the member was last heard from, or since the start.", silent_of, false, 1e6},
     {"peer_bad_signatures", "Frames from the member with invalid signatures, since the start.", forged_of, false, 1},
     {"peer_ignored", "1 while the member is ignored because of invalid signatures.", ignored_of, false, 1},
-    {"peer_height", "Height reported by the member.", height_of, false, 1},
+    {"peer_height", "Height reported by the member.", metrics_height_of, false, 1},
     {"lane_seq", "Newest batch received from the member's lane.", seq_of, true, 1},
     {"lane_committed_seq", "Newest batch executed in the member's lane.", committed_of, true, 1},
     {"lane_forked", "1 when the member's lane has forked.", forked_of, true, 1},
     {"misbehaviour_proofs", "Proofs of misbehaviour against the member, including those in the log.", proofs_of, true,
      1},
-    {"member_weight", "The member's weight, from 0 to 1.", weight_of, true, STANDING_ONE},
+    {"member_weight", "The member's weight, from 0 to 1.", metrics_weight_of, true, STANDING_ONE},
     {"member_reputation", "Reputation from challenges and canaries, from 0 to 1.", reputation_of, true, STANDING_ONE},
-    {"member_suspicion", "Suspicion in force, from 0 to 0.8.", suspicion_of, true, STANDING_ONE},
+    {"member_suspicion", "Suspicion in force, from 0 to 0.8.", metrics_suspicion_of, true, STANDING_ONE},
     {"member_alarmed", "1 while a detector's alarm on the member is active.", alarmed_of, true, 1},
     {"member_level", "The partition level that the member committed last, 0 to 3.", level_of_member, true, 1},
     {"member_questions_closed", "Questions asked by the member that have a verdict.", closed_of, true, 1},
@@ -221,26 +222,27 @@ static const struct {
 };
 
 /* Quotes, backslashes and line breaks are the only characters to escape, and names have none of the last. */
-static void put_label(struct text *text, const char *name) {
+static void metrics_put_label(struct text *text, const char *name) {
     for (; *name != '\0'; name++) {
         if (*name == '"' || *name == '\\') text_put_text(text, "\\");
         text_put(text, name, 1);
     }
 }
 
-static void put_value(struct text *text, uint64_t value, double unit) {
+static void metrics_put_value(struct text *text, uint64_t value, double unit) {
     text_put_text(text, "\"} ");
     text_put_double(text, (double)value / unit);
     text_put_text(text, "\n");
 }
 
-static void put_members(struct text *text, struct replica *replica, struct replica_time now, uint64_t started_us) {
+static void metrics_put_members(struct text *text, struct replica *replica, struct replica_time now,
+                                uint64_t started_us) {
     const struct machine *machine = replica_machine(replica);
     const struct roster *roster = replica_roster(replica);
     struct replica_status status;
     replica_status(replica, &status);
     for (size_t i = 0; i < sizeof by_member / sizeof by_member[0]; i++) {
-        put_head(text, by_member[i].name, "gauge", by_member[i].help);
+        metrics_put_head(text, by_member[i].name, "gauge", by_member[i].help);
         for (uint32_t member = 0; member < roster->members; member++) {
             struct known known = {.now = now, .started_us = started_us};
             if (!roster_has(roster, member) || (member == status.self && !by_member[i].is_of_self)) continue;
@@ -250,20 +252,20 @@ static void put_members(struct text *text, struct replica *replica, struct repli
             machine_asked(machine, member, &known.asked);
             known.level = machine_member(machine, member).level;
             text_format(text, "credimus_%s{member=\"%" PRIu32 "\",name=\"", by_member[i].name, member);
-            put_label(text, roster->names[member]);
-            put_value(text, by_member[i].value(&known), by_member[i].unit);
+            metrics_put_label(text, roster->names[member]);
+            metrics_put_value(text, by_member[i].value(&known), by_member[i].unit);
         }
     }
 }
 
 void metrics_put(struct text *text, struct replica *replica, struct replica_time now, const struct metrics_http *http,
                  const struct http_kept *kept) {
-    put_state(text, replica);
-    put_ledger(text, kept);
-    put_clock(text, replica, now, http->lane_waits_us);
-    put_partition(text, replica);
-    put_counters(text, replica);
-    put_standing(text, replica_machine(replica));
-    put_http(text, http);
-    put_members(text, replica, now, http->started_us);
+    metrics_put_state(text, replica);
+    metrics_put_ledger(text, kept);
+    metrics_put_clock(text, replica, now, http->lane_waits_us);
+    metrics_put_partition(text, replica);
+    metrics_put_counters(text, replica);
+    metrics_put_standing(text, replica_machine(replica));
+    metrics_put_http(text, http);
+    metrics_put_members(text, replica, now, http->started_us);
 }

@@ -24,13 +24,13 @@ bool origin_user_is_person(uid_t user, uid_t own) {
     return user >= FIRST_PERSON && (user < FIRST_DYNAMIC || user > LAST_DYNAMIC);
 }
 
-struct question {
+struct origin_question {
     struct nlmsghdr header;
     struct inet_diag_req_v2 request;
 };
 
 /* An address in sock_diag's format. */
-static bool put_address(const struct sockaddr_storage *address, __be32 ret_ip[4], __be16 *ret_port) {
+static bool origin_put_address(const struct sockaddr_storage *address, __be32 ret_ip[4], __be16 *ret_port) {
     struct sockaddr_in v4;
     struct sockaddr_in6 v6;
     if (address->ss_family == AF_INET) {
@@ -47,7 +47,7 @@ static bool put_address(const struct sockaddr_storage *address, __be32 ret_ip[4]
 }
 
 /* The peer's socket has source and destination swapped. */
-static bool put_question(int fd, struct question *ret_question) {
+static bool origin_put_question(int fd, struct origin_question *ret_question) {
     struct sockaddr_storage own = {0}, other = {0};
     socklen_t own_bytes = sizeof own, other_bytes = sizeof other;
     struct inet_diag_req_v2 *request = &ret_question->request;
@@ -60,11 +60,11 @@ static bool put_question(int fd, struct question *ret_question) {
     request->sdiag_protocol = IPPROTO_TCP;
     request->idiag_states = ~0U;
     request->id.idiag_cookie[0] = request->id.idiag_cookie[1] = INET_DIAG_NOCOOKIE;
-    return put_address(&other, request->id.idiag_src, &request->id.idiag_sport) &&
-           put_address(&own, request->id.idiag_dst, &request->id.idiag_dport);
+    return origin_put_address(&other, request->id.idiag_src, &request->id.idiag_sport) &&
+           origin_put_address(&own, request->id.idiag_dst, &request->id.idiag_dport);
 }
 
-static bool ask_kernel(const struct question *question, uid_t *ret_user) {
+static bool ask_kernel(const struct origin_question *question, uid_t *ret_user) {
     union {
         struct nlmsghdr header;
         char bytes[1024];
@@ -84,8 +84,8 @@ static bool ask_kernel(const struct question *question, uid_t *ret_user) {
 }
 
 bool origin_is_person(int fd) {
-    struct question question = {0};
+    struct origin_question question = {0};
     uid_t user;
-    if (!put_question(fd, &question) || !ask_kernel(&question, &user)) return true;
+    if (!origin_put_question(fd, &question) || !ask_kernel(&question, &user)) return true;
     return origin_user_is_person(user, geteuid());
 }

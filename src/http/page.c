@@ -25,7 +25,7 @@ enum status page_find(struct slice name, const struct page_file **ret_file) {
 
 const char *page_policy(const char *type) { return strncmp(type, "text/html", 9) == 0 ? policy : NULL; }
 
-static void put_member(struct text *text, const struct genesis *genesis, uint32_t place) {
+static void page_put_member(struct text *text, const struct genesis *genesis, uint32_t place) {
     if (!genesis_has(genesis, place)) {
         text_put_text(text, "null");
         return;
@@ -37,7 +37,7 @@ static void put_member(struct text *text, const struct genesis *genesis, uint32_
     text_put_text(text, "}");
 }
 
-static void put_predecessor(struct text *text, const struct predecessor *after) {
+static void page_put_predecessor(struct text *text, const struct predecessor *after) {
     text_put_text(text, ", \"after\": {\"chain\": ");
     text_put_hex(text, after->chain.bytes, HASH_BYTES);
     text_format(text, ", \"height\": %" PRIu64 ", \"root\": ", after->height);
@@ -57,14 +57,14 @@ void page_put_genesis(struct text *text, const struct genesis *genesis) {
                 genesis->threshold.numerator, genesis->threshold.denominator, genesis->state_bytes_max);
     for (uint32_t m = 0; m < genesis_heads(genesis); m++) {
         if (m > 0) text_put_text(text, ", ");
-        put_member(text, genesis, m);
+        page_put_member(text, genesis, m);
     }
     text_put_text(text, "]");
     /* Like genesis.json, this omits the defaults: no vacant places, and rules 1. */
     if (genesis->vacant > 0) text_format(text, ", \"vacant\": %" PRIu32, genesis->vacant);
     if (genesis->rules > RULES_FIRST) text_format(text, ", \"rules\": %" PRIu32, genesis->rules);
     if (genesis->engine != ENGINE_NATIVE) text_format(text, ", \"engine\": \"%s\"", engine_name(genesis->engine));
-    if (genesis_succeeds(genesis)) put_predecessor(text, &genesis->after);
+    if (genesis_succeeds(genesis)) page_put_predecessor(text, &genesis->after);
     text_put_text(text, "}\n");
 }
 

@@ -17,7 +17,7 @@ static void put_base64(struct text *text, struct slice bytes) {
     free(base64);
 }
 
-static void put_proof(struct text *text, const struct machine *machine, uint32_t index, struct slice bytes) {
+static void proofs_put_proof(struct text *text, const struct machine *machine, uint32_t index, struct slice bytes) {
     struct proof proof;
     /* Whatever the replica keeps was verified before. */
     CHECK(proof_read(bytes, machine_chain(machine), &proof) == STATUS_OK);
@@ -47,7 +47,7 @@ void proofs_handle_list(struct request *request) {
             is_more = true;
         } else {
             if (put++ > 0) text_put_text(&text, ", ");
-            put_proof(&text, machine, (uint32_t)at.minor++, bytes);
+            proofs_put_proof(&text, machine, (uint32_t)at.minor++, bytes);
         }
     }
     text_put_text(&text, "], \"next\": ");

@@ -54,8 +54,8 @@ static struct member_set find_proposers(const struct machine *machine, uint32_t 
     return proposers;
 }
 
-static void put_members(struct text *text, const char *name, const struct roster *roster,
-                        const struct member_set *proposers, bool is_among) {
+static void proposals_put_members(struct text *text, const char *name, const struct roster *roster,
+                                  const struct member_set *proposers, bool is_among) {
     bool is_first = true;
     text_format(text, ", \"%s\": [", name);
     for (uint32_t m = 0; m < roster->members; m++) {
@@ -105,8 +105,8 @@ static void put_proposals(struct text *text, const struct machine *machine, cons
         if (!is_first) text_put_text(text, ", ");
         is_first = false;
         put_change(text, roster, &change);
-        put_members(text, "proposers", roster, &proposers, true);
-        put_members(text, "others", roster, &proposers, false);
+        proposals_put_members(text, "proposers", roster, &proposers, true);
+        proposals_put_members(text, "others", roster, &proposers, false);
         text_format(text, ", \"missing\": %" PRIu32 "}", needed > count ? needed - count : 0);
     }
 }

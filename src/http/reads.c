@@ -15,7 +15,7 @@ static bool takes_part(struct http *http, const struct replica_status *status) {
            (status->view >= status->votes_from && !status->lane_closed);
 }
 
-static bool is_ready(struct request *request, enum status *ret_why) {
+static bool reads_is_ready(struct request *request, enum status *ret_why) {
     const struct http_backend *backend = http_backend(request->http);
     struct replica_status status;
     replica_status(http_replica(request->http), &status);
@@ -47,7 +47,7 @@ void reads_handle_ready(struct request *request) {
     struct refusal refusal;
     enum status why;
     http_look(request->http, &situation);
-    if (is_ready(request, &why)) {
+    if (reads_is_ready(request, &why)) {
         text_put_text(&text, "{\"ready\": true");
         causes_put(&text, &situation, false);
         text_put_text(&text, "}\n");
@@ -144,7 +144,8 @@ static void handle_local(struct request *request) {
 /* The first few of those who have not signed: "; missing: m6, m7 and 3 more". Cut off where it does not fit. */
 enum { NAMED_MAX = 4, NAMED_BYTES = 128 };
 
-static void name_missing(const struct roster *roster, const struct member_set *signers, char ret_text[NAMED_BYTES]) {
+static void reads_name_missing(const struct roster *roster, const struct member_set *signers,
+                               char ret_text[NAMED_BYTES]) {
     uint32_t missing = 0;
     size_t bytes = 0;
     ret_text[0] = '\0';
@@ -167,7 +168,7 @@ static void answer_not_final(struct request *request, const struct record_belief
     char names[NAMED_BYTES];
     struct refusal refusal;
     replica_share(replica, belief->height, &share);
-    name_missing(replica_roster(replica), &share.signers, names);
+    reads_name_missing(replica_roster(replica), &share.signers, names);
     (void)refusal_say(&refusal, STATUS_NOT_FINAL,
                       "%s: it changed at height %" PRIu64 ", and the last certified height is %" PRIu64 "; %" PRIu32
                       " of %" PRIu32 " members have signed, %" PRIu32 " are needed at the threshold %" PRIu32

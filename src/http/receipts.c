@@ -23,7 +23,7 @@ static bool cut_prefix(struct slice *text, const char *prefix) {
     return true;
 }
 
-static bool read_batch(struct slice text, struct http_entry *ret_entry) {
+static bool receipts_read_batch(struct slice text, struct http_entry *ret_entry) {
     const uint8_t *slash = memchr(text.data, '/', text.bytes);
     uint64_t member;
     if (slash == NULL) return false;
@@ -40,7 +40,7 @@ enum status receipts_read(struct slice key, struct receipts_wanted *ret_wanted, 
     wanted.entry.is_batch = cut_prefix(&key, "batches/");
     if (wanted.entry.is_batch && !wanted.is_entry)
         wanted.is_entry = wanted.entry.is_header = cut_suffix(&key, "/header");
-    bool good = wanted.entry.is_batch ? read_batch(key, &wanted.entry)
+    bool good = wanted.entry.is_batch ? receipts_read_batch(key, &wanted.entry)
                                       : form_read_question(key, &wanted.entry.question) == STATUS_OK;
     if (!good) {
         return refusal_say(
@@ -51,7 +51,7 @@ enum status receipts_read(struct slice key, struct receipts_wanted *ret_wanted, 
     return STATUS_OK;
 }
 
-static void refuse(struct request *request, enum status status) {
+static void receipts_refuse(struct request *request, enum status status) {
     const struct http_entry *entry = &request->receipt.entry;
     struct refusal refusal;
     if (status == STATUS_TOO_EARLY) {
@@ -74,7 +74,7 @@ void receipts_handle(struct request *request) {
     if (backend->receipt != NULL) status = backend->receipt(backend->context, &wanted->entry, &receipt, &entry);
     if (status == STATUS_NOT_FINAL && waiting_add(request, HTTP_READ_WAIT_MS)) return;
     if (status != STATUS_OK) {
-        refuse(request, status);
+        receipts_refuse(request, status);
         return;
     }
     struct slice bytes = wanted->is_entry ? entry : receipt;

@@ -23,7 +23,8 @@ void remember_refused(struct http *http, const struct replica_event *event) {
     list->items[list->count++] = (struct refused_item){event->seq, event->item, event->status};
 }
 
-static void add(struct http *http, const struct item *item, const struct refused_item *refused, uint64_t height) {
+static void remember_item(struct http *http, const struct item *item, const struct refused_item *refused,
+                          uint64_t height) {
     bool is_retract = item->kind == ITEM_RETRACT;
     if (item->kind != ITEM_TELL && !is_retract) return;
     struct slice observation = is_retract ? item->retract.observation : item->tell.observation;
@@ -38,7 +39,7 @@ static void add(struct http *http, const struct item *item, const struct refused
 }
 
 /* Looks up the refusals of one batch, which are in item order. */
-static void look_up(struct http *http, const struct refused_item *refused, size_t count, uint64_t height) {
+static void remember_look_up(struct http *http, const struct refused_item *refused, size_t count, uint64_t height) {
     struct replica_batch batch;
     struct item_cursor cursor;
     struct item item;
@@ -48,7 +49,7 @@ static void look_up(struct http *http, const struct refused_item *refused, size_
     if (items_open(batch.body, header.count, &cursor) != STATUS_OK) return;
     for (uint32_t i = 0; count > 0 && items_next(&cursor, &item, &bytes) == STATUS_OK; i++) {
         if (i != refused->index) continue;
-        add(http, &item, refused, height);
+        remember_item(http, &item, refused, height);
         refused++;
         count--;
     }
@@ -59,7 +60,7 @@ void remember_executed(struct http *http, uint64_t height) {
     for (size_t from = 0, to; from < list->count; from = to) {
         to = from + 1;
         while (to < list->count && list->items[to].seq == list->items[from].seq) to++;
-        look_up(http, list->items + from, to - from, height);
+        remember_look_up(http, list->items + from, to - from, height);
     }
     if (list->capacity > 0) remember_free(http);
     if (http->backend.keep_note == NULL) return;

@@ -105,7 +105,7 @@ struct request {
     char tag[ANSWER_TAG_BYTES]; /* of the answer; empty: none */
     struct ready *ready;        /* a shared or streaming response instead of the text; one reference */
     struct stream *stream;      /* NULL but for events */
-    struct link *link;          /* the connection it came on */
+    struct guard_link *link;    /* the connection it came on */
 
     /* While it waits. */
     bool is_waiting;

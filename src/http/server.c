@@ -85,8 +85,8 @@ static bool announces_much(const struct request *request) {
     return text != NULL && (decimal_parse(slice_of_text(text), 0, &length) != STATUS_OK || length > DISCARD_BYTES);
 }
 
-static enum MHD_Result begin(struct http *http, struct MHD_Connection *connection, const char *path,
-                             const char *method, const char *version, void **ret_request) {
+static enum MHD_Result server_begin_request(struct http *http, struct MHD_Connection *connection, const char *path,
+                                            const char *method, const char *version, void **ret_request) {
     struct request *request = calloc(1, sizeof *request);
     if (request == NULL) return MHD_NO;
     request->http = http;
@@ -101,37 +101,37 @@ static enum MHD_Result begin(struct http *http, struct MHD_Connection *connectio
                                                                                          : MHD_YES;
 }
 
-static void handle(struct request *request) {
+static void server_handle_request(struct request *request) {
     if (request->route->role <= ROLE_READ || writes_admit(request)) request->route->handle(request);
     free_body(request);
     CHECK(request->is_answered != request->is_waiting);
 }
 
-static enum MHD_Result on_request(void *context, struct MHD_Connection *connection, const char *path,
-                                  const char *method, const char *version, const char *data, size_t *bytes,
-                                  void **state) {
+static enum MHD_Result server_on_request(void *context, struct MHD_Connection *connection, const char *path,
+                                         const char *method, const char *version, const char *data, size_t *bytes,
+                                         void **state) {
     struct request *request = *state;
-    if (request == NULL) return begin(context, connection, path, method, version, state);
+    if (request == NULL) return server_begin_request(context, connection, path, method, version, state);
     if (*bytes > 0) {
         size_t taken = *bytes;
         *bytes = 0;
         return take_body(request, data, taken);
     }
     guard_expect_nothing(&request->http->guard, request->link);
-    if (!request->is_answered) handle(request);
+    if (!request->is_answered) server_handle_request(request);
     if (request->is_answered) return answer_send(request);
     MHD_suspend_connection(connection);
     return MHD_YES;
 }
 
-static size_t unescape(void *context, struct MHD_Connection *connection, char *text) {
+static size_t server_unescape(void *context, struct MHD_Connection *connection, char *text) {
     (void)context;
     (void)connection;
     return router_unescape(text);
 }
 
-static void on_completed(void *context, struct MHD_Connection *connection, void **state,
-                         enum MHD_RequestTerminationCode why) {
+static void server_on_completed(void *context, struct MHD_Connection *connection, void **state,
+                                enum MHD_RequestTerminationCode why) {
     struct request *request = *state;
     (void)context;
     (void)connection;
@@ -150,8 +150,8 @@ static void on_completed(void *context, struct MHD_Connection *connection, void 
 
 /* Connections. */
 
-static void on_connection(void *context, struct MHD_Connection *connection, void **link,
-                          enum MHD_ConnectionNotificationCode code) {
+static void server_on_connection(void *context, struct MHD_Connection *connection, void **link,
+                                 enum MHD_ConnectionNotificationCode code) {
     struct http *http = context;
     if (code == MHD_CONNECTION_NOTIFY_CLOSED) {
         guard_end(&http->guard, *link);
@@ -167,7 +167,7 @@ static void on_connection(void *context, struct MHD_Connection *connection, void
 /* The interval of background work when idle, and when more is pending. */
 enum { PULSE_MS = 1000, PULSE_SOON_MS = 1 };
 
-static void on_pulse(uv_timer_t *timer) {
+static void server_on_pulse(uv_timer_t *timer) {
     struct http *http = timer->data;
     uint64_t now_ms = uv_now(http->loop);
     if (now_ms - http->swept_ms >= PULSE_MS) {
@@ -181,16 +181,16 @@ static void on_pulse(uv_timer_t *timer) {
     is_more |= publisher_step(http);
     if (stream_settle(http)) http_pump(http);
     uint64_t wait_ms = is_more ? PULSE_SOON_MS : num_min_u64(stream_patience_ms(http), PULSE_MS);
-    (void)uv_timer_start(&http->pulse, on_pulse, wait_ms, 0);
+    (void)uv_timer_start(&http->pulse, server_on_pulse, wait_ms, 0);
 }
 
 void http_hurry(struct http *http) {
     bool is_publishing = http->publisher.passes < http->publisher.passes_wanted;
     uint64_t wait_ms = is_publishing ? 0 : stream_patience_ms(http);
-    if (wait_ms < PULSE_MS && !http->is_closing) (void)uv_timer_start(&http->pulse, on_pulse, wait_ms, 0);
+    if (wait_ms < PULSE_MS && !http->is_closing) (void)uv_timer_start(&http->pulse, server_on_pulse, wait_ms, 0);
 }
 
-static void on_timer(uv_timer_t *timer) { http_pump(timer->data); }
+static void server_on_timer(uv_timer_t *timer) { http_pump(timer->data); }
 
 /* When descriptors run out, libmicrohttpd stops polling its listener until the first run after a connection closes.
  * If that was the last connection, no event would trigger that run. */
@@ -200,21 +200,21 @@ void http_pump(struct http *http) {
     MHD_UNSIGNED_LONG_LONG wait_ms;
     (void)MHD_run(http->daemon);
     if (MHD_get_timeout(http->daemon, &wait_ms) != MHD_YES) wait_ms = RUN_EVERY_MS;
-    (void)uv_timer_start(&http->timer, on_timer, num_min_u64(wait_ms, RUN_EVERY_MS), 0);
+    (void)uv_timer_start(&http->timer, server_on_timer, num_min_u64(wait_ms, RUN_EVERY_MS), 0);
 }
 
-static void on_readable(uv_poll_t *poll, int status, int events) {
+static void server_on_readable(uv_poll_t *poll, int status, int events) {
     (void)status;
     (void)events;
     http_pump(poll->data);
 }
 
-static void on_prepare(uv_prepare_t *prepare) {
+static void server_on_prepare(uv_prepare_t *prepare) {
     struct http *http = prepare->data;
     if (waiting_settle(http)) http_pump(http);
 }
 
-static void on_handle_closed(uv_handle_t *handle) {
+static void server_on_handle_closed(uv_handle_t *handle) {
     struct http *http = handle->data;
     if (--http->handles > 0) return;
     events_free(&http->events);
@@ -229,42 +229,42 @@ static void on_handle_closed(uv_handle_t *handle) {
     free(http);
 }
 
-static void close_handle(struct http *http, uv_handle_t *handle) {
+static void server_close_handle(struct http *http, uv_handle_t *handle) {
     handle->data = http;
-    uv_close(handle, on_handle_closed);
+    uv_close(handle, server_on_handle_closed);
 }
 
 /* The handles whose initialisation can't fail. */
 enum { HANDLES_CERTAIN = 4 };
 
 static void close_handles(struct http *http) {
-    close_handle(http, (uv_handle_t *)&http->timer);
-    close_handle(http, (uv_handle_t *)&http->deadlines);
-    close_handle(http, (uv_handle_t *)&http->prepare);
-    close_handle(http, (uv_handle_t *)&http->pulse);
-    if (http->handles > HANDLES_CERTAIN) close_handle(http, (uv_handle_t *)&http->poll);
+    server_close_handle(http, (uv_handle_t *)&http->timer);
+    server_close_handle(http, (uv_handle_t *)&http->deadlines);
+    server_close_handle(http, (uv_handle_t *)&http->prepare);
+    server_close_handle(http, (uv_handle_t *)&http->pulse);
+    if (http->handles > HANDLES_CERTAIN) server_close_handle(http, (uv_handle_t *)&http->poll);
 }
 
 /* Opening. */
 
 static struct MHD_Daemon *start_daemon(struct http *http, int listener) {
     const unsigned flags = MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME;
-    return MHD_start_daemon(flags, 0, NULL, NULL, on_request, http, MHD_OPTION_LISTEN_SOCKET, listener,
-                            MHD_OPTION_NOTIFY_COMPLETED, on_completed, http, MHD_OPTION_NOTIFY_CONNECTION,
-                            on_connection, http, MHD_OPTION_CONNECTION_LIMIT, http->guard.most,
+    return MHD_start_daemon(flags, 0, NULL, NULL, server_on_request, http, MHD_OPTION_LISTEN_SOCKET, listener,
+                            MHD_OPTION_NOTIFY_COMPLETED, server_on_completed, http, MHD_OPTION_NOTIFY_CONNECTION,
+                            server_on_connection, http, MHD_OPTION_CONNECTION_LIMIT, http->guard.most,
                             MHD_OPTION_CONNECTION_TIMEOUT, (unsigned)HTTP_IDLE_S, MHD_OPTION_CONNECTION_MEMORY_LIMIT,
-                            (size_t)CONNECTION_BYTES, MHD_OPTION_UNESCAPE_CALLBACK, unescape, NULL,
+                            (size_t)CONNECTION_BYTES, MHD_OPTION_UNESCAPE_CALLBACK, server_unescape, NULL,
                             MHD_OPTION_STRICT_FOR_CLIENT, 1, MHD_OPTION_END);
 }
 
 /* Only the last handle can fail, which keeps closing simple. */
-static bool open_handles(struct http *http) {
+static bool server_open_handles(struct http *http) {
     const union MHD_DaemonInfo *info = MHD_get_daemon_info(http->daemon, MHD_DAEMON_INFO_EPOLL_FD);
     if (info == NULL || uv_poll_init(http->loop, &http->poll, info->epoll_fd) != 0) return false;
     http->handles++;
-    return uv_poll_start(&http->poll, UV_READABLE, on_readable) == 0 &&
-           uv_prepare_start(&http->prepare, on_prepare) == 0 &&
-           uv_timer_start(&http->pulse, on_pulse, PULSE_SOON_MS, 0) == 0;
+    return uv_poll_start(&http->poll, UV_READABLE, server_on_readable) == 0 &&
+           uv_prepare_start(&http->prepare, server_on_prepare) == 0 &&
+           uv_timer_start(&http->pulse, server_on_pulse, PULSE_SOON_MS, 0) == 0;
 }
 
 static void init_handles(struct http *http) {
@@ -306,7 +306,7 @@ static void set_limits(struct http *http, const struct http_config *config) {
     guard_init(&http->guard, (uint32_t)connections, config->requests_per_second);
 }
 
-static struct http *make(const struct http_config *config) {
+static struct http *server_create(const struct http_config *config) {
     struct http *http = calloc(1, sizeof *http);
     struct replica_status status;
     if (http == NULL) return NULL;
@@ -342,12 +342,12 @@ enum status http_open(const struct http_config *config, struct http **ret_http, 
     }
     const char *host = config->host != NULL ? config->host : "127.0.0.1";
     TRY(listen_open(host, config->port, &listener, &port, ret_detail, detail_bytes));
-    struct http *http = make(config);
+    struct http *http = server_create(config);
     CHECK(http != NULL);
     http->port = port;
     init_handles(http);
     http->daemon = start_daemon(http, listener);
-    if (http->daemon == NULL || !open_handles(http)) {
+    if (http->daemon == NULL || !server_open_handles(http)) {
         (void)snprintf(ret_detail, detail_bytes, "the HTTP server cannot be started on port %u of %s", port, host);
         if (http->daemon != NULL) MHD_stop_daemon(http->daemon);
         close_handles(http);

@@ -26,7 +26,7 @@ uint64_t http_lane_waits_us(struct http *http) {
 }
 
 /* The greatest height claimed by more members than can be lying. */
-static uint64_t height_of(const struct roster *roster, const uint64_t heights[MEMBERS_MAX]) {
+static uint64_t situation_height_of(const struct roster *roster, const uint64_t heights[MEMBERS_MAX]) {
     uint32_t spare = quorum_live(roster_heads(roster), roster->threshold);
     uint64_t most = 0;
     for (uint32_t m = 0; m < roster->members; m++) {
@@ -38,7 +38,7 @@ static uint64_t height_of(const struct roster *roster, const uint64_t heights[ME
     return most;
 }
 
-static void look_at_others(const struct http *http, struct situation *s) {
+static void situation_look_at_others(const struct http *http, struct situation *s) {
     uint64_t heights[MEMBERS_MAX] = {0};
     for (uint32_t m = 0; m < s->roster->members; m++) {
         struct replica_peer peer;
@@ -51,7 +51,7 @@ static void look_at_others(const struct http *http, struct situation *s) {
             (void)member_set_add(&s->forgetful, m);
         if (s->status.recovering && !peer.has_reminded) (void)member_set_add(&s->unreminded, m);
     }
-    s->height_of_others = height_of(s->roster, heights);
+    s->height_of_others = situation_height_of(s->roster, heights);
 }
 
 static uint32_t rules_proposed(const struct machine *machine, const struct roster *roster) {
@@ -84,6 +84,6 @@ void http_look(struct http *http, struct situation *ret_situation) {
     const struct roster *next = machine_next_roster(replica_machine(replica));
     if (next != NULL) s.rules_ahead = next->rules;
     s.rules_proposed = rules_proposed(replica_machine(replica), s.roster);
-    look_at_others(http, &s);
+    situation_look_at_others(http, &s);
     *ret_situation = s;
 }

@@ -5,7 +5,7 @@
 
 #include "http/resource.h"
 
-static enum status read_parts(struct slice key, struct snapshots_wanted *ret_wanted) {
+static enum status snapshots_read_parts(struct slice key, struct snapshots_wanted *ret_wanted) {
     const uint8_t *slash = memchr(key.data, '/', key.bytes);
     if (slash == NULL) return STATUS_BAD_FORMAT;
     size_t before = (size_t)(slash - key.data);
@@ -16,7 +16,7 @@ static enum status read_parts(struct slice key, struct snapshots_wanted *ret_wan
 
 enum status snapshots_read(struct slice key, struct snapshots_wanted *ret_wanted, struct refusal *ret_refusal) {
     struct snapshots_wanted wanted;
-    if (read_parts(key, &wanted) != STATUS_OK)
+    if (snapshots_read_parts(key, &wanted) != STATUS_OK)
         return refusal_say(
             ret_refusal, STATUS_BAD_FORMAT,
             "expected HEIGHT/CHUNK, such as 1024/0 for the first chunk of the snapshot at height 1024");

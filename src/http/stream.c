@@ -40,7 +40,7 @@ struct stream {
 
 /* What comes next. */
 
-static bool wants(const struct stream *stream, const struct event *event) {
+static bool stream_wants_event(const struct stream *stream, const struct api_event *event) {
     if ((stream->types >> event->type & 1) == 0) return false;
     bool is_about_one = event->type == TYPE_POSTERIOR || event->type == TYPE_VERDICT;
     return !stream->is_of_question || !is_about_one || question_id_equal(&stream->question, &event->question);
@@ -54,8 +54,9 @@ static bool is_overtaken(const struct stream *stream) {
 static struct slice next_event(struct stream *stream) {
     const struct events *events = &stream->request->http->events;
     while (stream->number <= events->published) {
-        const struct event *event = events_at(events, stream->number);
-        if (wants(stream, event) && !event->text.failed) return slice_of(event->text.data, event->text.bytes);
+        const struct api_event *event = events_at(events, stream->number);
+        if (stream_wants_event(stream, event) && !event->text.failed)
+            return slice_of(event->text.data, event->text.bytes);
         stream->number++;
     }
     return slice_of(NULL, 0);
@@ -77,7 +78,7 @@ static size_t copy_piece(struct stream *stream, struct slice piece, char *buffer
     return bytes;
 }
 
-static size_t fill(struct stream *stream, char *buffer, size_t room) {
+static size_t stream_fill_buffer(struct stream *stream, char *buffer, size_t room) {
     size_t bytes = 0;
     bool is_whole = true;
     if (stream->prelude_bytes > 0) {
@@ -131,7 +132,7 @@ static ssize_t read_stream(void *context, uint64_t position, char *buffer, size_
         http->metrics.streams_dropped++;
         return MHD_CONTENT_READER_END_OF_STREAM;
     }
-    size_t bytes = fill(stream, buffer, room);
+    size_t bytes = stream_fill_buffer(stream, buffer, room);
     stream->was_idle = bytes == 0;
     if (bytes > 0) {
         stream->sent_ms = uv_now(http->loop);
@@ -144,7 +145,7 @@ static ssize_t read_stream(void *context, uint64_t position, char *buffer, size_
 
 /* Waking. */
 
-static void wake(struct stream *stream) {
+static void stream_wake(struct stream *stream) {
     if (!stream->is_suspended || !has_something(stream)) return;
     stream->is_suspended = false;
     MHD_resume_connection(stream->request->connection);
@@ -157,7 +158,7 @@ static bool wake_portion(struct http *http) {
         struct stream *stream = streams->awake;
         streams->awake = stream->next;
         is_any |= stream->is_suspended;
-        wake(stream);
+        stream_wake(stream);
     }
     return is_any;
 }
@@ -197,7 +198,7 @@ void stream_sweep(struct http *http, uint64_t now_ms) {
 }
 
 void stream_end_all(struct http *http) {
-    for (struct stream *stream = http->streams.first; stream != NULL; stream = stream->next) wake(stream);
+    for (struct stream *stream = http->streams.first; stream != NULL; stream = stream->next) stream_wake(stream);
 }
 
 /* Beginning and ending. */
@@ -219,7 +220,7 @@ void stream_free(struct request *request) {
 }
 
 /* Resumes after Last-Event-ID, or else starts with the next event. */
-static void find_beginning(struct stream *stream) {
+static void stream_find_beginning(struct stream *stream) {
     struct request *request = stream->request;
     const struct events *events = &request->http->events;
     const char *asked = head_value(request, "Last-Event-ID");
@@ -241,7 +242,7 @@ static void find_beginning(struct stream *stream) {
     }
 }
 
-static struct stream *begin(struct request *request) {
+static struct stream *stream_begin(struct request *request) {
     struct streams *streams = &request->http->streams;
     struct stream *stream = calloc(1, sizeof *stream);
     CHECK(stream != NULL);
@@ -250,7 +251,7 @@ static struct stream *begin(struct request *request) {
     stream->is_of_question = request->is_of_question;
     stream->question = request->id;
     stream->sent_ms = uv_now(request->http->loop);
-    find_beginning(stream);
+    stream_find_beginning(stream);
     stream->next = streams->first;
     if (streams->first != NULL) streams->first->previous = stream;
     streams->first = stream;
@@ -269,7 +270,7 @@ void stream_handle(struct request *request) {
         answer_refusal(request, &refusal);
         return;
     }
-    struct stream *stream = begin(request);
+    struct stream *stream = stream_begin(request);
     struct MHD_Response *response =
         MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, BLOCK_BYTES, read_stream, stream, NULL);
     CHECK(response != NULL);

@@ -225,7 +225,7 @@ static enum status judge_repeated(struct request *request, const struct draft *d
 
 /* Questions. */
 
-static bool find_question(struct request *request) {
+static bool writes_find_question(struct request *request) {
     struct submission *s = &request->submission;
     struct machine *machine = http_machine(request->http);
     struct record_belief belief;
@@ -247,7 +247,7 @@ static bool find_open_question(struct request *request, struct item *item) {
         item_put(&writer, item);
         CHECK(writer_status(&writer) == STATUS_OK);
         item_question_id(request->http->self, writer_slice(&writer), &s->question);
-        if (!find_question(request)) return false;
+        if (!writes_find_question(request)) return false;
         if (item->ask.about.subject.bytes == 0 || !find_belief(request, &s->question, &belief) ||
             record_belief_is_open(&belief))
             return true;
@@ -337,7 +337,7 @@ static void answer_cut_short(struct request *request) {
 }
 
 /* A repetition may have nothing to wait for. */
-static void await(struct request *request) {
+static void writes_await(struct request *request) {
     struct replica_lane lane;
     struct submission *s = &request->submission;
     replica_lane(http_replica(request->http), request->http->self, &lane);
@@ -398,7 +398,7 @@ static void submit_list(struct request *request, struct form_list list) {
         return;
     }
     told_backend(request);
-    await(request);
+    writes_await(request);
 }
 
 /* One question. */
@@ -432,7 +432,7 @@ static void submit_one_question(struct request *request) {
 
 /* Reveals and closing families: these take no body. */
 
-static bool is_blank(const struct request *request) {
+static bool writes_is_blank(const struct request *request) {
     struct json json = json_of(request->body, request->body_bytes);
     return json_end(&json) == STATUS_OK;
 }
@@ -472,7 +472,8 @@ static enum status draft_close_family(struct request *request, struct draft *dra
 
 static enum status submit_named(struct request *request, struct draft *draft, struct refusal *ret_refusal) {
     draft->content = slice_of(NULL, 0);
-    if (!is_blank(request)) return refusal_say(ret_refusal, STATUS_TRAILING_BYTES, "this request takes no body");
+    if (!writes_is_blank(request))
+        return refusal_say(ret_refusal, STATUS_TRAILING_BYTES, "this request takes no body");
     if (draft->item.kind == ITEM_REVEAL) {
         TRY(draft_reveal(request, draft, ret_refusal));
     } else {
@@ -515,7 +516,7 @@ void writes_handle_proposal(struct request *request) {
         return;
     }
     told_backend(request);
-    await(request);
+    writes_await(request);
 }
 
 /* Routes. */
@@ -554,7 +555,7 @@ void writes_handle_close_family(struct request *request) { submit_one_named(requ
 
 /* Answering. */
 
-static enum ack reached(const struct request *request) {
+static enum ack writes_ack_reached(const struct request *request) {
     const struct http *http = request->http;
     const struct submission *s = &request->submission;
     if (s->is_placed && place_is_behind((struct replica_place){s->seq, s->index}, http->durable)) return ACK_NONE;
@@ -674,12 +675,12 @@ static bool is_ask_refused(struct request *request) {
 
 void writes_resume(struct request *request) {
     struct submission *s = &request->submission;
-    if (s->existed && !s->is_executed) (void)find_question(request);
+    if (s->existed && !s->is_executed) (void)writes_find_question(request);
     if (s->is_void) {
         answer_sentence(request, STATUS_UNAVAILABLE, "this member's lane has restarted, so send the request again");
         return;
     }
-    enum ack ack = reached(request);
+    enum ack ack = writes_ack_reached(request);
     if (ack < request->ack && !request->is_late) return;
     if (is_ask_refused(request)) {
         answer_status(request, s->refused[0].why, NULL);

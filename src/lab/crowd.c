@@ -30,7 +30,7 @@ bool crowd_fits_family(const struct crowd *crowd) {
 }
 
 /* One run's own copy. */
-struct stage {
+struct crowd_stage {
     struct crowd crowd;
     uint8_t *answer;
     bool *is_canary;
@@ -45,7 +45,7 @@ static void *crowd_allocate(size_t count, size_t bytes) {
     return piece;
 }
 
-static void replace_people(struct stage *stage, uint32_t liars, struct prng *prng) {
+static void replace_people(struct crowd_stage *stage, uint32_t liars, struct prng *prng) {
     const struct crowd *crowd = &stage->crowd;
     uint32_t order[MEMBERS_MAX] = {0};
     CHECK(crowd->people <= MEMBERS_MAX && liars <= crowd->people);
@@ -61,7 +61,7 @@ static void replace_people(struct stage *stage, uint32_t liars, struct prng *prn
     }
 }
 
-static void choose_canaries(struct stage *stage, uint32_t percent, struct prng *prng) {
+static void choose_canaries(struct crowd_stage *stage, uint32_t percent, struct prng *prng) {
     uint32_t tasks = stage->crowd.tasks;
     uint32_t *order = crowd_allocate(tasks, sizeof *order);
     evidence_permutation(prng, tasks, order);
@@ -71,7 +71,7 @@ static void choose_canaries(struct stage *stage, uint32_t percent, struct prng *
 }
 
 /* The calibration without a machine around it, for crowds that no family can hold. */
-static enum status calibrate_alone(struct stage *stage) {
+static enum status calibrate_alone(struct crowd_stage *stage) {
     const struct crowd *crowd = &stage->crowd;
     struct calibration_label *entries = crowd_allocate((size_t)crowd->tasks * crowd->people, sizeof *entries);
     struct calibration_canary *canaries = crowd_allocate(crowd->tasks, sizeof *canaries);
@@ -114,7 +114,7 @@ static void crowd_majority_vote(const struct crowd *crowd, uint8_t *ret_label) {
     }
 }
 
-static void crowd_count_label(const struct stage *stage, uint32_t task, uint8_t label, bool decided,
+static void crowd_count_label(const struct crowd_stage *stage, uint32_t task, uint8_t label, bool decided,
                               struct crowd_score *score) {
     if (stage->is_canary[task]) return;
     bool right = label == stage->crowd.truth[task];
@@ -124,20 +124,20 @@ static void crowd_count_label(const struct stage *stage, uint32_t task, uint8_t 
     score->decided_right += decided && right;
 }
 
-static struct crowd_score score_labels(const struct stage *stage) {
+static struct crowd_score score_labels(const struct crowd_stage *stage) {
     struct crowd_score score = {0};
     for (uint32_t t = 0; t < stage->crowd.tasks; t++) crowd_count_label(stage, t, stage->label[t], true, &score);
     return score;
 }
 
-static struct crowd_score score_verdicts(const struct stage *stage, const struct verdict_of_task *verdicts) {
+static struct crowd_score score_verdicts(const struct crowd_stage *stage, const struct verdict_of_task *verdicts) {
     struct crowd_score score = {0};
     for (uint32_t t = 0; t < stage->crowd.tasks; t++)
         crowd_count_label(stage, t, verdicts[t].label, verdicts[t].decided, &score);
     return score;
 }
 
-static enum status crowd_score_methods(struct stage *stage, struct crowd_score ret_scores[CROWD_METHODS]) {
+static enum status crowd_score_methods(struct crowd_stage *stage, struct crowd_score ret_scores[CROWD_METHODS]) {
     memset(ret_scores, 0, CROWD_METHODS * sizeof *ret_scores);
     if (crowd_fits_family(&stage->crowd)) {
         family_run(&stage->crowd, stage->is_canary, stage->calibrated, stage->panel);
@@ -155,7 +155,7 @@ static enum status crowd_score_methods(struct stage *stage, struct crowd_score r
 
 enum status crowd_run(const struct crowd *crowd, const struct crowd_setting *setting,
                       struct crowd_score ret_scores[CROWD_METHODS]) {
-    struct stage stage = {.crowd = *crowd};
+    struct crowd_stage stage = {.crowd = *crowd};
     struct prng prng = prng_seeded(setting->seed);
     size_t answers = (size_t)crowd->tasks * crowd->people;
     CHECK(setting->percent < 50 && setting->canaries <= 100);

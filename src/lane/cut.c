@@ -37,7 +37,7 @@ bool cut_may_renew(const struct cut *cut, uint32_t member, uint64_t begun) {
 }
 
 /* A life in which nothing stands leaves no trace: what is empty before it and after it is one. */
-static void begin_again(struct cut *cut, uint32_t member, uint64_t seq) {
+static void cut_restart_lane(struct cut *cut, uint32_t member, uint64_t seq) {
     cut->lives[member] = (struct cut_life){cut_newest(cut, member).seq, seq};
     cut->tips[member].seq = seq;
 }
@@ -52,7 +52,7 @@ void cut_apply(struct cut *cut, const struct block *block, const struct member_s
     for (uint32_t i = 0; i < block->renewals_count; i++) {
         uint32_t member = block->renewals[i].member;
         CHECK(member < cut->members);
-        begin_again(cut, member, seq_renewed(cut->tips[member].seq));
+        cut_restart_lane(cut, member, seq_renewed(cut->tips[member].seq));
     }
     member_set_union(&cut->sealed, seals);
 }
@@ -61,12 +61,12 @@ uint64_t lane_share_bytes(uint32_t members) { return num_max_u64(BATCH_BYTES_MAX
 
 void cut_reopen(struct cut *cut, uint32_t member, uint64_t seq) {
     CHECK(member < cut->members && seq > cut->tips[member].seq);
-    begin_again(cut, member, seq);
+    cut_restart_lane(cut, member, seq);
     member_set_remove(&cut->sealed, member);
 }
 
 /* A cut under construction: per lane the batch at its end, NULL when the lane does not move. */
-struct ends {
+struct cut_ends {
     const struct batch *batch[MEMBERS_MAX];
 };
 
@@ -80,8 +80,8 @@ static bool version_has(const struct lanes *lanes, const struct batch *end, cons
 }
 
 /* Whether batch (member, seq, hash) is inside the cut that extends `parent` by `ends`. */
-static bool includes(const struct lanes *lanes, const struct cut *parent, const struct ends *ends,
-                     const struct tip *dep) {
+static bool cut_includes_dep(const struct lanes *lanes, const struct cut *parent, const struct cut_ends *ends,
+                             const struct tip *dep) {
     const struct cut_tip from = cut_newest(parent, dep->member);
     const struct batch *end = ends->batch[dep->member];
     if (dep->seq == from.seq) return hash_equal(&from.hash, &dep->hash);
@@ -100,18 +100,18 @@ static bool passes_over(const struct lanes *lanes, const struct cut *cut, const 
 }
 
 /* The first dep of `batch` that the cut does not include, or NULL. */
-static const struct tip *first_open_dep(const struct lanes *lanes, const struct cut *parent, const struct ends *ends,
-                                        const struct batch *batch) {
+static const struct tip *first_open_dep(const struct lanes *lanes, const struct cut *parent,
+                                        const struct cut_ends *ends, const struct batch *batch) {
     for (uint32_t i = 0; i < batch->deps_count; i++) {
         const struct tip *dep = &batch->deps[i];
         if (passes_over(lanes, parent, dep)) continue;
-        if (!includes(lanes, parent, ends, dep)) return dep;
+        if (!cut_includes_dep(lanes, parent, ends, dep)) return dep;
     }
     return NULL;
 }
 
 /* Whether the version ending in `batch` extends the parent's cut, and the bytes that it would add. */
-static bool extends(const struct batch *batch, const struct cut_tip *from, uint64_t *ret_bytes) {
+static bool cut_batch_extends(const struct batch *batch, const struct cut_tip *from, uint64_t *ret_bytes) {
     uint64_t bytes = 0;
     for (; batch->seq > from->seq + 1; batch = batch->parent) {
         bytes += batch->bytes;
@@ -124,12 +124,12 @@ static bool extends(const struct batch *batch, const struct cut_tip *from, uint6
 
 /* The newest batch of this lane that extends the parent's cut within the lane's share and what is left of the block.
  */
-static const struct batch *farthest(const struct lanes *lanes, const struct cut *parent, uint32_t member,
-                                    uint64_t most, uint64_t budget) {
+static const struct batch *cut_farthest_batch(const struct lanes *lanes, const struct cut *parent, uint32_t member,
+                                              uint64_t most, uint64_t budget) {
     const struct batch *batch = lane_ancestor(lanes->lanes[member].tip, most);
     uint64_t bytes;
     while (batch != NULL && batch->seq > parent->tips[member].seq) {
-        if (!extends(batch, &parent->tips[member], &bytes)) return NULL;
+        if (!cut_batch_extends(batch, &parent->tips[member], &bytes)) return NULL;
         if (bytes <= budget) return batch;
         batch = batch->parent;
     }
@@ -150,24 +150,25 @@ static uint32_t first_to_choose(const struct cut *parent) {
 
 /* As far as each lane goes by itself, within its share and the room that is left. */
 static void choose_ends(const struct lanes *lanes, const struct cut *parent, const uint64_t *most,
-                        struct ends *ret_ends) {
+                        struct cut_ends *ret_ends) {
     uint64_t share = lane_share_bytes(lanes->members);
     uint64_t room = BLOCK_BYTES_MAX;
     uint32_t first = first_to_choose(parent);
-    *ret_ends = (struct ends){0};
+    *ret_ends = (struct cut_ends){0};
     for (uint32_t k = 0; k < lanes->members; k++) {
         uint32_t i = (first + k) % lanes->members;
         if (member_set_has(&parent->sealed, i) || lanes->lanes[i].forked) continue;
         uint64_t last = most != NULL ? most[i] : UINT64_MAX;
-        ret_ends->batch[i] = farthest(lanes, parent, i, last, num_min_u64(share, room));
+        ret_ends->batch[i] = cut_farthest_batch(lanes, parent, i, last, num_min_u64(share, room));
         uint64_t bytes = 0;
-        if (ret_ends->batch[i] != NULL && extends(ret_ends->batch[i], &parent->tips[i], &bytes)) room -= bytes;
+        if (ret_ends->batch[i] != NULL && cut_batch_extends(ret_ends->batch[i], &parent->tips[i], &bytes))
+            room -= bytes;
     }
 }
 
 /* The end of lane `i` without its first batch that has an open dep, and all after it. */
 static const struct batch *without_open_deps(const struct lanes *lanes, const struct cut *parent,
-                                             const struct ends *ends, uint32_t i) {
+                                             const struct cut_ends *ends, uint32_t i) {
     const struct batch *keep = ends->batch[i];
     for (const struct batch *b = keep; b != NULL && b->seq > parent->tips[i].seq; b = b->parent) {
         if (first_open_dep(lanes, parent, ends, b) == NULL) continue;
@@ -180,7 +181,7 @@ static const struct batch *without_open_deps(const struct lanes *lanes, const st
  * rounds as there are batches; what is left is consistent, and the largest such part of what was chosen. */
 uint32_t lanes_build_cut(const struct lanes *lanes, const struct cut *parent, const uint64_t *most,
                          struct tip ret_entries[MEMBERS_MAX]) {
-    struct ends ends;
+    struct cut_ends ends;
     choose_ends(lanes, parent, most, &ends);
     for (bool moved = true; moved;) {
         moved = false;
@@ -211,7 +212,7 @@ static enum status check_parent_held(const struct lanes *lanes, const struct cut
 }
 
 static enum status check_entry(const struct lanes *lanes, const struct cut *parent, const struct tip *entry,
-                               struct ends *ends, uint64_t *room, struct tip *ret_missing) {
+                               struct cut_ends *ends, uint64_t *room, struct tip *ret_missing) {
     if (entry->member >= lanes->members) return STATUS_UNKNOWN_MEMBER;
     if (member_set_has(&parent->sealed, entry->member)) return STATUS_FORKED;
     if (entry->seq <= parent->tips[entry->member].seq) return STATUS_STALE;
@@ -221,7 +222,7 @@ static enum status check_entry(const struct lanes *lanes, const struct cut *pare
         return STATUS_MISSING;
     }
     uint64_t bytes;
-    if (!extends(batch, &parent->tips[entry->member], &bytes)) return STATUS_NOT_LINKED;
+    if (!cut_batch_extends(batch, &parent->tips[entry->member], &bytes)) return STATUS_NOT_LINKED;
     if (bytes > lane_share_bytes(lanes->members) || bytes > *room) return STATUS_TOO_LARGE;
     *room -= bytes;
     ends->batch[entry->member] = batch;
@@ -230,7 +231,7 @@ static enum status check_entry(const struct lanes *lanes, const struct cut *pare
 
 enum status lanes_check_cut(const struct lanes *lanes, const struct cut *parent, const struct member_set *seals,
                             const struct block *block, struct tip *ret_missing) {
-    struct ends ends = {0};
+    struct cut_ends ends = {0};
     uint64_t room = BLOCK_BYTES_MAX;
     TRY(check_parent_held(lanes, parent, ret_missing));
     for (uint32_t i = 0; i < block->entries_count; i++) {

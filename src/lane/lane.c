@@ -16,7 +16,7 @@ enum { LANE_NOTARIZED_MAX = LANE_HELD_MAX + LANE_OUTSTANDING_MAX };
  * lane the pool can't run out. */
 static size_t batch_bytes(uint32_t members) { return sizeof(struct batch) + sizeof(struct tip) * members; }
 
-static size_t pool_bytes(uint32_t members) {
+static size_t lane_pool_bytes(uint32_t members) {
     return pool_rounded(batch_bytes(members)) * members * (LANE_NOTARIZED_MAX + LANE_OUTSTANDING_MAX);
 }
 
@@ -27,7 +27,7 @@ static size_t fixed_bytes(uint32_t members) {
                 arena_rounded(LANE_OUTSTANDING_MAX * sizeof(struct batch *)));
 }
 
-size_t lanes_bytes(uint32_t members) { return fixed_bytes(members) + pool_bytes(members); }
+size_t lanes_bytes(uint32_t members) { return fixed_bytes(members) + lane_pool_bytes(members); }
 
 void lanes_init(struct lanes *lanes, void *memory, size_t bytes, uint32_t members, lane_history_read *read,
                 void *read_context) {
@@ -47,17 +47,17 @@ void lanes_init(struct lanes *lanes, void *memory, size_t bytes, uint32_t member
         lanes->lanes[i].history = arena_take(&arena, LANE_HISTORY * sizeof(struct hash));
     }
     CHECK(arena.used == fixed_bytes(members));
-    pool_init(&lanes->pool, arena.region + arena.used, pool_bytes(members));
+    pool_init(&lanes->pool, arena.region + arena.used, lane_pool_bytes(members));
 }
 
-static struct batch **slot_of(const struct lanes *lanes, uint32_t member, uint64_t seq) {
+static struct batch **lane_slot_of(const struct lanes *lanes, uint32_t member, uint64_t seq) {
     return &lanes->lanes[member].versions[seq % LANE_OUTSTANDING_MAX];
 }
 
 struct batch *lanes_find(const struct lanes *lanes, uint32_t member, uint64_t seq, const struct hash *hash) {
     const struct lane *lane = &lanes->lanes[member];
     if (seq <= lane->base.seq || seq > lane->base.seq + LANE_OUTSTANDING_MAX) return NULL;
-    for (struct batch *batch = *slot_of(lanes, member, seq); batch != NULL; batch = batch->other) {
+    for (struct batch *batch = *lane_slot_of(lanes, member, seq); batch != NULL; batch = batch->other) {
         if (CANARY(FORK_COMPARED_BY_SEQ) || hash_equal(&batch->hash, hash)) return batch;
     }
     return NULL;
@@ -130,13 +130,14 @@ static void find_rival(const struct lanes *lanes, const struct header *header, c
         return;
     }
     if (header->seq > lane->base.seq + LANE_OUTSTANDING_MAX) return;
-    for (const struct batch *b = *slot_of(lanes, header->member, header->seq); b != NULL; b = b->other) {
+    for (const struct batch *b = *lane_slot_of(lanes, header->member, header->seq); b != NULL; b = b->other) {
         if (!hash_equal(&b->hash, hash)) *ret_rival = b->hash;
     }
 }
 
 /* Whether the position can be filled at all, before its links are looked at. */
-static enum status check_position(const struct lanes *lanes, const struct header *header, const struct hash *hash) {
+static enum status lane_check_position(const struct lanes *lanes, const struct header *header,
+                                       const struct hash *hash) {
     const struct lane *lane = &lanes->lanes[header->member];
     if (header->seq <= lane->base.seq)
         return lanes_holds(lanes, header->member, header->seq, hash) ? STATUS_DUPLICATE : STATUS_STALE;
@@ -148,7 +149,8 @@ static enum status check_position(const struct lanes *lanes, const struct header
         return STATUS_OK;
     if (lane->held >= LANE_HELD_MAX) return STATUS_TOO_MANY;
     uint32_t versions = 0;
-    for (const struct batch *b = *slot_of(lanes, header->member, header->seq); b != NULL; b = b->other) versions++;
+    for (const struct batch *b = *lane_slot_of(lanes, header->member, header->seq); b != NULL; b = b->other)
+        versions++;
     return versions < LANE_VERSIONS_MAX ? STATUS_OK : STATUS_TOO_MANY;
 }
 
@@ -234,7 +236,7 @@ static struct batch *lanes_insert(struct lanes *lanes, const struct header *head
                                   struct batch *parent) {
     struct lane *lane = &lanes->lanes[header->member];
     struct batch *batch = batch_new(lanes, header, hash);
-    struct batch **slot = slot_of(lanes, header->member, header->seq);
+    struct batch **slot = lane_slot_of(lanes, header->member, header->seq);
     if (*slot != NULL) lane->forked = true;
     batch->parent = parent;
     batch->other = *slot;
@@ -251,7 +253,7 @@ enum status lanes_offer(struct lanes *lanes, const struct header *header, const 
     if (header->member >= lanes->members) return STATUS_UNKNOWN_MEMBER;
     struct lane *lane = &lanes->lanes[header->member];
     find_rival(lanes, header, hash, ret_rival);
-    TRY(check_position(lanes, header, hash));
+    TRY(lane_check_position(lanes, header, hash));
     struct batch *parent;
     TRY(find_parent(lanes, header, &parent, ret_missing));
     uint64_t parent_wall_us = parent != NULL ? parent->wall_us : lane->base_wall_us;
@@ -391,7 +393,7 @@ uint64_t lanes_held_by(const struct lanes *lanes, uint32_t self, uint32_t member
 }
 
 /* Whether `batch` descends from the new base (seq, hash), given that its seq is higher. */
-static bool descends(const struct batch *batch, const struct cut_tip *base) {
+static bool lane_descends_from(const struct batch *batch, const struct cut_tip *base) {
     while (batch->parent != NULL && batch->seq > base->seq + 1) batch = batch->parent;
     return batch->seq == base->seq + 1 && hash_equal(&batch->prev, &base->hash);
 }
@@ -403,7 +405,7 @@ static void drop_other_versions(struct lanes *lanes, struct lane *lane, uint64_t
         struct batch **link = &lane->versions[seq % LANE_OUTSTANDING_MAX];
         while (*link != NULL) {
             struct batch *batch = *link;
-            if (batch->seq != seq || descends(batch, base)) {
+            if (batch->seq != seq || lane_descends_from(batch, base)) {
                 link = &batch->other;
                 continue;
             }
@@ -443,7 +445,7 @@ void lanes_reopen(struct lanes *lanes, uint32_t member, uint64_t seq) {
     memcpy(lane->frontier, lane->base_frontier, lanes->members * sizeof *lane->frontier);
 }
 
-static void remember_executed(struct lane *lane, const struct batch *batch, uint64_t old_seq) {
+static void lane_remember_executed(struct lane *lane, const struct batch *batch, uint64_t old_seq) {
     for (const struct batch *b = batch; b != NULL && b->seq > old_seq; b = b->parent)
         lane->history[b->seq % LANE_HISTORY] = b->hash;
     for (uint64_t seq = old_seq + 1; seq <= batch->seq; seq++) {
@@ -476,7 +478,7 @@ static void execute_entry(struct lanes *lanes, const struct tip *entry) {
     uint64_t old_seq = lane->base.seq;
     bool tip_stays = tip != NULL && tip->seq >= entry->seq && lane_ancestor(tip, entry->seq) == batch;
     struct cut_tip base = {entry->seq, entry->hash};
-    remember_executed(lane, batch, old_seq);
+    lane_remember_executed(lane, batch, old_seq);
     lane->base_wall_us = batch->wall_us;
     if (lane->forked) drop_other_versions(lanes, lane, old_seq, &base);
     lane->base = base;

@@ -33,7 +33,7 @@ enum {
 
 static const char EXISTS[] = "there is a file already, and it stays as it is";
 
-struct copying {
+struct backup_job {
     const struct ledger_copy *copy;
     const struct detail *detail;
     int source;
@@ -46,13 +46,13 @@ struct copying {
     char log[NAME_BYTES];
 };
 
-static enum status explain_errno(const struct copying *copying, const char *what, int error) {
+static enum status backup_explain_errno(const struct backup_job *copying, const char *what, int error) {
     bool full = error == ENOSPC || error == EDQUOT;
     enum status status = full ? STATUS_DISK_FULL : error == ENOENT ? STATUS_NOT_FOUND : STATUS_IO;
     return detail_explain(copying->detail, status, what, strerror(error));
 }
 
-static enum status write_all(int file, const uint8_t *data, size_t bytes) {
+static enum status backup_write_all(int file, const uint8_t *data, size_t bytes) {
     while (bytes > 0) {
         ssize_t written = write(file, data, bytes);
         if (written < 0 && errno == EINTR) continue;
@@ -63,7 +63,7 @@ static enum status write_all(int file, const uint8_t *data, size_t bytes) {
     return STATUS_OK;
 }
 
-static enum status announce(struct copying *copying, uint64_t bytes) {
+static enum status backup_report_progress(struct backup_job *copying, uint64_t bytes) {
     const struct ledger_copy *copy = copying->copy;
     copying->done_bytes += bytes;
     if (copying->done_bytes > copying->total_bytes) copying->total_bytes = copying->done_bytes;
@@ -73,34 +73,34 @@ static enum status announce(struct copying *copying, uint64_t bytes) {
 }
 
 /* From the beginning of one file to the end of the other, up to the end that the first one has when it is reached. */
-static enum status copy_bytes(struct copying *copying, int from, int to) {
+static enum status copy_bytes(struct backup_job *copying, int from, int to) {
     for (uint64_t at = 0;;) {
         ssize_t got = pread(from, copying->step, STEP_BYTES, (off_t)at);
         if (got < 0 && errno == EINTR) continue;
-        if (got < 0) return explain_errno(copying, "reading the ledger", errno);
+        if (got < 0) return backup_explain_errno(copying, "reading the ledger", errno);
         if (got == 0) return STATUS_OK;
-        if (write_all(to, copying->step, (size_t)got) != STATUS_OK)
-            return explain_errno(copying, "writing the copy", errno);
+        if (backup_write_all(to, copying->step, (size_t)got) != STATUS_OK)
+            return backup_explain_errno(copying, "writing the copy", errno);
         at += (uint64_t)got;
-        TRY(announce(copying, (uint64_t)got));
+        TRY(backup_report_progress(copying, (uint64_t)got));
     }
 }
 
 /* Waits for a fold that is under way. */
-static enum status hold(const struct copying *copying) {
+static enum status backup_lock_source(const struct backup_job *copying) {
     const struct timespec pause = {.tv_nsec = LOCK_PAUSE_MS * 1000000L};
     for (int i = 0; i < LOCK_TRIES; i++) {
         if (flock(copying->source, LOCK_SH | LOCK_NB) == 0) return STATUS_OK;
-        if (errno != EWOULDBLOCK && errno != EINTR) return explain_errno(copying, "locking the ledger", errno);
+        if (errno != EWOULDBLOCK && errno != EINTR) return backup_explain_errno(copying, "locking the ledger", errno);
         (void)nanosleep(&pause, NULL);
     }
     return detail_say(copying->detail, STATUS_LOCKED,
                       "somebody writes to the file itself, an erasure perhaps; try again later");
 }
 
-static enum status create(const struct copying *copying, const char *name, int *ret_file) {
+static enum status backup_create_file(const struct backup_job *copying, const char *name, int *ret_file) {
     int file = open(name, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600);
-    if (file < 0) return explain_errno(copying, "creating the copy", errno);
+    if (file < 0) return backup_explain_errno(copying, "creating the copy", errno);
     *ret_file = file;
     return STATUS_OK;
 }
@@ -113,19 +113,21 @@ static enum status log_header(int log, uint8_t ret_header[LOG_HEADER_BYTES], siz
 }
 
 /* One try. `ret_same`: it was the same log from the beginning to the end. */
-static enum status copy_log_once(struct copying *copying, int from, int to, bool *ret_same) {
+static enum status copy_log_once(struct backup_job *copying, int from, int to, bool *ret_same) {
     uint8_t before[LOG_HEADER_BYTES], after[LOG_HEADER_BYTES];
     size_t before_bytes = 0, after_bytes = 0;
     if (ftruncate(to, 0) != 0 || lseek(to, 0, SEEK_SET) != 0)
-        return explain_errno(copying, "writing the copy", errno);
-    if (log_header(from, before, &before_bytes) != STATUS_OK) return explain_errno(copying, "reading the log", errno);
+        return backup_explain_errno(copying, "writing the copy", errno);
+    if (log_header(from, before, &before_bytes) != STATUS_OK)
+        return backup_explain_errno(copying, "reading the log", errno);
     TRY(copy_bytes(copying, from, to));
-    if (log_header(from, after, &after_bytes) != STATUS_OK) return explain_errno(copying, "reading the log", errno);
+    if (log_header(from, after, &after_bytes) != STATUS_OK)
+        return backup_explain_errno(copying, "reading the log", errno);
     *ret_same = before_bytes == after_bytes && memcmp(before, after, before_bytes) == 0;
     return STATUS_OK;
 }
 
-static enum status copy_open_log(struct copying *copying, int from, int to) {
+static enum status copy_open_log(struct backup_job *copying, int from, int to) {
     for (int i = 0; i < LOG_TRIES; i++) {
         bool same = false;
         TRY(copy_log_once(copying, from, to, &same));
@@ -135,11 +137,11 @@ static enum status copy_open_log(struct copying *copying, int from, int to) {
 }
 
 /* A member at rest has no log. */
-static enum status copy_log(struct copying *copying) {
+static enum status copy_log(struct backup_job *copying) {
     int to = -1;
     int from = open(copying->source_log, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
-    if (from < 0) return errno == ENOENT ? STATUS_OK : explain_errno(copying, "opening the log", errno);
-    enum status status = create(copying, copying->log, &to);
+    if (from < 0) return errno == ENOENT ? STATUS_OK : backup_explain_errno(copying, "opening the log", errno);
+    enum status status = backup_create_file(copying, copying->log, &to);
     if (status == STATUS_OK) status = copy_open_log(copying, from, to);
     if (to >= 0) (void)close(to);
     (void)close(from);
@@ -152,7 +154,7 @@ static uint64_t size_of(int file) {
 }
 
 /* SQLite takes what is missing of the last page for zeros, which may be right; a file that was cut is refused all the same. */
-static enum status check_size(const struct copying *copying, uint64_t bytes) {
+static enum status check_size(const struct backup_job *copying, uint64_t bytes) {
     uint8_t header[FILE_HEADER_BYTES];
     uint32_t page_bytes = 0;
     if (pread(copying->source, header, sizeof header, 0) == (ssize_t)sizeof header)
@@ -163,21 +165,21 @@ static enum status check_size(const struct copying *copying, uint64_t bytes) {
                       "it is no database, or one that was cut short: it does not end with a page");
 }
 
-static enum status copy_both(struct copying *copying) {
+static enum status copy_both(struct backup_job *copying) {
     struct stat before, after;
-    if (fstat(copying->source, &before) != 0) return explain_errno(copying, "reading the ledger", errno);
+    if (fstat(copying->source, &before) != 0) return backup_explain_errno(copying, "reading the ledger", errno);
     copying->total_bytes = size_of(copying->source);
     TRY(check_size(copying, copying->total_bytes));
     TRY(copy_bytes(copying, copying->source, copying->target));
     TRY(copy_log(copying));
-    if (fstat(copying->source, &after) != 0) return explain_errno(copying, "reading the ledger", errno);
+    if (fstat(copying->source, &after) != 0) return backup_explain_errno(copying, "reading the ledger", errno);
     bool still = before.st_mtim.tv_sec == after.st_mtim.tv_sec && before.st_mtim.tv_nsec == after.st_mtim.tv_nsec;
     return detail_say(copying->detail, still ? STATUS_OK : STATUS_STALE,
                       "the file itself was written to while it was copied; try again, to a faster disk");
 }
 
 /* Puts the log into the copy, which is then one file for good. */
-static enum status fold_copy(const struct copying *copying, struct ledger_copied *copied) {
+static enum status fold_copy(const struct backup_job *copying, struct ledger_copied *copied) {
     static const char TEXT[] =
         "PRAGMA locking_mode = EXCLUSIVE; PRAGMA trusted_schema = OFF; PRAGMA cell_size_check = ON;"
         "PRAGMA synchronous = FULL; PRAGMA journal_mode = DELETE;";
@@ -236,7 +238,7 @@ static enum status same_schema(sqlite3 *database, bool *ret_same) {
     return status == STATUS_TOO_LARGE ? STATUS_BAD_FORMAT : status;
 }
 
-static enum status check_owner(const struct copying *copying, uint32_t *ret_member) {
+static enum status check_owner(const struct backup_job *copying, uint32_t *ret_member) {
     sqlite3 *database = NULL;
     uint64_t member = 0;
     bool same = false;
@@ -260,7 +262,7 @@ static enum status check_owner(const struct copying *copying, uint32_t *ret_memb
 #define BACKUP_IN_SEGMENTS "FROM body d JOIN batch b ON b.id = d.batch WHERE typeof(d.items) = 'integer'"
 
 /* One body at a time, so that progress shows and the copy can be interrupted. */
-static enum status backup_absorb_bodies(struct copying *copying, sqlite3 *database) {
+static enum status backup_absorb_bodies(struct backup_job *copying, sqlite3 *database) {
     static const char NEXT[] =
         "UPDATE body SET items = segment_body(items, (SELECT bytes FROM batch WHERE id = batch)) "
         "WHERE batch = (SELECT d.batch " BACKUP_IN_SEGMENTS " AND d.batch > ?1 ORDER BY d.batch) "
@@ -274,19 +276,20 @@ static enum status backup_absorb_bodies(struct copying *copying, sqlite3 *databa
         database_bind_number(next, 1, batch);
         status = database_row(next);
         batch = column_number(next, 0);
-        if (status == STATUS_OK) status = announce(copying, column_number(next, 1));
+        if (status == STATUS_OK) status = backup_report_progress(copying, column_number(next, 1));
         (void)sqlite3_reset(next);
     }
     (void)sqlite3_finalize(next);
     return status == STATUS_NOT_FOUND ? STATUS_OK : status;
 }
 
-static enum status backup_absorb_into(struct copying *copying, sqlite3 *database) {
+static enum status backup_absorb_into(struct backup_job *copying, sqlite3 *database) {
     char source[PATH_MAX];
     uint64_t version = 0;
     TRY(database_number(database, "PRAGMA user_version", &version));
     if (version != SCHEMA_VERSION_SEGMENTS) return STATUS_OK;
-    if (realpath(copying->copy->source, source) == NULL) return explain_errno(copying, "reading the ledger", errno);
+    if (realpath(copying->copy->source, source) == NULL)
+        return backup_explain_errno(copying, "reading the ledger", errno);
     TRY(segment_attach(database, source));
     TRY(database_execute(database, "PRAGMA cell_size_check = ON; PRAGMA journal_mode = OFF; BEGIN"));
     TRY(backup_absorb_bodies(copying, database));
@@ -295,7 +298,7 @@ static enum status backup_absorb_into(struct copying *copying, sqlite3 *database
 }
 
 /* A copy stands alone, so the bodies of the source's segments move into their rows. Its tables were checked: no trigger runs. */
-static enum status backup_absorb_segments(struct copying *copying) {
+static enum status backup_absorb_segments(struct backup_job *copying) {
     sqlite3 *database = NULL;
     int code = sqlite3_open_v2(copying->name, &database, SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX, NULL);
     enum status status = database_status(database, code);
@@ -309,10 +312,10 @@ static enum status backup_absorb_segments(struct copying *copying) {
 static void take_finding(void *context, const char *table, int64_t row, const char *what) {
     char text[512];
     (void)snprintf(text, sizeof text, "table %s, row %lld: %s", table, (long long)row, what);
-    (void)detail_explain(((struct copying *)context)->detail, STATUS_CORRUPT, "checking the copy", text);
+    (void)detail_explain(((struct backup_job *)context)->detail, STATUS_CORRUPT, "checking the copy", text);
 }
 
-static enum status check_copy(struct copying *copying, struct ledger_copied *copied) {
+static enum status check_copy(struct backup_job *copying, struct ledger_copied *copied) {
     enum status status = ledger_check(copying->name, copying->copy->chain, take_finding, copying, &copied->checked);
     if (status == STATUS_WRONG_CHAIN)
         return detail_say(copying->detail, status, "it is of another chain: its chain id is not that of the genesis");
@@ -320,22 +323,22 @@ static enum status check_copy(struct copying *copying, struct ledger_copied *cop
 }
 
 /* A link never replaces what is there; a rename would. */
-static enum status give_name(const struct copying *copying) {
+static enum status give_name(const struct backup_job *copying) {
     const struct ledger_copy *copy = copying->copy;
     if (copy->ready != NULL)
         TRY(detail_explain(copying->detail, copy->ready(copy->context), "finishing the copy", ""));
     if (link(copying->name, copy->path) != 0) {
         if (errno == EEXIST) return detail_say(copying->detail, STATUS_CONFLICT, EXISTS);
-        return explain_errno(copying, "naming the copy", errno);
+        return backup_explain_errno(copying, "naming the copy", errno);
     }
     int error = folder_sync(copy->path);
     if (error == 0) return STATUS_OK;
     (void)unlink(copy->path);
-    return explain_errno(copying, "naming the copy", error);
+    return backup_explain_errno(copying, "naming the copy", error);
 }
 
-static enum status make(struct copying *copying, struct ledger_copied *copied) {
-    TRY(hold(copying));
+static enum status backup_make_copy(struct backup_job *copying, struct ledger_copied *copied) {
+    TRY(backup_lock_source(copying));
     enum status status = copy_both(copying);
     if (status == STATUS_OK) status = fold_copy(copying, copied);
     if (status == STATUS_OK) status = check_owner(copying, &copied->member);
@@ -343,13 +346,13 @@ static enum status make(struct copying *copying, struct ledger_copied *copied) {
     (void)flock(copying->source, LOCK_UN);
     TRY(status);
     TRY(check_copy(copying, copied));
-    TRY(announce(copying, 0));
-    if (fsync(copying->target) != 0) return explain_errno(copying, "writing the copy", errno);
+    TRY(backup_report_progress(copying, 0));
+    if (fsync(copying->target) != 0) return backup_explain_errno(copying, "writing the copy", errno);
     copied->bytes = size_of(copying->target);
     return give_name(copying);
 }
 
-static void remove_leftovers(const struct copying *copying) {
+static void remove_leftovers(const struct backup_job *copying) {
     static const char *const SUFFIXES[] = {"", "-wal", "-shm", "-journal"};
     char name[NAME_BYTES + 16];
     for (size_t i = 0; i < sizeof SUFFIXES / sizeof SUFFIXES[0]; i++) {
@@ -358,24 +361,24 @@ static void remove_leftovers(const struct copying *copying) {
     }
 }
 
-static enum status name_files(struct copying *copying) {
+static enum status name_files(struct backup_job *copying) {
     const struct ledger_copy *copy = copying->copy;
     struct stat found;
     int length = snprintf(copying->name, sizeof copying->name, "%s.%ld.part", copy->path, (long)getpid());
     int log = snprintf(copying->log, sizeof copying->log, "%s.%ld.part-wal", copy->path, (long)getpid());
     int source = snprintf(copying->source_log, sizeof copying->source_log, "%s-wal", copy->source);
     if (length < 0 || log < 0 || source < 0 || (size_t)log >= NAME_BYTES || (size_t)source >= NAME_BYTES)
-        return explain_errno(copying, "copying the ledger", ENAMETOOLONG);
+        return backup_explain_errno(copying, "copying the ledger", ENAMETOOLONG);
     if (lstat(copy->path, &found) == 0) return detail_say(copying->detail, STATUS_CONFLICT, EXISTS);
     return STATUS_OK;
 }
 
-static enum status run(struct copying *copying, struct ledger_copied *copied) {
+static enum status backup_copy_ledger(struct backup_job *copying, struct ledger_copied *copied) {
     TRY(name_files(copying));
     copying->source = open(copying->copy->source, O_RDONLY | O_CLOEXEC);
-    if (copying->source < 0) return explain_errno(copying, "opening the ledger", errno);
-    TRY(create(copying, copying->name, &copying->target));
-    enum status status = make(copying, copied);
+    if (copying->source < 0) return backup_explain_errno(copying, "opening the ledger", errno);
+    TRY(backup_create_file(copying, copying->name, &copying->target));
+    enum status status = backup_make_copy(copying, copied);
     remove_leftovers(copying);
     return status;
 }
@@ -385,12 +388,12 @@ enum status ledger_copy(const struct ledger_copy *copy, struct ledger_copied *re
     struct detail detail = {ret_detail, detail_bytes};
     if (detail_bytes > 0) ret_detail[0] = '\0';
     struct ledger_copied copied = {0};
-    struct copying *copying = calloc(1, sizeof *copying);
+    struct backup_job *copying = calloc(1, sizeof *copying);
     uint8_t *step = malloc(STEP_BYTES);
     enum status status = STATUS_IO;
     if (copying != NULL && step != NULL) {
-        *copying = (struct copying){.copy = copy, .detail = &detail, .source = -1, .target = -1, .step = step};
-        status = run(copying, &copied);
+        *copying = (struct backup_job){.copy = copy, .detail = &detail, .source = -1, .target = -1, .step = step};
+        status = backup_copy_ledger(copying, &copied);
         if (copying->target >= 0) (void)close(copying->target);
         if (copying->source >= 0) (void)close(copying->source);
     }

@@ -6,7 +6,7 @@
 
 #include "ledger/pending.h"
 
-static struct cache_entry **bucket_of(struct cache *cache, const struct hash *hash) {
+static struct cache_entry **cache_bucket_of(struct cache *cache, const struct hash *hash) {
     uint32_t index = (uint32_t)hash->bytes[0] << 8 | hash->bytes[1];
     return &cache->buckets[index % CACHE_BUCKETS];
 }
@@ -19,7 +19,7 @@ const struct cache_entry *cache_get(const struct cache *cache, const struct hash
 }
 
 void cache_drop(struct cache *cache, const struct hash *hash) {
-    struct cache_entry **link = bucket_of(cache, hash);
+    struct cache_entry **link = cache_bucket_of(cache, hash);
     while (*link != NULL && !hash_equal(&(*link)->hash, hash)) link = &(*link)->chain;
     struct cache_entry *entry = *link;
     if (entry == NULL) return;
@@ -44,7 +44,7 @@ void cache_put(struct cache *cache, const struct write *batch) {
     }
     struct cache_entry *entry = malloc(sizeof *entry);
     if (entry == NULL) return;
-    struct cache_entry **bucket = bucket_of(cache, hash);
+    struct cache_entry **bucket = cache_bucket_of(cache, hash);
     *entry = (struct cache_entry){.chain = *bucket, .older = cache->newest, .bytes = bytes, .hash = *hash};
     entry->batch = batch;
     pending_retain(batch);

@@ -81,7 +81,7 @@ static void check_structure_row(struct checking *checking, sqlite3_stmt *stateme
     if (said == NULL || strcmp(said, "ok") != 0) checking_found(checking, "database", 0, said != NULL ? said : "");
 }
 
-static void check_block(struct checking *checking, sqlite3_stmt *statement) {
+static void check_block_row(struct checking *checking, sqlite3_stmt *statement) {
     struct block block;
     struct hash hash, kept;
     uint64_t view = column_number(statement, 2);
@@ -127,7 +127,7 @@ static void check_certificate(struct checking *checking, sqlite3_stmt *statement
     (void)checking_require(checking, "certificate", view, same, "a column is not that of the certificate");
 }
 
-static void check_certified(struct checking *checking, sqlite3_stmt *statement) {
+static void check_certified_row(struct checking *checking, sqlite3_stmt *statement) {
     struct checkpoint checkpoint;
     struct checkpoint_signature signatures[MEMBERS_MAX];
     uint32_t count = 0;
@@ -162,7 +162,7 @@ static enum status verify_proof(const struct checking *checking, struct slice by
 }
 
 /* Position 0 is a handover, the others are void blocks. */
-static void check_epoch(struct checking *checking, sqlite3_stmt *statement) {
+static void check_epoch_row(struct checking *checking, sqlite3_stmt *statement) {
     uint64_t epoch = column_number(statement, 0);
     struct slice bytes = column_bytes(statement, 2);
     struct block block;
@@ -252,21 +252,21 @@ static void check_waiting(struct checking *checking, sqlite3_stmt *statement) {
                            "a content is not the one that its item names");
 }
 
-static enum status check_rest(struct checking *checking) {
+static enum status check_other_tables(struct checking *checking) {
     static const struct {
         const char *table;
         const char *text;
         checking_row *row;
     } TABLES[] = {
-        {"block", "SELECT hash, epoch, view, bytes FROM block", check_block},
+        {"block", "SELECT hash, epoch, view, bytes FROM block", check_block_row},
         {"vote", "SELECT epoch, view, kind, block, bytes FROM vote", check_vote},
         {"certificate", "SELECT epoch, view, kind, bytes FROM certificate", check_certificate},
         {"certified",
          "SELECT height, size, root, epoch, threshold_numerator, threshold_denominator, signers, signatures "
          "FROM certified",
-         check_certified},
+         check_certified_row},
         {"proof", "SELECT member, n, bytes FROM proof", check_proof},
-        {"epoch", "SELECT epoch, position, bytes FROM epoch", check_epoch},
+        {"epoch", "SELECT epoch, position, bytes FROM epoch", check_epoch_row},
         {"snapshot", "SELECT height, bytes, root FROM snapshot", check_snapshot},
     };
     for (size_t i = 0; i < sizeof TABLES / sizeof TABLES[0]; i++)
@@ -311,7 +311,7 @@ static void find_earlier_roster(struct checking *checking, sqlite3_stmt *stateme
 }
 
 /* The log itself is checked elsewhere; a record that is not whole there is no roster here. */
-static void find_roster(struct checking *checking, sqlite3_stmt *statement) {
+static void check_find_roster(struct checking *checking, sqlite3_stmt *statement) {
     struct roster roster;
     if (checking->rosters_count == 0 || roster_read(column_bytes(statement, 0), &roster) != STATUS_OK) return;
     if (roster.epoch < checking->rosters_count) return; /* a handover said so */
@@ -357,10 +357,10 @@ static enum status check_everything(struct checking *checking) {
     /* How a roster record begins: an array of six, or of seven with newer rules, kind 20 (wire/roster.h). */
     TRY(checking_walk(checking, "leaf",
                       "SELECT bytes, idx FROM leaf WHERE substr(bytes, 1, 2) IN (x'8614', x'8714') ORDER BY idx",
-                      find_roster));
+                      check_find_roster));
     TRY(checking_batches(checking));
     TRY(checking_log(checking));
-    return check_rest(checking);
+    return check_other_tables(checking);
 }
 
 enum status ledger_check(const char *path, const struct hash *chain, ledger_finding *finding, void *context,

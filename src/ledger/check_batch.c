@@ -37,7 +37,8 @@ static bool item_content(struct item_cursor *cursor, uint64_t *position, uint64_
     return true;
 }
 
-static void check_content(struct checking *checking, uint64_t id, sqlite3_stmt *statement, const struct hash *named) {
+static void check_batch_content(struct checking *checking, uint64_t id, sqlite3_stmt *statement,
+                                const struct hash *named) {
     struct hash kept, found;
     checking->checked.contents += 1;
     bool same = column_hash(statement, 1, &kept) == STATUS_OK && (named == NULL || hash_equal(&kept, named));
@@ -62,7 +63,7 @@ static enum status check_contents(struct checking *checking, uint64_t id, const 
         struct hash named;
         bool found = readable && item_content(&cursor, &position, column_number(statement, 0), &named);
         if (readable && !found) checking_found(checking, "content", id, "a content that no item of the batch names");
-        check_content(checking, id, statement, found ? &named : NULL);
+        check_batch_content(checking, id, statement, found ? &named : NULL);
     }
     status = checking_end(checking, "content", status);
     (void)sqlite3_finalize(statement);

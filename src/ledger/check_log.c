@@ -23,7 +23,7 @@ struct log {
     bool root_is_broken; /* reported once: all later roots differ as well */
 };
 
-static enum status read_node(struct log *log, uint32_t level, uint64_t index, struct hash *ret_hash) {
+static enum status check_log_read_node(struct log *log, uint32_t level, uint64_t index, struct hash *ret_hash) {
     database_bind_number(log->node, 1, level);
     database_bind_number(log->node, 2, index);
     enum status status = database_row(log->node);
@@ -35,7 +35,7 @@ static enum status read_node(struct log *log, uint32_t level, uint64_t index, st
 
 static void check_node(struct log *log, uint32_t level, uint64_t index, const struct hash *hash) {
     struct hash kept;
-    bool same = read_node(log, level, index, &kept) == STATUS_OK && hash_equal(&kept, hash);
+    bool same = check_log_read_node(log, level, index, &kept) == STATUS_OK && hash_equal(&kept, hash);
     (void)checking_require(log->checking, "node", index << level, same, "not the hash of its two children");
 }
 
@@ -153,7 +153,7 @@ static enum status check_heights(struct log *log) {
 }
 
 /* Before the first height there is the genesis at most; after it nothing that no height covers. */
-static enum status check_rest(struct log *log) {
+static enum status check_log_remainder(struct log *log) {
     uint64_t covered = log->height == 0 ? 1 : log->frontier.count;
     enum status status = take_leaves(log, UINT64_MAX);
     status = checking_end(log->checking, "leaf", status);
@@ -165,7 +165,7 @@ static enum status check_rest(struct log *log) {
     return status;
 }
 
-static enum status prepare(struct log *log) {
+static enum status check_log_prepare(struct log *log) {
     static const char *const TEXTS[] = {"SELECT idx, hash, bytes FROM leaf ORDER BY idx",
                                         "SELECT hash FROM node WHERE level = ?1 AND idx = ?2",
                                         "SELECT bytes FROM leaf WHERE idx = ?1"};
@@ -181,7 +181,7 @@ static enum status take_peaks(struct log *log, uint64_t leaves) {
     log->frontier.count = leaves;
     for (uint32_t level = 0; level < MERKLE_LEVELS_MAX; level++) {
         if ((leaves >> level & 1) == 0) continue;
-        enum status status = read_node(log, level, (leaves >> level) - 1, &log->frontier.peaks[level]);
+        enum status status = check_log_read_node(log, level, (leaves >> level) - 1, &log->frontier.peaks[level]);
         if (status == STATUS_NOT_FOUND)
             checking_found(log->checking, "node", leaves, "a node is missing that the log began with");
         else
@@ -191,7 +191,7 @@ static enum status take_peaks(struct log *log, uint64_t leaves) {
 }
 
 /* A ledger that does not go back to the first block was pruned, and has all leaves, or began with a snapshot. */
-static enum status find_beginning(struct log *log) {
+static enum status check_log_find_beginning(struct log *log) {
     sqlite3 *database = log->checking->database;
     uint64_t leaves = 0, snapshots = 0;
     TRY(database_number(database, "SELECT coalesce(min(height), 1) FROM height", &log->first));
@@ -209,10 +209,10 @@ static enum status find_beginning(struct log *log) {
 enum status checking_log(struct checking *checking) {
     struct log log = {.checking = checking, .parent = checking->chain};
     merkle_frontier_init(&log.frontier);
-    enum status status = prepare(&log);
-    if (status == STATUS_OK) status = find_beginning(&log);
+    enum status status = check_log_prepare(&log);
+    if (status == STATUS_OK) status = check_log_find_beginning(&log);
     if (status == STATUS_OK) status = check_heights(&log);
-    if (status == STATUS_OK) status = check_rest(&log);
+    if (status == STATUS_OK) status = check_log_remainder(&log);
     (void)sqlite3_finalize(log.leaves);
     (void)sqlite3_finalize(log.node);
     (void)sqlite3_finalize(log.last);

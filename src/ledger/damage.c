@@ -9,7 +9,7 @@
 #include "wire/frame.h"
 #include "wire/record.h"
 
-static uint32_t place_of(const struct damages *damages, enum damage_kind kind, const struct hash *hash) {
+static uint32_t damage_place_of(const struct damages *damages, enum damage_kind kind, const struct hash *hash) {
     uint32_t place = 0;
     while (place < damages->count &&
            (damages->rows[place].kind != kind || !hash_equal(&damages->rows[place].hash, hash)))
@@ -29,7 +29,7 @@ bool batch_is_whole(const struct ledger *ledger, const struct hash *hash, struct
 void damage_found(struct ledger *ledger, const struct damage *damage) {
     struct damages *damages = &ledger->damages;
     damages->last = *damage;
-    bool is_known = place_of(damages, damage->kind, &damage->hash) < damages->count;
+    bool is_known = damage_place_of(damages, damage->kind, &damage->hash) < damages->count;
     if (!is_known && damages->count < DAMAGES_MAX) damages->rows[damages->count++] = *damage;
 }
 
@@ -57,7 +57,7 @@ static void note_mended(struct ledger *ledger, const struct damage *damage) {
 void damage_mend(void *context, const struct damage *damage, const struct slice pieces[3]) {
     struct ledger *ledger = context;
     struct damages *damages = &ledger->damages;
-    uint32_t place = place_of(damages, damage->kind, &damage->hash);
+    uint32_t place = damage_place_of(damages, damage->kind, &damage->hash);
     ledger_persist(
         ledger, &(struct write){.kind = WRITE_MEND, .damage = *damage, .pieces = {pieces[0], pieces[1], pieces[2]}});
     note_mended(ledger, damage);
@@ -91,7 +91,7 @@ enum status damage_look_at_leaf(struct ledger *ledger, uint64_t index) {
     return STATUS_CORRUPT;
 }
 
-static bool is_whole(struct ledger *ledger, uint64_t index, const struct hash *leaf_hash) {
+static bool damage_leaf_is_intact(struct ledger *ledger, uint64_t index, const struct hash *leaf_hash) {
     struct hash kept, made;
     return tree_kept(ledger, 0, index, &kept) == STATUS_OK && hash_equal(&kept, leaf_hash) &&
            tree_made(ledger, 0, index, &made) == STATUS_OK && hash_equal(&made, leaf_hash);
@@ -105,15 +105,16 @@ static bool contradicts_itself(struct ledger *ledger, uint64_t index) {
 
 /* If it is another one than the log has, that is for whoever computed it to find out. Where too much is damaged to tell, a row that
  * contradicts itself is written as it was computed: when its neighbours come as well, the tree can tell again. */
-static void recall(struct ledger *ledger, uint64_t index, struct slice bytes, const struct hash *leaf_hash) {
+static void damage_compare_leaf(struct ledger *ledger, uint64_t index, struct slice bytes,
+                                const struct hash *leaf_hash) {
     const struct damage damage = {.kind = DAMAGE_LEAF, .number = index, .hash = *leaf_hash};
     const struct slice pieces[3] = {bytes};
     struct hash right;
-    if (is_whole(ledger, index, leaf_hash)) return;
+    if (damage_leaf_is_intact(ledger, index, leaf_hash)) return;
     enum status status = tree_true(ledger, 0, index, &right);
     bool is_it = status == STATUS_OK ? hash_equal(&right, leaf_hash)
                                      : status == STATUS_CORRUPT && contradicts_itself(ledger, index);
-    if (is_it && !is_whole(ledger, index, leaf_hash)) damage_mend(ledger, &damage, pieces);
+    if (is_it && !damage_leaf_is_intact(ledger, index, leaf_hash)) damage_mend(ledger, &damage, pieces);
 }
 
 /* The bytes may be borrowed from what was read last: a batch whose header is a leaf. */
@@ -121,7 +122,7 @@ void damage_recall_leaf(void *context, uint64_t index, struct slice bytes, const
     uint8_t *copy = malloc(bytes.bytes);
     if (copy == NULL) return; /* then it is mended another time */
     memcpy(copy, bytes.data, bytes.bytes);
-    recall(context, index, slice_of(copy, bytes.bytes), leaf_hash);
+    damage_compare_leaf(context, index, slice_of(copy, bytes.bytes), leaf_hash);
     free(copy);
 }
 

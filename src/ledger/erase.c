@@ -13,7 +13,7 @@ static const char SETTINGS[] = "PRAGMA secure_delete = ON; PRAGMA cache_spill = 
 enum place { IN_BATCH, WAITING, PLACES };
 enum step { FIND, NOTE, ERASE, STEPS };
 
-struct search {
+struct erase_search {
     struct ledger *ledger;
     const struct ledger_erasure *erasure;
     enum place places; /* a ledger in which nothing ever waited has no place for it */
@@ -23,7 +23,7 @@ struct search {
 };
 
 /* The content of one tell. Without a row this member never had the bytes. */
-static enum status erase_content(struct search *search, uint64_t row, uint64_t item) {
+static enum status erase_content(struct erase_search *search, uint64_t row, uint64_t item) {
     sqlite3_stmt *const *statements = search->statements[search->place];
     for (size_t i = 0; i < STEPS; i++) {
         database_bind_number(statements[i], 1, row);
@@ -44,7 +44,7 @@ static enum status erase_content(struct search *search, uint64_t row, uint64_t i
     return STATUS_OK;
 }
 
-static enum status look_at_tell(struct search *search, uint64_t row, uint64_t index, uint32_t member,
+static enum status look_at_tell(struct erase_search *search, uint64_t row, uint64_t index, uint32_t member,
                                 const struct item_tell *tell) {
     const struct ledger_erasure *erasure = search->erasure;
     if (!question_id_equal(&tell->question, &erasure->question)) return STATUS_OK;
@@ -55,7 +55,7 @@ static enum status look_at_tell(struct search *search, uint64_t row, uint64_t in
     return tell->has_content ? erase_content(search, row, index) : STATUS_OK;
 }
 
-static enum status look_at_item(struct search *search, uint64_t row, uint64_t index, uint32_t member,
+static enum status look_at_item(struct erase_search *search, uint64_t row, uint64_t index, uint32_t member,
                                 const struct item *item, struct slice bytes) {
     struct question_id asked;
     if (item->kind == ITEM_TELL) return look_at_tell(search, row, index, member, &item->tell);
@@ -66,7 +66,7 @@ static enum status look_at_item(struct search *search, uint64_t row, uint64_t in
 }
 
 /* Columns: id, member, items, body. */
-static enum status look_through_batch(struct search *search, sqlite3_stmt *batch) {
+static enum status look_through_batch(struct erase_search *search, sqlite3_stmt *batch) {
     struct item_cursor cursor;
     struct item item;
     struct slice bytes;
@@ -81,7 +81,7 @@ static enum status look_through_batch(struct search *search, sqlite3_stmt *batch
 }
 
 /* Columns: id, item. */
-static enum status look_at_waiting(struct search *search, sqlite3_stmt *row) {
+static enum status look_at_waiting(struct erase_search *search, sqlite3_stmt *row) {
     struct slice bytes = column_bytes(row, 1);
     struct reader reader = reader_of(bytes);
     struct item item;
@@ -89,10 +89,10 @@ static enum status look_at_waiting(struct search *search, sqlite3_stmt *row) {
     return look_at_item(search, column_number(row, 0), 0, search->ledger->member, &item, bytes);
 }
 
-static enum status look_through_all(struct search *search) {
+static enum status look_through_all(struct erase_search *search) {
     static const struct {
         const char *text;
-        enum status (*row)(struct search *search, sqlite3_stmt *row);
+        enum status (*row)(struct erase_search *search, sqlite3_stmt *row);
     } TABLES[PLACES] = {
         [IN_BATCH] = {"SELECT b.id, b.member, b.items, " SEGMENT_ITEMS " FROM batch b JOIN body d ON d.batch = b.id",
                       look_through_batch},
@@ -112,7 +112,7 @@ static enum status look_through_all(struct search *search) {
 }
 
 /* The same bytes under other tells are other people's word; they stay, and whoever erases is told. */
-static enum status count_elsewhere(struct search *search) {
+static enum status count_elsewhere(struct erase_search *search) {
     static const char *const TEXTS[PLACES] = {
         [IN_BATCH] = "SELECT count(*) FROM content WHERE bytes IS NOT NULL AND sha256 IN temp.erased_now",
         [WAITING] = "SELECT count(*) FROM waiting WHERE content IS NOT NULL AND sha256 IN temp.erased_now",
@@ -126,7 +126,7 @@ static enum status count_elsewhere(struct search *search) {
     return STATUS_OK;
 }
 
-static enum status prepare(struct search *search) {
+static enum status erase_prepare(struct erase_search *search) {
     sqlite3 *database = search->ledger->database;
     /* What waits has no index in a batch: there ?2 is 0. */
     static const char *const TEXTS[PLACES][STEPS] = {
@@ -147,9 +147,9 @@ static enum status prepare(struct search *search) {
     return STATUS_OK;
 }
 
-static enum status erase_rows(struct search *search) {
+static enum status erase_rows(struct erase_search *search) {
     sqlite3 *database = search->ledger->database;
-    enum status status = prepare(search);
+    enum status status = erase_prepare(search);
     if (status == STATUS_OK) status = database_execute(database, "BEGIN IMMEDIATE");
     if (status == STATUS_OK) status = look_through_all(search);
     if (status == STATUS_OK) status = count_elsewhere(search);
@@ -161,7 +161,7 @@ static enum status erase_rows(struct search *search) {
 }
 
 /* The file anew, and the log to nothing; the first column of the checkpoint's row says whether somebody was in the way. */
-static enum status write_anew(struct search *search) {
+static enum status erase_rewrite(struct erase_search *search) {
     uint64_t in_the_way = 1;
     enum status status = database_execute(search->ledger->database, "VACUUM");
     if (status == STATUS_OK)
@@ -174,7 +174,7 @@ static enum status write_anew(struct search *search) {
 enum status ledger_erase(struct ledger *ledger, const struct ledger_erasure *erasure,
                          struct ledger_erased *ret_erased) {
     CHECK(!ledger->writing);
-    struct search search = {
+    struct erase_search search = {
         .ledger = ledger, .erasure = erasure, .places = ledger->now.has_waiting ? PLACES : WAITING};
     ledger_release(ledger);
     if (!fold_keep_copies_away(ledger)) return STATUS_LOCKED;
@@ -182,7 +182,7 @@ enum status ledger_erase(struct ledger *ledger, const struct ledger_erasure *era
     enum status status = database_execute(ledger->database, SETTINGS);
     if (status == STATUS_OK) status = erase_rows(&search);
     cache_clear(&ledger->cache);
-    if (status == STATUS_OK && search.erased.contents + search.erased.before > 0) status = write_anew(&search);
+    if (status == STATUS_OK && search.erased.contents + search.erased.before > 0) status = erase_rewrite(&search);
     fold_attend(ledger);
     fold_allow_copies(ledger);
     if (status == STATUS_OK) *ret_erased = search.erased;

@@ -6,7 +6,7 @@
 
 #include "base/check.h"
 
-static void *grow(void *array, size_t count, size_t *capacity, size_t bytes) {
+static void *journal_grow(void *array, size_t count, size_t *capacity, size_t bytes) {
     if (count < *capacity) return array;
     *capacity = *capacity > 0 ? 2 * *capacity : 16;
     void *grown = realloc(array, *capacity * bytes);
@@ -14,9 +14,9 @@ static void *grow(void *array, size_t count, size_t *capacity, size_t bytes) {
     return grown;
 }
 
-static void list_add(struct list *list, size_t position) {
+static void list_add(struct journal_list *list, size_t position) {
     CHECK(position < UINT32_MAX);
-    list->entries = grow(list->entries, list->count, &list->capacity, sizeof *list->entries);
+    list->entries = journal_grow(list->entries, list->count, &list->capacity, sizeof *list->entries);
     list->entries[list->count++] = (uint32_t)position;
 }
 
@@ -29,14 +29,14 @@ struct blob *journal_blob(struct slice bytes) {
     return blob;
 }
 
-static void entry_give(struct entry *entry) {
+static void entry_give(struct journal_entry *entry) {
     for (size_t i = 0; i < ENTRY_BLOBS; i++) {
         struct blob *blob = entry->blobs[i];
         if (blob != NULL && --blob->owners == 0) free(blob);
     }
 }
 
-static struct entry entry_share(const struct entry *entry) {
+static struct journal_entry entry_share(const struct journal_entry *entry) {
     for (size_t i = 0; i < ENTRY_BLOBS; i++) {
         if (entry->blobs[i] != NULL) entry->blobs[i]->owners += 1;
     }
@@ -44,18 +44,19 @@ static struct entry entry_share(const struct entry *entry) {
 }
 
 static void state_give(struct state *state) {
-    struct list *lists[] = {&state->leaves, &state->heights, &state->votes,     &state->certificates, &state->blocks,
-                            &state->proofs, &state->epochs,  &state->snapshots, &state->waiting};
+    struct journal_list *lists[] = {&state->leaves,       &state->heights,   &state->votes,
+                                    &state->certificates, &state->blocks,    &state->proofs,
+                                    &state->epochs,       &state->snapshots, &state->waiting};
     for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++) free(lists[i]->entries);
     for (size_t i = 0; i < MEMBERS_MAX; i++) free(state->lanes[i].entries);
     for (size_t i = 0; i < MERKLE_LEVELS_MAX; i++) free(state->nodes[i]);
     free(state->batches);
 }
 
-static uint32_t bucket_of(const struct hash *hash) { return (uint32_t)hash->bytes[0] << 8 | hash->bytes[1]; }
+static uint32_t journal_bucket_of(const struct hash *hash) { return (uint32_t)hash->bytes[0] << 8 | hash->bytes[1]; }
 
 struct batch_slot *journal_batch(struct memory_ledger *ledger, const struct hash *hash) {
-    uint32_t next = ledger->state.buckets[bucket_of(hash)];
+    uint32_t next = ledger->state.buckets[journal_bucket_of(hash)];
     while (next != 0) {
         struct batch_slot *slot = &ledger->state.batches[next - 1];
         if (hash_equal(&ledger->journal[slot->entry].hash, hash)) return slot;
@@ -73,8 +74,9 @@ static void apply_batch(struct memory_ledger *ledger, size_t position) {
         kept->entry = (uint32_t)position;
         return;
     }
-    uint32_t *bucket = &state->buckets[bucket_of(&ledger->journal[position].hash)];
-    state->batches = grow(state->batches, state->batches_count, &state->batches_capacity, sizeof *state->batches);
+    uint32_t *bucket = &state->buckets[journal_bucket_of(&ledger->journal[position].hash)];
+    state->batches =
+        journal_grow(state->batches, state->batches_count, &state->batches_capacity, sizeof *state->batches);
     state->batches[state->batches_count] = (struct batch_slot){(uint32_t)position, *bucket, 0};
     *bucket = (uint32_t)++state->batches_count;
 }
@@ -86,7 +88,8 @@ static void apply_leaf(struct memory_ledger *ledger, size_t position) {
     uint32_t levels = merkle_append_nodes(&state->frontier, &ledger->journal[position].hash, nodes);
     for (uint32_t level = 0; level < levels; level++) {
         size_t at = (size_t)(index >> level);
-        state->nodes[level] = grow(state->nodes[level], at, &state->nodes_capacity[level], sizeof(struct hash));
+        state->nodes[level] =
+            journal_grow(state->nodes[level], at, &state->nodes_capacity[level], sizeof(struct hash));
         state->nodes[level][at] = nodes[level];
     }
     list_add(&state->leaves, position);
@@ -94,7 +97,7 @@ static void apply_leaf(struct memory_ledger *ledger, size_t position) {
 }
 
 static void apply_executed(struct memory_ledger *ledger, size_t position) {
-    const struct entry *entry = &ledger->journal[position];
+    const struct journal_entry *entry = &ledger->journal[position];
     struct batch_slot *slot = journal_batch(ledger, &entry->hash);
     CHECK(slot != NULL);
     slot->height = entry->number;
@@ -103,7 +106,7 @@ static void apply_executed(struct memory_ledger *ledger, size_t position) {
 }
 
 static void apply_not_waiting(struct memory_ledger *ledger, size_t position) {
-    struct list *list = &ledger->state.waiting;
+    struct journal_list *list = &ledger->state.waiting;
     size_t gone = 0;
     while (gone < list->count && ledger->journal[list->entries[gone]].number < ledger->journal[position].number)
         gone++;
@@ -111,13 +114,13 @@ static void apply_not_waiting(struct memory_ledger *ledger, size_t position) {
     memmove(list->entries, list->entries + gone, list->count * sizeof *list->entries);
 }
 
-static bool at_or_below(const struct entry *entry, uint64_t epoch, uint64_t view) {
+static bool at_or_below(const struct journal_entry *entry, uint64_t epoch, uint64_t view) {
     return entry->epoch < epoch || (entry->epoch == epoch && entry->number <= view);
 }
 
 static void apply_height(struct memory_ledger *ledger, size_t position) {
     struct state *state = &ledger->state;
-    struct list *lists[] = {&state->votes, &state->certificates, &state->blocks};
+    struct journal_list *lists[] = {&state->votes, &state->certificates, &state->blocks};
     struct block block;
     struct hash hash;
     enum status status = block_read(journal_bytes(ledger->journal[position].blobs[0]), &ledger->chain, &block, &hash);
@@ -134,7 +137,7 @@ static void apply_height(struct memory_ledger *ledger, size_t position) {
     state->height_begun = false;
 }
 
-static void apply(struct memory_ledger *ledger, size_t position) {
+static void journal_apply(struct memory_ledger *ledger, size_t position) {
     struct state *state = &ledger->state;
     switch (ledger->journal[position].kind) {
     case ENTRY_BATCH: apply_batch(ledger, position); break;
@@ -157,20 +160,20 @@ static void apply(struct memory_ledger *ledger, size_t position) {
     }
 }
 
-void journal_append(struct memory_ledger *ledger, struct entry entry) {
-    ledger->journal = grow(ledger->journal, ledger->count, &ledger->capacity, sizeof *ledger->journal);
+void journal_append(struct memory_ledger *ledger, struct journal_entry entry) {
+    ledger->journal = journal_grow(ledger->journal, ledger->count, &ledger->capacity, sizeof *ledger->journal);
     ledger->journal[ledger->count] = entry;
-    apply(ledger, ledger->count++);
+    journal_apply(ledger, ledger->count++);
 }
 
-const struct entry *journal_height(const struct memory_ledger *ledger, uint64_t height) {
+const struct journal_entry *journal_height(const struct memory_ledger *ledger, uint64_t height) {
     if (height == 0 || height > ledger->state.heights.count) return NULL;
     return &ledger->journal[ledger->state.heights.entries[height - 1]];
 }
 
-const struct entry *journal_snapshot(const struct memory_ledger *ledger, uint64_t most) {
+const struct journal_entry *journal_snapshot(const struct memory_ledger *ledger, uint64_t most) {
     for (size_t i = ledger->state.snapshots.count; i-- > 0;) {
-        const struct entry *entry = &ledger->journal[ledger->state.snapshots.entries[i]];
+        const struct journal_entry *entry = &ledger->journal[ledger->state.snapshots.entries[i]];
         if (entry->number <= most && !entry->is_forgotten) return entry;
     }
     return NULL;
@@ -188,11 +191,11 @@ static void forget_snapshot(struct memory_ledger *ledger, size_t position) {
 
 /* The two newest stay, and the newest that is certified. */
 static void keep_few_snapshots(struct memory_ledger *ledger) {
-    const struct list *list = &ledger->state.snapshots;
+    const struct journal_list *list = &ledger->state.snapshots;
     uint64_t certified = ledger->state.has_certified ? ledger->journal[ledger->state.certified].checkpoint.height : 0;
-    const struct entry *stays = journal_snapshot(ledger, certified);
+    const struct journal_entry *stays = journal_snapshot(ledger, certified);
     for (size_t i = 0; i + 2 < list->count; i++) {
-        const struct entry *entry = &ledger->journal[list->entries[i]];
+        const struct journal_entry *entry = &ledger->journal[list->entries[i]];
         if (!entry->is_forgotten && entry != stays) forget_snapshot(ledger, list->entries[i]);
     }
 }
@@ -220,7 +223,7 @@ static void cut_back(struct memory_ledger *ledger) {
     state_give(&ledger->state);
     memset(&ledger->state, 0, sizeof ledger->state);
     merkle_frontier_init(&ledger->state.frontier);
-    for (size_t i = 0; i < ledger->count; i++) apply(ledger, i);
+    for (size_t i = 0; i < ledger->count; i++) journal_apply(ledger, i);
 }
 
 enum status memory_ledger_commit(struct memory_ledger *ledger) {

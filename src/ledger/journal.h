@@ -31,7 +31,7 @@ enum entry_kind {
 enum { ENTRY_BLOBS = 3 };
 
 /* One write. What the fields mean depends on the kind; see the persist functions. */
-struct entry {
+struct journal_entry {
     enum entry_kind kind;
     uint64_t epoch;
     uint64_t number; /* seq, view, index, height, count */
@@ -43,7 +43,7 @@ struct entry {
 };
 
 /* A growing array of positions in the journal. */
-struct list {
+struct journal_list {
     uint32_t *entries;
     size_t count;
     size_t capacity;
@@ -62,17 +62,17 @@ struct state {
     struct batch_slot *batches; /* by arrival */
     size_t batches_count;
     size_t batches_capacity;
-    uint32_t buckets[BUCKETS];      /* slot plus one */
-    struct list lanes[MEMBERS_MAX]; /* slots, by seq */
-    struct list leaves;
-    struct list heights;
-    struct list waiting;
-    struct list votes;
-    struct list certificates;
-    struct list blocks;
-    struct list proofs;
-    struct list epochs;
-    struct list snapshots;
+    uint32_t buckets[BUCKETS];              /* slot plus one */
+    struct journal_list lanes[MEMBERS_MAX]; /* slots, by seq */
+    struct journal_list leaves;
+    struct journal_list heights;
+    struct journal_list waiting;
+    struct journal_list votes;
+    struct journal_list certificates;
+    struct journal_list blocks;
+    struct journal_list proofs;
+    struct journal_list epochs;
+    struct journal_list snapshots;
     struct hash *nodes[MERKLE_LEVELS_MAX];
     size_t nodes_capacity[MERKLE_LEVELS_MAX];
     struct merkle_frontier frontier;
@@ -83,7 +83,7 @@ struct state {
 
 struct memory_ledger {
     struct hash chain;
-    struct entry *journal;
+    struct journal_entry *journal;
     size_t count;
     size_t durable; /* entries that a crash leaves */
     size_t capacity;
@@ -97,12 +97,12 @@ static inline struct slice journal_bytes(const struct blob *blob) { return slice
 /* A copy of bytes, with one owner: the entry that it is put into. */
 struct blob *journal_blob(struct slice bytes);
 /* Adds an entry and applies it. What must not be written was refused before. */
-void journal_append(struct memory_ledger *ledger, struct entry entry);
+void journal_append(struct memory_ledger *ledger, struct journal_entry entry);
 /* The entry of the newest snapshot that is kept of a height of at most `most`, or NULL. */
-const struct entry *journal_snapshot(const struct memory_ledger *ledger, uint64_t most);
+const struct journal_entry *journal_snapshot(const struct memory_ledger *ledger, uint64_t most);
 /* NULL when it is not held. */
 struct batch_slot *journal_batch(struct memory_ledger *ledger, const struct hash *hash);
 /* The entry of an executed height, or NULL. */
-const struct entry *journal_height(const struct memory_ledger *ledger, uint64_t height);
+const struct journal_entry *journal_height(const struct memory_ledger *ledger, uint64_t height);
 
 #endif

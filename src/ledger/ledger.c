@@ -38,7 +38,7 @@ static const char SETTINGS[] =
     "PRAGMA trusted_schema = OFF;"
     "PRAGMA cell_size_check = ON;";
 
-static enum status explain_errno(const struct detail *detail, const char *what, int error) {
+static enum status ledger_explain_errno(const struct detail *detail, const char *what, int error) {
     bool full = error == ENOSPC || error == EDQUOT;
     return detail_explain(detail, full ? STATUS_DISK_FULL : STATUS_IO, what, strerror(error));
 }
@@ -46,16 +46,16 @@ static enum status explain_errno(const struct detail *detail, const char *what, 
 /* SQLite would create the file for everybody to read; its log takes over the mode of the file. */
 static enum status create_file(const char *path, const struct detail *detail) {
     int file = open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600);
-    if (file < 0) return errno == EEXIST ? STATUS_OK : explain_errno(detail, "creating the ledger", errno);
+    if (file < 0) return errno == EEXIST ? STATUS_OK : ledger_explain_errno(detail, "creating the ledger", errno);
     (void)close(file);
     int error = folder_sync(path);
-    return error == 0 ? STATUS_OK : explain_errno(detail, "creating the ledger", error);
+    return error == 0 ? STATUS_OK : ledger_explain_errno(detail, "creating the ledger", error);
 }
 
 /* What copies are locked out by. Its closing would take SQLite's own locks away, so it is opened before and closed after. */
 static enum status open_lock(struct ledger *ledger, const char *path, const struct detail *detail) {
     ledger->file = open(path, O_RDONLY | O_CLOEXEC);
-    return ledger->file >= 0 ? STATUS_OK : explain_errno(detail, "opening the ledger", errno);
+    return ledger->file >= 0 ? STATUS_OK : ledger_explain_errno(detail, "opening the ledger", errno);
 }
 
 static enum status connect_database(struct ledger *ledger, const char *path, const struct detail *detail) {
@@ -99,7 +99,7 @@ static enum status fill_tables(struct ledger *ledger) {
 }
 
 /* Makes the tables in an empty file, recognizes one's own in any other. */
-static enum status recognize(struct ledger *ledger, const struct detail *detail) {
+static enum status ledger_recognize_file(struct ledger *ledger, const struct detail *detail) {
     sqlite3 *database = ledger->database;
     uint64_t objects = 0, application = 0;
     enum status status = database_number(database, "SELECT count(*) FROM sqlite_schema", &objects);
@@ -169,7 +169,7 @@ static enum status check_meta(struct ledger *ledger, const struct detail *detail
     return STATUS_OK;
 }
 
-static enum status prepare(struct ledger *ledger, const struct detail *detail) {
+static enum status ledger_prepare_all(struct ledger *ledger, const struct detail *detail) {
     enum status status = ledger_prepare(ledger, 0, ledger->now.has_waiting ? STATEMENT_COUNT : STATEMENT_ADD_WAITING);
     return detail_explain(detail, status, "reading the tables", sqlite3_errmsg(ledger->database));
 }
@@ -197,7 +197,7 @@ static enum status read_newest(struct ledger *ledger, struct checkpoint *ret_che
 }
 
 /* The log must end where the newest height says, with its root; before the first height there is the genesis at most. */
-static enum status check_position(struct ledger *ledger) {
+static enum status ledger_check_position(struct ledger *ledger) {
     const struct ledger_position *now = &ledger->now;
     if (now->height == 0) return now->frontier.count <= 1 ? STATUS_OK : STATUS_CORRUPT;
     struct checkpoint checkpoint;
@@ -220,7 +220,7 @@ static enum status load_position(struct ledger *ledger, const struct detail *det
     if (status == STATUS_OK)
         status = database_number(database, "SELECT coalesce(max(idx) + 1, 0) FROM leaf", &leaves);
     if (status == STATUS_OK) status = load_frontier(ledger, leaves);
-    if (status == STATUS_OK) status = check_position(ledger);
+    if (status == STATUS_OK) status = ledger_check_position(ledger);
     if (status == STATUS_OK) status = reach_load(ledger);
     if (status == STATUS_OK) status = patrol_load(ledger);
     ledger->committed = ledger->now;
@@ -240,10 +240,10 @@ enum status ledger_open(const char *path, const struct hash *chain, uint32_t mem
     if (status == STATUS_OK) status = open_lock(ledger, path, &detail);
     if (status == STATUS_OK) status = connect_database(ledger, path, &detail);
     if (status == STATUS_OK) mend_log(ledger, path);
-    if (status == STATUS_OK) status = recognize(ledger, &detail);
+    if (status == STATUS_OK) status = ledger_recognize_file(ledger, &detail);
     if (status == STATUS_OK) status = check_structure(ledger, &detail);
     if (status == STATUS_OK) status = check_meta(ledger, &detail);
-    if (status == STATUS_OK) status = prepare(ledger, &detail);
+    if (status == STATUS_OK) status = ledger_prepare_all(ledger, &detail);
     if (status == STATUS_OK) status = load_position(ledger, &detail);
     if (status != STATUS_OK) {
         ledger_close(ledger);

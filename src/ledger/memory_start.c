@@ -6,9 +6,10 @@
 #include "ledger/restorer.h"
 #include "ledger/snapshot.h"
 
-static struct slice join_chunks(const struct memory_ledger *ledger, const struct entry *snapshot, uint8_t *memory) {
+static struct slice memory_start_join_chunks(const struct memory_ledger *ledger, const struct journal_entry *snapshot,
+                                             uint8_t *memory) {
     struct writer writer = writer_of(memory, snapshot->member);
-    for (const struct entry *chunk = snapshot + 1; writer.bytes < snapshot->member; chunk++) {
+    for (const struct journal_entry *chunk = snapshot + 1; writer.bytes < snapshot->member; chunk++) {
         CHECK(chunk < ledger->journal + ledger->count && chunk->kind == ENTRY_CHUNK);
         writer_put(&writer, chunk->blobs[0]->data, chunk->blobs[0]->bytes);
     }
@@ -16,13 +17,13 @@ static struct slice join_chunks(const struct memory_ledger *ledger, const struct
     return writer_slice(&writer);
 }
 
-static enum status load_snapshot(struct memory_ledger *ledger, struct replica *replica,
-                                 const struct record_snapshot *record) {
+static enum status memory_start_load_snapshot(struct memory_ledger *ledger, struct replica *replica,
+                                              const struct record_snapshot *record) {
     struct slice block, finalization;
     TRY(memory_ledger_read_height(ledger, record->height, &block, &finalization));
     uint8_t *memory = malloc(record->bytes);
     CHECK(memory != NULL);
-    struct slice bytes = join_chunks(ledger, journal_snapshot(ledger, record->height), memory);
+    struct slice bytes = memory_start_join_chunks(ledger, journal_snapshot(ledger, record->height), memory);
     enum status status = replica_restore_snapshot(replica, bytes, record, finalization);
     free(memory);
     if (status == STATUS_OK) replica_restore_past(replica);
@@ -36,7 +37,7 @@ enum status memory_ledger_start(struct memory_ledger *ledger, struct replica *re
     struct record_snapshot record = {.height = 0};
     enum status status = STATUS_NOT_FOUND;
     if (ledger->state.has_certified) status = snapshot_to_start(&storage, &ledger->chain, certified->height, &record);
-    if (status == STATUS_OK) TRY(load_snapshot(ledger, replica, &record));
+    if (status == STATUS_OK) TRY(memory_start_load_snapshot(ledger, replica, &record));
     *ret_height = status == STATUS_OK ? record.height : 0;
     return memory_ledger_visit_from(ledger, *ret_height + 1, &visitor);
 }

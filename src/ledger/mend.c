@@ -18,7 +18,7 @@ void ledger_raise_doubt(struct ledger *ledger, const char *text) {
 }
 
 /* As many bytes as there are, up to `bytes`; -1: they can't be read. */
-static ssize_t read_at(int file, void *data, size_t bytes, uint64_t at) {
+static ssize_t mend_read_at(int file, void *data, size_t bytes, uint64_t at) {
     size_t got = 0;
     while (got < bytes) {
         ssize_t more = pread(file, (uint8_t *)data + got, bytes - got, (off_t)(at + got));
@@ -49,16 +49,16 @@ static enum status write_again(int file, const uint8_t *data, size_t bytes, uint
 static enum status go_through(int file, struct wal *wal, uint8_t *frame) {
     uint8_t header[WAL_HEADER_BYTES];
     uint64_t at = sizeof header;
-    ssize_t got = read_at(file, header, sizeof header, 0);
+    ssize_t got = mend_read_at(file, header, sizeof header, 0);
     *wal = (struct wal){0};
     if (got < 0) return STATUS_IO;
     if (got < (ssize_t)sizeof header) return STATUS_OK; /* the power went before there was anything in it */
     if (wal_begin(wal, header) != STATUS_OK) {
-        wal->is_damaged = read_at(file, frame, 1, at) != 0;
+        wal->is_damaged = mend_read_at(file, frame, 1, at) != 0;
         return STATUS_OK;
     }
     TRY(write_again(file, header, sizeof header, 0));
-    while ((got = read_at(file, frame, wal->frame_bytes, at)) == (ssize_t)wal->frame_bytes) {
+    while ((got = mend_read_at(file, frame, wal->frame_bytes, at)) == (ssize_t)wal->frame_bytes) {
         wal_frame(wal, frame);
         if (!wal->has_stopped) TRY(write_again(file, frame, wal->frame_bytes, at));
         at += wal->frame_bytes;
@@ -68,7 +68,7 @@ static enum status go_through(int file, struct wal *wal, uint8_t *frame) {
 
 /* The first sync may still tell of a write of the last life that failed when nobody asked; what it says then of these bytes is
  * worth nothing, so they are written once more. */
-static enum status write_anew(int file, struct wal *wal, uint8_t *frame) {
+static enum status mend_rewrite_frame(int file, struct wal *wal, uint8_t *frame) {
     for (int i = 0; i < 2; i++) {
         TRY(go_through(file, wal, frame));
         if (fsync(file) == 0) return STATUS_OK;
@@ -84,7 +84,7 @@ void mend_log(struct ledger *ledger, const char *path) {
     int file = open(name, O_RDWR | O_CLOEXEC | O_NOFOLLOW);
     if (file < 0) return; /* there is none, or nobody here may write */
     uint8_t *frame = malloc(WAL_FRAME_BYTES_MAX);
-    enum status status = frame != NULL ? write_anew(file, &wal, frame) : STATUS_NO_SPACE;
+    enum status status = frame != NULL ? mend_rewrite_frame(file, &wal, frame) : STATUS_NO_SPACE;
     free(frame);
     (void)close(file);
     (void)snprintf(text, sizeof text, "its log is damaged, and only the first %" PRIu64 " pages of it can be used",

@@ -6,14 +6,14 @@
 #include "wire/block.h"
 #include "wire/handover.h"
 
-struct look {
+struct scrub_step {
     struct ledger *ledger;
     uint32_t rows;
     size_t bytes;
 };
 
 /* What is damaged was noted by the read that found it. */
-static bool is_read(struct look *look, enum status status, size_t bytes) {
+static bool is_read(struct scrub_step *look, enum status status, size_t bytes) {
     look->rows++;
     if (status == STATUS_OK) look->bytes += bytes;
     return status == STATUS_OK;
@@ -41,7 +41,7 @@ static enum status read_roster(struct ledger *ledger, uint64_t epoch, struct ros
     return ret_roster->epoch == epoch ? STATUS_OK : STATUS_CORRUPT;
 }
 
-static const struct roster *find_roster(struct ledger *ledger, uint64_t epoch) {
+static const struct roster *scrub_find_roster(struct ledger *ledger, uint64_t epoch) {
     struct patrol *patrol = &ledger->patrol;
     if (!patrol->has_roster || patrol->roster.epoch != epoch)
         patrol->has_roster = read_roster(ledger, epoch, &patrol->roster) == STATUS_OK;
@@ -59,7 +59,7 @@ static bool patrol_is_signed(const struct ledger *ledger, const struct roster *r
 enum status ledger_check_signature(struct ledger *ledger, const struct tip *batch, struct slice header) {
     const struct patrol *patrol = &ledger->patrol;
     if (patrol->has_roster && patrol_is_signed(ledger, &patrol->roster, batch->member, header)) return STATUS_OK;
-    const struct roster *roster = find_roster(ledger, seq_epoch(batch->seq));
+    const struct roster *roster = scrub_find_roster(ledger, seq_epoch(batch->seq));
     if (roster == NULL) return STATUS_UNAVAILABLE;
     if (patrol_is_signed(ledger, roster, batch->member, header)) return STATUS_OK;
     damage_found(ledger, &(struct damage){DAMAGE_BATCH, batch->member, batch->seq, batch->hash});
@@ -78,7 +78,7 @@ static void mend_signature(struct ledger *ledger, uint64_t leaf, const struct da
     damage_mend(ledger, damage, pieces);
 }
 
-static void look_at_batch(struct look *look, uint64_t leaf, const struct hash *leaf_hash,
+static void look_at_batch(struct scrub_step *look, uint64_t leaf, const struct hash *leaf_hash,
                           const struct header *header) {
     struct damage damage = {.kind = DAMAGE_BATCH, .member = header->member, .number = header->seq};
     struct slice bytes = {0}, body = {0}, contents = {0};
@@ -109,8 +109,8 @@ static bool is_covered(struct ledger *ledger, uint64_t height, uint64_t epoch) {
 }
 
 /* Without the keys of its epoch, which a ledger that began later may lack, only the form can be told. */
-static bool holds(struct look *look, const struct vote_certificate *finalization) {
-    const struct roster *roster = find_roster(look->ledger, finalization->epoch);
+static bool scrub_finalization_verifies(struct scrub_step *look, const struct vote_certificate *finalization) {
+    const struct roster *roster = scrub_find_roster(look->ledger, finalization->epoch);
     if (roster == NULL) return true;
     struct keyring keyring = roster_keyring(roster);
     look->rows += finalization->count;
@@ -122,7 +122,7 @@ static bool is_of(const struct vote_certificate *finalization, const struct bloc
            finalization->view == block->view && hash_equal(&finalization->block, hash);
 }
 
-static void look_at_height(struct look *look, uint64_t height) {
+static void look_at_height(struct scrub_step *look, uint64_t height) {
     struct ledger *ledger = look->ledger;
     struct slice bytes = {0}, finalization = {0};
     struct checkpoint checkpoint;
@@ -136,19 +136,19 @@ static void look_at_height(struct look *look, uint64_t height) {
     if (block_read(bytes, &ledger->chain, &block, &hash) != STATUS_OK) return;
     struct reader reader = reader_of(finalization);
     bool is_whole = vote_certificate_take(&reader, &certificate) == STATUS_OK && reader_end(&reader) == STATUS_OK &&
-                    is_of(&certificate, &block, &hash) && holds(look, &certificate);
+                    is_of(&certificate, &block, &hash) && scrub_finalization_verifies(look, &certificate);
     if (!is_whole && is_covered(ledger, height, block.epoch)) ledger_drop_finalization(ledger, height);
 }
 
 /* --- the log --- */
 
-static void look_at_nodes(struct look *look, uint64_t leaf) {
+static void look_at_nodes(struct scrub_step *look, uint64_t leaf) {
     struct hash hash;
     for (uint32_t level = 1; (leaf + 1) % (UINT64_C(1) << level) == 0; level++)
         (void)is_read(look, ledger_read_node(look->ledger, level, leaf >> level, &hash), HASH_BYTES);
 }
 
-static void look_at_leaf(struct look *look, uint64_t leaf) {
+static void look_at_leaf(struct scrub_step *look, uint64_t leaf) {
     struct slice bytes = {0};
     struct header header;
     struct record_state state;
@@ -173,26 +173,26 @@ static bool find_leaf(struct ledger *ledger, uint64_t *ret_leaf) {
     return true;
 }
 
-static void keep(struct ledger *ledger) {
+static void scrub_save_position(struct ledger *ledger) {
     const struct patrol *patrol = &ledger->patrol;
     ledger_persist(ledger, &(struct write){.kind = WRITE_PATROL, .patrol = {patrol->next, patrol->ended_us}});
 }
 
 bool ledger_patrol(struct ledger *ledger, uint64_t wall_us) {
     struct patrol *patrol = &ledger->patrol;
-    struct look look = {.ledger = ledger};
+    struct scrub_step look = {.ledger = ledger};
     uint64_t leaf;
     while (look.rows < PATROL_ROWS && look.bytes < PATROL_BYTES) {
         if (ledger->damages.count == DAMAGES_MAX) return false;
         if (!find_leaf(ledger, &leaf)) {
             patrol->next = 0;
             patrol->ended_us = wall_us;
-            keep(ledger);
+            scrub_save_position(ledger);
             return true;
         }
         look_at_leaf(&look, leaf);
         patrol->next = leaf + 1;
-        if (patrol->next % PATROL_KEPT_EVERY == 0) keep(ledger);
+        if (patrol->next % PATROL_KEPT_EVERY == 0) scrub_save_position(ledger);
     }
     return false;
 }

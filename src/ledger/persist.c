@@ -13,7 +13,7 @@
 #include "ledger/snapshot.h"
 #include "ledger/write.h"
 
-static enum status begin(struct ledger *ledger) {
+static enum status ledger_begin_transaction(struct ledger *ledger) {
     TRY(database_run(ledger->statements[STATEMENT_BEGIN]));
     ledger->writing = true;
     return STATUS_OK;
@@ -21,11 +21,11 @@ static enum status begin(struct ledger *ledger) {
 
 /* What is to be written may be borrowed from what was read last, a batch whose header becomes a leaf: so it is copied before the read
  * is given back. */
-static enum status take(struct ledger *ledger, const struct write *write) {
+static enum status ledger_take_write(struct ledger *ledger, const struct write *write) {
     const struct write *copy;
     enum status status = pending_add(&ledger->pending, write, &copy);
     ledger_release(ledger);
-    if (status == STATUS_OK && !ledger->writing) status = begin(ledger);
+    if (status == STATUS_OK && !ledger->writing) status = ledger_begin_transaction(ledger);
     return status == STATUS_OK ? write_apply(ledger, copy) : status;
 }
 
@@ -59,12 +59,12 @@ void ledger_persist(struct ledger *ledger, const struct write *write) {
         [WRITE_NOTE] = "keeping a note",
     };
     if (ledger->failure != STATUS_OK) return;
-    enum status status = take(ledger, write);
+    enum status status = ledger_take_write(ledger, write);
     if (status != STATUS_OK) ledger_fail(ledger, status, WHAT[write->kind]);
 }
 
-static void persist_batch(void *context, const struct header *header, const struct hash *hash,
-                          struct slice header_bytes, struct slice body, struct slice contents) {
+static void ledger_persist_batch(void *context, const struct header *header, const struct hash *hash,
+                                 struct slice header_bytes, struct slice body, struct slice contents) {
     ledger_persist(context, &(struct write){.kind = WRITE_BATCH,
                                             .batch = {.seq = header->seq,
                                                       .wall_us = header->wall_us,
@@ -75,29 +75,29 @@ static void persist_batch(void *context, const struct header *header, const stru
                                             .pieces = {header_bytes, body, contents}});
 }
 
-static void persist_waiting(void *context, uint64_t number, struct slice item, struct slice content) {
+static void ledger_persist_waiting(void *context, uint64_t number, struct slice item, struct slice content) {
     ledger_persist(context, &(struct write){.kind = WRITE_WAITING, .waiting = {number}, .pieces = {item, content}});
 }
 
-static void forget_waiting(void *context, uint64_t number) {
+static void ledger_forget_waiting(void *context, uint64_t number) {
     ledger_persist(context, &(struct write){.kind = WRITE_NOT_WAITING, .waiting = {number}});
 }
 
-static void persist_vote(void *context, const struct vote *vote) {
+static void ledger_persist_vote(void *context, const struct vote *vote) {
     ledger_persist(context, &(struct write){.kind = WRITE_VOTE, .vote = *vote});
 }
 
-static void persist_certificate(void *context, uint64_t view, enum vote_kind kind, struct slice certificate) {
+static void ledger_persist_certificate(void *context, uint64_t view, enum vote_kind kind, struct slice certificate) {
     ledger_persist(context,
                    &(struct write){.kind = WRITE_CERTIFICATE, .certificate = {view, kind}, .pieces = {certificate}});
 }
 
-static void persist_block(void *context, const struct hash *hash, uint64_t view, struct slice block) {
+static void ledger_persist_block(void *context, const struct hash *hash, uint64_t view, struct slice block) {
     ledger_persist(context, &(struct write){.kind = WRITE_BLOCK, .block = {view, *hash}, .pieces = {block}});
 }
 
 /* A member that could not read all of its ledger at its start executes heights again that are in it. */
-static void persist_leaf(void *context, uint64_t index, struct slice bytes, const struct hash *leaf_hash) {
+static void ledger_persist_leaf(void *context, uint64_t index, struct slice bytes, const struct hash *leaf_hash) {
     if (index > 0 && index < ledger_leaves(context)) {
         damage_recall_leaf(context, index, bytes, leaf_hash);
         bytes = slice_of(NULL, 0); /* given back by now, and not needed: the hash says whether it is the same one */
@@ -105,19 +105,19 @@ static void persist_leaf(void *context, uint64_t index, struct slice bytes, cons
     ledger_persist(context, &(struct write){.kind = WRITE_LEAF, .leaf = {index, *leaf_hash}, .pieces = {bytes}});
 }
 
-static void persist_executed(void *context, const struct hash *batch, uint64_t height) {
+static void ledger_persist_executed(void *context, const struct hash *batch, uint64_t height) {
     ledger_persist(context, &(struct write){.kind = WRITE_EXECUTED, .executed = {height, *batch}});
 }
 
-static void persist_height(void *context, uint64_t height, const struct hash *block_hash, struct slice block,
-                           struct slice finalization, uint64_t time_us, const struct checkpoint *checkpoint) {
+static void ledger_persist_height(void *context, uint64_t height, const struct hash *block_hash, struct slice block,
+                                  struct slice finalization, uint64_t time_us, const struct checkpoint *checkpoint) {
     ledger_persist(context, &(struct write){.kind = WRITE_HEIGHT,
                                             .height = {height, time_us, *block_hash, *checkpoint},
                                             .pieces = {block, finalization}});
 }
 
-static void persist_certified(void *context, const struct checkpoint *checkpoint,
-                              const struct checkpoint_signature *signatures, uint32_t count) {
+static void ledger_persist_certified(void *context, const struct checkpoint *checkpoint,
+                                     const struct checkpoint_signature *signatures, uint32_t count) {
     uint8_t bytes[MEMBERS_MAX * SIGNATURE_ENTRY_BYTES];
     struct writer writer = writer_of(bytes, sizeof bytes);
     for (uint32_t i = 0; i < count; i++) {
@@ -130,30 +130,30 @@ static void persist_certified(void *context, const struct checkpoint *checkpoint
                                             .pieces = {writer_slice(&writer)}});
 }
 
-static void persist_proof(void *context, uint32_t member, struct slice proof) {
+static void ledger_persist_proof(void *context, uint32_t member, struct slice proof) {
     ledger_persist(context, &(struct write){.kind = WRITE_PROOF, .proof = {member}, .pieces = {proof}});
 }
 
-static void persist_epoch(void *context, uint64_t epoch, uint32_t position, struct slice bytes,
-                          struct slice finalization) {
+static void ledger_persist_epoch(void *context, uint64_t epoch, uint32_t position, struct slice bytes,
+                                 struct slice finalization) {
     ledger_persist(context,
                    &(struct write){.kind = WRITE_EPOCH, .epoch = {epoch, position}, .pieces = {bytes, finalization}});
 }
 
 struct replica_storage ledger_storage(struct ledger *ledger) {
     return (struct replica_storage){.context = ledger,
-                                    .persist_batch = persist_batch,
-                                    .persist_waiting = persist_waiting,
-                                    .forget_waiting = forget_waiting,
-                                    .persist_vote = persist_vote,
-                                    .persist_certificate = persist_certificate,
-                                    .persist_block = persist_block,
-                                    .persist_leaf = persist_leaf,
-                                    .persist_executed = persist_executed,
-                                    .persist_height = persist_height,
-                                    .persist_certified = persist_certified,
-                                    .persist_proof = persist_proof,
-                                    .persist_epoch = persist_epoch,
+                                    .persist_batch = ledger_persist_batch,
+                                    .persist_waiting = ledger_persist_waiting,
+                                    .forget_waiting = ledger_forget_waiting,
+                                    .persist_vote = ledger_persist_vote,
+                                    .persist_certificate = ledger_persist_certificate,
+                                    .persist_block = ledger_persist_block,
+                                    .persist_leaf = ledger_persist_leaf,
+                                    .persist_executed = ledger_persist_executed,
+                                    .persist_height = ledger_persist_height,
+                                    .persist_certified = ledger_persist_certified,
+                                    .persist_proof = ledger_persist_proof,
+                                    .persist_epoch = ledger_persist_epoch,
                                     .persist_snapshot = ledger_persist_snapshot,
                                     .persist_chunk = ledger_persist_snapshot_chunk,
                                     .mend = damage_mend,
@@ -276,7 +276,7 @@ static bool sync_failed(const struct ledger *ledger) {
 static enum status put_back(struct ledger *ledger) {
     ledger_say(ledger, STATUS_DISK_FULL, "committing");
     roll_back(ledger);
-    enum status status = begin(ledger);
+    enum status status = ledger_begin_transaction(ledger);
     if (status == STATUS_OK) status = pending_apply(&ledger->pending, ledger);
     if (status == STATUS_OK) return STATUS_DISK_FULL;
     ledger_fail(ledger, status, "putting a step back that found no room on the disk");
@@ -293,7 +293,7 @@ static enum status try_commit(struct ledger *ledger) {
 }
 
 /* A backup under way may still need what was pruned. */
-static void persist_sweep(struct ledger *ledger) {
+static void ledger_persist_sweep(struct ledger *ledger) {
     if (!ledger->owes_sweep || !fold_keep_copies_away(ledger)) return;
     segment_sweep(&ledger->segment, ledger->database);
     fold_allow_copies(ledger);
@@ -314,6 +314,6 @@ enum status ledger_commit(struct ledger *ledger) {
     ledger->writing = false;
     ledger->committed = ledger->now;
     segment_committed(&ledger->segment);
-    persist_sweep(ledger);
+    ledger_persist_sweep(ledger);
     return STATUS_OK;
 }

@@ -4,7 +4,7 @@
 
 enum { ALL_VOTES = 1 << VOTE_NOTARIZE | 1 << VOTE_NULLIFY | 1 << VOTE_FINALIZE };
 
-static void voted(struct ledger_reach *reach, uint64_t epoch, uint64_t view, uint32_t votes) {
+static void reach_note_vote(struct ledger_reach *reach, uint64_t epoch, uint64_t view, uint32_t votes) {
     bool is_same = epoch == reach->epoch && view == reach->view;
     if (epoch < reach->epoch || (epoch == reach->epoch && view < reach->view)) return;
     reach->votes = is_same ? reach->votes | votes : votes;
@@ -17,15 +17,15 @@ void reach_batch(struct ledger_reach *reach, uint64_t own_seq) {
 }
 
 void reach_vote(struct ledger_reach *reach, const struct vote *vote) {
-    voted(reach, vote->epoch, vote->view, UINT32_C(1) << vote->kind);
+    reach_note_vote(reach, vote->epoch, vote->view, UINT32_C(1) << vote->kind);
 }
 
 void reach_block(struct ledger_reach *reach, const struct block *block) {
-    voted(reach, block->epoch, block->view, ALL_VOTES);
+    reach_note_vote(reach, block->epoch, block->view, ALL_VOTES);
 }
 
 void ledger_reach_executed(struct ledger_reach *reach, uint64_t epoch, uint64_t view) {
-    voted(reach, epoch, view, ALL_VOTES);
+    reach_note_vote(reach, epoch, view, ALL_VOTES);
 }
 
 static enum status load_votes(struct ledger *ledger) {
@@ -36,7 +36,8 @@ static enum status load_votes(struct ledger *ledger) {
     while (status == STATUS_OK && (status = database_row(statement)) == STATUS_OK) {
         uint64_t kind = column_number(statement, 2);
         if (kind >= VOTE_NOTARIZE && kind <= VOTE_FINALIZE)
-            voted(&ledger->now.reach, column_number(statement, 0), column_number(statement, 1), UINT32_C(1) << kind);
+            reach_note_vote(&ledger->now.reach, column_number(statement, 0), column_number(statement, 1),
+                            UINT32_C(1) << kind);
     }
     (void)sqlite3_finalize(statement);
     return status == STATUS_NOT_FOUND ? STATUS_OK : status;
@@ -44,7 +45,7 @@ static enum status load_votes(struct ledger *ledger) {
 
 /* That of the newest height. A ledger that began with a snapshot has none of that height; one that is damaged is had from the others, and
  * until then nobody knows its view. */
-static enum status load_block(struct ledger *ledger) {
+static enum status reach_load_block(struct ledger *ledger) {
     struct slice bytes, finalization;
     struct block block;
     struct hash hash;
@@ -78,7 +79,7 @@ static enum status load_lane(struct ledger *ledger) {
 enum status reach_load(struct ledger *ledger) {
     ledger->now.reach = (struct ledger_reach){0};
     TRY(load_votes(ledger));
-    TRY(load_block(ledger));
+    TRY(reach_load_block(ledger));
     return load_lane(ledger);
 }
 

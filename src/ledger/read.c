@@ -8,8 +8,8 @@
 #include "ledger/tree.h"
 #include "wire/frame.h"
 
-static enum status read_batch(struct ledger *ledger, const struct hash *hash, struct slice *ret_header,
-                              struct slice *ret_body, struct slice *ret_contents) {
+static enum status read_batch_row(struct ledger *ledger, const struct hash *hash, struct slice *ret_header,
+                                  struct slice *ret_body, struct slice *ret_contents) {
     sqlite3_stmt *statement = ledger->statements[STATEMENT_READ_BATCH];
     struct slice contents;
     database_bind_prefix_and_hash(statement, 1, hash);
@@ -35,7 +35,7 @@ enum status ledger_read_batch(void *context, const struct hash *hash, struct sli
     struct ledger *ledger = context;
     ledger_release(ledger);
     const struct cache_entry *entry = cache_get(&ledger->cache, hash);
-    if (entry == NULL) return read_batch(ledger, hash, ret_header, ret_body, ret_contents);
+    if (entry == NULL) return read_batch_row(ledger, hash, ret_header, ret_body, ret_contents);
     static const uint8_t NO_CONTENTS[] = {0x80}; /* the empty CBOR array */
     const struct slice *pieces = entry->batch->pieces;
     *ret_header = pieces[0];
@@ -165,7 +165,7 @@ uint64_t ledger_leaves(const struct ledger *ledger) { return ledger->now.frontie
 
 uint64_t ledger_height(const struct ledger *ledger) { return ledger->now.height; }
 
-static enum status read_leaf(struct ledger *ledger, uint64_t index, struct slice *ret_bytes) {
+static enum status read_leaf_row(struct ledger *ledger, uint64_t index, struct slice *ret_bytes) {
     sqlite3_stmt *statement = ledger->statements[STATEMENT_READ_LEAF];
     struct hash kept, found;
     database_bind_number(statement, 1, index);
@@ -180,10 +180,10 @@ static enum status read_leaf(struct ledger *ledger, uint64_t index, struct slice
 enum status ledger_read_leaf(void *context, uint64_t index, struct slice *ret_bytes) {
     struct ledger *ledger = context;
     ledger_release(ledger);
-    enum status status = read_leaf(ledger, index, ret_bytes);
+    enum status status = read_leaf_row(ledger, index, ret_bytes);
     if (status != STATUS_CORRUPT) return status;
     TRY(damage_look_at_leaf(ledger, index));
-    return read_leaf(ledger, index, ret_bytes);
+    return read_leaf_row(ledger, index, ret_bytes);
 }
 
 /* Most are right, which two rows below tell. */

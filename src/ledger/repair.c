@@ -60,7 +60,7 @@ static enum status find_id(struct ledger *ledger, const struct damage *damage, u
 }
 
 /* What came for the item at `index`; nothing when that was erased where it came from. */
-static struct slice content_of(struct slice contents, uint32_t index) {
+static struct slice repair_content_of(struct slice contents, uint32_t index) {
     struct frame_contents rest;
     struct slice content;
     uint32_t at;
@@ -106,7 +106,7 @@ static enum status repair_contents(struct ledger *ledger, uint64_t batch, const 
     TRY(items_open(pieces[1], header.count, &cursor));
     for (uint32_t i = 0; (status = items_next(&cursor, &item, &bytes)) == STATUS_OK; i++)
         if (item.kind == ITEM_TELL && item.tell.has_content)
-            TRY(repair_content(ledger, batch, i, &item.tell.content, content_of(pieces[2], i)));
+            TRY(repair_content(ledger, batch, i, &item.tell.content, repair_content_of(pieces[2], i)));
     return status == STATUS_NOT_FOUND ? STATUS_OK : status;
 }
 

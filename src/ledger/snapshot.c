@@ -7,8 +7,8 @@
 #include "base/num.h"
 #include "ledger/database.h"
 
-static enum status read_record(struct ledger *ledger, enum statement which, uint64_t height,
-                               struct record_snapshot *ret_record) {
+static enum status stored_snapshot_read_record(struct ledger *ledger, enum statement which, uint64_t height,
+                                               struct record_snapshot *ret_record) {
     ledger_release(ledger);
     sqlite3_stmt *statement = ledger->statements[which];
     struct record_snapshot record;
@@ -23,11 +23,11 @@ static enum status read_record(struct ledger *ledger, enum statement which, uint
 }
 
 enum status ledger_find_snapshot(void *context, uint64_t most, struct record_snapshot *ret_record) {
-    return read_record(context, STATEMENT_NEWEST_SNAPSHOT, most, ret_record);
+    return stored_snapshot_read_record(context, STATEMENT_NEWEST_SNAPSHOT, most, ret_record);
 }
 
 enum status ledger_next_snapshot(struct ledger *ledger, uint64_t least, struct record_snapshot *ret_record) {
-    return read_record(ledger, STATEMENT_OLDEST_SNAPSHOT, least, ret_record);
+    return stored_snapshot_read_record(ledger, STATEMENT_OLDEST_SNAPSHOT, least, ret_record);
 }
 
 enum status ledger_base_snapshot(struct ledger *ledger, struct record_snapshot *ret_record) {
@@ -35,7 +35,7 @@ enum status ledger_base_snapshot(struct ledger *ledger, struct record_snapshot *
 }
 
 /* The height up to which this ledger's own log is certified. */
-static enum status certified_height(struct ledger *ledger, uint64_t *ret_height) {
+static enum status stored_snapshot_certified_height(struct ledger *ledger, uint64_t *ret_height) {
     struct checkpoint certified, own;
     struct checkpoint_signature signatures[MEMBERS_MAX];
     uint32_t count;
@@ -73,7 +73,7 @@ enum status snapshot_to_start(const struct replica_storage *storage, const struc
 enum status ledger_start_snapshot(struct ledger *ledger, uint64_t below, struct record_snapshot *ret_record) {
     const struct replica_storage storage = ledger_storage(ledger);
     uint64_t most;
-    TRY(certified_height(ledger, &most));
+    TRY(stored_snapshot_certified_height(ledger, &most));
     if (below == 0) return STATUS_NOT_FOUND;
     return snapshot_to_start(&storage, &ledger->chain, num_min_u64(most, below - 1), ret_record);
 }
@@ -105,8 +105,8 @@ enum status ledger_read_snapshot(void *context, uint64_t height, uint64_t index,
     return STATUS_OK;
 }
 
-static enum status load(struct ledger *ledger, const struct record_snapshot *record,
-                        void (*step)(void *context, uint64_t done), void *context, uint8_t *bytes) {
+static enum status stored_snapshot_load(struct ledger *ledger, const struct record_snapshot *record,
+                                        void (*step)(void *context, uint64_t done), void *context, uint8_t *bytes) {
     uint64_t at = 0;
     for (uint64_t index = 0; at < record->bytes; index++) {
         struct slice chunk;
@@ -125,7 +125,7 @@ enum status ledger_load_snapshot(struct ledger *ledger, const struct record_snap
     if (record->bytes == 0 || record->bytes > STATE_BYTES_MAX) return STATUS_CORRUPT;
     uint8_t *bytes = malloc(record->bytes);
     if (bytes == NULL) return STATUS_NO_SPACE;
-    enum status status = load(ledger, record, step, context, bytes);
+    enum status status = stored_snapshot_load(ledger, record, step, context, bytes);
     if (status == STATUS_OK) {
         *ret_bytes = bytes;
     } else {

@@ -3,7 +3,7 @@
 #include "ledger/damage.h"
 #include "ledger/database.h"
 
-static enum status read_hash(struct ledger *ledger, enum statement statement, struct hash *ret_hash) {
+static enum status tree_read_hash(struct ledger *ledger, enum statement statement, struct hash *ret_hash) {
     TRY(ledger_row(ledger, statement));
     enum status status = column_hash(ledger->statements[statement], 0, ret_hash);
     ledger_release(ledger);
@@ -14,12 +14,12 @@ enum status tree_kept(struct ledger *ledger, uint32_t level, uint64_t index, str
     ledger_release(ledger);
     if (level == 0) {
         database_bind_number(ledger->statements[STATEMENT_READ_LEAF_HASH], 1, index);
-        enum status status = read_hash(ledger, STATEMENT_READ_LEAF_HASH, ret_hash);
+        enum status status = tree_read_hash(ledger, STATEMENT_READ_LEAF_HASH, ret_hash);
         if (status != STATUS_NOT_FOUND) return status;
     }
     database_bind_number(ledger->statements[STATEMENT_READ_NODE], 1, level);
     database_bind_number(ledger->statements[STATEMENT_READ_NODE], 2, index);
-    return read_hash(ledger, STATEMENT_READ_NODE, ret_hash);
+    return tree_read_hash(ledger, STATEMENT_READ_NODE, ret_hash);
 }
 
 enum status tree_made(struct ledger *ledger, uint32_t level, uint64_t index, struct hash *ret_hash) {
@@ -52,8 +52,8 @@ enum { REBUILT_LEVELS = 12 };
 
 typedef enum status make_hash(struct ledger *ledger, uint32_t level, uint64_t index, struct hash *ret_hash);
 
-static enum status rebuild(struct ledger *ledger, make_hash *make, uint32_t level, uint64_t index,
-                           struct hash *ret_hash) {
+static enum status tree_rebuild_node(struct ledger *ledger, make_hash *make, uint32_t level, uint64_t index,
+                                     struct hash *ret_hash) {
     uint32_t levels = level < REBUILT_LEVELS ? level : REBUILT_LEVELS;
     struct merkle_frontier frontier;
     struct hash hash;
@@ -67,7 +67,7 @@ static enum status rebuild(struct ledger *ledger, make_hash *make, uint32_t leve
 }
 
 static enum status from_hashes(struct ledger *ledger, uint32_t level, uint64_t index, struct hash *ret_hash) {
-    return rebuild(ledger, tree_kept, level, index, ret_hash);
+    return tree_rebuild_node(ledger, tree_kept, level, index, ret_hash);
 }
 
 /* Whether the leaf and its neighbour, one way or the other, make the node above them. */
@@ -94,7 +94,7 @@ static enum status make_surely(struct ledger *ledger, uint32_t level, uint64_t i
 }
 
 static enum status from_bytes(struct ledger *ledger, uint32_t level, uint64_t index, struct hash *ret_hash) {
-    return rebuild(ledger, make_surely, level, index, ret_hash);
+    return tree_rebuild_node(ledger, make_surely, level, index, ret_hash);
 }
 
 /* What a node may be: what its row says, what the rows below make it, what the hashes or the bytes of its leaves make it. */
@@ -105,7 +105,7 @@ struct guesses {
     uint32_t count;
 };
 
-static enum status guess(struct ledger *ledger, uint32_t level, uint64_t index, struct guesses *guesses) {
+static enum status tree_guess_node(struct ledger *ledger, uint32_t level, uint64_t index, struct guesses *guesses) {
     enum status status = GUESSES[guesses->count](ledger, level, index, &guesses->hashes[guesses->count]);
     /* Another guess that is as wrong as the one before does no harm. */
     if (status != STATUS_OK) guesses->hashes[guesses->count] = (struct hash){{0}};
@@ -130,7 +130,7 @@ static enum status find_children(struct ledger *ledger, const struct hash *paren
     struct guesses guesses[2] = {{.count = 0}, {.count = 0}};
     while (guesses[0].count < GUESSES_COUNT) {
         for (uint64_t i = 0; i < 2; i++)
-            if (guess(ledger, level, left + i, &guesses[i]) == STATUS_NOT_FOUND && guesses[i].count == 1)
+            if (tree_guess_node(ledger, level, left + i, &guesses[i]) == STATUS_NOT_FOUND && guesses[i].count == 1)
                 return STATUS_NOT_FOUND;
         if (find_pair(guesses, parent, ret_pair)) return STATUS_OK;
     }
@@ -182,15 +182,15 @@ static uint32_t find_suspects(struct ledger *ledger, struct suspect suspects[SUS
         if ((frontier->count >> level & 1) == 0 || tree_made(ledger, level, index, &made) != STATUS_OK) continue;
         if (hash_equal(&made, &frontier->peaks[level])) continue;
         for (guesses->count = 0; guesses->count < GUESSES_COUNT;)
-            if (guess(ledger, level, index, guesses) == STATUS_NOT_FOUND) continue;
+            if (tree_guess_node(ledger, level, index, guesses) == STATUS_NOT_FOUND) continue;
         suspects[count++].level = level;
     }
     return count;
 }
 
 /* `choice` has a digit for each suspect. */
-static void choose(struct merkle_frontier *frontier, const struct suspect *suspects, uint32_t count,
-                   uint32_t choice) {
+static void tree_try_choice(struct merkle_frontier *frontier, const struct suspect *suspects, uint32_t count,
+                            uint32_t choice) {
     for (uint32_t i = 0; i < count; i++, choice /= GUESSES_COUNT)
         frontier->peaks[suspects[i].level] = suspects[i].guesses.hashes[choice % GUESSES_COUNT];
 }
@@ -201,7 +201,7 @@ static bool choose_by_root(struct merkle_frontier *frontier, const struct suspec
     struct hash found;
     for (uint32_t i = 0; i < count; i++) choices *= GUESSES_COUNT;
     for (uint32_t choice = 0; choice < choices; choice++) {
-        choose(frontier, suspects, count, choice);
+        tree_try_choice(frontier, suspects, count, choice);
         merkle_frontier_root(frontier, &found);
         if (hash_equal(&found, root)) return true;
     }

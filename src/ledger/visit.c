@@ -19,7 +19,7 @@ struct visit {
 /* Hands the row that `statement` stands on to the visitor. */
 typedef enum status visit_row(struct visit *visit, sqlite3_stmt *statement);
 
-static enum status walk(struct visit *visit, const char *text, uint64_t from, visit_row *row) {
+static enum status visit_rows(struct visit *visit, const char *text, uint64_t from, visit_row *row) {
     sqlite3 *database = visit->ledger->database;
     sqlite3_stmt *statement = NULL;
     TRY(database_status(database, sqlite3_prepare_v2(database, text, -1, &statement, NULL)));
@@ -35,7 +35,7 @@ static enum status walk(struct visit *visit, const char *text, uint64_t from, vi
 }
 
 /* When the hash is what is damaged, a read mends it. */
-static enum status check_block(struct ledger *ledger, uint64_t height, sqlite3_stmt *statement) {
+static enum status visit_check_block(struct ledger *ledger, uint64_t height, sqlite3_stmt *statement) {
     struct slice bytes = column_bytes(statement, 6), block, finalization;
     struct hash kept, found;
     sha256_of(bytes, &found);
@@ -50,14 +50,14 @@ static enum status visit_height(struct visit *visit, sqlite3_stmt *statement) {
     TRY(column_checkpoint(statement, 0, &checkpoint));
     if (checkpoint.height != visit->height) return STATUS_CORRUPT;
     TRY(damage_settle_root(visit->ledger, &checkpoint));
-    TRY(check_block(visit->ledger, checkpoint.height, statement));
+    TRY(visit_check_block(visit->ledger, checkpoint.height, statement));
     visit->height += 1;
     return visit->visitor->height(visit->visitor->context, checkpoint.height, column_bytes(statement, 6),
                                   column_bytes(statement, 7), &checkpoint);
 }
 
 /* What is damaged of it comes from the others, if they need it. If it is an own one nobody may have it. */
-static enum status drop(struct ledger *ledger, uint64_t id, const struct damage *damage) {
+static enum status visit_drop_batch(struct ledger *ledger, uint64_t id, const struct damage *damage) {
     damage_drop(ledger, id, damage);
     if (damage->member == ledger->member) ledger_raise_doubt(ledger, "a batch of its own is damaged");
     return STATUS_OK;
@@ -78,12 +78,12 @@ static enum status visit_batch(struct visit *visit, sqlite3_stmt *statement) {
                     batch_is_whole(ledger, &damage.hash, bytes, body, contents);
     bool is_same = column_hash(statement, 3, &kept) == STATUS_OK && hash_equal(&kept, &damage.hash);
     if (!is_whole || (!is_same && database_prefix(&damage.hash) != column_number(statement, 4)))
-        return drop(ledger, id, &damage);
+        return visit_drop_batch(ledger, id, &damage);
     if (!is_same) damage_mend_hash(ledger, id, &damage);
     return visit->visitor->batch(visit->visitor->context, bytes, body, contents);
 }
 
-static enum status visit_waiting(struct visit *visit, sqlite3_stmt *statement) {
+static enum status visit_waiting_row(struct visit *visit, sqlite3_stmt *statement) {
     struct hash hash;
     TRY(column_hash(statement, 1, &hash));
     return visit->visitor->waiting(visit->visitor->context, column_number(statement, 0), &hash,
@@ -101,7 +101,7 @@ static enum status visit_certificate(struct visit *visit, sqlite3_stmt *statemen
 }
 
 /* Votes of old epochs are passed over unverified, so the epoch has to be right: the row says it twice. */
-static enum status visit_vote(struct visit *visit, sqlite3_stmt *statement) {
+static enum status visit_vote_row(struct visit *visit, sqlite3_stmt *statement) {
     struct reader reader = reader_of(column_bytes(statement, 0));
     struct vote vote;
     if (vote_take(&reader, &vote) != STATUS_OK || reader_end(&reader) != STATUS_OK ||
@@ -116,7 +116,7 @@ static enum status visit_proof(struct visit *visit, sqlite3_stmt *statement) {
     return visit->visitor->proof(visit->visitor->context, column_bytes(statement, 0));
 }
 
-static enum status visit_certified(struct ledger *ledger, const struct ledger_visitor *visitor) {
+static enum status visit_certified_row(struct ledger *ledger, const struct ledger_visitor *visitor) {
     struct checkpoint checkpoint;
     struct checkpoint_signature signatures[MEMBERS_MAX];
     uint32_t count;
@@ -128,7 +128,7 @@ static enum status visit_certified(struct ledger *ledger, const struct ledger_vi
 enum status ledger_visit_heights(struct ledger *ledger, uint64_t from, const struct ledger_visitor *visitor) {
     ledger_release(ledger);
     struct visit visit = {.ledger = ledger, .visitor = visitor, .height = from > 0 ? from : 1};
-    return visitor->height != NULL ? walk(&visit, VISIT_HEIGHTS, visit.height, visit_height) : STATUS_OK;
+    return visitor->height != NULL ? visit_rows(&visit, VISIT_HEIGHTS, visit.height, visit_height) : STATUS_OK;
 }
 
 enum status ledger_visit(struct ledger *ledger, const struct ledger_visitor *visitor) {
@@ -139,15 +139,16 @@ enum status ledger_visit_from(struct ledger *ledger, uint64_t from, const struct
     TRY(ledger_visit_heights(ledger, from, visitor));
     struct visit visit = {.ledger = ledger, .visitor = visitor};
     enum status status = STATUS_OK;
-    if (visitor->batch != NULL) status = walk(&visit, VISIT_BATCHES, 0, visit_batch);
+    if (visitor->batch != NULL) status = visit_rows(&visit, VISIT_BATCHES, 0, visit_batch);
     free(visit.contents.data);
     if (status != STATUS_OK) return status;
-    if (visitor->waiting != NULL && ledger->now.has_waiting) TRY(walk(&visit, VISIT_WAITING, 0, visit_waiting));
-    if (visitor->block != NULL) TRY(walk(&visit, VISIT_BLOCKS, 0, visit_block));
-    if (visitor->certificate != NULL) TRY(walk(&visit, VISIT_CERTIFICATES, 0, visit_certificate));
-    if (visitor->vote != NULL) TRY(walk(&visit, VISIT_VOTES, 0, visit_vote));
-    if (visitor->certified != NULL) TRY(visit_certified(ledger, visitor));
-    return visitor->proof != NULL ? walk(&visit, VISIT_PROOFS, 0, visit_proof) : STATUS_OK;
+    if (visitor->waiting != NULL && ledger->now.has_waiting)
+        TRY(visit_rows(&visit, VISIT_WAITING, 0, visit_waiting_row));
+    if (visitor->block != NULL) TRY(visit_rows(&visit, VISIT_BLOCKS, 0, visit_block));
+    if (visitor->certificate != NULL) TRY(visit_rows(&visit, VISIT_CERTIFICATES, 0, visit_certificate));
+    if (visitor->vote != NULL) TRY(visit_rows(&visit, VISIT_VOTES, 0, visit_vote_row));
+    if (visitor->certified != NULL) TRY(visit_certified_row(ledger, visitor));
+    return visitor->proof != NULL ? visit_rows(&visit, VISIT_PROOFS, 0, visit_proof) : STATUS_OK;
 }
 
 /* A row that can't be read is one thing less to remember. */

@@ -17,7 +17,7 @@ static uint32_t little_endian(const uint8_t *at) {
 }
 
 /* `bytes` is a multiple of 8. */
-static void sum_up(const struct wal *wal, const uint8_t *data, size_t bytes, uint32_t sums[2]) {
+static void wal_add_to_checksum(const struct wal *wal, const uint8_t *data, size_t bytes, uint32_t sums[2]) {
     for (size_t i = 0; i < bytes; i += 8) {
         sums[0] += (wal->is_big_endian ? big_endian(data + i) : little_endian(data + i)) + sums[1];
         sums[1] += (wal->is_big_endian ? big_endian(data + i + 4) : little_endian(data + i + 4)) + sums[0];
@@ -31,7 +31,7 @@ static bool has_sums(const uint8_t *at, const uint32_t sums[2]) {
 enum status wal_begin(struct wal *wal, const uint8_t header[WAL_HEADER_BYTES]) {
     uint32_t magic = big_endian(header), page_bytes = big_endian(header + 8);
     *wal = (struct wal){.is_big_endian = (magic & 1) != 0};
-    sum_up(wal, header, WAL_HEADER_BYTES - 8, wal->sums);
+    wal_add_to_checksum(wal, header, WAL_HEADER_BYTES - 8, wal->sums);
     bool is_power = page_bytes != 0 && (page_bytes & (page_bytes - 1)) == 0;
     bool fits = (magic & ~UINT32_C(1)) == MAGIC && big_endian(header + 4) == VERSION && is_power &&
                 page_bytes >= PAGE_BYTES_MIN && page_bytes <= WAL_PAGE_BYTES_MAX &&
@@ -45,8 +45,8 @@ enum status wal_begin(struct wal *wal, const uint8_t header[WAL_HEADER_BYTES]) {
 /* Page, pages after the transaction that it ends or 0, salts, sums; then the page. What is summed up is all but salts and sums. */
 void wal_frame(struct wal *wal, const uint8_t *frame) {
     uint32_t sums[2] = {wal->sums[0], wal->sums[1]};
-    sum_up(wal, frame, 8, sums);
-    sum_up(wal, frame + WAL_FRAME_HEADER_BYTES, wal->frame_bytes - WAL_FRAME_HEADER_BYTES, sums);
+    wal_add_to_checksum(wal, frame, 8, sums);
+    wal_add_to_checksum(wal, frame + WAL_FRAME_HEADER_BYTES, wal->frame_bytes - WAL_FRAME_HEADER_BYTES, sums);
     bool is_whole =
         big_endian(frame) != 0 && memcmp(frame + 8, wal->salts, sizeof wal->salts) == 0 && has_sums(frame + 16, sums);
     wal->has_stopped |= !is_whole;

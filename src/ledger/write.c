@@ -68,7 +68,7 @@ static enum status write_bind_body(struct ledger *ledger, sqlite3_stmt *statemen
     return database_set_version(ledger->database, SCHEMA_VERSION_SEGMENTS);
 }
 
-static enum status add_batch(struct ledger *ledger, const struct write *write) {
+static enum status write_add_batch(struct ledger *ledger, const struct write *write) {
     const struct write_batch *fields = &write->batch;
     struct slice contents = write->pieces[2];
     sqlite3_stmt *batch = ledger->statements[STATEMENT_ADD_BATCH];
@@ -106,7 +106,7 @@ static enum status keep_batch(struct ledger *ledger, const struct write *write) 
                              write->pieces);
     }
     if (status != STATUS_NOT_FOUND) return status;
-    TRY(add_batch(ledger, write));
+    TRY(write_add_batch(ledger, write));
     if (write->batch.member == ledger->member) reach_batch(&ledger->now.reach, write->batch.seq);
     cache_put(&ledger->cache, write);
     return STATUS_OK;
@@ -131,7 +131,7 @@ static enum status keep_waiting(struct ledger *ledger, const struct write *write
     return database_run(add);
 }
 
-static enum status forget_waiting(struct ledger *ledger, const struct write *write) {
+static enum status write_forget_waiting(struct ledger *ledger, const struct write *write) {
     sqlite3_stmt *forget = ledger->statements[STATEMENT_FORGET_WAITING];
     if (!ledger->now.has_waiting) return STATUS_OK;
     database_bind_number(forget, 1, write->waiting.number);
@@ -169,7 +169,7 @@ static enum status keep_vote(struct ledger *ledger, const struct write *write) {
     return sqlite3_changes(ledger->database) == 1 ? STATUS_OK : same_vote(ledger, vote);
 }
 
-static enum status keep_certificate(struct ledger *ledger, const struct write *write) {
+static enum status write_certificate_row(struct ledger *ledger, const struct write *write) {
     struct vote_certificate certificate;
     struct reader reader = reader_of(write->pieces[0]);
     TRY(vote_certificate_take(&reader, &certificate));
@@ -196,7 +196,7 @@ static enum status keep_block(struct ledger *ledger, const struct write *write) 
     return database_run(statement);
 }
 
-static enum status add_leaf(struct ledger *ledger, const struct write *write) {
+static enum status write_add_leaf(struct ledger *ledger, const struct write *write) {
     sqlite3_stmt *leaf = ledger->statements[STATEMENT_ADD_LEAF];
     database_bind_number(leaf, 1, write->leaf.index);
     database_bind_hash(leaf, 2, &write->leaf.hash);
@@ -218,7 +218,7 @@ static enum status keep_genesis(struct ledger *ledger, const struct write *write
     enum status status = tree_kept(ledger, 0, 0, &kept);
     if (status == STATUS_OK) return hash_equal(&kept, &write->leaf.hash) ? STATUS_OK : STATUS_CONFLICT;
     if (status != STATUS_NOT_FOUND || ledger->now.base <= 1) return status;
-    return add_leaf(ledger, write);
+    return write_add_leaf(ledger, write);
 }
 
 static enum status same_leaf(struct ledger *ledger, uint64_t index, const struct hash *leaf_hash) {
@@ -227,13 +227,13 @@ static enum status same_leaf(struct ledger *ledger, uint64_t index, const struct
     return hash_equal(&kept, leaf_hash) ? STATUS_OK : STATUS_CONFLICT;
 }
 
-static enum status keep_leaf(struct ledger *ledger, const struct write *write) {
+static enum status write_leaf_row(struct ledger *ledger, const struct write *write) {
     struct merkle_frontier *frontier = &ledger->now.frontier;
     uint64_t index = write->leaf.index;
     if (index == 0 && frontier->count > 0) return keep_genesis(ledger, write);
     if (index < frontier->count) return same_leaf(ledger, index, &write->leaf.hash);
     if (index > frontier->count) return STATUS_CONFLICT;
-    TRY(add_leaf(ledger, write));
+    TRY(write_add_leaf(ledger, write));
     struct hash nodes[MERKLE_LEVELS_MAX];
     uint32_t levels = merkle_append_nodes(frontier, &write->leaf.hash, nodes);
     ledger->height_begun = index > 0;
@@ -257,7 +257,7 @@ static enum status keep_executed(struct ledger *ledger, const struct write *writ
 }
 
 /* What was needed to agree on views up to that of an executed block is needed no more. */
-static enum status prune(struct ledger *ledger, const struct block *block) {
+static enum status write_prune_views(struct ledger *ledger, const struct block *block) {
     static const enum statement STATEMENTS[] = {STATEMENT_PRUNE_VOTES, STATEMENT_PRUNE_CERTIFICATES,
                                                 STATEMENT_PRUNE_BLOCKS};
     for (size_t i = 0; i < sizeof STATEMENTS / sizeof STATEMENTS[0]; i++) {
@@ -270,7 +270,7 @@ static enum status prune(struct ledger *ledger, const struct block *block) {
 }
 
 /* The log as kept here must be the log that the checkpoint speaks of. */
-static enum status height_fits(const struct ledger *ledger, const struct write_height *fields) {
+static enum status write_height_fits(const struct ledger *ledger, const struct write_height *fields) {
     const struct checkpoint *checkpoint = &fields->checkpoint;
     struct hash root;
     merkle_frontier_root(&ledger->now.frontier, &root);
@@ -310,7 +310,7 @@ static enum status keep_height(struct ledger *ledger, const struct write *write)
     struct block block;
     struct hash found;
     if (fields->height <= ledger->now.height) return keep_height_again(ledger, write);
-    TRY(height_fits(ledger, fields));
+    TRY(write_height_fits(ledger, fields));
     TRY(block_read(write->pieces[0], &ledger->chain, &block, &found));
     if (!hash_equal(&found, &fields->block)) return STATUS_CONFLICT;
     TRY(add_height(ledger, fields, write->pieces[0], write->pieces[1]));
@@ -318,7 +318,7 @@ static enum status keep_height(struct ledger *ledger, const struct write *write)
     ledger->now.height = fields->height;
     ledger->height_begun = false;
     reach_block(&ledger->now.reach, &block);
-    return prune(ledger, &block);
+    return write_prune_views(ledger, &block);
 }
 
 /* True when the kept certificate is of a later height, or as large and of the same. */
@@ -348,7 +348,7 @@ static enum status keep_certified(struct ledger *ledger, const struct write *wri
     return database_run(statement);
 }
 
-static enum status keep_proof(struct ledger *ledger, const struct write *write) {
+static enum status write_proof_row(struct ledger *ledger, const struct write *write) {
     sqlite3_stmt *find = ledger->statements[STATEMENT_FIND_PROOF];
     database_bind_number(find, 1, write->proof.member);
     database_bind_bytes(find, 2, write->pieces[0]);
@@ -375,7 +375,7 @@ static enum status keep_epoch(struct ledger *ledger, const struct write *write) 
 
 /* --- snapshots --- */
 
-static enum status keep_snapshot(struct ledger *ledger, const struct write *write) {
+static enum status write_snapshot_row(struct ledger *ledger, const struct write *write) {
     sqlite3_stmt *add = ledger->statements[STATEMENT_ADD_SNAPSHOT];
     if (write->snapshot.height != ledger->now.height) return STATUS_CONFLICT;
     database_bind_number(add, 1, write->snapshot.height);
@@ -459,10 +459,10 @@ static enum status begin_log(struct ledger *ledger, const struct write *write) {
             TRY(add_node(ledger, level, (frontier->count >> level) - 1, &frontier->peaks[level]));
     struct write leaf = {.kind = WRITE_LEAF, .leaf.index = frontier->count, .pieces = {write->pieces[0]}};
     merkle_leaf(write->pieces[0], &leaf.leaf.hash);
-    return keep_leaf(ledger, &leaf);
+    return write_leaf_row(ledger, &leaf);
 }
 
-static enum status seed(struct ledger *ledger, const struct write *write) {
+static enum status write_seed_log(struct ledger *ledger, const struct write *write) {
     const struct write_height *fields = &write->height;
     struct hash root;
     TRY(begin_log(ledger, write));
@@ -494,22 +494,22 @@ enum status write_apply(struct ledger *ledger, const struct write *write) {
     static enum status (*const KEEP[WRITE_KINDS])(struct ledger * ledger, const struct write *write) = {
         [WRITE_BATCH] = keep_batch,
         [WRITE_VOTE] = keep_vote,
-        [WRITE_CERTIFICATE] = keep_certificate,
+        [WRITE_CERTIFICATE] = write_certificate_row,
         [WRITE_BLOCK] = keep_block,
-        [WRITE_LEAF] = keep_leaf,
+        [WRITE_LEAF] = write_leaf_row,
         [WRITE_EXECUTED] = keep_executed,
         [WRITE_HEIGHT] = keep_height,
-        [WRITE_PROOF] = keep_proof,
+        [WRITE_PROOF] = write_proof_row,
         [WRITE_CERTIFIED] = keep_certified,
         [WRITE_EPOCH] = keep_epoch,
-        [WRITE_SNAPSHOT] = keep_snapshot,
+        [WRITE_SNAPSHOT] = write_snapshot_row,
         [WRITE_CHUNK] = keep_chunk,
         [WRITE_PAGE] = keep_page,
         [WRITE_WAITING] = keep_waiting,
-        [WRITE_NOT_WAITING] = forget_waiting,
+        [WRITE_NOT_WAITING] = write_forget_waiting,
         [WRITE_FORGET] = forget_snapshots,
         [WRITE_PRUNE] = prune_heights,
-        [WRITE_SEED] = seed,
+        [WRITE_SEED] = write_seed_log,
         [WRITE_ROOT] = repair_root,
         [WRITE_HASH] = repair_hash,
         [WRITE_DROP] = drop_batch,

@@ -39,7 +39,7 @@ static uint32_t first_slot(const struct docket *docket, const struct question_id
 }
 
 /* The slot of the question, or the empty one where it would go. */
-static uint32_t slot_of(const struct docket *docket, const struct question_id *id) {
+static uint32_t registry_slot_of(const struct docket *docket, const struct question_id *id) {
     uint32_t at = first_slot(docket, id);
     while (docket->slots[at] != 0 && !question_id_equal(&docket->matters[docket->slots[at] - 1].id, id))
         at = (at + 1) & docket->slot_mask;
@@ -47,7 +47,7 @@ static uint32_t slot_of(const struct docket *docket, const struct question_id *i
 }
 
 bool docket_find(const struct docket *docket, const struct question_id *id, uint32_t *ret_index) {
-    uint32_t found = docket->slots[slot_of(docket, id)];
+    uint32_t found = docket->slots[registry_slot_of(docket, id)];
     if (found == 0) return false;
     *ret_index = found - 1;
     return true;
@@ -59,7 +59,7 @@ static void record_leaf(const struct matter *matter, struct hash *ret_hash) {
 
 void docket_add(struct docket *docket, const struct matter *matter) {
     struct hash leaf;
-    uint32_t slot = slot_of(docket, &matter->id);
+    uint32_t slot = registry_slot_of(docket, &matter->id);
     CHECK(!docket_is_full(docket) && docket->slots[slot] == 0);
     uint32_t index = docket->count++;
     docket->matters[index] = *matter;

@@ -13,39 +13,39 @@ void due_init(struct due *due, void *memory, uint32_t capacity) {
     due->capacity = capacity;
 }
 
-static void put(struct due *due, uint32_t at, uint32_t number) {
+static void due_place(struct due *due, uint32_t at, uint32_t number) {
     due->heap[at] = number;
     due->place[number] = at + 1;
 }
 
 static bool is_earlier(const struct due *due, uint32_t a, uint32_t b) { return due->time_us[a] < due->time_us[b]; }
 
-static void rise(struct due *due, uint32_t at, uint32_t number) {
+static void due_sift_up(struct due *due, uint32_t at, uint32_t number) {
     while (at > 0 && is_earlier(due, number, due->heap[(at - 1) / 2])) {
-        put(due, at, due->heap[(at - 1) / 2]);
+        due_place(due, at, due->heap[(at - 1) / 2]);
         at = (at - 1) / 2;
     }
-    put(due, at, number);
+    due_place(due, at, number);
 }
 
-static void sink(struct due *due, uint32_t at, uint32_t number) {
+static void due_sift_down(struct due *due, uint32_t at, uint32_t number) {
     for (;;) {
         uint32_t child = 2 * at + 1;
         if (child >= due->count) break;
         if (child + 1 < due->count && is_earlier(due, due->heap[child + 1], due->heap[child])) child++;
         if (!is_earlier(due, due->heap[child], number)) break;
-        put(due, at, due->heap[child]);
+        due_place(due, at, due->heap[child]);
         at = child;
     }
-    put(due, at, number);
+    due_place(due, at, number);
 }
 
 /* Puts `number` where its time belongs, starting from the free place `at`. */
-static void settle(struct due *due, uint32_t at, uint32_t number) {
+static void due_sift(struct due *due, uint32_t at, uint32_t number) {
     if (at > 0 && is_earlier(due, number, due->heap[(at - 1) / 2])) {
-        rise(due, at, number);
+        due_sift_up(due, at, number);
     } else {
-        sink(due, at, number);
+        due_sift_down(due, at, number);
     }
 }
 
@@ -53,7 +53,7 @@ static void take_out(struct due *due, uint32_t number) {
     uint32_t at = due->place[number] - 1;
     uint32_t last = due->heap[--due->count];
     due->place[number] = 0;
-    if (last != number) settle(due, at, last);
+    if (last != number) due_sift(due, at, last);
 }
 
 void due_set(struct due *due, uint32_t number, uint64_t time_us) {
@@ -65,7 +65,7 @@ void due_set(struct due *due, uint32_t number, uint64_t time_us) {
     }
     uint32_t at = waits ? due->place[number] - 1 : due->count++;
     due->time_us[number] = time_us;
-    settle(due, at, number);
+    due_sift(due, at, number);
 }
 
 uint64_t due_next_us(const struct due *due) { return due->count == 0 ? DUE_NEVER : due->time_us[due->heap[0]]; }

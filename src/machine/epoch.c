@@ -21,7 +21,7 @@ void epoch_init(struct machine *machine) {
     epoch_resume(machine);
 }
 
-static void leave(struct machine *machine, uint32_t member) {
+static void epoch_remove_member(struct machine *machine, uint32_t member) {
     standing_vacate(machine->standing, member);
     watch_depart(&machine->watch, member);
     trail_seal(&machine->trail, member);
@@ -33,7 +33,7 @@ static void leave(struct machine *machine, uint32_t member) {
 }
 
 /* The challenge that is under way is about a time when it was not there. */
-static void arrive(struct machine *machine, uint32_t member, uint64_t height) {
+static void epoch_add_member(struct machine *machine, uint32_t member, uint64_t height) {
     standing_fill(machine->standing, member, height);
     trial_excuse(&machine->trial, member);
 }
@@ -42,8 +42,8 @@ static void settle_place(struct machine *machine, const struct roster *before, u
     const struct roster *after = &machine->membership.roster;
     bool was_there = roster_has(before, member);
     bool is_there = roster_has(after, member);
-    if (was_there && !is_there) leave(machine, member);
-    if (!was_there && is_there) arrive(machine, member, height);
+    if (was_there && !is_there) epoch_remove_member(machine, member);
+    if (!was_there && is_there) epoch_add_member(machine, member, height);
     bool has_other_key = memcmp(before->keys[member], after->keys[member], KEY_BYTES) != 0;
     if (is_there && has_other_key) trail_reopen(&machine->trail, member, after->epoch);
     if (was_there && is_there && has_other_key) standing_admit(machine->standing, member, height);
@@ -63,7 +63,7 @@ void epoch_refound(struct machine *machine, const struct genesis *heir) {
     for (uint32_t m = 0; m < heir->members; m++) {
         bool was_there = roster_has(&before, m);
         bool is_there = genesis_has(heir, m);
-        if (was_there && !is_there) leave(machine, m);
+        if (was_there && !is_there) epoch_remove_member(machine, m);
         if (!was_there && is_there) standing_fill(machine->standing, m, height);
         if (was_there && is_there && memcmp(before.keys[m], heir->keys[m], KEY_BYTES) != 0)
             standing_admit(machine->standing, m, height);

@@ -4,7 +4,7 @@
 #include "calibration/calibration.h"
 #include "machine/sheet.h"
 
-_Static_assert(sizeof(struct family) <= FAMILY_CHARGE, "the charge covers the table");
+_Static_assert(sizeof(struct families_family) <= FAMILY_CHARGE, "the charge covers the table");
 
 /* Memory. */
 
@@ -34,14 +34,14 @@ static size_t scratch_bytes(uint32_t members, uint32_t answers) {
 }
 
 size_t families_bytes(uint32_t members, uint32_t questions_capacity) {
-    return arena_rounded(FAMILIES_MAX * sizeof(struct family)) +
+    return arena_rounded(FAMILIES_MAX * sizeof(struct families_family)) +
            scratch_bytes(members, answers_max(members, questions_capacity));
 }
 
 void families_init(struct families *families, struct arena *arena, uint32_t members, uint32_t questions_capacity) {
     uint32_t answers = answers_max(members, questions_capacity);
     *families = (struct families){
-        .families = arena_need(arena, FAMILIES_MAX * sizeof(struct family)),
+        .families = arena_need(arena, FAMILIES_MAX * sizeof(struct families_family)),
         .members = members,
         .answers_max = answers,
         .scratch = arena_need(arena, scratch_bytes(members, answers)),
@@ -51,11 +51,13 @@ void families_init(struct families *families, struct arena *arena, uint32_t memb
 
 /* Asking. */
 
-static struct slice name_of(const struct family *family) { return slice_of(family->name, family->name_bytes); }
+static struct slice families_name_of(const struct families_family *family) {
+    return slice_of(family->name, family->name_bytes);
+}
 
 uint32_t families_find(const struct families *families, struct slice name) {
     for (uint32_t i = 0; i < families->count; i++)
-        if (slice_equal(name_of(&families->families[i]), name)) return i;
+        if (slice_equal(families_name_of(&families->families[i]), name)) return i;
     return FAMILIES_NONE;
 }
 
@@ -74,7 +76,7 @@ enum status families_check_ask(const struct families *families, uint32_t member,
     if (ask->mode != MODE_PANEL) return STATUS_WRONG_FAMILY;
     uint32_t number = families_find(families, ask->family);
     if (number == FAMILIES_NONE) return families->count < FAMILIES_MAX ? STATUS_OK : STATUS_STATE_FULL;
-    const struct family *family = &families->families[number];
+    const struct families_family *family = &families->families[number];
     if (family->owner != member) return STATUS_NOT_ALLOWED;
     if (family->is_closing || family->is_closed) return STATUS_FAMILY_CLOSED;
     if (family->hypotheses != ask->hypotheses_count) return STATUS_WRONG_FAMILY;
@@ -83,10 +85,10 @@ enum status families_check_ask(const struct families *families, uint32_t member,
     return fits ? STATUS_OK : STATUS_TOO_MANY;
 }
 
-static uint32_t found(struct families *families, uint32_t member, const struct item_ask *ask) {
+static uint32_t families_create(struct families *families, uint32_t member, const struct item_ask *ask) {
     CHECK(families->count < FAMILIES_MAX && ask->family.bytes <= FAMILY_BYTES_MAX);
-    struct family *family = &families->families[families->count];
-    *family = (struct family){
+    struct families_family *family = &families->families[families->count];
+    *family = (struct families_family){
         .name_bytes = (uint32_t)ask->family.bytes,
         .owner = member,
         .hypotheses = ask->hypotheses_count,
@@ -100,8 +102,8 @@ static uint32_t found(struct families *families, uint32_t member, const struct i
 uint32_t families_add(struct families *families, struct docket *docket, uint32_t index, uint32_t member,
                       const struct item_ask *ask) {
     uint32_t number = families_find(families, ask->family);
-    if (number == FAMILIES_NONE) number = found(families, member, ask);
-    struct family *family = &families->families[number];
+    if (number == FAMILIES_NONE) number = families_create(families, member, ask);
+    struct families_family *family = &families->families[number];
     docket->matters[index].family = number;
     docket->matters[index].next_of_family = FAMILIES_NONE;
     docket->matters[index].place_in_family = family->questions;
@@ -120,14 +122,14 @@ uint32_t families_add(struct families *families, struct docket *docket, uint32_t
 enum status families_check_close(const struct families *families, uint32_t member, struct slice name) {
     uint32_t number = families_find(families, name);
     if (number == FAMILIES_NONE) return STATUS_UNKNOWN_FAMILY;
-    const struct family *family = &families->families[number];
+    const struct families_family *family = &families->families[number];
     if (family->owner != member) return STATUS_NOT_ALLOWED;
     return family->is_closing || family->is_closed ? STATUS_FAMILY_CLOSED : STATUS_OK;
 }
 
 enum status families_close(struct families *families, struct docket *docket, uint32_t member, struct slice name) {
     TRY(families_check_close(families, member, name));
-    struct family *family = &families->families[families_find(families, name)];
+    struct families_family *family = &families->families[families_find(families, name)];
     for (uint32_t q = family->first; q != FAMILIES_NONE; q = docket->matters[q].next_of_family) {
         docket->matters[q].is_closing = true;
         marks_set(&docket->touched, q);
@@ -150,8 +152,9 @@ static void add_labels(const struct matter *matter, uint32_t members, uint32_t p
 }
 
 /* The labels of all questions of the family, and those of its canaries that were opened; in the scratch. */
-static struct calibration_input gather(struct families *families, const struct family *family,
-                                       const struct docket *docket, uint32_t rules) {
+static struct calibration_input families_gather_labels(struct families *families,
+                                                       const struct families_family *family,
+                                                       const struct docket *docket, uint32_t rules) {
     uint8_t *scratch = families->scratch;
     struct calibration_label *labels = (struct calibration_label *)(void *)scratch;
     struct calibration_canary *canaries =
@@ -176,13 +179,14 @@ static struct calibration_input gather(struct families *families, const struct f
     return input;
 }
 
-static void run(struct families *families, const struct calibration_input *input, struct calibration_result *ret) {
+static void families_run_calibration(struct families *families, const struct calibration_input *input,
+                                     struct calibration_result *ret) {
     size_t before = labels_bytes(families->answers_max) + canaries_bytes(families->members, families->answers_max);
     uint8_t *memory = (uint8_t *)families->scratch + before;
     CHECK(calibration_run(memory, families->scratch_bytes - before, input, ret) == STATUS_OK);
 }
 
-static void keep_results(struct family *family, const struct calibration_result *result, struct pool *pool) {
+static void keep_results(struct families_family *family, const struct calibration_result *result, struct pool *pool) {
     size_t each = result_bytes(family->hypotheses);
     family->results = pool_take(pool, each * family->questions);
     CHECK(family->results != NULL);
@@ -194,8 +198,8 @@ static void keep_results(struct family *family, const struct calibration_result 
     }
 }
 
-void families_result(const struct family *family, const struct docket *docket, uint32_t place, uint32_t question,
-                     struct record_calibrated *ret_result) {
+void families_result(const struct families_family *family, const struct docket *docket, uint32_t place,
+                     uint32_t question, struct record_calibrated *ret_result) {
     CHECK(family->is_closed && place < family->questions);
     const uint8_t *row = family->results + place * result_bytes(family->hypotheses);
     *ret_result = (struct record_calibrated){
@@ -211,7 +215,7 @@ void families_result(const struct family *family, const struct docket *docket, u
     }
 }
 
-static void results_root(const struct family *family, const struct docket *docket, struct hash *ret_root) {
+static void results_root(const struct families_family *family, const struct docket *docket, struct hash *ret_root) {
     struct merkle_frontier frontier;
     uint32_t place = 0;
     merkle_frontier_init(&frontier);
@@ -229,11 +233,11 @@ static void results_root(const struct family *family, const struct docket *docke
     merkle_frontier_root(&frontier, ret_root);
 }
 
-static void fill_record(const struct family *family, const struct calibration_input *input,
+static void fill_record(const struct families_family *family, const struct calibration_input *input,
                         const struct calibration_result *result, const struct setting *setting,
                         struct record_calibration *ret_record) {
     *ret_record = (struct record_calibration){
-        .family = name_of(family),
+        .family = families_name_of(family),
         .labels = family->hypotheses,
         .questions = family->questions,
         .answers = input->entry_count,
@@ -257,11 +261,11 @@ static void fill_record(const struct family *family, const struct calibration_in
 
 bool families_calibrate(struct families *families, uint32_t number, struct docket *docket, struct setting *setting,
                         struct record_calibration *ret_record) {
-    struct family *family = &families->families[number];
+    struct families_family *family = &families->families[number];
     struct calibration_result result;
     if (!family->is_closing) return false;
-    struct calibration_input input = gather(families, family, docket, setting->rules);
-    run(families, &input, &result);
+    struct calibration_input input = families_gather_labels(families, family, docket, setting->rules);
+    families_run_calibration(families, &input, &result);
     keep_results(family, &result, setting->pool);
     family->is_closing = false;
     family->is_closed = true;
@@ -275,7 +279,7 @@ bool families_calibrate(struct families *families, uint32_t number, struct docke
     return true;
 }
 
-void families_keep_record(struct family *family, struct pool *pool, struct slice record) {
+void families_keep_record(struct families_family *family, struct pool *pool, struct slice record) {
     family->record = pool_take(pool, record.bytes);
     CHECK(family->record != NULL);
     memcpy(family->record, record.data, record.bytes);
@@ -284,10 +288,10 @@ void families_keep_record(struct family *family, struct pool *pool, struct slice
 
 /* Snapshots. */
 
-OUTLET_COVERS(struct family, 128);
+OUTLET_COVERS(struct families_family, 128);
 OUTLET_COVERS(struct families, 40);
 
-static void save_closed(const struct family *family, struct outlet *outlet) {
+static void save_closed(const struct families_family *family, struct outlet *outlet) {
     outlet_put_u64(outlet, family->leaf);
     outlet_put_u32(outlet, family->record_bytes);
     outlet_put(outlet, family->record, family->record_bytes);
@@ -305,21 +309,22 @@ static void save_closed(const struct family *family, struct outlet *outlet) {
 void families_save(const struct families *families, struct outlet *outlet) {
     CHECK(!families->any_closing);
     for (uint32_t i = 0; i < families->count; i++) {
-        const struct family *family = &families->families[i];
+        const struct families_family *family = &families->families[i];
         outlet_put_flag(outlet, family->is_closed);
         if (family->is_closed) save_closed(family, outlet);
     }
 }
 
-static enum status load_record(struct family *family, uint32_t members, struct pool *pool, struct reader *reader,
-                               struct record_calibration *ret_record) {
+static enum status families_load_record(struct families_family *family, uint32_t members, struct pool *pool,
+                                        struct reader *reader, struct record_calibration *ret_record) {
     struct slice bytes;
     uint32_t count;
     TRY(reader_u32_to(reader, RECORD_CALIBRATION_BYTES_MAX, &count));
     TRY(reader_take(reader, count, &bytes));
     TRY(record_calibration_read(bytes, ret_record));
-    bool is_its = slice_equal(ret_record->family, name_of(family)) && ret_record->labels == family->hypotheses &&
-                  ret_record->questions == family->questions && ret_record->members == members;
+    bool is_its = slice_equal(ret_record->family, families_name_of(family)) &&
+                  ret_record->labels == family->hypotheses && ret_record->questions == family->questions &&
+                  ret_record->members == members;
     if (!is_its) return STATUS_CONFLICT;
     family->record = pool_take(pool, count);
     if (family->record == NULL) return STATUS_STATE_FULL;
@@ -330,7 +335,7 @@ static enum status load_record(struct family *family, uint32_t members, struct p
 }
 
 /* Posteriors are kept as the calibration leaves them, in the machine's own order of bytes. */
-static enum status load_row(const struct family *family, struct reader *reader, uint8_t *row) {
+static enum status load_row(const struct families_family *family, struct reader *reader, uint8_t *row) {
     enum { POSTERIOR_MAX = 4096 };
     TRY(reader_u8(reader, &row[0]));
     TRY(reader_u8(reader, &row[1]));
@@ -344,13 +349,13 @@ static enum status load_row(const struct family *family, struct reader *reader, 
     return STATUS_OK;
 }
 
-static enum status load_closed(struct family *family, const struct docket *docket, uint32_t members,
+static enum status load_closed(struct families_family *family, const struct docket *docket, uint32_t members,
                                struct pool *pool, uint64_t leaves, struct reader *reader) {
     struct record_calibration record;
     struct hash root;
     size_t each = result_bytes(family->hypotheses);
     TRY(reader_u64_to(reader, leaves - 1, &family->leaf));
-    TRY(load_record(family, members, pool, reader, &record));
+    TRY(families_load_record(family, members, pool, reader, &record));
     family->results = pool_take(pool, each * family->questions);
     if (family->results == NULL) return STATUS_STATE_FULL;
     for (uint32_t q = 0; q < family->questions; q++) TRY(load_row(family, reader, family->results + q * each));

@@ -25,7 +25,7 @@
 /* No question, or no family. */
 #define FAMILIES_NONE UINT32_MAX
 
-struct family {
+struct families_family {
     char name[FAMILY_BYTES_MAX];
     uint32_t name_bytes;
     uint32_t owner;
@@ -43,7 +43,7 @@ struct family {
 };
 
 struct families {
-    struct family *families;
+    struct families_family *families;
     uint32_t count;
     bool any_closing;
     uint32_t members;
@@ -78,10 +78,10 @@ enum status families_close(struct families *families, struct docket *docket, uin
 bool families_calibrate(struct families *families, uint32_t number, struct docket *docket, struct setting *setting,
                         struct record_calibration *ret_record);
 /* Keeps the encoded calibration record of a family that has just been calibrated. */
-void families_keep_record(struct family *family, struct pool *pool, struct slice record);
+void families_keep_record(struct families_family *family, struct pool *pool, struct slice record);
 /* The result of the question at index `place` of a closed family. */
-void families_result(const struct family *family, const struct docket *docket, uint32_t place, uint32_t question,
-                     struct record_calibrated *ret_result);
+void families_result(const struct families_family *family, const struct docket *docket, uint32_t place,
+                     uint32_t question, struct record_calibrated *ret_result);
 
 /* For snapshots (machine/snapshot.c), between blocks. Families follow from their questions, in the order in which these
  * were asked; what is saved is what a closed one learnt. Loading comes after all questions are there and have been added

@@ -283,7 +283,7 @@ static void append_verdict(struct machine *machine, struct matter *matter, const
 }
 
 /* Each change of a standing question's verdict is a leaf, and so is its end. */
-static bool has_new_verdict(const struct machine *machine, const struct record_belief *belief) {
+static bool machine_has_new_verdict(const struct machine *machine, const struct record_belief *belief) {
     if (belief->about.lifetime_us == 0) return belief->status != QUESTION_OPEN;
     return belief->verdict_height == machine->setting.height;
 }
@@ -303,7 +303,7 @@ static void settle_questions(struct machine *machine, const struct machine_ports
             matter_rest(&machine->setting, matter, &belief);
         }
         docket_update(docket, index);
-        if (was_open && has_new_verdict(machine, &belief)) append_verdict(machine, matter, &belief, ports);
+        if (was_open && machine_has_new_verdict(machine, &belief)) append_verdict(machine, matter, &belief, ports);
         bool has_changed = belief.height == machine->setting.height;
         if (has_changed && ports->changed != NULL) ports->changed(ports->context, &belief);
     }

@@ -3,13 +3,13 @@
 
 #include "base/check.h"
 
-static uint32_t words_of(uint32_t bits) { return bits / 64 + (bits % 64 != 0); }
+static uint32_t bitset_word_count(uint32_t bits) { return bits / 64 + (bits % 64 != 0); }
 
 size_t marks_bytes(uint32_t capacity) {
     size_t words = 0;
     uint32_t bits = capacity;
     for (uint32_t level = 0; level < MARKS_LEVELS; level++) {
-        bits = words_of(bits);
+        bits = bitset_word_count(bits);
         words += bits;
     }
     return words * sizeof(uint64_t);
@@ -21,7 +21,7 @@ void marks_init(struct marks *marks, void *memory, uint32_t capacity) {
     marks->capacity = capacity;
     for (uint32_t level = 0; level < MARKS_LEVELS; level++) {
         marks->levels[level] = words;
-        bits = words_of(bits);
+        bits = bitset_word_count(bits);
         words += bits;
     }
     CHECK(bits == 1);
@@ -35,7 +35,7 @@ void marks_set(struct marks *marks, uint32_t number) {
     }
 }
 
-static void clear(struct marks *marks, uint32_t number) {
+static void bitset_clear(struct marks *marks, uint32_t number) {
     for (uint32_t level = 0; level < MARKS_LEVELS; level++) {
         uint64_t *word = &marks->levels[level][number / 64];
         *word &= ~(UINT64_C(1) << (number % 64));
@@ -51,7 +51,7 @@ bool marks_take(struct marks *marks, uint32_t *ret_number) {
         if (word == 0) return false;
         number = number * 64 + (uint32_t)__builtin_ctzll(word);
     }
-    clear(marks, number);
+    bitset_clear(marks, number);
     *ret_number = number;
     return true;
 }

@@ -14,7 +14,7 @@ static uint64_t growth_bytes(uint32_t members, uint32_t hypotheses) {
     return 36 * n * k + 48 * n + 256 * k + 4096;
 }
 
-static bool has_room(const struct setting *setting, uint64_t bytes) {
+static bool entry_has_room(const struct setting *setting, uint64_t bytes) {
     uint64_t needed;
     return num_add_u64(setting->charged, bytes, &needed) && needed <= setting->budget;
 }
@@ -22,7 +22,7 @@ static bool has_room(const struct setting *setting, uint64_t bytes) {
 /* Tables double when they are full, so a tell may double the charge, rarely as that happens. */
 static bool has_room_to_tell(const struct setting *setting, const struct question *question) {
     uint32_t k = question_parameters(question)->hypotheses;
-    return has_room(setting, question_charge(question) + growth_bytes(setting->context.members, k));
+    return entry_has_room(setting, question_charge(question) + growth_bytes(setting->context.members, k));
 }
 
 /* Room for the record of this question whatever its numbers become: one size for its whole life. */
@@ -38,7 +38,7 @@ static uint32_t record_capacity(const struct item_ask *ask) {
 /* Asking. */
 
 /* A question keeps the arithmetic with which it was asked, whatever rules the group moves to. */
-static uint32_t mode_of(const struct setting *setting, const struct item_ask *ask) {
+static uint32_t entry_mode_of(const struct setting *setting, const struct item_ask *ask) {
     bool is_panel = ask->mode == MODE_PANEL;
     if (ask->mode == MODE_NUMBER) return QUESTION_NUMBER;
     if (setting->rules >= 2) return is_panel ? QUESTION_PANEL : QUESTION_POOL;
@@ -48,7 +48,7 @@ static uint32_t mode_of(const struct setting *setting, const struct item_ask *as
 static struct question_parameters parameters_of(const struct setting *setting, const struct item_ask *ask) {
     struct question_parameters parameters = {
         .hypotheses = ask->mode == MODE_NUMBER ? 2 : ask->hypotheses_count,
-        .mode = mode_of(setting, ask),
+        .mode = entry_mode_of(setting, ask),
         .cap = ask->cap,
         .decide_at = ask->decide_at,
         .min_margin = ask->min_margin,
@@ -66,7 +66,7 @@ enum status matter_check_ask(const struct setting *setting, const struct item_as
     if (setting->rules < 3 && !about_is_plain(&ask->about)) return STATUS_OLDER_RULES;
     TRY(question_parameters_check(&parameters));
     uint64_t fixed = MATTER_CHARGE + pool_rounded(record_capacity(ask));
-    bool fits = has_room(setting, fixed + growth_bytes(setting->context.members, parameters.hypotheses));
+    bool fits = entry_has_room(setting, fixed + growth_bytes(setting->context.members, parameters.hypotheses));
     return fits ? STATUS_OK : STATUS_STATE_FULL;
 }
 
@@ -146,8 +146,8 @@ static bool is_ratio(const struct question *question, const struct item_tell *te
     return tell->loglik_count == 1 && !tell->is_value && question_parameters(question)->hypotheses == 2;
 }
 
-static enum status check_tell(const struct setting *setting, const struct question *question,
-                              const struct item_tell *tell) {
+static enum status entry_check_tell(const struct setting *setting, const struct question *question,
+                                    const struct item_tell *tell) {
     bool wants_number = question_is_number(question_parameters(question));
     if (wants_number != tell->is_value) return wants_number ? STATUS_WANTS_NUMBER : STATUS_WANTS_HYPOTHESES;
     if (wants_number) return has_room_to_tell(setting, question) ? STATUS_OK : STATUS_STATE_FULL;
@@ -180,7 +180,7 @@ static enum status check_outside(const struct setting *setting, const struct mat
     if (item->kind == ITEM_REVEAL) return check_reveal(setting, matter, member, item);
     if (question == NULL || question_deadline_us(question) <= setting->now_us) return STATUS_QUESTION_CLOSED;
     switch (item->kind) {
-    case ITEM_TELL: return check_tell(setting, question, &item->tell);
+    case ITEM_TELL: return entry_check_tell(setting, question, &item->tell);
     case ITEM_RETRACT: return STATUS_OK;
     case ITEM_CLOSE: return check_close(matter, member);
     default: return STATUS_BAD_VALUE;
@@ -279,7 +279,7 @@ enum status matter_apply(struct setting *setting, struct matter *matter, const s
 
 /* Settling. */
 
-static struct record_interval interval_of(const struct question_interval *interval, uint32_t hypotheses) {
+static struct record_interval entry_interval_of(const struct question_interval *interval, uint32_t hypotheses) {
     struct record_interval record = {.members = interval->turned};
     question_interval_quanta(interval, hypotheses, &record.low, &record.high);
     return record;
@@ -299,18 +299,18 @@ static void fill_numbers(const struct setting *setting, const struct question *q
     bool is_beyond = result->flip_margin > heads;
     belief->flip_margin = is_beyond ? heads : result->flip_margin;
     belief->margin_exact = result->margin_is_exact && !is_beyond;
-    belief->live = interval_of(&result->live, scale);
-    belief->safe = interval_of(&result->safe, scale);
+    belief->live = entry_interval_of(&result->live, scale);
+    belief->safe = entry_interval_of(&result->safe, scale);
 }
 
 /* Closed by its asker, or with its family, or past its deadline. */
-static bool is_over(const struct setting *setting, const struct matter *matter) {
+static bool entry_is_over(const struct setting *setting, const struct matter *matter) {
     return matter->is_closing || question_deadline_us(matter->question) <= setting->now_us;
 }
 
 /* Of a standing question, `before` being what it was: it takes more to reach a verdict than to keep it. */
-static bool stands(const struct setting *setting, const struct matter *matter, const struct question_result *result,
-                   const struct record_belief *before) {
+static bool entry_verdict_stands(const struct setting *setting, const struct matter *matter,
+                                 const struct question_result *result, const struct record_belief *before) {
     if (before->about.lifetime_us == 0 || before->status != QUESTION_DECIDED) return false;
     return question_keeps(matter->question, &setting->context, result, before->top, before->verdict);
 }
@@ -320,7 +320,7 @@ static void fill_verdict(const struct setting *setting, const struct matter *mat
                          const struct question_result *result, struct record_belief *belief) {
     struct record_belief before;
     matter_belief(matter, &before);
-    bool is_ending = is_over(setting, matter), is_kept = stands(setting, matter, result, &before);
+    bool is_ending = entry_is_over(setting, matter), is_kept = entry_verdict_stands(setting, matter, result, &before);
     belief->status = is_ending ? QUESTION_UNDECIDED : QUESTION_OPEN;
     if (result->decided || is_kept) belief->status = QUESTION_DECIDED;
     belief->verdict = 0;
@@ -381,7 +381,7 @@ void matter_settle(struct setting *setting, struct matter *matter, struct record
     size_t before = question_charge(matter->question);
     (void)question_advance(matter->question, setting->pool, &setting->context, setting->now_us);
     /* The end of a question is the end of its windows: what a quorum has reported counts. */
-    if (is_over(setting, matter)) question_conclude(matter->question, setting->pool, &setting->context);
+    if (entry_is_over(setting, matter)) question_conclude(matter->question, setting->pool, &setting->context);
     setting->charged = setting->charged - before + question_charge(matter->question);
     question_evaluate(matter->question, &setting->context, &result);
     matter_belief(matter, ret_belief);
@@ -453,7 +453,7 @@ void matter_save(const struct matter *matter, uint32_t members, bool is_paged, s
 }
 
 /* The part of the ask that the record has. */
-static void ask_of(const struct record_belief *belief, struct item_ask *ret_ask) {
+static void entry_ask_of(const struct record_belief *belief, struct item_ask *ret_ask) {
     *ret_ask = (struct item_ask){
         .title = belief->title,
         .hypotheses_count = belief->hypotheses_count,
@@ -465,8 +465,8 @@ static void ask_of(const struct record_belief *belief, struct item_ask *ret_ask)
     memcpy(ret_ask->hypotheses, belief->hypotheses, belief->hypotheses_count * sizeof belief->hypotheses[0]);
 }
 
-static enum status load_record(struct setting *setting, struct reader *reader, struct matter *matter,
-                               struct record_belief *ret_belief, struct item_ask *ret_ask) {
+static enum status entry_load_record(struct setting *setting, struct reader *reader, struct matter *matter,
+                                     struct record_belief *ret_belief, struct item_ask *ret_ask) {
     struct slice bytes;
     uint32_t count;
     enum record_kind kind;
@@ -474,7 +474,7 @@ static enum status load_record(struct setting *setting, struct reader *reader, s
     TRY(reader_take(reader, count, &bytes));
     TRY(record_belief_read(bytes, &kind, ret_belief));
     if (kind != RECORD_QUESTION || ret_belief->height > setting->height) return STATUS_BAD_VALUE;
-    ask_of(ret_belief, ret_ask);
+    entry_ask_of(ret_belief, ret_ask);
     matter->record_capacity = record_capacity(ret_ask);
     if (count > matter->record_capacity) return STATUS_TOO_LARGE;
     matter->record = pool_take(setting->pool, matter->record_capacity);
@@ -483,7 +483,7 @@ static enum status load_record(struct setting *setting, struct reader *reader, s
     matter->record_bytes = count;
     /* The texts are those of the copy from now on. */
     matter_belief(matter, ret_belief);
-    ask_of(ret_belief, ret_ask);
+    entry_ask_of(ret_belief, ret_ask);
     setting->charged += MATTER_CHARGE + pool_rounded(matter->record_capacity);
     return STATUS_OK;
 }
@@ -542,7 +542,7 @@ enum status matter_load(struct setting *setting, uint64_t leaves, struct reader 
     struct matter matter = {.family = MATTER_ALONE};
     struct record_belief belief;
     TRY(reader_u32_to(reader, setting->context.members - 1, &matter.asker));
-    TRY(load_record(setting, reader, &matter, &belief, ret_ask));
+    TRY(entry_load_record(setting, reader, &matter, &belief, ret_ask));
     matter.id = belief.question;
     matter.commitment = belief.commitment;
     matter.opening = belief.opening;

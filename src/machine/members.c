@@ -5,7 +5,7 @@
 #include "base/check.h"
 #include "machine/state.h"
 
-static struct machine_member standing_of(const struct machine *machine, uint32_t member) {
+static struct machine_member members_standing_of(const struct machine *machine, uint32_t member) {
     struct standing_member standing;
     standing_member(machine->standing, member, &standing);
     return (struct machine_member){
@@ -56,7 +56,7 @@ static void leaf_of(const struct machine *machine, uint32_t member, struct hash 
 void members_list(struct machine *machine) {
     for (uint32_t m = 0; m < machine->genesis.members; m++) {
         struct hash leaf;
-        machine->shown[m] = standing_of(machine, m);
+        machine->shown[m] = members_standing_of(machine, m);
         leaf_of(machine, m, &leaf);
         CHECK(merkle_tree_append(&machine->members, &leaf) == STATUS_OK);
     }
@@ -64,7 +64,7 @@ void members_list(struct machine *machine) {
 
 void members_update(struct machine *machine) {
     for (uint32_t m = 0; m < machine->genesis.members; m++) {
-        struct machine_member shown = standing_of(machine, m);
+        struct machine_member shown = members_standing_of(machine, m);
         struct hash leaf;
         if (!machine->is_relisted && memcmp(&shown, &machine->shown[m], sizeof shown) == 0) continue;
         machine->shown[m] = shown;

@@ -10,7 +10,7 @@ static bool was_used(const struct membership *membership, const uint8_t key[KEY_
     return false;
 }
 
-static void use(struct membership *membership, const uint8_t key[KEY_BYTES]) {
+static void membership_mark_key_used(struct membership *membership, const uint8_t key[KEY_BYTES]) {
     CHECK(membership->keys_count < KEYS_USED_MAX);
     memcpy(membership->keys[membership->keys_count++], key, KEY_BYTES);
 }
@@ -19,7 +19,7 @@ void membership_init(struct membership *membership, const struct genesis *genesi
     memset(membership, 0, sizeof *membership);
     roster_of(genesis, &membership->roster);
     for (uint32_t m = 0; m < genesis->members; m++)
-        if (genesis_has(genesis, m)) use(membership, genesis->keys[m]);
+        if (genesis_has(genesis, m)) membership_mark_key_used(membership, genesis->keys[m]);
 }
 
 const struct roster *membership_coming(const struct membership *membership) {
@@ -36,7 +36,8 @@ enum status membership_proposal(const struct membership *membership, uint32_t me
     return STATUS_OK;
 }
 
-static bool proposes(const struct membership *membership, uint32_t member, const struct reconfigure *change) {
+static bool membership_proposes(const struct membership *membership, uint32_t member,
+                                const struct reconfigure *change) {
     struct reconfigure proposed;
     if (membership_proposal(membership, member, &proposed) != STATUS_OK) return false;
     return reconfigure_equal(&proposed, change);
@@ -54,10 +55,10 @@ enum status membership_check(const struct membership *membership, uint32_t membe
         if (was_used(membership, change->key)) return STATUS_KEY_USED;
         if (membership->keys_count == KEYS_USED_MAX) return STATUS_TOO_MANY;
     }
-    return proposes(membership, member, change) ? STATUS_DUPLICATE : STATUS_OK;
+    return membership_proposes(membership, member, change) ? STATUS_DUPLICATE : STATUS_OK;
 }
 
-static void keep(struct proposal *proposal, const struct reconfigure *change) {
+static void membership_store_proposal(struct proposal *proposal, const struct reconfigure *change) {
     CHECK(change->name.bytes <= MEMBER_NAME_BYTES_MAX);
     *proposal = (struct proposal){.is_made = true, .change = *change};
     if (change->name.bytes > 0) memcpy(proposal->name, change->name.data, change->name.bytes);
@@ -66,15 +67,15 @@ static void keep(struct proposal *proposal, const struct reconfigure *change) {
 
 static uint32_t count_equal(const struct membership *membership, const struct reconfigure *change) {
     uint32_t equal = 0;
-    for (uint32_t m = 0; m < membership->roster.members; m++) equal += proposes(membership, m, change);
+    for (uint32_t m = 0; m < membership->roster.members; m++) equal += membership_proposes(membership, m, change);
     return equal;
 }
 
-static void decide(struct membership *membership, const struct reconfigure *change, uint64_t height) {
+static void membership_decide(struct membership *membership, const struct reconfigure *change, uint64_t height) {
     membership->is_decided = true;
     membership->next = membership->roster;
     roster_apply(&membership->next, change, height);
-    if (brings_key(change)) use(membership, change->key);
+    if (brings_key(change)) membership_mark_key_used(membership, change->key);
     if (change->change == CHANGE_ADD) membership->filled[change->member] = membership->next.epoch;
     memset(membership->proposals, 0, sizeof membership->proposals);
 }
@@ -83,10 +84,10 @@ enum status membership_propose(struct membership *membership, uint32_t member, c
                                uint64_t height) {
     if (membership->is_decided) return STATUS_WRONG_EPOCH;
     TRY(membership_check(membership, member, change));
-    keep(&membership->proposals[member], change);
+    membership_store_proposal(&membership->proposals[member], change);
     const struct roster *roster = &membership->roster;
     if (quorum_met(count_equal(membership, change), roster_heads(roster), roster->threshold))
-        decide(membership, change, height);
+        membership_decide(membership, change, height);
     return STATUS_OK;
 }
 
@@ -121,7 +122,7 @@ static void save_record(struct slice record, struct outlet *outlet) {
     outlet_put(outlet, record.data, record.bytes);
 }
 
-static enum status take_record(struct reader *reader, struct slice *ret_record) {
+static enum status membership_take_record(struct reader *reader, struct slice *ret_record) {
     uint32_t bytes;
     TRY(reader_u32_to(reader, MEMBERSHIP_SCRATCH_BYTES, &bytes));
     return reader_take(reader, bytes, ret_record);
@@ -160,7 +161,7 @@ static enum status load_roster(struct membership *membership, uint64_t epoch, st
     struct slice record;
     if (epoch == 0) return STATUS_OK;
     uint32_t members = membership->roster.members;
-    TRY(take_record(reader, &record));
+    TRY(membership_take_record(reader, &record));
     TRY(roster_read(record, &membership->roster));
     return membership->roster.epoch == epoch && membership->roster.members == members ? STATUS_OK : STATUS_BAD_VALUE;
 }
@@ -179,14 +180,14 @@ static enum status load_keys(struct membership *membership, struct reader *reade
 static enum status load_proposal(struct membership *membership, uint32_t member, struct reader *reader) {
     struct slice record, bytes;
     struct item item;
-    TRY(take_record(reader, &record));
+    TRY(membership_take_record(reader, &record));
     if (record.bytes == 0) return STATUS_OK;
     struct reader rest = reader_of(record);
     TRY(item_take(&rest, &item, &bytes));
     TRY(reader_end(&rest));
     if (item.kind != ITEM_RECONFIGURE || !roster_has(&membership->roster, member)) return STATUS_BAD_VALUE;
     TRY(roster_check(&membership->roster, &item.reconfigure));
-    keep(&membership->proposals[member], &item.reconfigure);
+    membership_store_proposal(&membership->proposals[member], &item.reconfigure);
     return STATUS_OK;
 }
 

@@ -93,7 +93,7 @@ static uint32_t take_next(struct ordering *ordering, uint32_t member) {
 }
 
 /* Moves batch order[i] to place i, for all i, one cycle after another; `order` is used up. */
-static void permute(struct machine_batch *batches, size_t count, uint32_t *order) {
+static void order_permute(struct machine_batch *batches, size_t count, uint32_t *order) {
     for (size_t start = 0; start < count; start++) {
         struct machine_batch held = batches[start];
         size_t at = start;
@@ -109,7 +109,7 @@ static void permute(struct machine_batch *batches, size_t count, uint32_t *order
 }
 
 /* A canary: where a table that is hashed by addresses would begin, which is another place for each member. */
-static uint32_t bucket(const struct ordering *ordering) {
+static uint32_t order_bucket(const struct ordering *ordering) {
     struct prng mixed = prng_seeded((uintptr_t)ordering->batches);
     uint32_t start = (uint32_t)prng_below(&mixed, MEMBERS_MIN);
     return member_set_next(&ordering->ready, start) < MEMBERS_MAX ? start : 0;
@@ -123,11 +123,12 @@ void order_batches(struct machine_batch *batches, size_t count, uint32_t *scratc
     place_batches(&ordering, count);
     for (uint32_t m = 0; m < MEMBERS_MAX; m++) settle_lane(&ordering, m);
     for (size_t i = 0; i < count; i++) {
-        uint32_t member = member_set_next(&ordering.ready, CANARY(HASH_ORDER_IN_EXECUTION) ? bucket(&ordering) : 0);
+        uint32_t member =
+            member_set_next(&ordering.ready, CANARY(HASH_ORDER_IN_EXECUTION) ? order_bucket(&ordering) : 0);
         CHECK(member < MEMBERS_MAX);
         order[i] = take_next(&ordering, member);
     }
-    permute(batches, count, order);
+    order_permute(batches, count, order);
 }
 
 static void sort_clocks(struct order_clock *clocks, uint32_t count) {

@@ -33,7 +33,7 @@ uint32_t pages_count(const struct docket *docket) {
 }
 
 /* Ids are hashes, so a few bytes of one are as good as any. */
-static struct page_leaf *place_of(const struct pages *pages, const struct page_leaf *wanted) {
+static struct page_leaf *pages_place_of(const struct pages *pages, const struct page_leaf *wanted) {
     uint32_t word;
     memcpy(&word, wanted->question.bytes, sizeof word);
     uint32_t first = word + wanted->page * UINT32_C(0x9e3779b1);
@@ -57,9 +57,9 @@ static struct slice make_page(const struct pages *pages, const struct question *
     return bytes;
 }
 
-static void hand_out(struct pages *pages, const struct matter *matter, const struct page_leaf *wanted,
-                     pages_visit *visit, void *context) {
-    struct page_leaf *place = place_of(pages, wanted);
+static void pages_write_page(struct pages *pages, const struct matter *matter, const struct page_leaf *wanted,
+                             pages_visit *visit, void *context) {
+    struct page_leaf *place = pages_place_of(pages, wanted);
     struct slice bytes = slice_of(NULL, 0);
     bool is_known = place->page == wanted->page && place->version == wanted->version &&
                     question_id_equal(&place->question, &wanted->question);
@@ -81,6 +81,7 @@ void pages_each(struct pages *pages, const struct docket *docket, uint64_t epoch
         /* What members told changes with an epoch, too. */
         struct page_leaf wanted = {.question = matter->id,
                                    .version = question_pages_version(matter->question) ^ epoch << 40};
-        for (wanted.page = 1; wanted.page <= count; wanted.page++) hand_out(pages, matter, &wanted, visit, context);
+        for (wanted.page = 1; wanted.page <= count; wanted.page++)
+            pages_write_page(pages, matter, &wanted, visit, context);
     }
 }

@@ -63,7 +63,7 @@ void machine_preview_apply(struct machine *machine, const struct machine_origin 
 }
 
 /* A question with its verdict changes only by the opening of its commitment. */
-static void settle(struct preview *preview, struct record_belief *ret_belief) {
+static void preview_settle(struct preview *preview, struct record_belief *ret_belief) {
     if (preview->matter.question == NULL) {
         matter_rest(&preview->setting, &preview->matter, ret_belief);
     } else {
@@ -77,7 +77,7 @@ enum status machine_preview_end(struct machine *machine, struct record_belief *r
     preview->is_open = false;
     if (!preview->is_known) return STATUS_UNKNOWN_QUESTION;
     if (preview->is_changed) {
-        settle(preview, ret_belief);
+        preview_settle(preview, ret_belief);
     } else {
         matter_belief(preview->committed != NULL ? preview->committed : &preview->matter, ret_belief);
     }

@@ -83,7 +83,7 @@ enum status machine_find_family(const struct machine *machine, struct slice name
 
 enum status machine_family_at(const struct machine *machine, uint32_t index, struct machine_family *ret_family) {
     if (index >= machine->families.count) return STATUS_UNKNOWN_FAMILY;
-    const struct family *family = &machine->families.families[index];
+    const struct families_family *family = &machine->families.families[index];
     *ret_family = (struct machine_family){
         .name = slice_of(family->name, family->name_bytes),
         .owner = family->owner,
@@ -98,7 +98,7 @@ enum status machine_family_at(const struct machine *machine, uint32_t index, str
 bool machine_family_next(const struct machine *machine, uint32_t family, uint32_t place, uint32_t *question,
                          struct record_calibrated *ret_result) {
     CHECK(family < machine->families.count);
-    const struct family *of = &machine->families.families[family];
+    const struct families_family *of = &machine->families.families[family];
     uint32_t next = *question == FAMILIES_NONE ? of->first : machine->docket.matters[*question].next_of_family;
     if (next == FAMILIES_NONE) return false;
     if (of->is_closed) families_result(of, &machine->docket, place, next, ret_result);
@@ -111,7 +111,7 @@ bool machine_calibrated(const struct machine *machine, uint64_t question, struct
     CHECK(question < machine->docket.count);
     const struct matter *matter = &machine->docket.matters[question];
     if (matter->family == MATTER_ALONE) return false;
-    const struct family *family = &machine->families.families[matter->family];
+    const struct families_family *family = &machine->families.families[matter->family];
     if (!family->is_closed) return false;
     families_result(family, &machine->docket, matter->place_in_family, (uint32_t)question, ret_result);
     *ret_version = family->version;

@@ -7,7 +7,7 @@ size_t sheet_bytes(uint32_t members, uint32_t hypotheses) { return (size_t)membe
 
 /* A score of 2^-12 bits for each hypothesis: log-likelihoods in quanta at scale k, divided by k * ln 2, rounded down.
  */
-static void score(const struct question *question, const int64_t *told, int64_t *ret_score) {
+static void opinions_score(const struct question *question, const int64_t *told, int64_t *ret_score) {
     const int64_t quanta_per_bit = INT64_C(693147181);
     const struct question_parameters *parameters = question_parameters(question);
     int64_t k = parameters->hypotheses;
@@ -44,7 +44,7 @@ void sheet_fill(uint8_t *sheet, const struct question *question, uint32_t member
         sheet[m] = SHEET_SILENT;
         if (told == NULL || !prefers_any(told, k)) continue;
         sheet[m] = label_of(told, k);
-        score(question, told, scores);
+        opinions_score(question, told, scores);
         fixed_softmax(tables, scores, k, probability);
         uint8_t *row = sheet + members + (size_t)m * k * 2;
         for (uint32_t j = 0; j < k; j++) {

@@ -27,7 +27,9 @@ OUTLET_COVERS(struct machine, sizeof(struct genesis) + sizeof(struct membership)
 /* Saving. */
 
 /* Whether the state of this height commits to its own snapshot. */
-static bool commits(const struct machine *machine) { return machine->snapshot.height == machine->setting.height; }
+static bool snapshot_is_committed_to(const struct machine *machine) {
+    return machine->snapshot.height == machine->setting.height;
+}
 
 /* Under rules 1 all of it stands in one piece. */
 static bool is_paged(const struct machine *machine) { return machine->membership.roster.rules > 1; }
@@ -41,7 +43,7 @@ static bool is_worth_it(const struct machine *machine) {
 
 /* Whether it has to: the first block of each interval that ends no epoch, and sooner when there is much to execute again. The one that
  * ends an epoch waits for the next, so that no snapshot stands between two epochs. */
-static bool is_due(const struct machine *machine) {
+static bool snapshot_is_due(const struct machine *machine) {
     uint64_t interval = machine->snapshot_interval;
     if (machine->membership.is_decided) return false;
     return machine->setting.height / interval > machine->snapshot.height / interval || is_worth_it(machine);
@@ -63,7 +65,7 @@ static void save_head(const struct machine *machine, bool is_sealed, struct outl
 /* The newest one, unless that is this. */
 static void save_previous(const struct machine *machine, struct outlet *outlet) {
     outlet_put_u64(outlet, machine->snapshot.height);
-    if (commits(machine) || machine->snapshot.height == 0) return;
+    if (snapshot_is_committed_to(machine) || machine->snapshot.height == 0) return;
     outlet_put_u64(outlet, machine->snapshot.bytes);
     outlet_put_hash(outlet, &machine->snapshot.root);
     outlet_put_u64(outlet, machine->challenge_from);
@@ -72,7 +74,7 @@ static void save_previous(const struct machine *machine, struct outlet *outlet) 
 static void save_pages(const struct machine *machine, struct outlet *outlet) {
     if (!is_paged(machine)) return;
     outlet_put_u32(outlet, pages_count(&machine->docket));
-    if (commits(machine)) return;
+    if (snapshot_is_committed_to(machine)) return;
     outlet_put_u32(outlet, machine->snapshot_pages);
     outlet_put_u64(outlet, machine->work);
 }
@@ -113,7 +115,7 @@ static void save_rest(const struct machine *machine, bool is_sealed, struct outl
     fill_chunk(machine, outlet);
 }
 
-static void save(const struct machine *machine, bool is_sealed, struct outlet *outlet) {
+static void snapshot_save_state(const struct machine *machine, bool is_sealed, struct outlet *outlet) {
     save_rest(machine, is_sealed, outlet);
     for (uint32_t i = 0; is_paged(machine) && i < machine->docket.count; i++) {
         const struct question *question = machine->docket.matters[i].question;
@@ -128,7 +130,7 @@ _Static_assert(SNAPSHOT_CHUNK_BYTES + MEMBERSHIP_SCRATCH_BYTES <= SCRATCH_BYTES,
 void machine_save(const struct machine *machine, outlet_piece *chunk, void *context) {
     struct outlet outlet;
     outlet_open(&outlet, machine->scratch, SNAPSHOT_CHUNK_BYTES, chunk, context);
-    save(machine, true, &outlet);
+    snapshot_save_state(machine, true, &outlet);
     outlet_close(&outlet);
 }
 
@@ -144,7 +146,7 @@ void machine_keep(struct machine *machine, outlet_piece *chunk, machine_page *pa
 uint64_t machine_snapshot_bytes(const struct machine *machine) {
     struct outlet outlet;
     outlet_open(&outlet, machine->scratch, SNAPSHOT_CHUNK_BYTES, NULL, NULL);
-    save(machine, true, &outlet);
+    snapshot_save_state(machine, true, &outlet);
     return outlet.bytes;
 }
 
@@ -177,7 +179,7 @@ static void commit_snapshot(struct machine *machine) {
 }
 
 void machine_commit_snapshot(struct machine *machine) {
-    if (is_due(machine)) commit_snapshot(machine);
+    if (snapshot_is_due(machine)) commit_snapshot(machine);
 }
 
 /* Loading. */
@@ -198,7 +200,7 @@ static enum status load_head(struct machine *machine, const struct hash *chain, 
 static enum status load_previous(struct machine *machine, struct reader *reader) {
     struct record_snapshot *snapshot = &machine->snapshot;
     TRY(reader_u64_to(reader, machine->setting.height, &snapshot->height));
-    if (commits(machine) || snapshot->height == 0) return STATUS_OK;
+    if (snapshot_is_committed_to(machine) || snapshot->height == 0) return STATUS_OK;
     TRY(reader_u64(reader, &snapshot->bytes));
     TRY(reader_hash(reader, &snapshot->root));
     TRY(reader_u64_to(reader, machine->log.count - 1, &machine->challenge_from));
@@ -209,7 +211,7 @@ static enum status load_previous(struct machine *machine, struct reader *reader)
 static enum status load_pages(struct machine *machine, struct reader *reader, struct reader *ret_pages) {
     uint32_t pages = 0;
     if (is_paged(machine)) TRY(reader_u32_to(reader, (uint32_t)(reader->bytes / SNAPSHOT_CHUNK_BYTES), &pages));
-    if (is_paged(machine) && !commits(machine)) {
+    if (is_paged(machine) && !snapshot_is_committed_to(machine)) {
         TRY(reader_u32_to(reader, (uint32_t)(machine->snapshot.bytes / SNAPSHOT_CHUNK_BYTES),
                           &machine->snapshot_pages));
         TRY(reader_u64(reader, &machine->work));
@@ -217,7 +219,7 @@ static enum status load_pages(struct machine *machine, struct reader *reader, st
     size_t bytes = (size_t)pages * SNAPSHOT_CHUNK_BYTES;
     *ret_pages = reader_of(slice_of(reader->data + reader->bytes - bytes, bytes));
     reader->bytes -= bytes;
-    return is_due(machine) ? STATUS_BAD_VALUE : STATUS_OK;
+    return snapshot_is_due(machine) ? STATUS_BAD_VALUE : STATUS_OK;
 }
 
 static enum status load_levels(struct machine *machine, struct reader *reader) {
@@ -315,7 +317,7 @@ struct comparison {
     struct snapshot_hasher hasher;
 };
 
-static void compare(void *context, struct slice chunk) {
+static void snapshot_compare_chunk(void *context, struct slice chunk) {
     struct comparison *comparison = context;
     struct slice *rest = &comparison->rest;
     bool is_equal = rest->bytes >= chunk.bytes && memcmp(rest->data, chunk.data, chunk.bytes) == 0;
@@ -329,30 +331,31 @@ static enum status save_again(const struct machine *machine, struct slice bytes,
     struct comparison comparison = {.rest = bytes};
     struct outlet outlet;
     snapshot_hasher_init(&comparison.hasher);
-    outlet_open(&outlet, machine->scratch, SNAPSHOT_CHUNK_BYTES, compare, &comparison);
-    save(machine, false, &outlet);
+    outlet_open(&outlet, machine->scratch, SNAPSHOT_CHUNK_BYTES, snapshot_compare_chunk, &comparison);
+    snapshot_save_state(machine, false, &outlet);
     outlet_close(&outlet);
     if (comparison.differs || comparison.rest.bytes > 0) return STATUS_NOT_CANONICAL;
     *ret_record = snapshot_hasher_record(&comparison.hasher, machine->setting.height);
     return STATUS_OK;
 }
 
-static enum status load(struct machine *machine, struct slice bytes, const struct record_snapshot *proven) {
+static enum status snapshot_load_state(struct machine *machine, struct slice bytes,
+                                       const struct record_snapshot *proven) {
     struct reader reader = reader_of(bytes);
     struct record_snapshot record;
     TRY(load_parts(machine, &machine->chain, &reader));
     machine->is_relisted = true;
     members_update(machine);
     if (proven == NULL) TRY(save_again(machine, bytes, &record));
-    if (proven != NULL && !commits(machine)) return STATUS_CONFLICT;
-    if (commits(machine)) commit_to(machine, proven != NULL ? proven : &record);
+    if (proven != NULL && !snapshot_is_committed_to(machine)) return STATUS_CONFLICT;
+    if (snapshot_is_committed_to(machine)) commit_to(machine, proven != NULL ? proven : &record);
     machine_seal_block(machine);
     return STATUS_OK;
 }
 
 static enum status load_once(struct machine *machine, struct slice bytes, const struct record_snapshot *proven) {
     CHECK(machine->setting.height == 0 && machine->log.count == 1 && !machine->is_unusable);
-    enum status status = load(machine, bytes, proven);
+    enum status status = snapshot_load_state(machine, bytes, proven);
     machine->is_unusable = status != STATUS_OK;
     return status;
 }
@@ -395,11 +398,11 @@ void machine_refound(struct machine *machine, const struct genesis *heir) {
     machine->before_log = machine->log;
 }
 
-static enum status found(struct machine *machine, struct slice bytes) {
+static enum status snapshot_found_successor(struct machine *machine, struct slice bytes) {
     struct reader reader = reader_of(bytes);
     TRY(load_parts(machine, &no_chain, &reader));
-    bool is_first = machine->setting.height == machine->genesis.after.height + 1 && commits(machine) &&
-                    machine->membership.roster.epoch == 0 && machine->view == 0;
+    bool is_first = machine->setting.height == machine->genesis.after.height + 1 &&
+                    snapshot_is_committed_to(machine) && machine->membership.roster.epoch == 0 && machine->view == 0;
     if (!is_first) return STATUS_CONFLICT;
     machine->block = machine->chain;
     machine_append_genesis(machine);
@@ -415,7 +418,7 @@ enum status machine_found(struct machine *machine, struct slice bytes) {
     const struct record_snapshot record = {after->height, after->state_bytes, after->state};
     CHECK(machine->setting.height == 0 && machine->log.count == 1 && !machine->is_unusable);
     TRY(snapshot_check(&record, bytes));
-    enum status status = found(machine, bytes);
+    enum status status = snapshot_found_successor(machine, bytes);
     machine->is_unusable = status != STATUS_OK;
     return status;
 }

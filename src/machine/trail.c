@@ -20,7 +20,7 @@ void trail_init(struct trail *trail, struct arena *arena, uint32_t members) {
     };
 }
 
-static struct hash *place_of(const struct trail *trail, uint32_t member, uint64_t seq) {
+static struct hash *lane_history_place_of(const struct trail *trail, uint32_t member, uint64_t seq) {
     return &trail->hashes[(size_t)member * MACHINE_LANE_HASHES + seq % MACHINE_LANE_HASHES];
 }
 
@@ -30,7 +30,7 @@ void trail_batch(struct trail *trail, const struct machine_batch *batch) {
     CHECK(batch->seq == lane->seq + 1);
     lane->seq = batch->seq;
     lane->wall_us = batch->wall_us;
-    *place_of(trail, batch->member, batch->seq) = batch->hash;
+    *lane_history_place_of(trail, batch->member, batch->seq) = batch->hash;
 }
 
 void trail_seal(struct trail *trail, uint32_t member) {
@@ -38,37 +38,37 @@ void trail_seal(struct trail *trail, uint32_t member) {
     trail->lanes[member].is_sealed = true;
 }
 
-static void begin_again(struct trail *trail, uint32_t member, uint64_t seq) {
+static void lane_history_restart(struct trail *trail, uint32_t member, uint64_t seq) {
     struct trail_lane *lane = &trail->lanes[member];
     CHECK(seq > lane->seq);
-    struct hash newest = lane->seq > 0 ? *place_of(trail, member, lane->seq) : (struct hash){0};
-    *place_of(trail, member, seq) = newest;
+    struct hash newest = lane->seq > 0 ? *lane_history_place_of(trail, member, lane->seq) : (struct hash){0};
+    *lane_history_place_of(trail, member, seq) = newest;
     lane->seq = lane->begun = seq;
     lane->is_sealed = false;
 }
 
 void trail_reopen(struct trail *trail, uint32_t member, uint64_t epoch) {
     CHECK(member < trail->members);
-    begin_again(trail, member, seq_base(epoch));
+    lane_history_restart(trail, member, seq_base(epoch));
 }
 
 void trail_renew(struct trail *trail, uint32_t member) {
     CHECK(member < trail->members && !trail->lanes[member].is_sealed);
-    begin_again(trail, member, seq_renewed(trail->lanes[member].seq));
+    lane_history_restart(trail, member, seq_renewed(trail->lanes[member].seq));
 }
 
 void trail_forget(struct trail *trail) { memset(trail->lanes, 0, trail->members * sizeof *trail->lanes); }
 
 /* How many hashes there are of a lane: those of the life that it lives, behind the one that this goes on from; a limited number. */
-static uint64_t remembered(const struct trail_lane *lane) {
+static uint64_t lane_history_length(const struct trail_lane *lane) {
     return num_min_u64(lane->seq - lane->begun + (lane->begun > 0), MACHINE_LANE_HASHES);
 }
 
 enum status trail_hash(const struct trail *trail, uint32_t member, uint64_t seq, struct hash *ret_hash) {
     if (member >= trail->members) return STATUS_NOT_FOUND;
     uint64_t newest = trail->lanes[member].seq;
-    if (seq > newest || newest - seq >= remembered(&trail->lanes[member])) return STATUS_NOT_FOUND;
-    *ret_hash = *place_of(trail, member, seq);
+    if (seq > newest || newest - seq >= lane_history_length(&trail->lanes[member])) return STATUS_NOT_FOUND;
+    *ret_hash = *lane_history_place_of(trail, member, seq);
     return STATUS_OK;
 }
 
@@ -80,7 +80,8 @@ void trail_save(const struct trail *trail, const struct roster *roster, struct o
         outlet_put_u64(outlet, lane->wall_us);
         outlet_put_flag(outlet, lane->is_sealed);
         if (roster->rules > 1) outlet_put_u64(outlet, lane->begun);
-        for (uint64_t i = remembered(lane); i-- > 0;) outlet_put_hash(outlet, place_of(trail, m, lane->seq - i));
+        for (uint64_t i = lane_history_length(lane); i-- > 0;)
+            outlet_put_hash(outlet, lane_history_place_of(trail, m, lane->seq - i));
     }
 }
 
@@ -101,7 +102,8 @@ enum status trail_load(struct trail *trail, struct reader *reader, const struct 
         if (lane->seq == 0 && lane->wall_us != 0) return STATUS_BAD_VALUE;
         if (seq_epoch(lane->seq) > roster->epoch) return STATUS_BAD_VALUE;
         TRY(load_begun(lane, reader, roster));
-        for (uint64_t i = remembered(lane); i-- > 0;) TRY(reader_hash(reader, place_of(trail, m, lane->seq - i)));
+        for (uint64_t i = lane_history_length(lane); i-- > 0;)
+            TRY(reader_hash(reader, lane_history_place_of(trail, m, lane->seq - i)));
     }
     return STATUS_OK;
 }

@@ -4,9 +4,13 @@
 #include "belief/huber.h"
 #include "standing/challenge.h"
 
-static bool has(const uint64_t *set, uint32_t member) { return (set[member / 64] >> (member % 64) & 1) != 0; }
+static bool challenge_round_set_has(const uint64_t *set, uint32_t member) {
+    return (set[member / 64] >> (member % 64) & 1) != 0;
+}
 
-static bool has_answered(const struct trial *trial, uint32_t member) { return has(trial->answered, member); }
+static bool has_answered(const struct trial *trial, uint32_t member) {
+    return challenge_round_set_has(trial->answered, member);
+}
 
 void trial_lane_moved(struct trial *trial, uint32_t member) {
     trial->moved[member / 64] |= UINT64_C(1) << (member % 64);
@@ -28,7 +32,8 @@ enum status trial_check(const struct trial *trial, uint32_t member, uint64_t cha
     return has_answered(trial, member) ? STATUS_DUPLICATE : STATUS_OK;
 }
 
-static void note(struct trial *trial, struct standing *standing, uint32_t member, enum challenge_outcome outcome) {
+static void challenge_round_record_outcome(struct trial *trial, struct standing *standing, uint32_t member,
+                                           enum challenge_outcome outcome) {
     trial->outcomes[outcome]++;
     standing_on_challenge(standing, member, outcome);
 }
@@ -39,7 +44,7 @@ enum status trial_answer(struct trial *trial, struct standing *standing, uint32_
     TRY(trial_check(trial, member, challenge));
     bool is_right = hash_equal(digest, &trial->expected[member]);
     trial->answered[member / 64] |= UINT64_C(1) << (member % 64);
-    note(trial, standing, member, is_right ? CHALLENGE_RIGHT : CHALLENGE_WRONG);
+    challenge_round_record_outcome(trial, standing, member, is_right ? CHALLENGE_RIGHT : CHALLENGE_WRONG);
     return STATUS_OK;
 }
 
@@ -48,7 +53,8 @@ enum status trial_answer(struct trial *trial, struct standing *standing, uint32_
 static void end_trial(struct trial *trial, struct standing *standing) {
     uint32_t members = standing_members(standing);
     for (uint32_t m = 0; m < members; m++)
-        if (!has_answered(trial, m) && has(trial->moved, m)) note(trial, standing, m, CHALLENGE_MISSING);
+        if (!has_answered(trial, m) && challenge_round_set_has(trial->moved, m))
+            challenge_round_record_outcome(trial, standing, m, CHALLENGE_MISSING);
     trial->height = 0;
 }
 
@@ -78,14 +84,14 @@ static void begin_trial(struct trial *trial, uint32_t members, const struct tria
     trial->until_us = block->rules >= 2 ? block->now_us + CHALLENGE_PATIENCE_US : 0;
 }
 
-static bool is_over(const struct trial *trial, const struct trial_block *block) {
+static bool challenge_round_is_over(const struct trial *trial, const struct trial_block *block) {
     return block->height >= trial->until && block->now_us >= trial->until_us;
 }
 
 void trial_end_block(struct trial *trial, struct standing *standing, const struct trial_block *block,
                      const struct machine_ports *ports) {
     uint64_t interval = block->is_enhanced ? CHALLENGE_INTERVAL_ENHANCED : CHALLENGE_INTERVAL;
-    if (trial->height != 0 && is_over(trial, block)) end_trial(trial, standing);
+    if (trial->height != 0 && challenge_round_is_over(trial, block)) end_trial(trial, standing);
     if (trial->height != 0 || block->height % interval != 0) return;
     begin_trial(trial, standing_members(standing), block, ports);
 }
@@ -106,7 +112,7 @@ void trial_save(const struct trial *trial, uint32_t members, uint32_t rules, str
 static enum status load_set(struct reader *reader, uint32_t members, uint64_t *ret_set) {
     TRY(reader_u64s(reader, UINT64_MAX, ret_set, MEMBERS_MAX / 64));
     for (uint32_t m = members; m < MEMBERS_MAX; m++)
-        if (has(ret_set, m)) return STATUS_BAD_VALUE;
+        if (challenge_round_set_has(ret_set, m)) return STATUS_BAD_VALUE;
     return STATUS_OK;
 }
 
@@ -118,7 +124,7 @@ enum status trial_load(struct trial *trial, uint32_t members, const struct trial
     TRY(reader_u64(reader, &trial->until));
     if (now->rules >= 2) TRY(reader_u64_to(reader, now->now_us + CHALLENGE_PATIENCE_US, &trial->until_us));
     uint64_t window = trial->until - trial->height;
-    if (is_over(trial, now) || (window != CHALLENGE_WINDOW && window != CHALLENGE_WINDOW_ENHANCED))
+    if (challenge_round_is_over(trial, now) || (window != CHALLENGE_WINDOW && window != CHALLENGE_WINDOW_ENHANCED))
         return STATUS_BAD_VALUE;
     TRY(load_set(reader, members, trial->answered));
     TRY(load_set(reader, members, trial->moved));

@@ -6,7 +6,7 @@
 
 enum { CHAIN_DIGITS = 2 * HASH_BYTES };
 
-static bool is_plain(const char *text) {
+static bool peer_info_is_plain(const char *text) {
     for (; *text != '\0'; text++)
         if (*text <= ' ' || *text > '~') return false;
     return true;
@@ -16,7 +16,7 @@ void acquaintance_words(const struct node_config *config, char ret_words[TRANSPO
     char chain[CHAIN_DIGITS + 1];
     const char *address = config->peers[config->member];
     bytes_to_hex(config->chain.bytes, HASH_BYTES, chain);
-    (void)snprintf(ret_words, TRANSPORT_WORDS_BYTES, "%s %s", chain, is_plain(address) ? address : "");
+    (void)snprintf(ret_words, TRANSPORT_WORDS_BYTES, "%s %s", chain, peer_info_is_plain(address) ? address : "");
 }
 
 const char *acquaintance_address(const struct transport_acquaintance *acquaintance) {
@@ -25,7 +25,7 @@ const char *acquaintance_address(const struct transport_acquaintance *acquaintan
     uint16_t port;
     if (!acquaintance->has_words || strlen(words) <= CHAIN_DIGITS + 1 || words[CHAIN_DIGITS] != ' ') return NULL;
     const char *address = words + CHAIN_DIGITS + 1;
-    return is_plain(address) && config_address_split(address, host, &port) == STATUS_OK ? address : NULL;
+    return peer_info_is_plain(address) && config_address_split(address, host, &port) == STATUS_OK ? address : NULL;
 }
 
 static bool is_of_another_group(const struct hash *chain, const char *words) {

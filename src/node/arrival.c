@@ -62,7 +62,7 @@ struct taking {
     const struct hash *chain;
 };
 
-static enum status take_batch(void *context, struct slice bytes, struct slice body, struct slice contents) {
+static enum status arrival_take_batch(void *context, struct slice bytes, struct slice body, struct slice contents) {
     const struct taking *taking = context;
     struct header header;
     struct hash hash;
@@ -81,7 +81,7 @@ static enum status arrival_take_item(void *context, uint64_t number, const struc
     return STATUS_OK;
 }
 
-static enum status take_block(void *context, const struct hash *hash, struct slice bytes) {
+static enum status arrival_take_block(void *context, const struct hash *hash, struct slice bytes) {
     const struct taking *taking = context;
     struct block block;
     struct hash found;
@@ -90,7 +90,7 @@ static enum status take_block(void *context, const struct hash *hash, struct sli
     return STATUS_OK;
 }
 
-static enum status take_certificate(void *context, struct slice bytes) {
+static enum status arrival_take_certificate(void *context, struct slice bytes) {
     const struct taking *taking = context;
     struct vote_certificate certificate;
     struct reader reader = reader_of(bytes);
@@ -99,13 +99,13 @@ static enum status take_certificate(void *context, struct slice bytes) {
     return STATUS_OK;
 }
 
-static enum status take_vote(void *context, const struct vote *vote) {
+static enum status arrival_take_vote(void *context, const struct vote *vote) {
     const struct taking *taking = context;
     taking->storage.persist_vote(taking->storage.context, vote);
     return STATUS_OK;
 }
 
-static enum status take_proof(void *context, struct slice bytes) {
+static enum status arrival_take_proof(void *context, struct slice bytes) {
     const struct taking *taking = context;
     struct proof proof;
     TRY(proof_read(bytes, taking->chain, &proof));
@@ -113,21 +113,21 @@ static enum status take_proof(void *context, struct slice bytes) {
     return STATUS_OK;
 }
 
-static enum status take_waiting(struct node *node, struct ledger *ledger) {
+static enum status arrival_take_waiting(struct node *node, struct ledger *ledger) {
     struct taking taking = {ledger_storage(ledger), &node->config->chain};
     const struct ledger_visitor visitor = {.context = &taking,
-                                           .batch = take_batch,
+                                           .batch = arrival_take_batch,
                                            .waiting = arrival_take_item,
-                                           .block = take_block,
-                                           .certificate = take_certificate,
-                                           .vote = take_vote,
-                                           .proof = take_proof};
+                                           .block = arrival_take_block,
+                                           .certificate = arrival_take_certificate,
+                                           .vote = arrival_take_vote,
+                                           .proof = arrival_take_proof};
     return ledger_visit(node->ledger, &visitor);
 }
 
 /* --- the new ledger --- */
 
-static enum status fill(struct node *node, struct ledger *ledger, const struct machine *machine) {
+static enum status arrival_fill_ledger(struct node *node, struct ledger *ledger, const struct machine *machine) {
     const struct arrival *arrival = &node->arrival;
     const struct ledger_beginning beginning = {.machine = machine,
                                                .record = arrival->record,
@@ -135,7 +135,7 @@ static enum status fill(struct node *node, struct ledger *ledger, const struct m
                                                .certificate =
                                                    slice_of(arrival->certificate, arrival->certificate_bytes)};
     TRY(ledger_begin(ledger, &beginning, node->pieces, CERTIFICATE_BYTES_MAX));
-    TRY(take_waiting(node, ledger));
+    TRY(arrival_take_waiting(node, ledger));
     return ledger_commit(ledger);
 }
 
@@ -148,13 +148,13 @@ void node_remove_ledger(const char *path) {
     }
 }
 
-static enum status make_ledger(struct node *node, const char *path, const struct machine *machine) {
+static enum status arrival_make_ledger(struct node *node, const char *path, const struct machine *machine) {
     char detail[DETAIL_BYTES] = "";
     struct ledger *ledger = NULL;
     node_remove_ledger(path);
     enum status status =
         ledger_open(path, &node->config->chain, node->config->member, &ledger, detail, sizeof detail);
-    if (status == STATUS_OK) status = fill(node, ledger, machine);
+    if (status == STATUS_OK) status = arrival_fill_ledger(node, ledger, machine);
     if (status != STATUS_OK)
         node_log(LOG_ERROR, "can't create a ledger for it: %s", detail[0] != '\0' ? detail : status_text(status));
     ledger_close(ledger);
@@ -170,7 +170,7 @@ static enum status make_from_state(struct node *node, const char *path) {
     enum status status = machine_load_proven(machine, &arrival->record, slice_of(arrival->memory, arrival->bytes));
     if (status != STATUS_OK)
         node_log(LOG_ERROR, "it is certified, but this release can't load it: %s", status_text(status));
-    if (status == STATUS_OK) status = make_ledger(node, path, machine);
+    if (status == STATUS_OK) status = arrival_make_ledger(node, path, machine);
     region_give(memory, bytes);
     return status;
 }
@@ -192,7 +192,7 @@ static enum status keep_old(const struct node *node, uint64_t height) {
     return STATUS_OK;
 }
 
-static enum status put_in_place(struct node *node, const char *path) {
+static enum status arrival_put_in_place(struct node *node, const char *path) {
     char log[CONFIG_PATH_BYTES + 8];
     uint64_t height = ledger_height(node->ledger);
     ledger_close(node->ledger);
@@ -211,7 +211,7 @@ enum status node_begin_again(struct node *node) {
     char path[CONFIG_PATH_BYTES + 8];
     (void)snprintf(path, sizeof path, "%s.new", node->config->ledger_path);
     enum status status = make_from_state(node, path);
-    if (status == STATUS_OK) status = put_in_place(node, path);
+    if (status == STATUS_OK) status = arrival_put_in_place(node, path);
     if (status != STATUS_OK) {
         node_log(LOG_ERROR, "can't start from the snapshot of height %" PRIu64 ": %s; continuing without it",
                  node->arrival.record.height, status_text(status));

@@ -24,8 +24,8 @@ static struct making making_of(struct node *node) {
                            .file = writer_of(node->certificate, CERTIFICATE_BYTES_MAX)};
 }
 
-static enum status make(struct node *node, const struct certificate_capture *capture, uint64_t leaf,
-                        struct slice *ret_file) {
+static enum status certificate_make_file(struct node *node, const struct certificate_capture *capture, uint64_t leaf,
+                                         struct slice *ret_file) {
     struct making making = making_of(node);
     TRY(replica_certificate(node->replica, &making.log, capture, leaf, &making.pieces, &making.file));
     *ret_file = writer_slice(&making.file);
@@ -62,7 +62,7 @@ void node_certificate_certified(struct node *node, uint64_t height) {
     for (uint32_t i = 0; i < CAPTURES_MAX; i++) {
         struct certificate_capture *c = &node->captures[i];
         struct slice file;
-        if (height == 0 || c->height != height || make(node, c, 0, &file) != STATUS_OK) continue;
+        if (height == 0 || c->height != height || certificate_make_file(node, c, 0, &file) != STATUS_OK) continue;
         struct wanted *wanted = wanted_of(node, c->question);
         uint8_t *copy = realloc(wanted->file, file.bytes);
         CHECK(copy != NULL);
@@ -82,11 +82,12 @@ enum status node_certificate(void *context, uint64_t question, struct slice *ret
     TRY(machine_belief_at(machine, question, &belief));
     replica_status(node->replica, &status);
     if (status.certified_height != node->certified_height) return STATUS_NOT_FINAL;
-    if (machine_verdict_index(machine, question, &leaf) == STATUS_OK) return make(node, NULL, leaf, ret_file);
+    if (machine_verdict_index(machine, question, &leaf) == STATUS_OK)
+        return certificate_make_file(node, NULL, leaf, ret_file);
     struct certificate_capture *c;
     if (status.certified_height == machine_height(machine) && status.certified_height > 0) {
         TRY(take_capture(node, question, &c));
-        return make(node, c, 0, ret_file);
+        return certificate_make_file(node, c, 0, ret_file);
     }
     struct wanted *wanted = wanted_of(node, question);
     if (wanted->file_height != 0 && wanted->file_height == status.certified_height) {
@@ -105,7 +106,7 @@ enum status node_certificate_family(void *context, uint32_t family, struct slice
     TRY(machine_family_at(replica_machine(node->replica), family, &closed));
     replica_status(node->replica, &status);
     if (closed.record.bytes == 0 || status.certified_height != node->certified_height) return STATUS_NOT_FINAL;
-    return make(node, NULL, closed.leaf, ret_file);
+    return certificate_make_file(node, NULL, closed.leaf, ret_file);
 }
 
 /* --- snapshots (docs/protocol.md 9) --- */

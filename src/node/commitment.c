@@ -7,7 +7,7 @@
 
 _Static_assert((int)COMMITMENT_SALT_BYTES == (int)HASH_BYTES, "a salt is one hash");
 
-static void add_number(struct sha256 *sha, uint32_t number) {
+static void commitment_add_number(struct sha256 *sha, uint32_t number) {
     uint8_t bytes[4];
     struct writer writer = writer_of(bytes, sizeof bytes);
     writer_put_u32(&writer, number);
@@ -17,7 +17,7 @@ static void add_number(struct sha256 *sha, uint32_t number) {
 /* With its length before it, so that no two questions are the same bytes. */
 static void add_text(struct sha256 *sha, struct slice text) {
     CHECK(text.bytes <= ITEM_BYTES_MAX);
-    add_number(sha, (uint32_t)text.bytes);
+    commitment_add_number(sha, (uint32_t)text.bytes);
     sha256_add(sha, text.data, text.bytes);
 }
 
@@ -26,9 +26,9 @@ static void hash_question(const struct commitment_question *question, struct has
     CHECK(question->hypotheses_count <= HYPOTHESES_MAX);
     sha256_begin(&sha);
     add_text(&sha, question->title);
-    add_number(&sha, question->hypotheses_count);
+    commitment_add_number(&sha, question->hypotheses_count);
     for (uint32_t i = 0; i < question->hypotheses_count; i++) add_text(&sha, question->hypotheses[i]);
-    add_number(&sha, (uint32_t)question->mode);
+    commitment_add_number(&sha, (uint32_t)question->mode);
     add_text(&sha, question->family);
     sha256_end(&sha, ret_hash);
 }
@@ -56,7 +56,8 @@ void commitment_make(const uint8_t secret[SECRET_BYTES], const struct commitment
     crypto_wipe(&salt, sizeof salt);
 }
 
-static bool hides(const uint8_t salt[COMMITMENT_SALT_BYTES], uint32_t hypothesis, const struct hash *commitment) {
+static bool commitment_hides(const uint8_t salt[COMMITMENT_SALT_BYTES], uint32_t hypothesis,
+                             const struct hash *commitment) {
     struct hash hash;
     commitment_of(salt, hypothesis, &hash);
     return hash_equal(&hash, commitment);
@@ -65,9 +66,9 @@ static bool hides(const uint8_t salt[COMMITMENT_SALT_BYTES], uint32_t hypothesis
 enum status commitment_open_salted(const uint8_t salt[COMMITMENT_SALT_BYTES], uint32_t hypotheses_count,
                                    const struct hash *commitment, uint32_t *ret_hypothesis) {
     uint32_t found = OPENING_ORDINARY;
-    if (!hides(salt, found, commitment)) {
+    if (!commitment_hides(salt, found, commitment)) {
         for (found = 0; found < hypotheses_count; found++)
-            if (hides(salt, found, commitment)) break;
+            if (commitment_hides(salt, found, commitment)) break;
         if (found == hypotheses_count) return STATUS_WRONG_OPENING;
     }
     *ret_hypothesis = found;

@@ -72,16 +72,16 @@ enum status config_address_split(const char *address, char *ret_host, uint16_t *
 }
 
 /* What is being read, for the sentence that says what is wrong with it. */
-struct source {
+struct config_source {
     const char *path;
     struct slice text;
     uint32_t line; /* of the key whose value is taken */
 };
 
-typedef enum status take_value(const struct source *source, const json_t *value, struct node_config *config,
+typedef enum status take_value(const struct config_source *source, const json_t *value, struct node_config *config,
                                struct config_detail *ret_detail);
 
-static enum status address_take(const struct source *source, const char *what, const json_t *value,
+static enum status address_take(const struct config_source *source, const char *what, const json_t *value,
                                 char ret_address[CONFIG_ADDRESS_BYTES], struct config_detail *ret_detail) {
     char host[CONFIG_ADDRESS_BYTES];
     uint16_t port;
@@ -98,7 +98,7 @@ static enum status address_take(const struct source *source, const char *what, c
     return STATUS_OK;
 }
 
-static enum status member_take(const struct source *source, const json_t *value, struct node_config *config,
+static enum status member_take(const struct config_source *source, const json_t *value, struct node_config *config,
                                struct config_detail *ret_detail) {
     if (!json_is_integer(value)) {
         config_detail_set(ret_detail, "%s, line %u: \"member\" must be an integer, the number of this member in %s",
@@ -115,18 +115,18 @@ static enum status member_take(const struct source *source, const json_t *value,
     return STATUS_OK;
 }
 
-static enum status listen_take(const struct source *source, const json_t *value, struct node_config *config,
+static enum status listen_take(const struct config_source *source, const json_t *value, struct node_config *config,
                                struct config_detail *ret_detail) {
     return address_take(source, "\"listen\"", value, config->listen, ret_detail);
 }
 
-static enum status api_take(const struct source *source, const json_t *value, struct node_config *config,
+static enum status api_take(const struct config_source *source, const json_t *value, struct node_config *config,
                             struct config_detail *ret_detail) {
     return address_take(source, "\"api\"", value, config->api, ret_detail);
 }
 
 /* One entry a place; those of vacant ones at the end may be missing. */
-static enum status peers_take(const struct source *source, const json_t *peers, struct node_config *config,
+static enum status peers_take(const struct config_source *source, const json_t *peers, struct node_config *config,
                               struct config_detail *ret_detail) {
     uint32_t heads = genesis_heads(&config->genesis);
     size_t count = json_array_size(peers);
@@ -146,7 +146,7 @@ static enum status peers_take(const struct source *source, const json_t *peers, 
     return STATUS_OK;
 }
 
-static enum status log_level_take(const struct source *source, const json_t *value, struct node_config *config,
+static enum status log_level_take(const struct config_source *source, const json_t *value, struct node_config *config,
                                   struct config_detail *ret_detail) {
     if (json_is_string(value) && log_level_parse(json_string_value(value), &config->log_level)) return STATUS_OK;
     config_detail_set(ret_detail,
@@ -155,15 +155,15 @@ static enum status log_level_take(const struct source *source, const json_t *val
     return STATUS_BAD_VALUE;
 }
 
-static enum status log_format_take(const struct source *source, const json_t *value, struct node_config *config,
-                                   struct config_detail *ret_detail) {
+static enum status log_format_take(const struct config_source *source, const json_t *value,
+                                   struct node_config *config, struct config_detail *ret_detail) {
     if (json_is_string(value) && log_format_parse(json_string_value(value), &config->log_format)) return STATUS_OK;
     config_detail_set(ret_detail, "%s, line %u: \"log_format\" must be \"text\" or \"json\"", source->path,
                       source->line);
     return STATUS_BAD_VALUE;
 }
 
-static enum status requests_take(const struct source *source, const json_t *value, struct node_config *config,
+static enum status requests_take(const struct config_source *source, const json_t *value, struct node_config *config,
                                  struct config_detail *ret_detail) {
     json_int_t requests = json_is_integer(value) ? json_integer_value(value) : -1;
     if (requests < 0 || requests > CONFIG_REQUESTS_MAX) {
@@ -175,7 +175,7 @@ static enum status requests_take(const struct source *source, const json_t *valu
     return STATUS_OK;
 }
 
-static enum status retain_take(const struct source *source, const json_t *value, struct node_config *config,
+static enum status retain_take(const struct config_source *source, const json_t *value, struct node_config *config,
                                struct config_detail *ret_detail) {
     json_int_t retain = json_is_integer(value) ? json_integer_value(value) : -1;
     if (retain < 0 || retain > CONFIG_RETAIN_MAX || (retain > 0 && retain < SNAPSHOT_INTERVAL)) {
@@ -194,7 +194,7 @@ const char *config_readers_name(enum config_readers readers) {
     return names[readers];
 }
 
-static enum status readers_take(const struct source *source, const json_t *value, struct node_config *config,
+static enum status readers_take(const struct config_source *source, const json_t *value, struct node_config *config,
                                 struct config_detail *ret_detail) {
     const char *text = json_is_string(value) ? json_string_value(value) : "";
     for (unsigned i = 0; i < CONFIG_READERS_COUNT; i++) {
@@ -211,7 +211,7 @@ static enum status readers_take(const struct source *source, const json_t *value
 
 #define CONFIG_COMETBFT_EXAMPLE "{\"abci\": \"unix://abci.sock\", \"rpc\": \"tcp://127.0.0.1:26657\"}"
 
-static enum status config_take_socket(const struct source *source, const char *text,
+static enum status config_take_socket(const struct config_source *source, const char *text,
                                       char ret_address[CONFIG_ADDRESS_BYTES], struct config_detail *ret_detail) {
     struct abci_address address;
     char why[CONFIG_PATH_BYTES];
@@ -223,8 +223,8 @@ static enum status config_take_socket(const struct source *source, const char *t
     return status;
 }
 
-static enum status config_take_cometbft(const struct source *source, const json_t *value, struct node_config *config,
-                                        struct config_detail *ret_detail) {
+static enum status config_take_cometbft(const struct config_source *source, const json_t *value,
+                                        struct node_config *config, struct config_detail *ret_detail) {
     const char *abci = json_string_value(json_object_get(value, "abci"));
     const char *rpc = json_string_value(json_object_get(value, "rpc"));
     if (abci == NULL || rpc == NULL || json_object_size(value) != 2) {
@@ -316,7 +316,8 @@ static uint32_t line_of_key(struct slice text, const char *name) {
     return 1;
 }
 
-static enum status refuse_unknown(const struct source *source, json_t *json, struct config_detail *ret_detail) {
+static enum status refuse_unknown(const struct config_source *source, json_t *json,
+                                  struct config_detail *ret_detail) {
     char known[256] = "";
     const char *name;
     json_t *value;
@@ -335,7 +336,7 @@ static enum status refuse_unknown(const struct source *source, json_t *json, str
     return STATUS_OK;
 }
 
-static enum status config_from_json(struct source *source, json_t *json, struct node_config *config,
+static enum status config_from_json(struct config_source *source, json_t *json, struct node_config *config,
                                     struct config_detail *ret_detail) {
     if (!json_is_object(json)) {
         config_detail_set(ret_detail, "%s, line 1: the file must be one JSON object: {\"member\": 0, ...}",
@@ -371,7 +372,7 @@ static enum status config_file_load(const char *path, struct node_config *config
             config_detail_set(ret_detail, "%s, line %d: %s", path, error.line, error.text);
             status = STATUS_BAD_FORMAT;
         } else {
-            struct source source = {.path = path, .text = slice_of(text, bytes)};
+            struct config_source source = {.path = path, .text = slice_of(text, bytes)};
             status = config_from_json(&source, json, config, ret_detail);
         }
         json_decref(json);
@@ -380,8 +381,8 @@ static enum status config_file_load(const char *path, struct node_config *config
     return status;
 }
 
-static enum status path_in(const struct node_config *config, const char *name, char ret_path[CONFIG_PATH_BYTES],
-                           struct config_detail *ret_detail) {
+static enum status config_path_in(const struct node_config *config, const char *name,
+                                  char ret_path[CONFIG_PATH_BYTES], struct config_detail *ret_detail) {
     enum status status = config_path(config->directory, name, ret_path, CONFIG_PATH_BYTES);
     if (status != STATUS_OK) config_detail_set(ret_detail, "the path of the member's directory is too long");
     return status;
@@ -405,7 +406,7 @@ static enum status key_take(struct node_config *config, const char *name, uint8_
                             struct config_detail *ret_detail) {
     char path[CONFIG_PATH_BYTES];
     uint8_t key[KEY_BYTES];
-    TRY(path_in(config, name, path, ret_detail));
+    TRY(config_path_in(config, name, path, ret_detail));
     TRY(key_load(path, ret_secret, key, ret_detail));
     return node_config_check_key(config, path, key, ret_detail);
 }
@@ -441,7 +442,7 @@ enum status node_config_learn(struct node_config *config, struct config_detail *
     char path[CONFIG_PATH_BYTES];
     size_t bytes;
     roster_of(&config->genesis, &config->learned);
-    TRY(path_in(config, HANDOVERS_FILE, path, ret_detail));
+    TRY(config_path_in(config, HANDOVERS_FILE, path, ret_detail));
     char *text = malloc(HANDOVER_FILE_BYTES_MAX);
     CHECK(text != NULL);
     enum status status = file_read(path, false, text, HANDOVER_FILE_BYTES_MAX, &bytes, ret_detail);
@@ -455,7 +456,7 @@ enum status node_config_learn(struct node_config *config, struct config_detail *
 static enum status lesser_token_take(struct node_config *config, const char *name,
                                      char ret_token[CONFIG_TOKEN_CHARACTERS + 1], struct config_detail *ret_detail) {
     char path[CONFIG_PATH_BYTES];
-    TRY(path_in(config, name, path, ret_detail));
+    TRY(config_path_in(config, name, path, ret_detail));
     enum status status = token_load(path, ret_token, ret_detail);
     return status == STATUS_NOT_FOUND ? STATUS_OK : status;
 }
@@ -505,17 +506,17 @@ static enum status load_into(struct node_config *config, const char *directory, 
         return STATUS_TOO_LARGE;
     }
     (void)snprintf(config->directory, sizeof config->directory, "%s", directory);
-    TRY(path_in(config, LEDGER_FILE, config->ledger_path, ret_detail));
-    TRY(path_in(config, GENESIS_FILE, path, ret_detail));
+    TRY(config_path_in(config, LEDGER_FILE, config->ledger_path, ret_detail));
+    TRY(config_path_in(config, GENESIS_FILE, path, ret_detail));
     enum status found = genesis_load(path, &config->genesis, ret_detail);
     if (found == STATUS_NOT_FOUND) explain_no_genesis(directory, ret_detail);
     if (found != STATUS_OK) return found;
     genesis_chain(&config->genesis, &config->chain);
-    TRY(path_in(config, CONFIG_FILE, path, ret_detail));
+    TRY(config_path_in(config, CONFIG_FILE, path, ret_detail));
     if (node_config_is_misplaced(directory, ret_detail)) return STATUS_NOT_FOUND;
     TRY(config_file_load(path, config, ret_detail));
     if (parts == LOAD_PUBLIC) return STATUS_OK;
-    TRY(path_in(config, TOKEN_FILE, path, ret_detail));
+    TRY(config_path_in(config, TOKEN_FILE, path, ret_detail));
     TRY(token_load(path, config->token, ret_detail));
     if (parts == LOAD_TOKEN) return STATUS_OK;
     TRY(lesser_token_take(config, TOKEN_WRITE_FILE, config->token_write, ret_detail));
@@ -525,8 +526,8 @@ static enum status load_into(struct node_config *config, const char *directory, 
     return learned == STATUS_NOT_FOUND ? STATUS_OK : learned;
 }
 
-static enum status load(const char *directory, enum load_parts parts, struct node_config *ret_config,
-                        struct config_detail *ret_detail) {
+static enum status config_load_directory(const char *directory, enum load_parts parts, struct node_config *ret_config,
+                                         struct config_detail *ret_detail) {
     struct node_config *config = calloc(1, sizeof *config);
     CHECK(config != NULL);
     enum status status = load_into(config, directory, parts, ret_detail);
@@ -538,17 +539,17 @@ static enum status load(const char *directory, enum load_parts parts, struct nod
 
 enum status node_config_load(const char *directory, struct node_config *ret_config,
                              struct config_detail *ret_detail) {
-    return load(directory, LOAD_KEY, ret_config, ret_detail);
+    return config_load_directory(directory, LOAD_KEY, ret_config, ret_detail);
 }
 
 enum status node_config_load_client(const char *directory, struct node_config *ret_config,
                                     struct config_detail *ret_detail) {
-    return load(directory, LOAD_TOKEN, ret_config, ret_detail);
+    return config_load_directory(directory, LOAD_TOKEN, ret_config, ret_detail);
 }
 
 enum status node_config_load_public(const char *directory, struct node_config *ret_config,
                                     struct config_detail *ret_detail) {
-    return load(directory, LOAD_PUBLIC, ret_config, ret_detail);
+    return config_load_directory(directory, LOAD_PUBLIC, ret_config, ret_detail);
 }
 
 void node_config_wipe(struct node_config *config) {
@@ -562,7 +563,7 @@ void node_config_wipe(struct node_config *config) {
 
 enum status node_config_write(const struct node_config *config, struct config_detail *ret_detail) {
     char path[CONFIG_PATH_BYTES];
-    TRY(path_in(config, CONFIG_FILE, path, ret_detail));
+    TRY(config_path_in(config, CONFIG_FILE, path, ret_detail));
     json_t *peers = json_array();
     for (uint32_t i = 0; i < config->genesis.members; i++) {
         const char *peer = config->peers[i];

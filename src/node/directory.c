@@ -48,7 +48,8 @@ void directory_release(int hold) {
     if (hold >= 0) (void)close(hold);
 }
 
-static enum status leave(const char *directory, size_t mark, uint32_t *left, struct config_detail *ret_detail) {
+static enum status directory_leave_mark(const char *directory, size_t mark, uint32_t *left,
+                                        struct config_detail *ret_detail) {
     char path[CONFIG_PATH_BYTES];
     enum status status = config_path(directory, MARKS[mark].name, path, sizeof path);
     if (status != STATUS_OK) {
@@ -63,7 +64,7 @@ static enum status leave(const char *directory, size_t mark, uint32_t *left, str
 enum status directory_mark_restored(const char *directory, uint32_t *ret_left, struct config_detail *ret_detail) {
     uint32_t left = 0;
     for (size_t i = 0; i < sizeof MARKS / sizeof MARKS[0]; i++) {
-        enum status status = leave(directory, i, &left, ret_detail);
+        enum status status = directory_leave_mark(directory, i, &left, ret_detail);
         if (status == STATUS_OK) continue;
         directory_unmark(directory, left);
         return status;

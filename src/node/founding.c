@@ -12,19 +12,19 @@
 #include "node/keys.h"
 #include "node/state.h"
 
-static void put_chunk(void *context, struct slice chunk) {
+static void founding_put_chunk(void *context, struct slice chunk) {
     struct writer *writer = context;
     writer_put(writer, chunk.data, chunk.bytes);
 }
 
 /* What the state of the new chain commits to is its own snapshot of it, and no longer the founding state. */
-static enum status fill(struct node *node, const struct machine *machine) {
+static enum status founding_fill_ledger(struct node *node, const struct machine *machine) {
     struct ledger_beginning beginning = {.machine = machine};
     machine_snapshot(machine, &beginning.record);
     uint8_t *bytes = malloc(beginning.record.bytes);
     if (bytes == NULL) return STATUS_NO_SPACE;
     struct writer writer = writer_of(bytes, beginning.record.bytes);
-    machine_save(machine, put_chunk, &writer);
+    machine_save(machine, founding_put_chunk, &writer);
     CHECK(writer_status(&writer) == STATUS_OK && writer.bytes == beginning.record.bytes);
     beginning.bytes = writer_slice(&writer);
     enum status status = ledger_begin(node->ledger, &beginning, NULL, 0);
@@ -32,14 +32,14 @@ static enum status fill(struct node *node, const struct machine *machine) {
     return status == STATUS_OK ? ledger_commit(node->ledger) : status;
 }
 
-static enum status found(struct node *node, struct slice state) {
+static enum status founding_from_state(struct node *node, struct slice state) {
     const struct genesis *genesis = &node->config->genesis;
     size_t bytes = machine_bytes(genesis);
     void *memory = region_take(bytes);
     if (memory == NULL) return STATUS_NO_SPACE;
     struct machine *machine = machine_init(memory, bytes, genesis);
     enum status status = machine_found(machine, state);
-    if (status == STATUS_OK) status = fill(node, machine);
+    if (status == STATUS_OK) status = founding_fill_ledger(node, machine);
     region_give(memory, bytes);
     return status;
 }
@@ -76,7 +76,7 @@ enum status node_found(struct node *node) {
     if (!genesis_succeeds(&node->config->genesis)) return expect_no_state(path);
     enum status status = read_state(node, path, &state);
     if (status == STATUS_OK) {
-        status = found(node, state);
+        status = founding_from_state(node, state);
         free((void *)(uintptr_t)state.data);
     }
     if (status == STATUS_OK) {

@@ -15,7 +15,8 @@ enum { GENESIS_JSON_VERSION = 1 };
 
 /* --- Reading --- */
 
-static enum status refuse(const char *path, const char *what, enum status status, struct config_detail *ret_detail) {
+static enum status genesis_json_refuse(const char *path, const char *what, enum status status,
+                                       struct config_detail *ret_detail) {
     config_detail_set(ret_detail, "%s: %s", path, what);
     return status;
 }
@@ -85,7 +86,7 @@ static enum status vacant_from_json(const char *path, json_int_t vacant, struct 
 static enum status rules_from_json(const char *path, json_int_t rules, struct genesis *genesis,
                                    struct config_detail *ret_detail) {
     if (rules < RULES_FIRST || rules > UINT32_MAX)
-        return refuse(path, "\"rules\" must be 1 or higher", STATUS_BAD_VALUE, ret_detail);
+        return genesis_json_refuse(path, "\"rules\" must be 1 or higher", STATUS_BAD_VALUE, ret_detail);
     genesis->rules = (uint32_t)rules;
     if (rules_known(genesis->rules)) return STATUS_OK;
     config_detail_set(ret_detail,
@@ -97,9 +98,10 @@ static enum status rules_from_json(const char *path, json_int_t rules, struct ge
 static enum status engine_from_json(const char *path, const char *name, struct genesis *genesis,
                                     struct config_detail *ret_detail) {
     if (engine_parse(slice_of_text(name), &genesis->engine) != STATUS_OK)
-        return refuse(path, "\"engine\" must be \"native\" or \"cometbft\"", STATUS_BAD_VALUE, ret_detail);
+        return genesis_json_refuse(path, "\"engine\" must be \"native\" or \"cometbft\"", STATUS_BAD_VALUE,
+                                   ret_detail);
     if (genesis->engine == ENGINE_NATIVE || genesis->rules >= ENGINE_RULES_MIN) return STATUS_OK;
-    return refuse(path, "this \"engine\" needs \"rules\" 3 or higher", STATUS_BAD_VALUE, ret_detail);
+    return genesis_json_refuse(path, "this \"engine\" needs \"rules\" 3 or higher", STATUS_BAD_VALUE, ret_detail);
 }
 
 /* What a successor goes on from; without the key there is nothing. */
@@ -119,9 +121,10 @@ static enum status after_from_json(const char *path, json_t *json, struct predec
     }
     for (size_t i = 0; i < 3; i++)
         if (bytes_from_hex(slice_of(texts[i], bytes[i]), hashes[i], HASH_BYTES) != STATUS_OK)
-            return refuse(path, "a hash in \"after\" is not 64 hex digits", STATUS_BAD_FORMAT, ret_detail);
+            return genesis_json_refuse(path, "a hash in \"after\" is not 64 hex digits", STATUS_BAD_FORMAT,
+                                       ret_detail);
     if (height < 1 || state_bytes < 1)
-        return refuse(path, "a number in \"after\" is below 1", STATUS_BAD_VALUE, ret_detail);
+        return genesis_json_refuse(path, "a number in \"after\" is below 1", STATUS_BAD_VALUE, ret_detail);
     after->height = (uint64_t)height;
     after->state_bytes = (uint64_t)state_bytes;
     return STATUS_OK;
@@ -143,22 +146,25 @@ static enum status genesis_from_json(const char *path, json_t *json, struct gene
                        &version, "name", &texts[0], &bytes[0], "created", &texts[1], &bytes[1], "threshold",
                        &texts[2], &bytes[2], "state_bytes_max", &state_bytes, "members", &members, "vacant", &vacant,
                        "rules", &rules, "after", &after, "engine", &engine) != 0) {
-        return refuse(path, error.text, STATUS_BAD_FORMAT, ret_detail);
+        return genesis_json_refuse(path, error.text, STATUS_BAD_FORMAT, ret_detail);
     }
-    if (version != GENESIS_JSON_VERSION) return refuse(path, "\"credimus\" must be 1", STATUS_VERSION, ret_detail);
+    if (version != GENESIS_JSON_VERSION)
+        return genesis_json_refuse(path, "\"credimus\" must be 1", STATUS_VERSION, ret_detail);
     if (copy_name(texts[0], bytes[0], genesis->name) != STATUS_OK) {
-        return refuse(path, "the name is longer than 64 bytes", STATUS_TOO_LARGE, ret_detail);
+        return genesis_json_refuse(path, "the name is longer than 64 bytes", STATUS_TOO_LARGE, ret_detail);
     }
     enum status status = rfc3339_read_strict(slice_of(texts[1], bytes[1]), &genesis->created_us);
     if (status != STATUS_OK) {
-        return refuse(path, "\"created\" must be a time like 2026-01-02T03:04:05.000006Z", status, ret_detail);
+        return genesis_json_refuse(path, "\"created\" must be a time like 2026-01-02T03:04:05.000006Z", status,
+                                   ret_detail);
     }
     status = threshold_parse(slice_of(texts[2], bytes[2]), &genesis->threshold);
     if (status != STATUS_OK) {
-        return refuse(path, "\"threshold\" must be a fraction like 3/4, above 2/3 and at most 1", status, ret_detail);
+        return genesis_json_refuse(path, "\"threshold\" must be a fraction like 3/4, above 2/3 and at most 1", status,
+                                   ret_detail);
     }
     if (state_bytes < (json_int_t)STATE_BYTES_MIN || state_bytes > (json_int_t)STATE_BYTES_MAX) {
-        return refuse(path, "\"state_bytes_max\" is out of range", STATUS_BAD_VALUE, ret_detail);
+        return genesis_json_refuse(path, "\"state_bytes_max\" is out of range", STATUS_BAD_VALUE, ret_detail);
     }
     genesis->state_bytes_max = (uint64_t)state_bytes;
     TRY(rules_from_json(path, rules, genesis, ret_detail));
@@ -172,14 +178,15 @@ static enum status genesis_from_json(const char *path, json_t *json, struct gene
 static enum status genesis_judge(const char *path, const struct genesis *genesis, struct config_detail *ret_detail) {
     enum status status = genesis_valid(genesis);
     if (status == STATUS_DUPLICATE) {
-        return refuse(path, "two members have the same name or the same key", status, ret_detail);
+        return genesis_json_refuse(path, "two members have the same name or the same key", status, ret_detail);
     }
     if (status == STATUS_BAD_KEY)
-        return refuse(path, "a member's key is not a usable Ed25519 key", status, ret_detail);
+        return genesis_json_refuse(path, "a member's key is not a usable Ed25519 key", status, ret_detail);
     if (status == STATUS_BAD_FORMAT) {
-        return refuse(path, "a name is empty or contains spaces, '+' or control characters", status, ret_detail);
+        return genesis_json_refuse(path, "a name is empty or contains spaces, '+' or control characters", status,
+                                   ret_detail);
     }
-    return status == STATUS_OK ? status : refuse(path, status_text(status), status, ret_detail);
+    return status == STATUS_OK ? status : genesis_json_refuse(path, status_text(status), status, ret_detail);
 }
 
 enum status genesis_take(const char *path, json_t *json, struct genesis *ret_genesis,

@@ -42,8 +42,8 @@ enum status json_file_create(const char *path, unsigned mode, json_t *json, stru
     return status;
 }
 
-static enum status take_address(const char *path, const json_t *address, uint32_t place, struct group_file *group,
-                                struct config_detail *ret_detail) {
+static enum status group_file_take_address(const char *path, const json_t *address, uint32_t place,
+                                           struct group_file *group, struct config_detail *ret_detail) {
     char host[CONFIG_ADDRESS_BYTES];
     uint16_t port;
     const char *text = json_is_string(address) ? json_string_value(address) : "";
@@ -57,20 +57,20 @@ static enum status take_address(const char *path, const json_t *address, uint32_
     return status;
 }
 
-static enum status take_addresses(const char *path, const json_t *addresses, struct group_file *group,
-                                  struct config_detail *ret_detail) {
+static enum status group_file_take_addresses(const char *path, const json_t *addresses, struct group_file *group,
+                                             struct config_detail *ret_detail) {
     if (!json_is_array(addresses) || json_array_size(addresses) > group->genesis.members) {
         config_detail_set(ret_detail, "%s: \"addresses\" must be an array of at most %u entries, one per place", path,
                           group->genesis.members);
         return STATUS_BAD_VALUE;
     }
     for (uint32_t i = 0; i < json_array_size(addresses); i++)
-        TRY(take_address(path, json_array_get(addresses, i), i, group, ret_detail));
+        TRY(group_file_take_address(path, json_array_get(addresses, i), i, group, ret_detail));
     return STATUS_OK;
 }
 
-static enum status take_handovers(const char *path, const char *text, struct group_file *group,
-                                  struct config_detail *ret_detail) {
+static enum status group_file_take_handovers(const char *path, const char *text, struct group_file *group,
+                                             struct config_detail *ret_detail) {
     uint64_t lines;
     uint8_t *scratch = malloc(HANDOVER_BYTES_MAX);
     CHECK(scratch != NULL);
@@ -86,8 +86,8 @@ static enum status take_handovers(const char *path, const char *text, struct gro
     return STATUS_OK;
 }
 
-static enum status take_group(const char *path, json_t *json, struct group_file *group,
-                              struct config_detail *ret_detail) {
+static enum status group_file_take_group(const char *path, json_t *json, struct group_file *group,
+                                         struct config_detail *ret_detail) {
     json_int_t version;
     json_t *genesis, *addresses;
     const char *handovers = NULL;
@@ -104,12 +104,12 @@ static enum status take_group(const char *path, json_t *json, struct group_file 
     TRY(genesis_take(path, genesis, &group->genesis, ret_detail));
     genesis_chain(&group->genesis, &group->chain);
     roster_of(&group->genesis, &group->roster);
-    TRY(take_addresses(path, addresses, group, ret_detail));
-    return handovers != NULL ? take_handovers(path, handovers, group, ret_detail) : STATUS_OK;
+    TRY(group_file_take_addresses(path, addresses, group, ret_detail));
+    return handovers != NULL ? group_file_take_handovers(path, handovers, group, ret_detail) : STATUS_OK;
 }
 
-static enum status take_genesis(const char *path, json_t *json, struct group_file *group,
-                                struct config_detail *ret_detail) {
+static enum status group_file_take_genesis(const char *path, json_t *json, struct group_file *group,
+                                           struct config_detail *ret_detail) {
     TRY(genesis_take(path, json, &group->genesis, ret_detail));
     genesis_chain(&group->genesis, &group->chain);
     roster_of(&group->genesis, &group->roster);
@@ -122,7 +122,7 @@ enum status group_file_load(const char *path, struct group_file **ret_group, str
     struct group_file *group = calloc(1, sizeof *group);
     CHECK(group != NULL);
     bool is_group = json_object_get(json, GROUP_MARK) != NULL;
-    enum status status = (is_group ? take_group : take_genesis)(path, json, group, ret_detail);
+    enum status status = (is_group ? group_file_take_group : group_file_take_genesis)(path, json, group, ret_detail);
     json_decref(json);
     if (status == STATUS_OK)
         *ret_group = group;

@@ -3,7 +3,7 @@
 
 #include "node/state.h"
 
-static const char *name_of(enum damage_kind kind) {
+static const char *health_name_of(enum damage_kind kind) {
     switch (kind) {
     case DAMAGE_BATCH: return "batch";
     case DAMAGE_BLOCK: return "block";
@@ -21,9 +21,9 @@ void node_tell_health(struct node *node) {
         node_log(LOG_WARNING,
                  "the ledger is damaged on disk: %" PRIu32 " rows don't match their hashes (%s %" PRIu64
                  "); fetching them from the other members",
-                 now.damaged, name_of(now.last.kind), now.last.number);
+                 now.damaged, health_name_of(now.last.kind), now.last.number);
     if (now.damaged == 0)
         node_log(LOG_WARNING,
                  "the ledger was damaged on disk: %" PRIu64 " rows repaired since startup, most recently %s %" PRIu64,
-                 now.mended, name_of(now.last.kind), now.last.number);
+                 now.mended, health_name_of(now.last.kind), now.last.number);
 }

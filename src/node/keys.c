@@ -26,7 +26,7 @@ enum {
     SECRET_FILE_BYTES_MAX = 256,
 };
 
-static enum status write_all(int file, struct slice bytes) {
+static enum status keys_write_all(int file, struct slice bytes) {
     while (bytes.bytes > 0) {
         ssize_t written = write(file, bytes.data, bytes.bytes);
         if (written < 0 && errno == EINTR) continue;
@@ -49,7 +49,7 @@ enum status file_sync_name(const char *path) {
 static enum status fill_and_sync(int file, const char *path, unsigned mode, struct slice bytes) {
     /* The mode given to open is narrowed by the umask. */
     if (fchmod(file, mode) != 0) return STATUS_IO;
-    TRY(write_all(file, bytes));
+    TRY(keys_write_all(file, bytes));
     if (fsync(file) != 0) return STATUS_IO;
     return file_sync_name(path);
 }
@@ -73,7 +73,7 @@ enum status file_create(const char *path, unsigned mode, struct slice bytes, str
 }
 
 /* Reads to the end; STATUS_TOO_LARGE when there is more than fits. */
-static enum status read_all(int file, void *data, size_t capacity, size_t *ret_bytes) {
+static enum status keys_read_all(int file, void *data, size_t capacity, size_t *ret_bytes) {
     size_t bytes = 0;
     for (;;) {
         uint8_t beyond;
@@ -126,7 +126,7 @@ enum status file_read(const char *path, bool secret, void *ret_data, size_t capa
                       struct config_detail *ret_detail) {
     int file;
     TRY(file_open(path, secret, &file, ret_detail));
-    enum status status = read_all(file, ret_data, capacity, ret_bytes);
+    enum status status = keys_read_all(file, ret_data, capacity, ret_bytes);
     if (status == STATUS_TOO_LARGE) config_detail_set(ret_detail, "%s is longer than %zu bytes", path, capacity);
     if (status == STATUS_IO) config_detail_set(ret_detail, "%s cannot be read: %s", path, strerror(errno));
     (void)close(file);
@@ -213,7 +213,7 @@ static enum status write_over(int file) {
     if (about.st_nlink > 0) return STATUS_OK;
     for (off_t left = about.st_size; left > 0; left -= (off_t)sizeof zeros) {
         size_t bytes = left < (off_t)sizeof zeros ? (size_t)left : sizeof zeros;
-        TRY(write_all(file, slice_of(zeros, bytes)));
+        TRY(keys_write_all(file, slice_of(zeros, bytes)));
     }
     return fsync(file) == 0 ? STATUS_OK : STATUS_IO;
 }
@@ -260,7 +260,7 @@ static bool holds_key(const char *path, const uint8_t key[KEY_BYTES]) {
 }
 
 /* `key` names a whole file at any moment: its second name is made first, and then the first one moves in one go. */
-static enum status rotate(const struct rotation *rotation) {
+static enum status keys_run_rotation(const struct rotation *rotation) {
     struct config_detail detail;
     /* What can't be written over at least makes room. */
     if (secret_destroy(rotation->old, &detail) != STATUS_OK && unlink(rotation->old) != 0 && errno != ENOENT)
@@ -279,7 +279,7 @@ enum status key_rotate(const char *directory, const uint8_t key[KEY_BYTES], stru
         config_detail_set(ret_detail, "%s is not the expected key", rotation.next);
         return STATUS_NOT_FOUND;
     }
-    enum status status = rotate(&rotation);
+    enum status status = keys_run_rotation(&rotation);
     if (status != STATUS_OK)
         config_detail_set(ret_detail, "%s can't replace %s: %s", rotation.next, rotation.key, strerror(errno));
     return status;

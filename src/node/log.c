@@ -72,14 +72,14 @@ static size_t character_bytes(const char *at) {
 }
 
 /* Those of ASCII, DEL, and those that UTF-8 writes as C2 80 .. C2 9F: they steer terminals. */
-static bool is_control(const char *at, size_t bytes) {
+static bool log_is_control(const char *at, size_t bytes) {
     const unsigned char *byte = (const unsigned char *)at;
     return bytes == 1 ? *byte < ' ' || *byte == 0x7f : bytes == 2 && byte[0] == 0xc2 && byte[1] < 0xa0;
 }
 
 /* One character of a message, as it may stand in a line. Returns the bytes written, at most 2 for one byte read. */
-static size_t put_character(enum log_format format, const char *at, size_t bytes, char *line) {
-    if (bytes == 0 || is_control(at, bytes) || utf8_reorders(slice_of(at, bytes))) {
+static size_t log_put_character(enum log_format format, const char *at, size_t bytes, char *line) {
+    if (bytes == 0 || log_is_control(at, bytes) || utf8_reorders(slice_of(at, bytes))) {
         line[0] = '?';
         return 1;
     }
@@ -100,7 +100,7 @@ size_t log_line(enum log_format format, enum log_level level, uint64_t time_us, 
     size_t bytes = (size_t)head;
     for (const char *at = message; *at != '\0' && bytes + 2 * UTF8_BYTES_MAX < LOG_LINE_BYTES;) {
         size_t character = character_bytes(at);
-        bytes += put_character(format, at, character, ret_line + bytes);
+        bytes += log_put_character(format, at, character, ret_line + bytes);
         at += character > 0 ? character : 1;
     }
     (void)snprintf(ret_line + bytes, LOG_LINE_BYTES - bytes, "%s", end);
@@ -108,7 +108,7 @@ size_t log_line(enum log_format format, enum log_level level, uint64_t time_us, 
 }
 
 /* In one write, so that lines of several processes on one file do not mix. */
-static void write_line(const char *line, size_t bytes) {
+static void log_write_line(const char *line, size_t bytes) {
     while (bytes > 0) {
         ssize_t written = write(STDERR_FILENO, line, bytes);
         if (written <= 0) return; /* nobody can be told */
@@ -128,7 +128,7 @@ void node_log(enum log_level level, const char *format, ...) {
     (void)vsnprintf(message, sizeof message, format, arguments);
     va_end(arguments);
     uint64_t now_us = (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
-    write_line(line, log_line(settings.format, level, now_us, message, line));
+    log_write_line(line, log_line(settings.format, level, now_us, message, line));
 }
 
 #define PACE_US UINT64_C(1000000)

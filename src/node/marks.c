@@ -89,7 +89,7 @@ static struct ledger_reach reach_of(const struct node *node) {
 }
 
 /* Whether the ledger knows less than the witness of the last life, if there is one of this key. */
-static bool is_behind(const struct node *node, const struct witness_record *kept) {
+static bool marks_ledger_is_behind(const struct node *node, const struct witness_record *kept) {
     struct ledger_reach reach = reach_of(node);
     bool is_ours =
         hash_equal(&kept->chain, &node->config->chain) && memcmp(kept->key, node_own_key(node), KEY_BYTES) == 0;
@@ -109,7 +109,7 @@ static bool is_in_doubt(const struct node *node, enum status read, const struct 
         node_log(LOG_WARNING, "part of the ledger may be lost: %s", doubt);
         return true;
     }
-    if (read == STATUS_OK) return is_behind(node, kept);
+    if (read == STATUS_OK) return marks_ledger_is_behind(node, kept);
     if (read == STATUS_NOT_FOUND) return false;
     node_log(LOG_WARNING, "part of the ledger may be lost: can't check, because the file %s is unreadable",
              WITNESS_FILE);

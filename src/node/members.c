@@ -24,15 +24,15 @@ const char *node_member_name(const struct node *node, uint32_t member) {
 /* --- the own key --- */
 
 /* A secret is its seed and then its key (crypto/ed25519.h). */
-static const uint8_t *key_of(const uint8_t secret[SECRET_BYTES]) { return secret + SECRET_BYTES - KEY_BYTES; }
+static const uint8_t *members_key_of(const uint8_t secret[SECRET_BYTES]) { return secret + SECRET_BYTES - KEY_BYTES; }
 
-const uint8_t *node_own_key(const struct node *node) { return key_of(node->config->secret); }
+const uint8_t *node_own_key(const struct node *node) { return members_key_of(node->config->secret); }
 
 static bool next_is_due(const struct node *node) {
     const struct node_config *config = node->config;
     const struct roster *roster = replica_roster(node->replica);
     return config->has_next_secret && roster_has(roster, config->member) &&
-           memcmp(key_of(config->next_secret), roster->keys[config->member], KEY_BYTES) == 0;
+           memcmp(members_key_of(config->next_secret), roster->keys[config->member], KEY_BYTES) == 0;
 }
 
 void node_take_key(struct node *node) {
@@ -40,7 +40,7 @@ void node_take_key(struct node *node) {
     struct config_detail detail;
     if (!next_is_due(node)) return;
     node_keep_salts(node);
-    enum status status = key_rotate(config->directory, key_of(config->next_secret), &detail);
+    enum status status = key_rotate(config->directory, members_key_of(config->next_secret), &detail);
     memcpy(config->old_secret, config->secret, SECRET_BYTES);
     memcpy(config->secret, config->next_secret, SECRET_BYTES);
     crypto_wipe(config->next_secret, sizeof config->next_secret);

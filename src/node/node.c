@@ -44,8 +44,8 @@ struct replica_time node_now(struct node *node) {
 
 /* --- the turn --- */
 
-static void on_timer(uv_timer_t *timer);
-static void stop(struct node *node, int exit_status);
+static void node_on_timer(uv_timer_t *timer);
+static void node_stop(struct node *node, int exit_status);
 
 static void arm_timer(struct node *node) {
     uint64_t deadline_us = turn_deadline_us(&node->turn);
@@ -56,10 +56,10 @@ static void arm_timer(struct node *node) {
     }
     uint64_t wait_ms = deadline_us <= now_us ? 0 : (deadline_us - now_us + 999) / 1000;
     uv_update_time(node->loop);
-    uv_timer_start(&node->timer, on_timer, wait_ms, 0);
+    uv_timer_start(&node->timer, node_on_timer, wait_ms, 0);
 }
 
-static enum status commit(void *context) {
+static enum status node_commit_turn(void *context) {
     struct node *node = context;
     if (node->lane_moved) (void)node_mark_amnesia(node); /* it is tried again after the commit */
     return ledger_commit(node->ledger);
@@ -72,7 +72,7 @@ static void note_certified(struct node *node) {
 }
 
 /* Lets go what may leave only now. */
-static void on_durable(void *context) {
+static void node_on_durable(void *context) {
     struct node *node = context;
     if (node->roster_moved) node_take_key(node);
     if (node->lane_moved) node_lane_follow(node);
@@ -106,12 +106,12 @@ static void tell_turn(struct node *node, enum turn_state before) {
         break;
     case TURN_FAILED:
         node_log(LOG_ERROR, "the ledger can't be written (%s): stopping", ledger_error_text(node->ledger));
-        stop(node, 1);
+        node_stop(node, 1);
         break;
     }
 }
 
-static void on_turn(uv_prepare_t *handle) {
+static void node_on_turn(uv_prepare_t *handle) {
     struct node *node = handle->data;
     enum turn_state before = node->turn.state;
     if (node->closing) return;
@@ -126,12 +126,12 @@ static void on_turn(uv_prepare_t *handle) {
         node_log(LOG_INFO, "received the snapshot of height %" PRIu64 ": restarting from it",
                  node->arrival.record.height);
         node->begins_again = true;
-        stop(node, 0);
+        node_stop(node, 0);
     }
     if (!node->closing) arm_timer(node);
 }
 
-static void on_timer(uv_timer_t *timer) {
+static void node_on_timer(uv_timer_t *timer) {
     struct node *node = timer->data;
     enum turn_state before = node->turn.state;
     if (node->closing) return;
@@ -141,12 +141,12 @@ static void on_timer(uv_timer_t *timer) {
 
 /* --- the transport's and http's callbacks --- */
 
-static void on_frame(void *context, uint32_t from, struct slice frame) {
+static void node_on_transport_frame(void *context, uint32_t from, struct slice frame) {
     struct node *node = context;
     if (!node->closing) turn_on_frame(&node->turn, node_now(node), from, frame);
 }
 
-static void on_link(void *context, uint32_t member, bool up) {
+static void node_on_transport_link(void *context, uint32_t member, bool up) {
     struct node *node = context;
     if (node->closing) return;
     node_log(LOG_INFO, "link to %s is %s", node_member_name(node, member), up ? "up" : "down");
@@ -177,7 +177,7 @@ static const char *learning_text(const struct node *node, enum status why) {
     return "; if the members have changed their keys, run: credimus member learn";
 }
 
-static void on_refused(void *context, const char *peer_address, enum status why) {
+static void node_on_transport_refused(void *context, const char *peer_address, enum status why) {
     /* An attacker may knock as often as it likes; the log gets ten lines a second at most. */
     static uint64_t second, lines;
     const struct node *node = context;
@@ -255,11 +255,11 @@ static void backend_each_note(void *context, void (*note)(void *user, uint32_t n
 
 /* --- stopping --- */
 
-static void close_handle(uv_handle_t *handle) {
+static void node_close_handle(uv_handle_t *handle) {
     if (!uv_is_closing(handle)) uv_close(handle, NULL);
 }
 
-static void stop(struct node *node, int exit_status) {
+static void node_stop(struct node *node, int exit_status) {
     if (node->closing) return;
     node->closing = true;
     node->exit_status = exit_status;
@@ -268,18 +268,18 @@ static void stop(struct node *node, int exit_status) {
     if (node->transport != NULL) transport_close(node->transport, NULL, NULL);
     node->http = NULL;
     node->transport = NULL;
-    close_handle((uv_handle_t *)&node->timer);
-    close_handle((uv_handle_t *)&node->patrol);
-    close_handle((uv_handle_t *)&node->prepare);
-    close_handle((uv_handle_t *)&node->interrupted);
-    close_handle((uv_handle_t *)&node->terminated);
+    node_close_handle((uv_handle_t *)&node->timer);
+    node_close_handle((uv_handle_t *)&node->patrol);
+    node_close_handle((uv_handle_t *)&node->prepare);
+    node_close_handle((uv_handle_t *)&node->interrupted);
+    node_close_handle((uv_handle_t *)&node->terminated);
     node_service_close(node);
 }
 
-static void on_signal(uv_signal_t *handle, int number) {
+static void node_on_signal(uv_signal_t *handle, int number) {
     struct node *node = handle->data;
     node_log(LOG_INFO, "stopping on signal %d", number);
-    stop(node, 0);
+    node_stop(node, 0);
 }
 
 /* --- starting --- */
@@ -305,7 +305,8 @@ static enum status open_replica(struct node *node) {
     if (node->replica == NULL) return status;
     turn_init(
         &node->turn, node->replica,
-        &(struct turn_host){.context = node, .commit = commit, .durable = on_durable, .deferred = node_on_deferred});
+        &(struct turn_host){
+            .context = node, .commit = node_commit_turn, .durable = node_on_durable, .deferred = node_on_deferred});
     note_certified(node);
     node->roster_moved = false;
     if (status == STATUS_OK) node_take_key(node);
@@ -314,14 +315,15 @@ static enum status open_replica(struct node *node) {
     return status;
 }
 
-static enum status open_transport(struct node *node) {
+static enum status node_open_transport(struct node *node) {
     char host[CONFIG_ADDRESS_BYTES], detail[TRANSPORT_DETAIL_BYTES];
     uint16_t port;
     TRY(config_address_split(node->config->listen, host, &port));
-    struct transport_config config = {.loop = node->loop,
-                                      .listen_host = host,
-                                      .listen_port = port,
-                                      .callbacks = {node, on_frame, on_link, on_refused}};
+    struct transport_config config = {
+        .loop = node->loop,
+        .listen_host = host,
+        .listen_port = port,
+        .callbacks = {node, node_on_transport_frame, node_on_transport_link, node_on_transport_refused}};
     char words[TRANSPORT_WORDS_BYTES];
     node_transport_config(node, &config);
     acquaintance_words(node->config, words);
@@ -369,7 +371,7 @@ static enum status open_http(struct node *node) {
     return status;
 }
 
-static void open_handles(struct node *node) {
+static void node_open_handles(struct node *node) {
     CHECK(uv_timer_init(node->loop, &node->timer) == 0);
     CHECK(uv_prepare_init(node->loop, &node->prepare) == 0);
     CHECK(uv_signal_init(node->loop, &node->interrupted) == 0);
@@ -384,20 +386,20 @@ static enum status open_all(struct node *node) {
     node->drops_ledger = ledger_is_new(node->ledger);
     TRY(node_found(node));
     TRY(open_replica(node));
-    TRY(open_transport(node));
+    TRY(node_open_transport(node));
     TRY(bridge_attach(node->bridge, node));
     return open_http(node);
 }
 
-static enum status start(struct node *node, bool recover) {
+static enum status node_start(struct node *node, bool recover) {
     enum replica_memory memory;
     TRY(open_all(node));
     node->drops_ledger = false;
     TRY(node_look_for_amnesia(node, recover, &memory));
     /* Last opened, first run: the commit comes before the transport's own flush of the same turn. */
-    uv_prepare_start(&node->prepare, on_turn);
-    uv_signal_start(&node->interrupted, on_signal, SIGINT);
-    uv_signal_start(&node->terminated, on_signal, SIGTERM);
+    uv_prepare_start(&node->prepare, node_on_turn);
+    uv_signal_start(&node->interrupted, node_on_signal, SIGINT);
+    uv_signal_start(&node->terminated, node_on_signal, SIGTERM);
     replica_start(node->replica, node_now(node), memory);
     TRY(node_look_at_replica(node));
     turn_touched(&node->turn);
@@ -447,7 +449,7 @@ static bool library_will_do(void) {
 }
 
 /* How a member is to be run; what it is to be run like next, when it stops to begin again with another ledger. */
-struct running {
+struct node_run_options {
     uv_loop_t loop;
     struct bridge bridge;
     bool recover;
@@ -456,7 +458,7 @@ struct running {
     bool again;
 };
 
-static int run_once(const char *member_dir, struct running *running) {
+static int run_once(const char *member_dir, struct node_run_options *running) {
     struct node *node = calloc(1, sizeof *node);
     CHECK(node != NULL);
     node->config = calloc(1, sizeof *node->config);
@@ -477,8 +479,8 @@ static int run_once(const char *member_dir, struct running *running) {
     }
     node->loop = &running->loop;
     node->bridge = &running->bridge;
-    open_handles(node);
-    if (start(node, running->recover) != STATUS_OK) stop(node, 1);
+    node_open_handles(node);
+    if (node_start(node, running->recover) != STATUS_OK) node_stop(node, 1);
     uv_run(node->loop, UV_RUN_DEFAULT);
     int exit_status = node->exit_status;
     running->again = node->begins_again;
@@ -492,7 +494,7 @@ static int run_once(const char *member_dir, struct running *running) {
 int node_run(const char *member_dir, bool recover, bool wants_history) {
     if (!library_will_do()) return 1;
     raise_descriptor_limit();
-    struct running running = {.recover = recover, .wants_history = wants_history, .takes_snapshots = true};
+    struct node_run_options running = {.recover = recover, .wants_history = wants_history, .takes_snapshots = true};
     int exit_status = uv_loop_init(&running.loop);
     CHECK(exit_status == 0);
     do {

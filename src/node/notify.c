@@ -102,7 +102,7 @@ void notify_status(const char *format, ...) {
 }
 
 /* Plain digits only, as the manager writes them. */
-static bool number_of(const char *name, uint64_t *ret_number) {
+static bool notify_number_of(const char *name, uint64_t *ret_number) {
     const char *text = getenv(name);
     uint64_t number = 0;
     if (text == NULL || *text == '\0') return false;
@@ -118,7 +118,7 @@ static bool number_of(const char *name, uint64_t *ret_number) {
 uint64_t notify_watchdog_us(void) {
     uint64_t every_us;
     uint64_t process;
-    if (!number_of("WATCHDOG_USEC", &every_us)) return 0;
+    if (!notify_number_of("WATCHDOG_USEC", &every_us)) return 0;
     if (getenv("WATCHDOG_PID") == NULL) return every_us;
-    return number_of("WATCHDOG_PID", &process) && process == (uint64_t)getpid() ? every_us : 0;
+    return notify_number_of("WATCHDOG_PID", &process) && process == (uint64_t)getpid() ? every_us : 0;
 }

@@ -105,7 +105,7 @@ static bool has_everybody_followed(const struct node *node) {
     return replica_handover(node->replica, roster->epoch - 1, &handover) == STATUS_OK;
 }
 
-static void destroy(struct node *node) {
+static void old_key_destroy(struct node *node) {
     struct node_config *config = node->config;
     struct config_detail detail;
     char path[CONFIG_PATH_BYTES];
@@ -126,7 +126,7 @@ static void destroy(struct node *node) {
 
 void node_end_old_key(struct node *node) {
     if (!node->config->has_old_secret || node->transport == NULL) return;
-    if (has_everybody_followed(node) && is_all_executed(node) && keeps_salts(node)) destroy(node);
+    if (has_everybody_followed(node) && is_all_executed(node) && keeps_salts(node)) old_key_destroy(node);
 }
 
 void node_keep_salts(struct node *node) {

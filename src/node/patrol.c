@@ -13,7 +13,7 @@ enum {
 
 static void on_patrol(uv_timer_t *timer);
 
-static void rest(struct node *node, uint64_t rest_ms) {
+static void scrub_schedule(struct node *node, uint64_t rest_ms) {
     CHECK(uv_timer_start(&node->patrol, on_patrol, rest_ms, 0) == 0);
 }
 
@@ -22,13 +22,13 @@ static void on_patrol(uv_timer_t *timer) {
     uv_timeval64_t wall;
     if (node->closing) return;
     if (!turn_is_open(&node->turn) || uv_gettimeofday(&wall) != 0) {
-        rest(node, REST_LEAST_MS);
+        scrub_schedule(node, REST_LEAST_MS);
         return;
     }
     uint64_t begun_ns = uv_hrtime();
     bool has_ended = ledger_patrol(node->ledger, (uint64_t)wall.tv_sec * 1000000 + (uint64_t)wall.tv_usec);
     uint64_t rest_ms = (uv_hrtime() - begun_ns) * RESTS_PER_LOOK / 1000000;
-    rest(node, has_ended ? REST_BETWEEN_MS : num_max_u64(rest_ms, REST_LEAST_MS));
+    scrub_schedule(node, has_ended ? REST_BETWEEN_MS : num_max_u64(rest_ms, REST_LEAST_MS));
 }
 
 void node_patrol_open(struct node *node) {
@@ -36,4 +36,4 @@ void node_patrol_open(struct node *node) {
     node->patrol.data = node;
 }
 
-void node_patrol_begin(struct node *node) { rest(node, REST_LEAST_MS); }
+void node_patrol_begin(struct node *node) { scrub_schedule(node, REST_LEAST_MS); }

@@ -7,7 +7,7 @@
 #include "node/state.h"
 #include "wire/frame.h"
 
-static void *grown(void *old, size_t *capacity, size_t wanted, size_t each) {
+static void *ports_grow_buffer(void *old, size_t *capacity, size_t wanted, size_t each) {
     if (wanted <= *capacity) return old;
     size_t next = *capacity == 0 ? 1024 : *capacity;
     while (next < wanted) next *= 2;
@@ -19,10 +19,12 @@ static void *grown(void *old, size_t *capacity, size_t wanted, size_t each) {
 
 static void outbox_put(void *context, uint32_t to, struct slice frame) {
     struct node *node = context;
-    node->outbox = grown(node->outbox, &node->outbox_capacity, node->outbox_count + 1, sizeof *node->outbox);
-    node->outbox_data = grown(node->outbox_data, &node->outbox_data_capacity, node->outbox_bytes + frame.bytes, 1);
+    node->outbox =
+        ports_grow_buffer(node->outbox, &node->outbox_capacity, node->outbox_count + 1, sizeof *node->outbox);
+    node->outbox_data =
+        ports_grow_buffer(node->outbox_data, &node->outbox_data_capacity, node->outbox_bytes + frame.bytes, 1);
     memcpy(node->outbox_data + node->outbox_bytes, frame.data, frame.bytes);
-    node->outbox[node->outbox_count++] = (struct outgoing){to, node->outbox_bytes, frame.bytes};
+    node->outbox[node->outbox_count++] = (struct outbox_frame){to, node->outbox_bytes, frame.bytes};
     node->outbox_bytes += frame.bytes;
 }
 
@@ -36,7 +38,7 @@ static void send_to(struct node *node, uint32_t to, struct slice frame) {
 /* After the commit: what was held back leaves, in order. */
 void node_release(struct node *node) {
     for (size_t i = 0; i < node->outbox_count; i++) {
-        const struct outgoing *out = &node->outbox[i];
+        const struct outbox_frame *out = &node->outbox[i];
         struct slice frame = slice_of(node->outbox_data + out->offset, out->bytes);
         if (out->to < node->config->genesis.members) {
             send_to(node, out->to, frame);

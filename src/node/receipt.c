@@ -60,15 +60,15 @@ static enum status find_verdict(struct node *node, const struct question_id *id,
 }
 
 /* The newest checkpoint that a quorum certified, once it is durable here. */
-static enum status newest(const struct node *node, struct checkpoint *ret_checkpoint) {
+static enum status receipt_newest_checkpoint(const struct node *node, struct checkpoint *ret_checkpoint) {
     struct checkpoint_signature signatures[MEMBERS_MAX];
     uint32_t count;
     if (replica_certified(node->replica, ret_checkpoint, signatures, &count) != STATUS_OK) return STATUS_NOT_FINAL;
     return ret_checkpoint->height == node->certified_height ? STATUS_OK : STATUS_NOT_FINAL;
 }
 
-static enum status sign(struct node *node, const struct http_entry *entry, const struct checkpoint *checkpoint,
-                        uint64_t leaf, struct slice *ret_receipt) {
+static enum status receipt_sign_entry(struct node *node, const struct http_entry *entry,
+                                      const struct checkpoint *checkpoint, uint64_t leaf, struct slice *ret_receipt) {
     struct receipt receipt = {.algorithm = cose_algorithm_of(replica_roster(node->replica)->rules),
                               .member = node->config->member,
                               .size = checkpoint->size,
@@ -97,12 +97,12 @@ enum status node_receipt(void *context, const struct http_entry *entry, struct s
     if (!status.is_member) return STATUS_NOT_ALLOWED; /* its word is nobody's */
     TRY(entry->is_batch ? receipt_find_batch(node, entry, &leaf, &writer)
                         : find_verdict(node, &entry->question, &leaf));
-    TRY(newest(node, &checkpoint));
+    TRY(receipt_newest_checkpoint(node, &checkpoint));
     if (leaf >= checkpoint.size) return STATUS_NOT_FINAL;
     TRY(ledger_read_leaf(node->ledger, leaf, &bytes));
     if (!entry->is_header) writer_put(&writer, bytes.data, bytes.bytes);
     TRY(writer_status(&writer));
-    TRY(sign(node, entry, &checkpoint, leaf, ret_receipt));
+    TRY(receipt_sign_entry(node, entry, &checkpoint, leaf, ret_receipt));
     *ret_entry = writer_slice(&writer);
     return STATUS_OK;
 }

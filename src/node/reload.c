@@ -33,7 +33,7 @@ static void take_peers(struct node *node, struct node_config *fresh) {
     node_transport_follow(node);
 }
 
-static void take(struct node *node, struct node_config *fresh, enum config_key key) {
+static void reload_apply_setting(struct node *node, struct node_config *fresh, enum config_key key) {
     struct node_config *config = node->config;
     if (config_keys[key].needs_restart) {
         node_log(LOG_WARNING, "\"%s\" in %s has changed: restart to apply it", config_keys[key].name, CONFIG_FILE);
@@ -49,7 +49,7 @@ static void take(struct node *node, struct node_config *fresh, enum config_key k
     node_log(LOG_INFO, "\"%s\" in %s has changed and is now in effect", config_keys[key].name, CONFIG_FILE);
 }
 
-static bool take_token(const char *name, char token[CONFIG_TOKEN_CHARACTERS + 1], const char *fresh) {
+static bool reload_take_token(const char *name, char token[CONFIG_TOKEN_CHARACTERS + 1], const char *fresh) {
     if (strcmp(token, fresh) == 0) return false;
     memcpy(token, fresh, CONFIG_TOKEN_CHARACTERS + 1);
     node_log(LOG_INFO, "%s has changed: clients need the new one from now on", name);
@@ -127,18 +127,18 @@ static void tell_http(struct node *node) {
     CHECK(status == STATUS_OK); /* a configuration has a token */
 }
 
-static void compare(struct node *node, struct node_config *fresh) {
+static void reload_compare_settings(struct node *node, struct node_config *fresh) {
     bool has_news = false;
     for (unsigned key = 0; key < CONFIG_KEYS; key++) {
         if (!has_changed(node->config, fresh, (enum config_key)key)) continue;
         has_news = true;
-        take(node, fresh, (enum config_key)key);
+        reload_apply_setting(node, fresh, (enum config_key)key);
     }
     has_news |= take_keys(node, fresh);
     has_news |= take_learned(node, fresh);
-    has_news |= take_token(TOKEN_FILE, node->config->token, fresh->token);
-    has_news |= take_token(TOKEN_WRITE_FILE, node->config->token_write, fresh->token_write);
-    has_news |= take_token(TOKEN_READ_FILE, node->config->token_read, fresh->token_read);
+    has_news |= reload_take_token(TOKEN_FILE, node->config->token, fresh->token);
+    has_news |= reload_take_token(TOKEN_WRITE_FILE, node->config->token_write, fresh->token_write);
+    has_news |= reload_take_token(TOKEN_READ_FILE, node->config->token_read, fresh->token_read);
     tell_http(node);
     if (!has_news) node_log(LOG_INFO, "configuration reloaded: nothing has changed");
 }
@@ -155,7 +155,7 @@ void node_reload(struct node *node) {
                           GENESIS_FILE);
     }
     if (status == STATUS_OK) {
-        compare(node, fresh);
+        reload_compare_settings(node, fresh);
     } else {
         node_log(LOG_ERROR, "keeping the old configuration: %s", detail.text);
     }

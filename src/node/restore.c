@@ -26,28 +26,28 @@ struct restoring {
 };
 
 /* What is done, in the log and for the service manager, once a second. */
-static void tell(struct restoring *restoring, const char *what, uint64_t done, uint64_t all) {
+static void restore_report_progress(struct restoring *restoring, const char *what, uint64_t done, uint64_t all) {
     if (!log_pace_due(&restoring->pace, uv_hrtime() / 1000)) return;
     node_log(LOG_INFO, "starting: %s %" PRIu64 " of %" PRIu64, what, done, all);
     notify_status("starting: %s %" PRIu64 " of %" PRIu64, what, done, all);
 }
 
-static void on_read(void *context, uint64_t done) {
+static void restore_on_read(void *context, uint64_t done) {
     struct restoring *restoring = context;
-    tell(restoring, "reading the snapshot, MB", done / 1000000, restoring->bytes / 1000000);
+    restore_report_progress(restoring, "reading the snapshot, MB", done / 1000000, restoring->bytes / 1000000);
 }
 
-static enum status said(enum status status, const char *what, uint64_t at) {
+static enum status restore_log_failure(enum status status, const char *what, uint64_t at) {
     if (status != STATUS_OK)
         node_log(LOG_ERROR, "the ledger's %s %" PRIu64 " is refused: %s", what, at, status_text(status));
     return status;
 }
 
-static enum status on_height(void *context, uint64_t height, struct slice block, struct slice finalization,
-                             const struct checkpoint *checkpoint) {
+static enum status restore_on_height(void *context, uint64_t height, struct slice block, struct slice finalization,
+                                     const struct checkpoint *checkpoint) {
     struct restoring *restoring = context;
     restoring->heights++;
-    tell(restoring, "executed block", height, ledger_height(restoring->node->ledger));
+    restore_report_progress(restoring, "executed block", height, ledger_height(restoring->node->ledger));
     struct replica *replica = restoring->node->replica;
     enum status status = replica_restore_height(replica, height, block, finalization, checkpoint);
     if (status == STATUS_CORRUPT && finalization.bytes > 0) {
@@ -55,69 +55,71 @@ static enum status on_height(void *context, uint64_t height, struct slice block,
         if (status == STATUS_OK) ledger_drop_finalization(restoring->node->ledger, height);
     }
     restoring->is_another = status != STATUS_OK && machine_height(replica_machine(replica)) == height;
-    return said(status, "height", height);
+    return restore_log_failure(status, "height", height);
 }
 
 /* What is damaged and others have as well, or nobody needs, is no reason to stay away. What came after a height that is had from the
  * others means nothing before that one is executed. */
-static enum status pass_over(const struct restoring *restoring, enum status status, const char *what, uint64_t at) {
+static enum status restore_skip(const struct restoring *restoring, enum status status, const char *what,
+                                uint64_t at) {
     if (restoring->is_behind) return STATUS_OK;
-    return said(status, what, at) == STATUS_CORRUPT ? STATUS_OK : status;
+    return restore_log_failure(status, what, at) == STATUS_CORRUPT ? STATUS_OK : status;
 }
 
-static enum status on_batch(void *context, struct slice header, struct slice body, struct slice contents) {
+static enum status restore_on_batch(void *context, struct slice header, struct slice body, struct slice contents) {
     struct restoring *restoring = context;
-    enum status status = said(replica_restore_batch(restoring->node->replica, header, body, contents),
-                              "waiting batch", ++restoring->batches);
+    enum status status = restore_log_failure(replica_restore_batch(restoring->node->replica, header, body, contents),
+                                             "waiting batch", ++restoring->batches);
     if (status != STATUS_CORRUPT) return status;
     ledger_raise_doubt(restoring->node->ledger, "a batch in it is damaged");
     return STATUS_OK;
 }
 
 /* One that is damaged is in nobody else's ledger, and no reason to stay away: it is told, and what comes after it is taken. */
-static enum status on_waiting(void *context, uint64_t number, const struct hash *hash, struct slice item,
-                              struct slice content) {
+static enum status restore_on_waiting(void *context, uint64_t number, const struct hash *hash, struct slice item,
+                                      struct slice content) {
     struct replica *replica = ((struct restoring *)context)->node->replica;
-    enum status status = said(replica_restore_waiting(replica, number, hash, item, content), "waiting item", number);
+    enum status status =
+        restore_log_failure(replica_restore_waiting(replica, number, hash, item, content), "waiting item", number);
     if (status == STATUS_BAD_HASH) status = replica_restore_waiting(replica, number, hash, item, slice_of(NULL, 0));
     return status == STATUS_CORRUPT ? STATUS_OK : status;
 }
 
-static enum status on_block(void *context, const struct hash *hash, struct slice block) {
+static enum status restore_on_block(void *context, const struct hash *hash, struct slice block) {
     struct restoring *restoring = context;
-    return pass_over(restoring, replica_restore_block(restoring->node->replica, hash, block),
-                     "candidate block after height", restoring->heights);
+    return restore_skip(restoring, replica_restore_block(restoring->node->replica, hash, block),
+                        "candidate block after height", restoring->heights);
 }
 
-static enum status on_certificate(void *context, struct slice certificate) {
+static enum status restore_on_certificate(void *context, struct slice certificate) {
     struct restoring *restoring = context;
-    return pass_over(restoring, replica_restore_certificate(restoring->node->replica, certificate),
-                     "certificate after height", restoring->heights);
+    return restore_skip(restoring, replica_restore_certificate(restoring->node->replica, certificate),
+                        "certificate after height", restoring->heights);
 }
 
-static enum status on_vote(void *context, const struct vote *vote) {
+static enum status restore_on_vote(void *context, const struct vote *vote) {
     struct restoring *restoring = context;
     enum status status = replica_restore_vote(restoring->node->replica, vote);
     if (status == STATUS_CORRUPT)
         ledger_raise_doubt(restoring->node->ledger, "one of this member's votes in it is damaged");
-    return pass_over(restoring, status, "own vote in view", vote->view);
+    return restore_skip(restoring, status, "own vote in view", vote->view);
 }
 
-static enum status on_certified(void *context, const struct checkpoint *checkpoint,
-                                const struct checkpoint_signature *signatures, uint32_t count) {
+static enum status restore_on_certified(void *context, const struct checkpoint *checkpoint,
+                                        const struct checkpoint_signature *signatures, uint32_t count) {
     struct restoring *restoring = context;
-    return pass_over(restoring, replica_restore_certified(restoring->node->replica, checkpoint, signatures, count),
-                     "certificate of height", checkpoint->height);
+    return restore_skip(restoring, replica_restore_certified(restoring->node->replica, checkpoint, signatures, count),
+                        "certificate of height", checkpoint->height);
 }
 
-static enum status on_proof(void *context, struct slice proof) {
+static enum status restore_on_proof(void *context, struct slice proof) {
     struct restoring *restoring = context;
-    return pass_over(restoring, replica_restore_proof(restoring->node->replica, proof), "misbehaviour proof of",
-                     proof.bytes);
+    return restore_skip(restoring, replica_restore_proof(restoring->node->replica, proof), "misbehaviour proof of",
+                        proof.bytes);
 }
 
 /* The state comes out as it was: with the root that the ledger has for that height. */
-static enum status load_state(struct node *node, const struct record_snapshot *record, struct slice bytes) {
+static enum status restore_load_state(struct node *node, const struct record_snapshot *record, struct slice bytes) {
     struct checkpoint expected, loaded;
     uint64_t time_us;
     struct slice block, finalization;
@@ -129,13 +131,13 @@ static enum status load_state(struct node *node, const struct record_snapshot *r
     return checkpoint_equal(&loaded, &expected) ? STATUS_OK : STATUS_CORRUPT;
 }
 
-static enum status load_snapshot(struct restoring *restoring, const struct record_snapshot *record) {
+static enum status restore_load_snapshot(struct restoring *restoring, const struct record_snapshot *record) {
     struct node *node = restoring->node;
     uint8_t *bytes = NULL;
     restoring->bytes = record->bytes;
     if (record->bytes >= LARGE_BYTES) region_expect_much(node->memory, node->memory_bytes);
-    enum status status = ledger_load_snapshot(node->ledger, record, on_read, restoring, &bytes);
-    if (status == STATUS_OK) status = load_state(node, record, slice_of(bytes, record->bytes));
+    enum status status = ledger_load_snapshot(node->ledger, record, restore_on_read, restoring, &bytes);
+    if (status == STATUS_OK) status = restore_load_state(node, record, slice_of(bytes, record->bytes));
     free(bytes);
     if (status != STATUS_OK) return status;
     if (ledger_base(node->ledger) <= 1) replica_restore_past(node->replica);
@@ -144,7 +146,7 @@ static enum status load_snapshot(struct restoring *restoring, const struct recor
 }
 
 /* A replica that nothing was restored into. */
-static enum status make_replica(struct node *node) {
+static enum status restore_make_replica(struct node *node) {
     struct replica_config config = {.genesis = &node->config->genesis,
                                     .self = node->config->member,
                                     .secret = node->config->secret,
@@ -169,26 +171,26 @@ static enum status make_replica(struct node *node) {
 }
 
 /* With the newest snapshot that is certified and whole; with the history when there is none, or with the snapshot that is left of it. */
-static enum status begin(struct restoring *restoring, uint64_t *ret_next) {
+static enum status restore_begin(struct restoring *restoring, uint64_t *ret_next) {
     struct node *node = restoring->node;
     struct record_snapshot record = {.height = UINT64_MAX};
-    TRY(make_replica(node));
+    TRY(restore_make_replica(node));
     while (ledger_start_snapshot(node->ledger, record.height, &record) == STATUS_OK) {
         *ret_next = record.height + 1;
-        enum status status = load_snapshot(restoring, &record);
+        enum status status = restore_load_snapshot(restoring, &record);
         if (status == STATUS_OK) return STATUS_OK;
         node_log(LOG_WARNING, "skipping the snapshot of height %" PRIu64 ": %s", record.height, status_text(status));
         (void)ledger_drop_damaged_pages(node->ledger);
         restoring->mends = true;
-        TRY(make_replica(node));
+        TRY(restore_make_replica(node));
     }
     *ret_next = 1;
     if (ledger_base(node->ledger) <= 1) return STATUS_OK;
     enum status status = ledger_base_snapshot(node->ledger, &record);
-    if (status == STATUS_OK) status = load_snapshot(restoring, &record);
+    if (status == STATUS_OK) status = restore_load_snapshot(restoring, &record);
     if (status == STATUS_NOT_FOUND) status = STATUS_CORRUPT;
     *ret_next = ledger_base(node->ledger);
-    return said(status, "snapshot behind height", ledger_base(node->ledger) - 1);
+    return restore_log_failure(status, "snapshot behind height", ledger_base(node->ledger) - 1);
 }
 
 static void drop_chunk(void *context, struct slice chunk) {
@@ -206,7 +208,7 @@ static void mend_pages(struct node *node) {
 /* The heights that can be executed again. Whoever can't read them all doesn't know how it voted after them either. */
 static enum status restore_heights(struct restoring *restoring, uint64_t next) {
     struct ledger *ledger = restoring->node->ledger;
-    const struct ledger_visitor visitor = {.context = restoring, .height = on_height};
+    const struct ledger_visitor visitor = {.context = restoring, .height = restore_on_height};
     enum status status = ledger_visit_heights(ledger, next, &visitor);
     if (status != STATUS_CORRUPT || restoring->is_another) return status;
     restoring->is_behind = true;
@@ -227,16 +229,16 @@ static void restore_warn_of_old_rules(const struct node *node) {
 enum status node_restore(struct node *node) {
     struct restoring restoring = {.node = node, .pace = log_pace_from(uv_hrtime() / 1000)};
     uint64_t next;
-    TRY(begin(&restoring, &next));
+    TRY(restore_begin(&restoring, &next));
     TRY(restore_heights(&restoring, next));
     const struct ledger_visitor visitor = {.context = &restoring,
-                                           .batch = on_batch,
-                                           .waiting = on_waiting,
-                                           .block = on_block,
-                                           .certificate = on_certificate,
-                                           .vote = on_vote,
-                                           .certified = on_certified,
-                                           .proof = on_proof};
+                                           .batch = restore_on_batch,
+                                           .waiting = restore_on_waiting,
+                                           .block = restore_on_block,
+                                           .certificate = restore_on_certificate,
+                                           .vote = restore_on_vote,
+                                           .certified = restore_on_certified,
+                                           .proof = restore_on_proof};
     enum status status = ledger_visit_from(node->ledger, next, &visitor);
     if (status != STATUS_OK) return status;
     if (restoring.mends) mend_pages(node);

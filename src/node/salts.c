@@ -12,7 +12,7 @@
 
 enum { COMMITMENT_DIGITS = 2 * HASH_BYTES, LINE_BYTES = COMMITMENT_DIGITS + 1 + 2 * COMMITMENT_SALT_BYTES + 1 };
 
-static void write_line(FILE *file, const struct salt *salt) {
+static void salts_write_line(FILE *file, const struct salt *salt) {
     char commitment[COMMITMENT_DIGITS + 1];
     char digits[2 * COMMITMENT_SALT_BYTES + 1];
     bytes_to_hex(salt->commitment.bytes, HASH_BYTES, commitment);
@@ -22,11 +22,11 @@ static void write_line(FILE *file, const struct salt *salt) {
 }
 
 /* All lines are of one length, so what a crash left of the last one is seen, and makes room. */
-static enum status append(int descriptor, FILE *file, const struct salt *salts, size_t count) {
+static enum status salts_append_lines(int descriptor, FILE *file, const struct salt *salts, size_t count) {
     struct stat about;
     if (fstat(descriptor, &about) != 0) return STATUS_IO;
     if (ftruncate(descriptor, about.st_size - about.st_size % LINE_BYTES) != 0) return STATUS_IO;
-    for (size_t i = 0; i < count; i++) write_line(file, &salts[i]);
+    for (size_t i = 0; i < count; i++) salts_write_line(file, &salts[i]);
     if (fflush(file) == 0 && fsync(descriptor) == 0) return STATUS_OK;
     return errno == ENOSPC || errno == EDQUOT ? STATUS_DISK_FULL : STATUS_IO;
 }
@@ -38,7 +38,7 @@ enum status salts_add(const char *directory, const struct salt *salts, size_t co
     TRY(config_path(directory, SALTS_FILE, path, sizeof path));
     int descriptor = open(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
     FILE *file = descriptor < 0 ? NULL : fdopen(descriptor, "a");
-    enum status status = file == NULL ? STATUS_IO : append(descriptor, file, salts, count);
+    enum status status = file == NULL ? STATUS_IO : salts_append_lines(descriptor, file, salts, count);
     if (status == STATUS_OK) status = file_sync_name(path);
     if (status != STATUS_OK) config_detail_set(ret_detail, "%s cannot be written: %s", path, strerror(errno));
     if (file != NULL)

@@ -11,18 +11,18 @@
 /* With `retain` there are so many snapshots over that stretch, so that pruning never waits long for one. */
 enum { STEPS = 8 };
 
-static uint64_t certified_height(const struct node *node) {
+static uint64_t snapshots_certified_height(const struct node *node) {
     struct replica_status status;
     replica_status(node->replica, &status);
     return status.certified_height;
 }
 
 /* What a quorum has not certified yet stays: it may have to be executed again. */
-static void prune(struct node *node, uint64_t height) {
+static void snapshots_prune(struct node *node, uint64_t height) {
     struct record_snapshot base;
     uint64_t retain = node->config->retain;
     if (retain == 0 || height <= retain) return;
-    uint64_t most = num_min_u64(height - retain, certified_height(node));
+    uint64_t most = num_min_u64(height - retain, snapshots_certified_height(node));
     if (ledger_find_snapshot(node->ledger, most, &base) != STATUS_OK || base.height < ledger_base(node->ledger))
         return;
     ledger_prune(node->ledger, base.height);
@@ -38,6 +38,6 @@ void node_snapshot_executed(struct node *node) {
     machine_snapshot(machine, &record);
     if (record.height == 0 || record.height != machine_height(machine)) return;
     node_log(LOG_INFO, "snapshot of height %" PRIu64 ": %" PRIu64 " bytes", record.height, record.bytes);
-    ledger_thin_snapshots(node->ledger, certified_height(node), retain > 0 ? retain / STEPS : 0);
-    prune(node, record.height);
+    ledger_thin_snapshots(node->ledger, snapshots_certified_height(node), retain > 0 ? retain / STEPS : 0);
+    snapshots_prune(node, record.height);
 }

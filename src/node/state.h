@@ -17,7 +17,7 @@
 #include "transport/transport.h"
 
 /* A frame that waits for the commit. */
-struct outgoing {
+struct outbox_frame {
     uint32_t to;
     size_t offset;
     size_t bytes;
@@ -84,7 +84,7 @@ struct node {
     bool roster_moved; /* an epoch has ended: what goes by the roster is yet to follow */
     int exit_status;
 
-    struct outgoing *outbox;
+    struct outbox_frame *outbox;
     size_t outbox_count;
     size_t outbox_capacity;
     uint8_t *outbox_data;

@@ -20,7 +20,7 @@ static void catch_up(struct turn *turn, struct replica_time now) {
     turn->dirty = true;
 }
 
-static void commit(struct turn *turn, struct replica_time now) {
+static void turn_commit(struct turn *turn, struct replica_time now) {
     enum status status = turn->host.commit(turn->host.context);
     bool waited = turn->state == TURN_WAITING;
     if (status == STATUS_DISK_FULL) {
@@ -56,7 +56,7 @@ void turn_on_link(struct turn *turn, struct replica_time now, uint32_t member, b
 
 void turn_on_tick(struct turn *turn, struct replica_time now) {
     if (turn->state == TURN_WAITING && now.mono_us >= turn->retry_us) {
-        commit(turn, now);
+        turn_commit(turn, now);
     } else if (turn_is_open(turn)) {
         turn->dirty = true;
         replica_on_tick(turn->replica, now);
@@ -82,5 +82,5 @@ void turn_end(struct turn *turn, struct replica_time now) {
     }
     turn->dirty = turn->is_touched = false;
     replica_flush(turn->replica, now);
-    commit(turn, now);
+    turn_commit(turn, now);
 }

@@ -21,7 +21,7 @@ enum {
 };
 _Static_assert(RECORD_BYTES <= 512, "a disk writes a sector as a whole");
 
-static void put(struct writer *writer, const struct witness_record *record) {
+static void witness_put_record(struct writer *writer, const struct witness_record *record) {
     struct hash sum;
     writer_put(writer, TAG, TAG_BYTES);
     writer_put(writer, record->chain.bytes, HASH_BYTES);
@@ -37,7 +37,7 @@ static void put(struct writer *writer, const struct witness_record *record) {
     CHECK(writer_status(writer) == STATUS_OK);
 }
 
-static enum status take(const uint8_t bytes[RECORD_BYTES], struct witness_record *ret_record) {
+static enum status witness_take_record(const uint8_t bytes[RECORD_BYTES], struct witness_record *ret_record) {
     struct reader reader = reader_of(slice_of(bytes, RECORD_BYTES));
     struct slice tag, chain, key, kept;
     struct witness_record record;
@@ -72,7 +72,9 @@ enum status witness_read(const char *directory, struct witness_record *ret_recor
     if (status != STATUS_OK) return status == STATUS_NOT_FOUND ? status : STATUS_CORRUPT;
     for (size_t i = 0; i < PLACES; i++) {
         struct witness_record record;
-        if (got < i * PLACE_BYTES + RECORD_BYTES || take(bytes + i * PLACE_BYTES, &record) != STATUS_OK) continue;
+        if (got < i * PLACE_BYTES + RECORD_BYTES ||
+            witness_take_record(bytes + i * PLACE_BYTES, &record) != STATUS_OK)
+            continue;
         if (!is_found || record.count > ret_record->count) *ret_record = record;
         is_found = true;
     }
@@ -80,13 +82,13 @@ enum status witness_read(const char *directory, struct witness_record *ret_recor
 }
 
 /* A file of its full size under another name, which then takes the place of the old one. */
-static enum status replace(const char *path, const struct witness_record *record) {
+static enum status witness_replace_file(const char *path, const struct witness_record *record) {
     static const char PART[] = ".part";
     uint8_t bytes[PLACES * PLACE_BYTES] = {0};
     char part[CONFIG_PATH_BYTES + sizeof PART];
     struct config_detail detail;
     struct writer writer = writer_of(bytes + record->count % PLACES * PLACE_BYTES, RECORD_BYTES);
-    put(&writer, record);
+    witness_put_record(&writer, record);
     (void)snprintf(part, sizeof part, "%s%s", path, PART);
     (void)unlink(part); /* a crash may have left it */
     TRY(file_create(part, 0600, slice_of(bytes, sizeof bytes), &detail));
@@ -99,7 +101,7 @@ enum status witness_open(const char *directory, const struct witness_record *rec
     char path[CONFIG_PATH_BYTES];
     struct witness witness = {.last = *record};
     TRY(config_path(directory, WITNESS_FILE, path, sizeof path));
-    enum status status = replace(path, record);
+    enum status status = witness_replace_file(path, record);
     witness.file = open(path, O_WRONLY | O_CLOEXEC | O_NOFOLLOW);
     *ret_witness = witness;
     return witness.file < 0 ? STATUS_IO : status;
@@ -110,7 +112,7 @@ static void write_place(const struct witness *witness) {
     uint8_t bytes[RECORD_BYTES];
     struct writer writer = writer_of(bytes, sizeof bytes);
     off_t at = (off_t)(witness->last.count % PLACES * PLACE_BYTES);
-    put(&writer, &witness->last);
+    witness_put_record(&writer, &witness->last);
     if (pwrite(witness->file, bytes, sizeof bytes, at) == (ssize_t)sizeof bytes)
         (void)sync_file_range(witness->file, at, PLACE_BYTES, SYNC_FILE_RANGE_WRITE);
 }

@@ -9,7 +9,7 @@
 #include "replica/state.h"
 
 /* The lanes that have something that is not executed. */
-static struct member_set unexecuted(const struct replica *r) {
+static struct member_set ack_unexecuted_lanes(const struct replica *r) {
     struct member_set lanes = {0};
     for (uint32_t m = 0; m < r->members; m++) {
         if (!r->lanes.lanes[m].sealed && lanes_tip(&r->lanes, m).seq > r->executed_cut.tips[m].seq)
@@ -29,7 +29,7 @@ static void send_acks(struct replica *r, uint32_t to, const struct member_set *l
 }
 
 /* Looks again after delta at what is held now. */
-static void watch(struct replica *r) {
+static void ack_arm_timer(struct replica *r) {
     r->acks.due_us = r->now.mono_us + r->delta_us;
     for (uint32_t m = 0; m < r->members; m++) r->acks.seen[m] = lanes_tip(&r->lanes, m).seq;
 }
@@ -41,13 +41,13 @@ void replica_ack(struct replica *r) {
         struct member_set lane = {0};
         member_set_add(&lane, m);
         if (m != r->self) send_acks(r, m, &lane);
-        if (r->acks.due_us == 0) watch(r);
+        if (r->acks.due_us == 0) ack_arm_timer(r);
     }
 }
 
 void replica_ack_tick(struct replica *r) {
     if (r->acks.due_us == 0 || r->now.mono_us < r->acks.due_us) return;
-    struct member_set left = unexecuted(r), late = {0};
+    struct member_set left = ack_unexecuted_lanes(r), late = {0};
     bool is_any_new = false;
     for (uint32_t m = member_set_next(&left, 0); m < r->members; m = member_set_next(&left, m + 1)) {
         bool waited = r->acks.seen[m] > r->executed_cut.tips[m].seq && r->acks.seen[m] > r->acks.told[m];
@@ -57,17 +57,17 @@ void replica_ack_tick(struct replica *r) {
     }
     send_acks(r, REPLICA_EVERYONE, &late);
     r->acks.due_us = 0;
-    if (is_any_new) watch(r);
+    if (is_any_new) ack_arm_timer(r);
 }
 
 void replica_ack_again(struct replica *r) {
-    struct member_set lanes = unexecuted(r);
+    struct member_set lanes = ack_unexecuted_lanes(r);
     send_acks(r, REPLICA_EVERYONE, &lanes);
 }
 
 /* Its own lane, too: it may have lost it. */
 void replica_ack_to(struct replica *r, uint32_t member) {
-    struct member_set lanes = unexecuted(r);
+    struct member_set lanes = ack_unexecuted_lanes(r);
     member_set_add(&lanes, member);
     send_acks(r, member, &lanes);
 }

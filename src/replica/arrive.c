@@ -22,7 +22,7 @@ enum { NEWCOMER_ASKS = 3 };
 
 /* --- answering --- */
 
-static void answer(struct replica *r, uint32_t to, uint64_t height, uint64_t index, struct slice bytes) {
+static void arrive_answer(struct replica *r, uint32_t to, uint64_t height, uint64_t index, struct slice bytes) {
     r->out->type = FRAME_SNAPSHOT;
     r->out->snapshot.height = height;
     r->out->snapshot.index = index;
@@ -56,8 +56,8 @@ struct slice replica_snapshot_chunks(struct replica *r, uint64_t height, uint64_
 
 enum status replica_on_fetch_snapshot(struct replica *r, uint32_t from, const struct frame *frame) {
     uint64_t height = frame->fetch_snapshot.height, index = frame->fetch_snapshot.index;
-    answer(r, from, height, index,
-           height == 0 ? replica_snapshot_certificate(r) : replica_snapshot_chunks(r, height, index));
+    arrive_answer(r, from, height, index,
+                  height == 0 ? replica_snapshot_certificate(r) : replica_snapshot_chunks(r, height, index));
     return STATUS_OK;
 }
 
@@ -101,7 +101,7 @@ static bool is_stuck(struct replica *r) {
 }
 
 /* First for the certificate, then for the next bytes. */
-static void ask(struct replica *r) {
+static void arrive_request_next(struct replica *r) {
     struct arriving *a = &r->arriving;
     a->asked_us = r->now.mono_us;
     r->out->type = FRAME_FETCH_SNAPSHOT;
@@ -118,7 +118,7 @@ static void pass_on(struct replica *r) {
 }
 
 /* When all have been asked in vain they are asked again after a while. */
-static void begin(struct replica *r) {
+static void arrive_begin(struct replica *r) {
     struct arriving *a = &r->arriving;
     uint32_t peer = next_peer(r);
     a->is_offered = false;
@@ -129,7 +129,7 @@ static void begin(struct replica *r) {
     }
     a->peer = peer;
     a->begun_us = r->now.mono_us;
-    ask(r);
+    arrive_request_next(r);
 }
 
 void replica_arrive_tick(struct replica *r) {
@@ -137,9 +137,9 @@ void replica_arrive_tick(struct replica *r) {
     if (r->ports.arrives == NULL || a->is_here) return;
     if (a->begun_us != 0 && r->now.mono_us >= a->begun_us + PATIENCE_US) pass_on(r);
     if (a->begun_us != 0) {
-        if (r->now.mono_us >= a->asked_us + ASK_AGAIN_US) ask(r);
+        if (r->now.mono_us >= a->asked_us + ASK_AGAIN_US) arrive_request_next(r);
     } else if (is_newcomer(r) ? next_peer(r) < r->members : is_stuck(r)) {
-        begin(r);
+        arrive_begin(r);
     }
 }
 
@@ -166,7 +166,7 @@ static enum status start_over(struct replica *r, struct slice certificate, const
     return status == STATUS_OK ? STATUS_OK : STATUS_BUSY;
 }
 
-static enum status on_certificate(struct replica *r, struct slice certificate) {
+static enum status arrive_on_certificate(struct replica *r, struct slice certificate) {
     struct arriving *a = &r->arriving;
     struct record_snapshot record = {.height = 0};
     enum status status = certificate.bytes > 0 ? replica_snapshot_named(r, certificate, &record) : STATUS_NOT_FOUND;
@@ -179,12 +179,12 @@ static enum status on_certificate(struct replica *r, struct slice certificate) {
     if (!goes_on) TRY(start_over(r, certificate, &record));
     a->is_offered = true;
     a->begun_us = r->now.mono_us;
-    ask(r);
+    arrive_request_next(r);
     return STATUS_OK;
 }
 
 /* Who lied is known when all came from one; else the next one has to hand over all of it. */
-static enum status refuse(struct replica *r) {
+static enum status arrive_refuse(struct replica *r) {
     struct arriving *a = &r->arriving;
     bool is_single = member_set_count(&a->givers) == 1;
     if (is_single) member_set_add(&a->liars, a->peer);
@@ -195,16 +195,16 @@ static enum status refuse(struct replica *r) {
     return is_single ? STATUS_BAD_HASH : STATUS_STALE;
 }
 
-static enum status finish(struct replica *r) {
+static enum status arrive_finish(struct replica *r) {
     struct arriving *a = &r->arriving;
     const struct record_snapshot record = snapshot_hasher_record(&a->hasher, a->record.height);
-    if (!record_snapshot_equal(&record, &a->record)) return refuse(r);
+    if (!record_snapshot_equal(&record, &a->record)) return arrive_refuse(r);
     a->is_here = true;
     replica_event(r, &(struct replica_event){.kind = EVENT_SNAPSHOT, .height = record.height});
     return STATUS_OK;
 }
 
-static enum status on_bytes(struct replica *r, struct slice bytes) {
+static enum status arrive_on_bytes(struct replica *r, struct slice bytes) {
     struct arriving *a = &r->arriving;
     uint64_t left = a->record.bytes - a->hasher.bytes;
     bool fits = bytes.bytes <= left && (bytes.bytes == left || bytes.bytes % SNAPSHOT_CHUNK_BYTES == 0);
@@ -218,8 +218,8 @@ static enum status on_bytes(struct replica *r, struct slice bytes) {
     r->ports.arrived(r->ports.context, bytes);
     member_set_add(&a->givers, a->peer);
     a->begun_us = r->now.mono_us;
-    if (a->hasher.bytes == a->record.bytes) return finish(r);
-    ask(r);
+    if (a->hasher.bytes == a->record.bytes) return arrive_finish(r);
+    arrive_request_next(r);
     return STATUS_OK;
 }
 
@@ -227,8 +227,8 @@ enum status replica_on_snapshot(struct replica *r, uint32_t from, const struct f
     struct arriving *a = &r->arriving;
     const struct slice bytes = frame->snapshot.bytes;
     if (a->is_here || a->begun_us == 0 || from != a->peer) return STATUS_STALE;
-    if (!a->is_offered) return frame->snapshot.height == 0 ? on_certificate(r, bytes) : STATUS_STALE;
+    if (!a->is_offered) return frame->snapshot.height == 0 ? arrive_on_certificate(r, bytes) : STATUS_STALE;
     bool is_next =
         frame->snapshot.height == a->record.height && frame->snapshot.index == a->hasher.bytes / SNAPSHOT_CHUNK_BYTES;
-    return is_next ? on_bytes(r, bytes) : STATUS_STALE;
+    return is_next ? arrive_on_bytes(r, bytes) : STATUS_STALE;
 }

@@ -27,7 +27,8 @@ static struct signers signers_at(const struct replica *r, uint64_t height, const
     return signers;
 }
 
-static bool enough(const struct replica *r, const struct checkpoint *checkpoint, const struct member_set *signers) {
+static bool attest_has_quorum(const struct replica *r, const struct checkpoint *checkpoint,
+                              const struct member_set *signers) {
     const struct roster *roster = replica_roster_of(r, checkpoint->epoch);
     if (roster == NULL) return false;
     const struct signers worth = signers_at(r, checkpoint->height, signers);
@@ -45,7 +46,7 @@ void replica_save_certified(struct replica *r) {
 
 /* Counts the good attestations of a height; with enough of them, and more than before, they become the newest
  * certificate. Signatures beyond those that it needs are not worth a sync each: they are saved with the next heartbeat. */
-static void certify(struct replica *r, uint64_t height) {
+static void attest_certify(struct replica *r, uint64_t height) {
     const struct checkpoint *own = own_checkpoint(r, height);
     if (own == NULL || height < r->certified.height) return;
     struct member_set signers = {0};
@@ -59,7 +60,7 @@ static void certify(struct replica *r, uint64_t height) {
         memcpy(signatures[count++].signature, a->signature, SIGNATURE_BYTES);
     }
     if (height == r->certified.height && count <= r->certified_count) return;
-    if (!enough(r, own, &signers)) return;
+    if (!attest_has_quorum(r, own, &signers)) return;
     bool newer = height > r->certified.height;
     r->certified = *own;
     r->certified_count = count;
@@ -73,7 +74,7 @@ static void certify(struct replica *r, uint64_t height) {
 }
 
 /* By the key that the member had in the epoch of the height. */
-static enum status verify(const struct replica *r, uint32_t member, const struct attestation *a) {
+static enum status attest_verify_signature(const struct replica *r, uint32_t member, const struct attestation *a) {
     const struct roster *roster = replica_roster_of(r, a->checkpoint.epoch);
     if (roster == NULL) return STATUS_STALE; /* whoever catches up comes through older epochs than the last */
     const struct keyring keyring = roster == &r->roster ? r->keyring : roster_keyring(roster);
@@ -88,7 +89,7 @@ static void look_for_divergence(struct replica *r, uint64_t height) {
     for (uint32_t m = 0; m < r->members; m++) {
         const struct attestation *a = attestation_of(r, m, height);
         if (m == r->self || a->checkpoint.height != height || checkpoint_equal(&a->checkpoint, own)) continue;
-        others += verify(r, m, a) == STATUS_OK;
+        others += attest_verify_signature(r, m, a) == STATUS_OK;
     }
     if (others < r->quorum) return;
     r->diverged = true;
@@ -96,7 +97,7 @@ static void look_for_divergence(struct replica *r, uint64_t height) {
 }
 
 /* Judges what is held of one member for a height that is executed here. */
-static enum status judge(struct replica *r, uint32_t member, uint64_t height) {
+static enum status attest_check_member(struct replica *r, uint32_t member, uint64_t height) {
     struct attestation *a = attestation_of(r, member, height);
     const struct checkpoint *own = own_checkpoint(r, height);
     if (own == NULL || a->checkpoint.height != height || a->verified) return STATUS_OK;
@@ -104,7 +105,7 @@ static enum status judge(struct replica *r, uint32_t member, uint64_t height) {
         look_for_divergence(r, height);
         return STATUS_CONFLICT;
     }
-    TRY(verify(r, member, a));
+    TRY(attest_verify_signature(r, member, a));
     a->verified = true;
     return STATUS_OK;
 }
@@ -123,7 +124,7 @@ void replica_send_signature(struct replica *r, uint32_t to, const struct checkpo
 }
 
 /* Signs the checkpoint of a height that was just executed, in the epoch that executed it. */
-static void attest(struct replica *r, const struct checkpoint *checkpoint) {
+static void attest_sign_checkpoint(struct replica *r, const struct checkpoint *checkpoint) {
     if (r->signer == NULL) return;
     struct attestation *own = attestation_of(r, r->self, checkpoint->height);
     own->checkpoint = *checkpoint;
@@ -141,15 +142,15 @@ void replica_attest(struct replica *r, const struct checkpoint *checkpoint) {
         r->standing[height % ATTESTED_HEIGHTS][m] = machine_member(r->machine, m);
     machine_parameters(r->machine, &r->parameters[height % ATTESTED_HEIGHTS]);
     if (r->restoring) return;
-    attest(r, checkpoint);
+    attest_sign_checkpoint(r, checkpoint);
     for (uint32_t m = 0; m < r->members; m++) {
         if (m == r->self) continue;
-        enum status judged = judge(r, m, height);
+        enum status judged = attest_check_member(r, m, height);
         (void)
             judged; /* what is wrong with it is its owner's own loss, and a conflict is counted when others follow */
         if (r->diverged) return;
     }
-    certify(r, height);
+    attest_certify(r, height);
 }
 
 enum status replica_on_attestation(struct replica *r, uint32_t from, const struct frame *frame) {
@@ -166,8 +167,8 @@ enum status replica_on_attestation(struct replica *r, uint32_t from, const struc
     a->verified = false;
     memcpy(a->signature, frame->attestation.signature, SIGNATURE_BYTES);
     if (checkpoint->height > own_height) return STATUS_OK;
-    TRY(judge(r, from, checkpoint->height));
-    certify(r, checkpoint->height);
+    TRY(attest_check_member(r, from, checkpoint->height));
+    attest_certify(r, checkpoint->height);
     return STATUS_OK;
 }
 
@@ -182,7 +183,7 @@ const struct attestation *replica_own_attestation(struct replica *r) {
         own->checkpoint = *checkpoint;
         own->verified = true;
         checkpoint_sign(checkpoint, &r->chain, r->signer, own->signature);
-        certify(r, height);
+        attest_certify(r, height);
     }
     return own;
 }

@@ -6,18 +6,19 @@
 #include "base/check.h"
 
 /* Copies behind what is already there; whether all of it had room is looked at once, at the end. */
-static struct slice piece(struct writer *pieces, struct slice bytes) {
+static struct slice certificate_piece(struct writer *pieces, struct slice bytes) {
     size_t at = pieces->bytes;
     writer_put(pieces, bytes.data, bytes.bytes);
     return slice_of(pieces->data + at, bytes.bytes);
 }
 
-static enum status add_leaf(const struct certificate_log *log, struct writer *pieces, uint64_t index, uint64_t size,
-                            struct slice *ret_bytes, struct hash *ret_proof, uint32_t *ret_proof_count) {
+static enum status certificate_add_leaf(const struct certificate_log *log, struct writer *pieces, uint64_t index,
+                                        uint64_t size, struct slice *ret_bytes, struct hash *ret_proof,
+                                        uint32_t *ret_proof_count) {
     struct slice bytes;
     size_t count;
     TRY(log->read_leaf(log->context, index, &bytes));
-    *ret_bytes = piece(pieces, bytes);
+    *ret_bytes = certificate_piece(pieces, bytes);
     TRY(merkle_inclusion_make(index, size, log->read_node, log->context, ret_proof, &count));
     *ret_proof_count = (uint32_t)count;
     return writer_status(pieces);
@@ -33,7 +34,7 @@ static enum status add_parameters(const struct replica *replica, struct writer *
     if (replica_certified_parameters(replica)->threshold.denominator == 0) return STATUS_NOT_FINAL;
     record_parameters_put(&writer, replica_certified_parameters(replica));
     CHECK(writer_status(&writer) == STATUS_OK);
-    certificate->parameters = piece(pieces, writer_slice(&writer));
+    certificate->parameters = certificate_piece(pieces, writer_slice(&writer));
     merkle_leaf(writer_slice(&writer), &hash);
     TRY(record_state_read(certificate->state, &state));
     return hash_equal(&hash, &state.parameters) ? STATUS_OK : STATUS_NOT_FINAL;
@@ -53,7 +54,7 @@ static enum status add_members(const struct replica *replica, const struct roste
         struct writer writer = writer_of(bytes, sizeof bytes);
         machine_record_member(roster, m, &standing[m], &writer);
         CHECK(writer_status(&writer) == STATUS_OK);
-        certificate->member_records[m] = piece(pieces, writer_slice(&writer));
+        certificate->member_records[m] = certificate_piece(pieces, writer_slice(&writer));
         merkle_leaf(writer_slice(&writer), &hash);
         merkle_append(&frontier, &hash);
     }
@@ -68,11 +69,11 @@ static enum status add_belief(const struct certificate_log *log, struct writer *
     if (capture == NULL) {
         if (leaf >= checkpoint->size) return STATUS_NOT_FINAL;
         certificate->index = leaf;
-        return add_leaf(log, pieces, leaf, checkpoint->size, &certificate->belief, certificate->proof,
-                        &certificate->proof_count);
+        return certificate_add_leaf(log, pieces, leaf, checkpoint->size, &certificate->belief, certificate->proof,
+                                    &certificate->proof_count);
     }
     if (capture->height != checkpoint->height) return STATUS_NOT_FINAL;
-    certificate->belief = piece(pieces, slice_of(capture->record, capture->bytes));
+    certificate->belief = certificate_piece(pieces, slice_of(capture->record, capture->bytes));
     certificate->index = capture->question;
     certificate->questions = capture->questions;
     certificate->proof_count = capture->proof_count;
@@ -102,7 +103,7 @@ static enum status add_handovers(struct replica *replica, struct writer *pieces,
     for (uint64_t ended = 0; ended < epoch; ended++) {
         struct slice bytes;
         if (replica_handover(replica, ended, &bytes) != STATUS_OK) return STATUS_NOT_FINAL;
-        certificate->handovers[certificate->handovers_count++] = piece(pieces, bytes);
+        certificate->handovers[certificate->handovers_count++] = certificate_piece(pieces, bytes);
     }
     return writer_status(pieces);
 }
@@ -114,8 +115,8 @@ static enum status add_rest(struct replica *replica, const struct certificate_lo
     const struct roster *roster = replica_certified_roster(replica);
     if (roster == NULL) return STATUS_NOT_FINAL;
     certificate->state_index = checkpoint->size - 1;
-    TRY(add_leaf(log, pieces, certificate->state_index, checkpoint->size, &certificate->state,
-                 certificate->state_proof, &certificate->state_proof_count));
+    TRY(certificate_add_leaf(log, pieces, certificate->state_index, checkpoint->size, &certificate->state,
+                             certificate->state_proof, &certificate->state_proof_count));
     TRY(add_parameters(replica, pieces, certificate));
     TRY(add_members(replica, roster, pieces, certificate));
     TRY(add_handovers(replica, pieces, checkpoint->epoch, certificate));

@@ -5,18 +5,18 @@
 
 /* Pieces of a few sizes, so that those given back can be used again and a full queue always has room: blocks without
  * proofs, blocks with them, certificates. */
-static size_t block_bytes(uint32_t members, size_t bytes) {
+static size_t execute_block_bytes(uint32_t members, size_t bytes) {
     return bytes <= block_plain_bytes(members) ? block_plain_bytes(members) : BLOCK_BYTES_ENCODED_MAX;
 }
 
-static size_t certificate_bytes(uint32_t members) { return (size_t)members * 72 + 80; }
+static size_t execute_certificate_bytes(uint32_t members) { return (size_t)members * 72 + 80; }
 
 size_t replica_queue_bytes(uint32_t members) {
     return EXECUTION_QUEUE_MAX * (pool_rounded(block_plain_bytes(members)) + pool_rounded(BLOCK_BYTES_ENCODED_MAX) +
-                                  pool_rounded(certificate_bytes(members)));
+                                  pool_rounded(execute_certificate_bytes(members)));
 }
 
-static struct kept keep(struct replica *r, struct slice bytes, size_t size) {
+static struct kept execute_copy_bytes(struct replica *r, struct slice bytes, size_t size) {
     if (bytes.bytes == 0) return (struct kept){NULL, 0};
     CHECK(bytes.bytes <= size);
     uint8_t *copy = pool_take_raw(&r->pool, size);
@@ -26,7 +26,8 @@ static struct kept keep(struct replica *r, struct slice bytes, size_t size) {
 }
 
 /* Whether the entries move lanes that are open, forwards. */
-static enum status check_entries(const struct replica *r, const struct block *block, const struct member_set *seals) {
+static enum status execute_check_entries(const struct replica *r, const struct block *block,
+                                         const struct member_set *seals) {
     for (uint32_t i = 0; i < block->entries_count; i++) {
         const struct tip *entry = &block->entries[i];
         if (entry->member >= r->members) return STATUS_UNKNOWN_MEMBER;
@@ -41,16 +42,16 @@ enum status replica_queue_block(struct replica *r, const struct hash *hash, cons
                                 struct slice bytes, struct slice finalization) {
     struct member_set seals;
     TRY(replica_seals(r, block, &seals));
-    TRY(check_entries(r, block, &seals));
+    TRY(execute_check_entries(r, block, &seals));
     CHECK(r->queue_count < EXECUTION_QUEUE_MAX); /* the backlog is bounded where messages come in (on_frame.c) */
     cut_apply(&r->final_cut, block, &seals);
     for (uint32_t i = 0; i < block->proofs_count; i++) replica_proof_final(r, block->proofs[i]);
-    r->queue[(r->queue_first + r->queue_count++) % EXECUTION_QUEUE_MAX] =
-        (struct queued_block){.hash = *hash,
-                              .view = block->view,
-                              .height = block->height,
-                              .bytes = keep(r, bytes, block_bytes(r->members, bytes.bytes)),
-                              .finalization = keep(r, finalization, certificate_bytes(r->members))};
+    r->queue[(r->queue_first + r->queue_count++) % EXECUTION_QUEUE_MAX] = (struct queued_block){
+        .hash = *hash,
+        .view = block->view,
+        .height = block->height,
+        .bytes = execute_copy_bytes(r, bytes, execute_block_bytes(r->members, bytes.bytes)),
+        .finalization = execute_copy_bytes(r, finalization, execute_certificate_bytes(r->members))};
     return STATUS_OK;
 }
 
@@ -78,14 +79,14 @@ struct execution {
     uint64_t height;
 };
 
-static enum status read_batch(void *context, const struct hash *hash, struct slice *ret_header,
-                              struct slice *ret_body) {
+static enum status execute_read_batch(void *context, const struct hash *hash, struct slice *ret_header,
+                                      struct slice *ret_body) {
     struct replica *r = ((struct execution *)context)->replica;
     struct slice contents;
     return r->ports.storage.read_batch(r->ports.storage.context, hash, ret_header, ret_body, &contents);
 }
 
-static void on_leaf(void *context, uint64_t index, struct slice bytes, const struct hash *leaf_hash) {
+static void execute_on_leaf(void *context, uint64_t index, struct slice bytes, const struct hash *leaf_hash) {
     struct replica *r = ((struct execution *)context)->replica;
     if (r->restoring) {
         replica_recall_leaf(r, index, bytes, leaf_hash);
@@ -94,12 +95,12 @@ static void on_leaf(void *context, uint64_t index, struct slice bytes, const str
     }
 }
 
-static enum status read_leaf(void *context, uint64_t index, struct slice *ret_bytes) {
+static enum status execute_read_leaf(void *context, uint64_t index, struct slice *ret_bytes) {
     struct replica *r = ((struct execution *)context)->replica;
     return r->ports.storage.read_leaf(r->ports.storage.context, index, ret_bytes);
 }
 
-static void on_refused(void *context, uint32_t member, uint64_t seq, uint32_t item, enum status why) {
+static void execute_on_refused(void *context, uint32_t member, uint64_t seq, uint32_t item, enum status why) {
     struct execution *e = context;
     if (member != e->replica->self) return;
     replica_event(
@@ -108,12 +109,12 @@ static void on_refused(void *context, uint32_t member, uint64_t seq, uint32_t it
             .kind = EVENT_REFUSED, .member = member, .seq = seq, .height = e->height, .item = item, .status = why});
 }
 
-static void on_changed(void *context, const struct record_belief *belief) {
+static void execute_on_changed(void *context, const struct record_belief *belief) {
     struct execution *e = context;
     replica_event(e->replica, &(struct replica_event){.kind = EVENT_BELIEF, .height = e->height, .belief = belief});
 }
 
-static void add_batch(void *context, const struct batch *batch) {
+static void execute_add_batch(void *context, const struct batch *batch) {
     struct replica *r = context;
     CHECK(r->batches_count < (size_t)r->members * LANE_OUTSTANDING_MAX);
     r->batches[r->batches_count++] = (struct machine_batch){.member = batch->member,
@@ -172,7 +173,7 @@ static bool leaves_readable(struct replica *r, const struct queued_block *queued
 }
 
 /* All batches that the block includes, when they are all held; otherwise what is missing is asked for. */
-static bool gather(struct replica *r, const struct block *block) {
+static bool execute_gather_batches(struct replica *r, const struct block *block) {
     bool held = true;
     for (uint32_t i = 0; i < block->entries_count; i++) {
         const struct tip *entry = &block->entries[i];
@@ -183,7 +184,7 @@ static bool gather(struct replica *r, const struct block *block) {
     if (!held) want_final(r);
     if (!held) return false;
     r->batches_count = 0;
-    lanes_each_included(&r->lanes, &r->executed_cut, block, add_batch, r);
+    lanes_each_included(&r->lanes, &r->executed_cut, block, execute_add_batch, r);
     return all_readable(r);
 }
 
@@ -196,7 +197,7 @@ static void renew_lanes(struct replica *r, const struct block *block) {
 }
 
 /* The snapshot that the state of the height just executed names: what this member starts from, and others may. */
-static void keep_snapshot(const struct replica *r) {
+static void execute_keep_snapshot(const struct replica *r) {
     const struct replica_storage *storage = &r->ports.storage;
     struct record_snapshot record;
     machine_snapshot(r->machine, &record);
@@ -205,7 +206,8 @@ static void keep_snapshot(const struct replica *r) {
     machine_keep(r->machine, storage->persist_chunk, storage->persist_page, storage->context);
 }
 
-static void finish(struct replica *r, const struct queued_block *queued, const struct checkpoint *checkpoint) {
+static void execute_finish_height(struct replica *r, const struct queued_block *queued,
+                                  const struct checkpoint *checkpoint) {
     struct execution e = {r, queued->height};
     struct member_set seals;
     struct block *block = r->block;
@@ -215,7 +217,7 @@ static void finish(struct replica *r, const struct queued_block *queued, const s
         r->ports.storage.persist_height(r->ports.storage.context, queued->height, &queued->hash,
                                         slice_of_kept(queued->bytes), slice_of_kept(queued->finalization),
                                         machine_time_us(r->machine), checkpoint);
-    if (!r->restoring) keep_snapshot(r);
+    if (!r->restoring) execute_keep_snapshot(r);
     enum status sealed = replica_seals(r, block, &seals);
     CHECK(sealed == STATUS_OK);
     lanes_execute(&r->lanes, block);
@@ -235,8 +237,8 @@ static void finish(struct replica *r, const struct queued_block *queued, const s
 
 void replica_queue_drop_first(struct replica *r) {
     struct queued_block *queued = &r->queue[r->queue_first];
-    pool_give(&r->pool, queued->bytes.data, block_bytes(r->members, queued->bytes.bytes));
-    pool_give(&r->pool, queued->finalization.data, certificate_bytes(r->members));
+    pool_give(&r->pool, queued->bytes.data, execute_block_bytes(r->members, queued->bytes.bytes));
+    pool_give(&r->pool, queued->finalization.data, execute_certificate_bytes(r->members));
     r->queue_first = (r->queue_first + 1) % EXECUTION_QUEUE_MAX;
     r->queue_count--;
 }
@@ -249,18 +251,18 @@ bool replica_execute_next(struct replica *r) {
     enum status status = block_read(slice_of_kept(queued->bytes), &r->chain, r->block, &hash);
     CHECK(status == STATUS_OK);
     CHECK(queued->height == machine_height(r->machine) + 1);
-    if (!gather(r, r->block) || !leaves_readable(r, queued)) return false;
+    if (!execute_gather_batches(r, r->block) || !leaves_readable(r, queued)) return false;
     struct execution e = {r, queued->height};
     struct machine_ports ports = {.context = &e,
-                                  .read_batch = read_batch,
-                                  .leaf = on_leaf,
-                                  .read_leaf = read_leaf,
-                                  .refused = on_refused,
-                                  .changed = on_changed,
+                                  .read_batch = execute_read_batch,
+                                  .leaf = execute_on_leaf,
+                                  .read_leaf = execute_read_leaf,
+                                  .refused = execute_on_refused,
+                                  .changed = execute_on_changed,
                                   .executed = execute_forget_own};
     struct checkpoint checkpoint;
     machine_execute(r->machine, r->block, &queued->hash, r->batches, r->batches_count, &ports, &checkpoint);
-    finish(r, queued, &checkpoint);
+    execute_finish_height(r, queued, &checkpoint);
     struct queued_block last = *queued;
     replica_queue_drop_first(r);
     r->retry = true;

@@ -14,12 +14,12 @@ enum { WANT_KINDS = 2, WANT_TURNS = 2 };
 
 uint32_t replica_want_row(uint32_t members) { return FETCH_WINDOW + members + WANT_KINDS; }
 
-static struct want *row_of(const struct replica *r, uint32_t member) {
+static struct want *fetch_row_of(const struct replica *r, uint32_t member) {
     return r->wants + (size_t)member * replica_want_row(r->members);
 }
 
-static struct want *place_of(const struct replica *r, const struct tip *tip, uint32_t why) {
-    struct want *row = row_of(r, tip->member);
+static struct want *fetch_place_of(const struct replica *r, const struct tip *tip, uint32_t why) {
+    struct want *row = fetch_row_of(r, tip->member);
     if (why == WANTED_BY_ACK) return &row[tip->seq % FETCH_WINDOW];
     if (why < r->members) return &row[FETCH_WINDOW + why];
     return &row[FETCH_WINDOW + r->members + (why - WANTED_BY_FINAL)];
@@ -31,7 +31,7 @@ static void drop_want(struct replica *r, struct want *want) {
 }
 
 void replica_drop_wants(struct replica *r, uint32_t member) {
-    struct want *row = row_of(r, member);
+    struct want *row = fetch_row_of(r, member);
     for (uint32_t i = 0; i < replica_want_row(r->members); i++) {
         if (row[i].tip.seq != 0) drop_want(r, &row[i]);
     }
@@ -42,7 +42,7 @@ static bool same_tip(const struct tip *a, const struct tip *b) {
 }
 
 static struct want *find_want(struct replica *r, const struct tip *tip) {
-    struct want *want = row_of(r, tip->member);
+    struct want *want = fetch_row_of(r, tip->member);
     for (uint32_t left = r->wants_by_lane[tip->member]; left > 0; want++) {
         if (want->tip.seq == 0) continue;
         if (same_tip(&want->tip, tip)) return want;
@@ -52,18 +52,18 @@ static struct want *find_want(struct replica *r, const struct tip *tip) {
 }
 
 /* Whether it is here: held, executed, or on hold until something else comes. */
-static bool have(const struct replica *r, const struct tip *tip) {
+static bool fetch_is_held(const struct replica *r, const struct tip *tip) {
     bool held = hash_is_zero(&tip->hash) ? lanes_tip(&r->lanes, tip->member).seq >= tip->seq
                                          : lanes_holds(&r->lanes, tip->member, tip->seq, &tip->hash);
     return held || replica_holds_back(r, tip);
 }
 
 void replica_want(struct replica *r, const struct tip *tip, uint32_t why, uint64_t delay_us) {
-    if (tip->member >= r->members || tip->seq == 0 || have(r, tip)) return;
+    if (tip->member >= r->members || tip->seq == 0 || fetch_is_held(r, tip)) return;
     uint64_t due_us = r->now.mono_us + delay_us;
     struct want *want = find_want(r, tip);
     if (want == NULL) {
-        want = place_of(r, tip, why);
+        want = fetch_place_of(r, tip, why);
         /* The one before had its turns, or this one waits for its own; a place of the window has no other owner. */
         if (want->tip.seq != 0 && want->attempts < WANT_TURNS && why != WANTED_BY_ACK) return;
         if (want->tip.seq != 0) drop_want(r, want);
@@ -171,7 +171,7 @@ static uint32_t whom_to_ask(const struct replica *r, const struct want *want) {
     return peer != MEMBERS_MAX ? peer : owner;
 }
 
-static void ask(struct replica *r, struct want *want) {
+static void fetch_request(struct replica *r, struct want *want) {
     uint32_t peer = whom_to_ask(r, want);
     want->asked = peer;
     want->attempts++;
@@ -189,11 +189,11 @@ static void ask(struct replica *r, struct want *want) {
 
 static void fetch_due(struct replica *r, struct want *want) {
     if (r->now.mono_us >= want->due_us) {
-        if (have(r, &want->tip) || want->attempts >= WANT_ATTEMPTS_MAX) {
+        if (fetch_is_held(r, &want->tip) || want->attempts >= WANT_ATTEMPTS_MAX) {
             drop_want(r, want);
             return;
         }
-        ask(r, want);
+        fetch_request(r, want);
     }
     r->wants_due_us = num_min_u64(r->wants_due_us, want->due_us);
 }
@@ -203,7 +203,7 @@ void replica_fetch_tick(struct replica *r) {
     if (r->now.mono_us < r->wants_due_us) return;
     r->wants_due_us = UINT64_MAX;
     for (uint32_t m = 0; m < r->members; m++) {
-        struct want *want = row_of(r, m);
+        struct want *want = fetch_row_of(r, m);
         for (uint32_t left = r->wants_by_lane[m]; left > 0; want++) {
             if (want->tip.seq == 0) continue;
             fetch_due(r, want);
@@ -349,7 +349,7 @@ enum status replica_on_fetch_range(struct replica *r, uint32_t from, uint64_t he
 /* A few heights are mostly on their way already. More of them, or no progress for a while, is being behind. */
 enum { FAR_BEHIND_HEIGHTS = 8, BEHIND_DELTAS = 2, RANGE_DELTAS = 4 };
 
-static bool is_behind(struct replica *r, uint64_t highest) {
+static bool fetch_is_behind(struct replica *r, uint64_t highest) {
     uint64_t final = agreement_final_height(r->agreement);
     if (highest <= final) return false;
     if (r->range_behind_us == 0 || r->range_height != final) {
@@ -367,7 +367,7 @@ void replica_ask_range(struct replica *r) {
     if (!r->engine->is_native || r->queue_count >= EXECUTION_BACKLOG_MAX || replica_awaits_snapshot(r)) return;
     if (r->range_asked_us != 0 && r->now.mono_us < r->range_asked_us + RANGE_DELTAS * r->delta_us) return;
     for (uint32_t m = 0; m < r->members; m++) highest = num_max_u64(highest, r->known[m].height);
-    if (!is_behind(r, highest)) return;
+    if (!fetch_is_behind(r, highest)) return;
     for (uint32_t i = 1; i <= r->members; i++) {
         uint32_t peer = (r->range_peer + i) % r->members;
         if (peer == r->self || r->known[peer].height <= final || !r->known[peer].link_up) continue;

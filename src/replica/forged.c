@@ -10,7 +10,7 @@
 /* A frame with certificates costs as many verifications as signatures fit in; one frame alone silences nobody. */
 enum { BYTES_PER_MORE = 1024, COST_MAX = FORGED_BURST / 4 };
 
-static void forget(struct forgeries *forged, uint64_t now_us) {
+static void forged_decay(struct forgeries *forged, uint64_t now_us) {
     uint64_t forgotten = (now_us - forged->since_us) / FORGED_BACK_US;
     bool is_all = forgotten >= forged->spent;
     forged->spent = is_all ? 0 : forged->spent - forgotten;
@@ -18,7 +18,7 @@ static void forget(struct forgeries *forged, uint64_t now_us) {
 }
 
 /* Whoever behaved for as long as it had not been listened to begins anew. */
-static void ignore(struct replica *r, uint32_t member) {
+static void forged_mute_member(struct replica *r, uint32_t member) {
     struct forgeries *forged = &r->peers[member].forged;
     uint64_t last_us = FORGED_PAUSE_US << forged->pauses;
     bool goes_on = forged->ignored_until_us != 0 && r->now.mono_us < forged->ignored_until_us + last_us;
@@ -32,9 +32,9 @@ static void ignore(struct replica *r, uint32_t member) {
 void replica_forged(struct replica *r, uint32_t from, size_t bytes) {
     struct forgeries *forged = &r->peers[from].forged;
     r->known[from].forged++;
-    forget(forged, r->now.mono_us);
+    forged_decay(forged, r->now.mono_us);
     forged->spent += num_min_u64(1 + bytes / BYTES_PER_MORE, COST_MAX);
-    if (forged->spent > FORGED_BURST) ignore(r, from);
+    if (forged->spent > FORGED_BURST) forged_mute_member(r, from);
 }
 
 bool replica_ignores(const struct replica *r, uint32_t member) {

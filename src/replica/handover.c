@@ -18,7 +18,7 @@ static void keep_signature(struct replica *r, uint32_t member, const uint8_t sig
 }
 
 /* Encodes what is there. */
-static struct slice encode(struct replica *r) {
+static struct slice handover_encode(struct replica *r) {
     struct handover *handover = &r->handover;
     uint8_t roster[RECORD_EPOCH_BYTES_MAX];
     struct writer roster_writer = writer_of(roster, sizeof roster);
@@ -48,7 +48,7 @@ static bool is_missing_any(struct replica *r) {
     return r->handovers < r->roster.epoch;
 }
 
-static void complete(struct replica *r, struct slice bytes) {
+static void handover_complete(struct replica *r, struct slice bytes) {
     r->pending.is_open = false;
     r->ports.storage.persist_epoch(r->ports.storage.context, r->previous.epoch, 0, bytes, slice_of(NULL, 0));
 }
@@ -56,7 +56,7 @@ static void complete(struct replica *r, struct slice bytes) {
 static void complete_when_enough(struct replica *r) {
     if (!is_open(r) || r->restoring) return;
     if (member_set_quorum(&r->pending.signers, roster_heads(&r->previous), r->previous.threshold))
-        complete(r, encode(r));
+        handover_complete(r, handover_encode(r));
 }
 
 /* After a restart the own signature is made again, and is the same. */
@@ -168,7 +168,7 @@ enum status replica_on_handover(struct replica *r, struct slice bytes) {
     if (r->handover.checkpoint.epoch != r->previous.epoch) return take_older(r, bytes);
     if (!is_open(r) || !checkpoint_equal(&r->handover.checkpoint, &r->pending.checkpoint)) return STATUS_STALE;
     TRY(handover_verify(&r->handover, &r->chain, &r->previous, &next));
-    complete(r, bytes);
+    handover_complete(r, bytes);
     return STATUS_OK;
 }
 

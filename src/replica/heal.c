@@ -45,7 +45,7 @@ static bool can_answer(const struct replica *r, uint32_t peer, enum damage_kind 
 }
 
 /* Each time somebody else is asked, for each another one. */
-static void ask(struct replica *r, uint32_t first, const struct damage *damage) {
+static void heal_request(struct replica *r, uint32_t first, const struct damage *damage) {
     uint32_t tried = 0, peer = first % r->members;
     while (tried < r->members && !can_answer(r, peer, damage->kind)) peer = (first + ++tried) % r->members;
     if (tried == r->members) return;
@@ -71,7 +71,7 @@ void replica_heal_tick(struct replica *r) {
     if (r->now.mono_us < r->heal_us) return;
     r->heals = 0;
     while (r->heals < HEAL_ROWS && read_damage(r, r->heals, &damage) == STATUS_OK)
-        ask(r, r->heal_turn + r->heals++, &damage);
+        heal_request(r, r->heal_turn + r->heals++, &damage);
     if (r->heals == 0) return;
     r->heal_turn++;
     r->heal_us = r->now.mono_us + HEAL_US;
@@ -80,8 +80,8 @@ void replica_heal_tick(struct replica *r) {
 /* --- answers --- */
 
 /* What waited for it can go on, and when all that was asked for is there, the next ones are. */
-static void mend(struct replica *r, const struct damage *damage, struct slice first, struct slice second,
-                 struct slice third) {
+static void heal_mend(struct replica *r, const struct damage *damage, struct slice first, struct slice second,
+                      struct slice third) {
     const struct slice pieces[3] = {first, second, third};
     r->ports.storage.mend(r->ports.storage.context, damage, pieces);
     r->retry = true;
@@ -104,7 +104,7 @@ bool replica_heal_batch(struct replica *r, const struct frame *frame, const stru
                     body.bytes == r->header->bytes &&
                     items_expect(body, r->header->count, &r->header->root) == STATUS_OK &&
                     frame_contents_check(contents, body, r->header->count) == STATUS_OK;
-    if (is_whole) mend(r, &damage, header, body, contents);
+    if (is_whole) heal_mend(r, &damage, header, body, contents);
     return is_whole;
 }
 
@@ -114,7 +114,7 @@ bool replica_heal_block(struct replica *r, struct slice block) {
     if (read_damage(r, 0, &damage) != STATUS_OK) return false;
     sha256_of(block, &hash);
     if (!find_damage(r, DAMAGE_BLOCK, &hash, &damage)) return false;
-    mend(r, &damage, block, slice_of(NULL, 0), slice_of(NULL, 0));
+    heal_mend(r, &damage, block, slice_of(NULL, 0), slice_of(NULL, 0));
     return true;
 }
 
@@ -133,6 +133,6 @@ enum status replica_on_leaf(struct replica *r, const struct frame *frame) {
     struct hash hash;
     merkle_leaf(frame->leaf.bytes, &hash);
     if (!find_damage(r, DAMAGE_LEAF, &hash, &damage)) return STATUS_STALE;
-    mend(r, &damage, frame->leaf.bytes, slice_of(NULL, 0), slice_of(NULL, 0));
+    heal_mend(r, &damage, frame->leaf.bytes, slice_of(NULL, 0), slice_of(NULL, 0));
     return STATUS_OK;
 }

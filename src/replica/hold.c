@@ -45,7 +45,7 @@ void replica_release_all(struct replica *r, uint32_t member) {
     }
 }
 
-static struct held *free_place(struct hold *hold, size_t bytes) {
+static struct held *hold_free_place(struct hold *hold, size_t bytes) {
     if (bytes > HELD_LANE_BYTES_MAX - hold->bytes) return NULL;
     for (uint32_t i = 0; i < HELD_LANE_MAX; i++) {
         if (hold->places[i].header == NULL) return &hold->places[i];
@@ -65,10 +65,10 @@ static struct held *last_after(struct hold *hold, uint64_t seq) {
 
 /* What comes sooner in the lane takes the place of what comes last. Otherwise a member far behind would be full of what is new, and
  * would ask for the next batches again and again. */
-static struct held *make_place(struct replica *r, const struct header *header, size_t bytes) {
+static struct held *hold_make_place(struct replica *r, const struct header *header, size_t bytes) {
     struct hold *hold = &r->holds[header->member];
     for (;;) {
-        struct held *place = free_place(hold, bytes);
+        struct held *place = hold_free_place(hold, bytes);
         struct held *last = place == NULL ? last_after(hold, header->seq) : NULL;
         if (last == NULL) return place;
         if (r->restoring && header->member == r->self) r->own_lost = true;
@@ -81,7 +81,7 @@ bool replica_hold(struct replica *r, const struct header *header, const struct h
                   struct slice body, struct slice contents, const struct tip *root) {
     struct hold *hold = &r->holds[header->member];
     size_t bytes = header_bytes.bytes + body.bytes + contents.bytes;
-    struct held *place = make_place(r, header, bytes);
+    struct held *place = hold_make_place(r, header, bytes);
     if (place == NULL) return false;
     uint8_t *copy = pool_take_raw(&hold->pool, bytes);
     struct header *kept = pool_take_raw(&hold->pool, header_used_bytes(header));

@@ -25,7 +25,7 @@ static void tell_level(struct replica *r) {
     if (!is_told(r)) replica_say(r, &item);
 }
 
-static void tick(struct replica *r) {
+static void level_tick(struct replica *r) {
     if (!monitor_tick(&r->monitor, r->now.mono_us)) return;
     replica_event(r, &(struct replica_event){.kind = EVENT_LEVEL, .member = r->self, .level = r->monitor.level});
     tell_level(r);
@@ -64,7 +64,7 @@ void replica_watch_dates(struct replica *r) {
 }
 
 void replica_watch_tick(struct replica *r) {
-    tick(r);
+    level_tick(r);
     tell_level(r);
 }
 

@@ -27,9 +27,9 @@ size_t replica_proofs_bytes(uint32_t members) {
 
 /* Keeps a verified proof. PROOFS_PER_MEMBER_MAX are enough; one place is kept for a fork, for only that seals a
  * lane. */
-static enum status keep_proof(struct replica *r, const struct proof *proof, struct slice bytes,
-                              const struct hash *hash) {
-    struct peer *peer = &r->peers[proof->member];
+static enum status misbehaviour_keep_proof(struct replica *r, const struct proof *proof, struct slice bytes,
+                                           const struct hash *hash) {
+    struct peer_state *peer = &r->peers[proof->member];
     bool forked = proof->kind == PROOF_FORK;
     for (uint32_t i = 0; i < peer->proofs; i++) forked = forked || peer->proof[i].fork;
     if (peer->proofs + (forked ? 0u : 1u) >= PROOFS_PER_MEMBER_MAX) return STATUS_TOO_MANY;
@@ -49,7 +49,7 @@ enum status replica_take_proof(struct replica *r, struct slice bytes, bool forwa
     if (!keyring_has(&r->keyring, proof.member)) return STATUS_UNKNOWN_MEMBER;
     if (find_proof(r, proof.member, &hash) != NULL) return STATUS_DUPLICATE;
     TRY(proof_verify(bytes, &r->chain, &r->keyring, &proof));
-    TRY(keep_proof(r, &proof, bytes, &hash));
+    TRY(misbehaviour_keep_proof(r, &proof, bytes, &hash));
     if (proof.kind == PROOF_FORK) lanes_fork(&r->lanes, proof.member);
     r->lanes_moved = true;
     if (r->restoring) return STATUS_OK;
@@ -132,7 +132,7 @@ void replica_proof_restored(struct replica *r, struct slice bytes) {
 }
 
 void replica_drop_proofs(struct replica *r, uint32_t member) {
-    struct peer *peer = &r->peers[member];
+    struct peer_state *peer = &r->peers[member];
     while (peer->proofs > 0)
         pool_give(&r->pool, (void *)(uintptr_t)peer->proof[--peer->proofs].bytes.data, PROOF_BYTES_MAX);
 }

@@ -39,7 +39,7 @@ static uint64_t clock_for(const struct replica *r, const struct header *header) 
 
 /* What is missing may be on hold itself, waiting for something else, and so on down to what is not here. Asked for in the name of the
  * lane that needs it, it has a place of its own (fetch.c): whatever else waits in a liar's lane, and for what, takes none of it. */
-static struct tip root_of(const struct replica *r, struct tip missing) {
+static struct tip batch_root_of(const struct replica *r, struct tip missing) {
     for (uint32_t step = 0; step < HELD_LANE_MAX; step++) {
         const struct held *held = replica_held(r, &missing);
         if (held == NULL || held->root.seq == 0) break;
@@ -57,8 +57,9 @@ static void batch_note_taken(struct replica *r, const struct batch *batch, struc
 }
 
 /* Offers a checked batch to its lane; on acceptance it is kept durably. */
-static enum status offer(struct replica *r, const struct header *header, const struct hash *hash,
-                         struct slice header_bytes, struct slice body, struct slice contents, struct tip *ret_root) {
+static enum status batch_offer(struct replica *r, const struct header *header, const struct hash *hash,
+                               struct slice header_bytes, struct slice body, struct slice contents,
+                               struct tip *ret_root) {
     struct batch *batch;
     struct tip missing;
     struct hash rival;
@@ -72,7 +73,7 @@ static enum status offer(struct replica *r, const struct header *header, const s
     if (!hash_is_zero(&rival)) replica_fork_seen(r, header_bytes, &rival);
     /* What is missing is mostly on its way: asked for after a fraction of delta. */
     if (status == STATUS_MISSING) {
-        *ret_root = root_of(r, missing);
+        *ret_root = batch_root_of(r, missing);
         replica_want_up_to(r, ret_root, header->member, r->delta_us / 4);
     }
     return status;
@@ -88,7 +89,7 @@ static bool retry_lane(struct replica *r, struct hold *hold) {
         struct held *held = &hold->places[i];
         if (held->header == NULL) continue;
         enum status status =
-            offer(r, held->header, &held->hash, held->header_bytes, held->body, held->contents, &held->root);
+            batch_offer(r, held->header, &held->hash, held->header_bytes, held->body, held->contents, &held->root);
         if (worth_waiting(status)) continue;
         moved = moved || status == STATUS_OK;
         replica_release(r, held);
@@ -107,10 +108,10 @@ void replica_retry_held(struct replica *r) {
     }
 }
 
-static enum status take_batch(struct replica *r, const struct header *header, const struct hash *hash,
-                              struct slice header_bytes, struct slice body, struct slice contents) {
+static enum status batch_admit(struct replica *r, const struct header *header, const struct hash *hash,
+                               struct slice header_bytes, struct slice body, struct slice contents) {
     struct tip root;
-    enum status status = offer(r, header, hash, header_bytes, body, contents, &root);
+    enum status status = batch_offer(r, header, hash, header_bytes, body, contents, &root);
     replica_goal_came(r, header, hash, status);
     if (!worth_waiting(status)) return status;
     bool held = replica_hold(r, header, hash, header_bytes, body, contents, &root);
@@ -134,7 +135,7 @@ static enum status take_leftover(struct replica *r, uint32_t from, const struct 
 
 /* Signed with a key that its owner has in a later epoch than this member is in, or had in an earlier one: that says its place, and there is
  * nothing to verify it by. */
-static enum status check_epoch(const struct replica *r, const struct tip *tip) {
+static enum status batch_check_epoch(const struct replica *r, const struct tip *tip) {
     uint64_t epoch = seq_epoch(tip->seq), own = seq_epoch(r->lanes.lanes[tip->member].base.seq);
     if (epoch == own) return STATUS_OK;
     return epoch > own ? STATUS_WRONG_EPOCH : STATUS_STALE;
@@ -156,10 +157,11 @@ static void batch_look_for_amnesia(struct replica *r, const struct tip *tip) {
 
 enum status replica_offer_batch(struct replica *r, const struct tip *tip, const struct frame *frame) {
     struct tip root;
-    TRY(check_epoch(r, tip));
+    TRY(batch_check_epoch(r, tip));
     batch_look_for_amnesia(r, tip);
     r->retry = true;
-    return offer(r, r->header, &tip->hash, frame->batch.header, frame->batch.body, frame->batch.contents, &root);
+    return batch_offer(r, r->header, &tip->hash, frame->batch.header, frame->batch.body, frame->batch.contents,
+                       &root);
 }
 
 enum status replica_adopt_batch(struct replica *r, const struct tip *tip, const struct frame *frame) {
@@ -184,7 +186,7 @@ enum status replica_on_batch(struct replica *r, uint32_t from, const struct fram
     if (replica_heal_batch(r, frame, &hash)) return STATUS_OK;
     /* Cheap answers first: most repeated batches end here, before any signature is looked at. */
     if (lanes_holds(&r->lanes, tip.member, tip.seq, &hash) || replica_holds_back(r, &tip)) return STATUS_DUPLICATE;
-    TRY(check_epoch(r, &tip));
+    TRY(batch_check_epoch(r, &tip));
     TRY(replica_check_batch(r, header_bytes, frame->batch.body, frame->batch.contents, r->header, &hash));
     replica_watch_clock(r, from, &tip, r->header->wall_us);
     if (tip.member == r->self && lanes_skipped(&r->lanes, tip.member, tip.seq))
@@ -194,7 +196,7 @@ enum status replica_on_batch(struct replica *r, uint32_t from, const struct fram
     /* Only now: whoever forges a batch must not make this member stop asking for the real one. */
     replica_got(r, &tip);
     lanes_ack(&r->lanes, from, &tip);
-    enum status status = take_batch(r, r->header, &hash, header_bytes, frame->batch.body, frame->batch.contents);
+    enum status status = batch_admit(r, r->header, &hash, header_bytes, frame->batch.body, frame->batch.contents);
     if (status == STATUS_OK) replica_retry_held(r);
     return status;
 }
@@ -229,7 +231,7 @@ enum status replica_restore_batch(struct replica *r, struct slice header_bytes, 
     if (seq_epoch(tip.seq) < seq_epoch(r->lanes.lanes[tip.member].base.seq)) return STATUS_OK;
     if (replica_check_batch(r, header_bytes, body, contents, r->header, &hash) != STATUS_OK) return STATUS_CORRUPT;
     if (left_behind) return restore_leftover(r, &tip);
-    enum status status = take_batch(r, r->header, &hash, header_bytes, body, contents);
+    enum status status = batch_admit(r, r->header, &hash, header_bytes, body, contents);
     /* Other versions of an executed position, or batches of a sealed lane, are leftovers that mean nothing any
      * more. */
     bool leftover = status == STATUS_DUPLICATE || status == STATUS_STALE || status == STATUS_NOT_LINKED;

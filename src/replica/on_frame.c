@@ -28,7 +28,7 @@ void replica_event(struct replica *r, const struct replica_event *event) {
     r->ports.event(r->ports.context, event);
 }
 
-static enum status on_hello(struct replica *r, uint32_t from, const struct frame *frame) {
+static enum status frame_on_hello(struct replica *r, uint32_t from, const struct frame *frame) {
     if (!hash_equal(&frame->hello.chain, &r->chain)) return STATUS_WRONG_CHAIN;
     if (frame->hello.member != from) return STATUS_UNKNOWN_MEMBER;
     r->known[from].height = frame->hello.height;
@@ -40,7 +40,7 @@ static enum status on_hello(struct replica *r, uint32_t from, const struct frame
     return STATUS_OK;
 }
 
-static enum status on_ack(struct replica *r, uint32_t from, const struct frame *frame) {
+static enum status frame_on_ack(struct replica *r, uint32_t from, const struct frame *frame) {
     for (uint32_t i = 0; i < frame->ack.count; i++) {
         const struct tip *tip = &frame->ack.tips[i];
         if (tip->member >= r->members) return STATUS_UNKNOWN_MEMBER;
@@ -54,7 +54,7 @@ static enum status on_ack(struct replica *r, uint32_t from, const struct frame *
     return STATUS_OK;
 }
 
-static enum status on_heartbeat(struct replica *r, uint32_t from, const struct frame *frame) {
+static enum status frame_on_heartbeat(struct replica *r, uint32_t from, const struct frame *frame) {
     struct replica_peer *peer = &r->known[from];
     peer->view = frame->heartbeat.view;
     uint64_t least = CANARY(CLAIMED_HEIGHT_BELIEVED) ? peer->height : 0;
@@ -68,44 +68,44 @@ static enum status on_heartbeat(struct replica *r, uint32_t from, const struct f
     return STATUS_OK;
 }
 
-static enum status on_proposal(struct replica *r, uint32_t from, const struct frame *frame) {
+static enum status frame_on_proposal(struct replica *r, uint32_t from, const struct frame *frame) {
     r->counters.proposals++;
     return agreement_on_proposal(r->agreement, r->now.mono_us, from, frame);
 }
 
-static enum status on_vote(struct replica *r, uint32_t from, const struct frame *frame) {
+static enum status frame_on_vote(struct replica *r, uint32_t from, const struct frame *frame) {
     const uint32_t member = frame->vote.member;
     enum status status = agreement_on_vote(r->agreement, r->now.mono_us, from, &frame->vote);
     if (status == STATUS_OK && member != from && member != r->self) replica_was_carried(r, member);
     return status;
 }
 
-static enum status on_certificate(struct replica *r, uint32_t from, const struct frame *frame) {
+static enum status frame_on_certificate(struct replica *r, uint32_t from, const struct frame *frame) {
     return agreement_on_certificate(r->agreement, r->now.mono_us, from, frame->certificate);
 }
 
-static enum status on_fetch_batch(struct replica *r, uint32_t from, const struct frame *frame) {
+static enum status frame_on_fetch_batch(struct replica *r, uint32_t from, const struct frame *frame) {
     return replica_on_fetch_batch(r, from, &frame->fetch_batch);
 }
 
-static enum status on_fetch_block(struct replica *r, uint32_t from, const struct frame *frame) {
+static enum status frame_on_fetch_block(struct replica *r, uint32_t from, const struct frame *frame) {
     enum status status = agreement_on_fetch_block(r->agreement, from, &frame->fetch_block);
     if (status != STATUS_NOT_FOUND) return status;
     /* Asked for something that is final here already: then the range helps. */
     return replica_send_range(r, from, r->known[from].height + 1);
 }
 
-static enum status on_block(struct replica *r, uint32_t from, const struct frame *frame) {
+static enum status frame_on_block(struct replica *r, uint32_t from, const struct frame *frame) {
     (void)from;
     if (replica_heal_block(r, frame->block)) return STATUS_OK;
     return agreement_on_block(r->agreement, r->now.mono_us, frame->block);
 }
 
-static enum status on_fetch_range(struct replica *r, uint32_t from, const struct frame *frame) {
+static enum status frame_on_fetch_range(struct replica *r, uint32_t from, const struct frame *frame) {
     return replica_on_fetch_range(r, from, frame->fetch_range);
 }
 
-static enum status on_range(struct replica *r, uint32_t from, const struct frame *frame) {
+static enum status frame_on_range(struct replica *r, uint32_t from, const struct frame *frame) {
     uint32_t healed = 0;
     for (uint32_t i = 0; i < frame->range.count; i++) healed += replica_heal_block(r, frame->range.blocks[i]);
     if (healed > 0) return STATUS_OK;
@@ -115,65 +115,65 @@ static enum status on_range(struct replica *r, uint32_t from, const struct frame
     return STATUS_OK;
 }
 
-static enum status on_fetch_views(struct replica *r, uint32_t from, const struct frame *frame) {
+static enum status frame_on_fetch_views(struct replica *r, uint32_t from, const struct frame *frame) {
     return agreement_on_fetch_views(r->agreement, from, frame->fetch_views.from, frame->fetch_views.to);
 }
 
-static enum status on_recover(struct replica *r, uint32_t from, const struct frame *frame) {
+static enum status frame_on_recover(struct replica *r, uint32_t from, const struct frame *frame) {
     return replica_on_recover(r, from, frame->recover.nonce);
 }
 
-static enum status on_proof(struct replica *r, uint32_t from, const struct frame *frame) {
+static enum status frame_on_proof(struct replica *r, uint32_t from, const struct frame *frame) {
     (void)from;
     if (!proof_fits(frame->proof, r->roster.rules)) return STATUS_WRONG_EPOCH;
     return replica_take_proof(r, frame->proof, true);
 }
 
-static enum status on_fetch_handover(struct replica *r, uint32_t from, const struct frame *frame) {
+static enum status frame_on_fetch_handover(struct replica *r, uint32_t from, const struct frame *frame) {
     return replica_on_fetch_handover(r, from, frame->fetch_handover);
 }
 
-static enum status on_handover(struct replica *r, uint32_t from, const struct frame *frame) {
+static enum status frame_on_handover(struct replica *r, uint32_t from, const struct frame *frame) {
     (void)from;
     return replica_on_handover(r, frame->handover);
 }
 
-static enum status on_fetch_leaf(struct replica *r, uint32_t from, const struct frame *frame) {
+static enum status frame_on_fetch_leaf(struct replica *r, uint32_t from, const struct frame *frame) {
     return replica_on_fetch_leaf(r, from, frame->fetch_leaf);
 }
 
-static enum status on_leaf(struct replica *r, uint32_t from, const struct frame *frame) {
+static enum status frame_on_leaf(struct replica *r, uint32_t from, const struct frame *frame) {
     (void)from;
     return replica_on_leaf(r, frame);
 }
 
 static frame_handler *const handlers[FRAME_TYPE_COUNT] = {
-    [FRAME_HELLO] = on_hello,
+    [FRAME_HELLO] = frame_on_hello,
     [FRAME_BATCH] = replica_on_batch,
-    [FRAME_ACK] = on_ack,
-    [FRAME_HEARTBEAT] = on_heartbeat,
-    [FRAME_PROPOSAL] = on_proposal,
-    [FRAME_VOTE] = on_vote,
-    [FRAME_CERTIFICATE] = on_certificate,
+    [FRAME_ACK] = frame_on_ack,
+    [FRAME_HEARTBEAT] = frame_on_heartbeat,
+    [FRAME_PROPOSAL] = frame_on_proposal,
+    [FRAME_VOTE] = frame_on_vote,
+    [FRAME_CERTIFICATE] = frame_on_certificate,
     [FRAME_ATTESTATION] = replica_on_attestation,
-    [FRAME_FETCH_BATCH] = on_fetch_batch,
-    [FRAME_FETCH_BLOCK] = on_fetch_block,
-    [FRAME_BLOCK] = on_block,
-    [FRAME_FETCH_RANGE] = on_fetch_range,
-    [FRAME_RANGE] = on_range,
-    [FRAME_FETCH_VIEWS] = on_fetch_views,
-    [FRAME_RECOVER] = on_recover,
+    [FRAME_FETCH_BATCH] = frame_on_fetch_batch,
+    [FRAME_FETCH_BLOCK] = frame_on_fetch_block,
+    [FRAME_BLOCK] = frame_on_block,
+    [FRAME_FETCH_RANGE] = frame_on_fetch_range,
+    [FRAME_RANGE] = frame_on_range,
+    [FRAME_FETCH_VIEWS] = frame_on_fetch_views,
+    [FRAME_RECOVER] = frame_on_recover,
     [FRAME_RECOVERED] = replica_on_recovered,
-    [FRAME_PROOF] = on_proof,
-    [FRAME_FETCH_HANDOVER] = on_fetch_handover,
-    [FRAME_HANDOVER] = on_handover,
+    [FRAME_PROOF] = frame_on_proof,
+    [FRAME_FETCH_HANDOVER] = frame_on_fetch_handover,
+    [FRAME_HANDOVER] = frame_on_handover,
     [FRAME_RENEWAL] = replica_on_renewal,
     [FRAME_WAIT] = replica_on_wait,
     [FRAME_MISSED] = replica_on_missed,
     [FRAME_FETCH_SNAPSHOT] = replica_on_fetch_snapshot,
     [FRAME_SNAPSHOT] = replica_on_snapshot,
-    [FRAME_FETCH_LEAF] = on_fetch_leaf,
-    [FRAME_LEAF] = on_leaf,
+    [FRAME_FETCH_LEAF] = frame_on_fetch_leaf,
+    [FRAME_LEAF] = frame_on_leaf,
 };
 
 /* Messages that may make blocks final are not taken while much that is final waits for its batches: this member
@@ -218,7 +218,7 @@ static bool is_worth_passing_on(enum status status) {
            status == STATUS_CLOCK_AHEAD;
 }
 
-static enum status handle(struct replica *r, uint32_t from) {
+static enum status frame_dispatch(struct replica *r, uint32_t from) {
     CHECK(r->frame->type < FRAME_TYPE_COUNT && handlers[r->frame->type] != NULL);
     if (CANARY(CLAIMED_HEIGHT_BELIEVED) && r->frame->type == FRAME_PROPOSAL && believes_to_be_behind(r))
         return STATUS_BUSY;
@@ -229,7 +229,7 @@ static enum status handle(struct replica *r, uint32_t from) {
 }
 
 /* Late, repeated or early messages are no fault of their sender. */
-static bool blameless(enum status status) {
+static bool frame_is_blameless(enum status status) {
     return status == STATUS_OK || status == STATUS_STALE || status == STATUS_DUPLICATE || status == STATUS_MISSING ||
            status == STATUS_BUSY || status == STATUS_TOO_MANY || status == STATUS_CLOCK_AHEAD ||
            status == STATUS_NOT_FOUND || status == STATUS_WRONG_EPOCH || status == STATUS_CORRUPT;
@@ -247,10 +247,10 @@ void replica_on_frame(struct replica *r, struct replica_time now, uint32_t from,
     enum status status = frame_read(bytes, r->frame);
     const char *name = status == STATUS_OK ? frame_name(r->frame->type) : NULL;
     uint64_t word = status == STATUS_OK ? replica_own_word(r, from) : 0;
-    if (status == STATUS_OK) status = handle(r, from);
+    if (status == STATUS_OK) status = frame_dispatch(r, from);
     if (word != 0 && is_worth_passing_on(status)) replica_pass_on(r, from, word, bytes);
     if (status == STATUS_BAD_SIGNATURE) replica_forged(r, from, bytes.bytes);
-    if (!blameless(status)) {
+    if (!frame_is_blameless(status)) {
         r->counters.frames_refused++;
         replica_event(
             r, &(struct replica_event){.kind = EVENT_PEER_REFUSED, .member = from, .status = status, .frame = name});

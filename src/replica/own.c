@@ -115,7 +115,7 @@ static bool fits_last(const struct replica_mark *filled, size_t bytes, size_t co
            filled->last_content_bytes + content_bytes + BODY_HEAD_BYTES <= BATCH_CONTENT_BYTES_MAX;
 }
 
-static void count_in(struct replica_mark *filled, const struct own_item *item) {
+static void own_count_item(struct replica_mark *filled, const struct own_item *item) {
     size_t content_bytes = item->content_bytes > 0 ? item->content_bytes + CONTENT_EXTRA_BYTES : 0;
     if (!fits_last(filled, item->bytes, content_bytes)) {
         filled->batches++;
@@ -130,7 +130,7 @@ static void count_in(struct replica_mark *filled, const struct own_item *item) {
 }
 
 /* What a member says by itself has a little room of its own, which no client can use up. */
-static bool has_room(const struct own *own, enum item_kind kind, size_t bytes, size_t content_bytes) {
+static bool own_has_room(const struct own *own, enum item_kind kind, size_t bytes, size_t content_bytes) {
     bool is_said = kind == ITEM_LEVEL || kind == ITEM_ANSWER;
     uint32_t items_max = is_said ? OWN_ITEMS_MAX : OWN_ITEMS_MAX - OWN_SAID_ITEMS;
     uint32_t bytes_max = is_said ? OWN_BYTES_MAX : OWN_BYTES_MAX - OWN_SAID_BYTES;
@@ -141,7 +141,7 @@ static bool has_room(const struct own *own, enum item_kind kind, size_t bytes, s
 
 enum status own_append(struct own *own, enum item_kind kind, uint64_t key, struct slice bytes, struct slice content,
                        uint32_t *ret_batch, uint32_t *ret_index) {
-    if (!has_room(own, kind, bytes.bytes, content.bytes)) return STATUS_BUSY;
+    if (!own_has_room(own, kind, bytes.bytes, content.bytes)) return STATUS_BUSY;
     struct own_item entry = {
         .bytes = (uint32_t)bytes.bytes, .content_bytes = (uint32_t)content.bytes, .key = key, .number = own->number};
     if (own_has_key(own, entry.key)) return said_twice(kind);
@@ -150,7 +150,7 @@ enum status own_append(struct own *own, enum item_kind kind, uint64_t key, struc
     if (content.bytes > 0) memcpy(own->contents + own->filled.content_bytes, content.data, content.bytes);
     own->items[own->filled.items] = entry;
     own->number++;
-    count_in(&own->filled, &entry);
+    own_count_item(&own->filled, &entry);
     *ret_batch = own->filled.batches - 1;
     *ret_index = own->filled.last_items - 1;
     return STATUS_OK;
@@ -172,7 +172,7 @@ static struct replica_mark first_batch(const struct own *own, uint32_t *ret_cont
     struct replica_mark counter = {0}, batch = {0};
     *ret_contents = 0;
     for (uint32_t i = 0; i < own->filled.items; i++) {
-        count_in(&counter, &own->items[i]);
+        own_count_item(&counter, &own->items[i]);
         if (counter.batches > 1) break;
         batch = counter;
         *ret_contents += own->items[i].content_bytes > 0;
@@ -247,7 +247,7 @@ void own_each(const struct own *own, own_visit *visit, void *context) {
     for (uint32_t i = 0; i < own->filled.items; i++) {
         const struct own_item *item = &own->items[i];
         struct slice bytes = slice_of(own->body + counter.bytes, item->bytes);
-        count_in(&counter, item);
+        own_count_item(&counter, item);
         visit(context, counter.batches - 1, counter.last_items - 1, bytes);
     }
 }
@@ -265,7 +265,7 @@ uint64_t own_sift(struct own *own, own_judge *is_new, const void *context) {
             memmove(own->body + kept.bytes, own->body + byte, entry.bytes);
             memmove(own->contents + kept.content_bytes, own->contents + content, entry.content_bytes);
             own->items[kept.items] = entry;
-            count_in(&kept, &entry);
+            own_count_item(&kept, &entry);
         } else {
             own_remove_key(own, entry.key);
         }

@@ -97,7 +97,7 @@ uint64_t replica_timely_seq(const struct replica *r, uint32_t member, uint64_t l
 
 /* How far the lane may go in a block that extends the scratch cut: as far as a quorum holds it; or, while it is so new that the
  * acknowledgements may be on their way, as far as it is held here and nobody's clock speaks against it. */
-static uint64_t backed(struct replica *r, uint32_t member) {
+static uint64_t payload_backed_seq(struct replica *r, uint32_t member) {
     struct lag *lag = &r->lags[member];
     uint64_t tip = lanes_tip(&r->lanes, member).seq, next = r->scratch_cut.tips[member].seq + 1;
     if (tip < next) return tip;
@@ -121,7 +121,7 @@ void replica_build(void *context, const struct hash *parent, struct block *block
     replica_add_renewals(r, &r->scratch_cut, &seals, block);
     struct member_set stay = not_moved(block, &seals);
     uint64_t most[MEMBERS_MAX];
-    for (uint32_t m = 0; m < r->members; m++) most[m] = member_set_has(&stay, m) ? 0 : backed(r, m);
+    for (uint32_t m = 0; m < r->members; m++) most[m] = member_set_has(&stay, m) ? 0 : payload_backed_seq(r, m);
     block->entries_count = lanes_build_cut(&r->lanes, &r->scratch_cut, most, block->entries);
 }
 
@@ -179,7 +179,7 @@ void replica_look_for_work(struct replica *r) {
         for (uint32_t m = 0; m < r->members && !work; m++) {
             const struct lane *lane = &r->lanes.lanes[m];
             bool open = !lane->forked && !member_set_has(&r->scratch_cut.sealed, m);
-            work = open && backed(r, m) > r->scratch_cut.tips[m].seq;
+            work = open && payload_backed_seq(r, m) > r->scratch_cut.tips[m].seq;
             for (uint32_t i = 0; i < r->peers[m].proofs && !work; i++) work = !r->peers[m].proof[i].in_chain;
             work = work || (r->peers[m].has_renewal && cut_may_renew(&r->scratch_cut, m, r->peers[m].renewal.begun));
         }

@@ -135,13 +135,13 @@ static void preview_batch(struct replica *r, const struct batch *batch, bool ask
     }
 }
 
-struct preview {
+struct preview_feed {
     struct replica *replica;
     bool asks_only;
 };
 
 static void preview_waiting(void *context, struct replica_place place, struct slice bytes) {
-    const struct preview *preview = context;
+    const struct preview_feed *preview = context;
     struct replica *r = preview->replica;
     struct machine_origin origin = {r->self, place.seq, r->now.wall_us};
     struct reader reader = reader_of(bytes);
@@ -158,7 +158,7 @@ enum status replica_local_belief(struct replica *r, const struct question_id *id
             for (uint64_t seq = lane->base.seq + 1; lane->tip != NULL && seq <= lane->tip->seq; seq++)
                 preview_batch(r, lane_ancestor(lane->tip, seq), pass == 0);
         }
-        replica_each_waiting(r, preview_waiting, &(struct preview){r, pass == 0});
+        replica_each_waiting(r, preview_waiting, &(struct preview_feed){r, pass == 0});
     }
     return machine_preview_end(r->machine, ret_belief);
 }

@@ -49,7 +49,7 @@ void replica_recover_settle(struct replica *r) {
     if (r->recover_view != 0 && !replica_is_forgetful(r)) r->recover_view = 0;
 }
 
-static uint32_t answers(const struct replica *r) {
+static uint32_t recover_answer_count(const struct replica *r) {
     uint32_t count = 0;
     for (uint32_t m = 0; m < r->members; m++) count += r->peers[m].recovered;
     return count;
@@ -69,7 +69,7 @@ static uint32_t answers_needed(const struct replica *r) {
 }
 
 static void finish_when_ready(struct replica *r) {
-    if (answers(r) < answers_needed(r)) return;
+    if (recover_answer_count(r) < answers_needed(r)) return;
     if (r->recover_done_us == 0) r->recover_done_us = r->now.mono_us;
     if (!all_answered(r) && r->now.mono_us < r->recover_done_us + RECOVER_US) return;
     r->recovering = false;
@@ -136,7 +136,7 @@ static enum status send_lane(struct replica *r, uint32_t to, struct tip *ret_tip
 
 /* Whoever starts asks once or twice; who goes on asking has forgotten what it signed, or hears too few. */
 static void note_question(struct replica *r, uint32_t from) {
-    struct peer *peer = &r->peers[from];
+    struct peer_state *peer = &r->peers[from];
     if (peer->asked_us == 0 || r->now.mono_us > peer->asked_us + 3 * RECOVER_US) peer->asks_since_us = r->now.mono_us;
     peer->asked_us = r->now.mono_us;
     if (r->now.mono_us >= peer->asks_since_us + ASKS_LONG_US) r->known[from].forgot_us = r->now.mono_us;
@@ -145,7 +145,7 @@ static void note_question(struct replica *r, uint32_t from) {
 enum status replica_on_recover(struct replica *r, uint32_t from, uint64_t nonce) {
     note_question(r, from);
     if (r->forgot) return STATUS_BUSY; /* who has forgotten itself can't remind others */
-    struct peer *peer = &r->peers[from];
+    struct peer_state *peer = &r->peers[from];
     if (peer->recover_answered_us != 0 && r->now.mono_us < peer->recover_answered_us + RECOVER_US / 2)
         return STATUS_BUSY;
     peer->recover_answered_us = r->now.mono_us;

@@ -13,32 +13,32 @@
 enum { MISSED_HEARTBEATS = 4 };
 #define CARRIED_US UINT64_C(60000000)
 
-static bool hears(const struct replica *r, uint32_t member) {
+static bool relay_hears(const struct replica *r, uint32_t member) {
     return r->known[member].link_up && !member_set_has(&r->monitor.missing, member) && !replica_ignores(r, member);
 }
 
 /* A link that is not there yet may be on its way; the monitor knows how long that takes. */
 static bool is_missed(const struct replica *r, uint32_t member) {
-    if (member == r->self || !roster_has(&r->roster, member) || hears(r, member)) return false;
+    if (member == r->self || !roster_has(&r->roster, member) || relay_hears(r, member)) return false;
     return r->known[member].heard_us != 0 || member_set_has(&r->monitor.missing, member);
 }
 
-static bool misses(const struct replica *r, uint32_t who, uint32_t member) {
-    const struct peer *peer = &r->peers[who];
+static bool relay_misses(const struct replica *r, uint32_t who, uint32_t member) {
+    const struct peer_state *peer = &r->peers[who];
     return r->now.mono_us < peer->missed_until_us && member_set_has(&peer->missed, member);
 }
 
 /* Whether frames go from `from` over `carrier` to `to`, as far as is known here. */
-static bool carries(const struct replica *r, uint32_t from, uint32_t carrier, uint32_t to) {
-    return carrier != from && carrier != to && hears(r, carrier) && !misses(r, carrier, from) &&
-           !misses(r, to, carrier);
+static bool relay_carries(const struct replica *r, uint32_t from, uint32_t carrier, uint32_t to) {
+    return carrier != from && carrier != to && relay_hears(r, carrier) && !relay_misses(r, carrier, from) &&
+           !relay_misses(r, to, carrier);
 }
 
 static bool is_heard_over_others(const struct replica *r, uint32_t member) {
-    const struct peer *peer = &r->peers[member];
+    const struct peer_state *peer = &r->peers[member];
     if (peer->carried_us == 0 || r->now.mono_us >= peer->carried_us + CARRIED_US) return false;
     for (uint32_t c = 0; c < r->members; c++)
-        if (c != r->self && c != member && hears(r, c) && !misses(r, c, member)) return true;
+        if (c != r->self && c != member && relay_hears(r, c) && !relay_misses(r, c, member)) return true;
     return false;
 }
 
@@ -88,7 +88,7 @@ void replica_was_carried(struct replica *r, uint32_t member) {
 
 static bool is_missed_by_anybody(const struct replica *r, uint32_t member) {
     for (uint32_t m = 0; m < r->members && r->now.mono_us < r->missed_until_us; m++)
-        if (misses(r, m, member)) return true;
+        if (relay_misses(r, m, member)) return true;
     return false;
 }
 
@@ -112,14 +112,14 @@ static bool is_mine_to_carry(const struct replica *r, uint32_t from, uint32_t to
     for (uint32_t i = 0; i < r->members; i++) {
         uint32_t member = (first + i) % r->members;
         if (member == r->self) return true;
-        if (carries(r, from, member, to)) return false;
+        if (relay_carries(r, from, member, to)) return false;
     }
     return false;
 }
 
 void replica_pass_on(struct replica *r, uint32_t from, uint64_t word, struct slice bytes) {
     for (uint32_t to = 0; to < r->members; to++) {
-        if (to == r->self || to == from || !misses(r, to, from) || misses(r, to, r->self)) continue;
+        if (to == r->self || to == from || !relay_misses(r, to, from) || relay_misses(r, to, r->self)) continue;
         if (!is_mine_to_carry(r, from, to, word) || !replica_may_reply(r, to)) continue;
         replica_charge(r, to, bytes.bytes);
         replica_send(r, to, bytes);

@@ -40,7 +40,7 @@ enum status replica_check_renewals(const struct replica *r, const struct cut *cu
 void replica_add_renewals(const struct replica *r, const struct cut *cut, const struct member_set *seals,
                           struct block *block) {
     for (uint32_t m = 0; m < r->members && block->renewals_count < BLOCK_RENEWALS_MAX; m++) {
-        const struct peer *peer = &r->peers[m];
+        const struct peer_state *peer = &r->peers[m];
         if (!peer->has_renewal || member_set_has(seals, m) || !cut_may_renew(cut, m, peer->renewal.begun)) continue;
         block->renewals[block->renewals_count++] = peer->renewal;
     }
@@ -64,7 +64,7 @@ enum status replica_on_renewal(struct replica *r, uint32_t from, const struct fr
     if (!has_lives(r)) return STATUS_WRONG_EPOCH;
     if (renewal.member >= r->members) return STATUS_UNKNOWN_MEMBER;
     if (renewal.begun < r->executed_cut.lives[renewal.member].begun) return STATUS_STALE;
-    const struct peer *peer = &r->peers[renewal.member];
+    const struct peer_state *peer = &r->peers[renewal.member];
     bool is_known = peer->has_renewal && peer->renewal.begun == renewal.begun;
     if (is_known && peer->renewal.nonce == renewal.nonce) return STATUS_DUPLICATE;
     if (is_known && from != renewal.member) return STATUS_STALE;
@@ -106,8 +106,8 @@ static void tell_clock(struct replica *r) {
                       &(struct replica_event){.kind = EVENT_LANE, .member = r->self, .status = STATUS_CLOCK_AHEAD});
 }
 
-static void ask(struct replica *r) {
-    struct peer *own = &r->peers[r->self];
+static void renew_request(struct replica *r) {
+    struct peer_state *own = &r->peers[r->self];
     uint64_t begun = r->executed_cut.lives[r->self].begun;
     if (r->renewing.nonce == 0 || !own->has_renewal || own->renewal.begun != begun) {
         struct renewal renewal = {.member = r->self, .begun = begun, .nonce = replica_nonce(r)};
@@ -126,7 +126,7 @@ void replica_renew_tick(struct replica *r) {
     }
     if (r->now.mono_us >= r->renewing.say_us && r->queue_count == 0 && is_at_rest(r)) {
         tell_clock(r);
-        ask(r);
+        renew_request(r);
     }
 }
 

@@ -11,7 +11,9 @@
 /* Room for what one lane has on hold, pieces of many sizes. */
 #define HOLD_REGION_BYTES (2 * HELD_LANE_BYTES_MAX)
 
-static size_t pool_bytes(uint32_t members) { return replica_queue_bytes(members) + replica_proofs_bytes(members); }
+static size_t replica_pool_bytes(uint32_t members) {
+    return replica_queue_bytes(members) + replica_proofs_bytes(members);
+}
 
 static size_t batches_max(uint32_t members) { return (size_t)members * LANE_OUTSTANDING_MAX; }
 
@@ -23,7 +25,7 @@ static size_t wants_bytes(uint32_t members) {
 size_t replica_bytes(const struct replica_config *config) {
     uint32_t n = config->genesis->members;
     return arena_rounded(sizeof(struct replica)) + arena_rounded(n * sizeof(struct replica_peer)) +
-           arena_rounded(n * sizeof(struct peer)) +
+           arena_rounded(n * sizeof(struct peer_state)) +
            arena_rounded((size_t)ATTESTED_HEIGHTS * n * sizeof(struct attestation)) +
            arena_rounded(batches_max(n) * sizeof(struct machine_batch)) + 2 * arena_rounded(sizeof(struct frame)) +
            arena_rounded(sizeof(struct header)) + arena_rounded(sizeof(struct block)) +
@@ -31,7 +33,7 @@ size_t replica_bytes(const struct replica_config *config) {
            arena_rounded(agreement_bytes(n)) + arena_rounded(external_bytes(config->genesis)) +
            arena_rounded(lanes_bytes(n)) + arena_rounded(own_bytes()) + arena_rounded(ed25519_tables_bytes(n)) +
            arena_rounded(n * sizeof(struct hold)) + n * arena_rounded(HOLD_REGION_BYTES) + wants_bytes(n) +
-           arena_rounded(pool_bytes(n));
+           arena_rounded(replica_pool_bytes(n));
 }
 
 static enum status read_history(void *context, uint32_t member, uint64_t seq, struct hash *ret_hash) {
@@ -39,24 +41,24 @@ static enum status read_history(void *context, uint32_t member, uint64_t seq, st
     return r->ports.storage.read_lane(r->ports.storage.context, member, seq, ret_hash);
 }
 
-static void persist_vote(void *context, const struct vote *vote) {
+static void host_persist_vote(void *context, const struct vote *vote) {
     struct replica *r = context;
     r->counters.votes++;
     replica_defer_vote(r, agreement_is_reserved(r->agreement, vote));
     r->ports.storage.persist_vote(r->ports.storage.context, vote);
 }
 
-static void persist_certificate(void *context, uint64_t view, enum vote_kind kind, struct slice certificate) {
+static void host_persist_certificate(void *context, uint64_t view, enum vote_kind kind, struct slice certificate) {
     struct replica *r = context;
     r->ports.storage.persist_certificate(r->ports.storage.context, view, kind, certificate);
 }
 
-static void persist_block(void *context, const struct agreement_block *block) {
+static void host_persist_block(void *context, const struct agreement_block *block) {
     struct replica *r = context;
     r->ports.storage.persist_block(r->ports.storage.context, &block->hash, block->view, block->bytes);
 }
 
-static void broadcast(void *context, struct slice frame) {
+static void host_broadcast(void *context, struct slice frame) {
     struct replica *r = context;
     replica_send(r, REPLICA_EVERYONE, frame);
 }
@@ -68,7 +70,7 @@ static void send_one(void *context, uint32_t to, struct slice frame) {
     replica_send(r, to, frame);
 }
 
-static void reminded(void *context) { replica_reminded(context); }
+static void host_reminded(void *context) { replica_reminded(context); }
 
 static void replica_trace(void *context, const struct agreement_trace *trace) {
     const struct replica *r = context;
@@ -84,10 +86,10 @@ static void init_agreement(struct replica *r, void *memory, size_t bytes) {
                                       .keyring = r->keyring,
                                       .delta_us = r->delta_us};
     struct agreement_host host = {.context = r,
-                                  .persist_vote = persist_vote,
-                                  .persist_certificate = persist_certificate,
-                                  .persist_block = persist_block,
-                                  .broadcast = broadcast,
+                                  .persist_vote = host_persist_vote,
+                                  .persist_certificate = host_persist_certificate,
+                                  .persist_block = host_persist_block,
+                                  .broadcast = host_broadcast,
                                   .send = send_one,
                                   .build = replica_build,
                                   .check = replica_check,
@@ -95,7 +97,7 @@ static void init_agreement(struct replica *r, void *memory, size_t bytes) {
                                   .fetch = replica_fetch_payload,
                                   .finalized = replica_finalized,
                                   .misbehaved = replica_votes_seen,
-                                  .reminded = reminded,
+                                  .reminded = host_reminded,
                                   .trace = replica_trace};
     r->agreement = agreement_init(memory, bytes, &config, &host);
 }
@@ -138,7 +140,7 @@ struct replica *replica_init(void *memory, size_t bytes, const struct replica_co
     roster_of(&r->genesis, &r->previous);
     replica_take_roster(r, &r->previous);
     r->known = arena_take(&arena, n * sizeof(struct replica_peer));
-    r->peers = arena_take(&arena, n * sizeof(struct peer));
+    r->peers = arena_take(&arena, n * sizeof(struct peer_state));
     r->attestations = arena_take(&arena, (size_t)ATTESTED_HEIGHTS * n * sizeof(struct attestation));
     r->batches = arena_take(&arena, batches_max(n) * sizeof(struct machine_batch));
     r->frame = arena_take(&arena, sizeof(struct frame));
@@ -153,7 +155,7 @@ struct replica *replica_init(void *memory, size_t bytes, const struct replica_co
     init_agreement(r, arena_take(&arena, agreement_bytes(n)), agreement_bytes(n));
     lanes_init(&r->lanes, arena_take(&arena, lanes_bytes(n)), lanes_bytes(n), n, read_history, r);
     own_init(&r->own, arena_take(&arena, own_bytes()), own_bytes());
-    pool_init(&r->pool, arena_take(&arena, pool_bytes(n)), pool_bytes(n));
+    pool_init(&r->pool, arena_take(&arena, replica_pool_bytes(n)), replica_pool_bytes(n));
     cut_init(&r->final_cut, n);
     cut_init(&r->executed_cut, n);
     r->restoring = true;

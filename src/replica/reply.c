@@ -7,7 +7,7 @@
 #include "base/num.h"
 #include "replica/state.h"
 
-static void fill(struct peer *peer, uint64_t now_us) {
+static void reply_refill_allowance(struct peer_state *peer, uint64_t now_us) {
     const uint64_t full_us = (uint64_t)2 * REPLY_BURST_BYTES * 1000000 / REPLY_BYTES_PER_S;
     uint64_t elapsed_us = now_us - num_min_u64(peer->allowance_us, now_us);
     bool first = peer->allowance_us == 0;
@@ -20,8 +20,8 @@ static void fill(struct peer *peer, uint64_t now_us) {
 }
 
 bool replica_may_reply(struct replica *r, uint32_t from) {
-    struct peer *peer = &r->peers[from];
-    fill(peer, r->now.mono_us);
+    struct peer_state *peer = &r->peers[from];
+    reply_refill_allowance(peer, r->now.mono_us);
     if (peer->allowance <= 0) {
         r->counters.replies_withheld++;
         return false;
@@ -36,7 +36,7 @@ void replica_charge(struct replica *r, uint32_t to, size_t bytes) {
 
 /* A member says once each heartbeat where it stands; whoever says so more often is not answered more often. */
 bool replica_may_reply_to_heartbeat(struct replica *r, uint32_t from) {
-    struct peer *peer = &r->peers[from];
+    struct peer_state *peer = &r->peers[from];
     if (peer->heartbeat_replied_us != 0 && r->now.mono_us < peer->heartbeat_replied_us + r->heartbeat_us / 2)
         return false;
     if (!replica_may_reply(r, from)) return false;

@@ -33,17 +33,17 @@ static bool is_worth_saying(struct replica *r, const struct item *item, struct s
 }
 
 /* An array whose items are written before its head, because only then it is known how many there are. */
-struct list {
+struct resubmit_list {
     uint8_t *memory; /* room for the head, then the items */
     struct writer items;
     uint32_t count;
 };
 
-static struct list list_at(uint8_t *memory, size_t bytes) {
-    return (struct list){memory, writer_of(memory + CBOR_HEAD_BYTES_MAX, bytes), 0};
+static struct resubmit_list list_at(uint8_t *memory, size_t bytes) {
+    return (struct resubmit_list){memory, writer_of(memory + CBOR_HEAD_BYTES_MAX, bytes), 0};
 }
 
-static struct slice list_end(struct list *list) {
+static struct slice list_end(struct resubmit_list *list) {
     uint8_t head[CBOR_HEAD_BYTES_MAX];
     struct writer writer = writer_of(head, sizeof head);
     cbor_put_array(&writer, list->count);
@@ -54,8 +54,8 @@ static struct slice list_end(struct list *list) {
 }
 
 /* The content of item `index`, which `contents` is at or before; empty for none. */
-static struct slice content_of(struct frame_contents *contents, uint32_t index, bool *has_next, uint32_t *next,
-                               struct slice *content) {
+static struct slice resubmit_content_of(struct frame_contents *contents, uint32_t index, bool *has_next,
+                                        uint32_t *next, struct slice *content) {
     while (*has_next && *next < index) *has_next = frame_contents_next(contents, next, content) == STATUS_OK;
     return *has_next && *next == index ? *content : slice_of(NULL, 0);
 }
@@ -64,8 +64,8 @@ _Static_assert(BATCH_BYTES_MAX + BATCH_CONTENT_BYTES_MAX + 2 * CBOR_HEAD_BYTES_M
                "a batch fits the scratch");
 
 static void say_again(struct replica *r, struct slice header_bytes, struct slice body, struct slice encoded) {
-    struct list items = list_at(r->scratch, BATCH_BYTES_MAX);
-    struct list kept = list_at(r->scratch + CBOR_HEAD_BYTES_MAX + BATCH_BYTES_MAX, BATCH_CONTENT_BYTES_MAX);
+    struct resubmit_list items = list_at(r->scratch, BATCH_BYTES_MAX);
+    struct resubmit_list kept = list_at(r->scratch + CBOR_HEAD_BYTES_MAX + BATCH_BYTES_MAX, BATCH_CONTENT_BYTES_MAX);
     struct frame_contents contents;
     struct item_cursor cursor;
     struct item item;
@@ -77,7 +77,7 @@ static void say_again(struct replica *r, struct slice header_bytes, struct slice
     bool has_next = frame_contents_open(encoded, &contents) == STATUS_OK &&
                     frame_contents_next(&contents, &next, &content) == STATUS_OK;
     for (uint32_t i = 0; items_next(&cursor, &item, &bytes) == STATUS_OK; i++) {
-        struct slice own = content_of(&contents, i, &has_next, &next, &content);
+        struct slice own = resubmit_content_of(&contents, i, &has_next, &next, &content);
         if (!is_worth_saying(r, &item, bytes)) continue;
         own_remember(&r->own, &item, bytes);
         if (own.bytes > 0) {

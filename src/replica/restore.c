@@ -88,7 +88,8 @@ void replica_restore_past(struct replica *r) {
     lanes_recall(&r->lanes);
 }
 
-static enum status load_snapshot(struct replica *r, struct slice bytes, const struct record_snapshot *certified) {
+static enum status restore_machine_from_snapshot(struct replica *r, struct slice bytes,
+                                                 const struct record_snapshot *certified) {
     struct snapshot_head head;
     struct reader reader = reader_of(bytes);
     TRY(snapshot_head_take(&reader, &r->chain, &head));
@@ -117,7 +118,7 @@ enum status replica_restore_snapshot(struct replica *r, struct slice bytes, cons
     struct checkpoint checkpoint;
     struct hash block;
     uint64_t view;
-    TRY(load_snapshot(r, bytes, certified));
+    TRY(restore_machine_from_snapshot(r, bytes, certified));
     r->took_up = true;
     machine_block(r->machine, &block, &view);
     resume_epoch(r, &block);

@@ -112,7 +112,7 @@ struct forgeries {
     uint32_t pauses; /* in a row, after the first */
 };
 
-struct peer {
+struct peer_state {
     struct forgeries forged;
     uint32_t proofs;
     struct stored_proof proof[PROOFS_PER_MEMBER_MAX];
@@ -163,7 +163,7 @@ struct unsaid {
 
 /* Batches that a lane left behind when it began again, and that are in the ledger: their owner may lack them. */
 enum { LEFTOVERS_MAX = 256 };
-struct leftovers {
+struct leftover_search {
     uint32_t next;
     struct {
         struct tip tip; /* seq 0: free */
@@ -250,7 +250,7 @@ struct replica {
 
     struct replica_peer *known; /* members of them; small and apart, because every input goes over all of them */
     /* Members of them; the own entry holds own attestations and proofs against this member. */
-    struct peer *peers;
+    struct peer_state *peers;
     struct attestation *attestations; /* one of each member for each height modulo that */
     struct checkpoint checkpoints[ATTESTED_HEIGHTS];
     struct machine_member standing[ATTESTED_HEIGHTS][MEMBERS_MAX]; /* in the states of these heights */
@@ -292,7 +292,7 @@ struct replica {
     uint64_t recover_view;     /* the highest view that an answer named */
     uint64_t recover_done_us;  /* when enough answers were there; 0: not yet */
     struct renewing renewing;
-    struct leftovers leftovers;
+    struct leftover_search leftovers;
     struct arriving arriving;
     struct unsaid unsaid;
     struct lag lags[MEMBERS_MAX];

@@ -47,7 +47,7 @@ static enum status why_not(const struct replica *r) {
     return r->lane_closed ? STATUS_LANE_CLOSED : STATUS_BUSY;
 }
 
-static enum status check_content(const struct item *item, struct slice content) {
+static enum status submit_check_content(const struct item *item, struct slice content) {
     struct hash hash;
     if (content.bytes == 0) return STATUS_OK;
     if (content.bytes > CONTENT_BYTES_MAX) return STATUS_TOO_LARGE;
@@ -70,7 +70,7 @@ enum status replica_check_own(const struct replica *r, const struct item *item, 
     return own_knows(&r->own, item, bytes) ? STATUS_DUPLICATE : STATUS_OK;
 }
 
-static bool is_new(const void *context, const struct item *item, struct slice bytes) {
+static bool submit_is_new(const void *context, const struct item *item, struct slice bytes) {
     const struct hashed_item hashed = hashed_item_of(item, bytes);
     enum status status = check_item(context, &hashed);
     return status == STATUS_OK || status == STATUS_UNKNOWN_QUESTION;
@@ -78,7 +78,7 @@ static bool is_new(const void *context, const struct item *item, struct slice by
 
 /* A ledger that lost its end may still have items waiting that were in a batch long ago, which others held. */
 static void sift_waiting(struct replica *r) {
-    uint64_t forget = own_sift(&r->own, is_new, r);
+    uint64_t forget = own_sift(&r->own, submit_is_new, r);
     if (r->own.kept > 1) r->ports.storage.forget_waiting(r->ports.storage.context, forget);
 }
 
@@ -105,11 +105,11 @@ enum status replica_restore_waiting(struct replica *r, uint64_t number, const st
     sha256_of(bytes, &found);
     if (!hash_equal(&found, hash) || item_take(&reader, &item, NULL) != STATUS_OK || reader_end(&reader) != STATUS_OK)
         return STATUS_CORRUPT;
-    if (check_content(&item, content) != STATUS_OK) return STATUS_BAD_HASH;
+    if (submit_check_content(&item, content) != STATUS_OK) return STATUS_BAD_HASH;
     return own_restore(&r->own, number, &item, bytes, content);
 }
 
-static enum status check_rules(const struct replica *r, const struct item *item) {
+static enum status submit_check_rules(const struct replica *r, const struct item *item) {
     if (item->kind != ITEM_RECONFIGURE || item->reconfigure.change != CHANGE_RULES) return STATUS_OK;
     if (!rules_known(item->reconfigure.rules)) return STATUS_NEWER_RULES;
     struct member_set unready = replica_unready(r, item->reconfigure.rules);
@@ -135,11 +135,11 @@ enum status replica_submit_hashed(struct replica *r, struct replica_time now, co
     r->now = now;
     if (!replica_will_write(r)) return why_not(r);
     own_foresee(&r->own, key);
-    TRY(check_content(item, content));
+    TRY(submit_check_content(item, content));
     /* Somebody honest then has the handover of each epoch that ended, or a light client could never pass it. */
     if (item->kind == ITEM_RECONFIGURE && r->pending.is_open) return STATUS_HANDING_OVER;
     TRY(check_item(r, hashed));
-    TRY(check_rules(r, item));
+    TRY(submit_check_rules(r, item));
     TRY(own_append(&r->own, item->kind, key, hashed->bytes, content, &batch, ret_index));
     *ret_seq = next_seq(r) + batch;
     return STATUS_OK;
@@ -157,19 +157,19 @@ struct replica_place replica_kept(const struct replica *r) {
     return (struct replica_place){next_seq(r) + waiting->batches - 1, waiting->last_items - 1};
 }
 
-struct visit {
+struct submit_visit {
     uint64_t seq;
     replica_visit_waiting *visit;
     void *context;
 };
 
 static void visit_one(void *context, uint32_t batch, uint32_t index, struct slice bytes) {
-    const struct visit *visit = context;
+    const struct submit_visit *visit = context;
     visit->visit(visit->context, (struct replica_place){visit->seq + batch, index}, bytes);
 }
 
 void replica_each_waiting(const struct replica *r, replica_visit_waiting *visit, void *context) {
-    struct visit each = {next_seq(r), visit, context};
+    struct submit_visit each = {next_seq(r), visit, context};
     own_each(&r->own, visit_one, &each);
 }
 
@@ -205,7 +205,7 @@ void replica_seal_batch(struct replica *r, struct slice body, uint32_t count, st
 }
 
 /* Seals the first batch of what waits. Body and contents are encoded behind each other in the scratch. */
-static void seal_first(struct replica *r) {
+static void submit_emit_first(struct replica *r) {
     struct writer body = writer_of(r->scratch, BATCH_BYTES_MAX);
     struct writer contents = writer_of(r->scratch + BATCH_BYTES_MAX, BATCH_CONTENT_BYTES_MAX);
     uint64_t forget;
@@ -225,7 +225,7 @@ static bool has_shared_enough(const struct replica *r) {
 }
 
 /* Whether the first batch of what waits leaves now. */
-static bool is_due(const struct replica *r) {
+static bool submit_is_due(const struct replica *r) {
     uint32_t used = lanes_outstanding(&r->lanes, r->self);
     if (used >= LANE_OUTSTANDING_MAX - PLACES_KEPT) return false;
     if (used < PLACES_SCARCE || r->own.filled.batches > 1) return true;
@@ -235,12 +235,13 @@ static bool is_due(const struct replica *r) {
 /* What was said before stands before. */
 void replica_seal(struct replica *r) {
     if (r->unsaid.count > 0) return;
-    while (r->own.filled.batches > 0 && replica_may_write(r) && is_due(r)) seal_first(r);
+    while (r->own.filled.batches > 0 && replica_may_write(r) && submit_is_due(r)) submit_emit_first(r);
 }
 
 /* What a member says by itself is owed soon, so the places that are kept are for it, and for what waits before it. */
-static void seal_all(struct replica *r) {
-    while (r->own.filled.batches > 0 && lanes_outstanding(&r->lanes, r->self) < LANE_OUTSTANDING_MAX) seal_first(r);
+static void submit_emit_all(struct replica *r) {
+    while (r->own.filled.batches > 0 && lanes_outstanding(&r->lanes, r->self) < LANE_OUTSTANDING_MAX)
+        submit_emit_first(r);
 }
 
 /* Only a member that is up to date with what is final knows what it has said and what it owes. */
@@ -254,7 +255,7 @@ void replica_say(struct replica *r, const struct item *item) {
     CHECK(writer_status(&writer) == STATUS_OK);
     /* Refused when it is on its way already. */
     enum status status = replica_submit(r, r->now, writer_slice(&writer), slice_of(NULL, 0), &seq, &index);
-    if (status == STATUS_OK) seal_all(r);
+    if (status == STATUS_OK) submit_emit_all(r);
 }
 
 /* Answers the challenge that is under way, in the own lane as everybody does (docs/protocol.md 7). An answer that was

@@ -10,7 +10,7 @@
 enum { VIEWS_MORE = 2 };
 
 enum status replica_on_wait(struct replica *r, uint32_t from, const struct frame *frame) {
-    struct peer *peer = &r->peers[from];
+    struct peer_state *peer = &r->peers[from];
     uint64_t view = agreement_view(r->agreement);
     uint64_t height = machine_height(r->machine);
     if (frame->wait <= view || peer->waits_for > view) return STATUS_STALE;

@@ -15,11 +15,11 @@ enum { SHORTEST_MS = 1, DOUBLINGS = 14, TOGETHER_US = 300000, DOWN_US = 4000000 
 
 /* How many honest members may be without memory at one time, besides the liars, who need not answer anybody. Another epoch may begin before
  * they are back, and fewer may be missing there. */
-static uint32_t bearable(const struct sim *sim) {
+static uint32_t accidents_tolerated(const struct sim *sim) {
     return sim->always_live > sim->liars ? sim->always_live - sim->liars : 0;
 }
 
-bool sim_heals_alone(const struct sim *sim) { return sim->config.accidents > 0 && bearable(sim) > 0; }
+bool sim_heals_alone(const struct sim *sim) { return sim->config.accidents > 0 && accidents_tolerated(sim) > 0; }
 
 static bool is_without_memory(const struct sim_member *body) {
     if (body->replica == NULL)
@@ -34,7 +34,7 @@ static bool is_one_too_many(const struct sim_member *body) {
     uint32_t without = 1;
     for (uint32_t i = 0; i < sim->config.members; i++)
         without += i != body->body && sim_counts(sim, i) && is_without_memory(&sim->members[i]);
-    return without > 1 && without > bearable(sim);
+    return without > 1 && without > accidents_tolerated(sim);
 }
 
 /* Whether `other` has the newest batch and the newest votes of `body`. */
@@ -64,21 +64,21 @@ bool sim_accident_waits(const struct sim_member *body, enum sim_start how) {
 
 /* --- what is known of whose votes --- */
 
-static uint64_t place_of(const struct vote *vote) { return vote->epoch << 32 | vote->view; }
+static uint64_t accidents_place_of(const struct vote *vote) { return vote->epoch << 32 | vote->view; }
 
 void sim_accidents_voted(struct sim_member *body, const struct vote *vote) {
     uint64_t *newest = &body->votes[vote->kind - 1];
-    *newest = num_max_u64(*newest, place_of(vote));
+    *newest = num_max_u64(*newest, accidents_place_of(vote));
 }
 
 void sim_accidents_heard(struct sim_member *body, const struct vote *vote) {
     uint64_t *newest = &body->heard_votes[vote->member * VOTE_KINDS + vote->kind - 1];
-    *newest = num_max_u64(*newest, place_of(vote));
+    *newest = num_max_u64(*newest, accidents_place_of(vote));
 }
 
 /* --- drawing --- */
 
-static enum sim_fault_kind draw_kind(struct prng *prng) {
+static enum sim_fault_kind accidents_draw_kind(struct prng *prng) {
     static const enum sim_fault_kind kinds[] = {FAULT_FORGET, FAULT_FORGET, FAULT_FLIP,
                                                 FAULT_CLONE,  FAULT_CLONE,  FAULT_CLONE};
     return kinds[prng_below(prng, sizeof kinds / sizeof *kinds)];
@@ -92,9 +92,9 @@ static uint32_t draw_member(struct sim *sim) {
 
 /* A third of them come right behind the one before. A copy is anything from a millisecond to 16 seconds old: the shortest ones are a log whose
  * end is missing. */
-static struct sim_fault draw(struct sim *sim, uint64_t from_us, uint64_t share_us, uint64_t before_us) {
+static struct sim_fault accidents_draw(struct sim *sim, uint64_t from_us, uint64_t share_us, uint64_t before_us) {
     struct prng *prng = &sim->accidents;
-    struct sim_fault fault = {.at_us = from_us + prng_below(prng, share_us), .kind = draw_kind(prng)};
+    struct sim_fault fault = {.at_us = from_us + prng_below(prng, share_us), .kind = accidents_draw_kind(prng)};
     if (prng_chance(prng, 1, 3)) fault.at_us = num_min_u64(fault.at_us, before_us + prng_below(prng, TOGETHER_US));
     fault.member = draw_member(sim);
     fault.for_us = 1000 + prng_below(prng, DOWN_US);
@@ -104,7 +104,7 @@ static struct sim_fault draw(struct sim *sim, uint64_t from_us, uint64_t share_u
 }
 
 /* Puts a fault into its place in the schedule, which has room for it. */
-static void insert(struct sim *sim, const struct sim_fault *fault) {
+static void accidents_insert(struct sim *sim, const struct sim_fault *fault) {
     uint32_t at = sim->faults_count++;
     for (; at > 0 && sim->faults[at - 1].at_us > fault->at_us; at--) sim->faults[at] = sim->faults[at - 1];
     sim->faults[at] = *fault;
@@ -119,8 +119,8 @@ void sim_draw_accidents(struct sim *sim) {
     sim->faults = realloc(sim->faults, (sim->faults_count + count) * sizeof *sim->faults);
     CHECK(sim->faults != NULL);
     for (uint64_t i = 0; i < count; i++) {
-        struct sim_fault fault = draw(sim, i * (config->run_us / count), config->run_us / count, before_us);
+        struct sim_fault fault = accidents_draw(sim, i * (config->run_us / count), config->run_us / count, before_us);
         before_us = fault.at_us;
-        insert(sim, &fault);
+        accidents_insert(sim, &fault);
     }
 }

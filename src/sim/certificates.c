@@ -21,7 +21,7 @@ struct certificate_room {
     uint8_t scratch[CERTIFICATE_BYTES_MAX];
 };
 
-static struct certificate_room *room_of(struct sim *sim) {
+static struct certificate_room *certificates_room_of(struct sim *sim) {
     if (sim->room == NULL) sim->room = malloc(sizeof *sim->room);
     CHECK(sim->room != NULL);
     return sim->room;
@@ -37,8 +37,8 @@ static bool same_belief(const struct record_belief *belief, const struct record_
            belief->top == certified->top && belief->items == certified->items && same_height;
 }
 
-static void verify(struct sim_member *body, uint64_t question, const struct certificate_capture *capture,
-                   struct slice file) {
+static void certificates_verify(struct sim_member *body, uint64_t question, const struct certificate_capture *capture,
+                                struct slice file) {
     struct sim *sim = body->sim;
     const struct verify_policy policy = {0};
     struct verify_result result;
@@ -65,9 +65,10 @@ static void verify(struct sim_member *body, uint64_t question, const struct cert
 
 /* False: it can't be made now, because the state has moved past the certified height, or because what ended the epoch before has not
  * enough signatures yet (sim_settle sees that it gets them). */
-static bool look_at(struct sim_member *body, uint64_t question, const struct certificate_capture *capture,
-                    uint64_t leaf, uint64_t certified) {
-    struct certificate_room *room = room_of(body->sim);
+static bool certificates_check_question(struct sim_member *body, uint64_t question,
+                                        const struct certificate_capture *capture, uint64_t leaf,
+                                        uint64_t certified) {
+    struct certificate_room *room = certificates_room_of(body->sim);
     const struct certificate_log log = {body->disk, body->sim->disk->read_leaf, body->sim->disk->read_node};
     struct writer pieces = writer_of(room->pieces, sizeof room->pieces);
     struct writer file = writer_of(room->file, sizeof room->file);
@@ -75,7 +76,7 @@ static bool look_at(struct sim_member *body, uint64_t question, const struct cer
     bool past = machine_height(replica_machine(body->replica)) > certified;
     if (made == STATUS_NOT_FINAL && (past || !sim_handed_over(body->replica))) return false;
     if (made == STATUS_OK) {
-        verify(body, question, capture, writer_slice(&file));
+        certificates_verify(body, question, capture, writer_slice(&file));
     } else {
         sim_violation(body->sim, "a certificate file can't be made", "member %u, question %llu: %s", body->number,
                       (unsigned long long)question, status_text(made));
@@ -98,7 +99,7 @@ static void look_at_verdicts(struct sim_member *body, const struct checkpoint *c
     for (uint64_t q = 0; q < machine_questions_count(machine); q++) {
         if (body->judged[q] || machine_verdict_index(machine, q, &leaf) != STATUS_OK || leaf >= certified->size)
             continue;
-        body->judged[q] = look_at(body, q, NULL, leaf, certified->height);
+        body->judged[q] = certificates_check_question(body, q, NULL, leaf, certified->height);
     }
 }
 
@@ -111,10 +112,10 @@ static void look_at_sample(struct sim_member *body, const struct checkpoint *cer
     uint64_t question = (certified->height + body->number) % questions;
     if (machine_verdict_index(machine, question, &leaf) == STATUS_OK) return;
     body->sampled = certified->height;
-    struct certificate_capture *capture = &room_of(body->sim)->capture;
+    struct certificate_capture *capture = &certificates_room_of(body->sim)->capture;
     enum status caught = replica_capture(body->replica, question, capture);
     CHECK(caught == STATUS_OK);
-    look_at(body, question, capture, 0, certified->height);
+    certificates_check_question(body, question, capture, 0, certified->height);
 }
 
 void sim_check_certificates(struct sim_member *body, uint64_t height) {

@@ -19,7 +19,7 @@ static uint64_t base_us(struct sim *sim, uint32_t from, uint32_t to) {
 }
 
 /* One frame in 256 meets a queue: a tail that falls off as the square of the delay, up to 64 times as long. */
-static uint64_t tail(struct sim *sim) {
+static uint64_t delays_tail(struct sim *sim) {
     uint64_t dice = prng_below(&sim->network, 4096);
     if (dice >= 16) return 1;
     return dice == 0 ? 64 : dice < 4 ? 16 : 4;
@@ -27,5 +27,5 @@ static uint64_t tail(struct sim *sim) {
 
 uint64_t sim_delay_us(struct sim *sim, uint32_t from, uint32_t to) {
     uint64_t delay_us = base_us(sim, from, to);
-    return sim->quiet || sim->config.network == NETWORK_CALM_WAN ? delay_us : delay_us * tail(sim);
+    return sim->quiet || sim->config.network == NETWORK_CALM_WAN ? delay_us : delay_us * delays_tail(sim);
 }

@@ -37,7 +37,7 @@ static uint32_t next_generation(const struct sim_epoch *now, const struct reconf
 }
 
 /* What ends the last epoch that is known. */
-static struct reconfigure planned(const struct sim *sim) {
+static struct reconfigure epochs_planned(const struct sim *sim) {
     uint64_t epoch = sim->epochs_count - 1;
     const struct sim_epoch *now = sim->epochs[epoch];
     uint64_t place = epoch % cycle_of(sim);
@@ -53,7 +53,7 @@ static struct reconfigure planned(const struct sim *sim) {
     return change;
 }
 
-static void take_key(struct sim_epoch *next, const struct sim_epoch *now) {
+static void epochs_take_key(struct sim_epoch *next, const struct sim_epoch *now) {
     uint32_t member = now->change.member;
     next->generations[member] = next_generation(now, &now->change);
     memcpy(next->keys[member], now->change.key, KEY_BYTES);
@@ -64,12 +64,12 @@ static void add_next(struct sim *sim) {
     struct sim_epoch *now = sim->epochs[sim->epochs_count - 1];
     struct sim_epoch *next = malloc(sizeof *next);
     CHECK(next != NULL);
-    now->change = planned(sim);
+    now->change = epochs_planned(sim);
     *next = *now;
     uint32_t member = now->change.member;
     switch (now->change.change) {
     case CHANGE_THRESHOLD: next->base = now->change.threshold; break;
-    case CHANGE_KEY: take_key(next, now); break;
+    case CHANGE_KEY: epochs_take_key(next, now); break;
     case CHANGE_REMOVE:
         member_set_add(&next->absent, member);
         next->heads--;
@@ -79,7 +79,7 @@ static void add_next(struct sim *sim) {
         now->change.name = slice_of_text(now->name);
         member_set_remove(&next->absent, member);
         next->heads++;
-        take_key(next, now);
+        epochs_take_key(next, now);
         next->since[member] = sim->epochs_count;
         break;
     case CHANGE_RULES: break; /* never planned: a group begins with its rules (sim_config.rules) */
@@ -156,10 +156,10 @@ static void schedule_change(struct sim *sim, const struct reconfigure *change) {
     bool comes = change->change == CHANGE_ADD;
     if (!comes && change->change != CHANGE_REMOVE) return;
     uint64_t after_us = 1 + prng_below(&sim->workload, comes ? COMES_AFTER_US : LEAVES_AFTER_US);
-    sim_schedule(sim, (struct event){.at_us = sim->now_us + after_us,
-                                     .kind = comes ? ON_COMING : ON_GOING,
-                                     .body = change->member,
-                                     .extra = change->epoch + 1});
+    sim_schedule(sim, (struct sim_event){.at_us = sim->now_us + after_us,
+                                         .kind = comes ? ON_COMING : ON_GOING,
+                                         .body = change->member,
+                                         .extra = change->epoch + 1});
 }
 
 void sim_follow_epoch(struct sim_member *body) {
@@ -174,7 +174,7 @@ void sim_follow_epoch(struct sim_member *body) {
 }
 
 /* It was removed, or its place was vacant until now. */
-static void leave(struct sim_member *body) {
+static void epochs_remove_member(struct sim_member *body) {
     sim_body_crash(body);
     body->is_gone = true;
     body->restart = START_KEPT;
@@ -183,9 +183,9 @@ static void leave(struct sim_member *body) {
     body->copy = NULL;
 }
 
-static void come(struct sim_member *body, uint64_t epoch) {
+static void epochs_add_member(struct sim_member *body, uint64_t epoch) {
     struct sim *sim = body->sim;
-    leave(body);
+    epochs_remove_member(body);
     sim_trace(sim, "m%u is somebody new", body->number);
     sim_body_replace_disk(body, sim->disk->open(&sim->chain));
     sim->lost[body->number] = false;
@@ -196,13 +196,13 @@ static void come(struct sim_member *body, uint64_t epoch) {
     sim_body_restart(body);
 }
 
-void sim_on_coming_or_going(struct sim *sim, const struct event *event) {
+void sim_on_coming_or_going(struct sim *sim, const struct sim_event *event) {
     struct sim_member *body = &sim->members[event->body];
     uint64_t since = sim_newest_epoch(sim)->since[event->body];
     if (event->kind == ON_COMING) {
-        come(body, event->extra);
+        epochs_add_member(body, event->extra);
     } else if (since < event->extra && !body->is_gone) {
         sim_trace(sim, "m%u has left", body->number);
-        leave(body);
+        epochs_remove_member(body);
     }
 }

@@ -10,35 +10,35 @@
 
 /* --- sets of hashes, open addressing --- */
 
-static struct hash *slot_of(const struct hashes *set, const struct hash *hash) {
+static struct hash *hash_set_slot(const struct hashes *set, const struct hash *hash) {
     uint64_t at;
     memcpy(&at, hash->bytes, sizeof at);
     while (!hash_is_zero(&set->slots[at % set->capacity]) && !hash_equal(&set->slots[at % set->capacity], hash)) at++;
     return &set->slots[at % set->capacity];
 }
 
-static void grow(struct hashes *set) {
+static void hash_set_grow(struct hashes *set) {
     struct hashes wider = {.capacity = set->capacity == 0 ? 1024 : 2 * set->capacity, .count = set->count};
     wider.slots = calloc(wider.capacity, sizeof *wider.slots);
     CHECK(wider.slots != NULL);
     for (size_t i = 0; i < set->capacity; i++)
-        if (!hash_is_zero(&set->slots[i])) *slot_of(&wider, &set->slots[i]) = set->slots[i];
+        if (!hash_is_zero(&set->slots[i])) *hash_set_slot(&wider, &set->slots[i]) = set->slots[i];
     free(set->slots);
     *set = wider;
 }
 
 /* True when it was not there. */
-static bool add(struct hashes *set, const struct hash *hash) {
-    if (2 * set->count >= set->capacity) grow(set);
-    struct hash *slot = slot_of(set, hash);
+static bool hash_set_add(struct hashes *set, const struct hash *hash) {
+    if (2 * set->count >= set->capacity) hash_set_grow(set);
+    struct hash *slot = hash_set_slot(set, hash);
     if (!hash_is_zero(slot)) return false;
     *slot = *hash;
     set->count++;
     return true;
 }
 
-static bool has(const struct hashes *set, const struct hash *hash) {
-    return set->capacity > 0 && !hash_is_zero(slot_of(set, hash));
+static bool hash_set_has(const struct hashes *set, const struct hash *hash) {
+    return set->capacity > 0 && !hash_is_zero(hash_set_slot(set, hash));
 }
 
 /* --- items --- */
@@ -83,7 +83,8 @@ static bool each_item(struct sim_member *body, const struct hash *batch, on_item
     /* So is what a replaced key signed, unless its owner still has it: anybody else's copy may be a thief's work. */
     const uint8_t *key = body->sim->epochs[seq_epoch(header.seq)]->keys[header.member];
     bool is_replaced = memcmp(key, sim_newest_epoch(body->sim)->keys[header.member], KEY_BYTES) != 0;
-    if (is_replaced && body->number != header.member && !has(&body->sim->executed_batches, batch)) return true;
+    if (is_replaced && body->number != header.member && !hash_set_has(&body->sim->executed_batches, batch))
+        return true;
     word.author = header.member;
     while (items_next(&cursor, &word.item, &word.bytes) == STATUS_OK) {
         if (!is_of_client(&word.item)) continue;
@@ -93,8 +94,8 @@ static bool each_item(struct sim_member *body, const struct hash *batch, on_item
     return true;
 }
 
-static bool execute(struct sim_member *body, const struct word *word) {
-    add(&body->sim->executed_items, &word->name);
+static bool evidence_execute(struct sim_member *body, const struct word *word) {
+    hash_set_add(&body->sim->executed_items, &word->name);
     return true;
 }
 
@@ -109,8 +110,8 @@ static bool is_passing(const struct machine *machine, const struct item *item) {
 
 /* The state has it, under the name that its author gave it; or it could no longer count: the window of what it is about ended while it was on its
  * way, or somebody else asked about the same thing. */
-static bool is_settled(struct sim_member *body, const struct word *word) {
-    if (has(&body->sim->executed_items, &word->name)) return true;
+static bool evidence_is_settled(struct sim_member *body, const struct word *word) {
+    if (hash_set_has(&body->sim->executed_items, &word->name)) return true;
     if (body->replica == NULL) return false;
     const struct machine *machine = replica_machine(body->replica);
     if (is_passing(machine, &word->item)) return true;
@@ -122,20 +123,21 @@ static bool is_settled(struct sim_member *body, const struct word *word) {
 /* --- what the ports tell --- */
 
 void sim_evidence_kept(const struct sim_member *body, uint32_t author, const struct hash *batch) {
-    if (body->sim->config.accidents > 0 && !body->sim->liar[author]) add(&body->sim->kept_batches, batch);
+    if (body->sim->config.accidents > 0 && !body->sim->liar[author]) hash_set_add(&body->sim->kept_batches, batch);
 }
 
 void sim_evidence_executed(struct sim_member *body, const struct hash *batch) {
-    if (body->sim->config.accidents > 0 && add(&body->sim->executed_batches, batch)) each_item(body, batch, execute);
+    if (body->sim->config.accidents > 0 && hash_set_add(&body->sim->executed_batches, batch))
+        each_item(body, batch, evidence_execute);
 }
 
 bool sim_evidence_is_whole(struct sim *sim, uint32_t *ret_member) {
     for (size_t i = 0; i < sim->kept_batches.capacity; i++) {
         const struct hash *batch = &sim->kept_batches.slots[i];
-        if (hash_is_zero(batch) || has(&sim->executed_batches, batch)) continue;
+        if (hash_is_zero(batch) || hash_set_has(&sim->executed_batches, batch)) continue;
         for (uint32_t m = 0; m < sim->config.members; m++) {
             *ret_member = m;
-            if (sim_counts(sim, m) && !each_item(&sim->members[m], batch, is_settled)) return false;
+            if (sim_counts(sim, m) && !each_item(&sim->members[m], batch, evidence_is_settled)) return false;
         }
     }
     return true;

@@ -46,7 +46,7 @@ void sim_fault_print(FILE *out, const struct sim_fault *fault) {
 
 /* --- drawing --- */
 
-static enum sim_fault_kind draw_kind(struct prng *prng, bool may_lose_disk) {
+static enum sim_fault_kind fault_draw_kind(struct prng *prng, bool may_lose_disk) {
     uint32_t total = 0;
     for (int k = 0; k < FAULT_KINDS; k++) total += may_lose_disk || !kinds[k].loses_disk ? kinds[k].weight : 0;
     uint64_t dice = prng_below(prng, total);
@@ -78,7 +78,7 @@ void sim_draw_faults(struct sim *sim) {
         /* One in each share of the time, so that the schedule is in order. */
         uint64_t share_us = config->run_us / count;
         fault->at_us = i * share_us + prng_below(&sim->chaos, share_us);
-        fault->kind = draw_kind(&sim->chaos, may_lose_disk);
+        fault->kind = fault_draw_kind(&sim->chaos, may_lose_disk);
         fault->member = (uint32_t)prng_below(&sim->chaos, config->members);
         if (kinds[fault->kind].loses_disk) fault->member = victim;
         fault->for_us = 1000 + prng_below(&sim->chaos, 2 * kinds[fault->kind].for_us + 1);
@@ -111,7 +111,7 @@ static void blocked_by(const struct sim *sim, const struct sim_fault *fault, boo
 }
 
 /* Swizzled healing: the directions come back one at a time, in any order, within two seconds. */
-static void cut(struct sim *sim, const struct sim_fault *fault) {
+static void fault_cut_links(struct sim *sim, const struct sim_fault *fault) {
     uint32_t n = sim->config.members;
     bool *blocks = calloc((size_t)n * n, sizeof *blocks);
     CHECK(blocks != NULL);
@@ -121,11 +121,11 @@ static void cut(struct sim *sim, const struct sim_fault *fault) {
         for (uint32_t to = 0; to < n; to++) {
             if (!blocks[from * n + to]) continue;
             sim_block(sim, from, to);
-            sim_schedule(sim, (struct event){.at_us = sim->now_us + fault->for_us + prng_below(&prng, 2000000),
-                                             .kind = ON_LINK,
-                                             .from = from,
-                                             .body = to,
-                                             .life = sim->links_life});
+            sim_schedule(sim, (struct sim_event){.at_us = sim->now_us + fault->for_us + prng_below(&prng, 2000000),
+                                                 .kind = ON_LINK,
+                                                 .from = from,
+                                                 .body = to,
+                                                 .life = sim->links_life});
         }
     }
     free(blocks);
@@ -133,11 +133,11 @@ static void cut(struct sim *sim, const struct sim_fault *fault) {
 
 /* --- members --- */
 
-static void crash(struct sim *sim, struct sim_member *body, uint64_t for_us, enum sim_start how) {
+static void fault_crash(struct sim *sim, struct sim_member *body, uint64_t for_us, enum sim_start how) {
     if (body->replica == NULL) return; /* it is down already, for another reason that will end */
     sim_body_crash(body);
     body->restart = how;
-    sim_schedule(sim, (struct event){
+    sim_schedule(sim, (struct sim_event){
                           .at_us = sim->now_us + for_us, .kind = ON_RESTART, .body = body->body, .life = body->life});
 }
 
@@ -145,38 +145,38 @@ void sim_on_deferral(struct sim *sim) {
     if (sim->blackout.amount == 0 || --sim->blackout.amount > 0) return;
     struct prng prng = prng_seeded(sim->blackout.dice);
     for (uint32_t m = 0; m < sim->config.members; m++) {
-        struct event loss = {
+        struct sim_event loss = {
             .at_us = sim->now_us + prng_below(&prng, BLACKOUT_SPREAD_US), .kind = ON_POWER_LOSS, .body = m};
         loss.extra = 1 + prng_below(&prng, sim->blackout.for_us + 1);
         if (prng_chance(&prng, 3, 4)) sim_schedule(sim, loss);
     }
 }
 
-static void doom(struct sim_member *body, const struct sim_fault *fault) {
+static void fault_arm_crash(struct sim_member *body, const struct sim_fault *fault) {
     body->doom = fault->kind;
     body->doomed_write = body->writes + (uint64_t)fault->amount;
     body->down_us = fault->for_us;
 }
 
 /* The copy is taken now, and comes back when it is `amount` old. */
-static void copy(struct sim *sim, struct sim_member *body, const struct sim_fault *fault) {
+static void fault_copy_ledger(struct sim *sim, struct sim_member *body, const struct sim_fault *fault) {
     if (body->copy != NULL) return;
     body->copy = sim->disk->clone(body->disk);
     body->copy_remembers = body->remembers;
-    sim_schedule(sim, (struct event){.at_us = sim->now_us + (uint64_t)fault->amount,
-                                     .kind = ON_COPY_BACK,
-                                     .body = body->body,
-                                     .from = fault->kind == FAULT_CLONE ? START_CLONE : START_COPY,
-                                     .extra = fault->for_us});
+    sim_schedule(sim, (struct sim_event){.at_us = sim->now_us + (uint64_t)fault->amount,
+                                         .kind = ON_COPY_BACK,
+                                         .body = body->body,
+                                         .from = fault->kind == FAULT_CLONE ? START_CLONE : START_COPY,
+                                         .extra = fault->for_us});
 }
 
-static void fail(struct sim *sim, struct sim_member *body, const struct sim_fault *fault) {
+static void fault_fail_disk(struct sim *sim, struct sim_member *body, const struct sim_fault *fault) {
     body->down_us = fault->for_us;
     body->failing = true;
     sim->disk->fail(body->disk, fault->kind == FAULT_IO ? STATUS_IO : STATUS_DISK_FULL);
 }
 
-static void drift(struct sim *sim, const struct sim_fault *fault) {
+static void fault_drift_clock(struct sim *sim, const struct sim_fault *fault) {
     uint32_t m = fault->member;
     sim->clock_us[m] += (int64_t)((sim->now_us - sim->drift_us[m]) / 1000) * sim->drift[m] / 1000;
     sim->drift_us[m] = sim->now_us;
@@ -186,19 +186,19 @@ static void drift(struct sim *sim, const struct sim_fault *fault) {
 static void strike_body(struct sim *sim, struct sim_member *body, const struct sim_fault *fault) {
     if (body->replica == NULL) return;
     switch (fault->kind) {
-    case FAULT_CRASH: crash(sim, body, fault->for_us, START_KEPT); break;
-    case FAULT_FORGET: crash(sim, body, fault->for_us, START_FORGOTTEN); break;
+    case FAULT_CRASH: fault_crash(sim, body, fault->for_us, START_KEPT); break;
+    case FAULT_FORGET: fault_crash(sim, body, fault->for_us, START_FORGOTTEN); break;
     case FAULT_FLIP:
-        crash(sim, body, fault->for_us, START_KEPT);
+        fault_crash(sim, body, fault->for_us, START_KEPT);
         body->flip = fault->dice;
         break;
     case FAULT_CRASH_WRITE:
     case FAULT_CRASH_TORN:
-    case FAULT_CRASH_SENT: doom(body, fault); break;
+    case FAULT_CRASH_SENT: fault_arm_crash(body, fault); break;
     case FAULT_OLD_COPY:
-    case FAULT_CLONE: copy(sim, body, fault); break;
+    case FAULT_CLONE: fault_copy_ledger(sim, body, fault); break;
     case FAULT_IO:
-    case FAULT_FULL: fail(sim, body, fault); break;
+    case FAULT_FULL: fault_fail_disk(sim, body, fault); break;
     default: CHECK(false); /* the others are not of a body */
     }
 }
@@ -209,16 +209,16 @@ void sim_fault(struct sim *sim, const struct sim_fault *fault) {
     switch (fault->kind) {
     case FAULT_CUT:
     case FAULT_BRIDGE:
-    case FAULT_ONE_WAY: cut(sim, fault); break;
+    case FAULT_ONE_WAY: fault_cut_links(sim, fault); break;
     case FAULT_CLOCK_STEP: sim_step_clock(sim, fault->member, fault->amount); break;
     case FAULT_BLACKOUT: sim->blackout = *fault; break;
-    case FAULT_CLOCK_DRIFT: drift(sim, fault); break;
+    case FAULT_CLOCK_DRIFT: fault_drift_clock(sim, fault); break;
     default: strike_body(sim, &sim->members[fault->member], fault);
     }
 }
 
 /* What would take away more ledgers than the group can bear is tried again a little later. */
-static bool postpone(struct sim *sim, struct event event) {
+static bool fault_postpone(struct sim *sim, struct sim_event event) {
     bool is_copy_back = event.kind == ON_COPY_BACK;
     if (!is_copy_back && sim->faults[event.from].kind != FAULT_FORGET && sim->faults[event.from].kind != FAULT_FLIP)
         return false;
@@ -229,20 +229,21 @@ static bool postpone(struct sim *sim, struct event event) {
     return true;
 }
 
-void sim_on_fault(struct sim *sim, const struct event *event) {
+void sim_on_fault(struct sim *sim, const struct sim_event *event) {
     struct sim_member *body = &sim->members[event->body];
     switch (event->kind) {
     case ON_FAULT:
-        if (!sim->quiet && !postpone(sim, *event)) sim_fault(sim, &sim->faults[event->from]);
+        if (!sim->quiet && !fault_postpone(sim, *event)) sim_fault(sim, &sim->faults[event->from]);
         break;
     case ON_RESTART:
         if (event->life == body->life) sim_body_restart(body);
         break;
     case ON_COPY_BACK:
-        if (!sim->quiet && !postpone(sim, *event)) crash(sim, body, event->extra, (enum sim_start)event->from);
+        if (!sim->quiet && !fault_postpone(sim, *event))
+            fault_crash(sim, body, event->extra, (enum sim_start)event->from);
         break;
     case ON_POWER_LOSS:
-        if (!sim->quiet) crash(sim, body, event->extra, START_KEPT);
+        if (!sim->quiet) fault_crash(sim, body, event->extra, START_KEPT);
         break;
     case ON_LINK:
         if (event->life == sim->links_life) sim_unblock(sim, event->from, event->body);

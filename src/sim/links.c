@@ -27,7 +27,7 @@ bool sim_audible(const struct sim *sim, const struct sim_member *body, uint32_t 
     return share == 2 || (share == 0) == (body->body < sim->config.members);
 }
 
-static void tell(struct sim_member *body, uint32_t peer, bool up) {
+static void links_notify(struct sim_member *body, uint32_t peer, bool up) {
     if (body->replica == NULL) return;
     replica_on_link(body->replica, sim_time(body), peer, up);
     sim_after_input(body);
@@ -36,8 +36,8 @@ static void tell(struct sim_member *body, uint32_t peer, bool up) {
 static void tell_both(struct sim *sim, uint32_t a, uint32_t b, bool up) {
     for (uint32_t i = 0; i < sim->bodies; i++) {
         struct sim_member *body = &sim->members[i];
-        if (body->number == a && sim->members[b].replica != NULL) tell(body, b, up);
-        if (body->number == b && sim->members[a].replica != NULL) tell(body, a, up);
+        if (body->number == a && sim->members[b].replica != NULL) links_notify(body, b, up);
+        if (body->number == b && sim->members[a].replica != NULL) links_notify(body, a, up);
     }
 }
 
@@ -73,7 +73,7 @@ void sim_tell_body(struct sim_member *body, bool up) {
     for (uint32_t i = 0; i < sim->bodies; i++) {
         struct sim_member *other = &sim->members[i];
         if (other->number != body->number && sim_link_up(sim, other->number, body->number))
-            tell(other, body->number, up);
+            links_notify(other, body->number, up);
     }
 }
 

@@ -27,10 +27,11 @@ static void schedule_timer(struct sim_member *body) {
     uint64_t at_us = num_max_u64(deadline_us, body->sim->now_us + 1);
     if (body->timer_us != 0 && body->timer_us <= at_us) return;
     body->timer_us = at_us;
-    sim_schedule(body->sim, (struct event){.at_us = at_us, .kind = ON_TIMER, .body = body->body, .life = body->life});
+    sim_schedule(body->sim,
+                 (struct sim_event){.at_us = at_us, .kind = ON_TIMER, .body = body->body, .life = body->life});
 }
 
-void sim_on_timer(struct sim *sim, const struct event *event) {
+void sim_on_timer(struct sim *sim, const struct sim_event *event) {
     struct sim_member *body = &sim->members[event->body];
     if (body->replica == NULL || event->life != body->life) return;
     if (body->timer_us == event->at_us) body->timer_us = 0;
@@ -39,13 +40,13 @@ void sim_on_timer(struct sim *sim, const struct event *event) {
 }
 
 /* It stops by itself, because of its disk or at a write that it was to crash at, and is started again later. */
-static void stop(struct sim_member *body) {
+static void body_stop(struct sim_member *body) {
     uint64_t down_us = body->down_us;
     sim_body_crash(body);
-    sim_schedule(body->sim, (struct event){.at_us = body->sim->now_us + num_max_u64(down_us, 1),
-                                           .kind = ON_RESTART,
-                                           .body = body->body,
-                                           .life = body->life});
+    sim_schedule(body->sim, (struct sim_event){.at_us = body->sim->now_us + num_max_u64(down_us, 1),
+                                               .kind = ON_RESTART,
+                                               .body = body->body,
+                                               .life = body->life});
 }
 
 static enum replica_memory memory_of(const struct sim_member *body) {
@@ -67,7 +68,7 @@ void sim_after_input(struct sim_member *body) {
     if (memory == MEMORY_LOST)
         body->remembers = memory; /* the daemon leaves its marks before the commit, and removes them after it */
     if (body->doomed && body->doom != FAULT_CRASH_SENT) {
-        stop(body);
+        body_stop(body);
         return;
     }
     enum status committed = sim->disk->commit(body->disk);
@@ -77,11 +78,11 @@ void sim_after_input(struct sim_member *body) {
         if (committed != STATUS_IO && committed != STATUS_DISK_FULL && sim_honest(body))
             sim_violation(sim, "a ledger refuses what its own member writes", "member %u: %s", body->number,
                           status_text(committed));
-        stop(body);
+        body_stop(body);
         return;
     }
     if (body->doomed) {
-        stop(body);
+        body_stop(body);
         return;
     }
     struct replica_lane own;
@@ -110,7 +111,7 @@ static bool restore_flipped(struct sim_member *body, struct replica *replica) {
     return true;
 }
 
-static struct replica *boot(struct sim_member *body) {
+static struct replica *body_boot(struct sim_member *body) {
     struct sim *sim = body->sim;
     body->memory = region_take(sim->replica_bytes);
     CHECK(body->memory != NULL);
@@ -124,21 +125,21 @@ static struct replica *boot(struct sim_member *body) {
     return replica;
 }
 
-static void unboot(struct sim_member *body) {
+static void body_shut_down(struct sim_member *body) {
     region_give(body->memory, body->sim->replica_bytes);
     body->memory = NULL;
 }
 
-static void start(struct sim_member *body) {
+static void body_start(struct sim_member *body) {
     struct sim *sim = body->sim;
     if (body->restart == START_FORGOTTEN || body->restart == START_COPY) body->remembers = MEMORY_LOST;
     if (body->restart == START_CLONE) body->remembers = body->copy_remembers;
-    struct replica *replica = boot(body);
+    struct replica *replica = body_boot(body);
     if (body->flip != 0 && restore_flipped(body, replica)) {
-        unboot(body);
+        body_shut_down(body);
         sim_body_replace_disk(body, sim->disk->open(&sim->chain));
         body->remembers = MEMORY_LOST;
-        replica = boot(body);
+        replica = body_boot(body);
     } else if (body->flip != 0) {
         body->flip = 0;
     }
@@ -182,7 +183,7 @@ void sim_body_open(struct sim *sim, uint32_t index, uint32_t number) {
 }
 
 void sim_body_close(struct sim_member *body) {
-    if (body->replica != NULL) unboot(body);
+    if (body->replica != NULL) body_shut_down(body);
     for (size_t k = 0; k < body->outgoing_count; k++) sim_frame_drop(body->outgoing[k].frame);
     free(body->outgoing);
     sim_attacker_close(body);
@@ -211,7 +212,7 @@ void sim_body_crash(struct sim_member *body) {
     sim->report.crashes++;
     body->replica = NULL;
     body->life++;
-    unboot(body);
+    body_shut_down(body);
     for (size_t i = 0; i < body->outgoing_count; i++) sim_frame_drop(body->outgoing[i].frame);
     body->outgoing_count = 0;
     sim->disk->crash(body->disk);
@@ -232,7 +233,7 @@ void sim_body_restart(struct sim_member *body) {
         sim_body_replace_disk(body, body->copy);
         body->copy = NULL;
     }
-    start(body);
+    body_start(body);
     if (body->replica != NULL) sim_tell_body(body, true);
 }
 

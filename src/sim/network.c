@@ -26,7 +26,7 @@ static bool leaves_early(const struct sim_member *body, const struct flying *fra
     return frame->data[1] == FRAME_VOTE || frame->data[1] == FRAME_PROPOSAL;
 }
 
-static void push(struct sim_member *body, uint32_t to, struct flying *frame) {
+static void network_push(struct sim_member *body, uint32_t to, struct flying *frame) {
     if (leaves_early(body, frame)) {
         sim_fly(body, to, frame, 0);
         return;
@@ -37,7 +37,7 @@ static void push(struct sim_member *body, uint32_t to, struct flying *frame) {
         CHECK(body->outgoing != NULL);
     }
     frame->references++;
-    body->outgoing[body->outgoing_count++] = (struct outgoing){to, frame};
+    body->outgoing[body->outgoing_count++] = (struct sim_outgoing){to, frame};
 }
 
 /* Held back until the ledger committed. */
@@ -45,10 +45,10 @@ void sim_port_send(void *context, uint32_t to, struct slice bytes) {
     struct sim_member *body = context;
     struct flying *frame = sim_frame_new(bytes);
     if (to < body->sim->config.members) {
-        push(body, to, frame);
+        network_push(body, to, frame);
     } else {
         for (uint32_t peer = 0; peer < body->sim->config.members; peer++) {
-            if (peer != body->number) push(body, peer, frame);
+            if (peer != body->number) network_push(body, peer, frame);
         }
     }
     sim_frame_drop(frame);
@@ -66,15 +66,15 @@ static uint64_t arrival_us(struct sim *sim, uint32_t from, uint32_t to, const st
 static void fly_once(struct sim_member *body, struct sim_member *receiver, struct flying *frame, uint64_t extra_us) {
     frame->references++;
     sim_schedule(body->sim,
-                 (struct event){.at_us = arrival_us(body->sim, body->number, receiver->number, frame, extra_us),
-                                .kind = ON_ARRIVAL,
-                                .body = receiver->body,
-                                .from = body->body,
-                                .life = receiver->life,
-                                .frame = frame});
+                 (struct sim_event){.at_us = arrival_us(body->sim, body->number, receiver->number, frame, extra_us),
+                                    .kind = ON_ARRIVAL,
+                                    .body = receiver->body,
+                                    .from = body->body,
+                                    .life = receiver->life,
+                                    .frame = frame});
 }
 
-static bool lost(struct sim *sim, const struct sim_member *body, const struct sim_member *receiver) {
+static bool network_loses_frame(struct sim *sim, const struct sim_member *body, const struct sim_member *receiver) {
     if (receiver->replica == NULL || !sim_carries(sim, body->number, receiver->number)) return true;
     if (!sim_audible(sim, body, receiver->number) || !sim_audible(sim, receiver, body->number)) return true;
     return !sim->quiet && prng_chance(&sim->network, sim->config.faults.loss_thousandths, 1000);
@@ -91,7 +91,7 @@ void sim_fly(struct sim_member *body, uint32_t to, struct flying *frame, uint64_
         sim->report.frames++;
         sim->report.bytes += frame->bytes;
         uint64_t wait_us;
-        if (lost(sim, body, receiver) || sim_loses(sim, body->number, to, frame)) continue;
+        if (network_loses_frame(sim, body, receiver) || sim_loses(sim, body->number, to, frame)) continue;
         if (!sim_enqueue(sim, body->number, to, frame, &wait_us)) continue;
         fly_once(body, receiver, frame, extra_us + wait_us);
         if (!sim->quiet && prng_chance(&sim->network, sim->config.faults.duplicate_thousandths, 1000))
@@ -108,7 +108,7 @@ void sim_release(struct sim_member *body) {
     if (honest) sim_check_limits(body);
     const struct flying *last = NULL;
     for (size_t i = 0; i < body->outgoing_count; i++) {
-        struct outgoing *out = &body->outgoing[i];
+        struct sim_outgoing *out = &body->outgoing[i];
         CHECK(out->frame != NULL);
         if (honest && out->frame != last) count_type(body->sim, out->frame);
         last = out->frame;
@@ -122,7 +122,7 @@ void sim_release(struct sim_member *body) {
     body->outgoing_count = 0;
 }
 
-void sim_deliver(struct sim *sim, const struct event *event) {
+void sim_deliver(struct sim *sim, const struct sim_event *event) {
     struct sim_member *body = &sim->members[event->body];
     struct sim_member *sender = &sim->members[event->from];
     bool arrives =

@@ -82,7 +82,7 @@ static bool all_done(const struct sim *sim, const struct duty *duty) {
 
 /* What was acknowledged is executed, as it was signed. A lane that began again, in another life or with another key, says again what was not executed of the one
  * before, in other batches. */
-static void check_evidence(struct sim *sim, const struct duty *duty) {
+static void progress_check_evidence(struct sim *sim, const struct duty *duty) {
     for (uint32_t i = 0; i < sim->config.members; i++) {
         if (!sim_counts(sim, i) || sim->members[i].replica == NULL) continue;
         for (uint32_t lane = 0; lane < sim->config.members; lane++) {
@@ -212,7 +212,7 @@ bool sim_settle(struct sim *sim, uint64_t limit_us) {
     while (sim->now_us < until_us) {
         if (!sim_run_until(sim, sim->now_us + STEP_US)) return false;
         if (!all_done(sim, &duty) || !sim_evidence_is_whole(sim, &member)) continue;
-        check_evidence(sim, &duty);
+        progress_check_evidence(sim, &duty);
         if (live) check_views(sim, view);
         return sim->report.violation == NULL;
     }

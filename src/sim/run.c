@@ -31,8 +31,8 @@ struct shrink {
 };
 
 /* Whether the schedule without [from, to) ends as badly; then it becomes the schedule. */
-static bool leave_out(struct shrink *shrink, struct sim_fault *faults, uint32_t *which, uint32_t *count,
-                      uint32_t from, uint32_t to) {
+static bool shrink_leave_out(struct shrink *shrink, struct sim_fault *faults, uint32_t *which, uint32_t *count,
+                             uint32_t from, uint32_t to) {
     struct sim_fault *rest = calloc(*count + 1, sizeof *rest);
     struct sim_report report;
     CHECK(rest != NULL);
@@ -62,7 +62,7 @@ uint32_t sim_shrink(const struct sim_config *config, const struct sim_disk *disk
     for (uint32_t piece = (count + 1) / 2; piece > 0 && count > 0; piece /= 2) {
         for (uint32_t from = 0; from < count && shrink.runs > 0;) {
             uint32_t to = from + piece < count ? from + piece : count;
-            if (!leave_out(&shrink, faults, which, &count, from, to)) from = to;
+            if (!shrink_leave_out(&shrink, faults, which, &count, from, to)) from = to;
         }
     }
     return count;

@@ -50,7 +50,7 @@ struct runner {
     uint32_t count;
 };
 
-static uint32_t member_of(const struct runner *r, uint32_t at) {
+static uint32_t script_member_of(const struct runner *r, uint32_t at) {
     if (at >= r->count) return UINT32_MAX;
     unsigned long value = strtoul(r->words[at], NULL, 10);
     return value < r->config.members ? (uint32_t)value : UINT32_MAX;
@@ -73,7 +73,7 @@ static bool time_of(const char *text, int64_t *ret_us) {
 }
 
 /* One option of `members` and its value. */
-static bool take_option(struct sim_config *config, const char *name, const char *value) {
+static bool script_take_option(struct sim_config *config, const char *name, const char *value) {
     int64_t us;
     if (strcmp(name, "seed") == 0) {
         config->seed = strtoull(value, NULL, 10);
@@ -100,7 +100,7 @@ static bool do_members(struct runner *r) {
     r->config.members = (uint32_t)strtoul(r->words[1], NULL, 10);
     r->config.rules = RULES_NEWEST;
     for (uint32_t i = 2; i < r->count; i += 2) {
-        if (!take_option(&r->config, r->words[i], r->words[i + 1])) return false;
+        if (!script_take_option(&r->config, r->words[i], r->words[i + 1])) return false;
     }
     if (r->config.members < MEMBERS_MIN || r->config.members > MEMBERS_MAX) return false;
     r->config.trace = r->out;
@@ -114,34 +114,34 @@ static bool do_run(struct runner *r) {
            sim_run_until(r->sim, sim_now(r->sim) + (uint64_t)us);
 }
 
-static bool say(struct runner *r, enum status status) {
+static bool script_print_refusal(struct runner *r, enum status status) {
     if (status != STATUS_OK) fprintf(r->out, "refused: %s\n", status_text(status));
     return true;
 }
 
 static bool do_ask(struct runner *r) {
-    uint32_t m = member_of(r, 1);
+    uint32_t m = script_member_of(r, 1);
     int64_t us = 0;
     if (m == UINT32_MAX || r->count < 3 || r->count > 4) return false;
     if (r->count == 4 && (!time_of(r->words[3], &us) || us < 0)) return false;
-    return say(r, sim_ask(r->sim, m, r->words[2], (uint64_t)us));
+    return script_print_refusal(r, sim_ask(r->sim, m, r->words[2], (uint64_t)us));
 }
 
 static bool do_tell(struct runner *r) {
-    uint32_t m = member_of(r, 1);
+    uint32_t m = script_member_of(r, 1);
     if (m == UINT32_MAX || r->count != 4) return false;
-    return say(r, sim_tell(r->sim, m, r->words[2], strtoll(r->words[3], NULL, 10) * QUANTA_PER_NAT));
+    return script_print_refusal(r, sim_tell(r->sim, m, r->words[2], strtoll(r->words[3], NULL, 10) * QUANTA_PER_NAT));
 }
 
 static bool do_crash(struct runner *r) {
-    uint32_t m = member_of(r, 1);
+    uint32_t m = script_member_of(r, 1);
     if (m == UINT32_MAX) return false;
     sim_crash(r->sim, m);
     return true;
 }
 
 static bool do_restart(struct runner *r) {
-    uint32_t m = member_of(r, 1);
+    uint32_t m = script_member_of(r, 1);
     if (m == UINT32_MAX) return false;
     sim_restart(r->sim, m, strcmp(r->words[0], "forget") == 0 ? START_FORGOTTEN : START_KEPT);
     return true;
@@ -151,7 +151,7 @@ static bool do_restart(struct runner *r) {
 static bool sides_of(const struct runner *r, uint32_t at, uint8_t *ret_side) {
     uint8_t current = 0;
     for (uint32_t i = at; i < r->count; i++) {
-        uint32_t m = member_of(r, i);
+        uint32_t m = script_member_of(r, i);
         if (strcmp(r->words[i], "|") == 0) {
             current++;
         } else if (m == UINT32_MAX) {
@@ -186,7 +186,7 @@ static bool do_flap(struct runner *r) {
 }
 
 static bool do_block(struct runner *r) {
-    uint32_t a = member_of(r, 1), b = member_of(r, 2);
+    uint32_t a = script_member_of(r, 1), b = script_member_of(r, 2);
     if (a == UINT32_MAX || b == UINT32_MAX) return false;
     sim_block_link(r->sim, a, b, strcmp(r->words[0], "block") == 0);
     return true;
@@ -197,7 +197,7 @@ static bool do_lose(struct runner *r) {
     bool lost = strcmp(r->words[0], "lose") == 0;
     if (r->count != 4) return false;
     bool all_from = strcmp(r->words[2], "*") == 0, all_to = strcmp(r->words[3], "*") == 0;
-    uint32_t a = member_of(r, 2), b = member_of(r, 3);
+    uint32_t a = script_member_of(r, 2), b = script_member_of(r, 3);
     if ((a == UINT32_MAX && !all_from) || (b == UINT32_MAX && !all_to)) return false;
     for (uint32_t from = 0; from < r->config.members; from++) {
         for (uint32_t to = 0; to < r->config.members; to++) {
@@ -226,7 +226,7 @@ static bool do_heal(struct runner *r) {
 
 static bool do_clock(struct runner *r) {
     int64_t us;
-    uint32_t m = member_of(r, 1);
+    uint32_t m = script_member_of(r, 1);
     if (m == UINT32_MAX || r->count != 3 || !time_of(r->words[2], &us)) return false;
     sim_step_clock(r->sim, m, us);
     return true;
@@ -234,7 +234,7 @@ static bool do_clock(struct runner *r) {
 
 static bool do_slow(struct runner *r) {
     int64_t us;
-    uint32_t m = member_of(r, 1);
+    uint32_t m = script_member_of(r, 1);
     if (m == UINT32_MAX || r->count != 3 || !time_of(r->words[2], &us) || us < 0) return false;
     sim_slow(r->sim, m, (uint64_t)us);
     return true;
@@ -257,7 +257,7 @@ static bool do_fault(struct runner *r) {
                                                    [FAULT_CLOCK_DRIFT] = "clock-drift",
                                                    [FAULT_CLONE] = "clone",
                                                    [FAULT_BLACKOUT] = "blackout"};
-    struct sim_fault fault = {.member = member_of(r, 2), .amount = 1, .dice = r->config.seed * 2 + 1};
+    struct sim_fault fault = {.member = script_member_of(r, 2), .amount = 1, .dice = r->config.seed * 2 + 1};
     int64_t us;
     if (r->count < 4 || fault.member == UINT32_MAX || !time_of(r->words[3], &us) || us < 0) return false;
     fault.for_us = (uint64_t)us;
@@ -272,7 +272,7 @@ static bool do_fault(struct runner *r) {
 }
 
 static bool do_lie(struct runner *r) {
-    uint32_t m = member_of(r, 1);
+    uint32_t m = script_member_of(r, 1);
     return m != UINT32_MAX && r->count == 3 && sim_corrupt(r->sim, m, r->words[2]);
 }
 
@@ -316,10 +316,10 @@ static bool do_show(struct runner *r) {
     return true;
 }
 
-static uint64_t heights(const struct sim *sim) { return sim->finals_count; }
-static uint64_t proofs(const struct sim *sim) { return sim->report.proofs; }
+static uint64_t script_heights(const struct sim *sim) { return sim->finals_count; }
+static uint64_t script_proofs(const struct sim *sim) { return sim->report.proofs; }
 
-static uint64_t certified(const struct sim *sim) {
+static uint64_t script_certified(const struct sim *sim) {
     uint64_t highest = 0;
     for (uint32_t m = 0; m < sim->config.members; m++) {
         struct replica_status status;
@@ -356,10 +356,10 @@ static uint64_t verdicts_past(const struct sim *sim, uint64_t height) {
     return most;
 }
 
-static uint64_t provisional(const struct sim *sim) { return verdicts_past(sim, certified(sim)); }
-static uint64_t uncovered(const struct sim *sim) { return verdicts_past(sim, least_certified(sim)); }
+static uint64_t script_provisional(const struct sim *sim) { return verdicts_past(sim, script_certified(sim)); }
+static uint64_t script_uncovered(const struct sim *sim) { return verdicts_past(sim, least_certified(sim)); }
 
-static uint64_t backlog(const struct sim *sim) {
+static uint64_t script_backlog(const struct sim *sim) {
     uint64_t most = 0;
     for (uint32_t m = 0; m < sim->config.members; m++) {
         struct replica_status status;
@@ -381,12 +381,13 @@ static bool expect_threshold(const struct runner *r) {
 }
 
 /* WHAT OP N from word `at` on. False: not understood. */
-static bool compare(const struct runner *r, uint32_t at, uint64_t *ret_is, bool *ret_met) {
+static bool script_compare(const struct runner *r, uint32_t at, uint64_t *ret_is, bool *ret_met) {
     static const struct {
         const char *what;
         uint64_t (*count)(const struct sim *sim);
-    } counts[] = {{"heights", heights},         {"proofs", proofs},       {"certified", certified},
-                  {"provisional", provisional}, {"uncovered", uncovered}, {"backlog", backlog},
+    } counts[] = {{"heights", script_heights},     {"proofs", script_proofs},
+                  {"certified", script_certified}, {"provisional", script_provisional},
+                  {"uncovered", script_uncovered}, {"backlog", script_backlog},
                   {"view", sim_newest_view}};
     if (r->count != at + 3) return false;
     const char *op = r->words[at + 1];
@@ -406,7 +407,7 @@ static bool do_expect(struct runner *r) {
     uint64_t is;
     bool met;
     if (r->count >= 2 && strcmp(r->words[1], "threshold") == 0) return expect_threshold(r);
-    if (!compare(r, 1, &is, &met)) return false;
+    if (!script_compare(r, 1, &is, &met)) return false;
     if (!met)
         fprintf(r->out, "EXPECTED %s %s %s, there are %" PRIu64 "\n", r->words[1], r->words[2], r->words[3], is);
     return met;
@@ -416,10 +417,10 @@ static bool do_await(struct runner *r) {
     int64_t us;
     uint64_t is, began_us = sim_now(r->sim);
     bool met = false;
-    if (r->count != 5 || !time_of(r->words[1], &us) || us < 0 || !compare(r, 2, &is, &met)) return false;
+    if (r->count != 5 || !time_of(r->words[1], &us) || us < 0 || !script_compare(r, 2, &is, &met)) return false;
     while (!met && sim_now(r->sim) < began_us + (uint64_t)us) {
         if (!sim_run_until(r->sim, sim_now(r->sim) + AWAIT_STEP_US)) return false;
-        compare(r, 2, &is, &met);
+        script_compare(r, 2, &is, &met);
     }
     fprintf(r->out, "%s %" PRIu64 " ms, %s is %" PRIu64 "\n", met ? "after" : "NOT WITHIN",
             (sim_now(r->sim) - began_us) / 1000, r->words[2], is);

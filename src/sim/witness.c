@@ -14,7 +14,7 @@ enum { NUMBERS_MAX = 1 << 20, EPOCHS_MAX = 1 << 10 };
 
 static bool is_followed(uint64_t place) { return (uint32_t)place < NUMBERS_MAX && place >> 32 < EPOCHS_MAX; }
 
-static struct stretch *find(const struct places *places, uint64_t epoch) {
+static struct stretch *audit_find_stretch(const struct places *places, uint64_t epoch) {
     for (size_t i = 0; i < places->count; i++) {
         if (places->stretches[i].epoch == epoch) return &places->stretches[i];
     }
@@ -23,14 +23,14 @@ static struct stretch *find(const struct places *places, uint64_t epoch) {
 
 /* Where the hash of a place stands; NULL: nothing is known there. */
 static struct hash *known_at(const struct places *places, uint64_t place) {
-    const struct stretch *stretch = find(places, place >> 32);
+    const struct stretch *stretch = audit_find_stretch(places, place >> 32);
     if (stretch == NULL || (uint32_t)place >= stretch->count) return NULL;
     struct hash *known = &stretch->hashes[(uint32_t)place];
     return hash_is_zero(known) ? NULL : known;
 }
 
-static void set(struct places *places, uint64_t place, const struct hash *hash) {
-    struct stretch *stretch = find(places, place >> 32);
+static void audit_record(struct places *places, uint64_t place, const struct hash *hash) {
+    struct stretch *stretch = audit_find_stretch(places, place >> 32);
     if (stretch == NULL) {
         places->stretches = realloc(places->stretches, (places->count + 1) * sizeof *places->stretches);
         CHECK(places->stretches != NULL);
@@ -49,16 +49,16 @@ static void set(struct places *places, uint64_t place, const struct hash *hash) 
 }
 
 /* The hash of a place is set when it is not known yet. True when it was, with another hash. */
-static bool contradicts(struct places *places, uint64_t place, const struct hash *hash) {
+static bool audit_contradicts(struct places *places, uint64_t place, const struct hash *hash) {
     const struct hash *known = known_at(places, place);
     if (known != NULL) return !hash_equal(known, hash);
-    set(places, place, hash);
+    audit_record(places, place, hash);
     return false;
 }
 
 static bool is_set(const struct places *places, uint64_t place) { return known_at(places, place) != NULL; }
 
-static void forget(struct said *said) {
+static void audit_forget(struct said *said) {
     struct places *all[] = {&said->batches, &said->notarized, &said->finalized, &said->nullified};
     for (size_t i = 0; i < sizeof all / sizeof *all; i++) {
         for (size_t s = 0; s < all[i]->count; s++) free(all[i]->stretches[s].hashes);
@@ -69,18 +69,19 @@ static void forget(struct said *said) {
 
 static bool vote_is_followed(const struct vote *vote) { return vote->view < NUMBERS_MAX && vote->epoch < EPOCHS_MAX; }
 
-static uint64_t place_of(const struct vote *vote) { return vote->epoch << 32 | vote->view; }
+static uint64_t audit_place_of(const struct vote *vote) { return vote->epoch << 32 | vote->view; }
 
 /* The same rules as vote_conflicts, written down a second time. */
 static bool vote_contradicts(struct said *said, const struct vote *vote) {
     static const struct hash something = {{1}};
     switch (vote->kind) {
-    case VOTE_NOTARIZE: return contradicts(&said->notarized, place_of(vote), &vote->block);
+    case VOTE_NOTARIZE: return audit_contradicts(&said->notarized, audit_place_of(vote), &vote->block);
     case VOTE_FINALIZE:
-        return contradicts(&said->finalized, place_of(vote), &vote->block) ||
-               is_set(&said->nullified, place_of(vote));
+        return audit_contradicts(&said->finalized, audit_place_of(vote), &vote->block) ||
+               is_set(&said->nullified, audit_place_of(vote));
     case VOTE_NULLIFY:
-        return contradicts(&said->nullified, place_of(vote), &something) || is_set(&said->finalized, place_of(vote));
+        return audit_contradicts(&said->nullified, audit_place_of(vote), &something) ||
+               is_set(&said->finalized, audit_place_of(vote));
     }
     return false;
 }
@@ -110,8 +111,8 @@ static bool read_proposal(struct sim *sim, struct slice bytes, struct vote *ret_
     return true;
 }
 
-static bool read_batch(const struct sim *sim, struct slice bytes, struct header *ret_header, struct hash *ret_hash,
-                       struct frame *ret_frame) {
+static bool audit_read_batch(const struct sim *sim, struct slice bytes, struct header *ret_header,
+                             struct hash *ret_hash, struct frame *ret_frame) {
     if (!type_is(bytes, FRAME_BATCH) || frame_read(bytes, ret_frame) != STATUS_OK) return false;
     if (header_read(ret_frame->batch.header, &sim->chain, ret_header, ret_hash) != STATUS_OK) return false;
     return ret_header->member < sim->config.members && is_followed(ret_header->seq);
@@ -141,8 +142,8 @@ void sim_witness_said(struct sim_member *body, struct sim_member *receiver, stru
     struct said *said = &sim->said[body->number];
     if (read_own_vote(body, bytes, &vote)) {
         sim_accidents_heard(receiver, &vote);
-    } else if (read_batch(sim, bytes, &header, &hash, &frame)) {
-        if (header.member == body->number && contradicts(&said->batches, header.seq, &hash))
+    } else if (audit_read_batch(sim, bytes, &header, &hash, &frame)) {
+        if (header.member == body->number && audit_contradicts(&said->batches, header.seq, &hash))
             sim_violation(sim, "an honest member forks its lane", "member %u at batch %llu", body->number,
                           (unsigned long long)header.seq);
     }
@@ -176,7 +177,7 @@ static void heard_vote(struct sim_member *body, const struct vote *vote) {
     struct said *heard = &body->heard_since[vote->member];
     if (is_set(&heard->batches, 0)) expect_proof(body, vote->member, "votes");
     static const struct hash due = {{1}};
-    if (vote_contradicts(heard, vote)) contradicts(&heard->batches, 0, &due);
+    if (vote_contradicts(heard, vote)) audit_contradicts(&heard->batches, 0, &due);
 }
 
 /* A place that its lane left behind unexecuted: no version of it counts, and members no longer compare them. */
@@ -202,7 +203,7 @@ static void heard_batch(struct sim_member *body, const struct header *header, co
                  items_expect(frame->batch.body, header->count, &header->root) == STATUS_OK &&
                  header_valid(header) == STATUS_OK;
     static const struct hash due = {{1}};
-    if (whole && frame->batch.contents.bytes <= 1) contradicts(&heard->batches, 0, &due);
+    if (whole && frame->batch.contents.bytes <= 1) audit_contradicts(&heard->batches, 0, &due);
 }
 
 void sim_witness_heard(struct sim_member *body, struct slice bytes) {
@@ -214,7 +215,7 @@ void sim_witness_heard(struct sim_member *body, struct slice bytes) {
     if (sim->liars == 0) return;
     if (read_vote(bytes, &vote)) {
         heard_vote(body, &vote);
-    } else if (read_batch(sim, bytes, &header, &hash, &frame)) {
+    } else if (audit_read_batch(sim, bytes, &header, &hash, &frame)) {
         heard_batch(body, &header, &hash, &frame);
     }
 }
@@ -223,7 +224,7 @@ void sim_witness_kept(struct sim_member *body, const struct header *header, cons
     struct sim *sim = body->sim;
     if (!sim_honest(body) || !sim->liar[header->member] || !is_followed(header->seq)) return;
     struct places *batches = &body->heard_since[header->member].batches;
-    if (!is_set(batches, header->seq)) set(batches, header->seq, hash);
+    if (!is_set(batches, header->seq)) audit_record(batches, header->seq, hash);
 }
 
 void sim_witness_proof(struct sim_member *body, uint32_t guilty) {
@@ -239,10 +240,10 @@ void sim_witness_proof(struct sim_member *body, uint32_t guilty) {
 
 /* What was heard in a life that ended may not have been written down. */
 void sim_witness_crash(struct sim_member *body) {
-    for (uint32_t m = 0; m < body->sim->config.members; m++) forget(&body->heard_since[m]);
+    for (uint32_t m = 0; m < body->sim->config.members; m++) audit_forget(&body->heard_since[m]);
     memset(body->proven, 0, body->sim->config.members * sizeof *body->proven);
 }
 
 void sim_witness_close(struct sim *sim) {
-    for (uint32_t m = 0; m < sim->config.members; m++) forget(&sim->said[m]);
+    for (uint32_t m = 0; m < sim->config.members; m++) audit_forget(&sim->said[m]);
 }

@@ -9,7 +9,7 @@
 /* How long everybody can see the same. */
 #define SHARED_SIGHT_US UINT64_C(5000000)
 
-static enum status submit(struct sim *sim, uint32_t number, const struct item *item) {
+static enum status workload_submit(struct sim *sim, uint32_t number, const struct item *item) {
     struct sim_member *body = &sim->members[number];
     if (body->replica == NULL) return STATUS_UNAVAILABLE;
     uint8_t bytes[ITEM_BYTES_MAX];
@@ -76,28 +76,28 @@ enum status sim_ask(struct sim *sim, uint32_t member, const char *title, uint64_
     draw_purpose(sim, member, &item.ask, family, sizeof family);
     choose_kind(sim, &item.ask);
     sim->asks_number[sim->questions_count % 64] = item.ask.about.is_number;
-    enum status status = submit(sim, member, &item);
+    enum status status = workload_submit(sim, member, &item);
     sim->members[member].secret.is_kept = status == STATUS_OK;
     if (status == STATUS_OK) sim->members[member].secret.question = sim->questions[(sim->questions_count - 1) % 64];
     return status;
 }
 
 /* Opens the commitment of the question that it asked last; its own replica says no before the verdict. */
-static void reveal(struct sim *sim, uint32_t member) {
+static void workload_reveal(struct sim *sim, uint32_t member) {
     struct sim_secret *secret = &sim->members[member].secret;
     struct item item = {.kind = ITEM_REVEAL};
     if (!secret->is_kept) return;
     item.reveal.question = secret->question;
     item.reveal.hypothesis = secret->hypothesis;
     memcpy(item.reveal.salt, secret->salt, COMMITMENT_SALT_BYTES);
-    if (submit(sim, member, &item) == STATUS_OK) secret->is_kept = false;
+    if (workload_submit(sim, member, &item) == STATUS_OK) secret->is_kept = false;
 }
 
-static void close_family(struct sim *sim, uint32_t member) {
+static void workload_close_family(struct sim *sim, uint32_t member) {
     struct item item = {.kind = ITEM_CLOSE_FAMILY};
     char family[32];
     item.close_family.family = family_of(&sim->members[member], family, sizeof family);
-    if (submit(sim, member, &item) == STATUS_OK) sim->members[member].families++;
+    if (workload_submit(sim, member, &item) == STATUS_OK) sim->members[member].families++;
 }
 
 enum status sim_tell(struct sim *sim, uint32_t member, const char *observation, int64_t llr_quanta) {
@@ -108,12 +108,12 @@ enum status sim_tell(struct sim *sim, uint32_t member, const char *observation, 
     item.tell.loglik_count = 1;
     item.tell.loglik[0] = llr_quanta;
     item.tell.is_value = sim->asks_number[(sim->questions_count - 1) % 64];
-    return submit(sim, member, &item);
+    return workload_submit(sim, member, &item);
 }
 
 static void change_later(struct sim *sim) {
     uint64_t pause_us = 1 + prng_below(&sim->workload, 2 * UINT64_C(60000000) / sim->config.changes);
-    sim_schedule(sim, (struct event){.at_us = sim->now_us + pause_us, .kind = ON_CHANGE});
+    sim_schedule(sim, (struct sim_event){.at_us = sim->now_us + pause_us, .kind = ON_CHANGE});
 }
 
 /* Whoever is up proposes to end the epoch that it is in. A refusal is an answer, here too. */
@@ -126,14 +126,14 @@ void sim_on_change(struct sim *sim) {
         if (sim->liar[m] || sim->members[m].replica == NULL) continue;
         replica_status(sim->members[m].replica, &status);
         item.reconfigure = sim_epoch(sim, status.epoch)->change;
-        enum status submitted = submit(sim, m, &item);
+        enum status submitted = workload_submit(sim, m, &item);
         (void)submitted;
     }
 }
 
 static void submit_later(struct sim *sim, uint32_t member) {
     uint64_t pause_us = 1 + prng_below(&sim->workload, 2 * sim->config.submit_every_us);
-    sim_schedule(sim, (struct event){.at_us = sim->now_us + pause_us, .kind = ON_SUBMIT, .body = member});
+    sim_schedule(sim, (struct sim_event){.at_us = sim->now_us + pause_us, .kind = ON_SUBMIT, .body = member});
 }
 
 void sim_start_workload(struct sim *sim) {
@@ -150,8 +150,8 @@ static uint64_t draw_deadline_us(struct sim *sim) {
 void sim_on_submit(struct sim *sim, uint32_t member) {
     if (sim->quiet) return;
     submit_later(sim, member);
-    if (prng_chance(&sim->workload, 1, 8)) reveal(sim, member);
-    if (prng_chance(&sim->workload, 1, 80)) close_family(sim, member);
+    if (prng_chance(&sim->workload, 1, 8)) workload_reveal(sim, member);
+    if (prng_chance(&sim->workload, 1, 80)) workload_close_family(sim, member);
     char text[64];
     /* Half of what is seen is seen by everybody at that time, so that panels fill; the rest by one member alone. */
     if (prng_chance(&sim->workload, 1, 2)) {

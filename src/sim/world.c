@@ -23,11 +23,11 @@ void sim_trace(struct sim *sim, const char *format, ...) {
 /* --- the run --- */
 
 /* What comes while a turn of a slow member's loop lasts waits for the next one. */
-static bool waits(struct sim *sim, const struct event *event) {
+static bool world_event_waits(struct sim *sim, const struct sim_event *event) {
     struct sim_member *body = &sim->members[event->body];
     if (event->kind != ON_TIMER && event->kind != ON_ARRIVAL) return false;
     if (body->turn_us == 0 || event->at_us % body->turn_us == 0) return false;
-    struct event later = *event;
+    struct sim_event later = *event;
     later.at_us += body->turn_us - event->at_us % body->turn_us;
     if (event->kind == ON_TIMER && body->timer_us == event->at_us) body->timer_us = later.at_us;
     sim_schedule(sim, later);
@@ -36,8 +36,8 @@ static bool waits(struct sim *sim, const struct event *event) {
 
 void sim_slow(struct sim *sim, uint32_t member, uint64_t turn_us) { sim->members[member].turn_us = turn_us; }
 
-static void handle(struct sim *sim, const struct event *event) {
-    if (waits(sim, event)) return;
+static void world_handle_event(struct sim *sim, const struct sim_event *event) {
+    if (world_event_waits(sim, event)) return;
     switch (event->kind) {
     case ON_TIMER: sim_on_timer(sim, event); break;
     case ON_ARRIVAL: sim_deliver(sim, event); break;
@@ -56,10 +56,10 @@ static void handle(struct sim *sim, const struct event *event) {
 
 bool sim_run_until(struct sim *sim, uint64_t until_us) {
     while (sim->report.violation == NULL && sim->events_count > 0 && sim->events[0].at_us <= until_us) {
-        struct event event = sim_next_event(sim);
+        struct sim_event event = sim_next_event(sim);
         sim->now_us = event.at_us;
         sim->report.events++;
-        handle(sim, &event);
+        world_handle_event(sim, &event);
         sim_check_busy(sim);
     }
     if (sim->report.violation == NULL) sim->now_us = num_max_u64(sim->now_us, until_us);
@@ -68,7 +68,7 @@ bool sim_run_until(struct sim *sim, uint64_t until_us) {
 
 uint64_t sim_now(const struct sim *sim) { return sim->now_us; }
 
-static void sum_up(const struct sim *sim, struct sim_report *report) {
+static void world_fill_report(const struct sim *sim, struct sim_report *report) {
     for (uint32_t i = 0; i < sim->config.members; i++) {
         if (sim->members[i].replica == NULL || sim->liar[i]) continue;
         struct replica_status status;
@@ -83,7 +83,7 @@ void sim_report(const struct sim *sim, struct sim_report *ret_report) {
     ret_report->virtual_us = sim->now_us;
     ret_report->heights = sim->finals_count;
     if (sim->finals_count > 0) ret_report->root = sim->finals[sim->finals_count - 1].root;
-    sum_up(sim, ret_report);
+    world_fill_report(sim, ret_report);
 }
 
 /* --- opening --- */
@@ -105,24 +105,24 @@ static void make_genesis(struct sim *sim) {
     sim->keyring = (struct keyring){.keys = (const uint8_t(*)[KEY_BYTES])genesis->keys, .members = genesis->members};
 }
 
-static void *cleared(size_t count, size_t bytes) {
+static void *world_allocate(size_t count, size_t bytes) {
     void *memory = calloc(count, bytes);
     CHECK(memory != NULL);
     return memory;
 }
 
-static void take_memory(struct sim *sim) {
+static void world_take_memory(struct sim *sim) {
     size_t n = sim->config.members;
-    sim->members = cleared(2 * n, sizeof *sim->members);
-    sim->liar = cleared(n, sizeof *sim->liar);
-    sim->lost = cleared(n, sizeof *sim->lost);
-    sim->clock_us = cleared(n, sizeof *sim->clock_us);
-    sim->drift = cleared(n, sizeof *sim->drift);
-    sim->drift_us = cleared(n, sizeof *sim->drift_us);
-    sim->side = cleared(n, sizeof *sim->side);
-    sim->blocked = cleared(n * n, sizeof *sim->blocked);
-    sim->queues = cleared(2 * n * n, sizeof *sim->queues);
-    sim->said = cleared(n, sizeof *sim->said);
+    sim->members = world_allocate(2 * n, sizeof *sim->members);
+    sim->liar = world_allocate(n, sizeof *sim->liar);
+    sim->lost = world_allocate(n, sizeof *sim->lost);
+    sim->clock_us = world_allocate(n, sizeof *sim->clock_us);
+    sim->drift = world_allocate(n, sizeof *sim->drift);
+    sim->drift_us = world_allocate(n, sizeof *sim->drift_us);
+    sim->side = world_allocate(n, sizeof *sim->side);
+    sim->blocked = world_allocate(n * n, sizeof *sim->blocked);
+    sim->queues = world_allocate(2 * n * n, sizeof *sim->queues);
+    sim->said = world_allocate(n, sizeof *sim->said);
 }
 
 bool sim_corrupt(struct sim *sim, uint32_t member, const char *attack) {
@@ -159,17 +159,17 @@ static void plan_faults(struct sim *sim) {
     sim_draw_accidents(sim);
     if (sim->config.schedule != NULL) {
         free(sim->faults);
-        sim->faults = cleared(sim->config.schedule_count + 1, sizeof *sim->faults);
+        sim->faults = world_allocate(sim->config.schedule_count + 1, sizeof *sim->faults);
         memcpy(sim->faults, sim->config.schedule, sim->config.schedule_count * sizeof *sim->faults);
         sim->faults_count = sim->config.schedule_count;
     }
     for (uint32_t i = 0; i < sim->faults_count; i++)
-        sim_schedule(sim, (struct event){.at_us = sim->faults[i].at_us, .kind = ON_FAULT, .from = i});
+        sim_schedule(sim, (struct sim_event){.at_us = sim->faults[i].at_us, .kind = ON_FAULT, .from = i});
 }
 
 struct sim *sim_open(const struct sim_config *config, const struct sim_disk *disk) {
     CHECK(config->members >= MEMBERS_MIN && config->members <= MEMBERS_MAX && config->byzantine < config->members);
-    struct sim *sim = cleared(1, sizeof *sim);
+    struct sim *sim = world_allocate(1, sizeof *sim);
     sim->config = *config;
     if (sim->config.threshold.denominator == 0) sim->config.threshold = THRESHOLD_DEFAULT;
     if (sim->config.rules == 0) sim->config.rules = RULES_NEWEST;
@@ -179,7 +179,7 @@ struct sim *sim_open(const struct sim_config *config, const struct sim_disk *dis
     sim->workload = prng_fork(&prng);
     sim->chaos = prng_fork(&prng);
     sim->accidents = prng_fork(&prng);
-    take_memory(sim);
+    world_take_memory(sim);
     sim_epochs_open(sim);
     make_genesis(sim);
     sim->replica_config = (struct replica_config){

@@ -33,7 +33,7 @@ struct flying {
     uint8_t data[];
 };
 
-struct event {
+struct sim_event {
     uint64_t at_us;
     uint64_t order; /* ties go by the order of scheduling */
     enum event_kind kind;
@@ -44,7 +44,7 @@ struct event {
     struct flying *frame;
 };
 
-struct outgoing {
+struct sim_outgoing {
     uint32_t to;
     struct flying *frame;
 };
@@ -112,7 +112,7 @@ struct sim_member {
     uint64_t timer_us; /* the pending timer event; 0: none */
     uint64_t turn_us;  /* how long a turn of its loop lasts; 0: no time */
     struct attacker *attacker;
-    struct outgoing *outgoing;
+    struct sim_outgoing *outgoing;
     size_t outgoing_count;
     size_t outgoing_capacity;
     uint64_t acknowledged_seq; /* own batches that were durable on the present disk */
@@ -178,7 +178,7 @@ struct sim {
     struct prng chaos;
     struct prng accidents;
     uint64_t now_us;
-    struct event *events; /* heap */
+    struct sim_event *events; /* heap */
     size_t events_count;
     size_t events_capacity;
     uint64_t order;
@@ -224,8 +224,8 @@ struct sim {
 };
 
 /* queue.c */
-void sim_schedule(struct sim *sim, struct event event);
-struct event sim_next_event(struct sim *sim);
+void sim_schedule(struct sim *sim, struct sim_event event);
+struct sim_event sim_next_event(struct sim *sim);
 
 /* world.c */
 void sim_trace(struct sim *sim, const char *format, ...) __attribute__((format(printf, 2, 3)));
@@ -233,7 +233,7 @@ void sim_trace(struct sim *sim, const char *format, ...) __attribute__((format(p
 /* member.c */
 struct replica_time sim_time(const struct sim_member *body);
 void sim_after_input(struct sim_member *body);
-void sim_on_timer(struct sim *sim, const struct event *event);
+void sim_on_timer(struct sim *sim, const struct sim_event *event);
 void sim_body_open(struct sim *sim, uint32_t body, uint32_t number);
 void sim_body_close(struct sim_member *body);
 void sim_body_crash(struct sim_member *body);
@@ -246,7 +246,7 @@ struct replica_ports sim_ports_of(struct sim_member *body);
 
 /* network.c */
 void sim_port_send(void *context, uint32_t to, struct slice frame);
-void sim_deliver(struct sim *sim, const struct event *event);
+void sim_deliver(struct sim *sim, const struct sim_event *event);
 void sim_release(struct sim_member *body);
 void sim_fly(struct sim_member *body, uint32_t to, struct flying *frame, uint64_t extra_us);
 struct flying *sim_frame_new(struct slice bytes);
@@ -284,7 +284,7 @@ void sim_set_link_epoch(struct sim_member *body, uint64_t epoch);
 void sim_draw_faults(struct sim *sim);
 /* Somebody has sent frames ahead of its commit. */
 void sim_on_deferral(struct sim *sim);
-void sim_on_fault(struct sim *sim, const struct event *event);
+void sim_on_fault(struct sim *sim, const struct sim_event *event);
 
 /* accidents.c */
 void sim_draw_accidents(struct sim *sim);
@@ -349,7 +349,7 @@ uint32_t sim_always_live(struct sim *sim);
 bool sim_knows(const struct sim *sim, uint32_t member, uint32_t peer);
 /* To be called when it may be in another epoch than before. */
 void sim_follow_epoch(struct sim_member *body);
-void sim_on_coming_or_going(struct sim *sim, const struct event *event);
+void sim_on_coming_or_going(struct sim *sim, const struct sim_event *event);
 
 /* keys.c */
 void sim_key(uint32_t member, uint32_t generation, uint8_t ret_secret[SECRET_BYTES], uint8_t ret_key[KEY_BYTES]);
@@ -367,7 +367,7 @@ void sim_on_submit(struct sim *sim, uint32_t member);
 void sim_attacker_new(struct sim_member *body, const char *attack);
 void sim_attacker_close(struct sim_member *body);
 void sim_attacker_send(struct sim_member *body, uint32_t to, struct flying *frame);
-void sim_on_attack(struct sim *sim, const struct event *event);
+void sim_on_attack(struct sim *sim, const struct sim_event *event);
 bool sim_attack_has_twin(const char *attack);
 bool sim_attack_known(const char *attack);
 

@@ -21,7 +21,7 @@ EVP_PKEY *certificate_key(const uint8_t secret[SECRET_BYTES]) {
     return EVP_PKEY_new_raw_private_key(EVP_PKEY_ED25519, NULL, secret, SECRET_BYTES - KEY_BYTES);
 }
 
-static bool add_name(X509_NAME *name, const char *field, const char *text) {
+static bool x509_add_name(X509_NAME *name, const char *field, const char *text) {
     return X509_NAME_add_entry_by_txt(name, field, MBSTRING_ASC, (const unsigned char *)text, -1, -1, 0) == 1;
 }
 
@@ -29,8 +29,8 @@ static bool certificate_set_name(X509 *certificate) {
     char rules[RULES_TEXT_BYTES];
     X509_NAME *name = X509_get_subject_name(certificate);
     (void)snprintf(rules, sizeof rules, "%s%d", rules_prefix, RULES_NEWEST);
-    return name != NULL && add_name(name, "CN", common_name) && add_name(name, "O", rules) &&
-           add_name(name, "OU", early_votes) && X509_set_issuer_name(certificate, name) == 1;
+    return name != NULL && x509_add_name(name, "CN", common_name) && x509_add_name(name, "O", rules) &&
+           x509_add_name(name, "OU", early_votes) && X509_set_issuer_name(certificate, name) == 1;
 }
 
 /* "rules 12": a number without sign, space or zero in front, of a few digits. */
@@ -46,7 +46,7 @@ static uint32_t rules_of(const char *text, size_t bytes) {
 }
 
 /* A field of the subject; empty when there is none. */
-static struct slice certificate_subject(const X509 *certificate, int field) {
+static struct slice x509_subject(const X509 *certificate, int field) {
     const X509_NAME *name = X509_get_subject_name(certificate);
     int at = name != NULL ? X509_NAME_get_index_by_NID(name, field, -1) : -1;
     if (at < 0) return slice_of("", 0);
@@ -55,12 +55,12 @@ static struct slice certificate_subject(const X509 *certificate, int field) {
 }
 
 uint32_t certificate_rules(const X509 *certificate) {
-    struct slice text = certificate_subject(certificate, NID_organizationName);
+    struct slice text = x509_subject(certificate, NID_organizationName);
     return rules_of((const char *)text.data, text.bytes);
 }
 
 bool certificate_early_votes(const X509 *certificate) {
-    return slice_equal(certificate_subject(certificate, NID_organizationalUnitName), slice_of_text(early_votes));
+    return slice_equal(x509_subject(certificate, NID_organizationalUnitName), slice_of_text(early_votes));
 }
 
 /* Digits of the time, a space, the words. */

@@ -47,7 +47,7 @@ static void dialer_on_resolved(uv_getaddrinfo_t *request, int result, struct add
 }
 
 static void dialer_resolve(struct link *link) {
-    const struct peer *peer = link->peer;
+    const struct transport_peer *peer = link->peer;
     const struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_protocol = IPPROTO_TCP};
     char port[8];
     (void)snprintf(port, sizeof port, "%u", (unsigned int)peer->port);
@@ -58,7 +58,7 @@ static void dialer_resolve(struct link *link) {
     link->parts += 1;
 }
 
-void dialer_dial(struct peer *peer) {
+void dialer_dial(struct transport_peer *peer) {
     struct transport *transport = peer->transport;
     if (transport->closing || !peer->known) return;
     if (peer->link != NULL || peer->attempt != NULL || peer->host == NULL || peer->port == 0) return;
@@ -80,7 +80,7 @@ void dialer_dial(struct peer *peer) {
     }
 }
 
-void dialer_begin(struct peer *peer) {
+void dialer_begin(struct transport_peer *peer) {
     if (peer->number > peer->transport->self)
         dialer_dial(peer);
     else if (peer->link == NULL && peer->attempt == NULL)
@@ -91,7 +91,7 @@ static void dialer_on_redial(uv_timer_t *timer) { dialer_dial(timer->data); }
 
 /* Between three quarters of the wait that is due and the whole of it. Who is to be dialled by the other waits long enough for that to
  * have happened. */
-static uint64_t dialer_next_wait_ms(struct peer *peer) {
+static uint64_t dialer_next_wait_ms(struct transport_peer *peer) {
     bool is_to_dial = peer->number > peer->transport->self;
     uint64_t whole = is_to_dial ? peer->backoff_ms : PATIENCE_WAITS * peer->transport->reconnect_min_ms;
     uint64_t spread = num_min_u64(whole / 4, UINT32_MAX - 1);
@@ -99,7 +99,7 @@ static uint64_t dialer_next_wait_ms(struct peer *peer) {
     return whole - randombytes_uniform((uint32_t)spread + 1);
 }
 
-void dialer_schedule(struct peer *peer, bool was_up) {
+void dialer_schedule(struct transport_peer *peer, bool was_up) {
     struct transport *transport = peer->transport;
     if (transport->closing || !peer->known) return;
     bool stable = was_up && uv_now(transport->loop) - peer->up_at_ms >= LINK_STABLE_MS;
@@ -113,16 +113,16 @@ void dialer_schedule(struct peer *peer, bool was_up) {
     CHECK(uv_timer_start(&peer->redial, dialer_on_redial, dialer_next_wait_ms(peer), 0) == 0);
 }
 
-void dialer_stop(struct peer *peer) {
+void dialer_stop(struct transport_peer *peer) {
     if (peer->redial_ready) (void)uv_timer_stop(&peer->redial);
 }
 
 static void dialer_on_closed(uv_handle_t *handle) {
-    const struct peer *peer = handle->data;
+    const struct transport_peer *peer = handle->data;
     transport_release(peer->transport);
 }
 
-void dialer_close(struct peer *peer) {
+void dialer_close(struct transport_peer *peer) {
     if (!peer->redial_ready) return;
     peer->redial_ready = false;
     uv_close((uv_handle_t *)&peer->redial, dialer_on_closed);

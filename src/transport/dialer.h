@@ -7,24 +7,24 @@
 
 #include <stdbool.h>
 
-struct peer;
+struct transport_peer;
 
 /* A link that lasted this long was a good one: the next wait begins from the shortest. */
 #define LINK_STABLE_MS 5000
 
 /* Dials now who is this member's to dial, and later, if need be, who ought to dial it. */
-void dialer_begin(struct peer *peer);
+void dialer_begin(struct transport_peer *peer);
 
 /* Dials now, unless the member is not reachable, or linked or being dialled already. */
-void dialer_dial(struct peer *peer);
+void dialer_dial(struct transport_peer *peer);
 
 /* Dials after the wait that is due; `was_up`: the link that just ended had been up. */
-void dialer_schedule(struct peer *peer, bool was_up);
+void dialer_schedule(struct transport_peer *peer, bool was_up);
 
 /* Gives up waiting. */
-void dialer_stop(struct peer *peer);
+void dialer_stop(struct transport_peer *peer);
 
 /* Lets go of the timer for good. */
-void dialer_close(struct peer *peer);
+void dialer_close(struct transport_peer *peer);
 
 #endif

@@ -30,7 +30,7 @@ static void link_on_deadline(uv_timer_t *timer) {
     link_end(link, link->state == LINK_CONNECTING ? STATUS_OK : STATUS_UNAVAILABLE);
 }
 
-struct link *link_new(struct transport *transport, struct peer *peer) {
+struct link *link_new(struct transport *transport, struct transport_peer *peer) {
     struct link *link = calloc(1, sizeof *link);
     if (link == NULL) return NULL;
     link->transport = transport;

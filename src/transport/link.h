@@ -14,7 +14,7 @@
 #include "transport/queue.h"
 #include "transport/tls.h"
 
-struct peer;
+struct transport_peer;
 struct transport;
 
 /* From the first packet, name look-up included, to the proof of both keys. */
@@ -28,7 +28,7 @@ enum link_state { LINK_CONNECTING, LINK_HANDSHAKING, LINK_GREETING, LINK_UP, LIN
 
 struct link {
     struct transport *transport;
-    struct peer *peer; /* dialled, or claimed by an accepted connection; NULL before it claims one */
+    struct transport_peer *peer; /* dialled, or claimed by an accepted connection; NULL before it claims one */
     enum link_state state;
     bool dialled;        /* by this member */
     enum status verdict; /* on the peer's key, when it was refused */
@@ -46,8 +46,8 @@ struct link {
     SSL *session;
     uint64_t records; /* encrypted under the present key */
     struct pipe pipe;
-    struct queue urgent;
-    struct queue bulk;
+    struct send_queue urgent;
+    struct send_queue bulk;
     struct frames frames;
     struct link *older; /* among accepted connections that are not up */
     struct link *newer;
@@ -56,7 +56,7 @@ struct link {
 
 /* A link in state connecting, its deadline running; with `peer` a dialled one, with NULL one to accept into. NULL
  * when there is no memory. */
-struct link *link_new(struct transport *transport, struct peer *peer);
+struct link *link_new(struct transport *transport, struct transport_peer *peer);
 
 /* The connection stands: begins the handshake. */
 void link_begin(struct link *link);

@@ -32,13 +32,13 @@ static bool link_renew_key(struct link *link) {
 }
 
 /* Whose turn it is: a frame that has begun is finished, then the urgent ones go before all others. */
-static struct queue *link_next_queue(struct link *link) {
+static struct send_queue *link_next_queue(struct link *link) {
     bool begun = link->bulk.frame_left > 0;
     return begun || link->urgent.bytes == 0 ? &link->bulk : &link->urgent;
 }
 
 /* The next bytes to encrypt, up to the end of a frame that others wait for. */
-static struct slice link_front(const struct link *link, const struct queue *queue) {
+static struct slice link_front(const struct link *link, const struct send_queue *queue) {
     bool awaited = queue == &link->bulk && link->urgent.bytes > 0;
     return queue_front(queue, awaited ? num_min_size(queue->frame_left, RECORD_BYTES_MAX) : RECORD_BYTES_MAX);
 }
@@ -46,7 +46,7 @@ static struct slice link_front(const struct link *link, const struct queue *queu
 /* Moves bytes from the queues through TLS into the pipe. False when TLS fails, which ends the link. */
 static bool link_encrypt(struct link *link) {
     while (link->state == LINK_UP && link_queued_bytes(link) > 0 && link->pipe.output_bytes < PIPE_OUTPUT_TARGET) {
-        struct queue *queue = link_next_queue(link);
+        struct send_queue *queue = link_next_queue(link);
         struct slice plain = link_front(link, queue);
         ERR_clear_error();
         if (!link_renew_key(link) || SSL_write(link->session, plain.data, (int)plain.bytes) != (int)plain.bytes) {

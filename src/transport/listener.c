@@ -42,7 +42,7 @@ void listener_end_all(struct transport *transport) {
     while (transport->half_open_oldest != NULL) link_end(transport->half_open_oldest, STATUS_OK);
 }
 
-void listener_end_claims(struct peer *peer) {
+void listener_end_claims(struct transport_peer *peer) {
     struct link *link = peer->transport->half_open_oldest;
     while (link != NULL) {
         struct link *newer = link->newer;

@@ -9,7 +9,7 @@
 #include "base/status.h"
 
 struct link;
-struct peer;
+struct transport_peer;
 struct transport;
 
 /* Binds and listens on the transport's listener, which is initialised. UNAVAILABLE or IO; `ret_detail` says why. */
@@ -23,7 +23,7 @@ void listener_accept(struct transport *transport);
 void listener_end_all(struct transport *transport);
 
 /* Ends those that claim to be this member. */
-void listener_end_claims(struct peer *peer);
+void listener_end_claims(struct transport_peer *peer);
 
 /* The link is up or ended: no longer one of them. */
 void listener_forget(struct link *link);

@@ -41,13 +41,13 @@ enum status peers_check(uint32_t self, const uint8_t self_key[KEY_BYTES], const 
     return STATUS_OK;
 }
 
-struct peer *peers_find(struct transport *transport, uint32_t number) {
+struct transport_peer *peers_find(struct transport *transport, uint32_t number) {
     if (number >= MEMBERS_MAX || !transport->peers[number].known) return NULL;
     return &transport->peers[number];
 }
 
 /* Ends what the member is linked by, or claimed by. */
-static void peers_disconnect(struct peer *peer) {
+static void peers_disconnect(struct transport_peer *peer) {
     peer->stale = false;
     if (peer->link != NULL) link_end(peer->link, STATUS_OK);
     if (peer->attempt != NULL) link_end(peer->attempt, STATUS_OK);
@@ -62,7 +62,7 @@ void peers_init(struct transport *transport) {
 }
 
 /* The next dial of a new or changed member is at once, and its waits begin from the shortest. */
-static void peers_set_one(struct peer *peer, const struct transport_member *member, char *host) {
+static void peers_set_one(struct transport_peer *peer, const struct transport_member *member, char *host) {
     bool known_key = peer->known && memcmp(peer->key, member->key, KEY_BYTES) == 0;
     if (peer->known && !known_key) peer->stale = true;
     free(peer->host);
@@ -93,7 +93,7 @@ static bool peers_listed(const struct transport_member *members, size_t members_
 static void peers_apply(struct transport *transport, const struct transport_member *members, size_t members_count,
                         char *const *hosts) {
     for (uint32_t number = 0; number < MEMBERS_MAX; number++) {
-        struct peer *peer = &transport->peers[number];
+        struct transport_peer *peer = &transport->peers[number];
         if (!peer->known || peers_listed(members, members_count, number)) continue;
         peer->known = false;
         peer->stale = true;
@@ -132,7 +132,7 @@ void peers_dial(struct transport *transport) {
 
 void peers_close(struct transport *transport) {
     for (uint32_t number = 0; number < MEMBERS_MAX; number++) {
-        struct peer *peer = &transport->peers[number];
+        struct transport_peer *peer = &transport->peers[number];
         peers_disconnect(peer);
         dialer_close(peer);
     }
@@ -147,7 +147,7 @@ static enum status peers_judge_accepted(struct link *link, const uint8_t *key) {
     struct transport *transport = link->transport;
     if (memcmp(transport->key, key, KEY_BYTES) == 0) return STATUS_NOT_ALLOWED;
     for (uint32_t number = 0; number < MEMBERS_MAX; number++) {
-        struct peer *peer = &transport->peers[number];
+        struct transport_peer *peer = &transport->peers[number];
         if (!peer->known || memcmp(peer->key, key, KEY_BYTES) != 0) continue;
         link->peer = peer;
         return STATUS_OK;
@@ -161,14 +161,14 @@ enum status peers_judge_key(struct link *link, const uint8_t *key) {
     return memcmp(link->peer->key, key, KEY_BYTES) == 0 ? STATUS_OK : STATUS_CONFLICT;
 }
 
-static void get_acquainted(struct peer *peer, const struct link *link) {
+static void get_acquainted(struct transport_peer *peer, const struct link *link) {
     struct transport_acquaintance *acquaintance = &peer->acquaintance;
     acquaintance->trouble = TROUBLE_NONE;
     acquaintance->has_words = tls_peer_words(link->session, &acquaintance->ahead_us, acquaintance->words);
 }
 
 void peers_on_link_up(struct link *link) {
-    struct peer *peer = link->peer;
+    struct transport_peer *peer = link->peer;
     /* Both may dial at one time; the one that is through first is the link. */
     if (peer->attempt != NULL && peer->attempt != link) link_end(peer->attempt, STATUS_OK);
     if (peer->link != NULL) link_end(peer->link, STATUS_OK);
@@ -186,7 +186,7 @@ void peers_on_link_up(struct link *link) {
 }
 
 void peers_on_link_end(struct link *link, enum link_state before) {
-    struct peer *peer = link->peer;
+    struct transport_peer *peer = link->peer;
     if (peer == NULL) return;
     if (before == LINK_HANDSHAKING || before == LINK_GREETING) peer->stats.handshake_failures += 1;
     if (peer->attempt == link) peer->attempt = NULL;

@@ -28,7 +28,7 @@ void peers_close(struct transport *transport);
 void peers_free(struct transport *transport);
 
 /* The member of this number, or NULL when it is none or this one itself. */
-struct peer *peers_find(struct transport *transport, uint32_t number);
+struct transport_peer *peers_find(struct transport *transport, uint32_t number);
 
 /* Decides on the key of a link's other end (NULL: it showed none), and notes who an accepted one claims to be.
  * BAD_KEY, CONFLICT, UNKNOWN_MEMBER, NOT_ALLOWED as transport_callbacks.on_refused. */

@@ -19,7 +19,7 @@ struct queue_chunk {
     uint8_t data[];
 };
 
-static struct queue_chunk *queue_add_chunk(struct queue *queue, size_t needed) {
+static struct queue_chunk *queue_add_chunk(struct send_queue *queue, size_t needed) {
     size_t capacity = needed > CHUNK_OWN_BYTES ? needed : CHUNK_BYTES;
     struct queue_chunk *chunk = malloc(sizeof *chunk + capacity);
     if (chunk == NULL) return NULL;
@@ -33,7 +33,7 @@ static struct queue_chunk *queue_add_chunk(struct queue *queue, size_t needed) {
     return chunk;
 }
 
-enum status queue_put(struct queue *queue, struct slice frame, size_t bytes_max) {
+enum status queue_put(struct send_queue *queue, struct slice frame, size_t bytes_max) {
     CHECK(frame.bytes >= 1 && frame.bytes <= FRAME_BYTES_MAX);
     size_t needed = FRAME_PREFIX_BYTES + frame.bytes;
     if (needed > bytes_max || queue->bytes > bytes_max - needed) return STATUS_BUSY;
@@ -49,7 +49,7 @@ enum status queue_put(struct queue *queue, struct slice frame, size_t bytes_max)
     return STATUS_OK;
 }
 
-struct slice queue_front(const struct queue *queue, size_t bytes_max) {
+struct slice queue_front(const struct send_queue *queue, size_t bytes_max) {
     const struct queue_chunk *chunk = queue->head;
     if (chunk == NULL) return slice_of(NULL, 0);
     return slice_of(chunk->data + chunk->start, num_min_size(bytes_max, chunk->end - chunk->start));
@@ -63,7 +63,7 @@ static size_t frame_bytes_at(const struct queue_chunk *chunk) {
     return FRAME_PREFIX_BYTES + (size_t)length;
 }
 
-void queue_drop(struct queue *queue, size_t bytes) {
+void queue_drop(struct send_queue *queue, size_t bytes) {
     struct queue_chunk *chunk = queue->head;
     CHECK(chunk != NULL && bytes <= chunk->end - chunk->start);
     queue->bytes -= bytes;
@@ -80,11 +80,11 @@ void queue_drop(struct queue *queue, size_t bytes) {
     free(chunk);
 }
 
-void queue_clear(struct queue *queue) {
+void queue_clear(struct send_queue *queue) {
     while (queue->head != NULL) {
         struct queue_chunk *chunk = queue->head;
         queue->head = chunk->next;
         free(chunk);
     }
-    *queue = (struct queue){0};
+    *queue = (struct send_queue){0};
 }

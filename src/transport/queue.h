@@ -11,7 +11,7 @@ enum { FRAME_PREFIX_BYTES = 4 };
 struct queue_chunk;
 
 /* All zeros is an empty queue. */
-struct queue {
+struct send_queue {
     struct queue_chunk *head;
     struct queue_chunk *tail;
     size_t bytes;      /* waiting, prefixes included */
@@ -20,14 +20,14 @@ struct queue {
 
 /* Copies a frame in. BUSY when it would bring the queue above `bytes_max`, or there is no memory for it. `frame`
  * holds 1 .. FRAME_BYTES_MAX bytes. */
-enum status queue_put(struct queue *queue, struct slice frame, size_t bytes_max) MUST_USE;
+enum status queue_put(struct send_queue *queue, struct slice frame, size_t bytes_max) MUST_USE;
 
 /* The bytes at the front that lie together, at most `bytes_max`; empty when the queue is. Valid until queue_drop. */
-struct slice queue_front(const struct queue *queue, size_t bytes_max);
+struct slice queue_front(const struct send_queue *queue, size_t bytes_max);
 
 /* Forgets the first `bytes`, no more than queue_front handed out; `frame_left` follows. */
-void queue_drop(struct queue *queue, size_t bytes);
+void queue_drop(struct send_queue *queue, size_t bytes);
 
-void queue_clear(struct queue *queue);
+void queue_clear(struct send_queue *queue);
 
 #endif

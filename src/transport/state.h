@@ -12,7 +12,7 @@
 /* One read of a socket; shared by all links, since what is read is consumed before the next read. */
 #define INPUT_BYTES ((size_t)256 * 1024)
 
-struct peer {
+struct transport_peer {
     struct transport *transport;
     uint32_t number;
     bool known; /* a member now */
@@ -57,7 +57,7 @@ struct transport {
     size_t half_open;
     size_t members_count; /* other members */
     uint8_t input[INPUT_BYTES];
-    struct peer peers[MEMBERS_MAX];
+    struct transport_peer peers[MEMBERS_MAX];
 };
 
 /* One of the parts is gone. May free the transport. */

@@ -113,7 +113,7 @@ void tls_close(struct tls *tls) {
     *tls = (struct tls){0};
 }
 
-static uint64_t wall_us(void) {
+static uint64_t tls_wall_us(void) {
     struct timespec now;
     CHECK(clock_gettime(CLOCK_REALTIME, &now) == 0);
     return (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
@@ -121,7 +121,7 @@ static uint64_t wall_us(void) {
 
 /* A certificate of its own for each session: it says what time it is. */
 static bool identity_use(const struct tls *tls, const struct identity *identity, SSL *session) {
-    X509 *certificate = certificate_make(identity->key, wall_us(), tls->words);
+    X509 *certificate = certificate_make(identity->key, tls_wall_us(), tls->words);
     bool is_used = certificate != NULL && SSL_use_certificate(session, certificate) == 1 &&
                    SSL_use_PrivateKey(session, identity->key) == 1;
     X509_free(certificate);
@@ -157,7 +157,7 @@ bool tls_peer_early_votes(const SSL *session) {
 
 bool tls_peer_words(const SSL *session, int64_t *ret_ahead_us, char ret_words[CERTIFICATE_WORDS_BYTES]) {
     const X509 *certificate = SSL_get0_peer_certificate(session);
-    uint64_t theirs, own = wall_us();
+    uint64_t theirs, own = tls_wall_us();
     if (certificate == NULL || !certificate_comment(certificate, &theirs, ret_words) || theirs > INT64_MAX)
         return false;
     *ret_ahead_us = (int64_t)theirs - (int64_t)own;

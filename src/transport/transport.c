@@ -162,14 +162,14 @@ void transport_acquaintance(const struct transport *transport, uint32_t member,
                             struct transport_acquaintance *ret_acquaintance) {
     *ret_acquaintance = (struct transport_acquaintance){0};
     if (member >= MEMBERS_MAX || !transport->peers[member].known) return;
-    const struct peer *peer = &transport->peers[member];
+    const struct transport_peer *peer = &transport->peers[member];
     *ret_acquaintance = peer->acquaintance;
     bool is_reachable = peer->host != NULL && peer->port != 0;
     if (peer->link == NULL && !is_reachable) ret_acquaintance->trouble = TROUBLE_NO_ADDRESS;
 }
 
-static enum status transport_queue(struct transport *transport, struct peer *peer, enum transport_haste haste,
-                                   struct slice frame) {
+static enum status transport_queue(struct transport *transport, struct transport_peer *peer,
+                                   enum transport_haste haste, struct slice frame) {
     if (frame.bytes == 0) return STATUS_BAD_VALUE;
     if (frame.bytes > FRAME_BYTES_MAX) return STATUS_TOO_LARGE;
     if (peer->link == NULL) return STATUS_UNAVAILABLE;
@@ -179,7 +179,7 @@ static enum status transport_queue(struct transport *transport, struct peer *pee
 
 enum status transport_send(struct transport *transport, uint32_t member, enum transport_haste haste,
                            struct slice frame) {
-    struct peer *peer = peers_find(transport, member);
+    struct transport_peer *peer = peers_find(transport, member);
     if (peer == NULL) return STATUS_UNKNOWN_MEMBER;
     enum status status = transport_queue(transport, peer, haste, frame);
     if (status != STATUS_OK) {
@@ -214,7 +214,7 @@ uint32_t transport_rules(const struct transport *transport, uint32_t member) {
 
 enum status transport_stats(const struct transport *transport, uint32_t member, struct transport_stats *ret_stats) {
     if (member >= MEMBERS_MAX || !transport->peers[member].known) return STATUS_UNKNOWN_MEMBER;
-    const struct peer *peer = &transport->peers[member];
+    const struct transport_peer *peer = &transport->peers[member];
     *ret_stats = peer->stats;
     ret_stats->queued_bytes = peer->link != NULL ? link_waiting_bytes(peer->link) : 0;
     return STATUS_OK;

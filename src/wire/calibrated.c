@@ -90,7 +90,7 @@ static enum status take_counts(struct reader *reader, struct record_calibration 
 }
 
 /* The first version is written by leaving the field out. */
-static enum status take_version(struct reader *reader, uint32_t *ret_version) {
+static enum status calibrated_take_version(struct reader *reader, uint32_t *ret_version) {
     TRY(field_take_u32(reader, UINT32_MAX, ret_version));
     return *ret_version > VERSION_FIRST ? STATUS_OK : STATUS_NOT_CANONICAL;
 }
@@ -106,7 +106,7 @@ enum status record_calibration_read(struct slice bytes, struct record_calibratio
     for (uint32_t m = 0; m < calibration.members; m++) TRY(take_skill(&reader, &calibration.skills[m]));
     TRY(cbor_take_hash(&reader, &calibration.results));
     TRY(cbor_take_uint(&reader, &calibration.height));
-    if (has_version) TRY(take_version(&reader, &calibration.version));
+    if (has_version) TRY(calibrated_take_version(&reader, &calibration.version));
     TRY(reader_end(&reader));
     TRY(calibration_valid(&calibration));
     *ret_calibration = calibration;

@@ -86,7 +86,8 @@ enum status checkpoint_read(struct slice text, const struct hash *chain, struct 
 }
 
 /* `buffer` holds CHECKPOINT_TEXT_BYTES_MAX. */
-static struct slice text_of(const struct checkpoint *checkpoint, const struct hash *chain, uint8_t *buffer) {
+static struct slice checkpoint_text_of(const struct checkpoint *checkpoint, const struct hash *chain,
+                                       uint8_t *buffer) {
     struct writer writer = writer_of(buffer, CHECKPOINT_TEXT_BYTES_MAX);
     checkpoint_put(&writer, checkpoint, chain);
     CHECK(!writer.overflowed);
@@ -96,7 +97,7 @@ static struct slice text_of(const struct checkpoint *checkpoint, const struct ha
 void checkpoint_sign(const struct checkpoint *checkpoint, const struct hash *chain,
                      const uint8_t secret[SECRET_BYTES], uint8_t ret_signature[SIGNATURE_BYTES]) {
     uint8_t buffer[CHECKPOINT_TEXT_BYTES_MAX];
-    ed25519_sign(secret, text_of(checkpoint, chain, buffer), ret_signature);
+    ed25519_sign(secret, checkpoint_text_of(checkpoint, chain, buffer), ret_signature);
 }
 
 enum status checkpoint_verify(const struct checkpoint *checkpoint, const struct hash *chain,
@@ -112,7 +113,7 @@ enum status checkpoint_verify_member(const struct checkpoint *checkpoint, const 
                                      const uint8_t signature[SIGNATURE_BYTES]) {
     TRY(threshold_check(checkpoint->threshold));
     uint8_t buffer[CHECKPOINT_TEXT_BYTES_MAX];
-    return keyring_verify(keyring, member, text_of(checkpoint, chain, buffer), signature);
+    return keyring_verify(keyring, member, checkpoint_text_of(checkpoint, chain, buffer), signature);
 }
 
 /* The first four bytes of the SHA-256 of name, newline, signature type and key. */
@@ -129,7 +130,7 @@ static void key_id_of(const struct roster *roster, uint32_t member, uint8_t ret_
 void checkpoint_note_put(struct writer *writer, const struct checkpoint *checkpoint, const struct hash *chain,
                          const struct roster *roster, const struct checkpoint_signature *signatures, uint32_t count) {
     uint8_t buffer[CHECKPOINT_TEXT_BYTES_MAX];
-    note_put_text(writer, text_of(checkpoint, chain, buffer));
+    note_put_text(writer, checkpoint_text_of(checkpoint, chain, buffer));
     for (uint32_t i = 0; i < count; i++) {
         uint32_t member = signatures[i].member;
         uint8_t key_id[NOTE_KEY_ID_BYTES];

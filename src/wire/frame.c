@@ -98,7 +98,7 @@ void frame_content_put(struct writer *writer, uint32_t index, struct slice conte
 }
 
 /* Walks over the array, and hands out its whole encoding. */
-static enum status contents_take(struct reader *reader, struct slice *ret_contents) {
+static enum status contents_frame_take(struct reader *reader, struct slice *ret_contents) {
     struct frame_contents contents;
     size_t total = 0;
     TRY(frame_contents_open(slice_of(reader->data, reader->bytes), &contents));
@@ -125,7 +125,7 @@ static void batch_put(struct writer *writer, const struct frame *frame) {
 static enum status batch_take(struct reader *reader, struct frame *ret_frame) {
     TRY(field_take_blob(reader, HEADER_BYTES_MAX, &ret_frame->batch.header));
     TRY(field_take_blob(reader, BATCH_BYTES_MAX, &ret_frame->batch.body));
-    return contents_take(reader, &ret_frame->batch.contents);
+    return contents_frame_take(reader, &ret_frame->batch.contents);
 }
 
 /* 3 ack */
@@ -175,7 +175,7 @@ static enum status parent_take(struct reader *reader, struct slice *ret_parent) 
     return cbor_take_null(reader);
 }
 
-static enum status proposal_take(struct reader *reader, struct frame *ret_frame) {
+static enum status proposal_frame_take(struct reader *reader, struct frame *ret_frame) {
     TRY(field_take_blob(reader, BLOCK_BYTES_ENCODED_MAX, &ret_frame->proposal.block));
     TRY(cbor_take_bytes_exactly(reader, ret_frame->proposal.signature, SIGNATURE_BYTES));
     TRY(parent_take(reader, &ret_frame->proposal.parent));
@@ -448,7 +448,7 @@ static const struct codec {
     [FRAME_BATCH] = {"batch", 4, batch_put, batch_take},
     [FRAME_ACK] = {"ack", 2, ack_put, ack_take},
     [FRAME_HEARTBEAT] = {"heartbeat", 4, heartbeat_put, heartbeat_take},
-    [FRAME_PROPOSAL] = {"proposal", 5, proposal_put, proposal_take},
+    [FRAME_PROPOSAL] = {"proposal", 5, proposal_put, proposal_frame_take},
     [FRAME_VOTE] = {"vote", 2, vote_frame_put, vote_frame_take},
     [FRAME_CERTIFICATE] = {"certificate", 2, certificate_frame_put, certificate_frame_take},
     [FRAME_ATTESTATION] = {"attestation", 8, attestation_put, attestation_take},

@@ -112,14 +112,14 @@ static uint64_t genesis_version_of(uint64_t fields) {
     }
 }
 
-static void put_prefix(struct writer *writer, const struct genesis *genesis) {
+static void genesis_put_prefix(struct writer *writer, const struct genesis *genesis) {
     uint64_t fields = genesis_field_count(genesis);
     cbor_put_array(writer, fields);
     cbor_put_uint(writer, 0);
     cbor_put_uint(writer, genesis_version_of(fields));
 }
 
-static void put_member(struct writer *writer, const struct genesis *genesis, uint32_t place) {
+static void genesis_put_member(struct writer *writer, const struct genesis *genesis, uint32_t place) {
     if (!genesis_has(genesis, place)) {
         cbor_put_null(writer);
         return;
@@ -129,7 +129,7 @@ static void put_member(struct writer *writer, const struct genesis *genesis, uin
     cbor_put_bytes(writer, slice_of(genesis->keys[place], KEY_BYTES));
 }
 
-static void put_predecessor(struct writer *writer, const struct predecessor *after) {
+static void genesis_put_predecessor(struct writer *writer, const struct predecessor *after) {
     cbor_put_array(writer, FIELDS_PREDECESSOR);
     field_put_hash(writer, &after->chain);
     cbor_put_uint(writer, after->height);
@@ -140,24 +140,24 @@ static void put_predecessor(struct writer *writer, const struct predecessor *aft
 
 void genesis_put(struct writer *writer, const struct genesis *genesis) {
     CHECK(form_valid(genesis) == STATUS_OK);
-    put_prefix(writer, genesis);
+    genesis_put_prefix(writer, genesis);
     cbor_put_text(writer, name_slice(genesis->name));
     cbor_put_uint(writer, genesis->created_us);
     cbor_put_array(writer, 2);
     field_put_threshold(writer, genesis->threshold);
     cbor_put_array(writer, genesis_heads(genesis));
-    for (uint32_t i = 0; i < genesis_heads(genesis); i++) put_member(writer, genesis, i);
+    for (uint32_t i = 0; i < genesis_heads(genesis); i++) genesis_put_member(writer, genesis, i);
     cbor_put_uint(writer, genesis->state_bytes_max);
     if (genesis->vacant > 0 || genesis->rules > RULES_FIRST) cbor_put_uint(writer, genesis->vacant);
     if (genesis->rules > RULES_FIRST) cbor_put_uint(writer, genesis->rules);
-    if (genesis_succeeds(genesis)) put_predecessor(writer, &genesis->after);
+    if (genesis_succeeds(genesis)) genesis_put_predecessor(writer, &genesis->after);
     if (genesis->engine == ENGINE_NATIVE) return;
     if (!genesis_succeeds(genesis)) cbor_put_null(writer);
     cbor_put_uint(writer, genesis->engine);
 }
 
 /* NUL is a control character, so a name that is accepted here ends where its text does. */
-static enum status take_name(struct reader *reader, char ret_name[MEMBER_NAME_BYTES_MAX + 1]) {
+static enum status genesis_take_name(struct reader *reader, char ret_name[MEMBER_NAME_BYTES_MAX + 1]) {
     struct slice name;
     TRY(field_take_text(reader, &name));
     if (!field_text_valid(name, MEMBER_NAME_BYTES_MAX)) return STATUS_BAD_FORMAT;
@@ -166,7 +166,7 @@ static enum status take_name(struct reader *reader, char ret_name[MEMBER_NAME_BY
     return STATUS_OK;
 }
 
-static enum status take_prefix(struct reader *reader, uint64_t *ret_fields) {
+static enum status genesis_take_prefix(struct reader *reader, uint64_t *ret_fields) {
     uint64_t kind;
     uint64_t version;
     TRY(cbor_take_array(reader, ret_fields));
@@ -179,7 +179,7 @@ static enum status take_prefix(struct reader *reader, uint64_t *ret_fields) {
 }
 
 /* That a null is out of place is said by genesis_valid. */
-static enum status take_members(struct reader *reader, struct genesis *ret_genesis) {
+static enum status genesis_take_members(struct reader *reader, struct genesis *ret_genesis) {
     TRY(field_take_count(reader, MEMBERS_MAX, &ret_genesis->members));
     for (uint32_t i = 0; i < ret_genesis->members; i++) {
         if (cbor_next_is_null(reader)) {
@@ -187,13 +187,13 @@ static enum status take_members(struct reader *reader, struct genesis *ret_genes
             continue;
         }
         TRY(cbor_take_array_exactly(reader, 2));
-        TRY(take_name(reader, ret_genesis->member_names[i]));
+        TRY(genesis_take_name(reader, ret_genesis->member_names[i]));
         TRY(cbor_take_bytes_exactly(reader, ret_genesis->keys[i], KEY_BYTES));
     }
     return STATUS_OK;
 }
 
-static enum status take_predecessor(struct reader *reader, struct predecessor *ret_after) {
+static enum status genesis_take_predecessor(struct reader *reader, struct predecessor *ret_after) {
     TRY(cbor_take_array_exactly(reader, FIELDS_PREDECESSOR));
     TRY(cbor_take_bytes_exactly(reader, ret_after->chain.bytes, HASH_BYTES));
     TRY(cbor_take_uint(reader, &ret_after->height));
@@ -205,7 +205,7 @@ static enum status take_predecessor(struct reader *reader, struct predecessor *r
 
 static enum status genesis_take_engine(struct reader *reader, struct genesis *ret_genesis) {
     uint32_t engine;
-    TRY(cbor_next_is_null(reader) ? cbor_take_null(reader) : take_predecessor(reader, &ret_genesis->after));
+    TRY(cbor_next_is_null(reader) ? cbor_take_null(reader) : genesis_take_predecessor(reader, &ret_genesis->after));
     TRY(field_take_u32(reader, ENGINE_COUNT - 1, &engine));
     ret_genesis->engine = (enum engine)engine;
     return engine != ENGINE_NATIVE ? STATUS_OK : STATUS_NOT_CANONICAL;
@@ -213,7 +213,7 @@ static enum status genesis_take_engine(struct reader *reader, struct genesis *re
 
 /* What stands behind the common fields. Version 1 says that no place is vacant by leaving the field out, and is the only
  * one for rules 1. */
-static enum status take_rest(struct reader *reader, uint64_t fields, struct genesis *ret_genesis) {
+static enum status genesis_take_rest(struct reader *reader, uint64_t fields, struct genesis *ret_genesis) {
     ret_genesis->rules = RULES_FIRST;
     if (fields == FIELDS_COMMON) return STATUS_OK;
     TRY(field_take_u32(reader, MEMBERS_MAX, &ret_genesis->vacant));
@@ -222,7 +222,7 @@ static enum status take_rest(struct reader *reader, uint64_t fields, struct gene
     TRY(field_take_u32(reader, UINT32_MAX, &ret_genesis->rules));
     if (ret_genesis->rules == RULES_FIRST) return STATUS_NOT_CANONICAL;
     if (fields == FIELDS_ENGINE) return genesis_take_engine(reader, ret_genesis);
-    return fields == FIELDS_SUCCESSOR ? take_predecessor(reader, &ret_genesis->after) : STATUS_OK;
+    return fields == FIELDS_SUCCESSOR ? genesis_take_predecessor(reader, &ret_genesis->after) : STATUS_OK;
 }
 
 enum status genesis_read(struct slice bytes, struct genesis *ret_genesis) {
@@ -230,14 +230,14 @@ enum status genesis_read(struct slice bytes, struct genesis *ret_genesis) {
     struct reader reader = reader_of(bytes);
     struct genesis genesis = {0};
     uint64_t fields;
-    TRY(take_prefix(&reader, &fields));
-    TRY(take_name(&reader, genesis.name));
+    TRY(genesis_take_prefix(&reader, &fields));
+    TRY(genesis_take_name(&reader, genesis.name));
     TRY(cbor_take_uint(&reader, &genesis.created_us));
     TRY(cbor_take_array_exactly(&reader, 2));
     TRY(field_take_threshold(&reader, &genesis.threshold));
-    TRY(take_members(&reader, &genesis));
+    TRY(genesis_take_members(&reader, &genesis));
     TRY(cbor_take_uint(&reader, &genesis.state_bytes_max));
-    TRY(take_rest(&reader, fields, &genesis));
+    TRY(genesis_take_rest(&reader, fields, &genesis));
     TRY(reader_end(&reader));
     TRY(genesis_valid(&genesis));
     *ret_genesis = genesis;

@@ -38,7 +38,7 @@ static enum status checkpoint_take(struct reader *reader, struct checkpoint *ret
     return ret_checkpoint->size > LEAVES && ret_checkpoint->height > 0 ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
-static enum status signatures_take(struct reader *reader, struct handover *ret_handover) {
+static enum status handover_take_signatures(struct reader *reader, struct handover *ret_handover) {
     TRY(field_take_count(reader, MEMBERS_MAX, &ret_handover->count));
     if (ret_handover->count == 0) return STATUS_BAD_VALUE;
     for (uint32_t i = 0; i < ret_handover->count; i++) {
@@ -66,7 +66,7 @@ enum status handover_read(struct slice bytes, struct handover *ret_handover) {
     struct reader reader = reader_of(bytes);
     TRY(field_take_kind(&reader, HANDOVER_FIELDS, RECORD_HANDOVER));
     TRY(checkpoint_take(&reader, &ret_handover->checkpoint));
-    TRY(signatures_take(&reader, ret_handover));
+    TRY(handover_take_signatures(&reader, ret_handover));
     TRY(log_take(&reader, ret_handover->checkpoint.size - LEAVES, &ret_handover->log));
     TRY(field_take_blob(&reader, RECORD_EPOCH_BYTES_MAX, &ret_handover->roster));
     TRY(field_take_blob(&reader, RECORD_STATE_BYTES_MAX, &ret_handover->state));
@@ -75,8 +75,8 @@ enum status handover_read(struct slice bytes, struct handover *ret_handover) {
 
 /* Verifying. */
 
-static enum status check_signatures(const struct handover *handover, const struct hash *chain,
-                                    const struct roster *roster) {
+static enum status handover_check_signatures(const struct handover *handover, const struct hash *chain,
+                                             const struct roster *roster) {
     struct member_set signers = {0};
     for (uint32_t i = 0; i < handover->count; i++) {
         uint32_t member = handover->signatures[i].member;
@@ -104,7 +104,7 @@ enum status handover_verify(const struct handover *handover, const struct hash *
     struct roster next;
     if (handover->checkpoint.epoch != roster->epoch) return STATUS_WRONG_EPOCH;
     if (handover->checkpoint.height <= roster->height) return STATUS_CONFLICT;
-    TRY(check_signatures(handover, chain, roster));
+    TRY(handover_check_signatures(handover, chain, roster));
     TRY(handover_check_leaves(handover));
     TRY(record_state_read(handover->state, &state));
     TRY(roster_read(handover->roster, &next));

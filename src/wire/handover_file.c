@@ -5,7 +5,7 @@
 
 static const char word[] = "handover";
 
-static enum status take_line(struct slice *rest, uint8_t *scratch, struct handover *ret_handover) {
+static enum status handover_file_take_line(struct slice *rest, uint8_t *scratch, struct handover *ret_handover) {
     struct slice text;
     size_t bytes;
     TRY(line_take_value(rest, word, &text));
@@ -19,7 +19,7 @@ enum status handover_file_next(struct slice *text, const struct hash *chain, uin
                                struct roster *roster) {
     struct handover handover;
     if (text->bytes == 0) return STATUS_NOT_FOUND;
-    TRY(take_line(text, scratch, &handover));
+    TRY(handover_file_take_line(text, scratch, &handover));
     return handover_verify(&handover, chain, roster, roster);
 }
 

@@ -91,8 +91,8 @@ static struct slice without_root(struct slice payload, uint8_t *buffer) {
 }
 
 /* The bytes that are signed and hashed. `buffer` holds SIGNED_BYTES_MAX. */
-static struct slice signed_bytes(const struct header *header, struct slice payload, const struct hash *chain,
-                                 uint8_t *buffer) {
+static struct slice header_signed_bytes(const struct header *header, struct slice payload, const struct hash *chain,
+                                        uint8_t *buffer) {
     struct writer writer = writer_of(buffer, SIGNED_BYTES_MAX);
     uint8_t changed[PAYLOAD_BYTES_MAX];
     if (CANARY(BATCH_DIGEST_NOT_SIGNED)) payload = without_root(payload, changed);
@@ -122,7 +122,7 @@ void header_sign(const struct header *header, const struct hash *chain, const ui
     struct writer writer = writer_of(payload, sizeof payload);
     payload_put(&writer, header);
     CHECK(!writer.overflowed);
-    struct slice to_sign = signed_bytes(header, writer_slice(&writer), chain, buffer);
+    struct slice to_sign = header_signed_bytes(header, writer_slice(&writer), chain, buffer);
     ed25519_sign(secret, to_sign, signature);
     cose_sign1_put(ret_bytes, header->algorithm, header->member, writer_slice(&writer), signature);
     sha256_of(to_sign, ret_hash);
@@ -134,7 +134,7 @@ enum status header_read(struct slice bytes, const struct hash *chain, struct hea
     struct header header;
     uint8_t buffer[SIGNED_BYTES_MAX];
     TRY(form_read(bytes, &object, &header));
-    sha256_of(signed_bytes(&header, object.payload, chain, buffer), ret_hash);
+    sha256_of(header_signed_bytes(&header, object.payload, chain, buffer), ret_hash);
     memcpy(ret_header, &header, header_used_bytes(&header));
     return STATUS_OK;
 }
@@ -153,5 +153,5 @@ enum status header_verify(struct slice bytes, const struct hash *chain, const ui
     struct header header;
     uint8_t buffer[SIGNED_BYTES_MAX];
     TRY(form_read(bytes, &object, &header));
-    return ed25519_verify(key, signed_bytes(&header, object.payload, chain, buffer), object.signature);
+    return ed25519_verify(key, header_signed_bytes(&header, object.payload, chain, buffer), object.signature);
 }

@@ -44,7 +44,7 @@ const char *question_mode_name(enum question_mode mode) {
     return names[mode];
 }
 
-static bool within(int64_t value, int64_t low, int64_t high) { return value >= low && value <= high; }
+static bool item_in_range(int64_t value, int64_t low, int64_t high) { return value >= low && value <= high; }
 
 /* Validity. */
 
@@ -54,13 +54,13 @@ static enum status hypotheses_valid(const struct item_ask *ask) {
     if (ask->hypotheses_count > HYPOTHESES_MAX) return STATUS_TOO_MANY;
     for (uint32_t i = 0; i < ask->hypotheses_count; i++) {
         if (!field_text_valid(ask->hypotheses[i], HYPOTHESIS_BYTES_MAX)) return STATUS_BAD_FORMAT;
-        if (!within(ask->prior[i], -PARAMETER_LIMIT_QUANTA, PARAMETER_LIMIT_QUANTA)) return STATUS_BAD_VALUE;
+        if (!item_in_range(ask->prior[i], -PARAMETER_LIMIT_QUANTA, PARAMETER_LIMIT_QUANTA)) return STATUS_BAD_VALUE;
     }
     return field_texts_distinct(ask->hypotheses, ask->hypotheses_count) ? STATUS_OK : STATUS_DUPLICATE;
 }
 
 /* Families learn from labels and verdicts, and these questions have neither, or none that lasts. */
-static enum status purpose_valid(const struct item_ask *ask) {
+static enum status item_purpose_valid(const struct item_ask *ask) {
     TRY(about_valid(&ask->about));
     if ((ask->mode == MODE_NUMBER) != ask->about.is_number) return STATUS_BAD_VALUE;
     if (ask->round > 0 && ask->about.subject.bytes == 0) return STATUS_BAD_VALUE;
@@ -72,10 +72,10 @@ static enum status ask_valid(const struct item_ask *ask) {
     if (!field_text_valid(ask->title, TITLE_BYTES_MAX)) return STATUS_BAD_FORMAT;
     if (ask->family.bytes > 0 && !field_text_valid(ask->family, FAMILY_BYTES_MAX)) return STATUS_BAD_FORMAT;
     if (ask->mode > MODE_NUMBER) return STATUS_BAD_VALUE;
-    TRY(purpose_valid(ask));
+    TRY(item_purpose_valid(ask));
     TRY(hypotheses_valid(ask));
-    if (!within(ask->cap, 1, PARAMETER_LIMIT_QUANTA)) return STATUS_BAD_VALUE;
-    if (!within(ask->decide_at, 1, PARAMETER_LIMIT_QUANTA)) return STATUS_BAD_VALUE;
+    if (!item_in_range(ask->cap, 1, PARAMETER_LIMIT_QUANTA)) return STATUS_BAD_VALUE;
+    if (!item_in_range(ask->decide_at, 1, PARAMETER_LIMIT_QUANTA)) return STATUS_BAD_VALUE;
     if (ask->rho_thousandths > 1000 || ask->min_margin > MEMBERS_MAX) return STATUS_BAD_VALUE;
     return ask->window_us >= 1 ? STATUS_OK : STATUS_BAD_VALUE;
 }
@@ -83,7 +83,7 @@ static enum status ask_valid(const struct item_ask *ask) {
 /* The difference of two int64 always fits a uint64, and unsigned subtraction gives it exactly. */
 static enum status logliks_valid(const int64_t *loglik, uint32_t count) {
     if (count == 1)
-        return within(loglik[0], -ITEM_LIMIT_QUANTA, ITEM_LIMIT_QUANTA) ? STATUS_OK : STATUS_OVER_ITEM_LIMIT;
+        return item_in_range(loglik[0], -ITEM_LIMIT_QUANTA, ITEM_LIMIT_QUANTA) ? STATUS_OK : STATUS_OVER_ITEM_LIMIT;
     int64_t low = loglik[0];
     int64_t high = loglik[0];
     for (uint32_t i = 1; i < count; i++) {
@@ -97,12 +97,13 @@ static enum status tell_valid(const struct item_tell *tell) {
     if (!field_text_valid(tell->observation, OBSERVATION_BYTES_MAX)) return STATUS_BAD_FORMAT;
     if (tell->loglik_count == 0) return STATUS_WRONG_HYPOTHESES;
     if (tell->is_value && tell->loglik_count != 1) return STATUS_WRONG_HYPOTHESES;
-    if (tell->is_value) return within(tell->loglik[0], -VALUE_MAX, VALUE_MAX) ? STATUS_OK : STATUS_OVER_ITEM_LIMIT;
+    if (tell->is_value)
+        return item_in_range(tell->loglik[0], -VALUE_MAX, VALUE_MAX) ? STATUS_OK : STATUS_OVER_ITEM_LIMIT;
     if (tell->loglik_count > HYPOTHESES_MAX) return STATUS_TOO_MANY;
     return logliks_valid(tell->loglik, tell->loglik_count);
 }
 
-static bool opening_valid(uint32_t hypothesis) {
+static bool item_opening_valid(uint32_t hypothesis) {
     return hypothesis < HYPOTHESES_MAX || hypothesis == OPENING_ORDINARY;
 }
 
@@ -137,7 +138,7 @@ enum status item_valid(const struct item *item) {
     case ITEM_ANSWER: return STATUS_OK;
     case ITEM_LEVEL: return (unsigned)item->level < LEVELS ? STATUS_OK : STATUS_BAD_VALUE;
     case ITEM_RECONFIGURE: return reconfigure_valid(&item->reconfigure);
-    case ITEM_REVEAL: return opening_valid(item->reveal.hypothesis) ? STATUS_OK : STATUS_BAD_VALUE;
+    case ITEM_REVEAL: return item_opening_valid(item->reveal.hypothesis) ? STATUS_OK : STATUS_BAD_VALUE;
     case ITEM_CLOSE_FAMILY:
         return field_text_valid(item->close_family.family, FAMILY_BYTES_MAX) ? STATUS_OK : STATUS_BAD_FORMAT;
     }
@@ -146,16 +147,16 @@ enum status item_valid(const struct item *item) {
 
 /* Encoding. */
 
-static void put_question(struct writer *writer, const struct question_id *question) {
+static void item_put_question(struct writer *writer, const struct question_id *question) {
     cbor_put_bytes(writer, slice_of(question->bytes, QUESTION_ID_BYTES));
 }
 
-static void put_ints(struct writer *writer, const int64_t *values, uint32_t count) {
+static void item_put_ints(struct writer *writer, const int64_t *values, uint32_t count) {
     cbor_put_array(writer, count);
     for (uint32_t i = 0; i < count; i++) cbor_put_int(writer, values[i]);
 }
 
-static void put_about(struct writer *writer, const struct item_ask *ask) {
+static void item_put_about(struct writer *writer, const struct item_ask *ask) {
     const struct about *about = &ask->about;
     cbor_put_array(writer, ABOUT_FIELDS);
     if (about->subject.bytes > 0) {
@@ -179,7 +180,7 @@ static void ask_put(struct writer *writer, const struct item_ask *ask) {
     cbor_put_array(writer, ask->hypotheses_count);
     for (uint32_t i = 0; i < ask->hypotheses_count; i++) cbor_put_text(writer, ask->hypotheses[i]);
     cbor_put_uint(writer, ask->mode);
-    put_ints(writer, ask->prior, ask->hypotheses_count);
+    item_put_ints(writer, ask->prior, ask->hypotheses_count);
     cbor_put_int(writer, ask->cap);
     cbor_put_uint(writer, ask->rho_thousandths);
     cbor_put_int(writer, ask->decide_at);
@@ -188,16 +189,16 @@ static void ask_put(struct writer *writer, const struct item_ask *ask) {
     cbor_put_uint(writer, ask->deadline_us);
     field_put_hash(writer, &ask->commitment);
     field_put_optional_text(writer, ask->family);
-    if (!about_is_plain(&ask->about)) put_about(writer, ask);
+    if (!about_is_plain(&ask->about)) item_put_about(writer, ask);
 }
 
 static void tell_put(struct writer *writer, const struct item_tell *tell) {
-    put_question(writer, &tell->question);
+    item_put_question(writer, &tell->question);
     cbor_put_text(writer, tell->observation);
     if (tell->is_value)
         cbor_put_int(writer, tell->loglik[0]);
     else
-        put_ints(writer, tell->loglik, tell->loglik_count);
+        item_put_ints(writer, tell->loglik, tell->loglik_count);
     if (tell->has_content) {
         cbor_put_bytes(writer, slice_of(tell->content.bytes, HASH_BYTES));
     } else {
@@ -206,8 +207,8 @@ static void tell_put(struct writer *writer, const struct item_tell *tell) {
     cbor_put_uint(writer, tell->observed_us);
 }
 
-static void put_reveal(struct writer *writer, const struct item *item) {
-    put_question(writer, &item->reveal.question);
+static void item_put_reveal(struct writer *writer, const struct item *item) {
+    item_put_question(writer, &item->reveal.question);
     cbor_put_bytes(writer, slice_of(item->reveal.salt, COMMITMENT_SALT_BYTES));
     if (item->reveal.hypothesis == OPENING_ORDINARY) {
         cbor_put_null(writer);
@@ -216,7 +217,7 @@ static void put_reveal(struct writer *writer, const struct item *item) {
     }
 }
 
-static void put_reconfigure(struct writer *writer, const struct reconfigure *r) {
+static void item_put_reconfigure(struct writer *writer, const struct reconfigure *r) {
     cbor_put_uint(writer, r->epoch);
     cbor_put_uint(writer, r->change);
     cbor_put_uint(writer, r->member);
@@ -249,40 +250,40 @@ void item_put(struct writer *writer, const struct item *item) {
     case ITEM_ASK: ask_put(writer, &item->ask); break;
     case ITEM_TELL: tell_put(writer, &item->tell); break;
     case ITEM_RETRACT:
-        put_question(writer, &item->retract.question);
+        item_put_question(writer, &item->retract.question);
         cbor_put_text(writer, item->retract.observation);
         break;
-    case ITEM_CLOSE: put_question(writer, &item->close.question); break;
+    case ITEM_CLOSE: item_put_question(writer, &item->close.question); break;
     case ITEM_ANSWER:
         cbor_put_uint(writer, item->answer.height);
         field_put_hash(writer, &item->answer.digest);
         break;
     case ITEM_LEVEL: cbor_put_uint(writer, item->level); break;
-    case ITEM_RECONFIGURE: put_reconfigure(writer, &item->reconfigure); break;
-    case ITEM_REVEAL: put_reveal(writer, item); break;
+    case ITEM_RECONFIGURE: item_put_reconfigure(writer, &item->reconfigure); break;
+    case ITEM_REVEAL: item_put_reveal(writer, item); break;
     case ITEM_CLOSE_FAMILY: cbor_put_text(writer, item->close_family.family); break;
     }
 }
 
 /* Decoding. The outputs of these are scratch when they fail; item_take hides that from its caller. */
 
-static enum status take_question(struct reader *reader, struct question_id *ret_question) {
+static enum status item_take_question(struct reader *reader, struct question_id *ret_question) {
     return cbor_take_bytes_exactly(reader, ret_question->bytes, QUESTION_ID_BYTES);
 }
 
-static enum status take_ints(struct reader *reader, uint32_t count, int64_t *ret_values) {
+static enum status item_take_ints(struct reader *reader, uint32_t count, int64_t *ret_values) {
     for (uint32_t i = 0; i < count; i++) TRY(cbor_take_int(reader, &ret_values[i]));
     return STATUS_OK;
 }
 
-static enum status take_mode(struct reader *reader, enum question_mode *ret_mode) {
+static enum status item_take_mode(struct reader *reader, enum question_mode *ret_mode) {
     uint32_t mode;
     TRY(field_take_u32(reader, MODE_NUMBER, &mode));
     *ret_mode = (enum question_mode)mode;
     return STATUS_OK;
 }
 
-static enum status take_about(struct reader *reader, struct item_ask *ret_ask) {
+static enum status item_take_about(struct reader *reader, struct item_ask *ret_ask) {
     struct about *about = &ret_ask->about;
     TRY(cbor_take_array_exactly(reader, ABOUT_FIELDS));
     if (cbor_next_is_null(reader)) {
@@ -307,9 +308,9 @@ static enum status ask_take(struct reader *reader, bool has_about, struct item_a
     TRY(field_take_text(reader, &ret_ask->title));
     TRY(field_take_count(reader, HYPOTHESES_MAX, &ret_ask->hypotheses_count));
     for (uint32_t i = 0; i < ret_ask->hypotheses_count; i++) TRY(field_take_text(reader, &ret_ask->hypotheses[i]));
-    TRY(take_mode(reader, &ret_ask->mode));
+    TRY(item_take_mode(reader, &ret_ask->mode));
     TRY(cbor_take_array_exactly(reader, ret_ask->hypotheses_count));
-    TRY(take_ints(reader, ret_ask->hypotheses_count, ret_ask->prior));
+    TRY(item_take_ints(reader, ret_ask->hypotheses_count, ret_ask->prior));
     TRY(cbor_take_int(reader, &ret_ask->cap));
     TRY(field_take_u32(reader, UINT32_MAX, &ret_ask->rho_thousandths));
     TRY(cbor_take_int(reader, &ret_ask->decide_at));
@@ -320,22 +321,22 @@ static enum status ask_take(struct reader *reader, bool has_about, struct item_a
     TRY(field_take_optional_text(reader, &ret_ask->family));
     ret_ask->about = (struct about){.lifetime_us = 0};
     ret_ask->round = 0;
-    return has_about ? take_about(reader, ret_ask) : STATUS_OK;
+    return has_about ? item_take_about(reader, ret_ask) : STATUS_OK;
 }
 
 /* A list says how likely the data is, a number is one. */
-static enum status take_said(struct reader *reader, struct item_tell *ret_tell) {
+static enum status item_take_said(struct reader *reader, struct item_tell *ret_tell) {
     ret_tell->is_value = !cbor_next_is_array(reader);
     ret_tell->loglik_count = 1;
     if (ret_tell->is_value) return cbor_take_int(reader, &ret_tell->loglik[0]);
     TRY(field_take_count(reader, HYPOTHESES_MAX, &ret_tell->loglik_count));
-    return take_ints(reader, ret_tell->loglik_count, ret_tell->loglik);
+    return item_take_ints(reader, ret_tell->loglik_count, ret_tell->loglik);
 }
 
 static enum status tell_take(struct reader *reader, struct item_tell *ret_tell) {
-    TRY(take_question(reader, &ret_tell->question));
+    TRY(item_take_question(reader, &ret_tell->question));
     TRY(field_take_text(reader, &ret_tell->observation));
-    TRY(take_said(reader, ret_tell));
+    TRY(item_take_said(reader, ret_tell));
     ret_tell->has_content = !cbor_next_is_null(reader);
     if (ret_tell->has_content) {
         TRY(cbor_take_hash(reader, &ret_tell->content));
@@ -347,7 +348,7 @@ static enum status tell_take(struct reader *reader, struct item_tell *ret_tell) 
 }
 
 static enum status reveal_take(struct reader *reader, struct item *ret_item) {
-    TRY(take_question(reader, &ret_item->reveal.question));
+    TRY(item_take_question(reader, &ret_item->reveal.question));
     TRY(cbor_take_bytes_exactly(reader, ret_item->reveal.salt, COMMITMENT_SALT_BYTES));
     ret_item->reveal.hypothesis = OPENING_ORDINARY;
     if (cbor_next_is_null(reader)) return cbor_take_null(reader);
@@ -386,9 +387,9 @@ static enum status fields_take(struct reader *reader, bool has_more, struct item
     case ITEM_ASK: return ask_take(reader, has_more, &ret_item->ask);
     case ITEM_TELL: return tell_take(reader, &ret_item->tell);
     case ITEM_RETRACT:
-        TRY(take_question(reader, &ret_item->retract.question));
+        TRY(item_take_question(reader, &ret_item->retract.question));
         return field_take_text(reader, &ret_item->retract.observation);
-    case ITEM_CLOSE: return take_question(reader, &ret_item->close.question);
+    case ITEM_CLOSE: return item_take_question(reader, &ret_item->close.question);
     case ITEM_ANSWER:
         TRY(cbor_take_uint(reader, &ret_item->answer.height));
         return cbor_take_hash(reader, &ret_item->answer.digest);
@@ -444,7 +445,7 @@ static bool has_about(struct slice ask_bytes) {
 }
 
 /* False when the ask has no subject. Who asks it, how it is called and what it hides make no other question of it. */
-static bool put_shared_ask(struct writer *writer, struct slice ask_bytes) {
+static bool item_put_shared_ask(struct writer *writer, struct slice ask_bytes) {
     struct reader reader = reader_of(ask_bytes);
     struct item item;
     if (!has_about(ask_bytes)) return false;
@@ -476,7 +477,7 @@ void item_question_id(uint32_t member, struct slice ask_bytes, struct question_i
     struct writer writer = writer_of(bytes, sizeof bytes);
     struct hash hash;
     writer_put(&writer, prefix, sizeof prefix - 1);
-    if (put_shared_ask(&writer, ask_bytes))
+    if (item_put_shared_ask(&writer, ask_bytes))
         sha256_of(writer_slice(&writer), &hash);
     else
         own_question_id(member, ask_bytes, &hash);

@@ -47,7 +47,7 @@ static bool log_odds_valid(const struct record_belief *belief) {
     return true;
 }
 
-static bool opening_valid(const struct record_belief *belief) {
+static bool record_opening_valid(const struct record_belief *belief) {
     bool is_state = belief->opening == OPENING_NONE || belief->opening == OPENING_ORDINARY;
     return is_state || belief->opening < belief->hypotheses_count;
 }
@@ -60,7 +60,7 @@ static bool number_valid(const struct record_belief *belief) {
     return belief->tolerance > 0 && value_valid(belief->value) && value_valid(belief->verdict);
 }
 
-static enum status purpose_valid(const struct record_belief *belief) {
+static enum status record_purpose_valid(const struct record_belief *belief) {
     TRY(about_valid(&belief->about));
     bool is_standing = belief->about.lifetime_us > 0;
     if ((belief->mode == MODE_NUMBER) != belief->about.is_number || !number_valid(belief)) return STATUS_BAD_VALUE;
@@ -77,12 +77,12 @@ static enum status belief_valid(const struct record_belief *belief) {
     if (belief->hypotheses_count > HYPOTHESES_MAX) return STATUS_TOO_MANY;
     if (!texts_valid(belief)) return STATUS_BAD_FORMAT;
     if (belief->mode > MODE_NUMBER || belief->status > QUESTION_UNDECIDED) return STATUS_BAD_VALUE;
-    TRY(purpose_valid(belief));
+    TRY(record_purpose_valid(belief));
     if (!log_odds_valid(belief)) return STATUS_BAD_VALUE;
     if (belief->contributors > MEMBERS_MAX || belief->flip_margin > MEMBERS_MAX) return STATUS_BAD_VALUE;
     if (!interval_valid(&belief->live) || !interval_valid(&belief->safe)) return STATUS_BAD_VALUE;
     if (belief->family.bytes > 0 && !field_text_valid(belief->family, FAMILY_BYTES_MAX)) return STATUS_BAD_FORMAT;
-    if (!opening_valid(belief)) return STATUS_BAD_VALUE;
+    if (!record_opening_valid(belief)) return STATUS_BAD_VALUE;
     return threshold_check(belief->threshold);
 }
 
@@ -93,7 +93,7 @@ struct slice record_outcome(const struct record_belief *belief, uint8_t value[AB
     return writer_slice(&writer);
 }
 
-static void put_interval(struct writer *writer, const struct record_interval *interval) {
+static void record_put_interval(struct writer *writer, const struct record_interval *interval) {
     cbor_put_array(writer, 3);
     cbor_put_uint(writer, interval->members);
     cbor_put_int(writer, interval->low);
@@ -102,7 +102,7 @@ static void put_interval(struct writer *writer, const struct record_interval *in
 
 /* What the question is for: its commitment, how it was opened (null: not yet; -1: ordinary; else the true
  * hypothesis), its family. */
-static void put_purpose(struct writer *writer, const struct record_belief *belief) {
+static void record_put_purpose(struct writer *writer, const struct record_belief *belief) {
     field_put_hash(writer, &belief->commitment);
     if (belief->opening == OPENING_NONE) {
         cbor_put_null(writer);
@@ -112,7 +112,7 @@ static void put_purpose(struct writer *writer, const struct record_belief *belie
     field_put_optional_text(writer, belief->family);
 }
 
-static void put_standing(struct writer *writer, const struct record_belief *belief) {
+static void record_put_standing(struct writer *writer, const struct record_belief *belief) {
     if (belief->about.lifetime_us == 0) {
         cbor_put_null(writer);
         return;
@@ -124,10 +124,10 @@ static void put_standing(struct writer *writer, const struct record_belief *beli
     cbor_put_uint(writer, belief->verdict_time_us);
 }
 
-static void put_about(struct writer *writer, const struct record_belief *belief) {
+static void record_put_about(struct writer *writer, const struct record_belief *belief) {
     cbor_put_array(writer, ABOUT_FIELDS);
     field_put_optional_text(writer, belief->about.subject);
-    put_standing(writer, belief);
+    record_put_standing(writer, belief);
     if (!belief->about.is_number) {
         cbor_put_null(writer);
         return;
@@ -156,23 +156,23 @@ void record_belief_put(struct writer *writer, enum record_kind kind, const struc
     cbor_put_uint(writer, belief->items);
     cbor_put_uint(writer, belief->flip_margin);
     cbor_put_uint(writer, belief->margin_exact ? 1 : 0);
-    put_interval(writer, &belief->live);
-    put_interval(writer, &belief->safe);
+    record_put_interval(writer, &belief->live);
+    record_put_interval(writer, &belief->safe);
     cbor_put_array(writer, 2);
     field_put_threshold(writer, belief->threshold);
     cbor_put_uint(writer, belief->height);
-    put_purpose(writer, belief);
-    if (!about_is_plain(&belief->about)) put_about(writer, belief);
+    record_put_purpose(writer, belief);
+    if (!about_is_plain(&belief->about)) record_put_about(writer, belief);
 }
 
-static enum status take_interval(struct reader *reader, struct record_interval *ret_interval) {
+static enum status record_take_interval(struct reader *reader, struct record_interval *ret_interval) {
     TRY(cbor_take_array_exactly(reader, 3));
     TRY(field_take_u32(reader, MEMBERS_MAX, &ret_interval->members));
     TRY(cbor_take_int(reader, &ret_interval->low));
     return cbor_take_int(reader, &ret_interval->high);
 }
 
-static enum status take_question(struct reader *reader, struct record_belief *ret_belief) {
+static enum status record_take_question(struct reader *reader, struct record_belief *ret_belief) {
     TRY(cbor_take_bytes_exactly(reader, ret_belief->question.bytes, QUESTION_ID_BYTES));
     TRY(field_take_text(reader, &ret_belief->title));
     TRY(field_take_count(reader, HYPOTHESES_MAX, &ret_belief->hypotheses_count));
@@ -185,7 +185,7 @@ static enum status take_question(struct reader *reader, struct record_belief *re
     return STATUS_OK;
 }
 
-static enum status take_outcome(struct reader *reader, struct record_belief *ret_belief) {
+static enum status record_take_outcome(struct reader *reader, struct record_belief *ret_belief) {
     uint32_t status;
     TRY(field_take_u32(reader, QUESTION_UNDECIDED, &status));
     ret_belief->status = (enum question_status)status;
@@ -195,21 +195,21 @@ static enum status take_outcome(struct reader *reader, struct record_belief *ret
     return STATUS_OK;
 }
 
-static enum status take_certainty(struct reader *reader, struct record_belief *ret_belief) {
+static enum status record_take_certainty(struct reader *reader, struct record_belief *ret_belief) {
     uint32_t margin_exact;
     TRY(field_take_u32(reader, MEMBERS_MAX, &ret_belief->contributors));
     TRY(cbor_take_uint(reader, &ret_belief->items));
     TRY(field_take_u32(reader, MEMBERS_MAX, &ret_belief->flip_margin));
     TRY(field_take_u32(reader, 1, &margin_exact));
     ret_belief->margin_exact = margin_exact == 1;
-    TRY(take_interval(reader, &ret_belief->live));
-    TRY(take_interval(reader, &ret_belief->safe));
+    TRY(record_take_interval(reader, &ret_belief->live));
+    TRY(record_take_interval(reader, &ret_belief->safe));
     TRY(cbor_take_array_exactly(reader, 2));
     TRY(field_take_threshold(reader, &ret_belief->threshold));
     return cbor_take_uint(reader, &ret_belief->height);
 }
 
-static enum status take_opening(struct reader *reader, uint32_t *ret_opening) {
+static enum status record_take_opening(struct reader *reader, uint32_t *ret_opening) {
     int64_t opening;
     *ret_opening = OPENING_NONE;
     if (cbor_next_is_null(reader)) return cbor_take_null(reader);
@@ -219,9 +219,9 @@ static enum status take_opening(struct reader *reader, uint32_t *ret_opening) {
     return STATUS_OK;
 }
 
-static enum status take_purpose(struct reader *reader, struct record_belief *ret_belief) {
+static enum status record_take_purpose(struct reader *reader, struct record_belief *ret_belief) {
     TRY(cbor_take_hash(reader, &ret_belief->commitment));
-    TRY(take_opening(reader, &ret_belief->opening));
+    TRY(record_take_opening(reader, &ret_belief->opening));
     return field_take_optional_text(reader, &ret_belief->family);
 }
 
@@ -232,7 +232,7 @@ static void clear_about(struct record_belief *ret_belief) {
     ret_belief->tolerance = ret_belief->value = ret_belief->verdict = 0;
 }
 
-static enum status take_standing(struct reader *reader, struct record_belief *ret_belief) {
+static enum status record_take_standing(struct reader *reader, struct record_belief *ret_belief) {
     uint32_t is_closed;
     if (cbor_next_is_null(reader)) return cbor_take_null(reader);
     TRY(cbor_take_array_exactly(reader, STANDING_FIELDS));
@@ -244,7 +244,7 @@ static enum status take_standing(struct reader *reader, struct record_belief *re
     return ret_belief->about.lifetime_us > 0 ? STATUS_OK : STATUS_NOT_CANONICAL;
 }
 
-static enum status take_number(struct reader *reader, struct record_belief *ret_belief) {
+static enum status record_take_number(struct reader *reader, struct record_belief *ret_belief) {
     if (cbor_next_is_null(reader)) return cbor_take_null(reader);
     TRY(cbor_take_array_exactly(reader, NUMBER_FIELDS));
     TRY(about_take_measure(reader, &ret_belief->about));
@@ -253,11 +253,11 @@ static enum status take_number(struct reader *reader, struct record_belief *ret_
     return cbor_take_int(reader, &ret_belief->verdict);
 }
 
-static enum status take_about(struct reader *reader, struct record_belief *ret_belief) {
+static enum status record_take_about(struct reader *reader, struct record_belief *ret_belief) {
     TRY(cbor_take_array_exactly(reader, ABOUT_FIELDS));
     TRY(field_take_optional_text(reader, &ret_belief->about.subject));
-    TRY(take_standing(reader, ret_belief));
-    TRY(take_number(reader, ret_belief));
+    TRY(record_take_standing(reader, ret_belief));
+    TRY(record_take_number(reader, ret_belief));
     return about_is_plain(&ret_belief->about) ? STATUS_NOT_CANONICAL : STATUS_OK;
 }
 
@@ -270,12 +270,12 @@ enum status record_belief_read(struct slice bytes, enum record_kind *ret_kind, s
     if (fields != BELIEF_FIELDS && fields != BELIEF_FIELDS + 1) return STATUS_BAD_VALUE;
     TRY(cbor_take_uint(&reader, &kind));
     if (kind != RECORD_VERDICT && kind != RECORD_QUESTION) return STATUS_BAD_VALUE;
-    TRY(take_question(&reader, &belief));
-    TRY(take_outcome(&reader, &belief));
-    TRY(take_certainty(&reader, &belief));
-    TRY(take_purpose(&reader, &belief));
+    TRY(record_take_question(&reader, &belief));
+    TRY(record_take_outcome(&reader, &belief));
+    TRY(record_take_certainty(&reader, &belief));
+    TRY(record_take_purpose(&reader, &belief));
     clear_about(&belief);
-    if (fields > BELIEF_FIELDS) TRY(take_about(&reader, &belief));
+    if (fields > BELIEF_FIELDS) TRY(record_take_about(&reader, &belief));
     TRY(reader_end(&reader));
     TRY(belief_valid(&belief));
     *ret_kind = (enum record_kind)kind;
@@ -400,7 +400,7 @@ enum status record_suspicion_read(struct slice bytes, struct record_suspicion *r
 
 /* Parameters and proofs. */
 
-static void put_snapshot(struct writer *writer, const struct record_snapshot *snapshot) {
+static void record_put_snapshot(struct writer *writer, const struct record_snapshot *snapshot) {
     if (snapshot->height == 0) {
         cbor_put_null(writer);
         return;
@@ -411,7 +411,7 @@ static void put_snapshot(struct writer *writer, const struct record_snapshot *sn
     field_put_hash(writer, &snapshot->root);
 }
 
-static enum status take_snapshot(struct reader *reader, struct record_snapshot *ret_snapshot) {
+static enum status record_take_snapshot(struct reader *reader, struct record_snapshot *ret_snapshot) {
     *ret_snapshot = (struct record_snapshot){.height = 0};
     if (cbor_next_is_null(reader)) return cbor_take_null(reader);
     TRY(cbor_take_array_exactly(reader, SNAPSHOT_FIELDS));
@@ -426,7 +426,7 @@ void record_parameters_put(struct writer *writer, const struct record_parameters
     field_put_kind(writer, PARAMETERS_FIELDS, RECORD_PARAMETERS);
     field_put_threshold(writer, parameters->threshold);
     cbor_put_uint(writer, parameters->is_enhanced ? 1 : 0);
-    put_snapshot(writer, &parameters->snapshot);
+    record_put_snapshot(writer, &parameters->snapshot);
 }
 
 enum status record_parameters_read(struct slice bytes, struct record_parameters *ret_parameters) {
@@ -437,7 +437,7 @@ enum status record_parameters_read(struct slice bytes, struct record_parameters 
     TRY(field_take_threshold(&reader, &parameters.threshold));
     TRY(field_take_u32(&reader, 1, &is_enhanced));
     parameters.is_enhanced = is_enhanced == 1;
-    TRY(take_snapshot(&reader, &parameters.snapshot));
+    TRY(record_take_snapshot(&reader, &parameters.snapshot));
     TRY(reader_end(&reader));
     *ret_parameters = parameters;
     return STATUS_OK;

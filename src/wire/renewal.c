@@ -19,7 +19,8 @@ enum {
     SIGNED_BYTES = RENEWAL_PREFIX_BYTES + HASH_BYTES + 4 + 8 + 8,
 };
 
-static void signed_bytes(const struct renewal *renewal, const struct hash *chain, uint8_t ret_bytes[SIGNED_BYTES]) {
+static void renewal_signed_bytes(const struct renewal *renewal, const struct hash *chain,
+                                 uint8_t ret_bytes[SIGNED_BYTES]) {
     struct writer writer = writer_of(ret_bytes, SIGNED_BYTES);
     writer_put_text(&writer, RENEWAL_PREFIX);
     writer_put(&writer, chain->bytes, HASH_BYTES);
@@ -31,14 +32,14 @@ static void signed_bytes(const struct renewal *renewal, const struct hash *chain
 
 void renewal_sign(struct renewal *renewal, const struct hash *chain, const uint8_t secret[SECRET_BYTES]) {
     uint8_t bytes[SIGNED_BYTES];
-    signed_bytes(renewal, chain, bytes);
+    renewal_signed_bytes(renewal, chain, bytes);
     ed25519_sign(secret, slice_of(bytes, sizeof bytes), renewal->signature);
 }
 
 enum status renewal_verify(const struct renewal *renewal, const struct hash *chain, const struct keyring *keyring) {
     uint8_t bytes[SIGNED_BYTES];
     if (!keyring_has(keyring, renewal->member)) return STATUS_UNKNOWN_MEMBER;
-    signed_bytes(renewal, chain, bytes);
+    renewal_signed_bytes(renewal, chain, bytes);
     return ed25519_verify(keyring->keys[renewal->member], slice_of(bytes, sizeof bytes), renewal->signature);
 }
 

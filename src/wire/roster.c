@@ -62,7 +62,7 @@ static enum status check_place(const struct roster *roster, const struct reconfi
 }
 
 /* Whether this release knows them is no question here: all members take the same. */
-static enum status check_rules(const struct roster *roster, uint32_t rules) {
+static enum status roster_check_rules(const struct roster *roster, uint32_t rules) {
     if (rules == roster->rules) return STATUS_DUPLICATE;
     return rules > roster->rules ? STATUS_OK : STATUS_STALE;
 }
@@ -71,7 +71,7 @@ enum status roster_check(const struct roster *roster, const struct reconfigure *
     if (change->epoch != roster->epoch) return STATUS_WRONG_EPOCH;
     if (change->change == CHANGE_THRESHOLD)
         return threshold_compare(change->threshold, roster->threshold) == 0 ? STATUS_DUPLICATE : STATUS_OK;
-    if (change->change == CHANGE_RULES) return check_rules(roster, change->rules);
+    if (change->change == CHANGE_RULES) return roster_check_rules(roster, change->rules);
     TRY(check_place(roster, change));
     if (change->change != CHANGE_REMOVE) return check_distinct(roster, change);
     return roster_heads(roster) > MEMBERS_MIN ? STATUS_OK : STATUS_BAD_VALUE;
@@ -125,7 +125,8 @@ void roster_put(struct writer *writer, const struct roster *roster) {
     if (roster->rules > RULES_FIRST) cbor_put_uint(writer, roster->rules);
 }
 
-static enum status take_member(struct reader *reader, struct roster *ret_roster, uint32_t from, uint32_t *ret_place) {
+static enum status roster_take_member(struct reader *reader, struct roster *ret_roster, uint32_t from,
+                                      uint32_t *ret_place) {
     uint32_t place;
     struct slice name;
     TRY(cbor_take_array_exactly(reader, MEMBER_FIELDS));
@@ -144,18 +145,18 @@ static enum status take_member(struct reader *reader, struct roster *ret_roster,
     return STATUS_OK;
 }
 
-static enum status take_members(struct reader *reader, struct roster *ret_roster) {
+static enum status roster_take_members(struct reader *reader, struct roster *ret_roster) {
     uint32_t count;
     TRY(field_take_count(reader, ret_roster->members, &count));
     if (count < MEMBERS_MIN) return STATUS_BAD_VALUE;
     for (uint32_t m = 0; m < ret_roster->members; m++) member_set_add(&ret_roster->absent, m);
     for (uint32_t i = 0, from = 0, place = 0; i < count; i++, from = place + 1)
-        TRY(take_member(reader, ret_roster, from, &place));
+        TRY(roster_take_member(reader, ret_roster, from, &place));
     return STATUS_OK;
 }
 
 /* Rules 1 are written by leaving the field out. */
-static enum status take_rules(struct reader *reader, uint32_t *ret_rules) {
+static enum status roster_take_rules(struct reader *reader, uint32_t *ret_rules) {
     TRY(field_take_u32(reader, UINT32_MAX, ret_rules));
     return *ret_rules > RULES_FIRST ? STATUS_OK : STATUS_NOT_CANONICAL;
 }
@@ -174,7 +175,7 @@ enum status roster_read(struct slice bytes, struct roster *ret_roster) {
     TRY(field_take_threshold(&reader, &ret_roster->threshold));
     TRY(field_take_u32(&reader, MEMBERS_MAX, &ret_roster->members));
     if (ret_roster->members < MEMBERS_MIN) return STATUS_BAD_VALUE;
-    TRY(take_members(&reader, ret_roster));
-    if (has_rules) TRY(take_rules(&reader, &ret_roster->rules));
+    TRY(roster_take_members(&reader, ret_roster));
+    if (has_rules) TRY(roster_take_rules(&reader, &ret_roster->rules));
     return reader_end(&reader);
 }

@@ -17,7 +17,7 @@ void roster_file_put(struct writer *writer, const struct hash *chain, const stru
     line_put_base64(writer, "roster", writer_slice(&record));
 }
 
-static enum status take_roster(struct slice *rest, struct roster *ret_roster) {
+static enum status roster_file_take_roster(struct slice *rest, struct roster *ret_roster) {
     uint8_t bytes[RECORD_EPOCH_BYTES_MAX];
     struct slice text;
     size_t count;
@@ -36,7 +36,7 @@ enum status roster_file_read(struct slice text, const struct genesis *genesis, s
     TRY(line_take_hash(&text, "chain", &chain));
     genesis_chain(genesis, &expected);
     if (!hash_equal(&chain, &expected)) return STATUS_WRONG_CHAIN;
-    TRY(take_roster(&text, ret_roster));
+    TRY(roster_file_take_roster(&text, ret_roster));
     if (text.bytes > 0) return STATUS_BAD_FORMAT;
     return ret_roster->members == genesis->members ? STATUS_OK : STATUS_CONFLICT;
 }

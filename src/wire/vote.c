@@ -21,27 +21,28 @@ enum {
 };
 
 /* What the votes of a certificate have in common. */
-struct subject {
+struct vote_subject {
     uint64_t epoch;
     uint64_t view;
     enum vote_kind kind;
     struct hash block;
 };
 
-static struct subject vote_subject(const struct vote *vote) {
-    return (struct subject){vote->epoch, vote->view, vote->kind, vote->block};
+static struct vote_subject vote_subject(const struct vote *vote) {
+    return (struct vote_subject){vote->epoch, vote->view, vote->kind, vote->block};
 }
 
-static struct subject certificate_subject(const struct vote_certificate *certificate) {
-    return (struct subject){certificate->epoch, certificate->view, certificate->kind, certificate->block};
+static struct vote_subject vote_certificate_subject(const struct vote_certificate *certificate) {
+    return (struct vote_subject){certificate->epoch, certificate->view, certificate->kind, certificate->block};
 }
 
-static bool subject_valid(const struct subject *subject) {
+static bool subject_valid(const struct vote_subject *subject) {
     if (subject->kind < VOTE_NOTARIZE || subject->kind > VOTE_FINALIZE) return false;
     return subject->view >= 1 && hash_is_zero(&subject->block) == (subject->kind == VOTE_NULLIFY);
 }
 
-static void signed_bytes(const struct subject *subject, const struct hash *chain, uint8_t ret_bytes[SIGNED_BYTES]) {
+static void vote_signed_bytes(const struct vote_subject *subject, const struct hash *chain,
+                              uint8_t ret_bytes[SIGNED_BYTES]) {
     struct writer writer = writer_of(ret_bytes, SIGNED_BYTES);
     writer_put_text(&writer, VOTE_PREFIX);
     writer_put(&writer, chain->bytes, HASH_BYTES);
@@ -53,21 +54,21 @@ static void signed_bytes(const struct subject *subject, const struct hash *chain
 }
 
 void vote_sign(struct vote *vote, const struct hash *chain, const uint8_t secret[SECRET_BYTES]) {
-    struct subject subject = vote_subject(vote);
+    struct vote_subject subject = vote_subject(vote);
     CHECK(subject_valid(&subject));
     uint8_t bytes[SIGNED_BYTES];
-    signed_bytes(&subject, chain, bytes);
+    vote_signed_bytes(&subject, chain, bytes);
     ed25519_sign(secret, slice_of(bytes, sizeof bytes), vote->signature);
 }
 
 enum status vote_verify(const struct vote *vote, const struct hash *chain, const struct keyring *keyring) {
-    struct subject subject = vote_subject(vote);
+    struct vote_subject subject = vote_subject(vote);
     uint8_t bytes[SIGNED_BYTES];
-    signed_bytes(&subject, chain, bytes);
+    vote_signed_bytes(&subject, chain, bytes);
     return keyring_verify(keyring, vote->member, slice_of(bytes, sizeof bytes), vote->signature);
 }
 
-static void subject_put(struct writer *writer, const struct subject *subject) {
+static void subject_put(struct writer *writer, const struct vote_subject *subject) {
     CHECK(subject_valid(subject));
     cbor_put_uint(writer, subject->epoch);
     cbor_put_uint(writer, subject->view);
@@ -75,7 +76,7 @@ static void subject_put(struct writer *writer, const struct subject *subject) {
     cbor_put_bytes(writer, slice_of(subject->block.bytes, HASH_BYTES));
 }
 
-static enum status subject_take(struct reader *reader, struct subject *ret_subject) {
+static enum status subject_take(struct reader *reader, struct vote_subject *ret_subject) {
     uint32_t kind;
     TRY(cbor_take_uint(reader, &ret_subject->epoch));
     TRY(cbor_take_uint(reader, &ret_subject->view));
@@ -98,7 +99,7 @@ static enum status signature_take(struct reader *reader, uint32_t *ret_member,
 }
 
 void vote_put(struct writer *writer, const struct vote *vote) {
-    struct subject subject = vote_subject(vote);
+    struct vote_subject subject = vote_subject(vote);
     cbor_put_array(writer, VOTE_FIELDS);
     subject_put(writer, &subject);
     signature_put(writer, vote->member, vote->signature);
@@ -106,7 +107,7 @@ void vote_put(struct writer *writer, const struct vote *vote) {
 
 enum status vote_take(struct reader *reader, struct vote *ret_vote) {
     struct reader after = *reader;
-    struct subject subject;
+    struct vote_subject subject;
     struct vote vote;
     TRY(cbor_take_array_exactly(&after, VOTE_FIELDS));
     TRY(subject_take(&after, &subject));
@@ -122,7 +123,7 @@ enum status vote_take(struct reader *reader, struct vote *ret_vote) {
 
 void vote_certificate_put(struct writer *writer, const struct vote_certificate *certificate) {
     CHECK(certificate->count >= 1 && certificate->count <= MEMBERS_MAX);
-    struct subject subject = certificate_subject(certificate);
+    struct vote_subject subject = vote_certificate_subject(certificate);
     cbor_put_array(writer, CERTIFICATE_FIELDS);
     subject_put(writer, &subject);
     cbor_put_array(writer, certificate->count);
@@ -134,7 +135,7 @@ void vote_certificate_put(struct writer *writer, const struct vote_certificate *
     }
 }
 
-static enum status signatures_take(struct reader *reader, struct vote_certificate *ret_certificate) {
+static enum status vote_take_signatures(struct reader *reader, struct vote_certificate *ret_certificate) {
     TRY(field_take_count(reader, MEMBERS_MAX, &ret_certificate->count));
     if (ret_certificate->count == 0) return STATUS_BAD_VALUE;
     for (uint32_t i = 0; i < ret_certificate->count; i++) {
@@ -148,10 +149,10 @@ static enum status signatures_take(struct reader *reader, struct vote_certificat
 
 enum status vote_certificate_take(struct reader *reader, struct vote_certificate *ret_certificate) {
     struct reader after = *reader;
-    struct subject subject;
+    struct vote_subject subject;
     TRY(cbor_take_array_exactly(&after, CERTIFICATE_FIELDS));
     TRY(subject_take(&after, &subject));
-    TRY(signatures_take(&after, ret_certificate));
+    TRY(vote_take_signatures(&after, ret_certificate));
     ret_certificate->epoch = subject.epoch;
     ret_certificate->view = subject.view;
     ret_certificate->kind = subject.kind;
@@ -180,9 +181,9 @@ enum status vote_certificate_verify(const struct vote_certificate *certificate, 
     if (CANARY(QUORUM_ONE_TOO_LOW))
         enough = member_set_count(&members) + 1 >= quorum_size(keyring_heads(keyring), threshold);
     if (!enough) return STATUS_BELOW_THRESHOLD;
-    struct subject subject = certificate_subject(certificate);
+    struct vote_subject subject = vote_certificate_subject(certificate);
     uint8_t bytes[SIGNED_BYTES];
-    signed_bytes(&subject, chain, bytes);
+    vote_signed_bytes(&subject, chain, bytes);
     for (uint32_t i = 0; i < certificate->count; i++) {
         const struct vote_signature *vote = &certificate->votes[i];
         TRY(keyring_verify(keyring, vote->member, slice_of(bytes, sizeof bytes), vote->signature));

@@ -59,7 +59,7 @@ static const struct option_spec options[] = {
 };
 
 /* Maps --evidence to the fusion mode. */
-static const char *mode_of(const struct invocation *invocation) {
+static const char *ask_mode_of(const struct invocation *invocation) {
     if (option_given(invocation, OPTION_TOLERANCE)) return "number";
     const char *evidence = option_text(invocation, OPTION_EVIDENCE, NULL);
     if (evidence == NULL) return option_text(invocation, OPTION_MODE, NULL);
@@ -93,7 +93,7 @@ static json_t *question_of(const struct invocation *invocation) {
         {OPTION_UNIT, "unit"},
     };
     json_t *question = json_object();
-    evidence_set_text(question, "mode", mode_of(invocation));
+    evidence_set_text(question, "mode", ask_mode_of(invocation));
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
         evidence_set_text(question, texts[i].name, option_text(invocation, texts[i].option, NULL));
     }
@@ -127,7 +127,7 @@ static int print_asked(const struct invocation *invocation, const struct reply *
     return enough ? COMMAND_DONE : COMMAND_REFUSED;
 }
 
-static int post(const struct invocation *invocation, const char *ack) {
+static int ask_post(const struct invocation *invocation, const char *ack) {
     char path[64];
     struct client *client;
     struct reply reply;
@@ -156,7 +156,7 @@ static int check_number(const struct invocation *invocation) {
     return COMMAND_DONE;
 }
 
-static int check_evidence(const struct invocation *invocation) {
+static int ask_check_evidence(const struct invocation *invocation) {
     static const char *const kinds[] = {"same", "own", NULL};
     static const char *const modes[] = {"panel", "pool", NULL};
     const char *word;
@@ -185,16 +185,16 @@ static int ask_check_durations(const struct invocation *invocation) {
     return COMMAND_DONE;
 }
 
-static int run(const struct invocation *invocation) {
+static int ask_run(const struct invocation *invocation) {
     const char *ack;
     if (!option_given(invocation, OPTION_TITLE)) return command_misuse(invocation, "missing option: --title TEXT");
     if (!option_given(invocation, OPTION_HYPOTHESES) && !option_given(invocation, OPTION_TOLERANCE))
         return command_misuse(invocation,
                               "missing option: --hypotheses A,B (or --tolerance AMOUNT to ask for a number)");
-    int code = check_evidence(invocation);
+    int code = ask_check_evidence(invocation);
     if (code == COMMAND_DONE) code = option_word(invocation, OPTION_ACK, evidence_acks, "committed", &ack);
     if (code == COMMAND_DONE) code = ask_check_durations(invocation);
-    return code == COMMAND_DONE ? post(invocation, ack) : code;
+    return code == COMMAND_DONE ? ask_post(invocation, ack) : code;
 }
 
 const struct command command_ask = {
@@ -214,5 +214,5 @@ const struct command command_ask = {
     .arguments_max = 1,
     .json = true,
     .remote = true,
-    .run = run,
+    .run = ask_run,
 };

@@ -10,7 +10,7 @@ static const struct option_spec options[] = {
     {0},
 };
 
-static int run(const struct invocation *invocation) {
+static int close_run(const struct invocation *invocation) {
     return evidence_say(invocation, "close", OPTION_ACK, json_object());
 }
 
@@ -25,5 +25,5 @@ const struct command command_close = {
     .arguments_max = 2,
     .json = true,
     .remote = true,
-    .run = run,
+    .run = close_run,
 };

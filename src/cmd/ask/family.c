@@ -20,7 +20,7 @@ static const struct option_spec options[] = {
 
 static bool is_closed(const json_t *family) { return strcmp(reply_text(family, "status", "open"), "closed") == 0; }
 
-static void print_rival(const json_t *family) {
+static void family_print_rival(const json_t *family) {
     const json_t *margin = json_object_get(family, "margin");
     if (json_is_number(margin)) {
         (void)printf(
@@ -32,12 +32,12 @@ static void print_rival(const json_t *family) {
 }
 
 /* Version 1 made no such promise. */
-static void print_meaning(const json_t *family) {
+static void family_print_meaning(const json_t *family) {
     if (reply_whole(family, "version") < 2) return;
     (void)printf("  Decided labels are right about 95 times in 100; SURE says how often similar labels are right.\n");
 }
 
-static void print_head(const json_t *family) {
+static void family_print_head(const json_t *family) {
     char text[512];
     (void)printf("%s\n", screen_cleaned(reply_text(family, "family", "?"), text, sizeof text));
     (void)printf("  %lld questions with %lld labels, asked by %s, %s\n", reply_whole(family, "total"),
@@ -47,8 +47,8 @@ static void print_head(const json_t *family) {
     if (!is_closed(family)) return;
     (void)printf("  %lld answers, %lld questions decided, %lld canaries revealed in time\n",
                  reply_whole(family, "answers"), reply_whole(family, "decided"), reply_whole(family, "canaries"));
-    print_meaning(family);
-    print_rival(family);
+    family_print_meaning(family);
+    family_print_rival(family);
     if (json_is_true(json_object_get(family, "leak")))
         (void)printf("  LEAK: members behave differently on canaries, so the canaries were not used.\n");
     if (json_is_true(json_object_get(family, "alarm")))
@@ -58,7 +58,7 @@ static void print_head(const json_t *family) {
                  reply_whole(family, "height"), reply_whole(family, "leaf"));
 }
 
-static double largest(const json_t *posterior) {
+static double family_top_probability(const json_t *posterior) {
     double top = 0;
     for (size_t i = 0; i < json_array_size(posterior); i++)
         top = fmax(top, json_number_value(json_array_get(posterior, i)));
@@ -66,7 +66,7 @@ static double largest(const json_t *posterior) {
 }
 
 /* The question's own result, shown until the family closes. */
-static void print_question(const json_t *question) {
+static void family_print_question(const json_t *question) {
     char text[1024];
     const char *label = reply_text(question, "label", reply_text(question, "outcome", "-"));
     const char *canary = reply_text(question, "canary", NULL);
@@ -77,7 +77,7 @@ static void print_question(const json_t *question) {
     (void)printf("  ");
     screen_print_cell(stdout, screen_cleaned(label, text, sizeof text), LABEL_COLUMNS);
     if (is_calibrated) {
-        screen_print_percent(stdout, largest(json_object_get(question, "posterior")));
+        screen_print_percent(stdout, family_top_probability(json_object_get(question, "posterior")));
         (void)printf("  %-9s", json_is_true(decided) ? "decided" : "undecided");
     } else {
         (void)printf("%9s  %-9s", "", reply_text(question, "status", "?"));
@@ -86,10 +86,10 @@ static void print_question(const json_t *question) {
     (void)putchar('\n');
 }
 
-static void print_questions(const json_t *questions) {
+static void family_print_questions(const json_t *questions) {
     (void)printf("\n%-32s  %-*s  %-*s%9s  %-9s\n", "QUESTION", TITLE_COLUMNS, "TITLE", LABEL_COLUMNS, "LABEL", "SURE",
                  "STANDING");
-    for (size_t i = 0; i < json_array_size(questions); i++) print_question(json_array_get(questions, i));
+    for (size_t i = 0; i < json_array_size(questions); i++) family_print_question(json_array_get(questions, i));
 }
 
 /* A group is identified by its lowest-numbered member. */
@@ -102,7 +102,7 @@ static bool has_company(const json_t *members, long long member, long long group
     return false;
 }
 
-static void print_group(const json_t *members, const json_t *member) {
+static void family_print_group(const json_t *members, const json_t *member) {
     char text[512];
     long long group = reply_whole(member, "group");
     if (!has_company(members, reply_whole(member, "member"), group)) return;
@@ -111,7 +111,7 @@ static void print_group(const json_t *members, const json_t *member) {
                  json_is_true(json_object_get(member, "discounted")) ? ", counted as one voice" : "");
 }
 
-static void print_members(const json_t *members) {
+static void family_print_members(const json_t *members) {
     char text[512];
     (void)printf("\n%-*s  %8s  %6s  %s\n", NAME_COLUMNS, "MEMBER", "ANSWERS", "SKILL", "COPIES");
     for (size_t i = 0; i < json_array_size(members); i++) {
@@ -123,20 +123,20 @@ static void print_members(const json_t *members) {
         } else {
             (void)printf("%6s", "-");
         }
-        print_group(members, member);
+        family_print_group(members, member);
         (void)putchar('\n');
     }
     (void)printf("\nSkill: 1 is always right, 0 no better than chance, below 0 worse.\n");
 }
 
-static void print_family(const json_t *family) {
-    print_head(family);
-    print_questions(json_object_get(family, "questions"));
-    if (is_closed(family)) print_members(json_object_get(family, "members"));
+static void family_print(const json_t *family) {
+    family_print_head(family);
+    family_print_questions(json_object_get(family, "questions"));
+    if (is_closed(family)) family_print_members(json_object_get(family, "members"));
 }
 
 /* Merges all pages into one object or list; the other fields are the same on every page. */
-static int collect(struct client *client, const char *path, const char *list, json_t **ret_whole) {
+static int family_collect_pages(struct client *client, const char *path, const char *list, json_t **ret_whole) {
     json_t *whole = NULL;
     for (;;) {
         char page_path[512];
@@ -163,22 +163,22 @@ static int collect(struct client *client, const char *path, const char *list, js
     return COMMAND_DONE;
 }
 
-static int show_one(const struct invocation *invocation, struct client *client, const char *name) {
+static int family_show_one(const struct invocation *invocation, struct client *client, const char *name) {
     char path[FAMILY_PATH_BYTES + 32];
     json_t *family;
     (void)snprintf(path, sizeof path, "/v1/families/%s", name);
-    int code = collect(client, path, "questions", &family);
+    int code = family_collect_pages(client, path, "questions", &family);
     if (code != COMMAND_DONE) return code;
     if (invocation->json) {
         reply_print(family);
     } else {
-        print_family(family);
+        family_print(family);
     }
     json_decref(family);
     return COMMAND_DONE;
 }
 
-static void print_row(const json_t *family) {
+static void family_print_row(const json_t *family) {
     char text[512];
     screen_print_cell(stdout, screen_cleaned(reply_text(family, "family", "?"), text, sizeof text), FAMILY_COLUMNS);
     (void)printf("  ");
@@ -193,7 +193,7 @@ static void print_row(const json_t *family) {
 
 static int show_all(const struct invocation *invocation, struct client *client) {
     json_t *answer;
-    int code = collect(client, "/v1/families", "families", &answer);
+    int code = family_collect_pages(client, "/v1/families", "families", &answer);
     if (code != COMMAND_DONE) return code;
     const json_t *families = json_object_get(answer, "families");
     if (invocation->json) {
@@ -203,14 +203,14 @@ static int show_all(const struct invocation *invocation, struct client *client) 
     } else {
         (void)printf("%-*s  %-*s  %9s  %6s  %7s  %s\n", FAMILY_COLUMNS, "FAMILY", NAME_COLUMNS, "ASKED BY",
                      "QUESTIONS", "LABELS", "DECIDED", "STANDING");
-        for (size_t i = 0; i < json_array_size(families); i++) print_row(json_array_get(families, i));
+        for (size_t i = 0; i < json_array_size(families); i++) family_print_row(json_array_get(families, i));
     }
     json_decref(answer);
     return COMMAND_DONE;
 }
 
 /* Waits for the close to be committed, because only then is the family calibrated. */
-static int close_family(const struct invocation *invocation, struct client *client, const char *name) {
+static int family_request_close(const struct invocation *invocation, struct client *client, const char *name) {
     char path[FAMILY_PATH_BYTES + 64];
     struct reply reply;
     (void)snprintf(path, sizeof path, "/v1/families/%s/close?ack=committed", name);
@@ -223,7 +223,7 @@ static int close_family(const struct invocation *invocation, struct client *clie
     return code;
 }
 
-static int run(const struct invocation *invocation) {
+static int family_run_command(const struct invocation *invocation) {
     char name[FAMILY_PATH_BYTES] = "";
     struct client *client;
     bool one = invocation->arguments_count > 1;
@@ -234,8 +234,8 @@ static int run(const struct invocation *invocation) {
         code = command_misuse(invocation, "--close needs the name of a family");
     if (code == COMMAND_DONE) code = client_open(invocation, invocation->arguments[0], closes, &client);
     if (code != COMMAND_DONE) return code;
-    if (closes) code = close_family(invocation, client, name);
-    if (code == COMMAND_DONE) code = one ? show_one(invocation, client, name) : show_all(invocation, client);
+    if (closes) code = family_request_close(invocation, client, name);
+    if (code == COMMAND_DONE) code = one ? family_show_one(invocation, client, name) : show_all(invocation, client);
     client_close(client);
     return code;
 }
@@ -253,5 +253,5 @@ const struct command command_family = {
     .arguments_max = 2,
     .json = true,
     .remote = true,
-    .run = run,
+    .run = family_run_command,
 };

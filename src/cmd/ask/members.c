@@ -12,7 +12,7 @@ enum { NAME_COLUMNS = 20, REVEALED_BYTES = 48 };
 /* Below a fifth of its threshold a detector adds no suspicion (docs/belief.md, "Weight"). */
 #define RATIO_SHOWN 0.2
 
-static double number_of(const json_t *object, const char *name) {
+static double members_number_of(const json_t *object, const char *name) {
     return json_number_value(json_object_get(object, name));
 }
 
@@ -22,7 +22,7 @@ static void begin_remark(bool *is_first) {
     *is_first = false;
 }
 
-static void print_detectors(json_t *member, bool *is_first) {
+static void members_print_detectors(json_t *member, bool *is_first) {
     const char *name;
     json_t *ratio;
     json_object_foreach(json_object_get(member, "detectors"), name, ratio) {
@@ -34,7 +34,7 @@ static void print_detectors(json_t *member, bool *is_first) {
     }
 }
 
-static void print_remarks(json_t *member) {
+static void members_print_remarks(json_t *member) {
     char text[64];
     bool is_first = true;
     const char *proof = reply_text(member, "proof", NULL);
@@ -46,7 +46,7 @@ static void print_remarks(json_t *member) {
         begin_remark(&is_first);
         (void)printf("ALARM");
     }
-    print_detectors(member, &is_first);
+    members_print_detectors(member, &is_first);
     if (strcmp(reply_text(member, "level", "connected"), "connected") != 0) {
         begin_remark(&is_first);
         (void)printf("says %s", screen_cleaned(reply_text(member, "level", "?"), text, sizeof text));
@@ -57,30 +57,30 @@ static void print_remarks(json_t *member) {
     }
 }
 
-static void print_member(json_t *member) {
+static void members_print_row(json_t *member) {
     char text[512];
     const json_t *questions = json_object_get(member, "questions");
     screen_print_cell(stdout, screen_cleaned(reply_text(member, "name", "?"), text, sizeof text), NAME_COLUMNS);
-    (void)printf("  %6.3f  %10.3f  %9.3f", number_of(member, "weight"), number_of(member, "reputation"),
-                 number_of(member, "suspicion"));
+    (void)printf("  %6.3f  %10.3f  %9.3f", members_number_of(member, "weight"),
+                 members_number_of(member, "reputation"), members_number_of(member, "suspicion"));
     (void)snprintf(text, REVEALED_BYTES, "%lld of %lld", reply_whole(questions, "opened"),
                    reply_whole(questions, "closed"));
     (void)printf("  %14s", text);
-    print_remarks(member);
+    members_print_remarks(member);
     (void)putchar('\n');
 }
 
-static void print_table(const json_t *answer) {
+static void members_print_table(const json_t *answer) {
     const json_t *members = json_object_get(answer, "members");
     (void)printf("%-*s  %6s  %10s  %9s  %14s  %s\n", NAME_COLUMNS, "MEMBER", "WEIGHT", "REPUTATION", "SUSPICION",
                  "REVEALED", "WHY");
-    for (size_t i = 0; i < json_array_size(members); i++) print_member(json_array_get(members, i));
+    for (size_t i = 0; i < json_array_size(members); i++) members_print_row(json_array_get(members, i));
     (void)printf("\nAt height %lld. REVEALED counts the member's own questions that have a verdict.\n",
                  reply_whole(answer, "height"));
     rules_print(answer, members);
 }
 
-static int run(const struct invocation *invocation) {
+static int members_run(const struct invocation *invocation) {
     struct client *client;
     struct reply reply;
     int code = client_open(invocation, invocation->arguments[0], false, &client);
@@ -90,7 +90,7 @@ static int run(const struct invocation *invocation) {
         if (invocation->json) {
             reply_print(reply.json);
         } else {
-            print_table(reply.json);
+            members_print_table(reply.json);
         }
         reply_free(&reply);
     }
@@ -108,5 +108,5 @@ const struct command command_members = {
     .arguments_max = 1,
     .json = true,
     .remote = true,
-    .run = run,
+    .run = members_run,
 };

@@ -12,14 +12,14 @@
 
 enum { TEXT_BYTES = 256, FAR_NAMED = 5 };
 
-static const json_t *number_of(const json_t *belief) { return json_object_get(belief, "number"); }
+static const json_t *number_view_json(const json_t *belief) { return json_object_get(belief, "number"); }
 
-bool number_view_is(const json_t *belief) { return json_is_object(number_of(belief)); }
+bool number_view_is(const json_t *belief) { return json_is_object(number_view_json(belief)); }
 
 /* A value and its unit. */
-static const char *amount(const json_t *belief, const char *value, char text[TEXT_BYTES]) {
+static const char *number_view_amount(const json_t *belief, const char *value, char text[TEXT_BYTES]) {
     char unit[TEXT_BYTES / 2];
-    const char *said = reply_text(number_of(belief), "unit", "");
+    const char *said = reply_text(number_view_json(belief), "unit", "");
     (void)snprintf(text, TEXT_BYTES, "%.40s%s%s", value, *said != '\0' ? " " : "",
                    screen_cleaned(said, unit, sizeof unit));
     return text;
@@ -27,15 +27,15 @@ static const char *amount(const json_t *belief, const char *value, char text[TEX
 
 bool number_view_text(const json_t *belief, char *ret_text, size_t bytes) {
     char text[TEXT_BYTES];
-    const char *value = reply_text(belief, "outcome", reply_text(number_of(belief), "value", NULL));
+    const char *value = reply_text(belief, "outcome", reply_text(number_view_json(belief), "value", NULL));
     if (value == NULL) return false;
-    (void)snprintf(ret_text, bytes, "%s", amount(belief, value, text));
+    (void)snprintf(ret_text, bytes, "%s", number_view_amount(belief, value, text));
     return true;
 }
 
 static void print_range(const json_t *belief, const char *name) {
     char low[TEXT_BYTES], high[TEXT_BYTES];
-    const json_t *range = json_object_get(json_object_get(number_of(belief), "ranges"), name);
+    const json_t *range = json_object_get(json_object_get(number_view_json(belief), "ranges"), name);
     long long members = reply_whole(range, "members");
     const char *least = reply_text(range, "low", NULL), *most = reply_text(range, "high", NULL);
     if (members == 0) return;
@@ -43,12 +43,13 @@ static void print_range(const json_t *belief, const char *name) {
     if (least == NULL || most == NULL)
         (void)printf("it could be anything: that is half of those who reported.\n");
     else
-        (void)printf("it stays between %s and %s.\n", amount(belief, least, low), amount(belief, most, high));
+        (void)printf("it stays between %s and %s.\n", number_view_amount(belief, least, low),
+                     number_view_amount(belief, most, high));
 }
 
 /* Skips a range whose number of liars has already been shown. */
 static void print_ranges(const json_t *belief) {
-    const json_t *ranges = json_object_get(number_of(belief), "ranges");
+    const json_t *ranges = json_object_get(number_view_json(belief), "ranges");
     print_range(belief, "live");
     if (reply_whole(json_object_get(ranges, "live"), "members") !=
         reply_whole(json_object_get(ranges, "safe"), "members"))
@@ -62,7 +63,8 @@ static double decimal_of(const json_t *object, const char *name) {
 /* Lists the outliers: broken sensors or liars. */
 static void print_far(const json_t *belief) {
     char text[TEXT_BYTES], name[TEXT_BYTES];
-    double value = decimal_of(number_of(belief), "value"), tolerance = decimal_of(number_of(belief), "tolerance");
+    double value = decimal_of(number_view_json(belief), "value"),
+           tolerance = decimal_of(number_view_json(belief), "tolerance");
     const json_t *readings = json_object_get(belief, "readings");
     size_t far = 0;
     for (size_t i = 0; i < json_array_size(readings); i++) {
@@ -70,7 +72,7 @@ static void print_far(const json_t *belief) {
         if (fabs(decimal_of(reading, "value") - value) <= tolerance || far++ >= FAR_NAMED) continue;
         (void)printf("%s%s reported %s", far == 1 ? "  Outliers: " : ", ",
                      screen_cleaned(reply_text(reading, "name", "?"), name, sizeof name),
-                     amount(belief, reply_text(reading, "value", "?"), text));
+                     number_view_amount(belief, reply_text(reading, "value", "?"), text));
     }
     if (far > FAR_NAMED) (void)printf(" and %zu more", far - FAR_NAMED);
     if (far > 0) (void)printf(".\n");
@@ -78,15 +80,15 @@ static void print_far(const json_t *belief) {
 
 void number_view_print(const json_t *belief, unsigned members) {
     char text[TEXT_BYTES], tolerance[TEXT_BYTES];
-    const char *value = reply_text(number_of(belief), "value", NULL);
+    const char *value = reply_text(number_view_json(belief), "value", NULL);
     if (value == NULL) {
         (void)printf("  No number yet.\n\n");
         return;
     }
-    (void)printf("  %s\n\n", amount(belief, value, text));
+    (void)printf("  %s\n\n", number_view_amount(belief, value, text));
     (void)printf("  %lld of %u members would have to lie to move this by more than %s.\n",
                  reply_whole(belief, "flip_margin"), members,
-                 amount(belief, reply_text(number_of(belief), "tolerance", "?"), tolerance));
+                 number_view_amount(belief, reply_text(number_view_json(belief), "tolerance", "?"), tolerance));
     print_ranges(belief);
     print_far(belief);
 }

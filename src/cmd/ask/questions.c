@@ -38,7 +38,7 @@ static struct layout layout_of(size_t width) {
 }
 
 /* The sole leading hypothesis, or NULL. */
-static const char *leading(const json_t *belief) {
+static const char *questions_leading(const json_t *belief) {
     double top = 0;
     const char *name = NULL;
     json_t *posterior = json_object_get(belief, "posterior");
@@ -58,7 +58,8 @@ void questions_standing(const json_t *belief, char *ret_text, size_t bytes) {
     const char *decided = reply_text(belief, "outcome", NULL);
     char number[512];
     if (number_view_is(belief)) decided = number_view_text(belief, number, sizeof number) ? number : NULL;
-    if (decided == NULL && strcmp(status, "open") == 0 && !number_view_is(belief)) decided = leading(belief);
+    if (decided == NULL && strcmp(status, "open") == 0 && !number_view_is(belief))
+        decided = questions_leading(belief);
     (void)snprintf(ret_text, bytes, "%s%s%s", status, decided != NULL ? ": " : "",
                    decided != NULL ? screen_cleaned(decided, outcome, sizeof outcome) : "");
 }
@@ -77,7 +78,7 @@ static void print_heading(const struct layout *layout) {
                  (int)layout->standing, "STANDING", "TOP", "MARGIN", "FINALITY");
 }
 
-static void print_row(struct listing *listing, const json_t *belief) {
+static void questions_print_row(struct listing *listing, const json_t *belief) {
     char text[TEXT_BYTES];
     double top = 0;
     const struct layout *layout = &listing->layout;
@@ -117,8 +118,9 @@ static void put_query(const struct questions_filter *filter, char *ret_query, si
 }
 
 /* Passes each page to `take` until the pages run out or it has enough. */
-static int walk(struct listing *listing, bool (*take)(struct listing *listing, json_t *questions, json_t *list),
-                json_t *list) {
+static int questions_walk_pages(struct listing *listing,
+                                bool (*take)(struct listing *listing, json_t *questions, json_t *list),
+                                json_t *list) {
     char query[3 * TITLE_BYTES_MAX + 256], path[sizeof query + 96], cursor[64] = "";
     put_query(listing->filter, query, sizeof query);
     for (;;) {
@@ -133,13 +135,14 @@ static int walk(struct listing *listing, bool (*take)(struct listing *listing, j
     }
 }
 
-static bool take_rows(struct listing *listing, json_t *questions, json_t *list) {
+static bool questions_take_rows(struct listing *listing, json_t *questions, json_t *list) {
     (void)list;
-    for (size_t i = 0; i < json_array_size(questions); i++) print_row(listing, json_array_get(questions, i));
+    for (size_t i = 0; i < json_array_size(questions); i++)
+        questions_print_row(listing, json_array_get(questions, i));
     return ferror(stdout) == 0;
 }
 
-static bool take_list(struct listing *listing, json_t *questions, json_t *list) {
+static bool questions_take_list(struct listing *listing, json_t *questions, json_t *list) {
     uint64_t limit = listing->filter->limit;
     for (size_t i = 0; i < json_array_size(questions) && (limit == 0 || json_array_size(list) < limit); i++)
         CHECK(json_array_append(list, json_array_get(questions, i)) == 0);
@@ -147,7 +150,7 @@ static bool take_list(struct listing *listing, json_t *questions, json_t *list) 
 }
 
 /* Puts the newest last, as in the full list. */
-static void reverse(json_t *list) {
+static void questions_reverse(json_t *list) {
     size_t count = json_array_size(list);
     for (size_t i = 0; i < count; i++) {
         json_t *last = json_incref(json_array_get(list, count - 1));
@@ -157,12 +160,12 @@ static void reverse(json_t *list) {
 
 static int show_list(struct listing *listing) {
     json_t *list = json_array();
-    int code = walk(listing, take_list, list);
-    if (listing->filter->limit > 0 && listing->filter->order == NULL) reverse(list);
+    int code = questions_walk_pages(listing, questions_take_list, list);
+    if (listing->filter->limit > 0 && listing->filter->order == NULL) questions_reverse(list);
     if (code == COMMAND_DONE && listing->invocation->json) {
         reply_print(list);
     } else if (code == COMMAND_DONE) {
-        (void)take_rows(listing, list, NULL);
+        (void)questions_take_rows(listing, list, NULL);
     }
     json_decref(list);
     return code;
@@ -183,7 +186,8 @@ int questions_show(const struct invocation *invocation, struct client *client,
     int code = questions_count_members(client, &listing.members);
     if (code != COMMAND_DONE) return code;
     if (!invocation->json && !filter->ids) pager_begin();
-    code = invocation->json || filter->limit > 0 ? show_list(&listing) : walk(&listing, take_rows, NULL);
+    code = invocation->json || filter->limit > 0 ? show_list(&listing)
+                                                 : questions_walk_pages(&listing, questions_take_rows, NULL);
     bool is_filtered = filter->status != NULL || filter->text != NULL || filter->is_own;
     if (code == COMMAND_DONE && listing.rows == 0 && !invocation->json && !filter->ids)
         (void)printf(is_filtered ? "No questions match.\n" : "No questions yet. Ask one with: credimus ask\n");

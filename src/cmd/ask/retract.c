@@ -11,7 +11,7 @@ static const struct option_spec options[] = {
     {0},
 };
 
-static int run(const struct invocation *invocation) {
+static int retract_run(const struct invocation *invocation) {
     json_t *retract = json_object();
     evidence_set_text(retract, "observation", invocation->arguments[2]);
     return evidence_say(invocation, "retract", OPTION_ACK, retract);
@@ -28,5 +28,5 @@ const struct command command_retract = {
     .arguments_max = 3,
     .json = true,
     .remote = true,
-    .run = run,
+    .run = retract_run,
 };

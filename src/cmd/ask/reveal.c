@@ -15,7 +15,7 @@ static const struct option_spec options[] = {
 };
 
 /* As the group has it now. */
-static int print_opening(struct client *client, const char *question) {
+static int reveal_print_opening(struct client *client, const char *question) {
     char path[64];
     char text[512];
     struct reply reply;
@@ -34,7 +34,8 @@ static int print_opening(struct client *client, const char *question) {
     return COMMAND_DONE;
 }
 
-static int post(const struct invocation *invocation, struct client *client, const char *question, const char *ack) {
+static int reveal_post(const struct invocation *invocation, struct client *client, const char *question,
+                       const char *ack) {
     char path[96];
     struct reply reply;
     (void)snprintf(path, sizeof path, "/v1/questions/%s/reveal?ack=%s", question, ack);
@@ -43,11 +44,11 @@ static int post(const struct invocation *invocation, struct client *client, cons
     bool is_known = evidence_ack_reached(reply_text(reply.json, "ack", "local"), "committed");
     code = evidence_print_accepted(invocation, &reply, ack);
     reply_free(&reply);
-    if (code == COMMAND_DONE && is_known && !invocation->json) code = print_opening(client, question);
+    if (code == COMMAND_DONE && is_known && !invocation->json) code = reveal_print_opening(client, question);
     return code;
 }
 
-static int run(const struct invocation *invocation) {
+static int reveal_run(const struct invocation *invocation) {
     char question[QUESTION_TEXT_BYTES];
     const char *ack;
     struct client *client;
@@ -55,7 +56,7 @@ static int run(const struct invocation *invocation) {
     if (code == COMMAND_DONE) code = option_word(invocation, OPTION_ACK, evidence_acks, "committed", &ack);
     if (code == COMMAND_DONE) code = client_open(invocation, invocation->arguments[0], true, &client);
     if (code != COMMAND_DONE) return code;
-    code = post(invocation, client, question, ack);
+    code = reveal_post(invocation, client, question, ack);
     client_close(client);
     return code;
 }
@@ -72,5 +73,5 @@ const struct command command_reveal = {
     .arguments_max = 2,
     .json = true,
     .remote = true,
-    .run = run,
+    .run = reveal_run,
 };

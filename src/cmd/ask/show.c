@@ -40,7 +40,7 @@ static const struct option_spec options[] = {
     {0},
 };
 
-static void print_hypotheses(const json_t *belief) {
+static void show_print_hypotheses(const json_t *belief) {
     char name[512];
     char bar[SCREEN_BAR_BYTES];
     size_t columns = 0;
@@ -64,7 +64,7 @@ static void print_hypotheses(const json_t *belief) {
     }
 }
 
-static void print_margin(const json_t *belief, uint32_t members) {
+static void show_print_margin(const json_t *belief, uint32_t members) {
     long long margin = reply_whole(belief, "flip_margin");
     bool is_decided = strcmp(reply_text(belief, "status", ""), "decided") == 0;
     if (undecided_print(stdout, belief)) return;
@@ -81,7 +81,7 @@ static void print_margin(const json_t *belief, uint32_t members) {
 static double show_nats(const json_t *quanta) { return (double)json_integer_value(quanta) / (double)QUANTA_PER_NAT; }
 
 /* An end that is not a number is unbounded. */
-static void print_interval(const json_t *belief, const char *name) {
+static void show_print_interval(const json_t *belief, const char *name) {
     const json_t *interval = json_object_get(json_object_get(belief, "intervals"), name);
     const json_t *low = json_object_get(interval, "low"), *high = json_object_get(interval, "high");
     long long members = reply_whole(interval, "members");
@@ -103,12 +103,12 @@ static void print_interval(const json_t *belief, const char *name) {
 }
 
 /* Skips an interval whose number of liars has already been shown. */
-static void print_intervals(const json_t *belief) {
+static void show_print_intervals(const json_t *belief) {
     json_t *intervals = json_object_get(belief, "intervals");
-    print_interval(belief, "live");
+    show_print_interval(belief, "live");
     if (reply_whole(json_object_get(intervals, "live"), "members") !=
         reply_whole(json_object_get(intervals, "safe"), "members")) {
-        print_interval(belief, "safe");
+        show_print_interval(belief, "safe");
     }
 }
 
@@ -126,7 +126,7 @@ static const char *finality_text(const char *finality) {
 }
 
 /* Secret until revealed, but fixed before anyone answered. */
-static void print_opening(const json_t *belief) {
+static void show_print_opening(const json_t *belief) {
     char text[512];
     const char *opening = reply_text(belief, "opening", "not opened");
     const char *canary = reply_text(belief, "canary", NULL);
@@ -138,7 +138,7 @@ static void print_opening(const json_t *belief) {
     }
 }
 
-static void print_family(const json_t *belief) {
+static void show_print_family(const json_t *belief) {
     char text[512];
     const char *family = reply_text(belief, "family", NULL);
     const json_t *calibrated = json_object_get(belief, "calibrated");
@@ -157,7 +157,7 @@ static void print_family(const json_t *belief) {
 static bool is_note(const json_t *note, const char *kind) { return strcmp(reply_text(note, "kind", ""), kind) == 0; }
 
 /* If nobody has contributed, the first note says why. */
-static void print_evidence(const json_t *belief, uint32_t members) {
+static void show_print_evidence(const json_t *belief, uint32_t members) {
     char text[512];
     long long items = reply_whole(belief, "items"), contributors = reply_whole(belief, "contributors");
     const json_t *note = json_array_get(json_object_get(belief, "notes"), 0);
@@ -170,7 +170,7 @@ static void print_evidence(const json_t *belief, uint32_t members) {
 }
 
 /* Explains any of this member's reports that had an unexpected outcome. */
-static void print_notes(const json_t *belief) {
+static void show_print_notes(const json_t *belief) {
     char name[1024], text[512];
     const json_t *notes = json_object_get(belief, "notes");
     long long more = reply_whole(belief, "in_vain");
@@ -185,45 +185,45 @@ static void print_notes(const json_t *belief) {
     if (more > 0) (void)printf("  %lld more of this member's reports did not count.\n", more);
 }
 
-static void print_answer(const json_t *belief, uint32_t members) {
+static void show_print_answer(const json_t *belief, uint32_t members) {
     if (number_view_is(belief)) {
         number_view_print(belief, members);
         (void)undecided_print(stdout, belief);
         return;
     }
-    print_hypotheses(belief);
+    show_print_hypotheses(belief);
     (void)putchar('\n');
-    print_margin(belief, members);
+    show_print_margin(belief, members);
     /* A range is meaningless until someone has contributed. */
-    if (reply_whole(belief, "contributors") > 0) print_intervals(belief);
+    if (reply_whole(belief, "contributors") > 0) show_print_intervals(belief);
 }
 
-static void print_subject(const json_t *belief) {
+static void show_print_subject(const json_t *belief) {
     char text[1024];
     const char *subject = reply_text(belief, "subject", NULL);
     if (subject != NULL) (void)printf("  about %s\n", screen_cleaned(subject, text, sizeof text));
 }
 
-static void print_belief(const json_t *belief, uint32_t members) {
+static void show_print_belief(const json_t *belief, uint32_t members) {
     char title[1024];
     char standing[1024];
     questions_standing(belief, standing, sizeof standing);
     (void)printf("%s\n", screen_cleaned(reply_text(belief, "title", "?"), title, sizeof title));
     (void)printf("  question %s, %s, %s\n", reply_text(belief, "question", "?"), reply_text(belief, "mode", "?"),
                  standing);
-    print_subject(belief);
+    show_print_subject(belief);
     (void)putchar('\n');
-    print_answer(belief, members);
+    show_print_answer(belief, members);
     number_view_print_life(belief);
-    print_evidence(belief, members);
-    print_notes(belief);
-    print_family(belief);
-    print_opening(belief);
+    show_print_evidence(belief, members);
+    show_print_notes(belief);
+    show_print_family(belief);
+    show_print_opening(belief);
     (void)printf("  %s at threshold %s, height %lld.\n", finality_text(reply_text(belief, "finality", "?")),
                  reply_text(belief, "threshold", "?"), reply_whole(belief, "height"));
 }
 
-static void print_missing(const json_t *missing) {
+static void show_print_missing(const json_t *missing) {
     char name[512];
     for (size_t i = 0; i < json_array_size(missing); i++) {
         const char *text = reply_text(json_array_get(missing, i), "name", "?");
@@ -233,16 +233,16 @@ static void print_missing(const json_t *missing) {
 }
 
 /* Prints the provisional answer and what it needs to become final. */
-static void print_not_final(const json_t *answer, uint32_t members) {
+static void show_print_not_final(const json_t *answer, uint32_t members) {
     const json_t *shares = json_object_get(answer, "signed");
-    print_belief(json_object_get(answer, "provisional"), members);
+    show_print_belief(json_object_get(answer, "provisional"), members);
     (void)printf("  The current threshold is %s; the newest certified height is %lld.\n",
                  reply_text(answer, "threshold", "?"), reply_whole(answer, "certified_height"));
     (void)printf("  Signed by %lld of %lld members with", reply_whole(shares, "heads"),
                  reply_whole(shares, "members"));
     screen_print_percent(stdout, json_number_value(json_object_get(shares, "weight")));
     (void)printf(" of the weight; %lld members are needed.\n", reply_whole(shares, "needed"));
-    print_missing(json_object_get(answer, "missing"));
+    show_print_missing(json_object_get(answer, "missing"));
 }
 
 /* A refusal may carry a provisional answer, which is shown too. */
@@ -252,12 +252,12 @@ static int explain_refusal(const struct invocation *invocation, const struct rep
         reply_print(reply->json);
         return COMMAND_REFUSED;
     }
-    if (has_answer) print_not_final(reply->json, members);
+    if (has_answer) show_print_not_final(reply->json, members);
     return client_refuse(invocation, reply);
 }
 
-static int show_one(const struct invocation *invocation, struct client *client, const char *question,
-                    const char *how) {
+static int show_one_question(const struct invocation *invocation, struct client *client, const char *question,
+                             const char *how) {
     char path[128];
     struct reply reply;
     struct config_detail detail;
@@ -272,7 +272,7 @@ static int show_one(const struct invocation *invocation, struct client *client, 
     } else if (invocation->json) {
         reply_print(reply.json);
     } else {
-        print_belief(reply.json, members);
+        show_print_belief(reply.json, members);
     }
     reply_free(&reply);
     return code;
@@ -305,7 +305,7 @@ static bool has_filter(const struct invocation *invocation) {
     return false;
 }
 
-static int run(const struct invocation *invocation) {
+static int show_run(const struct invocation *invocation) {
     static const char *const reads[] = {"local", "committed", "final", NULL};
     char question[QUESTION_TEXT_BYTES];
     const char *how;
@@ -323,7 +323,7 @@ static int run(const struct invocation *invocation) {
         code = command_misuse(invocation, "--read needs a QUESTION; the list always shows what is committed");
     if (code == COMMAND_DONE) code = client_open(invocation, invocation->arguments[0], false, &client);
     if (code != COMMAND_DONE) return code;
-    code = one ? show_one(invocation, client, question, how) : questions_show(invocation, client, &filter);
+    code = one ? show_one_question(invocation, client, question, how) : questions_show(invocation, client, &filter);
     client_close(client);
     return code;
 }
@@ -341,5 +341,5 @@ const struct command command_show = {
     .arguments_max = 2,
     .json = true,
     .remote = true,
-    .run = run,
+    .run = show_run,
 };

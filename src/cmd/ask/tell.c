@@ -32,7 +32,7 @@ static const struct option_spec options[] = {
     {0},
 };
 
-static json_t *tell_of(const struct invocation *invocation, const char *question) {
+static json_t *tell_request_body(const struct invocation *invocation, const char *question) {
     json_t *tell = json_object();
     evidence_set_text(tell, "question", question);
     evidence_set_text(tell, "observation", option_text(invocation, OPTION_OBSERVATION, NULL));
@@ -63,7 +63,7 @@ static int name_reading(struct client *client, json_t *tell) {
     return COMMAND_DONE;
 }
 
-static int post(const struct invocation *invocation, json_t *tell, const char *ack) {
+static int tell_post(const struct invocation *invocation, json_t *tell, const char *ack) {
     char path[64];
     struct client *client;
     struct reply reply;
@@ -81,7 +81,7 @@ static int post(const struct invocation *invocation, json_t *tell, const char *a
 }
 
 /* Requires exactly one measure of strength, or a value. */
-static int judge(const struct invocation *invocation) {
+static int tell_check_options(const struct invocation *invocation) {
     int ways = option_given(invocation, OPTION_LLR) + option_given(invocation, OPTION_LOGLIK) +
                option_given(invocation, OPTION_PROBABILITY) + option_given(invocation, OPTION_VALUE);
     if (ways != 1)
@@ -93,19 +93,19 @@ static int judge(const struct invocation *invocation) {
     return COMMAND_DONE;
 }
 
-static int run(const struct invocation *invocation) {
+static int tell_run(const struct invocation *invocation) {
     char question[QUESTION_TEXT_BYTES];
     const char *ack;
     struct config_detail detail;
-    int code = judge(invocation);
+    int code = tell_check_options(invocation);
     if (code == COMMAND_DONE) code = question_parse(invocation, invocation->arguments[1], question);
     if (code == COMMAND_DONE) code = option_word(invocation, OPTION_ACK, evidence_acks, "local", &ack);
     if (code != COMMAND_DONE) return code;
-    json_t *tell = tell_of(invocation, question);
+    json_t *tell = tell_request_body(invocation, question);
     const char *content = option_text(invocation, OPTION_CONTENT, NULL);
     enum status status = content != NULL ? evidence_set_content(tell, content, &detail) : STATUS_OK;
     if (status == STATUS_OK) {
-        code = post(invocation, tell, ack);
+        code = tell_post(invocation, tell, ack);
     } else {
         code = command_refuse(invocation, status_name(status), "%s", detail.text);
     }
@@ -123,5 +123,5 @@ const struct command command_tell = {
     .arguments_max = 2,
     .json = true,
     .remote = true,
-    .run = run,
+    .run = tell_run,
 };

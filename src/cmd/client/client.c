@@ -219,7 +219,7 @@ static void set_request(struct client *client, struct slice body) {
     }
 }
 
-static void explain(const struct client *client, CURLcode code, struct config_detail *ret_detail) {
+static void client_explain_failure(const struct client *client, CURLcode code, struct config_detail *ret_detail) {
     const struct node_config *config = &client->config;
     bool is_founder = genesis_has(&config->genesis, config->member);
     const char *name = is_founder ? config->genesis.member_names[config->member] : "this member";
@@ -255,7 +255,7 @@ enum status client_call(struct client *client, const char *path, struct slice bo
     free(url);
     if (code != CURLE_OK) {
         free(reply.text);
-        explain(client, code, ret_detail);
+        client_explain_failure(client, code, ret_detail);
         return STATUS_UNAVAILABLE;
     }
     (void)curl_easy_getinfo(client->curl, CURLINFO_RESPONSE_CODE, &reply.status);
@@ -323,7 +323,7 @@ void reply_print(const json_t *json) {
     (void)putchar('\n');
 }
 
-static int take_member(struct client *client) {
+static int client_take_member(struct client *client) {
     struct config_detail detail;
     struct reply reply = {0};
     int code = client_get(client, "/v1/genesis", &reply);
@@ -341,7 +341,7 @@ static int take_member(struct client *client) {
 
 int client_meet(struct client *client) {
     if (!client->is_url || client->has_met) return COMMAND_DONE;
-    int code = take_member(client);
+    int code = client_take_member(client);
     client->has_met = code == COMMAND_DONE;
     return code;
 }

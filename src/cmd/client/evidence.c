@@ -107,7 +107,8 @@ int evidence_print_accepted(const struct invocation *invocation, const struct re
     return enough ? COMMAND_DONE : COMMAND_REFUSED;
 }
 
-static int say(const struct invocation *invocation, const char *route, uint32_t option_ack, json_t *object) {
+static int evidence_post_item(const struct invocation *invocation, const char *route, uint32_t option_ack,
+                              json_t *object) {
     char question[QUESTION_TEXT_BYTES];
     char path[64];
     const char *ack;
@@ -129,7 +130,7 @@ static int say(const struct invocation *invocation, const char *route, uint32_t 
 }
 
 int evidence_say(const struct invocation *invocation, const char *route, uint32_t option_ack, json_t *object) {
-    int code = say(invocation, route, option_ack, object);
+    int code = evidence_post_item(invocation, route, option_ack, object);
     json_decref(object);
     return code;
 }

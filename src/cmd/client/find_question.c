@@ -8,11 +8,11 @@
 #include "exchange/subject.h"
 
 /* How well a text matches a question; only the best matches count. */
-enum fit { FIT_NONE, FIT_PART, FIT_TITLE, FIT_ID, FITS }; /* the title, or the subject */
+enum question_match { FIT_NONE, FIT_PART, FIT_TITLE, FIT_ID, FITS }; /* the title, or the subject */
 
 enum { NAMED_MAX = 5, LINE_BYTES = 160, LIMIT = 1000 };
 
-struct search {
+struct question_search {
     const char *text;
     struct subject subject;
     uint64_t counts[FITS];
@@ -20,17 +20,17 @@ struct search {
     char named[FITS][NAMED_MAX][LINE_BYTES]; /* the first few */
 };
 
-static enum fit fit_of(const struct search *search, const char *id, const json_t *belief) {
+static enum question_match fit_of(const struct question_search *search, const char *id, const json_t *belief) {
     if (strncasecmp(id, search->text, strlen(search->text)) == 0) return FIT_ID;
     bool is_title = strcasecmp(reply_text(belief, "title", ""), search->text) == 0;
     return is_title || strcasecmp(reply_text(belief, "subject", ""), search->subject.text) == 0 ? FIT_TITLE
                                                                                                 : FIT_PART;
 }
 
-static void take(struct search *search, const json_t *belief) {
+static void question_search_consider(struct question_search *search, const json_t *belief) {
     char title[LINE_BYTES];
     const char *id = reply_text(belief, "question", "");
-    enum fit fit = fit_of(search, id, belief);
+    enum question_match fit = fit_of(search, id, belief);
     uint64_t count = search->counts[fit]++;
     if (count == 0) (void)snprintf(search->found[fit], QUESTION_TEXT_BYTES, "%s", id);
     if (count >= NAMED_MAX) return;
@@ -38,7 +38,7 @@ static void take(struct search *search, const json_t *belief) {
     (void)snprintf(search->named[fit][count], LINE_BYTES, "%.12s  %.140s", id, title);
 }
 
-static int collect(struct client *client, struct search *search) {
+static int question_search_collect(struct client *client, struct question_search *search) {
     char text[3 * TITLE_BYTES_MAX + 1], cursor[64] = "", path[sizeof text + 160];
     path_escape(search->text, text);
     for (;;) {
@@ -48,14 +48,16 @@ static int collect(struct client *client, struct search *search) {
         int code = client_get(client, path, &reply);
         if (code != COMMAND_DONE) return code;
         const json_t *questions = json_object_get(reply.json, "questions");
-        for (size_t i = 0; i < json_array_size(questions); i++) take(search, json_array_get(questions, i));
+        for (size_t i = 0; i < json_array_size(questions); i++)
+            question_search_consider(search, json_array_get(questions, i));
         (void)snprintf(cursor, sizeof cursor, "%s", reply_text(reply.json, "next", ""));
         reply_free(&reply);
         if (cursor[0] == '\0') return COMMAND_DONE;
     }
 }
 
-static int refuse_several(const struct invocation *invocation, const struct search *search, enum fit fit) {
+static int refuse_several(const struct invocation *invocation, const struct question_search *search,
+                          enum question_match fit) {
     char list[NAMED_MAX * (LINE_BYTES + 4)] = "";
     for (uint64_t i = 0; i < NAMED_MAX && i < search->counts[fit]; i++) {
         size_t bytes = strlen(list);
@@ -67,19 +69,19 @@ static int refuse_several(const struct invocation *invocation, const struct sear
 }
 
 int find_question(const struct invocation *invocation, const char *text, char ret_question[QUESTION_TEXT_BYTES]) {
-    static struct search search;
+    static struct question_search search;
     struct client *client;
     size_t bytes = strlen(text);
     if (bytes == 0 || bytes > TITLE_BYTES_MAX)
         return command_misuse(invocation, "give the question's id, the start of its id, its title or its subject");
     int code = client_open(invocation, invocation->arguments[0], false, &client);
     if (code != COMMAND_DONE) return code;
-    search = (struct search){.text = text};
+    search = (struct question_search){.text = text};
     subject_of(slice_of_text(text), &search.subject);
-    code = collect(client, &search);
+    code = question_search_collect(client, &search);
     client_close(client);
     if (code != COMMAND_DONE) return code;
-    for (enum fit fit = FITS - 1; fit > FIT_NONE; fit--) {
+    for (enum question_match fit = FITS - 1; fit > FIT_NONE; fit--) {
         if (search.counts[fit] == 0) continue;
         if (search.counts[fit] > 1) return refuse_several(invocation, &search, fit);
         memcpy(ret_question, search.found[fit], QUESTION_TEXT_BYTES);

@@ -8,7 +8,7 @@
 
 enum { STATUS_CODE_NOT_FOUND = 404, STATUS_CODE_OK = 200 };
 
-static int take(struct succession *succession, struct slice bytes) {
+static int succession_take_handover(struct succession *succession, struct slice bytes) {
     struct roster *roster = &succession->roster;
     enum status status = handover_read(bytes, &succession->handover);
     if (status == STATUS_OK) status = handover_verify(&succession->handover, &succession->chain, roster, roster);
@@ -23,7 +23,7 @@ static int take(struct succession *succession, struct slice bytes) {
 }
 
 /* Fetches the next handover; sets `ret_is_last` if there is none. */
-static int fetch(struct succession *succession, bool *ret_is_last) {
+static int succession_fetch_next(struct succession *succession, bool *ret_is_last) {
     struct config_detail detail;
     struct reply reply;
     char path[64];
@@ -33,7 +33,7 @@ static int fetch(struct succession *succession, bool *ret_is_last) {
     int code = COMMAND_DONE;
     *ret_is_last = reply.status == STATUS_CODE_NOT_FOUND;
     if (reply.status == STATUS_CODE_OK)
-        code = take(succession, slice_of(reply.text, reply.bytes));
+        code = succession_take_handover(succession, slice_of(reply.text, reply.bytes));
     else if (!*ret_is_last)
         code = client_refuse(succession->invocation, &reply);
     reply_free(&reply);
@@ -58,6 +58,6 @@ static int check_chain(const struct succession *succession) {
 int succession_follow(struct succession *succession) {
     bool is_last = false;
     int code = check_chain(succession);
-    while (code == COMMAND_DONE && !is_last) code = fetch(succession, &is_last);
+    while (code == COMMAND_DONE && !is_last) code = succession_fetch_next(succession, &is_last);
     return code;
 }

@@ -39,7 +39,7 @@ static bool take_last(struct slice *text, struct slice *ret_part) {
     return true;
 }
 
-static bool copy_text(struct slice part, char *ret_text, size_t capacity) {
+static bool card_copy_text(struct slice part, char *ret_text, size_t capacity) {
     if (part.bytes == 0 || part.bytes >= capacity || memchr(part.data, 0, part.bytes) != NULL) return false;
     memcpy(ret_text, part.data, part.bytes);
     ret_text[part.bytes] = '\0';
@@ -47,7 +47,7 @@ static bool copy_text(struct slice part, char *ret_text, size_t capacity) {
 }
 
 /* `word` begins with the prefix. */
-static bool take_word(struct slice word, struct card *ret_card) {
+static bool card_take_word(struct slice word, struct card *ret_card) {
     uint8_t tail[KEY_BYTES + CHECK_BYTES], check[CHECK_BYTES];
     char host[CONFIG_ADDRESS_BYTES];
     uint16_t port;
@@ -57,8 +57,8 @@ static bool take_word(struct slice word, struct card *ret_card) {
     if (memcmp(check, tail + KEY_BYTES, CHECK_BYTES) != 0 || !take_last(&rest, &address)) return false;
     struct slice name = slice_of(rest.data + PREFIX_BYTES, rest.bytes - PREFIX_BYTES);
     memcpy(ret_card->key, tail, KEY_BYTES);
-    return note_name_valid(name) && copy_text(name, ret_card->name, sizeof ret_card->name) &&
-           copy_text(address, ret_card->address, sizeof ret_card->address) &&
+    return note_name_valid(name) && card_copy_text(name, ret_card->name, sizeof ret_card->name) &&
+           card_copy_text(address, ret_card->address, sizeof ret_card->address) &&
            config_address_split(ret_card->address, host, &port) == STATUS_OK;
 }
 
@@ -78,7 +78,7 @@ enum status card_next(struct slice *text, struct card *ret_card, struct config_d
     /* Drop trailing punctuation, such as a full stop or a quote. */
     while (word.bytes > PREFIX_BYTES && !is_hex(word.data[word.bytes - 1])) word.bytes--;
     struct card card = {0};
-    if (take_word(word, &card)) {
+    if (card_take_word(word, &card)) {
         *ret_card = card;
         return STATUS_OK;
     }

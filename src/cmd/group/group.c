@@ -16,8 +16,8 @@
 /* A whole day's chat. */
 enum { PASTE_BYTES_MAX = 1 << 20 };
 
-static int tell(const struct invocation *invocation, const struct group_file *group, const char *next,
-                const char *what) {
+static int group_print(const struct invocation *invocation, const struct group_file *group, const char *next,
+                       const char *what) {
     if (invocation->json) {
         json_t *json = group_about_json(group);
         command_print_json(json, 0);
@@ -135,7 +135,7 @@ static int name_group(struct founding *founding) {
     return COMMAND_DONE;
 }
 
-static int write_group(struct founding *founding, uint32_t vacant) {
+static int group_write_founded(struct founding *founding, uint32_t vacant) {
     struct genesis *genesis = &founding->group.genesis;
     struct config_detail detail;
     genesis->created_us = command_wall_us();
@@ -151,12 +151,12 @@ static int write_group(struct founding *founding, uint32_t vacant) {
     roster_of(genesis, &founding->group.roster);
     status = group_file_write(founding->invocation->arguments[0], &founding->group, &detail);
     if (status != STATUS_OK) return command_refuse(founding->invocation, status_name(status), "%s", detail.text);
-    return tell(founding->invocation, &founding->group,
-                "send %s to all members; each runs: credimus member join DIR FILE\n",
-                founding->invocation->arguments[0]);
+    return group_print(founding->invocation, &founding->group,
+                       "send %s to all members; each runs: credimus member join DIR FILE\n",
+                       founding->invocation->arguments[0]);
 }
 
-static int found(struct founding *founding) {
+static int group_found(struct founding *founding) {
     const struct invocation *invocation = founding->invocation;
     uint64_t vacant;
     struct stat about;
@@ -181,14 +181,14 @@ static int found(struct founding *founding) {
                               founding->count == 1 ? "line was" : "lines were");
     uint32_t room = MEMBERS_MAX - founding->count;
     code = option_number(invocation, OPTION_VACANT, 0, room, num_min_size(founding->count, room), &vacant);
-    return code == COMMAND_DONE ? write_group(founding, (uint32_t)vacant) : code;
+    return code == COMMAND_DONE ? group_write_founded(founding, (uint32_t)vacant) : code;
 }
 
-static int run_new(const struct invocation *invocation) {
+static int group_run_new(const struct invocation *invocation) {
     struct founding *founding = calloc(1, sizeof *founding);
     CHECK(founding != NULL);
     founding->invocation = invocation;
-    int code = found(founding);
+    int code = group_found(founding);
     free(founding);
     return code;
 }
@@ -196,7 +196,7 @@ static int run_new(const struct invocation *invocation) {
 /* --- group show --- */
 
 /* Accepts a group file, a genesis or a member's directory. */
-static int run_show(const struct invocation *invocation) {
+static int group_run_show(const struct invocation *invocation) {
     char path[CONFIG_PATH_BYTES];
     struct config_detail detail;
     struct group_file *group;
@@ -207,14 +207,14 @@ static int run_show(const struct invocation *invocation) {
         return command_misuse(invocation, "the directory path is too long");
     enum status status = group_file_load(is_directory ? path : where, &group, &detail);
     if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
-    int code = tell(invocation, group, NULL, NULL);
+    int code = group_print(invocation, group, NULL, NULL);
     group_file_free(group);
     return code;
 }
 
 /* --- group save --- */
 
-struct saving {
+struct group_saving {
     struct succession succession;
     struct group_file group;
     char text[HANDOVER_FILE_BYTES_MAX];
@@ -222,7 +222,7 @@ struct saving {
 };
 
 /* Addresses come from the member's configuration, and from what its peers announced when they connected. */
-static int take_addresses(struct saving *saving) {
+static int group_take_addresses(struct group_saving *saving) {
     struct reply reply;
     const struct node_config *config = client_config(saving->succession.client);
     struct group_file *group = &saving->group;
@@ -242,7 +242,7 @@ static int take_addresses(struct saving *saving) {
     return COMMAND_DONE;
 }
 
-static int save(struct saving *saving) {
+static int group_save(struct group_saving *saving) {
     const struct invocation *invocation = saving->succession.invocation;
     struct config_detail detail;
     struct group_file *group = &saving->group;
@@ -258,21 +258,21 @@ static int save(struct saving *saving) {
     if (code != COMMAND_DONE) return code;
     group->roster = saving->succession.roster;
     group->handovers = saving->text;
-    code = take_addresses(saving);
+    code = group_take_addresses(saving);
     if (code != COMMAND_DONE) return code;
     enum status status = group_file_write(invocation->arguments[1], group, &detail);
     if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
-    return tell(invocation, group, "send %s to the new member, who runs: credimus member join DIR FILE\n",
-                invocation->arguments[1]);
+    return group_print(invocation, group, "send %s to the new member, who runs: credimus member join DIR FILE\n",
+                       invocation->arguments[1]);
 }
 
-static int run_save(const struct invocation *invocation) {
-    struct saving *saving = calloc(1, sizeof *saving);
+static int group_run_save(const struct invocation *invocation) {
+    struct group_saving *saving = calloc(1, sizeof *saving);
     CHECK(saving != NULL);
     saving->succession.invocation = invocation;
     int code = client_open(invocation, invocation->arguments[0], false, &saving->succession.client);
     if (code == COMMAND_DONE) code = client_meet(saving->succession.client);
-    if (code == COMMAND_DONE) code = save(saving);
+    if (code == COMMAND_DONE) code = group_save(saving);
     client_close(saving->succession.client);
     free(saving);
     return code;
@@ -290,7 +290,7 @@ const struct command command_group_new = {
     .arguments_min = 1,
     .arguments_max = COMMAND_ARGUMENTS_MAX,
     .json = true,
-    .run = run_new,
+    .run = group_run_new,
 };
 
 const struct command command_group_show = {
@@ -301,7 +301,7 @@ const struct command command_group_show = {
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
-    .run = run_show,
+    .run = group_run_show,
 };
 
 const struct command command_group_save = {
@@ -313,5 +313,5 @@ const struct command command_group_save = {
     .arguments_max = 2,
     .json = true,
     .remote = true,
-    .run = run_save,
+    .run = group_run_save,
 };

@@ -29,12 +29,12 @@ struct newcomer {
     char api[CONFIG_ADDRESS_BYTES];
 };
 
-static int fail(const struct invocation *invocation, enum status status, const struct config_detail *detail) {
+static int joining_fail(const struct invocation *invocation, enum status status, const struct config_detail *detail) {
     return command_refuse(invocation, status_name(status), "%s", detail->text);
 }
 
 /* The path of a file of the member's directory. */
-static int path_of(const struct invocation *invocation, const char *name, char ret_path[CONFIG_PATH_BYTES]) {
+static int joining_path_of(const struct invocation *invocation, const char *name, char ret_path[CONFIG_PATH_BYTES]) {
     if (config_path(invocation->arguments[0], name, ret_path, CONFIG_PATH_BYTES) == STATUS_OK) return COMMAND_DONE;
     return command_misuse(invocation, "the directory path is too long");
 }
@@ -61,7 +61,7 @@ static struct slice last_part(const char *path) {
     return slice_of(path + from, bytes - from);
 }
 
-static int take_name(const struct invocation *invocation, char ret_name[MEMBER_NAME_BYTES_MAX + 1]) {
+static int joining_take_name(const struct invocation *invocation, char ret_name[MEMBER_NAME_BYTES_MAX + 1]) {
     const char *given = option_text(invocation, OPTION_NAME, NULL);
     struct slice name = given != NULL ? slice_of_text(given) : last_part(invocation->arguments[0]);
     bool is_dots = given == NULL && name.data[0] == '.';
@@ -85,8 +85,8 @@ static enum status complete_address(const char *text, char ret_address[CONFIG_AD
     return config_address_split(ret_address, host, ret_port);
 }
 
-static int take_address(const struct invocation *invocation, char ret_address[CONFIG_ADDRESS_BYTES],
-                        uint16_t *ret_port) {
+static int joining_take_address(const struct invocation *invocation, char ret_address[CONFIG_ADDRESS_BYTES],
+                                uint16_t *ret_port) {
     const char *text = option_text(invocation, OPTION_ADDRESS, NULL);
     if (text == NULL)
         return command_misuse(
@@ -96,8 +96,8 @@ static int take_address(const struct invocation *invocation, char ret_address[CO
     return command_misuse(invocation, "\"%.80s\" is not an address like alpha.example or 192.0.2.1:7100", text);
 }
 
-static int take_own(const struct invocation *invocation, uint32_t option, const char *otherwise,
-                    char ret_address[CONFIG_ADDRESS_BYTES]) {
+static int joining_take_own(const struct invocation *invocation, uint32_t option, const char *otherwise,
+                            char ret_address[CONFIG_ADDRESS_BYTES]) {
     char host[CONFIG_ADDRESS_BYTES];
     uint16_t port;
     const char *text = option_text(invocation, option, otherwise);
@@ -108,25 +108,25 @@ static int take_own(const struct invocation *invocation, uint32_t option, const 
     return COMMAND_DONE;
 }
 
-static int take_newcomer(const struct invocation *invocation, struct newcomer *newcomer) {
+static int joining_take_newcomer(const struct invocation *invocation, struct newcomer *newcomer) {
     char listen[32], api[32];
     uint16_t port = 0;
-    int code = take_name(invocation, newcomer->card.name);
-    if (code == COMMAND_DONE) code = take_address(invocation, newcomer->card.address, &port);
+    int code = joining_take_name(invocation, newcomer->card.name);
+    if (code == COMMAND_DONE) code = joining_take_address(invocation, newcomer->card.address, &port);
     if (code != COMMAND_DONE) return code;
     bool is_ip6 = newcomer->card.address[0] == '[';
     unsigned api_port = port <= UINT16_MAX - TESTNET_API_PORT_OFFSET ? port + TESTNET_API_PORT_OFFSET
                                                                      : port - TESTNET_API_PORT_OFFSET;
     (void)snprintf(listen, sizeof listen, is_ip6 ? "[::]:%u" : "0.0.0.0:%u", port);
     (void)snprintf(api, sizeof api, "127.0.0.1:%u", api_port);
-    code = take_own(invocation, OPTION_LISTEN, listen, newcomer->listen);
-    return code == COMMAND_DONE ? take_own(invocation, OPTION_API, api, newcomer->api) : code;
+    code = joining_take_own(invocation, OPTION_LISTEN, listen, newcomer->listen);
+    return code == COMMAND_DONE ? joining_take_own(invocation, OPTION_API, api, newcomer->api) : code;
 }
 
-static int make_directory(const struct invocation *invocation) {
+static int joining_make_directory(const struct invocation *invocation) {
     char path[CONFIG_PATH_BYTES];
     const char *directory = invocation->arguments[0];
-    int code = path_of(invocation, KEY_FILE, path);
+    int code = joining_path_of(invocation, KEY_FILE, path);
     if (code != COMMAND_DONE) return code;
     if (mkdir(directory, 0700) != 0 && errno != EEXIST)
         return command_refuse(invocation, status_name(STATUS_IO), "%s cannot be created: %s", directory,
@@ -157,16 +157,16 @@ static int print_card(const struct invocation *invocation, const struct card *ca
 static int make_newcomer(const struct invocation *invocation, struct newcomer *newcomer) {
     char joining[CONFIG_PATH_BYTES], token[CONFIG_PATH_BYTES], key[CONFIG_PATH_BYTES];
     struct config_detail detail;
-    int code = path_of(invocation, JOINING_FILE, joining);
-    if (code == COMMAND_DONE) code = path_of(invocation, TOKEN_FILE, token);
-    if (code == COMMAND_DONE) code = path_of(invocation, KEY_FILE, key);
+    int code = joining_path_of(invocation, JOINING_FILE, joining);
+    if (code == COMMAND_DONE) code = joining_path_of(invocation, TOKEN_FILE, token);
+    if (code == COMMAND_DONE) code = joining_path_of(invocation, KEY_FILE, key);
     if (code != COMMAND_DONE) return code;
     (void)unlink(joining);
     enum status status = write_newcomer(newcomer, joining, &detail);
     if (status == STATUS_OK) status = token_create(token, &detail);
     if (status == STATUS_CONFLICT) status = STATUS_OK; /* somebody's own */
     if (status == STATUS_OK) status = key_create(key, newcomer->card.key, &detail);
-    if (status != STATUS_OK) return fail(invocation, status, &detail);
+    if (status != STATUS_OK) return joining_fail(invocation, status, &detail);
     if (!invocation->json)
         (void)fprintf(stderr,
                       "Created %s; keep this directory private. "
@@ -175,17 +175,17 @@ static int make_newcomer(const struct invocation *invocation, struct newcomer *n
     return print_card(invocation, &newcomer->card);
 }
 
-static int run_new(const struct invocation *invocation) {
+static int joining_run_new(const struct invocation *invocation) {
     struct newcomer newcomer = {0};
-    int code = take_newcomer(invocation, &newcomer);
-    if (code == COMMAND_DONE) code = make_directory(invocation);
+    int code = joining_take_newcomer(invocation, &newcomer);
+    if (code == COMMAND_DONE) code = joining_make_directory(invocation);
     return code == COMMAND_DONE ? make_newcomer(invocation, &newcomer) : code;
 }
 
 /* --- member card --- */
 
-static enum status take_text(const json_t *json, const char *name, const char *path, char *ret_text, size_t capacity,
-                             struct config_detail *ret_detail) {
+static enum status joining_take_text(const json_t *json, const char *name, const char *path, char *ret_text,
+                                     size_t capacity, struct config_detail *ret_detail) {
     const char *text = json_string_value(json_object_get(json, name));
     if (text != NULL && strlen(text) < capacity) {
         (void)snprintf(ret_text, capacity, "%s", text);
@@ -203,9 +203,10 @@ static enum status read_newcomer(const char *path, struct newcomer *newcomer, st
     json_t *json;
     TRY(json_file_load(path, JOINING_BYTES_MAX, &json, ret_detail));
     char *const addresses[] = {newcomer->card.address, newcomer->listen, newcomer->api};
-    enum status status = take_text(json, "name", path, newcomer->card.name, sizeof newcomer->card.name, ret_detail);
+    enum status status =
+        joining_take_text(json, "name", path, newcomer->card.name, sizeof newcomer->card.name, ret_detail);
     for (size_t i = 0; status == STATUS_OK && i < 3; i++) {
-        status = take_text(json, names[i], path, addresses[i], CONFIG_ADDRESS_BYTES, ret_detail);
+        status = joining_take_text(json, names[i], path, addresses[i], CONFIG_ADDRESS_BYTES, ret_detail);
         if (status != STATUS_OK || config_address_split(addresses[i], host, &port) == STATUS_OK) continue;
         config_detail_set(ret_detail, "%s: \"%s\" is not an address like 192.0.2.1:7100", path, names[i]);
         status = STATUS_BAD_FORMAT;
@@ -219,7 +220,7 @@ static int load_newcomer(const struct invocation *invocation, struct newcomer *n
     char path[CONFIG_PATH_BYTES];
     uint8_t secret[SECRET_BYTES];
     struct config_detail detail;
-    int code = path_of(invocation, KEY_FILE, path);
+    int code = joining_path_of(invocation, KEY_FILE, path);
     if (code != COMMAND_DONE) return code;
     enum status status = key_load(path, secret, newcomer->card.key, &detail);
     crypto_wipe(secret, sizeof secret);
@@ -230,14 +231,14 @@ static int load_newcomer(const struct invocation *invocation, struct newcomer *n
         return command_refuse(invocation, status_name(status),
                               "there is no member in %s; create one: credimus member new %s --address HOST",
                               invocation->arguments[0], invocation->arguments[0]);
-    if (status == STATUS_OK) code = path_of(invocation, JOINING_FILE, path);
+    if (status == STATUS_OK) code = joining_path_of(invocation, JOINING_FILE, path);
     if (status == STATUS_OK && code == COMMAND_DONE) status = read_newcomer(path, newcomer, &detail);
     if (status == STATUS_NOT_FOUND)
         return command_refuse(invocation, status_name(status),
                               "%s was not created by `credimus member new`, so its public address is unknown; "
                               "`credimus key show` prints its key",
                               invocation->arguments[0]);
-    return status == STATUS_OK ? code : fail(invocation, status, &detail);
+    return status == STATUS_OK ? code : joining_fail(invocation, status, &detail);
 }
 
 static int run_card(const struct invocation *invocation) {
@@ -255,7 +256,7 @@ struct joining {
     struct node_config config;
 };
 
-static int find_place(struct joining *joining) {
+static int joining_find_place(struct joining *joining) {
     const struct roster *roster = &joining->group->roster;
     char card[CARD_BYTES];
     for (uint32_t i = 0; i < roster->members; i++) {
@@ -274,17 +275,17 @@ static int find_place(struct joining *joining) {
 }
 
 /* Without a config.json, existing files are left over from a failed attempt. */
-static int write_group(const struct joining *joining) {
+static int joining_write_group(const struct joining *joining) {
     const struct invocation *invocation = joining->invocation;
     char path[CONFIG_PATH_BYTES];
     struct config_detail detail;
-    int code = path_of(invocation, GENESIS_FILE, path);
+    int code = joining_path_of(invocation, GENESIS_FILE, path);
     if (code != COMMAND_DONE) return code;
     (void)unlink(path);
     enum status status = genesis_write(path, &joining->group->genesis, &detail);
-    if (status != STATUS_OK) return fail(invocation, status, &detail);
+    if (status != STATUS_OK) return joining_fail(invocation, status, &detail);
     if (joining->group->handovers == NULL) return COMMAND_DONE;
-    code = path_of(invocation, HANDOVERS_FILE, path);
+    code = joining_path_of(invocation, HANDOVERS_FILE, path);
     return code == COMMAND_DONE ? output_write(invocation, path, slice_of_text(joining->group->handovers)) : code;
 }
 
@@ -299,10 +300,10 @@ static int write_config(struct joining *joining) {
     memcpy(config->peers, joining->group->addresses, sizeof config->peers);
     (void)snprintf(config->peers[config->member], CONFIG_ADDRESS_BYTES, "%s", joining->newcomer.card.address);
     enum status status = node_config_write(config, &detail);
-    return status == STATUS_OK ? COMMAND_DONE : fail(joining->invocation, status, &detail);
+    return status == STATUS_OK ? COMMAND_DONE : joining_fail(joining->invocation, status, &detail);
 }
 
-static int tell(const struct joining *joining) {
+static int joining_print(const struct joining *joining) {
     const struct invocation *invocation = joining->invocation;
     if (invocation->json) {
         json_t *json = group_about_json(joining->group);
@@ -319,12 +320,12 @@ static int tell(const struct joining *joining) {
     return COMMAND_DONE;
 }
 
-static int join(struct joining *joining) {
+static int joining_join(struct joining *joining) {
     const struct invocation *invocation = joining->invocation;
     char path[CONFIG_PATH_BYTES];
     struct config_detail detail;
     int code = load_newcomer(invocation, &joining->newcomer);
-    if (code == COMMAND_DONE) code = path_of(invocation, CONFIG_FILE, path);
+    if (code == COMMAND_DONE) code = joining_path_of(invocation, CONFIG_FILE, path);
     if (code != COMMAND_DONE) return code;
     if (access(path, F_OK) == 0)
         return command_refuse(
@@ -332,18 +333,18 @@ static int join(struct joining *joining) {
             "%s has already joined a group (credimus group show %s); use a separate directory for each group",
             invocation->arguments[0], invocation->arguments[0]);
     enum status status = group_file_load(invocation->arguments[1], &joining->group, &detail);
-    if (status != STATUS_OK) return fail(invocation, status, &detail);
-    code = find_place(joining);
-    if (code == COMMAND_DONE) code = write_group(joining);
+    if (status != STATUS_OK) return joining_fail(invocation, status, &detail);
+    code = joining_find_place(joining);
+    if (code == COMMAND_DONE) code = joining_write_group(joining);
     if (code == COMMAND_DONE) code = write_config(joining);
-    return code == COMMAND_DONE ? tell(joining) : code;
+    return code == COMMAND_DONE ? joining_print(joining) : code;
 }
 
 static int run_join(const struct invocation *invocation) {
     struct joining *joining = calloc(1, sizeof *joining);
     CHECK(joining != NULL);
     joining->invocation = invocation;
-    int code = join(joining);
+    int code = joining_join(joining);
     group_file_free(joining->group);
     free(joining);
     return code;
@@ -360,7 +361,7 @@ const struct command command_member_new = {
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
-    .run = run_new,
+    .run = joining_run_new,
 };
 
 const struct command command_member_card = {

@@ -13,7 +13,7 @@ static int print_key(const struct invocation *invocation, const uint8_t key[KEY_
     return COMMAND_DONE;
 }
 
-static int run_new(const struct invocation *invocation) {
+static int key_run_new(const struct invocation *invocation) {
     uint8_t key[KEY_BYTES];
     struct config_detail detail;
     enum status status = key_create(invocation->arguments[0], key, &detail);
@@ -35,7 +35,7 @@ static enum status make_next(const char *directory, uint8_t ret_key[KEY_BYTES], 
     return key_create(path, ret_key, ret_detail);
 }
 
-static int run_next(const struct invocation *invocation) {
+static int key_run_next(const struct invocation *invocation) {
     uint8_t key[KEY_BYTES];
     struct config_detail detail;
     enum status status = make_next(invocation->arguments[0], key, &detail);
@@ -44,7 +44,7 @@ static int run_next(const struct invocation *invocation) {
     return print_key(invocation, key);
 }
 
-static int run_show(const struct invocation *invocation) {
+static int key_run_show(const struct invocation *invocation) {
     uint8_t secret[SECRET_BYTES];
     uint8_t key[KEY_BYTES];
     struct config_detail detail;
@@ -62,7 +62,7 @@ const struct command command_key_new = {
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
-    .run = run_new,
+    .run = key_run_new,
 };
 
 const struct command command_key_next = {
@@ -76,7 +76,7 @@ const struct command command_key_next = {
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
-    .run = run_next,
+    .run = key_run_next,
 };
 
 const struct command command_key_show = {
@@ -86,5 +86,5 @@ const struct command command_key_show = {
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
-    .run = run_show,
+    .run = key_run_show,
 };

@@ -16,13 +16,13 @@ enum { NAME_COLUMNS = 20, TEXT_BYTES = 512 };
 
 static const char proposals_path[] = "/v1/proposals";
 
-static int get(struct client *client, const char *path, struct reply *ret_reply) {
+static int member_get(struct client *client, const char *path, struct reply *ret_reply) {
     return client_get(client, path, ret_reply);
 }
 
 /* --- What is proposed --- */
 
-static void print_change(const json_t *proposal) {
+static void member_print_change(const json_t *proposal) {
     static const struct {
         const char *change;
         const char *word;
@@ -46,39 +46,39 @@ static void print_change(const json_t *proposal) {
     if (strcmp(change, "add") == 0) (void)printf(" --place %lld", reply_whole(proposal, "place"));
 }
 
-static void print_names(const json_t *members) {
+static void member_print_names(const json_t *members) {
     char text[TEXT_BYTES];
     for (size_t i = 0; i < json_array_size(members); i++)
         (void)printf("%s%s", i > 0 ? ", " : "",
                      screen_cleaned(reply_text(json_array_get(members, i), "name", "?"), text, sizeof text));
 }
 
-static void print_proposal(const json_t *proposal, long long needed) {
+static void member_print_proposal(const json_t *proposal, long long needed) {
     const json_t *proposers = json_object_get(proposal, "proposers");
     (void)printf("  ");
-    print_change(proposal);
+    member_print_change(proposal);
     (void)printf("\n    %zu of the %lld votes needed, from ", json_array_size(proposers), needed);
-    print_names(proposers);
+    member_print_names(proposers);
     (void)putchar('\n');
 }
 
-static void print_proposals(const json_t *answer) {
+static void member_print_proposals(const json_t *answer) {
     const json_t *proposals = json_object_get(answer, "proposals");
     if (json_array_size(proposals) > 0) (void)printf("\nproposed in epoch %lld:\n", reply_whole(answer, "epoch"));
     for (size_t i = 0; i < json_array_size(proposals); i++)
-        print_proposal(json_array_get(proposals, i), reply_whole(answer, "needed"));
+        member_print_proposal(json_array_get(proposals, i), reply_whole(answer, "needed"));
 }
 
 /* --- member list --- */
 
-static void print_member(const json_t *member) {
+static void member_print_one(const json_t *member) {
     char text[TEXT_BYTES];
     (void)printf("%5lld  ", reply_whole(member, "member"));
     screen_print_cell(stdout, screen_cleaned(reply_text(member, "name", "?"), text, sizeof text), NAME_COLUMNS);
     (void)printf("  %s\n", screen_cleaned(reply_text(member, "key", "?"), text, sizeof text));
 }
 
-static void print_members(const json_t *answer) {
+static void member_print_all(const json_t *answer) {
     char text[TEXT_BYTES];
     const json_t *members = json_object_get(answer, "members");
     (void)printf("epoch %lld: %lld members, %lld of %lld places vacant; %lld must agree at the threshold %s\n",
@@ -87,23 +87,23 @@ static void print_members(const json_t *answer) {
                  screen_cleaned(reply_text(answer, "threshold", "?"), text, sizeof text));
     rules_print(answer, members);
     (void)printf("\n%5s  %-*s  %s\n", "PLACE", NAME_COLUMNS, "MEMBER", "KEY");
-    for (size_t i = 0; i < json_array_size(members); i++) print_member(json_array_get(members, i));
+    for (size_t i = 0; i < json_array_size(members); i++) member_print_one(json_array_get(members, i));
 }
 
-static int list(const struct invocation *invocation, struct client *client) {
+static int member_list(const struct invocation *invocation, struct client *client) {
     struct reply members;
     struct reply proposals;
-    int code = get(client, "/v1/members", &members);
+    int code = member_get(client, "/v1/members", &members);
     if (code != COMMAND_DONE) return code;
-    code = get(client, proposals_path, &proposals);
+    code = member_get(client, proposals_path, &proposals);
     if (code == COMMAND_DONE && invocation->json) {
         json_t *json = json_pack("{s:O, s:O}", "members", members.json, "proposals", proposals.json);
         CHECK(json != NULL);
         reply_print(json);
         json_decref(json);
     } else if (code == COMMAND_DONE) {
-        print_members(members.json);
-        print_proposals(proposals.json);
+        member_print_all(members.json);
+        member_print_proposals(proposals.json);
     }
     if (code == COMMAND_DONE) reply_free(&proposals);
     reply_free(&members);
@@ -114,7 +114,7 @@ static int run_list(const struct invocation *invocation) {
     struct client *client;
     int code = client_open(invocation, invocation->arguments[0], false, &client);
     if (code != COMMAND_DONE) return code;
-    code = list(invocation, client);
+    code = member_list(invocation, client);
     client_close(client);
     return code;
 }
@@ -172,7 +172,7 @@ static int draft_card(const struct invocation *invocation, const struct verb *ve
 }
 
 /* Returns COMMAND_DONE, or prints the error and returns the exit status. */
-static int draft(const struct invocation *invocation, json_t *ret_request) {
+static int member_draft_proposal(const struct invocation *invocation, json_t *ret_request) {
     const struct verb *verb = find_verb(invocation->arguments[1]);
     uint64_t place;
     if (verb == NULL)
@@ -213,7 +213,7 @@ static json_t *find_own(const json_t *answer, uint32_t self) {
 }
 
 /* `epoch` is the one that the proposal would end. */
-static void print_outcome(const json_t *answer, const json_t *own, long long epoch) {
+static void member_print_outcome(const json_t *answer, const json_t *own, long long epoch) {
     if (reply_whole(answer, "epoch") > epoch) {
         (void)printf("decided: epoch %lld has begun, with %lld members (credimus member list)\n",
                      reply_whole(answer, "epoch"), reply_whole(answer, "heads"));
@@ -224,18 +224,18 @@ static void print_outcome(const json_t *answer, const json_t *own, long long epo
         return;
     }
     (void)printf("proposed: ");
-    print_change(own);
+    member_print_change(own);
     (void)printf("\n%zu of the %lld votes needed; run the same command on %lld more of ",
                  json_array_size(json_object_get(own, "proposers")), reply_whole(answer, "needed"),
                  reply_whole(own, "missing"));
-    print_names(json_object_get(own, "others"));
+    member_print_names(json_object_get(own, "others"));
     (void)putchar('\n');
 }
 
 static int show_outcome(const struct invocation *invocation, struct client *client, const json_t *written,
                         long long epoch) {
     struct reply reply;
-    int code = get(client, proposals_path, &reply);
+    int code = member_get(client, proposals_path, &reply);
     if (code != COMMAND_DONE) return code;
     json_t *own = find_own(reply.json, client_config(client)->member);
     if (invocation->json) {
@@ -246,17 +246,18 @@ static int show_outcome(const struct invocation *invocation, struct client *clie
         reply_print(json);
         json_decref(json);
     } else {
-        print_outcome(reply.json, own, epoch);
+        member_print_outcome(reply.json, own, epoch);
     }
     reply_free(&reply);
     return COMMAND_DONE;
 }
 
 /* The proposal names the epoch that the proposer saw, and is valid in no other. */
-static int propose(const struct invocation *invocation, struct client *client, json_t *request, const char *ack) {
+static int member_propose(const struct invocation *invocation, struct client *client, json_t *request,
+                          const char *ack) {
     char path[64];
     struct reply reply;
-    int code = get(client, proposals_path, &reply);
+    int code = member_get(client, proposals_path, &reply);
     if (code != COMMAND_DONE) return code;
     long long epoch = reply_whole(reply.json, "epoch");
     reply_free(&reply);
@@ -273,12 +274,12 @@ static int run_propose(const struct invocation *invocation) {
     const char *ack;
     struct client *client;
     json_t *request = json_object();
-    int code = draft(invocation, request);
+    int code = member_draft_proposal(invocation, request);
     if (code == COMMAND_DONE) code = option_word(invocation, OPTION_ACK, evidence_acks, "committed", &ack);
     if (code == COMMAND_DONE) code = client_open(invocation, invocation->arguments[0], true, &client);
     if (code == COMMAND_DONE) {
         code = client_meet(client);
-        if (code == COMMAND_DONE) code = propose(invocation, client, request, ack);
+        if (code == COMMAND_DONE) code = member_propose(invocation, client, request, ack);
         client_close(client);
     }
     json_decref(request);

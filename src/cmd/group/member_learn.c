@@ -35,7 +35,7 @@ static uint64_t epoch_known(struct learning *learning) {
     return status == STATUS_OK ? learning->config.learned.epoch : 0;
 }
 
-static void print(const struct learning *learning, bool is_new) {
+static void member_learn_print(const struct learning *learning, bool is_new) {
     uint64_t epoch = learning->succession.roster.epoch;
     if (learning->invocation->json) {
         json_t *json = json_pack("{s:I, s:i, s:b}", "epoch", (json_int_t)epoch, "members",
@@ -53,17 +53,17 @@ static void print(const struct learning *learning, bool is_new) {
     }
 }
 
-static int keep(struct learning *learning) {
+static int member_learn_save(struct learning *learning) {
     char path[CONFIG_PATH_BYTES];
     if (config_path(learning->config.directory, HANDOVERS_FILE, path, sizeof path) != STATUS_OK)
         return command_refuse(learning->invocation, status_name(STATUS_TOO_LARGE), "the directory path is too long");
     bool is_new = learning->succession.roster.epoch > epoch_known(learning);
     int code = is_new ? output_write(learning->invocation, path, writer_slice(&learning->file)) : COMMAND_DONE;
-    if (code == COMMAND_DONE) print(learning, is_new);
+    if (code == COMMAND_DONE) member_learn_print(learning, is_new);
     return code;
 }
 
-static int learn(struct learning *learning) {
+static int member_learn_roster(struct learning *learning) {
     const struct invocation *invocation = learning->invocation;
     struct config_detail detail;
     enum status status = node_config_load_public(invocation->arguments[0], &learning->config, &detail);
@@ -79,12 +79,12 @@ static int learn(struct learning *learning) {
         client_open_url(invocation, learning->url, option_text(invocation, OPTION_TOKEN, NULL), &succession->client);
     if (code != COMMAND_DONE) return code;
     code = succession_follow(succession);
-    if (code == COMMAND_DONE) code = keep(learning);
+    if (code == COMMAND_DONE) code = member_learn_save(learning);
     client_close(succession->client);
     return code;
 }
 
-static int run(const struct invocation *invocation) {
+static int member_learn_run(const struct invocation *invocation) {
     const char *url = option_text(invocation, OPTION_URL, NULL);
     if (url == NULL)
         return command_misuse(invocation, "missing option: --url URL, the API of a member that is up to date");
@@ -92,7 +92,7 @@ static int run(const struct invocation *invocation) {
     CHECK(learning != NULL);
     learning->invocation = invocation;
     learning->url = url;
-    int code = learn(learning);
+    int code = member_learn_roster(learning);
     free(learning);
     return code;
 }
@@ -108,5 +108,5 @@ const struct command command_member_learn = {
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
-    .run = run,
+    .run = member_learn_run,
 };

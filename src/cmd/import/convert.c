@@ -82,7 +82,7 @@ static int read_with(struct work *work, const char *path, const char *what, read
                               "%s is larger than 256 MiB; split it; nothing was submitted", path);
     }
     file.progress = progress_begin(what, about.st_size > 0 ? (size_t)about.st_size : 0);
-    tokens_init(work->tokens, (struct source){read_file, &file});
+    tokens_init(work->tokens, (struct byte_source){read_file, &file});
     enum status status = read(work);
     progress_end(&file.progress);
     (void)close(file.descriptor);
@@ -119,16 +119,17 @@ static int convert_read_page(struct work *work) {
                                : convert_refuse(convert->invocation, convert->file, status, &work->tokens->blame);
 }
 
-static bool explain(void *context, struct slice id, char *ret_subject, struct report_traits *ret_traits) {
+static bool convert_recall_subject(void *context, struct slice id, char *ret_subject,
+                                   struct report_traits *ret_traits) {
     return past_thing(context, id, ret_subject, ret_traits);
 }
 
-static int read_all(struct work *work) {
+static int convert_read_all(struct work *work) {
     const struct convert *convert = work->convert;
     int code = COMMAND_DONE;
     work->reports.now_us = (uint64_t)work->now_s * 1000000;
     work->reports.widest = convert->widest;
-    work->reports.explain = explain;
+    work->reports.explain = convert_recall_subject;
     work->reports.explain_context = work->past;
     if (convert->model == NULL) {
         model_default(work->model);
@@ -198,7 +199,7 @@ static int refuse_topic(const struct work *work, const struct topic *topic) {
 }
 
 /* Unless every topic has a question, will get one, or is skipped, nothing is asked at all. */
-static int settle(struct work *work) {
+static int convert_resolve_topics(struct work *work) {
     uint64_t *counts = work->telling.tally.counts;
     for (uint32_t i = 0; i < work->topics.count; i++) {
         struct topic *topic = &work->topics.list[i];
@@ -269,7 +270,7 @@ static bool convert_finds_unknown(const struct work *work) {
 
 /* Together. */
 
-static int print_dry(const struct work *work) {
+static int convert_print_dry(const struct work *work) {
     const struct telling *telling = &work->telling;
     const uint64_t *counts = telling->tally.counts;
     uint32_t questions = telling_questions(telling);
@@ -299,7 +300,7 @@ static int convert_add_new(struct work *work) {
 }
 
 /* The member checks the evidence for existing questions before any new question is asked. */
-static int tell(struct work *work) {
+static int convert_tell_reports(struct work *work) {
     const struct convert *convert = work->convert;
     struct telling *telling = &work->telling;
     telling_plan(telling, false);
@@ -307,7 +308,7 @@ static int tell(struct work *work) {
     if (code == COMMAND_DONE && work->asks > 0) code = convert_add_new(work);
     if (code != COMMAND_DONE) return code;
     convert_sum_up(work);
-    if (convert->is_dry) return print_dry(work);
+    if (convert->is_dry) return convert_print_dry(work);
     code = telling_send(telling);
     if (code != COMMAND_DONE) return code;
     remember_things(work);
@@ -325,11 +326,11 @@ static int ask_rules(struct work *work) {
     return COMMAND_DONE;
 }
 
-static int run(struct work *work) {
+static int convert_run_steps(struct work *work) {
     const struct convert *convert = work->convert;
     work->now_s = time(NULL);
     past_forget_aged(work->past, work->now_s);
-    int code = read_all(work);
+    int code = convert_read_all(work);
     if (code != COMMAND_DONE || convert_finds_unknown(work)) return code;
     code = ask_rules(work);
     if (code != COMMAND_DONE) return code;
@@ -351,12 +352,12 @@ static int run(struct work *work) {
                                      .delivery = deliver_begin(convert->invocation, convert->client, convert->ack)};
     topics_split(&work->topics);
     code = find_questions(work);
-    if (code == COMMAND_DONE) code = settle(work);
+    if (code == COMMAND_DONE) code = convert_resolve_topics(work);
     if (code == COMMAND_DONE) code = telling_check(&work->telling);
     if (code != COMMAND_DONE) return code;
     bool is_passed_over =
         !work->reports.is_page && work->reports.count > 0 && convert_skipped(work) == work->reports.count;
-    if (!is_passed_over) return tell(work);
+    if (!is_passed_over) return convert_tell_reports(work);
     return command_refuse(
         convert->invocation, status_name(STATUS_NOT_FOUND),
         "nothing in %s matches an open question (create questions with --ask); nothing was submitted", convert->file);
@@ -389,7 +390,7 @@ int convert_page(const struct convert *convert, struct tally *tally) {
     work.model = malloc(sizeof *work.model);
     CHECK(work.tokens != NULL && work.model != NULL);
     int code = convert_open_past(convert, &work.past);
-    if (code == COMMAND_DONE) code = run(&work);
+    if (code == COMMAND_DONE) code = convert_run_steps(&work);
     if (code == COMMAND_DONE) tally_add(tally, &work.telling.tally);
     past_close(work.past);
     telling_free(&work.telling);

@@ -31,9 +31,9 @@ const struct sheet_column row_columns[ROW_FIELDS] = {
     [ROW_OBSERVED_AT] = {{"observed_at"}},
 };
 
-static enum status blame_field(const struct row *row, enum row_field field, struct blame *ret_blame,
+static enum status blame_field(const struct evidence_row *row, enum row_field field, struct blame *ret_blame,
                                enum status status, const char *format, ...) __attribute__((format(printf, 5, 6)));
-static enum status blame_field(const struct row *row, enum row_field field, struct blame *ret_blame,
+static enum status blame_field(const struct evidence_row *row, enum row_field field, struct blame *ret_blame,
                                enum status status, const char *format, ...) {
     va_list arguments;
     struct slice value = row->fields[field];
@@ -58,8 +58,8 @@ static void set_plain(json_t *json, const char *name, struct slice text) {
     free(plain);
 }
 
-static enum status spell(const struct row *row, enum row_field field, struct slice text,
-                         char ret_number[AMOUNT_BYTES_MAX + 1], struct blame *ret_blame) {
+static enum status evidence_row_spell(const struct evidence_row *row, enum row_field field, struct slice text,
+                                      char ret_number[AMOUNT_BYTES_MAX + 1], struct blame *ret_blame) {
     enum status status = amount_read(text, row->has_decimal_comma, ret_number);
     if (status == STATUS_OK) return status;
     return blame_field(row, field, ret_blame, status,
@@ -67,14 +67,15 @@ static enum status spell(const struct row *row, enum row_field field, struct sli
                                                   : "is not a valid number");
 }
 
-static enum status set_number(const struct row *row, enum row_field field, json_t *json, struct blame *ret_blame) {
+static enum status set_number(const struct evidence_row *row, enum row_field field, json_t *json,
+                              struct blame *ret_blame) {
     char number[AMOUNT_BYTES_MAX + 1];
-    TRY(spell(row, field, row->fields[field], number, ret_blame));
+    TRY(evidence_row_spell(row, field, row->fields[field], number, ret_blame));
     evidence_set_text(json, row_columns[field].names[0], number);
     return STATUS_OK;
 }
 
-static enum status set_loglik(const struct row *row, json_t *json, struct blame *ret_blame) {
+static enum status evidence_row_set_loglik(const struct evidence_row *row, json_t *json, struct blame *ret_blame) {
     struct slice rest = row->fields[ROW_LOGLIK];
     json_t *list = json_array();
     CHECK(json_object_set_new(json, "loglik", list) == 0);
@@ -82,7 +83,7 @@ static enum status set_loglik(const struct row *row, json_t *json, struct blame 
         char number[AMOUNT_BYTES_MAX + 1];
         size_t bytes = 0;
         while (bytes < rest.bytes && rest.data[bytes] != ';' && rest.data[bytes] != '|') bytes++;
-        TRY(spell(row, ROW_LOGLIK, slice_of(rest.data, bytes), number, ret_blame));
+        TRY(evidence_row_spell(row, ROW_LOGLIK, slice_of(rest.data, bytes), number, ret_blame));
         json_t *value = json_string(number);
         CHECK(json_array_append_new(list, value != NULL ? value : json_string("")) == 0);
         more = bytes < rest.bytes;
@@ -91,7 +92,7 @@ static enum status set_loglik(const struct row *row, json_t *json, struct blame 
     return STATUS_OK;
 }
 
-static enum status set_time(const struct row *row, json_t *json, struct blame *ret_blame) {
+static enum status set_time(const struct evidence_row *row, json_t *json, struct blame *ret_blame) {
     uint64_t us;
     enum status status = moment_from_text(row->fields[ROW_OBSERVED_AT], &us);
     if (status == STATUS_BAD_VALUE)
@@ -124,11 +125,11 @@ static int certainty_of(const char *number) {
     return value == 0 ? 0 : value == INT64_C(1000000000000000000) ? 1 : -1;
 }
 
-static enum status set_probability(const struct row *row, enum row_field field, struct upload_reading *reading,
-                                   json_t *json, struct blame *ret_blame) {
+static enum status set_probability(const struct evidence_row *row, enum row_field field,
+                                   struct upload_reading *reading, json_t *json, struct blame *ret_blame) {
     char number[AMOUNT_BYTES_MAX + 1];
     char rest[OTHER_BYTES];
-    TRY(spell(row, field, row->fields[field], number, ret_blame));
+    TRY(evidence_row_spell(row, field, row->fields[field], number, ret_blame));
     int certainty = certainty_of(number);
     if (certainty >= 0) {
         reading->votes++;
@@ -150,8 +151,8 @@ static uint32_t find_hypothesis(const json_t *names, struct slice word) {
 
 /* With two hypotheses the vote is sent as a probability, and the member takes the logarithm. With more it is sent as
  * the log-likelihoods of a judge who is equally likely to pick any wrong one. */
-static enum status set_word(const struct row *row, struct upload_reading *reading, const char *question, json_t *json,
-                            struct blame *ret_blame) {
+static enum status set_word(const struct evidence_row *row, struct upload_reading *reading, const char *question,
+                            json_t *json, struct blame *ret_blame) {
     char rest[OTHER_BYTES];
     const json_t *names =
         reading->hypotheses != NULL && question != NULL ? reading->hypotheses(reading->context, question) : NULL;
@@ -173,8 +174,8 @@ static enum status set_word(const struct row *row, struct upload_reading *readin
     return STATUS_OK;
 }
 
-static enum status set_vote(const struct row *row, struct upload_reading *reading, const char *question, json_t *json,
-                            struct blame *ret_blame) {
+static enum status set_vote(const struct evidence_row *row, struct upload_reading *reading, const char *question,
+                            json_t *json, struct blame *ret_blame) {
     char number[AMOUNT_BYTES_MAX + 1];
     int64_t value;
     struct slice vote = row->fields[ROW_VOTE];
@@ -184,7 +185,7 @@ static enum status set_vote(const struct row *row, struct upload_reading *readin
     return set_word(row, reading, question, json, ret_blame);
 }
 
-static enum status check_texts(const struct row *row, struct blame *ret_blame) {
+static enum status evidence_row_check_texts(const struct evidence_row *row, struct blame *ret_blame) {
     for (unsigned i = 0; i < ROW_FIELDS; i++) {
         if (!utf8_valid(row->fields[i]))
             return blame_field(row, (enum row_field)i, ret_blame, STATUS_BAD_FORMAT,
@@ -195,17 +196,17 @@ static enum status check_texts(const struct row *row, struct blame *ret_blame) {
     return STATUS_OK;
 }
 
-enum status row_put(const struct row *row, struct upload_reading *reading, struct upload *upload,
+enum status row_put(const struct evidence_row *row, struct upload_reading *reading, struct upload *upload,
                     struct blame *ret_blame) {
     const struct slice *fields = row->fields;
-    TRY(check_texts(row, ret_blame));
+    TRY(evidence_row_check_texts(row, ret_blame));
     json_t *json = json_object();
     enum status status = STATUS_OK;
     evidence_set_text(json, "question", reading->question);
     if (fields[ROW_QUESTION].bytes > 0) set_plain(json, "question", fields[ROW_QUESTION]);
     if (fields[ROW_OBSERVATION].bytes > 0) set_plain(json, "observation", fields[ROW_OBSERVATION]);
     if (fields[ROW_LLR].bytes > 0) status = set_number(row, ROW_LLR, json, ret_blame);
-    if (status == STATUS_OK && fields[ROW_LOGLIK].bytes > 0) status = set_loglik(row, json, ret_blame);
+    if (status == STATUS_OK && fields[ROW_LOGLIK].bytes > 0) status = evidence_row_set_loglik(row, json, ret_blame);
     if (status == STATUS_OK && fields[ROW_PROBABILITY].bytes > 0)
         status = set_probability(row, ROW_PROBABILITY, reading, json, ret_blame);
     bool has_value = fields[ROW_LLR].bytes + fields[ROW_LOGLIK].bytes + fields[ROW_PROBABILITY].bytes > 0;

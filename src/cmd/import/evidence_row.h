@@ -19,14 +19,14 @@ enum row_field {
 };
 extern const struct sheet_column row_columns[ROW_FIELDS];
 
-struct row {
+struct evidence_row {
     uint64_t line;
     bool has_decimal_comma;
     struct slice fields[ROW_FIELDS]; /* empty: not there */
 };
 
 /* Appends the row, or explains why not: STATUS_BAD_VALUE, STATUS_BAD_FORMAT, STATUS_TOO_LARGE, STATUS_MISSING. */
-enum status row_put(const struct row *row, struct upload_reading *reading, struct upload *upload,
+enum status row_put(const struct evidence_row *row, struct upload_reading *reading, struct upload *upload,
                     struct blame *ret_blame) MUST_USE;
 
 #endif

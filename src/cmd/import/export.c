@@ -60,7 +60,7 @@ struct export {
 
 /* Collecting. */
 
-static int get(struct export *export, const char *path, struct reply *ret_reply) {
+static int export_get(struct export *export, const char *path, struct reply *ret_reply) {
     return client_get(export->client, path, ret_reply);
 }
 
@@ -71,7 +71,7 @@ static int collect_one(struct export *export, const char *text) {
     int code = question_parse(export->invocation, text, question);
     if (code != COMMAND_DONE) return code;
     (void)snprintf(path, sizeof path, "/v1/questions/%s", question);
-    code = get(export, path, &reply);
+    code = export_get(export, path, &reply);
     if (code != COMMAND_DONE) return code;
     CHECK(json_array_append(export->beliefs, reply.json) == 0);
     reply_free(&reply);
@@ -85,7 +85,7 @@ static int collect_all(struct export *export) {
         struct reply reply;
         (void)snprintf(path, sizeof path, "/v1/questions?limit=%d%s%s", PAGE, cursor[0] != '\0' ? "&cursor=" : "",
                        cursor);
-        int code = get(export, path, &reply);
+        int code = export_get(export, path, &reply);
         if (code != COMMAND_DONE) return code;
         (void)json_array_extend(export->beliefs, json_object_get(reply.json, "questions"));
         (void)snprintf(cursor, sizeof cursor, "%s", reply_text(reply.json, "next", ""));
@@ -94,7 +94,7 @@ static int collect_all(struct export *export) {
     return COMMAND_DONE;
 }
 
-static int collect(struct export *export) {
+static int export_collect(struct export *export) {
     const struct invocation *invocation = export->invocation;
     int code = COMMAND_DONE;
     if (invocation->arguments_count == 1) return collect_all(export);
@@ -113,7 +113,7 @@ static void hex_of(struct slice bytes, char ret_hex[HEX_BYTES]) {
     ret_hex[HEX_BYTES - 1] = '\0';
 }
 
-static int keep_certificate(const struct export *export, const char *id, const struct reply *certificate) {
+static int export_keep_certificate(const struct export *export, const char *id, const struct reply *certificate) {
     char path[PATH_BYTES];
     const char *folder = option_text(export->invocation, OPTION_CERTIFICATES, NULL);
     if (folder == NULL) return COMMAND_DONE;
@@ -137,7 +137,7 @@ static int try_certificate(struct export *export, json_t *belief, bool *ret_agai
     enum status status = client_call(export->client, path, slice_of(NULL, 0), NULL, &certificate, &detail);
     if (status != STATUS_OK) return command_refuse(export->invocation, status_name(status), "%s", detail.text);
     (void)snprintf(path, sizeof path, "/v1/questions/%s", id);
-    int code = get(export, path, &now);
+    int code = export_get(export, path, &now);
     if (code == COMMAND_DONE) {
         *ret_again = reply_whole(now.json, "height") != height;
         CHECK(json_object_update(belief, now.json) == 0);
@@ -146,7 +146,7 @@ static int try_certificate(struct export *export, json_t *belief, bool *ret_agai
     if (code == COMMAND_DONE && !*ret_again && certificate.status == 200) {
         hex_of(slice_of(certificate.text, certificate.bytes), hex);
         CHECK(json_object_set_new(belief, "certificate_sha256", json_string(hex)) == 0);
-        code = keep_certificate(export, reply_text(belief, "question", ""), &certificate);
+        code = export_keep_certificate(export, reply_text(belief, "question", ""), &certificate);
     }
     reply_free(&certificate);
     return code;
@@ -279,7 +279,7 @@ static const char *export_indicator(const struct export *export, const json_t *b
     return NULL;
 }
 
-static void pass_over(struct export *export, const json_t *belief, const char *why) {
+static void export_skip(struct export *export, const json_t *belief, const char *why) {
     char title[256];
     export->passed++;
     if (export->invocation->json) return;
@@ -294,7 +294,7 @@ static int write_stix(struct export *export) {
     json_t *objects = json_pack("[o]", indicator_identity(export->chain));
     json_array_foreach(export->beliefs, i, belief) {
         const char *why = export_indicator(export, belief, objects);
-        if (why != NULL) pass_over(export, belief, why);
+        if (why != NULL) export_skip(export, belief, why);
     }
     size_t count = json_array_size(objects);
     indicator_id("bundle", export->chain, "", export->time, id);
@@ -310,7 +310,7 @@ static int write_stix(struct export *export) {
 
 /* The command. */
 
-static int deliver(struct export *export, int (*write)(struct export *export)) {
+static int export_deliver(struct export *export, int (*write)(struct export *export)) {
     char *text = NULL;
     size_t bytes = 0;
     const char *output = option_text(export->invocation, OPTION_OUTPUT, NULL);
@@ -330,7 +330,7 @@ static int deliver(struct export *export, int (*write)(struct export *export)) {
 
 static int read_group(struct export *export) {
     struct reply reply;
-    int code = get(export, "/v1/status", &reply);
+    int code = export_get(export, "/v1/status", &reply);
     if (code != COMMAND_DONE) return code;
     export->status = json_incref(reply.json);
     export->chain = reply_text(export->status, "chain", "");
@@ -346,7 +346,7 @@ static int make_folder(const struct invocation *invocation) {
                           strerror(errno));
 }
 
-static int run(const struct invocation *invocation) {
+static int export_run(const struct invocation *invocation) {
     static const char *const formats[] = {"stix", "csv", "json", NULL};
     static int (*const writers[])(struct export * export) = {write_stix, write_csv, write_json};
     struct export export = {.invocation = invocation};
@@ -369,9 +369,9 @@ static int run(const struct invocation *invocation) {
     export.time_us = command_wall_us();
     rfc3339_put(export.time_us, RFC3339_MILLIS, export.time);
     code = read_group(&export);
-    if (code == COMMAND_DONE) code = collect(&export);
+    if (code == COMMAND_DONE) code = export_collect(&export);
     if (code == COMMAND_DONE) code = add_certificates(&export);
-    if (code == COMMAND_DONE) code = deliver(&export, writers[index]);
+    if (code == COMMAND_DONE) code = export_deliver(&export, writers[index]);
     client_close(export.client);
     json_decref(export.beliefs);
     json_decref(export.status);
@@ -391,5 +391,5 @@ const struct command command_export = {
     .arguments_max = 4,
     .json = true,
     .remote = true,
-    .run = run,
+    .run = export_run,
 };

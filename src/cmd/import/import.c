@@ -73,7 +73,7 @@ static uint64_t file_line(const struct import *import, size_t from, long long li
 }
 
 /* Also reports what was kept. */
-static int refuse(struct import *import, const struct reply *reply, size_t from) {
+static int import_refuse(struct import *import, const struct reply *reply, size_t from) {
     char kept[128] = "; nothing was submitted";
     long long line = reply_whole(reply->json, "line");
     uint64_t accepted = import->delivery.accepted + (uint64_t)reply_whole(reply->json, "accepted");
@@ -102,7 +102,7 @@ static int send_lines(struct import *import, size_t from, size_t to) {
     if (deliver_is_taken(&reply)) {
         deliver_count(&import->delivery, &reply, bytes);
     } else {
-        code = refuse(import, &reply, from);
+        code = import_refuse(import, &reply, from);
     }
     reply_free(&reply);
     return code;
@@ -218,7 +218,7 @@ static int judge_lines(const struct import *import) {
                           (unsigned long long)file_line(import, 0, (long long)list.line), refusal.detail);
 }
 
-static int print_dry(const struct import *import) {
+static int import_print_dry(const struct import *import) {
     if (import->invocation->json) {
         (void)printf(
             "{\"dry_run\": true, \"items\": %zu, \"questions\": 0, \"asked\": 0, \"skipped\": 0, \"ignored\": 0}\n",
@@ -252,7 +252,7 @@ static int run_dry(struct import *import) {
         (void)fprintf(stderr, "credimus import: the member is unreachable, so only the file was checked: %s\n",
                       detail.text);
     }
-    return code == COMMAND_DONE ? print_dry(import) : code;
+    return code == COMMAND_DONE ? import_print_dry(import) : code;
 }
 
 /* --- The command --- */
@@ -268,7 +268,7 @@ static enum sniffed sniff_file(const char *path) {
         bytes = read(file, beginning, SNIFF_BYTES);
         (void)close(file);
     }
-    enum sniffed sniffed = sniff(slice_of(beginning, bytes > 0 ? (size_t)bytes : 0));
+    enum sniffed sniffed = sniff_format(slice_of(beginning, bytes > 0 ? (size_t)bytes : 0));
     free(beginning);
     return sniffed;
 }
@@ -322,7 +322,7 @@ static int check_options(const struct import *import, const char *format) {
     return COMMAND_DONE;
 }
 
-static int convert(struct import *import, const char *format, const char *question) {
+static int import_convert(struct import *import, const char *format, const char *question) {
     const struct invocation *invocation = import->invocation;
     struct convert convert;
     int code = convert_options_read(invocation, &convert);
@@ -350,14 +350,14 @@ static int tell_lines(struct import *import, const char *format, const char *que
 
 static int run_with(struct import *import, const char *format, const char *question) {
     int code = check_options(import, format);
-    if (code == COMMAND_DONE) code = (import->is_converted ? convert : tell_lines)(import, format, question);
+    if (code == COMMAND_DONE) code = (import->is_converted ? import_convert : tell_lines)(import, format, question);
     client_close(import->client);
     json_decref(import->asked);
     upload_free(&import->upload);
     return code;
 }
 
-static int run(const struct invocation *invocation) {
+static int import_run(const struct invocation *invocation) {
     struct import import = {.invocation = invocation, .file = invocation->arguments[1]};
     char question[QUESTION_TEXT_BYTES];
     const char *format = "";
@@ -389,5 +389,5 @@ const struct command command_import = {
     .arguments_max = 2,
     .json = true,
     .remote = true,
-    .run = run,
+    .run = import_run,
 };

@@ -103,20 +103,21 @@ struct past {
 /* Statements. A failure means a broken disk or file. Nothing has been submitted yet, and continuing would submit
  * duplicates. */
 
-static void check(const struct past *past, int code) {
+static void past_check_sqlite(const struct past *past, int code) {
     if (code == SQLITE_OK || code == SQLITE_ROW || code == SQLITE_DONE) return;
     (void)fprintf(stderr, "credimus: imports.db, the record of earlier imports: %s; if it is damaged, delete it\n",
                   sqlite3_errmsg(past->database));
     exit(1);
 }
 
-static void run(const struct past *past, const char *sql) {
-    check(past, sqlite3_exec(past->database, sql, NULL, NULL, NULL));
+static void past_execute_sql(const struct past *past, const char *sql) {
+    past_check_sqlite(past, sqlite3_exec(past->database, sql, NULL, NULL, NULL));
 }
 
-static sqlite3_stmt *begin(struct past *past, enum query query) {
+static sqlite3_stmt *past_begin_query(struct past *past, enum query query) {
     sqlite3_stmt **statement = &past->statements[query];
-    if (*statement == NULL) check(past, sqlite3_prepare_v2(past->database, queries[query], -1, statement, NULL));
+    if (*statement == NULL)
+        past_check_sqlite(past, sqlite3_prepare_v2(past->database, queries[query], -1, statement, NULL));
     (void)sqlite3_reset(*statement);
     return *statement;
 }
@@ -130,13 +131,13 @@ static void bind_number(sqlite3_stmt *statement, int place, uint64_t number) {
     CHECK(sqlite3_bind_int64(statement, place, (sqlite3_int64)number) == SQLITE_OK);
 }
 
-static bool step(const struct past *past, sqlite3_stmt *statement) {
+static bool past_step(const struct past *past, sqlite3_stmt *statement) {
     int code = sqlite3_step(statement);
-    check(past, code);
+    past_check_sqlite(past, code);
     return code == SQLITE_ROW;
 }
 
-static void copy_text(sqlite3_stmt *statement, int column, char *ret_text, size_t capacity) {
+static void past_copy_text(sqlite3_stmt *statement, int column, char *ret_text, size_t capacity) {
     const char *text = (const char *)sqlite3_column_text(statement, column);
     (void)snprintf(ret_text, capacity, "%s", text != NULL ? text : "");
 }
@@ -198,20 +199,21 @@ static void begin_chain(struct past *past, const struct hash *chain) {
     char hex[2 * HASH_BYTES + 1];
     sqlite3_stmt *statement;
     bytes_to_hex(chain->bytes, HASH_BYTES, hex);
-    run(past, chain_schema);
+    past_execute_sql(past, chain_schema);
     (void)snprintf(sql, sizeof sql, "SELECT version FROM chain WHERE id = '%s'", hex);
-    check(past, sqlite3_prepare_v2(past->database, sql, -1, &statement, NULL));
-    int version = step(past, statement) ? sqlite3_column_int(statement, 0) : 0;
+    past_check_sqlite(past, sqlite3_prepare_v2(past->database, sql, -1, &statement, NULL));
+    int version = past_step(past, statement) ? sqlite3_column_int(statement, 0) : 0;
     (void)sqlite3_finalize(statement);
     if (version == VERSION) return;
     if (version != 2) {
-        run(past, "DROP TABLE IF EXISTS report; DROP TABLE IF EXISTS heard; DROP TABLE IF EXISTS subject;"
-                  "DROP TABLE IF EXISTS thing");
-        run(past, schema);
+        past_execute_sql(past,
+                         "DROP TABLE IF EXISTS report; DROP TABLE IF EXISTS heard; DROP TABLE IF EXISTS subject;"
+                         "DROP TABLE IF EXISTS thing");
+        past_execute_sql(past, schema);
     }
-    run(past, past_upgrade);
+    past_execute_sql(past, past_upgrade);
     (void)snprintf(sql, sizeof sql, "DELETE FROM chain; INSERT INTO chain VALUES ('%s', %d)", hex, VERSION);
-    run(past, sql);
+    past_execute_sql(past, sql);
 }
 
 struct past *past_open(const char *path, const struct hash *chain, bool *ret_is_kept) {
@@ -226,7 +228,7 @@ struct past *past_open(const char *path, const struct hash *chain, bool *ret_is_
     if (code != SQLITE_OK) {
         (void)sqlite3_close(past->database);
         CHECK(sqlite3_open(":memory:", &past->database) == SQLITE_OK);
-        run(past, "BEGIN");
+        past_execute_sql(past, "BEGIN");
     }
     begin_chain(past, chain);
     return past;
@@ -241,7 +243,7 @@ void past_close(struct past *past) {
 
 void past_keep(struct past *past) {
     for (unsigned i = 0; i < QUERIES; i++) (void)sqlite3_reset(past->statements[i]);
-    run(past, "COMMIT");
+    past_execute_sql(past, "COMMIT");
 }
 
 /* Reports. */
@@ -258,72 +260,72 @@ static void take_report(sqlite3_stmt *statement, struct past_report *ret_report)
 }
 
 bool past_find(struct past *past, const char *question, struct slice id, struct past_report *ret_report) {
-    sqlite3_stmt *statement = begin(past, FIND);
+    sqlite3_stmt *statement = past_begin_query(past, FIND);
     bind_text(statement, 1, id);
     bind_text(statement, 2, slice_of_text(question));
-    if (!step(past, statement)) return false;
+    if (!past_step(past, statement)) return false;
     take_report(statement, ret_report);
     return true;
 }
 
-static void hear(struct past *past, const char *question, uint64_t voice, int64_t count) {
-    sqlite3_stmt *statement = begin(past, HEAR);
+static void past_count_voice(struct past *past, const char *question, uint64_t voice, int64_t count) {
+    sqlite3_stmt *statement = past_begin_query(past, HEAR);
     bind_text(statement, 1, slice_of_text(question));
     bind_number(statement, 2, voice);
     bind_number(statement, 3, (uint64_t)count);
-    (void)step(past, statement);
+    (void)past_step(past, statement);
 }
 
 void past_note(struct past *past, const char *question, struct slice id, const struct past_report *report) {
     struct past_report before;
     if (past_find(past, question, id, &before) && before.is_told)
-        hear(past, question, before.voice, -(int64_t)before.count);
-    if (report->is_told) hear(past, question, report->voice, (int64_t)report->count);
-    sqlite3_stmt *statement = begin(past, NOTE);
+        past_count_voice(past, question, before.voice, -(int64_t)before.count);
+    if (report->is_told) past_count_voice(past, question, report->voice, (int64_t)report->count);
+    sqlite3_stmt *statement = past_begin_query(past, NOTE);
     const uint64_t numbers[] = {report->digest,           report->voice,   report->count,
                                 report->revision,         report->is_told, (uint64_t)report->again_s,
                                 (uint64_t)report->ends_s, report->before};
     bind_text(statement, 1, id);
     bind_text(statement, 2, slice_of_text(question));
     for (int i = 0; i < 8; i++) bind_number(statement, 3 + i, numbers[i]);
-    (void)step(past, statement);
+    (void)past_step(past, statement);
 }
 
 void past_forget_aged(struct past *past, int64_t now_s) {
     char question[QUESTION_BYTES];
-    sqlite3_stmt *aged = begin(past, AGED);
+    sqlite3_stmt *aged = past_begin_query(past, AGED);
     bind_number(aged, 1, (uint64_t)now_s);
-    while (step(past, aged)) {
-        copy_text(aged, 0, question, sizeof question);
-        hear(past, question, (uint64_t)sqlite3_column_int64(aged, 1), -sqlite3_column_int64(aged, 2));
+    while (past_step(past, aged)) {
+        past_copy_text(aged, 0, question, sizeof question);
+        past_count_voice(past, question, (uint64_t)sqlite3_column_int64(aged, 1), -sqlite3_column_int64(aged, 2));
     }
-    sqlite3_stmt *forget = begin(past, FORGET);
+    sqlite3_stmt *forget = past_begin_query(past, FORGET);
     bind_number(forget, 1, (uint64_t)now_s);
-    (void)step(past, forget);
+    (void)past_step(past, forget);
 }
 
 uint64_t past_heard(struct past *past, const char *question, uint64_t voice) {
-    sqlite3_stmt *statement = begin(past, HEARD);
+    sqlite3_stmt *statement = past_begin_query(past, HEARD);
     bind_text(statement, 1, slice_of_text(question));
     bind_number(statement, 2, voice);
-    return step(past, statement) ? (uint64_t)sqlite3_column_int64(statement, 0) : 0;
+    return past_step(past, statement) ? (uint64_t)sqlite3_column_int64(statement, 0) : 0;
 }
 
 /* Subjects. */
 
 static bool find_text(struct past *past, enum query query, struct slice key, char *ret_text, size_t capacity) {
-    sqlite3_stmt *statement = begin(past, query);
+    sqlite3_stmt *statement = past_begin_query(past, query);
     bind_text(statement, 1, key);
-    if (!step(past, statement)) return false;
-    copy_text(statement, 0, ret_text, capacity);
+    if (!past_step(past, statement)) return false;
+    past_copy_text(statement, 0, ret_text, capacity);
     return true;
 }
 
 static void set_text(struct past *past, enum query query, struct slice key, struct slice text) {
-    sqlite3_stmt *statement = begin(past, query);
+    sqlite3_stmt *statement = past_begin_query(past, query);
     bind_text(statement, 1, key);
     bind_text(statement, 2, text);
-    (void)step(past, statement);
+    (void)past_step(past, statement);
 }
 
 bool past_question(struct past *past, struct slice subject, char ret_question[QUESTION_BYTES]) {
@@ -336,13 +338,13 @@ void past_set_question(struct past *past, struct slice subject, const char *ques
 
 bool past_find_elsewhere(struct past *past, struct slice id, struct slice subject, const char *question,
                          char ret_question[QUESTION_BYTES], struct past_report *ret_report) {
-    sqlite3_stmt *statement = begin(past, ELSEWHERE);
+    sqlite3_stmt *statement = past_begin_query(past, ELSEWHERE);
     bind_text(statement, 1, id);
     bind_text(statement, 2, subject);
     bind_text(statement, 3, slice_of_text(question));
-    if (!step(past, statement)) return false;
+    if (!past_step(past, statement)) return false;
     take_report(statement, ret_report);
-    copy_text(statement, 8, ret_question, QUESTION_BYTES);
+    past_copy_text(statement, 8, ret_question, QUESTION_BYTES);
     return true;
 }
 
@@ -355,7 +357,7 @@ bool past_thing(struct past *past, struct slice id, char *ret_subject, struct re
 }
 
 void past_set_thing(struct past *past, struct slice id, struct slice subject, struct report_traits traits) {
-    sqlite3_stmt *statement = begin(past, SET_THING);
+    sqlite3_stmt *statement = past_begin_query(past, SET_THING);
     bind_number(statement, 3, traits.is_benign);
     bind_number(statement, 4, traits.marking);
     set_text(past, SET_THING, id, subject);
@@ -381,10 +383,10 @@ bool past_pop_summary(struct past *past, const char *question, char ret_id[OBSER
 /* The index of questions. */
 
 static bool past_step_listed(struct past *past, enum query query, struct slice name, uint64_t position) {
-    sqlite3_stmt *statement = begin(past, query);
+    sqlite3_stmt *statement = past_begin_query(past, query);
     bind_text(statement, 1, name);
     bind_number(statement, 2, position);
-    return step(past, statement);
+    return past_step(past, statement);
 }
 
 void past_index(struct past *past, struct slice name, uint64_t position) {
@@ -392,8 +394,8 @@ void past_index(struct past *past, struct slice name, uint64_t position) {
 }
 
 uint64_t past_indexed(struct past *past) {
-    sqlite3_stmt *statement = begin(past, INDEXED);
-    return step(past, statement) ? (uint64_t)sqlite3_column_int64(statement, 0) : 0;
+    sqlite3_stmt *statement = past_begin_query(past, INDEXED);
+    return past_step(past, statement) ? (uint64_t)sqlite3_column_int64(statement, 0) : 0;
 }
 
 bool past_seek(struct past *past, struct slice name, uint64_t *position) {

@@ -34,17 +34,17 @@ void telling_free(struct telling *telling) {
 
 /* Weights. */
 
-static enum status weigh(const struct telling *telling, const struct report *report, int64_t quanta[HYPOTHESES_MAX],
-                         uint32_t *ret_count) {
+static enum status telling_weigh(const struct telling *telling, const struct report *report,
+                                 int64_t quanta[HYPOTHESES_MAX], uint32_t *ret_count) {
     return model_weigh(telling->model, telling->reports, report, quanta, ret_count);
 }
 
 /* Whether the report is evidence. A withdrawal with a uniform row in the model only retracts. */
-static bool speaks(const struct telling *telling, const struct report *report) {
+static bool telling_speaks(const struct telling *telling, const struct report *report) {
     int64_t quanta[HYPOTHESES_MAX];
     uint32_t count = 0;
     if (report->is_withdrawn || report->kind != REPORT_REVOKED) return !report->is_withdrawn;
-    if (weigh(telling, report, quanta, &count) != STATUS_OK) return false;
+    if (telling_weigh(telling, report, quanta, &count) != STATUS_OK) return false;
     for (uint32_t i = 0; i < count; i++)
         if (quanta[i] != 0) return true;
     return false;
@@ -71,7 +71,7 @@ int telling_check(const struct telling *telling) {
     for (uint32_t i = 0; i < telling->reports->count; i++) {
         const struct report *report = &telling->reports->list[i];
         bool needs_row = !report->is_withdrawn && report->kind != REPORT_REVOKED;
-        enum status status = weigh(telling, report, quanta, &count);
+        enum status status = telling_weigh(telling, report, quanta, &count);
         if (status != STATUS_OK && (needs_row || status != STATUS_NOT_FOUND))
             return refuse_weight(telling, report, status);
     }
@@ -80,7 +80,7 @@ int telling_check(const struct telling *telling) {
 
 /* What was told. */
 
-static uint64_t first_bytes(struct sha256 *sha256) {
+static uint64_t telling_hash_prefix(struct sha256 *sha256) {
     struct hash hash;
     uint64_t number = 0;
     sha256_end(sha256, &hash);
@@ -88,7 +88,7 @@ static uint64_t first_bytes(struct sha256 *sha256) {
     return number;
 }
 
-static void add_number(struct sha256 *sha256, uint64_t number) {
+static void telling_add_number(struct sha256 *sha256, uint64_t number) {
     uint8_t bytes[8];
     struct writer writer = writer_of(bytes, sizeof bytes);
     writer_put_u64(&writer, number);
@@ -100,26 +100,26 @@ static uint64_t voice_of(const struct telling *telling, const struct report *rep
     struct sha256 sha256;
     struct slice source = reports_text(telling->reports, report->source);
     sha256_begin(&sha256);
-    add_number(&sha256, (uint64_t)report->kind);
+    telling_add_number(&sha256, (uint64_t)report->kind);
     sha256_add(&sha256, source.data, source.bytes);
-    return first_bytes(&sha256);
+    return telling_hash_prefix(&sha256);
 }
 
 /* Covers the report's content, and its weight as a first report. */
-static uint64_t digest_of(const struct telling *telling, const struct report *report) {
+static uint64_t telling_digest_of(const struct telling *telling, const struct report *report) {
     struct sha256 sha256;
     struct report alone = *report;
     int64_t quanta[HYPOTHESES_MAX];
     uint32_t count = 0;
     alone.before = 0;
     sha256_begin(&sha256);
-    add_number(&sha256, voice_of(telling, report));
-    add_number(&sha256, speaks(telling, report));
-    add_number(&sha256, report->count);
-    add_number(&sha256, report->confidence);
-    if (speaks(telling, report) && weigh(telling, &alone, quanta, &count) == STATUS_OK)
-        for (uint32_t i = 0; i < count; i++) add_number(&sha256, (uint64_t)quanta[i]);
-    return first_bytes(&sha256);
+    telling_add_number(&sha256, voice_of(telling, report));
+    telling_add_number(&sha256, telling_speaks(telling, report));
+    telling_add_number(&sha256, report->count);
+    telling_add_number(&sha256, report->confidence);
+    if (telling_speaks(telling, report) && telling_weigh(telling, &alone, quanta, &count) == STATUS_OK)
+        for (uint32_t i = 0; i < count; i++) telling_add_number(&sha256, (uint64_t)quanta[i]);
+    return telling_hash_prefix(&sha256);
 }
 
 bool telling_is_known(const struct telling *telling, const struct topic *topic) {
@@ -128,7 +128,7 @@ bool telling_is_known(const struct telling *telling, const struct topic *topic) 
         const struct report *report = &telling->reports->list[i];
         bool is_known =
             past_find(telling->past, topic->question, reports_text(telling->reports, report->id), &before) &&
-            before.digest == digest_of(telling, report) && before.again_s > telling->now_s;
+            before.digest == telling_digest_of(telling, report) && before.again_s > telling->now_s;
         if (!is_known) return false;
     }
     return true;
@@ -136,7 +136,7 @@ bool telling_is_known(const struct telling *telling, const struct topic *topic) 
 
 bool telling_says_something(const struct telling *telling, const struct topic *topic) {
     for (uint32_t i = topic->from; i < topic->to; i++)
-        if (speaks(telling, &telling->reports->list[i])) return true;
+        if (telling_speaks(telling, &telling->reports->list[i])) return true;
     return false;
 }
 
@@ -227,10 +227,10 @@ static void plan_report(struct telling *telling, uint32_t topic_index, uint32_t 
     struct report *report = &telling->reports->list[index];
     struct slice id = reports_text(telling->reports, report->id);
     struct past_report before = {.is_told = false};
-    struct past_report now = {.digest = digest_of(telling, report),
+    struct past_report now = {.digest = telling_digest_of(telling, report),
                               .voice = voice_of(telling, report),
                               .count = report->count,
-                              .is_told = speaks(telling, report)};
+                              .is_told = telling_speaks(telling, report)};
     bool is_repeated = past_find(telling->past, question, id, &before);
     bool is_same = is_repeated && before.digest == now.digest;
     if (is_same && before.again_s > telling->now_s) {
@@ -286,7 +286,7 @@ static void nats_put(int64_t quanta, char ret_text[NATS_BYTES]) {
     ret_text[writer.bytes] = '\0';
 }
 
-static void set_loglik(json_t *line, const int64_t *quanta, uint32_t count, bool is_reversed) {
+static void telling_set_loglik(json_t *line, const int64_t *quanta, uint32_t count, bool is_reversed) {
     char text[NATS_BYTES];
     json_t *list = json_array();
     for (uint32_t i = 0; i < count; i++) {
@@ -320,12 +320,12 @@ static void add_line(const struct telling *telling, const struct telling_item *i
     const struct topic *topic = &telling->topics->list[item->topic];
     const struct report *report = &telling->reports->list[item->report];
     json_t *line = json_object();
-    enum status weighed = weigh(telling, report, quanta, &count);
+    enum status weighed = telling_weigh(telling, report, quanta, &count);
     CHECK(weighed == STATUS_OK);
     name_revision(reports_text(telling->reports, report->id), item->revision, name);
     evidence_set_text(line, "question", topic->question[0] != '\0' ? topic->question : nobody);
     evidence_set_text(line, "observation", name);
-    set_loglik(line, quanta, count, topic->is_reversed);
+    telling_set_loglik(line, quanta, count, topic->is_reversed);
     set_content(telling, line, report);
     /* The member refuses a time in the future, such as that of an expiration or of a source whose clock is wrong. */
     if (report->at_us > 0 && report->at_us / 1000000 <= (uint64_t)telling->now_s)
@@ -377,8 +377,8 @@ uint32_t telling_questions(const struct telling *telling) {
 typedef uint32_t filling(const struct telling *telling, uint32_t from, struct upload *ret_upload);
 
 /* Posts one request's worth, starting at `from`. */
-static int post(struct telling *telling, const char *path, filling *fill, uint32_t from, uint32_t *ret_to,
-                struct reply *ret_reply, size_t *ret_bytes) {
+static int telling_post(struct telling *telling, const char *path, filling *fill, uint32_t from, uint32_t *ret_to,
+                        struct reply *ret_reply, size_t *ret_bytes) {
     struct upload upload;
     *ret_to = fill(telling, from, &upload);
     *ret_bytes = upload.bytes;
@@ -394,7 +394,7 @@ static bool is_error(const struct reply *reply, enum status status) {
     return strcmp(reply_error(reply), status_name(status)) == 0;
 }
 
-static int refuse(struct telling *telling, const struct reply *reply, uint64_t line, const char *more) {
+static int telling_refuse(struct telling *telling, const struct reply *reply, uint64_t line, const char *more) {
     char place[24] = "";
     progress_end(&telling->delivery.progress);
     if (line > 0 && !telling->is_page) (void)snprintf(place, sizeof place, ":%llu", (unsigned long long)line);
@@ -405,7 +405,7 @@ static int refuse(struct telling *telling, const struct reply *reply, uint64_t l
 }
 
 /* The item that the member refused: the n-th of those that were not dropped. */
-static uint32_t item_at(const struct telling *telling, uint32_t from, uint64_t n) {
+static uint32_t telling_item_at(const struct telling *telling, uint32_t from, uint64_t n) {
     for (; from < telling->count; from++)
         if (!telling->list[from].is_dropped && n-- == 0) return from;
     return from;
@@ -429,9 +429,9 @@ static int try_items(struct telling *telling) {
         struct reply reply;
         uint32_t to;
         size_t bytes;
-        int code = post(telling, "evidence?dry_run=true", fill_items, from, &to, &reply, &bytes);
+        int code = telling_post(telling, "evidence?dry_run=true", fill_items, from, &to, &reply, &bytes);
         if (code != COMMAND_DONE) return code;
-        uint32_t bad = item_at(telling, from, (uint64_t)reply_whole(reply.json, "index"));
+        uint32_t bad = telling_item_at(telling, from, (uint64_t)reply_whole(reply.json, "index"));
         bool is_taken = deliver_is_taken(&reply);
         bool is_told = !is_taken && bad < to && is_error(&reply, STATUS_DUPLICATE_OBSERVATION) &&
                        telling->list[bad].revision < REVISIONS_MAX;
@@ -444,8 +444,9 @@ static int try_items(struct telling *telling) {
         telling->tally.counts[TALLY_FULL] += is_full;
         telling->tally.counts[TALLY_LATE] += is_late;
         if (!is_taken && !is_told && !is_late && !is_full)
-            code = refuse(telling, &reply, bad < to ? telling->reports->list[telling->list[bad].report].line : 0,
-                          "nothing was submitted");
+            code =
+                telling_refuse(telling, &reply, bad < to ? telling->reports->list[telling->list[bad].report].line : 0,
+                               "nothing was submitted");
         reply_free(&reply);
         if (code != COMMAND_DONE) return code;
         from = is_taken ? to : bad;
@@ -472,12 +473,12 @@ int telling_try_retractions(struct telling *telling) {
         struct reply reply;
         uint32_t to;
         size_t bytes;
-        int code = post(telling, "retract?dry_run=true", fill_taken, from, &to, &reply, &bytes);
+        int code = telling_post(telling, "retract?dry_run=true", fill_taken, from, &to, &reply, &bytes);
         if (code != COMMAND_DONE) return code;
         uint32_t bad = from + (uint32_t)reply_whole(reply.json, "index");
         bool is_taken = deliver_is_taken(&reply);
         if (!is_taken && (bad >= to || !drop_taken(telling, bad, &reply)))
-            code = refuse(telling, &reply, 0, "nothing was submitted");
+            code = telling_refuse(telling, &reply, 0, "nothing was submitted");
         reply_free(&reply);
         if (code != COMMAND_DONE) return code;
         from = is_taken ? to : bad;
@@ -490,17 +491,17 @@ int telling_try(struct telling *telling) {
     return code == COMMAND_DONE ? telling_try_retractions(telling) : code;
 }
 
-static int send(struct telling *telling, const char *path, filling *fill, uint32_t count) {
+static int telling_post_all(struct telling *telling, const char *path, filling *fill, uint32_t count) {
     for (uint32_t from = 0; from < count;) {
         struct reply reply;
         uint32_t to;
         size_t bytes;
-        int code = post(telling, path, fill, from, &to, &reply, &bytes);
+        int code = telling_post(telling, path, fill, from, &to, &reply, &bytes);
         if (code != COMMAND_DONE) return code;
         if (!deliver_is_taken(&reply))
-            code = refuse(telling, &reply, 0,
-                          from == 0 ? "nothing was submitted"
-                                    : "part of the file was submitted; import it again for the rest");
+            code = telling_refuse(telling, &reply, 0,
+                                  from == 0 ? "nothing was submitted"
+                                            : "part of the file was submitted; import it again for the rest");
         if (code == COMMAND_DONE && fill == fill_items) deliver_count(&telling->delivery, &reply, to - from);
         reply_free(&reply);
         if (code != COMMAND_DONE) return code;
@@ -512,9 +513,9 @@ static int send(struct telling *telling, const char *path, filling *fill, uint32
 int telling_send(struct telling *telling) {
     char path[64];
     telling->delivery.progress = progress_begin("importing", telling->count);
-    int code = send(telling, "retract", fill_taken, telling->taken_count);
+    int code = telling_post_all(telling, "retract", fill_taken, telling->taken_count);
     (void)snprintf(path, sizeof path, "evidence?ack=%s", telling->delivery.ack);
-    if (code == COMMAND_DONE) code = send(telling, path, fill_items, telling->count);
+    if (code == COMMAND_DONE) code = telling_post_all(telling, path, fill_items, telling->count);
     progress_end(&telling->delivery.progress);
     return code;
 }
@@ -561,7 +562,7 @@ static int ask_chunk(struct telling *telling, const struct upload *upload, const
             deliver_is_taken(&reply) && evidence_ack_reached(reply_text(reply.json, "ack", "none"), "committed");
         bool is_given_up = !deliver_is_taken(&reply) || tries == ASK_TRIES;
         if (is_done) take_ids(telling, upload, json_object_get(reply.json, "questions"), wish, says);
-        if (!is_done && is_given_up) code = refuse(telling, &reply, 0, "nothing was submitted");
+        if (!is_done && is_given_up) code = telling_refuse(telling, &reply, 0, "nothing was submitted");
         reply_free(&reply);
         if (is_done || is_given_up) return code;
     }

@@ -37,16 +37,16 @@ static int by_subject(const void *key, const void *row) {
     return order != 0 ? order : (subject->bytes > topic->subject.bytes) - (subject->bytes < topic->subject.bytes);
 }
 
-static struct topic *find(const struct topics *topics, struct slice subject) {
+static struct topic *topics_find(const struct topics *topics, struct slice subject) {
     return bsearch(&subject, topics->list, topics->count, sizeof *topics->list, by_subject);
 }
 
 /* Hypotheses. */
 
-enum fit { FIT_NONE, FIT_SAME, FIT_REVERSED };
+enum topic_match { FIT_NONE, FIT_SAME, FIT_REVERSED };
 
 /* Two hypotheses may be in either order; more must be in the model's order. */
-static enum fit fit_model(const struct topics *topics, const json_t *belief) {
+static enum topic_match fit_model(const struct topics *topics, const json_t *belief) {
     const json_t *names = json_object_get(belief, "hypotheses");
     uint32_t count = topics->model->hypotheses_count;
     uint32_t same = 0;
@@ -76,9 +76,9 @@ static int refuse_model(const struct topics *topics, const char *question) {
 }
 
 /* Assigns the question to the topic if it fits. The first match wins. */
-static enum fit take_question(const struct topics *topics, struct topic *topic, const json_t *belief) {
+static enum topic_match topics_take_question(const struct topics *topics, struct topic *topic, const json_t *belief) {
     const char *id = reply_text(belief, "question", "");
-    enum fit fit = fit_model(topics, belief);
+    enum topic_match fit = fit_model(topics, belief);
     if (topic->question[0] != '\0') return fit;
     if (fit == FIT_NONE) {
         (void)snprintf(topic->other, sizeof topic->other, "%s", id);
@@ -98,20 +98,20 @@ static enum fit take_question(const struct topics *topics, struct topic *topic, 
 
 /* Questions that people name. */
 
-static int look_up(const struct topics *topics, const char *id, struct topic *topic) {
+static int topics_look_up(const struct topics *topics, const char *id, struct topic *topic) {
     char path[64];
     struct reply reply;
     (void)snprintf(path, sizeof path, "/v1/questions/%s", id);
     int code = client_get(topics->client, path, &reply);
     if (code != COMMAND_DONE) return code;
-    if (take_question(topics, topic, reply.json) == FIT_NONE) code = refuse_model(topics, id);
+    if (topics_take_question(topics, topic, reply.json) == FIT_NONE) code = refuse_model(topics, id);
     reply_free(&reply);
     return code;
 }
 
 int topics_use_question(struct topics *topics, const char *question) {
     struct topic found = {.from = 0};
-    int code = look_up(topics, question, &found);
+    int code = topics_look_up(topics, question, &found);
     for (uint32_t i = 0; i < topics->count; i++) {
         struct topic *topic = &topics->list[i];
         memcpy(topic->question, found.question, sizeof topic->question);
@@ -127,10 +127,10 @@ int topics_use_question(struct topics *topics, const char *question) {
 static struct topic *find_named(const struct topics *topics, struct slice name) {
     struct subject subject;
     const struct report_subject *known = reports_find_subject(topics->reports, name);
-    struct topic *topic = find(topics, known != NULL ? reports_text(topics->reports, known->subject) : name);
+    struct topic *topic = topics_find(topics, known != NULL ? reports_text(topics->reports, known->subject) : name);
     if (topic != NULL) return topic;
     subject_of(name, &subject);
-    return find(topics, subject_text(&subject));
+    return topics_find(topics, subject_text(&subject));
 }
 
 int topics_use_model(struct topics *topics) {
@@ -138,7 +138,7 @@ int topics_use_model(struct topics *topics) {
     for (uint32_t i = 0; i < model->questions_count; i++) {
         const struct model_question *named = &model->questions[i];
         struct topic *topic = find_named(topics, slice_of(named->subject, named->subject_bytes));
-        int code = topic != NULL ? look_up(topics, named->question, topic) : COMMAND_DONE;
+        int code = topic != NULL ? topics_look_up(topics, named->question, topic) : COMMAND_DONE;
         if (code != COMMAND_DONE) return code;
     }
     return COMMAND_DONE;
@@ -174,9 +174,9 @@ static void topics_use_listed(const struct topics *topics, const json_t *belief,
     uint32_t count = topics_names(belief, names);
     for (uint32_t i = 0; i < count; i++) {
         past_index(topics->past, subject_text(&names[i]), position);
-        if (topic == NULL) topic = find(topics, subject_text(&names[i]));
+        if (topic == NULL) topic = topics_find(topics, subject_text(&names[i]));
     }
-    if (topic != NULL) (void)take_question(topics, topic, belief);
+    if (topic != NULL) (void)topics_take_question(topics, topic, belief);
 }
 
 /* Reads the group's questions at the positions [from, to), or to the end of the list. */

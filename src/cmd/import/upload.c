@@ -12,7 +12,7 @@
 #include "codec/encoding.h"
 #include "node/keys.h"
 
-static void append(struct upload *upload, const void *data, size_t bytes) {
+static void upload_append(struct upload *upload, const void *data, size_t bytes) {
     if (upload->bytes + bytes > upload->capacity) {
         upload->capacity = 2 * (upload->bytes + bytes) + 4096;
         upload->text = realloc(upload->text, upload->capacity);
@@ -23,7 +23,7 @@ static void append(struct upload *upload, const void *data, size_t bytes) {
 }
 
 static void end_line(struct upload *upload, uint64_t line) {
-    append(upload, "\n", 1);
+    upload_append(upload, "\n", 1);
     if (upload->count == upload->lines_capacity) {
         upload->lines_capacity = 2 * upload->lines_capacity + 64;
         upload->lines = realloc(upload->lines, upload->lines_capacity * sizeof *upload->lines);
@@ -35,7 +35,7 @@ static void end_line(struct upload *upload, uint64_t line) {
 void upload_add(struct upload *upload, const json_t *object, uint64_t line) {
     char *text = json_dumps(object, JSON_COMPACT);
     CHECK(text != NULL);
-    append(upload, text, strlen(text));
+    upload_append(upload, text, strlen(text));
     free(text);
     end_line(upload, line);
 }
@@ -100,7 +100,7 @@ struct object {
     uint64_t line;
 };
 
-static void keep(struct object *object, struct slice text) {
+static void upload_keep_text(struct object *object, struct slice text) {
     if (object->used + text.bytes > object->capacity) {
         object->capacity = 2 * (object->used + text.bytes) + 1024;
         object->store = realloc(object->store, object->capacity);
@@ -125,32 +125,32 @@ static void note_further(struct upload_reading *reading, struct slice name) {
 }
 
 /* Converts a scalar to text, as in a table. */
-static enum status take_scalar(struct object *object, enum token token) {
+static enum status upload_take_scalar(struct object *object, enum token token) {
     switch (token) {
     case TOKEN_TEXT:
     case TOKEN_NUMBER:
         if (object->tokens->text_cut)
             return tokens_blame(object->tokens, STATUS_TOO_LARGE, "longer than %d bytes", TOKENS_TEXT_BYTES_MAX);
-        keep(object, tokens_text(object->tokens));
+        upload_keep_text(object, tokens_text(object->tokens));
         return STATUS_OK;
-    case TOKEN_TRUE: keep(object, slice_of_text("1")); return STATUS_OK;
-    case TOKEN_FALSE: keep(object, slice_of_text("0")); return STATUS_OK;
+    case TOKEN_TRUE: upload_keep_text(object, slice_of_text("1")); return STATUS_OK;
+    case TOKEN_FALSE: upload_keep_text(object, slice_of_text("0")); return STATUS_OK;
     case TOKEN_NULL: return STATUS_OK;
     default: return tokens_blame(object->tokens, STATUS_BAD_TYPE, "a string or a number was expected");
     }
 }
 
-static enum status take_list(struct object *object) {
+static enum status upload_take_list(struct object *object) {
     enum token token;
     for (bool is_first = true;; is_first = false) {
         TRY(tokens_next(object->tokens, &token));
         if (token == TOKEN_ARRAY_END) return STATUS_OK;
-        if (!is_first) keep(object, slice_of_text(";"));
-        TRY(take_scalar(object, token));
+        if (!is_first) upload_keep_text(object, slice_of_text(";"));
+        TRY(upload_take_scalar(object, token));
     }
 }
 
-static enum status take_field(struct object *object) {
+static enum status upload_take_field(struct object *object) {
     struct tokens *tokens = object->tokens;
     enum token token;
     unsigned field = 0;
@@ -159,33 +159,33 @@ static enum status take_field(struct object *object) {
     TRY(tokens_next(tokens, &token));
     if (field == ROW_FIELDS) return tokens_skip(tokens, token);
     object->from[field] = object->used;
-    TRY(field == ROW_LOGLIK && token == TOKEN_ARRAY ? take_list(object) : take_scalar(object, token));
+    TRY(field == ROW_LOGLIK && token == TOKEN_ARRAY ? upload_take_list(object) : upload_take_scalar(object, token));
     object->bytes[field] = object->used - object->from[field];
     return STATUS_OK;
 }
 
-static enum status take_object(struct object *object, struct upload *upload) {
+static enum status upload_take_object(struct object *object, struct upload *upload) {
     enum token token;
-    struct row row = {.line = object->tokens->line};
+    struct evidence_row row = {.line = object->tokens->line};
     object->used = 0;
     memset(object->bytes, 0, sizeof object->bytes);
     for (;;) {
         TRY(tokens_next(object->tokens, &token));
         if (token == TOKEN_OBJECT_END) break;
-        TRY(take_field(object));
+        TRY(upload_take_field(object));
     }
     for (unsigned i = 0; i < ROW_FIELDS; i++)
         if (object->bytes[i] > 0) row.fields[i] = slice_of(object->store + object->from[i], object->bytes[i]);
     return row_put(&row, object->reading, upload, &object->tokens->blame);
 }
 
-static enum status take_documents(struct object *object, struct upload *upload) {
+static enum status upload_take_documents(struct object *object, struct upload *upload) {
     enum token token;
     for (bool is_list = false;;) {
         TRY(tokens_next(object->tokens, &token));
         if (token == TOKEN_END) return STATUS_OK;
         if (token == TOKEN_OBJECT) {
-            TRY(take_object(object, upload));
+            TRY(upload_take_object(object, upload));
         } else if (token == TOKEN_ARRAY && !is_list) {
             is_list = true;
         } else if (token == TOKEN_ARRAY_END) {
@@ -205,7 +205,7 @@ enum status upload_from_json(const char *text, size_t bytes, struct upload_readi
     *ret_upload = (struct upload){0};
     tokens_init(object.tokens, source_of_slice(&rest));
     object.tokens->is_sequence = true;
-    enum status status = take_documents(&object, ret_upload);
+    enum status status = upload_take_documents(&object, ret_upload);
     *ret_blame = object.tokens->blame;
     free(object.store);
     free(object.tokens);
@@ -236,7 +236,7 @@ enum status upload_from_csv(char *text, size_t bytes, struct upload_reading *rea
         enum status status = sheet_next(&sheet, &found, ret_blame);
         if (status == STATUS_NOT_FOUND) break;
         if (status != STATUS_OK) return status;
-        struct row row = {.line = found.line, .has_decimal_comma = sheet_has_decimal_comma(&sheet)};
+        struct evidence_row row = {.line = found.line, .has_decimal_comma = sheet_has_decimal_comma(&sheet)};
         memcpy(row.fields, found.fields, sizeof row.fields);
         TRY(row_put(&row, reading, ret_upload, ret_blame));
     }

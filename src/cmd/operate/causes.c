@@ -67,7 +67,7 @@ static const json_t *find_cause(const json_t *status, const char *name) {
     return NULL;
 }
 
-static bool holds(const json_t *status, const char *name) {
+static bool causes_include(const json_t *status, const char *name) {
     if (json_object_get(status, "causes") == NULL) return json_is_true(json_object_get(status, name));
     return find_cause(status, name) != NULL;
 }
@@ -92,7 +92,7 @@ static void print_witness(FILE *out, const struct causes_witness *witness, const
 static void print_known(FILE *out, const struct causes_witness *witnesses, size_t count, unsigned row) {
     bool is_any = false;
     for (size_t i = 0; i < count; i++) {
-        if (!holds(witnesses[i].status, table[row].cause)) continue;
+        if (!causes_include(witnesses[i].status, table[row].cause)) continue;
         if (!is_any) (void)fprintf(out, "  %s\n", table[row].title);
         is_any = true;
         print_witness(out, &witnesses[i], find_cause(witnesses[i].status, table[row].cause), table[row].members);
@@ -100,7 +100,7 @@ static void print_known(FILE *out, const struct causes_witness *witnesses, size_
     if (is_any) (void)fprintf(out, "    -> %s\n", table[row].way_out);
 }
 
-static bool is_known(const char *name) {
+static bool causes_is_known(const char *name) {
     for (unsigned row = 0; row < CAUSES; row++)
         if (strcmp(table[row].cause, name) == 0) return true;
     return false;
@@ -113,7 +113,7 @@ static void print_unknown(FILE *out, const struct causes_witness *witness) {
         const json_t *cause = json_array_get(causes, i);
         char text[TEXT_BYTES];
         const char *name = reply_text(cause, "cause", "?");
-        if (is_known(name)) continue;
+        if (causes_is_known(name)) continue;
         (void)fprintf(out, "  %s\n", screen_cleaned(name, text, sizeof text));
         print_witness(out, witness, cause, "members");
     }

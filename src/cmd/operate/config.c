@@ -58,7 +58,7 @@ static void add_finding(struct check *check, const char *name, enum status statu
 }
 
 /* The path of a file in the directory; empty if it is too long, so that every file fails the same way. */
-static const char *path_in(const struct check *check, const char *name, char ret_path[CONFIG_PATH_BYTES]) {
+static const char *config_check_path(const struct check *check, const char *name, char ret_path[CONFIG_PATH_BYTES]) {
     if (config_path(check->invocation->arguments[0], name, ret_path, CONFIG_PATH_BYTES) != STATUS_OK) ret_path[0] = 0;
     return ret_path;
 }
@@ -66,12 +66,12 @@ static const char *path_in(const struct check *check, const char *name, char ret
 static void check_genesis(struct check *check) {
     struct config_detail detail;
     char path[CONFIG_PATH_BYTES];
-    enum status status = genesis_load(path_in(check, GENESIS_FILE, path), &check->config.genesis, &detail);
+    enum status status = genesis_load(config_check_path(check, GENESIS_FILE, path), &check->config.genesis, &detail);
     add_finding(check, GENESIS_FILE, status, detail.text);
 }
 
 /* config.json can only be checked against a valid genesis. */
-static bool check_config(struct check *check) {
+static bool config_check_settings(struct check *check) {
     struct config_detail detail;
     bool has_genesis = check->errors == 0;
     enum status status = node_config_load_public(check->invocation->arguments[0], &check->config, &detail);
@@ -88,7 +88,7 @@ static void check_token(struct check *check, const char *name, bool is_required)
     struct config_detail detail;
     char path[CONFIG_PATH_BYTES];
     char token[CONFIG_TOKEN_CHARACTERS + 1];
-    enum status status = token_load(path_in(check, name, path), token, &detail);
+    enum status status = token_load(config_check_path(check, name, path), token, &detail);
     crypto_wipe(token, sizeof token);
     if (status != STATUS_NOT_FOUND || is_required) add_finding(check, name, status, detail.text);
 }
@@ -100,7 +100,7 @@ static void check_key(struct check *check, const char *name, bool is_required, b
     uint8_t secret[SECRET_BYTES];
     uint8_t key[KEY_BYTES];
     const struct node_config *config = &check->config;
-    enum status status = key_load(path_in(check, name, path), secret, key, &detail);
+    enum status status = key_load(config_check_path(check, name, path), secret, key, &detail);
     crypto_wipe(secret, sizeof secret);
     if (status == STATUS_OK && has_config) status = node_config_check_key(config, path, key, &detail);
     if (status != STATUS_NOT_FOUND || is_required) add_finding(check, name, status, detail.text);
@@ -137,7 +137,7 @@ static void check_directory(struct check *check) {
 }
 
 /* The name in the genesis. Only a running member knows who holds the place now. */
-static const char *name_of(const struct node_config *config) {
+static const char *config_own_name(const struct node_config *config) {
     const char *name = config->genesis.member_names[config->member];
     return name[0] != '\0' ? screen_name(name) : "vacant in the genesis";
 }
@@ -170,7 +170,7 @@ static int print_checked(struct check *check) {
     } else if (check->errors == 0) {
         const struct node_config *config = &check->config;
         (void)printf("%s would start at place %u of %u (%s)\n", check->invocation->arguments[0], config->member,
-                     config->genesis.members, name_of(config));
+                     config->genesis.members, config_own_name(config));
         if (!option_given(check->invocation, OPTION_PEERS))
             (void)printf("to test its connections to the other members: credimus config check %s --peers\n",
                          check->invocation->arguments[0]);
@@ -178,7 +178,7 @@ static int print_checked(struct check *check) {
     return check->errors == 0 ? COMMAND_DONE : COMMAND_REFUSED;
 }
 
-static int run_check(const struct invocation *invocation) {
+static int config_run_check(const struct invocation *invocation) {
     struct config_detail detail;
     /* Programs get their finding for each file; a person needs only one line. */
     if (!invocation->json && node_config_is_misplaced(invocation->arguments[0], &detail))
@@ -188,7 +188,7 @@ static int run_check(const struct invocation *invocation) {
     check->invocation = invocation;
     check->findings = json_array();
     check_genesis(check);
-    bool has_config = check_config(check);
+    bool has_config = config_check_settings(check);
     check_key(check, KEY_FILE, true, has_config);
     check_key(check, KEY_NEXT_FILE, false, has_config);
     check_key(check, KEY_OLD_FILE, false, has_config);
@@ -239,7 +239,9 @@ static void show_row(struct shown *shown, const char *name, const char *origin, 
 
 static void value_of(const struct node_config *config, enum config_key key, char ret_value[VALUE_BYTES]) {
     switch (key) {
-    case CONFIG_MEMBER: (void)snprintf(ret_value, VALUE_BYTES, "%u (%s)", config->member, name_of(config)); return;
+    case CONFIG_MEMBER:
+        (void)snprintf(ret_value, VALUE_BYTES, "%u (%s)", config->member, config_own_name(config));
+        return;
     case CONFIG_LISTEN: (void)snprintf(ret_value, VALUE_BYTES, "%s", config->listen); return;
     case CONFIG_API: (void)snprintf(ret_value, VALUE_BYTES, "%s", config->api); return;
     case CONFIG_LOG_LEVEL: (void)snprintf(ret_value, VALUE_BYTES, "%s", log_level_name(config->log_level)); return;
@@ -330,7 +332,7 @@ static int print_shown(struct shown *shown) {
     return COMMAND_DONE;
 }
 
-static int run_show(const struct invocation *invocation) {
+static int config_run_show(const struct invocation *invocation) {
     struct config_detail detail;
     struct node_config *config = calloc(1, sizeof *config);
     CHECK(config != NULL);
@@ -355,7 +357,7 @@ const struct command command_config_check = {
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
-    .run = run_check,
+    .run = config_run_check,
 };
 
 const struct command command_config_show = {
@@ -367,5 +369,5 @@ const struct command command_config_show = {
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
-    .run = run_show,
+    .run = config_run_show,
 };

@@ -52,7 +52,7 @@ struct bundle {
 };
 
 /* Copies, cleans, adds. */
-static void add(struct bundle *bundle, const char *name, struct slice bytes) {
+static void debug_add_file(struct bundle *bundle, const char *name, struct slice bytes) {
     char path[TAR_NAME_CHARACTERS + 1];
     uint8_t *copy = malloc(bytes.bytes + 1);
     CHECK(copy != NULL);
@@ -64,21 +64,21 @@ static void add(struct bundle *bundle, const char *name, struct slice bytes) {
 }
 
 /* A growing text buffer. */
-struct page {
+struct debug_page {
     FILE *out;
     char *text;
     size_t bytes;
 };
 
-static void page_begin(struct page *page) {
-    *page = (struct page){0};
+static void page_begin(struct debug_page *page) {
+    *page = (struct debug_page){0};
     page->out = open_memstream(&page->text, &page->bytes);
     CHECK(page->out != NULL);
 }
 
-static void page_add(struct bundle *bundle, const char *name, struct page *page) {
+static void page_add(struct bundle *bundle, const char *name, struct debug_page *page) {
     CHECK(fclose(page->out) == 0);
-    add(bundle, name, slice_of(page->text, page->bytes));
+    debug_add_file(bundle, name, slice_of(page->text, page->bytes));
     free(page->text);
 }
 
@@ -136,7 +136,7 @@ static void print_limit(FILE *out, const char *name, const struct rlimit *limit)
 }
 
 static void add_about(struct bundle *bundle) {
-    struct page page;
+    struct debug_page page;
     struct utsname system;
     struct statvfs disk;
     struct rlimit limit;
@@ -157,7 +157,7 @@ static void add_about(struct bundle *bundle) {
 
 /* Names, sizes and modes reveal a lost ledger or an exposed key. */
 static void add_listing(struct bundle *bundle) {
-    struct page page;
+    struct debug_page page;
     DIR *directory = opendir(bundle->directory);
     page_begin(&page);
     if (directory == NULL) (void)fprintf(page.out, "%s: %s\n", bundle->directory, strerror(errno));
@@ -183,9 +183,9 @@ static void add_file(struct bundle *bundle, const char *name, const char *as) {
     CHECK(text != NULL);
     if (config_path(bundle->directory, name, path, sizeof path) != STATUS_OK) path[0] = '\0';
     if (file_read(path, false, text, FILE_BYTES_MAX, &bytes, &detail) == STATUS_OK) {
-        add(bundle, as, slice_of(text, bytes));
+        debug_add_file(bundle, as, slice_of(text, bytes));
     } else {
-        add(bundle, as, slice_of_text(detail.text));
+        debug_add_file(bundle, as, slice_of_text(detail.text));
     }
     free(text);
 }
@@ -197,12 +197,12 @@ static void add_config(struct bundle *bundle) {
     add_file(bundle, GENESIS_FILE, GENESIS_FILE);
     enum status status = node_config_load_public(bundle->directory, &bundle->config, &detail);
     bundle->has_config = status == STATUS_OK;
-    add(bundle, "config-check.txt",
-        slice_of_text(bundle->has_config ? "config.json and genesis.json are valid\n" : detail.text));
+    debug_add_file(bundle, "config-check.txt",
+                   slice_of_text(bundle->has_config ? "config.json and genesis.json are valid\n" : detail.text));
 }
 
 /* A member that does not answer is a finding, not a failure. */
-static void add_answers(struct bundle *bundle, struct client *client) {
+static void debug_add_answers(struct bundle *bundle, struct client *client) {
     static const struct {
         const char *path;
         const char *as;
@@ -214,10 +214,10 @@ static void add_answers(struct bundle *bundle, struct client *client) {
         struct reply reply;
         struct config_detail detail;
         if (client_call(client, reads[i].path, slice_of(NULL, 0), NULL, &reply, &detail) != STATUS_OK) {
-            add(bundle, reads[i].as, slice_of_text(detail.text));
+            debug_add_file(bundle, reads[i].as, slice_of_text(detail.text));
             continue;
         }
-        add(bundle, reads[i].as, slice_of(reply.text, reply.bytes));
+        debug_add_file(bundle, reads[i].as, slice_of(reply.text, reply.bytes));
         reply_free(&reply);
     }
 }
@@ -227,21 +227,21 @@ static void add_running(struct bundle *bundle) {
     struct config_detail detail;
     enum status status = client_open_quietly(bundle->invocation, bundle->directory, &client, &detail);
     if (status != STATUS_OK) return; /* config-check.txt has it */
-    add_answers(bundle, client);
+    debug_add_answers(bundle, client);
     client_close(client);
 }
 
-static void print_finding(void *context, const char *table, int64_t row, const char *what) {
+static void debug_print_finding(void *context, const char *table, int64_t row, const char *what) {
     (void)fprintf(context, "table %s, row %lld: %s\n", table, (long long)row, what);
 }
 
 static void add_ledger(struct bundle *bundle) {
-    struct page page;
+    struct debug_page page;
     struct ledger_checked checked = {0};
     page_begin(&page);
     enum status status = !bundle->has_config ? STATUS_MISSING
                                              : ledger_check(bundle->config.ledger_path, &bundle->config.chain,
-                                                            print_finding, page.out, &checked);
+                                                            debug_print_finding, page.out, &checked);
     if (status == STATUS_OK || status == STATUS_CORRUPT) {
         (void)fprintf(page.out,
                       "%" PRIu64 " heights, %" PRIu64 " batches, %" PRIu64 " contents, %" PRIu64 " leaves, %" PRIu64
@@ -283,7 +283,7 @@ static int add_log(struct bundle *bundle, const char *path) {
     CHECK(text != NULL);
     int file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
     enum status status = file < 0 ? STATUS_IO : read_tail(file, text, &bytes);
-    if (status == STATUS_OK) add(bundle, "log.txt", slice_of(text, bytes));
+    if (status == STATUS_OK) debug_add_file(bundle, "log.txt", slice_of(text, bytes));
     if (file >= 0) (void)close(file);
     free(text);
     if (status == STATUS_OK) return COMMAND_DONE;
@@ -318,7 +318,7 @@ static void name_folder(struct bundle *bundle) {
     (void)snprintf(bundle->folder, sizeof bundle->folder, "credimus-debug-%s", when);
 }
 
-static int run_on(struct bundle *bundle) {
+static int debug_make_bundle(struct bundle *bundle) {
     const char *log = option_text(bundle->invocation, OPTION_LOG, NULL);
     struct stat about;
     if (stat(bundle->directory, &about) != 0 || !S_ISDIR(about.st_mode)) {
@@ -336,13 +336,13 @@ static int run_on(struct bundle *bundle) {
     return code == COMMAND_DONE ? write_bundle(bundle) : code;
 }
 
-static int run(const struct invocation *invocation) {
+static int debug_run(const struct invocation *invocation) {
     struct bundle *bundle = calloc(1, sizeof *bundle);
     CHECK(bundle != NULL);
     bundle->invocation = invocation;
     bundle->directory = invocation->arguments[0];
     bundle->now_s = time(NULL);
-    int code = run_on(bundle);
+    int code = debug_make_bundle(bundle);
     redact_wipe(&bundle->redact);
     tar_free(&bundle->tar);
     free(bundle);
@@ -361,5 +361,5 @@ const struct command command_debug_bundle = {
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
-    .run = run,
+    .run = debug_run,
 };

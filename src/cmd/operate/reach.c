@@ -17,7 +17,7 @@
 /* A handshake may take 5 s, and a peer that should dial us is dialled after 30 minimum back-offs. */
 enum { PATIENCE_MS = 7000, LOOK_EVERY_MS = 50, RECONNECT_MIN_MS = 10, RECONNECT_MAX_MS = 1000 };
 
-static void put_clock(int64_t ahead_us, char ret_text[TROUBLE_TEXT_BYTES]) {
+static void reach_put_clock(int64_t ahead_us, char ret_text[TROUBLE_TEXT_BYTES]) {
     int64_t apart_us = ahead_us < 0 ? -ahead_us : ahead_us;
     ret_text[0] = '\0';
     if (apart_us <= ACQUAINTANCE_APART_US) return;
@@ -40,11 +40,11 @@ static void take_peer(const struct node_config *config, const json_t *peer, stru
     else if (!json_is_true(json_object_get(peer, "link")))
         (void)snprintf(row->problem, sizeof row->problem, "not connected yet; try again in a few seconds");
     else if (json_is_integer(clock))
-        put_clock(json_integer_value(clock) * 1000, row->problem);
+        reach_put_clock(json_integer_value(clock) * 1000, row->problem);
 }
 
-static int ask(const struct invocation *invocation, const char *directory, struct reach_row *rows,
-               uint32_t *ret_count) {
+static int reach_ask_member(const struct invocation *invocation, const char *directory, struct reach_row *rows,
+                            uint32_t *ret_count) {
     struct client *client;
     struct reply reply;
     int code = client_open(invocation, directory, false, &client);
@@ -64,7 +64,7 @@ static int ask(const struct invocation *invocation, const char *directory, struc
 
 /* --- one that doesn't --- */
 
-struct trial {
+struct reach_probe {
     struct node_config config;
     uv_loop_t loop;
     uv_timer_t timer;
@@ -75,7 +75,7 @@ struct trial {
     uint32_t looks;
 };
 
-static void list_members(struct trial *trial) {
+static void list_members(struct reach_probe *trial) {
     const struct node_config *config = &trial->config;
     const struct roster *roster = &config->learned;
     for (uint32_t i = 0; i < roster->members; i++) {
@@ -88,7 +88,7 @@ static void list_members(struct trial *trial) {
     }
 }
 
-static bool is_settled(const struct trial *trial) {
+static bool reach_is_settled(const struct reach_probe *trial) {
     for (size_t i = 0; i < trial->count; i++) {
         struct transport_acquaintance acquaintance;
         uint32_t number = trial->members[i].number;
@@ -99,12 +99,12 @@ static bool is_settled(const struct trial *trial) {
 }
 
 static void on_look(uv_timer_t *timer) {
-    struct trial *trial = timer->data;
+    struct reach_probe *trial = timer->data;
     trial->looks++;
-    if (is_settled(trial) || trial->looks * LOOK_EVERY_MS >= PATIENCE_MS) uv_stop(&trial->loop);
+    if (reach_is_settled(trial) || trial->looks * LOOK_EVERY_MS >= PATIENCE_MS) uv_stop(&trial->loop);
 }
 
-static void take_rows(const struct trial *trial, struct reach_row *rows) {
+static void reach_take_rows(const struct reach_probe *trial, struct reach_row *rows) {
     for (size_t i = 0; i < trial->count; i++) {
         struct transport_acquaintance acquaintance;
         uint32_t number = trial->members[i].number;
@@ -117,11 +117,11 @@ static void take_rows(const struct trial *trial, struct reach_row *rows) {
         if (word != NULL)
             trouble_put(word, address, rows[i].problem);
         else if (acquaintance.has_words)
-            put_clock(acquaintance.ahead_us, rows[i].problem);
+            reach_put_clock(acquaintance.ahead_us, rows[i].problem);
     }
 }
 
-static enum status open_transport(struct trial *trial, char detail[TRANSPORT_DETAIL_BYTES]) {
+static enum status reach_open_transport(struct reach_probe *trial, char detail[TRANSPORT_DETAIL_BYTES]) {
     char words[TRANSPORT_WORDS_BYTES];
     acquaintance_words(&trial->config, words);
     const struct transport_config config = {.loop = &trial->loop,
@@ -136,15 +136,15 @@ static enum status open_transport(struct trial *trial, char detail[TRANSPORT_DET
     return transport_open(&config, &trial->transport, detail, TRANSPORT_DETAIL_BYTES);
 }
 
-static int run_trial(const struct invocation *invocation, struct trial *trial, struct reach_row *rows) {
+static int run_trial(const struct invocation *invocation, struct reach_probe *trial, struct reach_row *rows) {
     char detail[TRANSPORT_DETAIL_BYTES];
     CHECK(uv_loop_init(&trial->loop) == 0 && uv_timer_init(&trial->loop, &trial->timer) == 0);
     trial->timer.data = trial;
-    enum status status = open_transport(trial, detail);
+    enum status status = reach_open_transport(trial, detail);
     if (status == STATUS_OK) {
         CHECK(uv_timer_start(&trial->timer, on_look, LOOK_EVERY_MS, LOOK_EVERY_MS) == 0);
         (void)uv_run(&trial->loop, UV_RUN_DEFAULT);
-        take_rows(trial, rows);
+        reach_take_rows(trial, rows);
         transport_close(trial->transport, NULL, NULL);
     }
     uv_close((uv_handle_t *)&trial->timer, NULL);
@@ -157,7 +157,7 @@ static int run_trial(const struct invocation *invocation, struct trial *trial, s
 static int try_others(const struct invocation *invocation, const char *directory, struct reach_row *rows,
                       uint32_t *ret_count) {
     struct config_detail detail;
-    struct trial *trial = calloc(1, sizeof *trial);
+    struct reach_probe *trial = calloc(1, sizeof *trial);
     CHECK(trial != NULL);
     enum status status = node_config_load(directory, &trial->config, &detail);
     int code = COMMAND_DONE;
@@ -178,7 +178,7 @@ int reach_look(const struct invocation *invocation, const char *directory, struc
     struct config_detail detail;
     int hold;
     enum status status = directory_hold(directory, &hold, &detail);
-    if (status == STATUS_LOCKED) return ask(invocation, directory, ret_rows, ret_count);
+    if (status == STATUS_LOCKED) return reach_ask_member(invocation, directory, ret_rows, ret_count);
     if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
     int code = try_others(invocation, directory, ret_rows, ret_count);
     directory_release(hold);

@@ -17,11 +17,11 @@ void redact_add(struct redact *redact, struct slice secret) {
     redact->count++;
 }
 
-static uint8_t lower(uint8_t byte) { return byte >= 'A' && byte <= 'Z' ? (uint8_t)(byte + 32) : byte; }
+static uint8_t redact_lower(uint8_t byte) { return byte >= 'A' && byte <= 'Z' ? (uint8_t)(byte + 32) : byte; }
 
-static bool matches(const uint8_t *data, const uint8_t *form, size_t bytes, bool any_case) {
+static bool redact_matches(const uint8_t *data, const uint8_t *form, size_t bytes, bool any_case) {
     for (size_t i = 0; i < bytes; i++) {
-        if (any_case ? lower(data[i]) != lower(form[i]) : data[i] != form[i]) return false;
+        if (any_case ? redact_lower(data[i]) != redact_lower(form[i]) : data[i] != form[i]) return false;
     }
     return true;
 }
@@ -29,7 +29,7 @@ static bool matches(const uint8_t *data, const uint8_t *form, size_t bytes, bool
 static uint64_t clean_form(const uint8_t *form, size_t form_bytes, bool any_case, uint8_t *data, size_t bytes) {
     uint64_t places = 0;
     for (size_t at = 0; at + form_bytes <= bytes; at++) {
-        if (!matches(data + at, form, form_bytes, any_case)) continue;
+        if (!redact_matches(data + at, form, form_bytes, any_case)) continue;
         memset(data + at, 'x', form_bytes);
         places++;
         at += form_bytes - 1;

@@ -12,7 +12,7 @@ static const struct option_spec options[] = {
     {0},
 };
 
-static int run(const struct invocation *invocation) {
+static int start_run(const struct invocation *invocation) {
     return node_run(invocation->arguments[0], option_given(invocation, OPTION_RECOVER),
                     option_given(invocation, OPTION_HISTORY));
 }
@@ -26,5 +26,5 @@ const struct command command_start = {
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,
-    .run = run,
+    .run = start_run,
 };

@@ -52,7 +52,7 @@ static void print_partition(const json_t *status) {
     if (json_is_true(json_object_get(status, "enhanced"))) (void)printf("  enhanced monitoring\n");
 }
 
-static void print_member(const struct client *client, const json_t *status) {
+static void status_print_member(const struct client *client, const json_t *status) {
     char name[NAME_BYTES];
     bool is_member = json_is_true(json_object_get(status, "is_member"));
     (void)printf("%s%s%lld, %lld members at %lld places, API http://%s\n",
@@ -122,7 +122,7 @@ static void print_peers(const json_t *status) {
 
 static void print_one(const struct client *client, const json_t *status) {
     const struct causes_witness witness = {reply_text(status, "name", "?"), status};
-    print_member(client, status);
+    status_print_member(client, status);
     causes_print(stdout, &witness, 1);
     (void)printf("\n");
     print_peers(status);
@@ -130,7 +130,7 @@ static void print_one(const struct client *client, const json_t *status) {
     causes_print_misbehaviour(stdout, &witness, 1);
 }
 
-static int show_one(const struct invocation *invocation) {
+static int status_show_one(const struct invocation *invocation) {
     struct client *client;
     struct reply reply;
     int code = client_open(invocation, invocation->arguments[0], false, &client);
@@ -153,7 +153,7 @@ static int show_one(const struct invocation *invocation) {
 /* Long enough for a busy member, and short enough to wait for one that hangs. */
 enum { PATIENCE_S = 10 };
 
-struct row {
+struct status_row {
     char name[NAME_BYTES];
     char api[CONFIG_ADDRESS_BYTES];
     uint32_t member;
@@ -162,7 +162,7 @@ struct row {
 };
 
 struct cluster {
-    struct row *rows; /* as many as there are places */
+    struct status_row *rows; /* as many as there are places */
     uint32_t count;
     struct causes_witness *witnesses; /* those who answer */
     uint32_t reached;
@@ -170,7 +170,7 @@ struct cluster {
 
 /* A bad directory or a silent member is reported in its row, and doesn't end the table. */
 static void ask_member(const struct invocation *invocation, const char *directory, struct cluster *cluster,
-                       struct row *row) {
+                       struct status_row *row) {
     struct client *client = NULL;
     enum status status = client_open_quietly(invocation, directory, &client, &row->problem);
     if (status == STATUS_OK) {
@@ -195,7 +195,7 @@ static void print_rows(const struct cluster *cluster) {
     (void)printf("%-16s %-21s %8s %8s %8s  %-16s  %s  %-10s %s\n", "MEMBER", "API", "VIEW", "HEIGHT", "FINAL", "ROOT",
                  "LINKS ", "LEVEL", "MISBEHAVED");
     for (uint32_t i = 0; i < cluster->count; i++) {
-        const struct row *row = &cluster->rows[i];
+        const struct status_row *row = &cluster->rows[i];
         const json_t *status = row->reply.json;
         (void)printf("%-16.16s ", row->name);
         if (status == NULL) {
@@ -225,10 +225,10 @@ static void print_rules(const struct cluster *cluster) {
     json_decref(members);
 }
 
-static void print_json(const struct cluster *cluster) {
+static void status_print_json(const struct cluster *cluster) {
     json_t *rows = json_array();
     for (uint32_t i = 0; i < cluster->count; i++) {
-        const struct row *row = &cluster->rows[i];
+        const struct status_row *row = &cluster->rows[i];
         json_t *json = row->reply.json != NULL ? json_incref(row->reply.json)
                                                : json_pack("{s:s, s:s, s:s}", "name", row->name, "error",
                                                            "UNAVAILABLE", "detail", row->problem.text);
@@ -288,7 +288,8 @@ static void find_neighbours(const struct node_config *config, struct neighbours 
     if (directory != NULL) (void)closedir(directory);
 }
 
-static void ask_all(const struct invocation *invocation, const struct node_config *config, struct cluster *cluster) {
+static void status_ask_all(const struct invocation *invocation, const struct node_config *config,
+                           struct cluster *cluster) {
     struct neighbours *neighbours = calloc(1, sizeof *neighbours);
     CHECK(neighbours != NULL);
     find_neighbours(config, neighbours);
@@ -298,7 +299,7 @@ static void ask_all(const struct invocation *invocation, const struct node_confi
         /* Members added later have no name in the genesis. */
         bool is_later = !genesis_has(&config->genesis, i);
         if (is_later && !is_here) continue;
-        struct row *row = &cluster->rows[cluster->count++];
+        struct status_row *row = &cluster->rows[cluster->count++];
         row->member = i;
         (void)snprintf(row->name, sizeof row->name, "m%u", i);
         if (!is_later) (void)screen_cleaned(config->genesis.member_names[i], row->name, sizeof row->name);
@@ -314,9 +315,9 @@ static int show_cluster(const struct invocation *invocation, const struct node_c
     struct cluster cluster = {.rows = calloc(config->genesis.members, sizeof *cluster.rows),
                               .witnesses = calloc(config->genesis.members, sizeof *cluster.witnesses)};
     CHECK(cluster.rows != NULL && cluster.witnesses != NULL);
-    ask_all(invocation, config, &cluster);
+    status_ask_all(invocation, config, &cluster);
     if (invocation->json) {
-        print_json(&cluster);
+        status_print_json(&cluster);
     } else {
         print_rows(&cluster);
         print_rules(&cluster);
@@ -329,8 +330,8 @@ static int show_cluster(const struct invocation *invocation, const struct node_c
     return cluster.reached == cluster.count ? COMMAND_DONE : COMMAND_REFUSED;
 }
 
-static int run(const struct invocation *invocation) {
-    if (!option_given(invocation, OPTION_CLUSTER)) return show_one(invocation);
+static int status_run(const struct invocation *invocation) {
+    if (!option_given(invocation, OPTION_CLUSTER)) return status_show_one(invocation);
     if (options_is_url(invocation->arguments[0]))
         return command_misuse(
             invocation, "--cluster needs a member's directory, not a URL: it looks for the other members next to it");
@@ -354,5 +355,5 @@ const struct command command_status = {
     .arguments_max = 1,
     .json = true,
     .remote = true,
-    .run = run,
+    .run = status_run,
 };

@@ -24,7 +24,7 @@ enum {
     LONG_BYTES = 12
 };
 
-static uint8_t *grow(struct tar *tar, size_t bytes) {
+static uint8_t *tar_grow(struct tar *tar, size_t bytes) {
     if (bytes > tar->capacity - tar->bytes) {
         size_t capacity = tar->capacity == 0 ? (size_t)64 * 1024 : tar->capacity;
         while (capacity - tar->bytes < bytes) capacity *= 2;
@@ -56,7 +56,7 @@ static void put_sum(uint8_t header[BLOCK_BYTES]) {
 void tar_add(struct tar *tar, const char *name, uint64_t time_s, struct slice bytes) {
     size_t name_bytes = strlen(name);
     CHECK(name_bytes <= TAR_NAME_CHARACTERS);
-    uint8_t *header = grow(tar, BLOCK_BYTES);
+    uint8_t *header = tar_grow(tar, BLOCK_BYTES);
     memcpy(header + NAME_AT, name, name_bytes);
     put_octal(header + MODE_AT, SHORT_BYTES, 0600);
     put_octal(header + OWNER_AT, SHORT_BYTES, 0);
@@ -70,11 +70,11 @@ void tar_add(struct tar *tar, const char *name, uint64_t time_s, struct slice by
            8);
     put_sum(header);
     size_t blocks = (bytes.bytes + BLOCK_BYTES - 1) / BLOCK_BYTES;
-    uint8_t *data = grow(tar, blocks * BLOCK_BYTES);
+    uint8_t *data = tar_grow(tar, blocks * BLOCK_BYTES);
     if (bytes.bytes > 0) memcpy(data, bytes.data, bytes.bytes);
 }
 
-void tar_end(struct tar *tar) { (void)grow(tar, (size_t)BLOCKS_AT_END * BLOCK_BYTES); }
+void tar_end(struct tar *tar) { (void)tar_grow(tar, (size_t)BLOCKS_AT_END * BLOCK_BYTES); }
 
 void tar_free(struct tar *tar) {
     free(tar->data);

@@ -25,8 +25,8 @@ static enum status token_check_target(const char *path, struct config_detail *re
 }
 
 /* Atomic, so a concurrent reload sees either the old token or the new one. */
-static enum status replace(const char *path, char ret_token[CONFIG_TOKEN_CHARACTERS + 1],
-                           struct config_detail *ret_detail) {
+static enum status token_replace_file(const char *path, char ret_token[CONFIG_TOKEN_CHARACTERS + 1],
+                                      struct config_detail *ret_detail) {
     char fresh[CONFIG_PATH_BYTES];
     if (snprintf(fresh, sizeof fresh, "%s.%ld.new", path, (long)getpid()) >= (int)sizeof fresh) {
         config_detail_set(ret_detail, "the path is too long");
@@ -43,10 +43,10 @@ static enum status replace(const char *path, char ret_token[CONFIG_TOKEN_CHARACT
     return status == STATUS_OK ? file_sync_name(path) : status;
 }
 
-static int run(const struct invocation *invocation) {
+static int token_run(const struct invocation *invocation) {
     char token[CONFIG_TOKEN_CHARACTERS + 1];
     struct config_detail detail;
-    enum status status = replace(invocation->arguments[0], token, &detail);
+    enum status status = token_replace_file(invocation->arguments[0], token, &detail);
     if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
     (void)printf(invocation->json ? "{\"token\": \"%s\"}\n" : "%s\n", token);
     crypto_wipe(token, sizeof token);
@@ -62,5 +62,5 @@ const struct command command_token_new = {
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
-    .run = run,
+    .run = token_run,
 };

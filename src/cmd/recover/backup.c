@@ -11,7 +11,7 @@
 #include "cmd/recover/describe.h"
 #include "node/config.h"
 
-static void print(const struct invocation *invocation, const struct ledger_copied *copied) {
+static void backup_print(const struct invocation *invocation, const struct ledger_copied *copied) {
     if (!invocation->json) {
         (void)printf("%s: height %" PRIu64 ", %" PRIu64 " bytes; %" PRIu64 " batches, %" PRIu64 " leaves, %" PRIu64
                      " contents, all checked. The key is not included\n",
@@ -26,7 +26,7 @@ static void print(const struct invocation *invocation, const struct ledger_copie
     command_print_json(json, JSON_COMPACT);
 }
 
-static int run_on(const struct invocation *invocation, struct node_config *config) {
+static int backup_run_with_config(const struct invocation *invocation, struct node_config *config) {
     struct config_detail detail;
     struct ledger_copied copied;
     struct stat found;
@@ -46,14 +46,14 @@ static int run_on(const struct invocation *invocation, struct node_config *confi
                                        .chain = &config->chain,
                                        .member = config->member}};
     int code = copying_run(&copying, &copied);
-    if (code == COMMAND_DONE) print(invocation, &copied);
+    if (code == COMMAND_DONE) backup_print(invocation, &copied);
     return code;
 }
 
-static int run(const struct invocation *invocation) {
+static int backup_run(const struct invocation *invocation) {
     struct node_config *config = calloc(1, sizeof *config);
     CHECK(config != NULL);
-    int code = run_on(invocation, config);
+    int code = backup_run_with_config(invocation, config);
     free(config);
     return code;
 }
@@ -70,5 +70,5 @@ const struct command command_backup = {
     .arguments_min = 2,
     .arguments_max = 2,
     .json = true,
-    .run = run,
+    .run = backup_run,
 };

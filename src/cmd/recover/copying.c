@@ -9,14 +9,14 @@
 #include "cmd/terminal/progress.h"
 #include "node/directory.h"
 
-struct running {
+struct copying_run {
     const struct copying *copying;
     struct progress progress;
     bool has_progress;
 };
 
 static bool on_copied(void *context, uint64_t done_bytes, uint64_t total_bytes) {
-    struct running *running = context;
+    struct copying_run *running = context;
     if (!running->has_progress) {
         running->progress = progress_begin("copying", total_bytes);
         running->has_progress = true;
@@ -27,13 +27,13 @@ static bool on_copied(void *context, uint64_t done_bytes, uint64_t total_bytes) 
 }
 
 static enum status on_ready(void *context) {
-    const struct copying *copying = ((struct running *)context)->copying;
+    const struct copying *copying = ((struct copying_run *)context)->copying;
     return copying->ready == NULL ? STATUS_OK : copying->ready(copying->ready_context);
 }
 
 int copying_run(struct copying *copying, struct ledger_copied *ret_copied) {
     char detail[1024] = "";
-    struct running running = {.copying = copying};
+    struct copying_run running = {.copying = copying};
     interrupt_catch();
     copying->copy.context = &running;
     copying->copy.copied = on_copied;

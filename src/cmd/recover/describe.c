@@ -29,7 +29,7 @@ static void id_text(const struct question_id *id, char ret_text[2 * QUESTION_ID_
 }
 
 /* Titles are the longest. */
-static void print_text(FILE *out, struct slice text) {
+static void describe_print_text(FILE *out, struct slice text) {
     char copy[TITLE_BYTES_MAX + 1];
     (void)snprintf(copy, sizeof copy, "%.*s", (int)text.bytes, (const char *)text.data);
     screen_clean(copy);
@@ -42,15 +42,15 @@ static void print_ask(FILE *out, uint32_t member, const struct item_ask *ask, st
     item_question_id(member, bytes, &id);
     id_text(&id, hex);
     (void)fprintf(out, "ask %s \"", hex);
-    print_text(out, ask->title);
+    describe_print_text(out, ask->title);
     (void)fprintf(out, "\" %s:", question_mode_name(ask->mode));
     for (uint32_t i = 0; i < ask->hypotheses_count; i++) {
         (void)fputs(i > 0 ? " | " : " ", out);
-        print_text(out, ask->hypotheses[i]);
+        describe_print_text(out, ask->hypotheses[i]);
     }
     if (ask->family.bytes == 0) return;
     (void)fputs("  (in family ", out);
-    print_text(out, ask->family);
+    describe_print_text(out, ask->family);
     (void)fputs(")", out);
 }
 
@@ -59,7 +59,7 @@ static void print_tell(FILE *out, const struct item_tell *tell) {
     char number[QUANTA_TEXT_BYTES];
     id_text(&tell->question, hex);
     (void)fprintf(out, "tell %s ", hex);
-    print_text(out, tell->observation);
+    describe_print_text(out, tell->observation);
     if (tell->is_value)
         (void)fprintf(out, "  value %lld, in units of its last decimal place", (long long)tell->loglik[0]);
     for (uint32_t i = 0; i < tell->loglik_count && !tell->is_value; i++) {
@@ -80,7 +80,7 @@ static void print_reveal(FILE *out, const struct item *item) {
     }
 }
 
-static void print_answer(FILE *out, const struct item *item) {
+static void describe_print_answer(FILE *out, const struct item *item) {
     char hex[2 * HASH_BYTES + 1];
     bytes_to_hex(item->answer.digest.bytes, HASH_BYTES, hex);
     (void)fprintf(out, "answer to the challenge of height %llu  %.16s", (unsigned long long)item->answer.height, hex);
@@ -90,7 +90,7 @@ static void print_about(FILE *out, const char *verb, const struct question_id *q
     char hex[2 * QUESTION_ID_BYTES + 1];
     id_text(question, hex);
     (void)fprintf(out, "%s %s%s", verb, hex, what.bytes > 0 ? " " : "");
-    print_text(out, what);
+    describe_print_text(out, what);
 }
 
 static const char *change_name(enum change change) {
@@ -116,7 +116,7 @@ static void print_reconfigure(FILE *out, const struct reconfigure *change) {
         return;
     }
     (void)fprintf(out, " at place %u ", change->member);
-    print_text(out, change->name);
+    describe_print_text(out, change->name);
 }
 
 void describe_print_item(FILE *out, uint32_t member, const struct item *item, struct slice bytes) {
@@ -125,13 +125,13 @@ void describe_print_item(FILE *out, uint32_t member, const struct item *item, st
     case ITEM_TELL: print_tell(out, &item->tell); break;
     case ITEM_RETRACT: print_about(out, "retract", &item->retract.question, item->retract.observation); break;
     case ITEM_CLOSE: print_about(out, "close", &item->close.question, slice_of("", 0)); break;
-    case ITEM_ANSWER: print_answer(out, item); break;
+    case ITEM_ANSWER: describe_print_answer(out, item); break;
     case ITEM_RECONFIGURE: print_reconfigure(out, &item->reconfigure); break;
     case ITEM_LEVEL: (void)fprintf(out, "reports partition level %s", level_name(item->level)); break;
     case ITEM_REVEAL: print_reveal(out, item); break;
     case ITEM_CLOSE_FAMILY:
         (void)fputs("close family ", out);
-        print_text(out, item->close_family.family);
+        describe_print_text(out, item->close_family.family);
         break;
     }
     (void)fputc('\n', out);
@@ -198,7 +198,7 @@ static json_t *reveal_json(const struct item *item) {
     return json;
 }
 
-static json_t *answer_json(const struct item *item) {
+static json_t *describe_answer_json(const struct item *item) {
     char hex[2 * HASH_BYTES + 1];
     bytes_to_hex(item->answer.digest.bytes, HASH_BYTES, hex);
     return json_pack("{s:s, s:I, s:s}", "kind", "answer", "height", (json_int_t)item->answer.height, "digest", hex);
@@ -233,7 +233,7 @@ static json_t *item_json(uint32_t member, const struct item *item, struct slice 
     case ITEM_TELL: return tell_json(&item->tell);
     case ITEM_RETRACT: return retract_json(item);
     case ITEM_CLOSE: return about_json("close", &item->close.question);
-    case ITEM_ANSWER: return answer_json(item);
+    case ITEM_ANSWER: return describe_answer_json(item);
     case ITEM_RECONFIGURE: return reconfigure_json(&item->reconfigure);
     case ITEM_LEVEL: return json_pack("{s:s, s:s}", "kind", "level", "level", level_name(item->level));
     case ITEM_REVEAL: return reveal_json(item);
@@ -258,7 +258,7 @@ static const char *detector_text(uint32_t detector, char buffer[16]) {
     return buffer;
 }
 
-static const char *name_of(const struct roster *roster, uint32_t member) {
+static const char *describe_name_of(const struct roster *roster, uint32_t member) {
     return roster_has(roster, member) ? screen_name(roster->names[member]) : "?";
 }
 
@@ -349,9 +349,9 @@ static bool print_verdict(FILE *out, const struct roster *roster, struct slice l
     if (record_belief_read(leaf, &kind, &belief) != STATUS_OK) return false;
     print_about(out, "verdict", &belief.question, belief.title);
     (void)fprintf(out, "  %s: ", render_status_name(belief.status));
-    print_text(out, record_outcome(&belief, value));
+    describe_print_text(out, record_outcome(&belief, value));
     if (belief.about.unit.bytes > 0) (void)fputc(' ', out);
-    print_text(out, belief.about.unit);
+    describe_print_text(out, belief.about.unit);
     (void)fprintf(out, ", flip margin %u\n", belief.flip_margin);
     return true;
 }
@@ -360,8 +360,9 @@ static bool print_suspicion(FILE *out, const struct roster *roster, struct slice
     struct record_suspicion suspicion;
     char buffer[16];
     if (record_suspicion_read(leaf, &suspicion) != STATUS_OK) return false;
-    (void)fprintf(out, "suspicion of %s: %s at %.0f %% of its threshold\n", name_of(roster, suspicion.member),
-                  detector_text(suspicion.detector, buffer), 100.0 * suspicion.ratio / STANDING_ONE);
+    (void)fprintf(out, "suspicion of %s: %s at %.0f %% of its threshold\n",
+                  describe_name_of(roster, suspicion.member), detector_text(suspicion.detector, buffer),
+                  100.0 * suspicion.ratio / STANDING_ONE);
     return true;
 }
 
@@ -372,7 +373,7 @@ static bool print_calibration(FILE *out, const struct roster *roster, struct sli
     if (record_calibration_read(leaf, &calibration) != STATUS_OK) return false;
     bytes_to_hex(calibration.results.bytes, HASH_BYTES, root);
     (void)fputs("calibration of the family ", out);
-    print_text(out, calibration.family);
+    describe_print_text(out, calibration.family);
     (void)fprintf(out, ": %u of %u questions decided, %u canaries, results %.16s\n", calibration.decided,
                   calibration.questions, calibration.canaries, root);
     return true;
@@ -383,7 +384,7 @@ static bool print_renewal(FILE *out, const struct roster *roster, struct slice l
     uint64_t last, next;
     if (record_renewal_read(leaf, &renewal, &last, &next) != STATUS_OK) return false;
     (void)fprintf(out, "%s's lane reopens: its last batch was %llu, the next one is %llu\n",
-                  name_of(roster, renewal.member), (unsigned long long)last, (unsigned long long)next + 1);
+                  describe_name_of(roster, renewal.member), (unsigned long long)last, (unsigned long long)next + 1);
     return true;
 }
 
@@ -402,7 +403,7 @@ static const struct {
 enum { RECORDS = sizeof records / sizeof records[0] };
 
 /* The row of a leaf, or RECORDS: headers are tagged, and all records begin with an array and a number. */
-static size_t row_of(struct slice leaf) {
+static size_t describe_row_of(struct slice leaf) {
     struct reader reader = reader_of(leaf);
     uint64_t count;
     uint64_t kind;
@@ -413,7 +414,7 @@ static size_t row_of(struct slice leaf) {
 }
 
 bool describe_print_record(FILE *out, const char *indent, const struct roster *roster, struct slice leaf) {
-    size_t row = row_of(leaf);
+    size_t row = describe_row_of(leaf);
     if (row == RECORDS) return false;
     (void)fputs(indent, out);
     if (!records[row].print(out, roster, leaf)) (void)fputs("a record that cannot be read\n", out);
@@ -421,6 +422,6 @@ bool describe_print_record(FILE *out, const char *indent, const struct roster *r
 }
 
 json_t *describe_record(struct slice leaf) {
-    size_t row = row_of(leaf);
+    size_t row = describe_row_of(leaf);
     return row < RECORDS ? records[row].json(leaf) : NULL;
 }

@@ -27,7 +27,7 @@ struct erasing {
     struct ledger_erasure erasure;
 };
 
-static int find_member(struct erasing *erasing) {
+static int erase_find_member(struct erasing *erasing) {
     const char *name = option_text(erasing->invocation, OPTION_MEMBER, NULL);
     uint64_t place = MEMBERS_MAX;
     if (name != NULL && options_place(name, &erasing->config.genesis, &place) != STATUS_OK)
@@ -47,7 +47,7 @@ static int read_arguments(struct erasing *erasing) {
     struct config_detail detail;
     status = node_config_load_public(invocation->arguments[0], &erasing->config, &detail);
     if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
-    return find_member(erasing);
+    return erase_find_member(erasing);
 }
 
 static int refuse_open(const struct erasing *erasing, enum status status, const char *detail) {
@@ -72,7 +72,7 @@ static void print_erased(const struct ledger_erased *erased) {
     (void)printf("other members, backups and anyone who read it may still have a copy\n");
 }
 
-static int print(const struct erasing *erasing, const struct ledger_erased *erased) {
+static int erase_print(const struct erasing *erasing, const struct ledger_erased *erased) {
     const struct invocation *invocation = erasing->invocation;
     if (!erased->question_known)
         return command_refuse(invocation, status_name(STATUS_UNKNOWN_QUESTION),
@@ -98,7 +98,7 @@ static int print(const struct erasing *erasing, const struct ledger_erased *eras
     return COMMAND_DONE;
 }
 
-static int erase(struct erasing *erasing) {
+static int erase_in_ledger(struct erasing *erasing) {
     char detail[512] = "";
     struct ledger *ledger;
     struct ledger_erased erased;
@@ -110,7 +110,7 @@ static int erase(struct erasing *erasing) {
     if (status != STATUS_OK) return refuse_open(erasing, status, detail);
     status = ledger_erase(ledger, &erasing->erasure, &erased);
     const char *said = ledger_error_text(ledger);
-    int code = status == STATUS_OK ? print(erasing, &erased)
+    int code = status == STATUS_OK ? erase_print(erasing, &erased)
                : status == STATUS_LOCKED && *said == '\0'
                    ? command_refuse(erasing->invocation, status_name(status),
                                     "a backup of %s is in progress; try again when it has finished",
@@ -122,7 +122,7 @@ static int erase(struct erasing *erasing) {
     return code;
 }
 
-static int run(const struct invocation *invocation) {
+static int erase_run(const struct invocation *invocation) {
     struct erasing *erasing = calloc(1, sizeof *erasing);
     CHECK(erasing != NULL);
     erasing->invocation = invocation;
@@ -130,7 +130,7 @@ static int run(const struct invocation *invocation) {
     if (code == COMMAND_DONE) {
         /* The temporary file is as large and as sensitive as the ledger, so keep it out of shared directories. */
         (void)setenv("SQLITE_TMPDIR", erasing->config.directory, 1);
-        code = erase(erasing);
+        code = erase_in_ledger(erasing);
     }
     free(erasing);
     return code;
@@ -147,5 +147,5 @@ const struct command command_erase = {
     .arguments_min = 3,
     .arguments_max = 3,
     .json = true,
-    .run = run,
+    .run = erase_run,
 };

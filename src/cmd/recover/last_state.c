@@ -10,14 +10,14 @@
 #include "replica/silent.h"
 #include "wire/roster.h"
 
-static int refuse(const struct last_state *state, const char *what, uint64_t height, enum status status) {
+static int last_state_refuse(const struct last_state *state, const char *what, uint64_t height, enum status status) {
     return command_refuse(state->invocation, status_name(status),
                           "REFUSED %s: height %" PRIu64
                           " can't be carried over: %s. Use another member's ledger, backup or snapshot",
                           what, height, status_text(status));
 }
 
-static int take_memory(struct last_state *state, size_t bytes) {
+static int last_state_take_memory(struct last_state *state, size_t bytes) {
     last_state_free(state);
     state->memory = region_take(bytes);
     state->memory_bytes = bytes;
@@ -36,21 +36,21 @@ void last_state_free(struct last_state *state) {
 /* --- a replica that executes and says nothing --- */
 
 /* The key belongs to no member, so the replica signs nothing. */
-static int make_replica(struct last_state *state, struct ledger *ledger, uint32_t member,
-                        struct replica **ret_replica) {
+static int last_state_make_replica(struct last_state *state, struct ledger *ledger, uint32_t member,
+                                   struct replica **ret_replica) {
     static const uint8_t nobody[SECRET_BYTES];
     const struct replica_config config = {.genesis = state->genesis, .self = member, .secret = nobody};
     const struct replica_ports ports = {
         .storage = ledger_storage(ledger), .send = silent_send, .event = silent_event};
-    int code = take_memory(state, replica_bytes(&config));
+    int code = last_state_take_memory(state, replica_bytes(&config));
     if (code != COMMAND_DONE) return code;
     *ret_replica = replica_init(state->memory, state->memory_bytes, &config, &ports);
     state->machine = replica_machine(*ret_replica);
     return COMMAND_DONE;
 }
 
-static enum status load_snapshot(struct ledger *ledger, struct replica *replica,
-                                 const struct record_snapshot *record) {
+static enum status last_state_load_snapshot(struct ledger *ledger, struct replica *replica,
+                                            const struct record_snapshot *record) {
     struct slice block, finalization;
     uint8_t *bytes;
     TRY(ledger_load_snapshot(ledger, record, NULL, NULL, &bytes));
@@ -69,20 +69,21 @@ struct going {
     uint64_t until;
 };
 
-static enum status on_height(void *context, uint64_t height, struct slice block, struct slice finalization,
-                             const struct checkpoint *checkpoint) {
+static enum status last_state_on_height(void *context, uint64_t height, struct slice block, struct slice finalization,
+                                        const struct checkpoint *checkpoint) {
     const struct going *going = context;
     if (height > going->until) return STATUS_NOT_FOUND; /* ends the visit */
     return replica_restore_height(going->replica, height, block, finalization, checkpoint);
 }
 
-static enum status go(struct last_state *state, struct ledger *ledger, struct replica *replica, uint64_t until) {
+static enum status last_state_replay(struct last_state *state, struct ledger *ledger, struct replica *replica,
+                                     uint64_t until) {
     struct record_snapshot record = {.height = 0};
     struct going going = {replica, until};
-    const struct ledger_visitor visitor = {.context = &going, .height = on_height};
+    const struct ledger_visitor visitor = {.context = &going, .height = last_state_on_height};
     enum status status = ledger_start_snapshot(ledger, until + 1, &record);
     if (status == STATUS_NOT_FOUND && ledger_base(ledger) > 1) status = ledger_base_snapshot(ledger, &record);
-    if (status == STATUS_OK) status = load_snapshot(ledger, replica, &record);
+    if (status == STATUS_OK) status = last_state_load_snapshot(ledger, replica, &record);
     if (status != STATUS_OK && (status != STATUS_NOT_FOUND || ledger_base(ledger) > 1)) return status;
     if (machine_height(state->machine) < until)
         status = ledger_visit_heights(ledger, machine_height(state->machine) + 1, &visitor);
@@ -93,8 +94,8 @@ static enum status go(struct last_state *state, struct ledger *ledger, struct re
 /* --- what is signed --- */
 
 /* The members of the state's epoch must have signed exactly this state. */
-static enum status check_certified(const struct last_state *state, const struct checkpoint *certified,
-                                   const struct checkpoint_signature *signatures, uint32_t count) {
+static enum status last_state_check_certified(const struct last_state *state, const struct checkpoint *certified,
+                                              const struct checkpoint_signature *signatures, uint32_t count) {
     const struct roster *roster = machine_roster(state->machine);
     struct checkpoint own;
     struct member_set seen = {0};
@@ -116,7 +117,7 @@ int last_state_of_ledger(struct last_state *state, const char *what, struct ledg
     struct replica *replica;
     uint32_t count = 0;
     enum status status = ledger_read_certified(ledger, &certified, signatures, &count);
-    if (status != STATUS_OK && status != STATUS_NOT_FOUND) return refuse(state, what, 0, status);
+    if (status != STATUS_OK && status != STATUS_NOT_FOUND) return last_state_refuse(state, what, 0, status);
     state->newest = ledger_height(ledger);
     if (state->newest == 0)
         return command_refuse(state->invocation, status_name(STATUS_NOT_FOUND),
@@ -127,21 +128,24 @@ int last_state_of_ledger(struct last_state *state, const char *what, struct ledg
                               "Add --uncertified to use its newest state anyway, trusting this ledger alone",
                               what);
     uint64_t until = uncertified ? state->newest : certified.height;
-    if (member >= state->genesis->members || until > state->newest) return refuse(state, what, until, STATUS_CORRUPT);
-    int code = make_replica(state, ledger, member, &replica);
+    if (member >= state->genesis->members || until > state->newest)
+        return last_state_refuse(state, what, until, STATUS_CORRUPT);
+    int code = last_state_make_replica(state, ledger, member, &replica);
     if (code != COMMAND_DONE) return code;
-    status = go(state, ledger, replica, until);
-    if (status == STATUS_OK && !uncertified) status = check_certified(state, &certified, signatures, count);
-    return status == STATUS_OK ? COMMAND_DONE : refuse(state, what, until, status);
+    status = last_state_replay(state, ledger, replica, until);
+    if (status == STATUS_OK && !uncertified)
+        status = last_state_check_certified(state, &certified, signatures, count);
+    return status == STATUS_OK ? COMMAND_DONE : last_state_refuse(state, what, until, status);
 }
 
 int last_state_of_snapshot(struct last_state *state, const struct snapshot_case *judged) {
-    int code = take_memory(state, machine_bytes(state->genesis));
+    int code = last_state_take_memory(state, machine_bytes(state->genesis));
     if (code != COMMAND_DONE) return code;
     state->machine = machine_init(state->memory, state->memory_bytes, state->genesis);
     state->newest = judged->head.height;
     enum status status =
         machine_load_proven(state->machine, &judged->result.parameters.snapshot, snapshot_case_bytes(judged));
-    return status == STATUS_OK ? COMMAND_DONE
-                               : refuse(state, state->invocation->arguments[0], judged->head.height, status);
+    return status == STATUS_OK
+               ? COMMAND_DONE
+               : last_state_refuse(state, state->invocation->arguments[0], judged->head.height, status);
 }

@@ -28,7 +28,7 @@ static json_t *nats_of(int64_t quanta) {
     return json_stringn((const char *)text, writer.bytes);
 }
 
-static json_t *content_of(struct slice content) {
+static json_t *leftovers_content_of(struct slice content) {
     size_t bytes = base64_encoded_bytes(content.bytes);
     char *text = malloc(bytes + 1);
     CHECK(text != NULL);
@@ -39,7 +39,7 @@ static json_t *content_of(struct slice content) {
 }
 
 /* In a ledger a question with two hypotheses has one number. */
-static json_t *evidence_of(const struct item_tell *tell, struct slice content) {
+static json_t *leftovers_evidence_of(const struct item_tell *tell, struct slice content) {
     char question[2 * sizeof tell->question + 1], time[RFC3339_BYTES];
     bytes_to_hex((const uint8_t *)&tell->question, sizeof tell->question, question);
     json_t *json = json_pack("{s:s, s:s%}", "question", question, "observation", (const char *)tell->observation.data,
@@ -53,7 +53,7 @@ static json_t *evidence_of(const struct item_tell *tell, struct slice content) {
             CHECK(json_array_append_new(list, nats_of(tell->loglik[i])) == 0);
         CHECK(json_object_set_new(json, "loglik", list) == 0);
     }
-    if (content.bytes > 0) CHECK(json_object_set_new(json, "content_base64", content_of(content)) == 0);
+    if (content.bytes > 0) CHECK(json_object_set_new(json, "content_base64", leftovers_content_of(content)) == 0);
     if (tell->observed_us > 0) {
         rfc3339_put(tell->observed_us, RFC3339_MICROS, time);
         CHECK(json_object_set_new(json, "observed_at", json_string(time)) == 0);
@@ -61,14 +61,15 @@ static json_t *evidence_of(const struct item_tell *tell, struct slice content) {
     return json;
 }
 
-static void take_item(struct leftovers *leftovers, uint32_t member, const struct item *item, struct slice content) {
+static void leftovers_take_item(struct leftovers *leftovers, uint32_t member, const struct item *item,
+                                struct slice content) {
     leftovers->questions[member] += item->kind == ITEM_ASK;
     if (item->kind != ITEM_TELL) return;
     leftovers->evidence[member]++;
     if (leftovers->files[member] == NULL && leftovers->open != NULL)
         leftovers->files[member] = leftovers->open(leftovers->context, member);
     if (leftovers->files[member] == NULL) return;
-    json_t *json = evidence_of(&item->tell, content);
+    json_t *json = leftovers_evidence_of(&item->tell, content);
     (void)json_dumpf(json, leftovers->files[member], JSON_COMPACT);
     (void)fputc('\n', leftovers->files[member]);
     json_decref(json);
@@ -81,7 +82,7 @@ struct contents {
     struct slice content;
 };
 
-static void move_on(struct contents *contents) {
+static void leftovers_move_on(struct contents *contents) {
     if (frame_contents_next(&contents->rest, &contents->index, &contents->content) != STATUS_OK)
         contents->index = UINT32_MAX;
 }
@@ -89,29 +90,30 @@ static void move_on(struct contents *contents) {
 static struct slice content_at(struct contents *contents, uint32_t index) {
     if (contents->index != index) return slice_of(NULL, 0);
     struct slice content = contents->content;
-    move_on(contents);
+    leftovers_move_on(contents);
     return content;
 }
 
-static enum status take_items(struct collecting *collecting, struct slice body, struct slice contents_bytes) {
+static enum status leftovers_take_items(struct collecting *collecting, struct slice body,
+                                        struct slice contents_bytes) {
     const struct header *header = &collecting->header;
     struct contents contents;
     struct item_cursor cursor;
     struct slice bytes;
     struct item item;
     TRY(frame_contents_open(contents_bytes, &contents.rest));
-    move_on(&contents);
+    leftovers_move_on(&contents);
     TRY(items_open(body, header->count, &cursor));
     for (uint32_t i = 0;; i++) {
         enum status status = items_next(&cursor, &item, &bytes);
         if (status == STATUS_NOT_FOUND) return STATUS_OK;
         TRY(status);
-        take_item(collecting->leftovers, header->member, &item, content_at(&contents, i));
+        leftovers_take_item(collecting->leftovers, header->member, &item, content_at(&contents, i));
     }
 }
 
 /* Several ledgers may have the same batch. */
-static bool is_new(struct leftovers *leftovers, const struct hash *hash) {
+static bool leftovers_is_new(struct leftovers *leftovers, const struct hash *hash) {
     for (size_t i = 0; i < leftovers->batches_count; i++)
         if (hash_equal(&leftovers->batches[i], hash)) return false;
     if ((leftovers->batches_count & (leftovers->batches_count + 1)) == 0) {
@@ -124,7 +126,7 @@ static bool is_new(struct leftovers *leftovers, const struct hash *hash) {
 }
 
 /* Skips batches that the state already includes. */
-static enum status take_batch(void *context, struct slice bytes, struct slice body, struct slice contents) {
+static enum status leftovers_take_batch(void *context, struct slice bytes, struct slice body, struct slice contents) {
     struct collecting *collecting = context;
     struct header *header = &collecting->header;
     struct machine_lane lane;
@@ -132,24 +134,24 @@ static enum status take_batch(void *context, struct slice bytes, struct slice bo
     TRY(header_read(bytes, machine_chain(collecting->machine), header, &hash));
     if (header->member >= machine_members(collecting->machine)) return STATUS_CORRUPT;
     machine_lane(collecting->machine, header->member, &lane);
-    if (header->seq <= lane.seq || !is_new(collecting->leftovers, &hash)) return STATUS_OK;
-    return take_items(collecting, body, contents);
+    if (header->seq <= lane.seq || !leftovers_is_new(collecting->leftovers, &hash)) return STATUS_OK;
+    return leftovers_take_items(collecting, body, contents);
 }
 
-static enum status take_waiting(void *context, uint64_t number, const struct hash *hash, struct slice bytes,
-                                struct slice content) {
+static enum status leftovers_take_waiting(void *context, uint64_t number, const struct hash *hash, struct slice bytes,
+                                          struct slice content) {
     struct collecting *collecting = context;
     struct reader reader = reader_of(bytes);
     struct item item;
     (void)number;
     (void)hash;
     TRY(item_take(&reader, &item, NULL));
-    take_item(collecting->leftovers, collecting->member, &item, content);
+    leftovers_take_item(collecting->leftovers, collecting->member, &item, content);
     return STATUS_OK;
 }
 
 /* Batches of a lane that this ledger has executed, and the state has not. */
-static enum status take_lane(struct collecting *collecting, uint32_t member) {
+static enum status leftovers_take_lane(struct collecting *collecting, uint32_t member) {
     struct ledger *ledger = collecting->ledger;
     struct machine_lane lane;
     machine_lane(collecting->machine, member, &lane);
@@ -159,7 +161,7 @@ static enum status take_lane(struct collecting *collecting, uint32_t member) {
         struct hash hash;
         TRY(ledger_read_lane(ledger, member, seq, &hash));
         TRY(ledger_read_batch(ledger, &hash, &header, &body, &contents));
-        TRY(take_batch(collecting, header, body, contents));
+        TRY(leftovers_take_batch(collecting, header, body, contents));
     }
     return STATUS_OK;
 }
@@ -169,9 +171,11 @@ enum status leftovers_collect(struct leftovers *leftovers, struct ledger *ledger
     struct collecting *collecting = calloc(1, sizeof *collecting);
     CHECK(collecting != NULL);
     *collecting = (struct collecting){.leftovers = leftovers, .ledger = ledger, .machine = machine, .member = member};
-    const struct ledger_visitor visitor = {.context = collecting, .batch = take_batch, .waiting = take_waiting};
+    const struct ledger_visitor visitor = {
+        .context = collecting, .batch = leftovers_take_batch, .waiting = leftovers_take_waiting};
     enum status status = STATUS_OK;
-    for (uint32_t m = 0; status == STATUS_OK && m < machine_members(machine); m++) status = take_lane(collecting, m);
+    for (uint32_t m = 0; status == STATUS_OK && m < machine_members(machine); m++)
+        status = leftovers_take_lane(collecting, m);
     if (status == STATUS_OK) status = ledger_visit(ledger, &visitor);
     free(collecting);
     return status;

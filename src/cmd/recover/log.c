@@ -28,7 +28,7 @@ static const struct option_spec options[] = {
     {0},
 };
 
-struct walk {
+struct log_walk {
     const struct invocation *invocation;
     struct ledger *ledger;
     struct node_config config;
@@ -43,13 +43,13 @@ struct walk {
     json_t *records;
 };
 
-static int refuse(const struct walk *walk, enum status status, uint64_t height) {
+static int log_refuse(const struct log_walk *walk, enum status status, uint64_t height) {
     const char *text = ledger_error_text(walk->ledger);
     return command_refuse(walk->invocation, status_name(status), "%s, height %" PRIu64 ": %s%s%s",
                           walk->config.ledger_path, height, status_text(status), *text != '\0' ? ": " : "", text);
 }
 
-static enum status show_items(struct walk *walk, struct slice body, json_t *list) {
+static enum status show_items(struct log_walk *walk, struct slice body, json_t *list) {
     struct item_cursor cursor;
     struct item item;
     struct slice bytes;
@@ -67,7 +67,7 @@ static enum status show_items(struct walk *walk, struct slice body, json_t *list
     }
 }
 
-static void print_batch(const struct walk *walk) {
+static void print_batch(const struct log_walk *walk) {
     const struct header *header = &walk->header;
     char time[RFC3339_BYTES];
     rfc3339_put(header->wall_us, RFC3339_MICROS, time);
@@ -76,7 +76,7 @@ static void print_batch(const struct walk *walk) {
                  header->seq, time, header->count, header->bytes, header->deps_count);
 }
 
-static enum status show_batch(struct walk *walk, uint32_t member, uint64_t seq) {
+static enum status show_batch(struct log_walk *walk, uint32_t member, uint64_t seq) {
     struct hash hash;
     struct hash found;
     struct slice header;
@@ -101,14 +101,14 @@ static enum status show_batch(struct walk *walk, uint32_t member, uint64_t seq) 
 
 /* The lane's first batch after the previous block. A restarted lane skips numbers, and a pruned ledger starts at its
  * oldest remaining batch. */
-static uint64_t first_seq(const struct walk *walk, const struct tip *tip) {
+static uint64_t first_seq(const struct log_walk *walk, const struct tip *tip) {
     uint64_t first = tip->seq;
     return ledger_read_next(walk->ledger, tip->member, walk->committed[tip->member], &first) == STATUS_OK ? first
                                                                                                           : tip->seq;
 }
 
 /* Shows the batches that this block adds to each lane. */
-static enum status show_batches(struct walk *walk) {
+static enum status show_batches(struct log_walk *walk) {
     for (uint32_t i = 0; i < walk->block.entries_count; i++) {
         const struct tip *tip = &walk->block.entries[i];
         if (tip->member >= walk->config.genesis.members) return STATUS_CORRUPT;
@@ -119,7 +119,7 @@ static enum status show_batches(struct walk *walk) {
 }
 
 /* Shows the height's leaves that follow those of its batches. */
-static enum status show_records(struct walk *walk, uint64_t height) {
+static enum status show_records(struct log_walk *walk, uint64_t height) {
     struct checkpoint before = {.size = 1}; /* the genesis */
     struct checkpoint after;
     uint64_t time_us;
@@ -139,7 +139,7 @@ static enum status show_records(struct walk *walk, uint64_t height) {
 }
 
 /* An epoch's last block has the next roster, just before its closing state record. */
-static enum status take_roster(struct walk *walk, uint64_t height) {
+static enum status log_take_roster(struct log_walk *walk, uint64_t height) {
     struct checkpoint checkpoint;
     struct slice leaf;
     uint64_t time_us;
@@ -151,7 +151,7 @@ static enum status take_roster(struct walk *walk, uint64_t height) {
     return STATUS_OK;
 }
 
-static void print_height(const struct walk *walk, const struct checkpoint *checkpoint, uint64_t time_us) {
+static void print_height(const struct log_walk *walk, const struct checkpoint *checkpoint, uint64_t time_us) {
     char root[2 * HASH_BYTES + 1];
     char time[RFC3339_BYTES];
     bytes_to_hex(checkpoint->root.bytes, HASH_BYTES, root);
@@ -168,7 +168,7 @@ static void print_height(const struct walk *walk, const struct checkpoint *check
     }
 }
 
-static bool wanted(const struct walk *walk, uint64_t height) {
+static bool log_wants_height(const struct log_walk *walk, uint64_t height) {
     if (walk->height != 0) return walk->height == height;
     if (walk->member == MEMBERS_MAX) return true;
     for (uint32_t i = 0; i < walk->block.entries_count; i++) {
@@ -177,7 +177,7 @@ static bool wanted(const struct walk *walk, uint64_t height) {
     return false;
 }
 
-static enum status show_height(struct walk *walk, uint64_t height) {
+static enum status show_height(struct log_walk *walk, uint64_t height) {
     struct slice block;
     struct slice finalization;
     struct hash hash;
@@ -186,7 +186,7 @@ static enum status show_height(struct walk *walk, uint64_t height) {
     TRY(ledger_read_height(walk->ledger, height, &block, &finalization));
     /* The block's entries are copied; its proofs are borrowed and not looked at. */
     TRY(block_read(block, &walk->config.chain, &walk->block, &hash));
-    if (wanted(walk, height)) {
+    if (log_wants_height(walk, height)) {
         TRY(ledger_read_checkpoint(walk->ledger, height, &checkpoint, &time_us));
         if (!walk->invocation->json) print_height(walk, &checkpoint, time_us);
         TRY(show_batches(walk));
@@ -195,7 +195,7 @@ static enum status show_height(struct walk *walk, uint64_t height) {
         (void)json_array_clear(walk->batches);
         (void)json_array_clear(walk->records);
     }
-    TRY(take_roster(walk, height));
+    TRY(log_take_roster(walk, height));
     for (uint32_t i = 0; i < walk->block.entries_count; i++) {
         walk->committed[walk->block.entries[i].member % MEMBERS_MAX] = walk->block.entries[i].seq;
     }
@@ -203,7 +203,7 @@ static enum status show_height(struct walk *walk, uint64_t height) {
 }
 
 /* Earlier rosters come from the handovers. */
-static void take_earlier_rosters(struct walk *walk, uint64_t base) {
+static void take_earlier_rosters(struct log_walk *walk, uint64_t base) {
     struct handover *handover = malloc(sizeof *handover);
     struct slice bytes, none;
     CHECK(handover != NULL);
@@ -215,7 +215,7 @@ static void take_earlier_rosters(struct walk *walk, uint64_t base) {
     free(handover);
 }
 
-static int show_heights(struct walk *walk) {
+static int show_heights(struct log_walk *walk) {
     uint64_t newest = ledger_height(walk->ledger);
     uint64_t first = ledger_base(walk->ledger);
     if (walk->height > newest) {
@@ -233,12 +233,12 @@ static int show_heights(struct walk *walk) {
     if (newest == 0 && !walk->invocation->json) (void)printf("nothing is final yet\n");
     for (uint64_t height = first; height <= (walk->height != 0 ? walk->height : newest); height++) {
         enum status status = show_height(walk, height);
-        if (status != STATUS_OK) return refuse(walk, status, height);
+        if (status != STATUS_OK) return log_refuse(walk, status, height);
     }
     return COMMAND_DONE;
 }
 
-static int explain_open(const struct walk *walk, enum status status, const char *detail) {
+static int explain_open(const struct log_walk *walk, enum status status, const char *detail) {
     if (status == STATUS_LOCKED) {
         return command_refuse(
             walk->invocation, status_name(status),
@@ -249,7 +249,7 @@ static int explain_open(const struct walk *walk, enum status status, const char 
                           *detail != '\0' ? detail : status_text(status));
 }
 
-static int read_ledger(struct walk *walk) {
+static int read_ledger(struct log_walk *walk) {
     char detail[512] = "";
     /* Opening would make a new one. */
     if (access(walk->config.ledger_path, F_OK) != 0) {
@@ -267,15 +267,15 @@ static int read_ledger(struct walk *walk) {
     return code;
 }
 
-static void print_finding(void *context, const char *table, int64_t row, const char *what) {
-    const struct walk *walk = context;
+static void log_print_finding(void *context, const char *table, int64_t row, const char *what) {
+    const struct log_walk *walk = context;
     (void)fprintf(stderr, "credimus log: %s, table %s, row %lld: %s\n", walk->config.ledger_path, table,
                   (long long)row, what);
 }
 
-static int check_ledger(struct walk *walk) {
+static int check_ledger(struct log_walk *walk) {
     struct ledger_checked checked;
-    ledger_finding *finding = walk->invocation->json ? NULL : print_finding;
+    ledger_finding *finding = walk->invocation->json ? NULL : log_print_finding;
     enum status status = ledger_check(walk->config.ledger_path, &walk->config.chain, finding, walk, &checked);
     if (status == STATUS_CORRUPT) {
         return command_refuse(walk->invocation, status_name(status),
@@ -294,7 +294,7 @@ static int check_ledger(struct walk *walk) {
     return COMMAND_DONE;
 }
 
-static int run_on(struct walk *walk) {
+static int log_walk_ledger(struct log_walk *walk) {
     struct config_detail detail;
     const struct invocation *invocation = walk->invocation;
     enum status status = node_config_load_public(invocation->arguments[0], &walk->config, &detail);
@@ -311,11 +311,11 @@ static int run_on(struct walk *walk) {
     return option_given(invocation, OPTION_CHECK) ? check_ledger(walk) : read_ledger(walk);
 }
 
-static int run(const struct invocation *invocation) {
-    struct walk *walk = calloc(1, sizeof *walk);
+static int log_run(const struct invocation *invocation) {
+    struct log_walk *walk = calloc(1, sizeof *walk);
     CHECK(walk != NULL);
     walk->invocation = invocation;
-    int code = run_on(walk);
+    int code = log_walk_ledger(walk);
     free(walk);
     return code;
 }
@@ -330,5 +330,5 @@ const struct command command_log = {
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
-    .run = run,
+    .run = log_run,
 };

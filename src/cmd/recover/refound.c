@@ -47,7 +47,7 @@ struct refounding {
     struct genesis heir;
 };
 
-static void path_of(const struct refounding *refounding, const char *name, char ret_path[CONFIG_PATH_BYTES]) {
+static void refound_path_of(const struct refounding *refounding, const char *name, char ret_path[CONFIG_PATH_BYTES]) {
     CHECK(config_path(refounding->directory, name, ret_path, CONFIG_PATH_BYTES) ==
           STATUS_OK); /* as long as the longest */
 }
@@ -64,7 +64,7 @@ struct copy {
 static int copy_open(struct refounding *refounding, const char *source, uint32_t member, struct copy *ret_copy) {
     char detail[DETAIL_BYTES];
     struct ledger_copied copied;
-    path_of(refounding, "ledger.part", ret_copy->path);
+    refound_path_of(refounding, "ledger.part", ret_copy->path);
     struct copying copying = {
         .invocation = refounding->invocation,
         .what = source,
@@ -102,7 +102,7 @@ static int with_ledger(struct refounding *refounding, const char *place,
     return code;
 }
 
-static int collect(struct refounding *refounding, const char *place, struct copy *copy) {
+static int refound_collect_leftovers(struct refounding *refounding, const char *place, struct copy *copy) {
     enum status status =
         leftovers_collect(&refounding->leftovers, copy->ledger, copy->member, refounding->state.machine);
     if (status == STATUS_OK) return COMMAND_DONE;
@@ -110,10 +110,10 @@ static int collect(struct refounding *refounding, const char *place, struct copy
                           status_text(status));
 }
 
-static int take_ledger(struct refounding *refounding, const char *place, struct copy *copy) {
+static int refound_take_ledger(struct refounding *refounding, const char *place, struct copy *copy) {
     bool uncertified = option_given(refounding->invocation, OPTION_UNCERTIFIED);
     int code = last_state_of_ledger(&refounding->state, place, copy->ledger, copy->member, uncertified);
-    return code == COMMAND_DONE ? collect(refounding, place, copy) : code;
+    return code == COMMAND_DONE ? refound_collect_leftovers(refounding, place, copy) : code;
 }
 
 /* No other surviving ledger may be newer than the source. */
@@ -128,10 +128,10 @@ static int look_also(struct refounding *refounding, const char *place, struct co
                               "%s reaches height %" PRIu64 ", but %s only height %" PRIu64
                               ": use the newer one as SOURCE",
                               place, certified.height, refounding->source, height);
-    return collect(refounding, place, copy);
+    return refound_collect_leftovers(refounding, place, copy);
 }
 
-static int look_at_others(struct refounding *refounding) {
+static int refound_look_at_others(struct refounding *refounding) {
     char places[LIST_BYTES];
     char *rest = places;
     (void)snprintf(places, sizeof places, "%s", option_text(refounding->invocation, OPTION_ALSO, ""));
@@ -176,7 +176,7 @@ static bool is_snapshot(const char *path) {
     return is_it;
 }
 
-static int take_snapshot(struct refounding *refounding) {
+static int refound_take_snapshot(struct refounding *refounding) {
     const struct invocation *invocation = refounding->invocation;
     refounding->judged = calloc(1, sizeof *refounding->judged);
     CHECK(refounding->judged != NULL);
@@ -186,16 +186,16 @@ static int take_snapshot(struct refounding *refounding) {
     return code == COMMAND_DONE ? last_state_of_snapshot(&refounding->state, refounding->judged) : code;
 }
 
-static int take_source(struct refounding *refounding) {
+static int refound_take_source(struct refounding *refounding) {
     refounding->state = (struct last_state){.invocation = refounding->invocation, .genesis = &refounding->genesis};
     bool is_file = !options_is_directory(refounding->source);
-    if (is_file && is_snapshot(refounding->source)) return take_snapshot(refounding);
-    return with_ledger(refounding, refounding->source, take_ledger);
+    if (is_file && is_snapshot(refounding->source)) return refound_take_snapshot(refounding);
+    return with_ledger(refounding, refounding->source, refound_take_ledger);
 }
 
 /* --- the members --- */
 
-static bool find_member(const struct genesis *heir, const char *name, uint32_t *ret_member) {
+static bool refound_find_member(const struct genesis *heir, const char *name, uint32_t *ret_member) {
     for (uint32_t m = 0; m < heir->members; m++) {
         if (!genesis_has(heir, m) || strcmp(heir->member_names[m], name) != 0) continue;
         *ret_member = m;
@@ -209,14 +209,14 @@ static int refuse_name(const struct refounding *refounding, const char *name) {
                           "%s is not a member at height %" PRIu64, name, refounding->heir.after.height);
 }
 
-static int leave_out(struct refounding *refounding) {
+static int refound_leave_out(struct refounding *refounding) {
     char names[LIST_BYTES];
     char *rest = names;
     struct genesis *heir = &refounding->heir;
     (void)snprintf(names, sizeof names, "%s", option_text(refounding->invocation, OPTION_WITHOUT, ""));
     for (char *name = strtok_r(names, ",", &rest); name != NULL; name = strtok_r(NULL, ",", &rest)) {
         uint32_t member;
-        if (!find_member(heir, name, &member)) return refuse_name(refounding, name);
+        if (!refound_find_member(heir, name, &member)) return refuse_name(refounding, name);
         memset(heir->member_names[member], 0, sizeof heir->member_names[member]);
         memset(heir->keys[member], 0, KEY_BYTES);
     }
@@ -233,7 +233,7 @@ static int replace_keys(struct refounding *refounding) {
         uint32_t member;
         if (key == NULL) return command_misuse(refounding->invocation, "--keys takes NAME=KEY, not '%s'", name);
         *key++ = '\0';
-        if (!find_member(&refounding->heir, name, &member)) return refuse_name(refounding, name);
+        if (!refound_find_member(&refounding->heir, name, &member)) return refuse_name(refounding, name);
         if (bytes_from_hex(slice_of_text(key), refounding->heir.keys[member], KEY_BYTES) != STATUS_OK)
             return command_misuse(refounding->invocation, "the key of %s is not 64 hex digits", name);
     }
@@ -242,7 +242,7 @@ static int replace_keys(struct refounding *refounding) {
 
 static int choose_members(struct refounding *refounding) {
     machine_heir(refounding->state.machine, &refounding->heir);
-    int code = leave_out(refounding);
+    int code = refound_leave_out(refounding);
     if (code == COMMAND_DONE) code = replace_keys(refounding);
     if (code != COMMAND_DONE) return code;
     refounding->heir.after.state_bytes = 1; /* not known yet */
@@ -254,7 +254,7 @@ static int choose_members(struct refounding *refounding) {
 
 /* --- the files --- */
 
-static void put_chunk(void *context, struct slice chunk) { writer_put(context, chunk.data, chunk.bytes); }
+static void refound_put_chunk(void *context, struct slice chunk) { writer_put(context, chunk.data, chunk.bytes); }
 
 static int write_state(struct refounding *refounding) {
     char path[CONFIG_PATH_BYTES];
@@ -266,11 +266,11 @@ static int write_state(struct refounding *refounding) {
         return command_refuse(refounding->invocation, status_name(STATUS_NO_SPACE),
                               "not enough memory for a state of %" PRIu64 " bytes", bytes);
     struct writer writer = writer_of(data, bytes);
-    machine_save(machine, put_chunk, &writer);
+    machine_save(machine, refound_put_chunk, &writer);
     CHECK(writer_status(&writer) == STATUS_OK && writer.bytes == bytes);
     refounding->heir.after.state_bytes = bytes;
     refounding->heir.after.state = snapshot_record_of(writer_slice(&writer), refounding->heir.after.height).root;
-    path_of(refounding, FOUNDING_FILE, path);
+    refound_path_of(refounding, FOUNDING_FILE, path);
     int code = output_keep(refounding->invocation, path, writer_slice(&writer));
     free(data);
     return code;
@@ -279,7 +279,7 @@ static int write_state(struct refounding *refounding) {
 static int write_genesis(const struct refounding *refounding) {
     char path[CONFIG_PATH_BYTES];
     struct config_detail detail;
-    path_of(refounding, GENESIS_FILE, path);
+    refound_path_of(refounding, GENESIS_FILE, path);
     enum status status = genesis_write(path, &refounding->heir, &detail);
     return status == STATUS_OK ? COMMAND_DONE
                                : command_refuse(refounding->invocation, status_name(status), "%s", detail.text);
@@ -288,7 +288,7 @@ static int write_genesis(const struct refounding *refounding) {
 static void lost_path(const struct refounding *refounding, uint32_t member, char ret_path[CONFIG_PATH_BYTES]) {
     char name[32];
     (void)snprintf(name, sizeof name, "lost-%" PRIu32 ".jsonl", member);
-    path_of(refounding, name, ret_path);
+    refound_path_of(refounding, name, ret_path);
 }
 
 static FILE *open_lost(void *context, uint32_t member) {
@@ -317,16 +317,16 @@ static void remove_all(const struct refounding *refounding) {
         lost_path(refounding, m, path);
         (void)unlink(path);
     }
-    path_of(refounding, FOUNDING_FILE, path);
+    refound_path_of(refounding, FOUNDING_FILE, path);
     (void)unlink(path);
-    path_of(refounding, GENESIS_FILE, path);
+    refound_path_of(refounding, GENESIS_FILE, path);
     (void)unlink(path);
     (void)rmdir(refounding->directory);
 }
 
 /* --- what is said --- */
 
-static const char *name_of(const struct refounding *refounding, uint32_t member) {
+static const char *refound_name_of(const struct refounding *refounding, uint32_t member) {
     const struct genesis *heir = &refounding->heir;
     return genesis_has(heir, member) ? screen_name(heir->member_names[member]) : "a former member";
 }
@@ -337,7 +337,7 @@ static json_t *lost_json(const struct refounding *refounding) {
     for (uint32_t m = 0; m < refounding->heir.members; m++) {
         if (leftovers->evidence[m] + leftovers->questions[m] == 0) continue;
         json_t *lost =
-            json_pack("{s:i, s:s, s:I, s:I}", "member", (int)m, "name", name_of(refounding, m), "evidence",
+            json_pack("{s:i, s:s, s:I, s:I}", "member", (int)m, "name", refound_name_of(refounding, m), "evidence",
                       (json_int_t)leftovers->evidence[m], "questions", (json_int_t)leftovers->questions[m]);
         CHECK(lost != NULL && json_array_append_new(list, lost) == 0);
     }
@@ -353,14 +353,14 @@ static void print_lost(const struct refounding *refounding) {
         if (!is_any) (void)printf("Not included in that state, and lost unless it is submitted again:\n");
         is_any = true;
         lost_path(refounding, m, path);
-        (void)printf("  %s: evidence %" PRIu64 ", questions %" PRIu64 "%s%s\n", name_of(refounding, m),
+        (void)printf("  %s: evidence %" PRIu64 ", questions %" PRIu64 "%s%s\n", refound_name_of(refounding, m),
                      leftovers->evidence[m], leftovers->questions[m],
                      leftovers->evidence[m] > 0 ? "; credimus import MEMBER_DIR " : "",
                      leftovers->evidence[m] > 0 ? path : "");
     }
 }
 
-static void print(const struct refounding *refounding) {
+static void refound_print(const struct refounding *refounding) {
     const struct genesis *heir = &refounding->heir;
     char old[2 * HASH_BYTES + 1], new[2 * HASH_BYTES + 1];
     struct hash chain;
@@ -383,9 +383,9 @@ static void print(const struct refounding *refounding) {
 
 /* --- all of it --- */
 
-static int refound(struct refounding *refounding) {
-    int code = take_source(refounding);
-    if (code == COMMAND_DONE) code = look_at_others(refounding);
+static int refound_make_successor(struct refounding *refounding) {
+    int code = refound_take_source(refounding);
+    if (code == COMMAND_DONE) code = refound_look_at_others(refounding);
     int closed = close_lost(refounding);
     if (code == COMMAND_DONE) code = closed;
     if (code == COMMAND_DONE) code = choose_members(refounding);
@@ -394,7 +394,7 @@ static int refound(struct refounding *refounding) {
     return code;
 }
 
-static int run_in_directory(struct refounding *refounding) {
+static int refound_run_in_directory(struct refounding *refounding) {
     char longest[CONFIG_PATH_BYTES];
     int code = load_genesis(refounding);
     if (code != COMMAND_DONE) return code;
@@ -403,16 +403,16 @@ static int run_in_directory(struct refounding *refounding) {
     if (mkdir(refounding->directory, 0700) != 0)
         return command_refuse(refounding->invocation, status_name(errno == EEXIST ? STATUS_CONFLICT : STATUS_IO),
                               "%s cannot be created: %s", refounding->directory, strerror(errno));
-    code = refound(refounding);
+    code = refound_make_successor(refounding);
     if (code == COMMAND_DONE) {
-        print(refounding);
+        refound_print(refounding);
     } else {
         remove_all(refounding);
     }
     return code;
 }
 
-static int run(const struct invocation *invocation) {
+static int refound_run(const struct invocation *invocation) {
     struct refounding *refounding = calloc(1, sizeof *refounding);
     CHECK(refounding != NULL);
     refounding->invocation = invocation;
@@ -420,7 +420,7 @@ static int run(const struct invocation *invocation) {
     refounding->directory = invocation->arguments[1];
     refounding->leftovers.open = open_lost;
     refounding->leftovers.context = refounding;
-    int code = run_in_directory(refounding);
+    int code = refound_run_in_directory(refounding);
     last_state_free(&refounding->state);
     leftovers_free(&refounding->leftovers);
     if (refounding->judged != NULL) snapshot_case_free(refounding->judged);
@@ -442,5 +442,5 @@ const struct command command_refound = {
     .arguments_min = 2,
     .arguments_max = 2,
     .json = true,
-    .run = run,
+    .run = refound_run,
 };

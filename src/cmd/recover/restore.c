@@ -12,19 +12,19 @@
 #include "node/config.h"
 #include "node/directory.h"
 
-struct restoring {
+struct restore_job {
     const struct invocation *invocation;
     struct node_config config;
     struct config_detail detail;
     uint32_t marks; /* left by this */
 };
 
-static enum status leave_marks(void *context) {
-    struct restoring *restoring = context;
+static enum status restore_leave_marks(void *context) {
+    struct restore_job *restoring = context;
     return directory_mark_restored(restoring->config.directory, &restoring->marks, &restoring->detail);
 }
 
-static void print(const struct restoring *restoring, const struct ledger_copied *copied) {
+static void restore_print(const struct restore_job *restoring, const struct ledger_copied *copied) {
     const struct invocation *invocation = restoring->invocation;
     const char *name = restoring->config.genesis.member_names[restoring->config.member];
     if (!invocation->json) {
@@ -39,7 +39,7 @@ static void print(const struct restoring *restoring, const struct ledger_copied 
     command_print_json(json, JSON_COMPACT);
 }
 
-static int copy_in(struct restoring *restoring) {
+static int copy_in(struct restore_job *restoring) {
     struct ledger_copied copied;
     struct copying copying = {.invocation = restoring->invocation,
                               .what = restoring->invocation->arguments[0],
@@ -47,18 +47,18 @@ static int copy_in(struct restoring *restoring) {
                                        .path = restoring->config.ledger_path,
                                        .chain = &restoring->config.chain,
                                        .member = restoring->config.member},
-                              .ready = leave_marks,
+                              .ready = restore_leave_marks,
                               .ready_context = restoring};
     int code = copying_run(&copying, &copied);
     if (code == COMMAND_DONE) {
-        print(restoring, &copied);
+        restore_print(restoring, &copied);
     } else {
         directory_unmark(restoring->config.directory, restoring->marks);
     }
     return code;
 }
 
-static int run_on(struct restoring *restoring) {
+static int restore_run_with_config(struct restore_job *restoring) {
     const struct invocation *invocation = restoring->invocation;
     int hold = -1;
     int code = copying_hold(invocation, invocation->arguments[1], &restoring->config, &hold);
@@ -69,11 +69,11 @@ static int run_on(struct restoring *restoring) {
     return code;
 }
 
-static int run(const struct invocation *invocation) {
-    struct restoring *restoring = calloc(1, sizeof *restoring);
+static int restore_run(const struct invocation *invocation) {
+    struct restore_job *restoring = calloc(1, sizeof *restoring);
     CHECK(restoring != NULL);
     restoring->invocation = invocation;
-    int code = run_on(restoring);
+    int code = restore_run_with_config(restoring);
     free(restoring);
     return code;
 }
@@ -89,5 +89,5 @@ const struct command command_restore = {
     .arguments_min = 2,
     .arguments_max = 2,
     .json = true,
-    .run = run,
+    .run = restore_run,
 };

@@ -10,7 +10,8 @@
 #include "base/check.h"
 #include "base/num.h"
 
-static int refuse(const struct invocation *invocation, const char *what, enum status status, const char *fault) {
+static int snapshot_case_refuse(const struct invocation *invocation, const char *what, enum status status,
+                                const char *fault) {
     return command_refuse(
         invocation, status_name(status),
         "REFUSED %s: %s (%s). Check that you have the right genesis, or get a snapshot from another member", what,
@@ -18,8 +19,8 @@ static int refuse(const struct invocation *invocation, const char *what, enum st
 }
 
 /* Allocates the file, using the snapshot size that the quorum signed. */
-static int make_room(const struct invocation *invocation, const char *what, struct slice certificate,
-                     struct snapshot_case *judged) {
+static int snapshot_case_make_room(const struct invocation *invocation, const char *what, struct slice certificate,
+                                   struct snapshot_case *judged) {
     const struct record_snapshot *named = &judged->result.parameters.snapshot;
     uint64_t bytes;
     bool fits = num_add_u64(named->bytes, SNAPSHOT_FILE_LINES_BYTES_MAX + certificate.bytes, &bytes);
@@ -43,31 +44,32 @@ int snapshot_case_certify(const struct invocation *invocation, const char *what,
     const struct verify_policy policy = {.pinned = judged->pinned.trusted, .is_snapshot = true};
     enum verify_step step;
     if (certificate.bytes == 0 || certificate.bytes > CERTIFICATE_BYTES_MAX)
-        return refuse(invocation, what, STATUS_BAD_FORMAT, "its certificate is missing or damaged");
+        return snapshot_case_refuse(invocation, what, STATUS_BAD_FORMAT, "its certificate is missing or damaged");
     enum status status = verify_certificate(certificate, &judged->genesis, &policy, judged->scratch,
                                             sizeof judged->scratch, &judged->result, &step);
     if (status != STATUS_OK &&
         verify_is_foreign(certificate, &judged->genesis, judged->scratch, sizeof judged->scratch))
         return command_refuse(invocation, status_name(status), "REFUSED %s: this snapshot belongs to another group",
                               what);
-    if (step == VERIFY_BELIEF) return refuse(invocation, what, status, "its certificate is not for a snapshot");
-    if (status != STATUS_OK) return refuse(invocation, what, status, verify_step_fault(step));
+    if (step == VERIFY_BELIEF)
+        return snapshot_case_refuse(invocation, what, status, "its certificate is not for a snapshot");
+    if (status != STATUS_OK) return snapshot_case_refuse(invocation, what, status, verify_step_fault(step));
     if (judged->result.parameters.snapshot.height == 0)
-        return refuse(invocation, what, STATUS_NOT_FOUND, "its certificate does not cover a snapshot");
-    return make_room(invocation, what, certificate, judged);
+        return snapshot_case_refuse(invocation, what, STATUS_NOT_FOUND, "its certificate does not cover a snapshot");
+    return snapshot_case_make_room(invocation, what, certificate, judged);
 }
 
 int snapshot_case_judge(const struct invocation *invocation, const char *what, struct snapshot_case *judged) {
     enum status status =
         verify_snapshot(&judged->result, &judged->genesis, snapshot_case_bytes(judged), &judged->head);
     if (status == STATUS_OK) return COMMAND_DONE;
-    return refuse(invocation, what, status, "the snapshot is not the one that the members signed");
+    return snapshot_case_refuse(invocation, what, status, "the snapshot is not the one that the members signed");
 }
 
 /* --- files --- */
 
 /* Reads `bytes` bytes, or fewer at the end of the file. */
-static enum status read_at(int file, uint64_t at, uint8_t *ret_data, size_t bytes, size_t *ret_bytes) {
+static enum status snapshot_case_read_at(int file, uint64_t at, uint8_t *ret_data, size_t bytes, size_t *ret_bytes) {
     size_t done = 0;
     while (done < bytes) {
         ssize_t got = pread(file, ret_data + done, bytes - done, (off_t)(at + done));
@@ -82,7 +84,8 @@ static enum status read_at(int file, uint64_t at, uint8_t *ret_data, size_t byte
 
 static int read_rest(const struct invocation *invocation, const char *path, int file, struct snapshot_case *judged) {
     size_t wanted = judged->file_bytes - judged->snapshot_at, got = 0;
-    enum status status = read_at(file, judged->snapshot_at, judged->file + judged->snapshot_at, wanted, &got);
+    enum status status =
+        snapshot_case_read_at(file, judged->snapshot_at, judged->file + judged->snapshot_at, wanted, &got);
     if (status == STATUS_OK && got < wanted) status = STATUS_TRUNCATED;
     if (status == STATUS_OK) return snapshot_case_judge(invocation, path, judged);
     return command_refuse(invocation, status_name(status), "%s cannot be read completely: %s", path,
@@ -90,8 +93,8 @@ static int read_rest(const struct invocation *invocation, const char *path, int 
 }
 
 /* The certificate is verified before the rest is read. */
-static int read_parts(const struct invocation *invocation, const char *path, int file, struct slice beginning,
-                      uint64_t file_bytes, struct snapshot_case *judged) {
+static int snapshot_case_read_parts(const struct invocation *invocation, const char *path, int file,
+                                    struct slice beginning, uint64_t file_bytes, struct snapshot_case *judged) {
     struct snapshot_file parts;
     enum status status = snapshot_file_read(beginning, file_bytes, &parts);
     if (status != STATUS_OK)
@@ -102,8 +105,8 @@ static int read_parts(const struct invocation *invocation, const char *path, int
     int code = snapshot_case_certify(invocation, path, parts.certificate, judged);
     if (code != COMMAND_DONE) return code;
     if (parts.snapshot_bytes != judged->result.parameters.snapshot.bytes)
-        return refuse(invocation, path, STATUS_CONFLICT,
-                      "the snapshot's size is not the one that the members signed");
+        return snapshot_case_refuse(invocation, path, STATUS_CONFLICT,
+                                    "the snapshot's size is not the one that the members signed");
     return read_rest(invocation, path, file, judged);
 }
 
@@ -114,9 +117,10 @@ static int read_open(const struct invocation *invocation, const char *path, int 
         return command_refuse(invocation, status_name(STATUS_IO), "%s is not a regular file", path);
     uint8_t *beginning = malloc(SNAPSHOT_FILE_BEGINNING_BYTES);
     CHECK(beginning != NULL);
-    enum status status = read_at(file, 0, beginning, SNAPSHOT_FILE_BEGINNING_BYTES, &bytes);
+    enum status status = snapshot_case_read_at(file, 0, beginning, SNAPSHOT_FILE_BEGINNING_BYTES, &bytes);
     int code = status == STATUS_OK
-                   ? read_parts(invocation, path, file, slice_of(beginning, bytes), (uint64_t)about.st_size, judged)
+                   ? snapshot_case_read_parts(invocation, path, file, slice_of(beginning, bytes),
+                                              (uint64_t)about.st_size, judged)
                    : command_refuse(invocation, status_name(status), "%s cannot be read: %s", path, strerror(errno));
     free(beginning);
     return code;

@@ -33,7 +33,7 @@ static const struct option_spec options[] = {
     {0},
 };
 
-struct restoring {
+struct snapshot_restore_job {
     const struct invocation *invocation;
     struct node_config config;
     struct config_detail detail;
@@ -48,7 +48,7 @@ struct restoring {
 
 /* --- what the member at the URL still has --- */
 
-static int judge_status(const struct restoring *restoring, const json_t *status, const char *url) {
+static int judge_status(const struct snapshot_restore_job *restoring, const json_t *status, const char *url) {
     const json_t *kept = json_object_get(status, "kept_from");
     uint64_t height = restoring->judged->head.height;
     char chain[2 * HASH_BYTES + 1];
@@ -69,7 +69,7 @@ static int judge_status(const struct restoring *restoring, const json_t *status,
                           height, url, (uint64_t)json_integer_value(kept));
 }
 
-static int check_url(const struct restoring *restoring) {
+static int check_url(const struct snapshot_restore_job *restoring) {
     const struct invocation *invocation = restoring->invocation;
     const char *url = option_text(invocation, OPTION_URL, NULL);
     struct client *client;
@@ -88,7 +88,7 @@ static int check_url(const struct restoring *restoring) {
 
 /* --- the state --- */
 
-static int refuse_state(const struct restoring *restoring, enum status status) {
+static int refuse_state(const struct snapshot_restore_job *restoring, enum status status) {
     return command_refuse(restoring->invocation, status_name(status),
                           "REFUSED %s: it is certified, but this release can't load it: %s. "
                           "Use the same version as the rest of the group",
@@ -96,7 +96,7 @@ static int refuse_state(const struct restoring *restoring, enum status status) {
 }
 
 /* The record that the machine computes for its state must equal the certified one. */
-static int load_state(struct restoring *restoring) {
+static int snapshot_restore_load_state(struct snapshot_restore_job *restoring) {
     struct record_snapshot held;
     const struct record_snapshot *named = &restoring->judged->result.parameters.snapshot;
     restoring->memory_bytes = machine_bytes(&restoring->config.genesis);
@@ -117,7 +117,7 @@ static int load_state(struct restoring *restoring) {
 
 /* --- the ledger --- */
 
-static int refuse_ledger(const struct restoring *restoring, enum status status, const char *why) {
+static int refuse_ledger(const struct snapshot_restore_job *restoring, enum status status, const char *why) {
     return command_refuse(restoring->invocation, status_name(status),
                           "%s cannot be created: %s; the partial file was removed", restoring->config.ledger_path,
                           why[0] != '\0' ? why : status_text(status));
@@ -128,7 +128,7 @@ static bool on_chunk(void *context, size_t bytes) {
     return !interrupt_seen();
 }
 
-static int fill_ledger(struct restoring *restoring) {
+static int fill_ledger(struct snapshot_restore_job *restoring) {
     struct snapshot_case *judged = restoring->judged;
     struct snapshot_file parts;
     enum status status = snapshot_file_read(slice_of(judged->file, judged->file_bytes), judged->file_bytes, &parts);
@@ -150,7 +150,7 @@ static int fill_ledger(struct restoring *restoring) {
 }
 
 /* Closing checkpoints the write-ahead log, leaving a single file. */
-static int check_closed(const struct restoring *restoring) {
+static int check_closed(const struct snapshot_restore_job *restoring) {
     char log[CONFIG_PATH_BYTES + 16];
     struct stat found;
     (void)snprintf(log, sizeof log, "%s-wal", restoring->name);
@@ -158,7 +158,7 @@ static int check_closed(const struct restoring *restoring) {
     return refuse_ledger(restoring, STATUS_IO, "its write-ahead log could not be checkpointed");
 }
 
-static int make_ledger(struct restoring *restoring) {
+static int snapshot_restore_make_ledger(struct snapshot_restore_job *restoring) {
     char detail[DETAIL_BYTES];
     enum status status = ledger_open(restoring->name, &restoring->config.chain, restoring->config.member,
                                      &restoring->ledger, detail, sizeof detail);
@@ -170,7 +170,7 @@ static int make_ledger(struct restoring *restoring) {
 
 /* --- the marks, and the name --- */
 
-static int leave_marks(struct restoring *restoring) {
+static int snapshot_restore_leave_marks(struct snapshot_restore_job *restoring) {
     char path[CONFIG_PATH_BYTES];
     struct stat found;
     enum status status = config_path(restoring->config.directory, STARTED_FILE, path, sizeof path);
@@ -181,9 +181,9 @@ static int leave_marks(struct restoring *restoring) {
                           has_run ? restoring->detail.text : "the directory path is too long");
 }
 
-static int put_in_place(struct restoring *restoring) {
-    int code = make_ledger(restoring);
-    if (code == COMMAND_DONE) code = leave_marks(restoring);
+static int snapshot_restore_put_in_place(struct snapshot_restore_job *restoring) {
+    int code = snapshot_restore_make_ledger(restoring);
+    if (code == COMMAND_DONE) code = snapshot_restore_leave_marks(restoring);
     if (code == COMMAND_DONE)
         code = output_name(restoring->invocation, restoring->name, restoring->config.ledger_path);
     if (code == COMMAND_DONE) return code;
@@ -194,14 +194,14 @@ static int put_in_place(struct restoring *restoring) {
 
 /* --- all of it --- */
 
-static bool is_forgetful(const struct restoring *restoring) {
+static bool is_forgetful(const struct snapshot_restore_job *restoring) {
     char path[CONFIG_PATH_BYTES];
     struct stat found;
     return config_path(restoring->config.directory, FORGETFUL_FILE, path, sizeof path) == STATUS_OK &&
            lstat(path, &found) == 0;
 }
 
-static void print(const struct restoring *restoring) {
+static void snapshot_restore_print(const struct snapshot_restore_job *restoring) {
     const struct node_config *config = &restoring->config;
     uint64_t height = restoring->judged->head.height;
     bool must_ask = is_forgetful(restoring);
@@ -221,7 +221,7 @@ static void print(const struct restoring *restoring) {
         config->directory);
 }
 
-static int restore(struct restoring *restoring) {
+static int snapshot_restore_ledger(struct snapshot_restore_job *restoring) {
     const struct invocation *invocation = restoring->invocation;
     restoring->judged->genesis = restoring->config.genesis;
     int code = copying_refuse_leftovers(invocation, restoring->config.ledger_path);
@@ -229,14 +229,14 @@ static int restore(struct restoring *restoring) {
         code = pinned_load(invocation, OPTION_ROSTER, &restoring->config.genesis, &restoring->judged->pinned);
     if (code == COMMAND_DONE) code = snapshot_case_read(invocation, invocation->arguments[0], restoring->judged);
     if (code == COMMAND_DONE) code = check_url(restoring);
-    if (code == COMMAND_DONE) code = load_state(restoring);
-    if (code == COMMAND_DONE) code = put_in_place(restoring);
-    if (code == COMMAND_DONE) print(restoring);
+    if (code == COMMAND_DONE) code = snapshot_restore_load_state(restoring);
+    if (code == COMMAND_DONE) code = snapshot_restore_put_in_place(restoring);
+    if (code == COMMAND_DONE) snapshot_restore_print(restoring);
     region_give(restoring->memory, restoring->memory_bytes);
     return code;
 }
 
-static int run_on(struct restoring *restoring) {
+static int snapshot_restore_run_with_config(struct snapshot_restore_job *restoring) {
     const struct invocation *invocation = restoring->invocation;
     int hold = -1;
     int code = copying_hold(invocation, invocation->arguments[1], &restoring->config, &hold);
@@ -244,22 +244,22 @@ static int run_on(struct restoring *restoring) {
     int named = snprintf(restoring->name, sizeof restoring->name, "%s.%ld.part", restoring->config.ledger_path,
                          (long)getpid());
     code = named < (int)sizeof restoring->name
-               ? restore(restoring)
+               ? snapshot_restore_ledger(restoring)
                : command_refuse(invocation, status_name(STATUS_TOO_LARGE), "the directory path is too long");
     directory_release(hold);
     return code;
 }
 
-static int run(const struct invocation *invocation) {
+static int snapshot_restore_run(const struct invocation *invocation) {
     if (option_given(invocation, OPTION_TOKEN) && !option_given(invocation, OPTION_URL))
         return command_misuse(invocation, "--token needs --url");
-    struct restoring *restoring = calloc(1, sizeof *restoring);
+    struct snapshot_restore_job *restoring = calloc(1, sizeof *restoring);
     CHECK(restoring != NULL);
     restoring->judged = calloc(1, sizeof *restoring->judged);
     CHECK(restoring->judged != NULL);
     restoring->invocation = invocation;
     interrupt_catch();
-    int code = run_on(restoring);
+    int code = snapshot_restore_run_with_config(restoring);
     snapshot_case_free(restoring->judged);
     free(restoring);
     return code;
@@ -278,5 +278,5 @@ const struct command command_snapshot_restore = {
     .arguments_min = 2,
     .arguments_max = 2,
     .json = true,
-    .run = run,
+    .run = snapshot_restore_run,
 };

@@ -28,7 +28,7 @@ static const struct option_spec options[] = {
     {0},
 };
 
-struct saving {
+struct snapshot_save_job {
     const struct invocation *invocation;
     struct client *client;
     struct snapshot_case *judged;
@@ -36,7 +36,7 @@ struct saving {
     bool is_gone; /* the snapshot is no longer the member's newest */
 };
 
-static int fetch_certificate(struct saving *saving) {
+static int fetch_certificate(struct snapshot_save_job *saving) {
     struct reply reply;
     int code = client_get(saving->client, "/v1/snapshot", &reply);
     if (code != COMMAND_DONE) return code;
@@ -46,7 +46,7 @@ static int fetch_certificate(struct saving *saving) {
 }
 
 /* Stores one chunk, or sets `is_gone` if the member no longer has it. */
-static int take_chunk(struct saving *saving, const struct reply *reply, uint64_t index) {
+static int take_chunk(struct snapshot_save_job *saving, const struct reply *reply, uint64_t index) {
     struct slice room = snapshot_case_bytes(saving->judged);
     size_t bytes = snapshot_chunk_bytes(room.bytes, index);
     saving->is_gone = reply->status == STATUS_CODE_NOT_FOUND;
@@ -60,7 +60,7 @@ static int take_chunk(struct saving *saving, const struct reply *reply, uint64_t
     return COMMAND_DONE;
 }
 
-static int fetch_chunk(struct saving *saving, uint64_t index) {
+static int fetch_chunk(struct snapshot_save_job *saving, uint64_t index) {
     struct config_detail detail;
     struct reply reply;
     char path[96];
@@ -76,7 +76,7 @@ static int fetch_chunk(struct saving *saving, uint64_t index) {
     return code;
 }
 
-static int fetch_once(struct saving *saving) {
+static int fetch_once(struct snapshot_save_job *saving) {
     int code = fetch_certificate(saving);
     if (code != COMMAND_DONE) return code;
     uint64_t bytes = saving->judged->result.parameters.snapshot.bytes;
@@ -89,7 +89,7 @@ static int fetch_once(struct saving *saving) {
     return code == COMMAND_DONE ? snapshot_case_judge(saving->invocation, saving->from, saving->judged) : code;
 }
 
-static int fetch(struct saving *saving) {
+static int snapshot_save_fetch(struct snapshot_save_job *saving) {
     for (int i = 0; i < TRIES; i++) {
         saving->is_gone = false;
         int code = fetch_once(saving);
@@ -101,7 +101,7 @@ static int fetch(struct saving *saving) {
         saving->from);
 }
 
-static void print(const struct saving *saving) {
+static void snapshot_save_print(const struct snapshot_save_job *saving) {
     const struct invocation *invocation = saving->invocation;
     const struct record_snapshot *named = &saving->judged->result.parameters.snapshot;
     const char *path = invocation->arguments[0];
@@ -116,7 +116,7 @@ static void print(const struct saving *saving) {
     command_print_json(json, JSON_COMPACT);
 }
 
-static int open_client(struct saving *saving) {
+static int snapshot_save_open_client(struct snapshot_save_job *saving) {
     const struct invocation *invocation = saving->invocation;
     const char *directory = option_text(invocation, OPTION_MEMBER, NULL);
     const char *url = option_text(invocation, OPTION_URL, NULL);
@@ -128,7 +128,7 @@ static int open_client(struct saving *saving) {
     return code;
 }
 
-static int save(struct saving *saving) {
+static int snapshot_save_to_file(struct snapshot_save_job *saving) {
     const struct invocation *invocation = saving->invocation;
     const char *path = invocation->arguments[0];
     struct config_detail detail;
@@ -139,26 +139,26 @@ static int save(struct saving *saving) {
         return command_refuse(invocation, status_name(STATUS_CONFLICT),
                               "%s already exists; move it away or choose another name", path);
     int code = pinned_load(invocation, OPTION_ROSTER, &saving->judged->genesis, &saving->judged->pinned);
-    if (code == COMMAND_DONE) code = open_client(saving);
-    if (code == COMMAND_DONE) code = fetch(saving);
+    if (code == COMMAND_DONE) code = snapshot_save_open_client(saving);
+    if (code == COMMAND_DONE) code = snapshot_save_fetch(saving);
     if (code == COMMAND_DONE)
         code = output_keep(invocation, path, slice_of(saving->judged->file, saving->judged->file_bytes));
-    if (code == COMMAND_DONE) print(saving);
+    if (code == COMMAND_DONE) snapshot_save_print(saving);
     client_close(saving->client);
     return code;
 }
 
-static int run(const struct invocation *invocation) {
+static int snapshot_save_run(const struct invocation *invocation) {
     if (!option_given(invocation, OPTION_GENESIS))
         return command_misuse(invocation, "missing option: --genesis FILE, the group's genesis.json");
     if (option_given(invocation, OPTION_URL) == option_given(invocation, OPTION_MEMBER))
         return command_misuse(invocation, "give either --url URL or --member MEMBER_DIR");
     if (option_given(invocation, OPTION_TOKEN) && !option_given(invocation, OPTION_URL))
         return command_misuse(invocation, "--token needs --url; a member's directory has its own token");
-    struct saving saving = {.invocation = invocation, .judged = calloc(1, sizeof *saving.judged)};
+    struct snapshot_save_job saving = {.invocation = invocation, .judged = calloc(1, sizeof *saving.judged)};
     CHECK(saving.judged != NULL);
     interrupt_catch();
-    int code = save(&saving);
+    int code = snapshot_save_to_file(&saving);
     snapshot_case_free(saving.judged);
     return code;
 }
@@ -174,5 +174,5 @@ const struct command command_snapshot_save = {
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
-    .run = run,
+    .run = snapshot_save_run,
 };

@@ -23,16 +23,16 @@ struct words {
     char root[2 * HASH_BYTES + 1];
 };
 
-static struct words words_of(const struct snapshot_case *judged) {
+static struct words snapshot_verify_words_of(const struct snapshot_case *judged) {
     struct words words;
     rfc3339_put(judged->head.time_us, RFC3339_MICROS, words.time);
     bytes_to_hex(judged->result.parameters.snapshot.root.bytes, HASH_BYTES, words.root);
     return words;
 }
 
-static void print(const struct snapshot_case *judged) {
+static void snapshot_verify_print(const struct snapshot_case *judged) {
     const struct record_snapshot *named = &judged->result.parameters.snapshot;
-    const struct words words = words_of(judged);
+    const struct words words = snapshot_verify_words_of(judged);
     (void)printf("OK  a snapshot of height %llu, epoch %llu, %s\n", (unsigned long long)named->height,
                  (unsigned long long)judged->head.epoch, words.time);
     (void)printf("  %llu bytes, root %s\n", (unsigned long long)named->bytes, words.root);
@@ -41,9 +41,9 @@ static void print(const struct snapshot_case *judged) {
     signers_print(&judged->result);
 }
 
-static void print_json(const struct snapshot_case *judged) {
+static void snapshot_verify_print_json(const struct snapshot_case *judged) {
     const struct record_snapshot *named = &judged->result.parameters.snapshot;
-    const struct words words = words_of(judged);
+    const struct words words = snapshot_verify_words_of(judged);
     json_t *json = json_pack("{s:b, s:{s:I, s:I, s:s, s:I, s:s}}", "ok", 1, "snapshot", "height",
                              (json_int_t)named->height, "epoch", (json_int_t)judged->head.epoch, "time", words.time,
                              "bytes", (json_int_t)named->bytes, "root", words.root);
@@ -51,7 +51,7 @@ static void print_json(const struct snapshot_case *judged) {
     command_print_json(json, 0);
 }
 
-static int judge(const struct invocation *invocation, struct snapshot_case *judged) {
+static int snapshot_verify_check_file(const struct invocation *invocation, struct snapshot_case *judged) {
     struct config_detail detail;
     enum status status = genesis_load(option_text(invocation, OPTION_GENESIS, ""), &judged->genesis, &detail);
     if (status != STATUS_OK) {
@@ -62,19 +62,19 @@ static int judge(const struct invocation *invocation, struct snapshot_case *judg
     if (code == COMMAND_DONE) code = snapshot_case_read(invocation, invocation->arguments[0], judged);
     if (code != COMMAND_DONE) return code;
     if (invocation->json) {
-        print_json(judged);
+        snapshot_verify_print_json(judged);
     } else {
-        print(judged);
+        snapshot_verify_print(judged);
     }
     return COMMAND_DONE;
 }
 
-static int run(const struct invocation *invocation) {
+static int snapshot_verify_run(const struct invocation *invocation) {
     if (!option_given(invocation, OPTION_GENESIS))
         return command_misuse(invocation, "missing option: --genesis FILE, the group's genesis.json");
     struct snapshot_case *judged = calloc(1, sizeof *judged);
     CHECK(judged != NULL);
-    int code = judge(invocation, judged);
+    int code = snapshot_verify_check_file(invocation, judged);
     snapshot_case_free(judged);
     return code;
 }
@@ -90,5 +90,5 @@ const struct command command_snapshot_verify = {
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
-    .run = run,
+    .run = snapshot_verify_run,
 };

@@ -5,14 +5,14 @@
 
 static volatile sig_atomic_t interrupted;
 
-static void on_signal(int number) {
+static void interrupt_on_signal(int number) {
     (void)number;
     interrupted = 1;
 }
 
 void interrupt_catch(void) {
     static const int SIGNALS[] = {SIGINT, SIGTERM, SIGHUP};
-    struct sigaction action = {.sa_handler = on_signal, .sa_flags = (int)SA_RESETHAND};
+    struct sigaction action = {.sa_handler = interrupt_on_signal, .sa_flags = (int)SA_RESETHAND};
     for (size_t i = 0; i < sizeof SIGNALS / sizeof SIGNALS[0]; i++) (void)sigaction(SIGNALS[i], &action, NULL);
 }
 

@@ -24,13 +24,13 @@ static bool is_installed(const char *name) {
 }
 
 /* NULL: none. */
-static const char *command(void) {
+static const char *pager_command(void) {
     const char *wanted = getenv("PAGER");
     if (wanted != NULL) return *wanted != '\0' && strcmp(wanted, "cat") != 0 ? wanted : NULL;
     return is_installed("less") ? "less" : NULL;
 }
 
-static _Noreturn void become(const char *program, const int pipe_ends[2]) {
+static _Noreturn void pager_exec(const char *program, const int pipe_ends[2]) {
     (void)dup2(pipe_ends[0], STDIN_FILENO);
     (void)close(pipe_ends[0]);
     (void)close(pipe_ends[1]);
@@ -42,11 +42,11 @@ static _Noreturn void become(const char *program, const int pipe_ends[2]) {
 
 void pager_begin(void) {
     int pipe_ends[2];
-    const char *program = isatty(STDOUT_FILENO) == 1 ? command() : NULL;
+    const char *program = isatty(STDOUT_FILENO) == 1 ? pager_command() : NULL;
     if (program == NULL || pager != 0 || pipe(pipe_ends) != 0) return;
     (void)fflush(stdout);
     pager = fork();
-    if (pager == 0) become(program, pipe_ends);
+    if (pager == 0) pager_exec(program, pipe_ends);
     if (pager > 0) {
         terminal = dup(STDOUT_FILENO);
         (void)dup2(pipe_ends[1], STDOUT_FILENO);

@@ -14,7 +14,7 @@ enum { BAR_COLUMNS_MAX = 40, EIGHTHS = 8, BLOCK_BYTES_MAX = 3 };
 _Static_assert(BAR_COLUMNS_MAX *BLOCK_BYTES_MAX < SCREEN_BAR_BYTES, "a bar fits its text");
 
 /* Some terminals also act on U+0080 to U+009F, which are C2 80 to C2 9F in UTF-8. */
-static bool is_control(const char *at) {
+static bool screen_is_control(const char *at) {
     unsigned char byte = (unsigned char)at[0];
     if (byte < 0x20 || byte == 0x7f) return true;
     return byte == 0xc2 && (unsigned char)at[1] >= 0x80 && (unsigned char)at[1] <= 0x9f;
@@ -30,7 +30,7 @@ void screen_clean(char *text) {
             continue;
         }
         bool foreign = !valid && (unsigned char)*at >= 0x80;
-        if (!foreign && !is_control(at)) continue;
+        if (!foreign && !screen_is_control(at)) continue;
         if ((unsigned char)*at == 0xc2 && !foreign) *at++ = '?';
         *at = '?';
     }

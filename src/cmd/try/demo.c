@@ -68,7 +68,7 @@ static int choose_ports(struct demo *demo) {
 
 /* --- the directory --- */
 
-static int make_directory(struct demo *demo) {
+static int demo_make_directory(struct demo *demo) {
     const char *kept = option_text(demo->invocation, OPTION_KEEP, NULL);
     const char *place = getenv("TMPDIR");
     if (place == NULL || *place == '\0') place = "/tmp";
@@ -100,7 +100,7 @@ static int remove_directory(const struct demo *demo) {
 /* --- the page --- */
 
 /* Opens the page in a browser, if there is a desktop. */
-static void open_page(const struct demo *demo, const char *address) {
+static void demo_open_page(const struct demo *demo, const char *address) {
     bool has_desktop = getenv("DISPLAY") != NULL || getenv("WAYLAND_DISPLAY") != NULL;
     if (!has_desktop || !isatty(STDOUT_FILENO)) return;
     (void)fflush(NULL);
@@ -113,14 +113,14 @@ static void open_page(const struct demo *demo, const char *address) {
     _exit(COMMAND_REFUSED);
 }
 
-static int serve(struct demo *demo) {
+static int demo_serve(struct demo *demo) {
     char address[64];
     unsigned port = demo->base_port + TESTNET_API_PORT_OFFSET + 1u;
     (void)snprintf(address, sizeof address, "http://127.0.0.1:%u/", port);
     (void)printf("\nm1's web page: %s  (all members: ports %u to %u). Ctrl-C stops them all.\n", address, port - 1,
                  port + DEMO_MEMBERS - 2);
     (void)fflush(stdout);
-    open_page(demo, address);
+    demo_open_page(demo, address);
     int code = COMMAND_DONE;
     while (code == COMMAND_DONE) code = demo_attend(demo, SERVE_MS);
     /* Ctrl-C is how this is meant to end. */
@@ -149,10 +149,10 @@ static void explain_end(const struct demo *demo) {
     }
 }
 
-static int run_in_directory(struct demo *demo) {
+static int demo_run_in_directory(struct demo *demo) {
     int code = demo_create(demo);
     if (code == COMMAND_DONE) code = demo_tell(demo);
-    if (code == COMMAND_DONE && demo->is_web) code = serve(demo);
+    if (code == COMMAND_DONE && demo->is_web) code = demo_serve(demo);
     demo_close_clients(demo);
     processes_stop_all(&demo->processes);
     int removed = remove_directory(demo);
@@ -162,7 +162,7 @@ static int run_in_directory(struct demo *demo) {
     return code == COMMAND_DONE ? removed : code;
 }
 
-static int run(const struct invocation *invocation) {
+static int demo_run_command(const struct invocation *invocation) {
     struct demo *demo = calloc(1, sizeof *demo);
     CHECK(demo != NULL);
     demo->invocation = invocation;
@@ -173,8 +173,8 @@ static int run(const struct invocation *invocation) {
     if (code == COMMAND_DONE) {
         /* If this process dies, the members have nothing worth a clean shutdown. */
         processes_begin(&demo->processes, SIGKILL);
-        code = make_directory(demo);
-        if (code == COMMAND_DONE) code = run_in_directory(demo);
+        code = demo_make_directory(demo);
+        if (code == COMMAND_DONE) code = demo_run_in_directory(demo);
         processes_restore_signals(&demo->processes);
     }
     free(demo);
@@ -189,5 +189,5 @@ const struct command command_demo = {
             "Everything is cleaned up when the demo ends or is interrupted.\n"
             "Exit status 0 means that every step went as described.",
     .options = options,
-    .run = run,
+    .run = demo_run_command,
 };

@@ -111,7 +111,7 @@ int demo_start(struct demo *demo, uint32_t place) {
 
 /* --- the API --- */
 
-static int open_client(struct demo *demo, uint32_t member) {
+static int demo_open_client(struct demo *demo, uint32_t member) {
     char directory[CONFIG_PATH_BYTES];
     if (demo->clients[member] != NULL) return COMMAND_DONE;
     demo_directory(demo, member, directory);
@@ -130,7 +130,7 @@ void demo_close_clients(struct demo *demo) {
 /* A body as text and its type; both NULL for a GET. */
 static const char *type_of(const char *text) { return text != NULL ? "application/json" : NULL; }
 
-static char *text_of(json_t *body) {
+static char *demo_text_of(json_t *body) {
     char *text = body != NULL ? json_dumps(body, JSON_COMPACT) : NULL;
     CHECK(body == NULL || text != NULL);
     json_decref(body);
@@ -140,8 +140,8 @@ static char *text_of(json_t *body) {
 static struct slice bytes_of(const char *text) { return text != NULL ? slice_of_text(text) : slice_of(NULL, 0); }
 
 int demo_call(struct demo *demo, uint32_t member, const char *path, json_t *body, struct reply *ret_reply) {
-    char *text = text_of(body);
-    int code = open_client(demo, member);
+    char *text = demo_text_of(body);
+    int code = demo_open_client(demo, member);
     if (code == COMMAND_DONE) {
         code = client_demand(demo->clients[member], path, bytes_of(text), type_of(text), ret_reply);
     }
@@ -152,8 +152,8 @@ int demo_call(struct demo *demo, uint32_t member, const char *path, json_t *body
 json_t *demo_try(struct demo *demo, uint32_t member, const char *path, json_t *body) {
     struct config_detail detail;
     struct reply reply = {0};
-    char *text = text_of(body);
-    if (open_client(demo, member) == COMMAND_DONE &&
+    char *text = demo_text_of(body);
+    if (demo_open_client(demo, member) == COMMAND_DONE &&
         client_call(demo->clients[member], path, bytes_of(text), type_of(text), &reply, &detail) == STATUS_OK) {
         (void)json_incref(reply.json);
     }
@@ -180,7 +180,7 @@ int demo_fail(const struct demo *demo, const char *format, ...) {
     return command_refuse(demo->invocation, status_name(STATUS_UNAVAILABLE), "%s", sentence);
 }
 
-static int report_end(const struct demo *demo, uint32_t place, int how) {
+static int demo_report_end(const struct demo *demo, uint32_t place, int how) {
     char directory[CONFIG_PATH_BYTES];
     demo_directory(demo, place, directory);
     processes_print_log_end(directory);
@@ -198,7 +198,7 @@ static time_t now_seconds(void) {
 int demo_attend(struct demo *demo, int wait_ms) {
     uint32_t place;
     int how;
-    if (processes_reap(&demo->processes, &place, &how)) return report_end(demo, place, how);
+    if (processes_reap(&demo->processes, &place, &how)) return demo_report_end(demo, place, how);
     int taken = processes_next_signal(&demo->processes, wait_ms);
     if (taken == 0 || taken == SIGCHLD) return COMMAND_DONE;
     demo->signal = taken;

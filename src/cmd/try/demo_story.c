@@ -47,12 +47,12 @@ static int ask_whole(struct demo *demo, json_t *body) {
     return COMMAND_DONE;
 }
 
-static int ask(struct demo *demo, const char *title, const char *mode, const char *first, const char *second) {
+static int story_ask(struct demo *demo, const char *title, const char *mode, const char *first, const char *second) {
     return ask_whole(demo,
                      json_pack("{s:s, s:s, s:[s, s]}", "title", title, "mode", mode, "hypotheses", first, second));
 }
 
-static json_t *words_of(const struct demo *demo, const char *observation, const char *llr) {
+static json_t *story_words_of(const struct demo *demo, const char *observation, const char *llr) {
     json_t *body = json_pack("{s:s, s:s, s:s}", "question", demo->question, "observation", observation, "llr", llr);
     CHECK(body != NULL);
     return body;
@@ -63,27 +63,27 @@ static void strongest_lie(char ret_text[NAT_BYTES]) {
     (void)snprintf(ret_text, NAT_BYTES, "-%lld", (long long)(ITEM_LIMIT_QUANTA / QUANTA_PER_NAT));
 }
 
-static int tell(struct demo *demo, uint32_t member, const char *observation, const char *llr) {
+static int story_tell(struct demo *demo, uint32_t member, const char *observation, const char *llr) {
     struct reply reply;
-    int code = demo_call(demo, member, "/v1/evidence?ack=committed", words_of(demo, observation, llr), &reply);
+    int code = demo_call(demo, member, "/v1/evidence?ack=committed", story_words_of(demo, observation, llr), &reply);
     if (code == COMMAND_DONE) reply_free(&reply);
     return code;
 }
 
 /* The liars go first, so that the result doesn't depend on timing. */
-static int tell_all(struct demo *demo, const char *observation, uint32_t first, uint32_t end,
-                    const char *const seen[DEMO_MEMBERS]) {
+static int story_tell_all(struct demo *demo, const char *observation, uint32_t first, uint32_t end,
+                          const char *const seen[DEMO_MEMBERS]) {
     char lie[NAT_BYTES];
     int code = COMMAND_DONE;
     strongest_lie(lie);
     for (uint32_t i = first; i < end && code == COMMAND_DONE; i++) {
-        code = tell(demo, i, observation, i < LIARS ? lie : seen[i]);
+        code = story_tell(demo, i, observation, i < LIARS ? lie : seen[i]);
     }
     return code;
 }
 
 /* Prints all reports from the log, and their plain sum. */
-static int print_evidence(struct demo *demo, double *ret_sum) {
+static int story_print_evidence(struct demo *demo, double *ret_sum) {
     char path[128];
     struct reply reply;
     double sum = 0;
@@ -106,9 +106,11 @@ static int print_evidence(struct demo *demo, double *ret_sum) {
 
 /* --- states to wait for --- */
 
-static json_t *status_of(struct demo *demo, uint32_t member) { return demo_try(demo, member, "/v1/status", NULL); }
+static json_t *story_status_of(struct demo *demo, uint32_t member) {
+    return demo_try(demo, member, "/v1/status", NULL);
+}
 
-static bool is_ready(const struct demo *demo, uint32_t place) {
+static bool story_is_ready(const struct demo *demo, uint32_t place) {
     char directory[CONFIG_PATH_BYTES];
     demo_directory(demo, place, directory);
     return processes_is_ready(demo->invocation, directory, &demo->chain, place);
@@ -116,13 +118,13 @@ static bool is_ready(const struct demo *demo, uint32_t place) {
 
 static bool all_are_ready(struct demo *demo) {
     bool all = true;
-    for (uint32_t i = 0; i < DEMO_MEMBERS; i++) all = all && is_ready(demo, i);
+    for (uint32_t i = 0; i < DEMO_MEMBERS; i++) all = all && story_is_ready(demo, i);
     return all;
 }
 
 /* Whether the copy is up and willing to sign; one that is behind asks the others first. */
 static bool copy_is_ready(struct demo *demo) {
-    json_t *status = status_of(demo, DEMO_COPY);
+    json_t *status = story_status_of(demo, DEMO_COPY);
     bool ready = json_is_false(json_object_get(status, "recovering"));
     json_decref(status);
     return ready;
@@ -141,9 +143,9 @@ static bool hears_all(const json_t *status) {
 /* Whether all members are connected and have the same height and certified root. */
 static bool all_are_one(struct demo *demo) {
     bool all = true;
-    json_t *first = status_of(demo, 0);
+    json_t *first = story_status_of(demo, 0);
     for (uint32_t i = 0; i < DEMO_MEMBERS && all; i++) {
-        json_t *status = status_of(demo, i);
+        json_t *status = story_status_of(demo, i);
         all = hears_all(status) && reply_whole(status, "height") == reply_whole(first, "height") &&
               reply_whole(status, "final_height") == reply_whole(status, "height") &&
               strcmp(reply_text(status, "root", ""), reply_text(first, "root", "?")) == 0;
@@ -193,8 +195,8 @@ static bool both_have_spoken(struct demo *demo) {
     char observation[32];
     bool all = true;
     (void)snprintf(observation, sizeof observation, "sighting %u", ++demo->rounds);
-    json_decref(demo_try(demo, GUILTY, "/v1/evidence", words_of(demo, observation, "2")));
-    json_decref(demo_try(demo, DEMO_COPY, "/v1/evidence", words_of(demo, observation, "-2")));
+    json_decref(demo_try(demo, GUILTY, "/v1/evidence", story_words_of(demo, observation, "2")));
+    json_decref(demo_try(demo, DEMO_COPY, "/v1/evidence", story_words_of(demo, observation, "-2")));
     for (uint32_t i = GUILTY + 1; i < DEMO_MEMBERS && all; i++) all = fork_known(demo, i) >= 0;
     return all;
 }
@@ -217,7 +219,7 @@ static double weight_of_guilty(struct demo *demo, uint32_t member) {
 static bool is_sealed_for_all(struct demo *demo) {
     bool all = true;
     for (uint32_t i = GUILTY + 1; i < DEMO_MEMBERS && all; i++) {
-        json_t *status = status_of(demo, i);
+        json_t *status = story_status_of(demo, i);
         const json_t *lane = json_array_get(json_object_get(status, "lanes"), GUILTY);
         all = json_is_true(json_object_get(lane, "sealed")) && weight_of_guilty(demo, i) == 0;
         json_decref(status);
@@ -231,7 +233,7 @@ static bool cut_is_agreed(struct demo *demo) {
     bool all = true;
     for (uint32_t i = 0; i < DEMO_MEMBERS && all; i++) {
         if (is_cut(i)) continue;
-        json_t *status = status_of(demo, i);
+        json_t *status = story_status_of(demo, i);
         all = json_array_size(json_object_get(status, "unreachable")) == 2 &&
               strcmp(reply_text(status, "threshold", "?"), reply_text(status, "base_threshold", "?")) != 0;
         json_decref(status);
@@ -277,15 +279,15 @@ static int explain_belief(struct demo *demo, double sum) {
 
 static int liars_lie(struct demo *demo) {
     double sum;
-    int code = ask(demo, FIRST_TITLE, "panel", "malicious", "benign");
+    int code = story_ask(demo, FIRST_TITLE, "panel", "malicious", "benign");
     if (code != COMMAND_DONE) return code;
     demo_say(
         "m%d asks: %s Each member reports how strongly its evidence favours yes, in nats (1 nat multiplies the odds by e). "
         "m0 and m1 claim the opposite, as strongly as the format allows.",
         ASKER, FIRST_TITLE);
-    code = tell_all(demo, "the page as it was found", 0, DEMO_MEMBERS, seen_by_all);
+    code = story_tell_all(demo, "the page as it was found", 0, DEMO_MEMBERS, seen_by_all);
     if (code == COMMAND_DONE) code = demo_wait(demo, "the first verdict is final everywhere", is_final_for_all);
-    if (code == COMMAND_DONE) code = print_evidence(demo, &sum);
+    if (code == COMMAND_DONE) code = story_print_evidence(demo, &sum);
     if (code == COMMAND_DONE) {
         code = demo_run(demo, 0,
                         (const char *const[DEMO_ARGUMENTS_MAX]){"show", "m3", demo->question, "--read", "final"});
@@ -305,7 +307,7 @@ static int save_proof(struct demo *demo) {
 
 static int member_forks(struct demo *demo) {
     double before = weight_of_guilty(demo, READER);
-    int code = ask(demo, SECOND_TITLE, "pool", "yes", "no");
+    int code = story_ask(demo, SECOND_TITLE, "pool", "yes", "no");
     if (code != COMMAND_DONE) return code;
     demo_say("m0 starts a second process with the same key and a copy of its ledger. "
              "Asked \"%s\", one says yes and the other no. "
@@ -335,7 +337,7 @@ static int signal_cut(struct demo *demo, int number) {
 }
 
 static int explain_cut(struct demo *demo) {
-    json_t *status = status_of(demo, READER);
+    json_t *status = story_status_of(demo, READER);
     size_t missing = json_array_size(json_object_get(status, "unreachable"));
     demo_say("The others have noticed: level %s, %zu of %u missing. "
              "They record this in the log, so certificates now need %s of the members instead of %s. "
@@ -376,13 +378,13 @@ static int quarter_is_cut_off(struct demo *demo) {
     int code = signal_cut(demo, SIGSTOP);
     if (code == COMMAND_DONE) code = demo_wait(demo, "the others agree that two are missing", cut_is_agreed);
     if (code == COMMAND_DONE) code = explain_cut(demo);
-    if (code == COMMAND_DONE) code = ask(demo, THIRD_TITLE, "pool", "yes", "no");
-    if (code == COMMAND_DONE) code = tell_all(demo, "own logs", CUT_FIRST + 1, CUT_SECOND, seen_in_the_cut);
+    if (code == COMMAND_DONE) code = story_ask(demo, THIRD_TITLE, "pool", "yes", "no");
+    if (code == COMMAND_DONE) code = story_tell_all(demo, "own logs", CUT_FIRST + 1, CUT_SECOND, seen_in_the_cut);
     if (code == COMMAND_DONE) code = demo_wait(demo, "the remaining members have decided", is_decided);
     return code == COMMAND_DONE ? explain_provisional(demo) : code;
 }
 
-static double seconds(void) {
+static double story_seconds(void) {
     struct timespec now;
     CHECK(clock_gettime(CLOCK_MONOTONIC, &now) == 0);
     return (double)now.tv_sec + (double)now.tv_nsec / 1e9;
@@ -390,14 +392,14 @@ static double seconds(void) {
 
 static int cut_heals(struct demo *demo) {
     int code = signal_cut(demo, SIGCONT);
-    double began = seconds();
+    double began = story_seconds();
     if (code == COMMAND_DONE)
         code = demo_wait(demo, "the verdict is final everywhere after the partition", is_final_for_all);
-    double took = seconds() - began;
+    double took = story_seconds() - began;
     if (code == COMMAND_DONE)
         code = demo_wait(demo, "all members have the same root after the partition", all_are_one);
     if (code != COMMAND_DONE) return code;
-    json_t *status = status_of(demo, READER);
+    json_t *status = story_status_of(demo, READER);
     demo_say("m%d and m%d are back. %.1f s later the verdict is final at all %u members, without any new evidence: "
              "they fetched the blocks they missed, computed the same state and signed it.",
              CUT_FIRST, CUT_SECOND, took, demo->genesis.members);
@@ -411,14 +413,14 @@ static int cut_heals(struct demo *demo) {
 
 /* --- the certificate --- */
 
-static int write_file(struct demo *demo, const char *name, struct slice bytes) {
+static int story_write_file(struct demo *demo, const char *name, struct slice bytes) {
     char path[CONFIG_PATH_BYTES];
     CHECK(config_path(demo->directory, name, path, sizeof path) == STATUS_OK);
     return output_write(demo->invocation, path, bytes);
 }
 
 /* Changes the last digit of the address in the record that the members signed for. False when it is not there. */
-static bool forge(struct reply *certificate, char *ret_before, char *ret_after) {
+static bool story_forge_certificate(struct reply *certificate, char *ret_before, char *ret_after) {
     static const char line[] = "\nbelief ";
     uint8_t record[RECORD_BYTES];
     size_t bytes;
@@ -462,9 +464,9 @@ static int certificate_is_judged(struct demo *demo) {
     int code = demo_call(demo, READER, path, NULL, &reply);
     if (code != COMMAND_DONE) return code;
     size_t bytes = reply.bytes;
-    code = write_file(demo, CERTIFICATE, slice_of(reply.text, reply.bytes));
-    bool is_forged = code == COMMAND_DONE && forge(&reply, before, after);
-    if (is_forged) code = write_file(demo, FORGED, slice_of(reply.text, reply.bytes));
+    code = story_write_file(demo, CERTIFICATE, slice_of(reply.text, reply.bytes));
+    bool is_forged = code == COMMAND_DONE && story_forge_certificate(&reply, before, after);
+    if (is_forged) code = story_write_file(demo, FORGED, slice_of(reply.text, reply.bytes));
     reply_free(&reply);
     if (code == COMMAND_DONE && !is_forged) code = demo_fail(demo, "the certificate does not contain the verdict");
     if (code != COMMAND_DONE) return code;

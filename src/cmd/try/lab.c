@@ -160,8 +160,8 @@ static int read_plan(const struct invocation *invocation, struct sweep_plan *pla
 
 static void on_run(void *context, size_t done) { progress_at(context, done); }
 
-static int write_file(const struct invocation *invocation, uint32_t option, const struct sweep *sweep,
-                      void (*print)(FILE *out, const struct sweep *sweep)) {
+static int lab_write_file(const struct invocation *invocation, uint32_t option, const struct sweep *sweep,
+                          void (*print)(FILE *out, const struct sweep *sweep)) {
     char *text = NULL;
     size_t bytes = 0;
     if (!option_given(invocation, option)) return COMMAND_DONE;
@@ -185,8 +185,8 @@ static int run_sweep(const struct invocation *invocation) {
     sweep_print_table(stdout, &sweep);
     uint64_t broken = sweep_broken(&sweep);
     printf("\nwrong verdicts with a margin above the number of liars: %" PRIu64 "\n", broken);
-    code = write_file(invocation, OPTION_CSV, &sweep, sweep_print_csv);
-    if (code == COMMAND_DONE) code = write_file(invocation, OPTION_HTML, &sweep, sweep_print_page);
+    code = lab_write_file(invocation, OPTION_CSV, &sweep, sweep_print_csv);
+    if (code == COMMAND_DONE) code = lab_write_file(invocation, OPTION_HTML, &sweep, sweep_print_page);
     sweep_free(&sweep);
     return code == COMMAND_DONE && broken > 0 ? COMMAND_REFUSED : code;
 }
@@ -207,7 +207,7 @@ static void on_bound(void *context, const char *what) {
     progress_step(progress, 1);
 }
 
-static int run_check(const struct invocation *invocation) {
+static int lab_run_check(const struct invocation *invocation) {
     struct progress progress = progress_begin("bounds", check_count());
     uint32_t broken = check_run(stdout, !option_given(invocation, OPTION_QUICK), on_bound, &progress);
     progress_end(&progress);
@@ -261,8 +261,8 @@ static void print_scores(const struct sums *sums, uint64_t seeds, bool has_panel
     }
 }
 
-static int judge(const struct invocation *invocation, const struct crowd *crowd, struct crowd_setting setting,
-                 uint64_t seeds) {
+static int lab_judge(const struct invocation *invocation, const struct crowd *crowd, struct crowd_setting setting,
+                     uint64_t seeds) {
     struct sums sums[CROWD_METHODS];
     for (uint32_t m = 0; m < CROWD_METHODS; m++) sums[m] = (struct sums){.worst = 1};
     struct progress progress = progress_begin("seeds", seeds);
@@ -306,18 +306,18 @@ static int run_labels(const struct invocation *invocation) {
            crowd->people * setting.percent / 100, (uint32_t)((uint64_t)crowd->tasks * canaries / 100), seeds);
     printf(crowd_fits_family(crowd) ? "judged as a family, as a real group would\n"
                                     : "judged by the calibration alone: too large for a family\n");
-    code = judge(invocation, crowd, setting, seeds);
+    code = lab_judge(invocation, crowd, setting, seeds);
     labels_free(&labels);
     return code;
 }
 
-static int run(const struct invocation *invocation) {
+static int lab_run_command(const struct invocation *invocation) {
     static const uint32_t of_labels[] = {OPTION_LABELS, OPTION_TRUTH, OPTION_ADVERSARIES, OPTION_CANARIES};
     for (size_t i = 0; i < sizeof of_labels / sizeof *of_labels; i++) {
         if (option_given(invocation, of_labels[i])) return run_labels(invocation);
     }
     if (option_given(invocation, OPTION_PRECISION)) return run_precision(invocation);
-    return option_given(invocation, OPTION_CHECK) ? run_check(invocation) : run_sweep(invocation);
+    return option_given(invocation, OPTION_CHECK) ? lab_run_check(invocation) : run_sweep(invocation);
 }
 
 const struct command command_lab = {
@@ -333,5 +333,5 @@ const struct command command_lab = {
     .arguments_min = 0,
     .arguments_max = 0,
     .json = false,
-    .run = run,
+    .run = lab_run_command,
 };

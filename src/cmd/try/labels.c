@@ -16,7 +16,7 @@
 
 enum { LABEL_MAX = 1000000, SHOWN_BYTES = 80 };
 
-enum column { TASK, WORKER, LABEL, COLUMNS };
+enum labels_column { TASK, WORKER, LABEL, COLUMNS };
 
 /* Column names used by published data sets. One file may hold both the answers and the truth. */
 static const struct sheet_column truth_columns[COLUMNS] = {
@@ -32,7 +32,7 @@ static const struct sheet_column columns[COLUMNS] = {
 };
 
 /* A file being read, and where. */
-struct table {
+struct labels_table {
     const struct invocation *invocation;
     const char *path;
     char *text;
@@ -58,8 +58,8 @@ struct answer {
 };
 
 struct reading {
-    struct table labels;
-    struct table truth;
+    struct labels_table labels;
+    struct labels_table truth;
     struct task *tasks; /* by name, once sorted */
     uint32_t tasks_count;
     struct answer *answers;
@@ -75,13 +75,13 @@ struct reading {
     uint64_t highest;
 };
 
-static int refuse(const struct table *table, enum status status, const char *what) {
+static int labels_refuse(const struct labels_table *table, enum status status, const char *what) {
     return command_refuse(table->invocation, status_name(status), "%s:%" PRIu64 ": %s", table->path, table->row.line,
                           what);
 }
 
 /* Quotes the offending field, sanitised and truncated. */
-static int refuse_field(const struct table *table, enum status status, const char *before, struct slice field,
+static int refuse_field(const struct labels_table *table, enum status status, const char *before, struct slice field,
                         const char *after) {
     char shown[SHOWN_BYTES + 1];
     size_t bytes = num_min_size(field.bytes, SHOWN_BYTES);
@@ -94,13 +94,14 @@ static int refuse_field(const struct table *table, enum status status, const cha
 
 /* Tables. */
 
-static int refuse_sheet(const struct table *table, enum status status, const struct blame *blame) {
+static int refuse_sheet(const struct labels_table *table, enum status status, const struct blame *blame) {
     return command_refuse(table->invocation, status_name(status), "%s:%" PRIu64 ": %s", table->path, blame->line,
                           blame->text);
 }
 
 /* Opens a file whose header has at least the columns in `needed`. */
-static int load(struct table *table, const struct sheet_column *names, const bool needed[COLUMNS]) {
+static int labels_open_table(struct labels_table *table, const struct sheet_column *names,
+                             const bool needed[COLUMNS]) {
     struct blame blame;
     char *text;
     size_t bytes;
@@ -119,20 +120,21 @@ static int load(struct table *table, const struct sheet_column *names, const boo
 }
 
 /* The next row; `ret_more` is false at the end. */
-static int next(struct table *table, bool *ret_more) {
+static int labels_next_row(struct labels_table *table, bool *ret_more) {
     struct blame blame;
     enum status status = sheet_next(&table->sheet, &table->row, &blame);
     *ret_more = status == STATUS_OK;
     return status == STATUS_OK || status == STATUS_NOT_FOUND ? COMMAND_DONE : refuse_sheet(table, status, &blame);
 }
 
-static int take_name(const struct table *table, enum column column, const char *what, struct slice *ret_name) {
+static int labels_take_name(const struct labels_table *table, enum labels_column column, const char *what,
+                            struct slice *ret_name) {
     *ret_name = table->row.fields[column];
     if (ret_name->bytes >= 1 && ret_name->bytes <= LABELS_NAME_BYTES_MAX) return COMMAND_DONE;
     return refuse_field(table, STATUS_BAD_VALUE, what, *ret_name, "must have 1 to 64 characters");
 }
 
-static bool read_number(struct slice name, uint64_t *ret_label) {
+static bool labels_read_number(struct slice name, uint64_t *ret_label) {
     char text[24];
     if (name.bytes == 0 || name.bytes >= sizeof text) return false;
     memcpy(text, name.data, name.bytes);
@@ -156,20 +158,21 @@ static int by_place(const void *a, const void *b) {
 }
 
 static int add_task(struct reading *reading, uint32_t *room) {
-    struct table *truth = &reading->truth;
+    struct labels_table *truth = &reading->truth;
     struct task task = {.line = truth->row.line, .place = reading->tasks_count};
     uint64_t number = 0;
-    int code = take_name(truth, TASK, "the task", &task.name);
+    int code = labels_take_name(truth, TASK, "the task", &task.name);
     if (code == COMMAND_DONE && truth->row.fields[LABEL].bytes == 0) return COMMAND_DONE; /* nobody knows */
-    if (code == COMMAND_DONE) code = take_name(truth, LABEL, "the label", &task.label);
+    if (code == COMMAND_DONE) code = labels_take_name(truth, LABEL, "the label", &task.label);
     if (code != COMMAND_DONE) return code;
-    if (reading->tasks_count == LABELS_TASKS_MAX) return refuse(truth, STATUS_TOO_MANY, "more than 524288 tasks");
+    if (reading->tasks_count == LABELS_TASKS_MAX)
+        return labels_refuse(truth, STATUS_TOO_MANY, "more than 524288 tasks");
     if (reading->tasks_count == *room) {
         *room = 2 * *room + 256;
         reading->tasks = realloc(reading->tasks, *room * sizeof task);
         CHECK(reading->tasks != NULL);
     }
-    if (!read_number(task.label, &number)) reading->is_text = true;
+    if (!labels_read_number(task.label, &number)) reading->is_text = true;
     if (reading->tasks_count == 0) reading->lowest = reading->highest = number;
     reading->lowest = num_min_u64(reading->lowest, number);
     reading->highest = num_max_u64(reading->highest, number);
@@ -190,7 +193,7 @@ static int refuse_labels(const struct reading *reading) {
 
 /* The truth may be repeated with every answer. */
 static int drop_repeated_tasks(struct reading *reading) {
-    struct table *truth = &reading->truth;
+    struct labels_table *truth = &reading->truth;
     uint32_t kept = 1;
     qsort(reading->tasks, reading->tasks_count, sizeof *reading->tasks, by_name);
     for (uint32_t i = 1; i < reading->tasks_count; i++) {
@@ -222,9 +225,10 @@ static int check_truth(struct reading *reading) {
 static int read_truth(struct reading *reading) {
     uint32_t room = 0;
     bool more;
-    int code = load(&reading->truth, truth_columns, (const bool[COLUMNS]){[TASK] = true, [LABEL] = true});
+    int code =
+        labels_open_table(&reading->truth, truth_columns, (const bool[COLUMNS]){[TASK] = true, [LABEL] = true});
     while (code == COMMAND_DONE) {
-        code = next(&reading->truth, &more);
+        code = labels_next_row(&reading->truth, &more);
         if (code != COMMAND_DONE || !more) break;
         code = add_task(reading, &room);
     }
@@ -245,22 +249,22 @@ static int find_worker(struct reading *reading, struct slice name, uint16_t *ret
 }
 
 /* Answers to tasks without a known truth can't be scored. */
-static int add_answer(struct reading *reading, uint64_t *room) {
-    struct table *labels = &reading->labels;
+static int labels_add_answer(struct reading *reading, uint64_t *room) {
+    struct labels_table *labels = &reading->labels;
     struct task wanted = {0};
     struct slice worker = {0};
     struct answer answer = {.line = labels->row.line};
     uint64_t number = 0;
-    int code = take_name(labels, TASK, "the task", &wanted.name);
-    if (code == COMMAND_DONE) code = take_name(labels, WORKER, "the worker", &worker);
-    if (code == COMMAND_DONE) code = take_name(labels, LABEL, "the label", &answer.label);
+    int code = labels_take_name(labels, TASK, "the task", &wanted.name);
+    if (code == COMMAND_DONE) code = labels_take_name(labels, WORKER, "the worker", &worker);
+    if (code == COMMAND_DONE) code = labels_take_name(labels, LABEL, "the label", &answer.label);
     if (code != COMMAND_DONE) return code;
     struct task *task = bsearch(&wanted, reading->tasks, reading->tasks_count, sizeof wanted, by_name);
     if (task == NULL) {
         reading->without_truth++;
         return COMMAND_DONE;
     }
-    if (!reading->is_text && !read_number(answer.label, &number))
+    if (!reading->is_text && !labels_read_number(answer.label, &number))
         return refuse_field(labels, STATUS_NOT_A_NUMBER, "the label", answer.label,
                             "is not a whole number up to 1000000");
     if (!reading->is_text && (number < reading->lowest || number > reading->highest))
@@ -281,11 +285,11 @@ static int add_answer(struct reading *reading, uint64_t *room) {
 static int read_answers(struct reading *reading) {
     uint64_t room = 0;
     bool more;
-    int code = load(&reading->labels, columns, (const bool[COLUMNS]){true, true, true});
+    int code = labels_open_table(&reading->labels, columns, (const bool[COLUMNS]){true, true, true});
     while (code == COMMAND_DONE) {
-        code = next(&reading->labels, &more);
+        code = labels_next_row(&reading->labels, &more);
         if (code != COMMAND_DONE || !more) break;
-        code = add_answer(reading, &room);
+        code = labels_add_answer(reading, &room);
     }
     if (code != COMMAND_DONE || reading->workers_count >= MEMBERS_MIN) return code;
     return command_refuse(reading->truth.invocation, status_name(STATUS_BAD_VALUE),
@@ -303,7 +307,7 @@ static bool is_same_label(struct slice a, struct slice b) {
 }
 
 /* False when there are more than 64 words. */
-static bool add_name(struct reading *reading, struct slice label) {
+static bool labels_add_name(struct reading *reading, struct slice label) {
     for (uint32_t i = 0; i < reading->names_count; i++)
         if (is_same_label(reading->names[i], label)) return true;
     if (reading->names_count == HYPOTHESES_MAX) return false;
@@ -316,16 +320,17 @@ static int name_labels(struct reading *reading) {
     bool fits = true;
     if (!reading->is_text) return COMMAND_DONE;
     for (uint32_t i = 0; i < reading->tasks_count && fits; i++)
-        if (reading->tasks[i].is_answered) fits = add_name(reading, reading->tasks[i].label);
+        if (reading->tasks[i].is_answered) fits = labels_add_name(reading, reading->tasks[i].label);
     reading->names_true = reading->names_count;
-    for (uint64_t i = 0; i < reading->answers_count && fits; i++) fits = add_name(reading, reading->answers[i].label);
+    for (uint64_t i = 0; i < reading->answers_count && fits; i++)
+        fits = labels_add_name(reading, reading->answers[i].label);
     return fits && reading->names_count >= HYPOTHESES_MIN ? COMMAND_DONE : refuse_labels(reading);
 }
 
-static uint8_t number_of(const struct reading *reading, struct slice label) {
+static uint8_t labels_number_of(const struct reading *reading, struct slice label) {
     uint64_t number = 0;
     if (!reading->is_text) {
-        CHECK(read_number(label, &number));
+        CHECK(labels_read_number(label, &number));
         return (uint8_t)(number - reading->lowest);
     }
     while (!is_same_label(reading->names[number], label)) number++;
@@ -343,7 +348,7 @@ static uint32_t place_tasks(struct reading *reading) {
     return count;
 }
 
-static int fill(struct reading *reading, struct labels *ret_labels) {
+static int labels_fill(struct reading *reading, struct labels *ret_labels) {
     uint32_t people = reading->workers_count;
     uint32_t tasks = place_tasks(reading);
     size_t bytes = (size_t)tasks * people;
@@ -353,7 +358,7 @@ static int fill(struct reading *reading, struct labels *ret_labels) {
     memset(labels.answer, CROWD_SILENT, bytes);
     for (uint32_t i = 0; i < reading->tasks_count; i++)
         if (reading->tasks[i].is_answered)
-            labels.truth[reading->tasks[i].index] = number_of(reading, reading->tasks[i].label);
+            labels.truth[reading->tasks[i].index] = labels_number_of(reading, reading->tasks[i].label);
     for (uint64_t i = 0; i < reading->answers_count; i++) {
         const struct answer *answer = &reading->answers[i];
         uint8_t *place = &labels.answer[(size_t)reading->tasks[answer->place].index * people + answer->worker];
@@ -363,7 +368,7 @@ static int fill(struct reading *reading, struct labels *ret_labels) {
             return refuse_field(&reading->labels, STATUS_DUPLICATE, "worker", reading->workers[answer->worker],
                                 "answered this task already");
         }
-        *place = number_of(reading, answer->label);
+        *place = labels_number_of(reading, answer->label);
     }
     labels.crowd = (struct crowd){.people = people,
                                   .tasks = tasks,
@@ -398,12 +403,12 @@ int labels_read(const struct invocation *invocation, const char *labels_path, co
                 struct labels *ret_labels) {
     struct reading *reading = calloc(1, sizeof *reading);
     CHECK(reading != NULL);
-    reading->labels = (struct table){.invocation = invocation, .path = labels_path};
-    reading->truth = (struct table){.invocation = invocation, .path = truth_path};
+    reading->labels = (struct labels_table){.invocation = invocation, .path = labels_path};
+    reading->truth = (struct labels_table){.invocation = invocation, .path = truth_path};
     int code = read_truth(reading);
     if (code == COMMAND_DONE) code = read_answers(reading);
     if (code == COMMAND_DONE) code = name_labels(reading);
-    if (code == COMMAND_DONE) code = fill(reading, ret_labels);
+    if (code == COMMAND_DONE) code = labels_fill(reading, ret_labels);
     if (code == COMMAND_DONE) say_left_out(reading, ret_labels);
     free(reading->labels.text);
     free(reading->truth.text);

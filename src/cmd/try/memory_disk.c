@@ -38,7 +38,7 @@ struct flip {
 };
 
 /* A copy of `bytes`, corrupted if it is the chosen one. The caller frees it. */
-static struct slice flipped(struct flip *flip, struct slice bytes, const char *what) {
+static struct slice memory_disk_flipped(struct flip *flip, struct slice bytes, const char *what) {
     uint8_t *copy = malloc(bytes.bytes + 1);
     CHECK(copy != NULL);
     if (bytes.bytes > 0) memcpy(copy, bytes.data, bytes.bytes);
@@ -50,20 +50,20 @@ static struct slice flipped(struct flip *flip, struct slice bytes, const char *w
     return slice_of(copy, bytes.bytes);
 }
 
-static void give(struct slice bytes) { free((void *)(uintptr_t)bytes.data); }
+static void memory_disk_free_bytes(struct slice bytes) { free((void *)(uintptr_t)bytes.data); }
 
 static enum status flip_height(void *context, uint64_t height, struct slice block, struct slice finalization,
                                const struct checkpoint *checkpoint) {
     struct flip *flip = context;
-    struct slice a = flipped(flip, block, "a block");
-    struct slice b = flipped(flip, finalization, "a finalization");
-    struct slice root = flipped(flip, slice_of(checkpoint->root.bytes, HASH_BYTES), "a root");
+    struct slice a = memory_disk_flipped(flip, block, "a block");
+    struct slice b = memory_disk_flipped(flip, finalization, "a finalization");
+    struct slice root = memory_disk_flipped(flip, slice_of(checkpoint->root.bytes, HASH_BYTES), "a root");
     struct checkpoint changed = *checkpoint;
     memcpy(changed.root.bytes, root.data, HASH_BYTES);
     enum status status = replica_restore_height(flip->replica, height, a, b, &changed);
-    give(a);
-    give(b);
-    give(root);
+    memory_disk_free_bytes(a);
+    memory_disk_free_bytes(b);
+    memory_disk_free_bytes(root);
     return status;
 }
 
@@ -72,45 +72,47 @@ static enum status flip_height(void *context, uint64_t height, struct slice bloc
 static enum status flip_batch(void *context, struct slice header, struct slice body, struct slice contents) {
     struct flip *flip = context;
     const char *before = flip->what;
-    struct slice a = flipped(flip, header, "a header"), b = flipped(flip, body, "the items of a batch");
+    struct slice a = memory_disk_flipped(flip, header, "a header"),
+                 b = memory_disk_flipped(flip, body, "the items of a batch");
     enum status status = replica_restore_batch(flip->replica, a, b, contents);
     if (status == STATUS_OK && flip->what != before) status = STATUS_CORRUPT;
-    give(a);
-    give(b);
+    memory_disk_free_bytes(a);
+    memory_disk_free_bytes(b);
     return status;
 }
 
 static enum status flip_waiting(void *context, uint64_t number, const struct hash *hash, struct slice item,
                                 struct slice content) {
     struct flip *flip = context;
-    struct slice changed = flipped(flip, item, "a pending item");
+    struct slice changed = memory_disk_flipped(flip, item, "a pending item");
     enum status status = replica_restore_waiting(flip->replica, number, hash, changed, content);
-    give(changed);
+    memory_disk_free_bytes(changed);
     return status;
 }
 
 static enum status flip_block(void *context, const struct hash *hash, struct slice block) {
     struct flip *flip = context;
-    struct slice changed = flipped(flip, block, "a candidate block");
+    struct slice changed = memory_disk_flipped(flip, block, "a candidate block");
     enum status status = replica_restore_block(flip->replica, hash, changed);
-    give(changed);
+    memory_disk_free_bytes(changed);
     return status;
 }
 
 static enum status flip_certificate(void *context, struct slice certificate) {
     struct flip *flip = context;
-    struct slice changed = flipped(flip, certificate, "a vote certificate");
+    struct slice changed = memory_disk_flipped(flip, certificate, "a vote certificate");
     enum status status = replica_restore_certificate(flip->replica, changed);
-    give(changed);
+    memory_disk_free_bytes(changed);
     return status;
 }
 
 static enum status flip_vote(void *context, const struct vote *vote) {
     struct flip *flip = context;
     struct vote changed = *vote;
-    struct slice signature = flipped(flip, slice_of(vote->signature, SIGNATURE_BYTES), "this member's vote");
+    struct slice signature =
+        memory_disk_flipped(flip, slice_of(vote->signature, SIGNATURE_BYTES), "this member's vote");
     memcpy(changed.signature, signature.data, SIGNATURE_BYTES);
-    give(signature);
+    memory_disk_free_bytes(signature);
     return replica_restore_vote(flip->replica, &changed);
 }
 
@@ -118,17 +120,17 @@ static enum status flip_certified(void *context, const struct checkpoint *checkp
                                   const struct checkpoint_signature *signatures, uint32_t count) {
     struct flip *flip = context;
     struct checkpoint changed = *checkpoint;
-    struct slice root = flipped(flip, slice_of(checkpoint->root.bytes, HASH_BYTES), "the certified root");
+    struct slice root = memory_disk_flipped(flip, slice_of(checkpoint->root.bytes, HASH_BYTES), "the certified root");
     memcpy(changed.root.bytes, root.data, HASH_BYTES);
-    give(root);
+    memory_disk_free_bytes(root);
     return replica_restore_certified(flip->replica, &changed, signatures, count);
 }
 
 static enum status flip_proof(void *context, struct slice proof) {
     struct flip *flip = context;
-    struct slice changed = flipped(flip, proof, "a proof");
+    struct slice changed = memory_disk_flipped(flip, proof, "a proof");
     enum status status = replica_restore_proof(flip->replica, changed);
-    give(changed);
+    memory_disk_free_bytes(changed);
     return status;
 }
 

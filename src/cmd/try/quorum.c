@@ -14,7 +14,7 @@ static const struct option_spec options[] = {
     {0},
 };
 
-static int print_json(uint32_t n, struct threshold threshold) {
+static int quorum_print_json(uint32_t n, struct threshold threshold) {
     char text[24];
     (void)snprintf(text, sizeof text, "%u/%u", threshold.numerator, threshold.denominator);
     json_t *json = json_pack("{s:i, s:s, s:i, s:i, s:i}", "n", (int)n, "threshold", text, "quorum",
@@ -24,7 +24,7 @@ static int print_json(uint32_t n, struct threshold threshold) {
     return COMMAND_DONE;
 }
 
-static int print_table(uint32_t n, struct threshold threshold) {
+static int quorum_print_table(uint32_t n, struct threshold threshold) {
     struct threshold raised = threshold_raised(threshold);
     uint32_t quorum = quorum_size(n, threshold);
     uint32_t safe = quorum_safe(n, threshold);
@@ -41,7 +41,7 @@ static int print_table(uint32_t n, struct threshold threshold) {
     return COMMAND_DONE;
 }
 
-static int run(const struct invocation *invocation) {
+static int quorum_run(const struct invocation *invocation) {
     uint64_t n;
     struct threshold threshold;
     if (options_number(invocation->arguments[0], 1, MEMBERS_MAX, &n) != STATUS_OK) {
@@ -50,7 +50,7 @@ static int run(const struct invocation *invocation) {
     }
     int code = option_threshold(invocation, OPTION_THRESHOLD, THRESHOLD_DEFAULT, &threshold);
     if (code != COMMAND_DONE) return code;
-    return invocation->json ? print_json((uint32_t)n, threshold) : print_table((uint32_t)n, threshold);
+    return invocation->json ? quorum_print_json((uint32_t)n, threshold) : quorum_print_table((uint32_t)n, threshold);
 }
 
 const struct command command_quorum = {
@@ -61,5 +61,5 @@ const struct command command_quorum = {
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
-    .run = run,
+    .run = quorum_run,
 };

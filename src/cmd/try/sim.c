@@ -85,7 +85,7 @@ static int run_script(const char *path) {
 
 /* --- what a run came to --- */
 
-static void print_json(const struct sim_report *report, uint64_t seed, const char *root) {
+static void sim_print_json(const struct sim_report *report, uint64_t seed, const char *root) {
     printf("{\"seed\": %" PRIu64 ", \"ok\": %s, \"violation\": \"%s\", \"virtual_us\": %" PRIu64
            ", \"events\": %" PRIu64 ", \"frames\": %" PRIu64 ", \"bytes\": %" PRIu64 ", \"heights\": %" PRIu64
            ", \"submitted\": %" PRIu64 ", \"nullified\": %" PRIu64 ", \"faults\": %" PRIu64 ", \"crashes\": %" PRIu64
@@ -97,7 +97,7 @@ static void print_json(const struct sim_report *report, uint64_t seed, const cha
     fflush(stdout); /* so that a reader knows which seed is next */
 }
 
-static void print_text(const struct sim_report *report, uint64_t seed, const char *root) {
+static void sim_print_text(const struct sim_report *report, uint64_t seed, const char *root) {
     printf("seed %" PRIu64 ": %s\n", seed, report->violation == NULL ? "nothing went wrong" : report->violation);
     if (report->violation != NULL) printf("  %s\n", report->detail);
     printf("  %.1f virtual seconds, %" PRIu64 " events, %" PRIu64 " frames, %" PRIu64 " bytes\n",
@@ -110,13 +110,13 @@ static void print_text(const struct sim_report *report, uint64_t seed, const cha
     printf("  root of the last height: %s\n", root);
 }
 
-static void print(const struct sim_report *report, uint64_t seed, bool json) {
+static void sim_print(const struct sim_report *report, uint64_t seed, bool json) {
     char root[2 * HASH_BYTES + 1];
     bytes_to_hex(report->root.bytes, HASH_BYTES, root);
     if (json) {
-        print_json(report, seed, root);
+        sim_print_json(report, seed, root);
     } else {
-        print_text(report, seed, root);
+        sim_print_text(report, seed, root);
     }
 }
 
@@ -141,7 +141,7 @@ static void remember_seed(uint64_t seed) {
 /* --- schedules --- */
 
 /* The faults that the seed draws. Returns how many. */
-static uint32_t drawn(const struct sim_config *config, struct sim_fault *ret_faults) {
+static uint32_t sim_drawn_faults(const struct sim_config *config, struct sim_fault *ret_faults) {
     uint32_t count;
     struct sim_config quiet = *config;
     quiet.trace = NULL;
@@ -168,10 +168,10 @@ static bool keep_only(const char *list, struct sim_fault *faults, uint32_t *coun
 }
 
 /* Says which faults suffice for the failure, and how to see it again. */
-static void explain(const struct sim_config *config, const struct sim_report *report, uint32_t runs) {
+static void sim_explain_failure(const struct sim_config *config, const struct sim_report *report, uint32_t runs) {
     static struct sim_fault faults[SIM_FAULTS_MAX];
     static uint32_t which[SIM_FAULTS_MAX];
-    uint32_t count = drawn(config, faults);
+    uint32_t count = sim_drawn_faults(config, faults);
     uint32_t left = sim_shrink(config, memory_disk(), report->violation, faults, which, count, runs);
     fprintf(stderr, "of %" PRIu32 " faults, these are enough to reproduce it:\n", count);
     for (uint32_t i = 0; i < left; i++) sim_fault_print(stderr, &faults[i]);
@@ -182,8 +182,8 @@ static void explain(const struct sim_config *config, const struct sim_report *re
 
 /* --- the command --- */
 
-static int number(const struct invocation *invocation, uint32_t option, uint64_t low, uint64_t high,
-                  uint64_t otherwise, uint64_t *ret_number, int code) {
+static int sim_option_number(const struct invocation *invocation, uint32_t option, uint64_t low, uint64_t high,
+                             uint64_t otherwise, uint64_t *ret_number, int code) {
     return code != COMMAND_DONE ? code : option_number(invocation, option, low, high, otherwise, ret_number);
 }
 
@@ -192,20 +192,22 @@ static int read_config(const struct invocation *invocation, struct sim_config *r
     const char *network = "lan";
     uint64_t bandwidth, members, seconds, faults, loss, every, changes, rules, byzantine, accidents, vacant;
     struct sim_config *c = ret_config;
-    int code = number(invocation, OPTION_MEMBERS, MEMBERS_MIN, MEMBERS_MAX, MEMBERS_DEFAULT, &members, COMMAND_DONE);
-    code = number(invocation, OPTION_SEED, 0, UINT64_MAX, SEED_DEFAULT, &c->seed, code);
-    code = number(invocation, OPTION_SECONDS, 1, SECONDS_MAX, SECONDS_DEFAULT, &seconds, code);
-    code = number(invocation, OPTION_VIEWS, 0, UINT32_MAX, 0, &c->heights, code);
-    code = number(invocation, OPTION_FAULTS, 0, 60000, 0, &faults, code);
-    code = number(invocation, OPTION_LOSS, 0, 1000, LOSS_DEFAULT, &loss, code);
-    code = number(invocation, OPTION_BANDWIDTH, 0, 10000000, 0, &bandwidth, code);
-    code = number(invocation, OPTION_EVERY, 0, 3600000, EVERY_DEFAULT_MS, &every, code);
-    code = number(invocation, OPTION_CHANGES, 0, 600, 0, &changes, code);
-    code = number(invocation, OPTION_VACANT, 0, MEMBERS_MAX - MEMBERS_MIN, 0, &vacant, code);
-    code = number(invocation, OPTION_RULES, RULES_FIRST, RULES_NEWEST, RULES_NEWEST, &rules, code);
-    code = number(invocation, OPTION_ACCIDENTS, 0, 600, 0, &accidents, code);
-    code = number(invocation, OPTION_SHRINK, 0, 100000, 200, ret_runs, code);
-    if (code == COMMAND_DONE) code = number(invocation, OPTION_BYZANTINE, 0, members - 1, 0, &byzantine, code);
+    int code = sim_option_number(invocation, OPTION_MEMBERS, MEMBERS_MIN, MEMBERS_MAX, MEMBERS_DEFAULT, &members,
+                                 COMMAND_DONE);
+    code = sim_option_number(invocation, OPTION_SEED, 0, UINT64_MAX, SEED_DEFAULT, &c->seed, code);
+    code = sim_option_number(invocation, OPTION_SECONDS, 1, SECONDS_MAX, SECONDS_DEFAULT, &seconds, code);
+    code = sim_option_number(invocation, OPTION_VIEWS, 0, UINT32_MAX, 0, &c->heights, code);
+    code = sim_option_number(invocation, OPTION_FAULTS, 0, 60000, 0, &faults, code);
+    code = sim_option_number(invocation, OPTION_LOSS, 0, 1000, LOSS_DEFAULT, &loss, code);
+    code = sim_option_number(invocation, OPTION_BANDWIDTH, 0, 10000000, 0, &bandwidth, code);
+    code = sim_option_number(invocation, OPTION_EVERY, 0, 3600000, EVERY_DEFAULT_MS, &every, code);
+    code = sim_option_number(invocation, OPTION_CHANGES, 0, 600, 0, &changes, code);
+    code = sim_option_number(invocation, OPTION_VACANT, 0, MEMBERS_MAX - MEMBERS_MIN, 0, &vacant, code);
+    code = sim_option_number(invocation, OPTION_RULES, RULES_FIRST, RULES_NEWEST, RULES_NEWEST, &rules, code);
+    code = sim_option_number(invocation, OPTION_ACCIDENTS, 0, 600, 0, &accidents, code);
+    code = sim_option_number(invocation, OPTION_SHRINK, 0, 100000, 200, ret_runs, code);
+    if (code == COMMAND_DONE)
+        code = sim_option_number(invocation, OPTION_BYZANTINE, 0, members - 1, 0, &byzantine, code);
     if (code == COMMAND_DONE) code = option_word(invocation, OPTION_NETWORK, networks, "lan", &network);
     if (code != COMMAND_DONE) return code;
     if (members + vacant > MEMBERS_MAX)
@@ -251,14 +253,14 @@ static bool run_seeds(struct sim_config *config, uint64_t seeds, uint64_t runs, 
         struct sim_report report;
         remember_seed(config->seed);
         bool good = sim_run(config, memory_disk(), &report);
-        print(&report, config->seed, json);
-        if (!good && config->schedule == NULL && runs > 0) explain(config, &report, (uint32_t)runs);
+        sim_print(&report, config->seed, json);
+        if (!good && config->schedule == NULL && runs > 0) sim_explain_failure(config, &report, (uint32_t)runs);
         all_good = all_good && good;
     }
     return all_good;
 }
 
-static int run(const struct invocation *invocation) {
+static int sim_run_command(const struct invocation *invocation) {
     static struct sim_fault faults[SIM_FAULTS_MAX];
     struct sim_config config = {0};
     uint64_t seeds, runs;
@@ -268,14 +270,14 @@ static int run(const struct invocation *invocation) {
 #endif
     if (option_given(invocation, OPTION_SCRIPT)) return run_script(invocation->values[OPTION_SCRIPT]);
     int code = read_config(invocation, &config, &runs);
-    code = number(invocation, OPTION_SEEDS, 1, SEEDS_MAX, 1, &seeds, code);
+    code = sim_option_number(invocation, OPTION_SEEDS, 1, SEEDS_MAX, 1, &seeds, code);
     if (code != COMMAND_DONE) return code;
     if (config.attack != NULL && strcmp(config.attack, "mix") == 0) config.attack = NULL;
     if (config.attack != NULL && !attack_known(config.attack)) return refuse_attack(invocation, config.attack);
     if (option_given(invocation, OPTION_ONLY)) {
         if (seeds > 1) return command_misuse(invocation, "--only works with a single seed");
         remember_seed(config.seed);
-        config.schedule_count = drawn(&config, faults);
+        config.schedule_count = sim_drawn_faults(&config, faults);
         if (!keep_only(invocation->values[OPTION_ONLY], faults, &config.schedule_count))
             return command_misuse(invocation, "--only takes fault numbers in ascending order");
         config.schedule = faults;
@@ -294,5 +296,5 @@ const struct command command_sim = {
     .arguments_min = 0,
     .arguments_max = 0,
     .json = true,
-    .run = run,
+    .run = sim_run_command,
 };

@@ -21,14 +21,14 @@ enum status testnet_member_directory(const char *directory, uint32_t member, cha
 }
 
 /* The directory may exist, but its files must not. */
-static enum status make_directory(const char *path, struct config_detail *ret_detail) {
+static enum status testnet_make_directory(const char *path, struct config_detail *ret_detail) {
     if (mkdir(path, 0700) == 0 || errno == EEXIST) return STATUS_OK;
     config_detail_set(ret_detail, "%s cannot be created: %s", path, strerror(errno));
     return STATUS_IO;
 }
 
-static enum status path_of(const char *directory, const char *name, char ret_path[CONFIG_PATH_BYTES],
-                           struct config_detail *ret_detail) {
+static enum status testnet_path_of(const char *directory, const char *name, char ret_path[CONFIG_PATH_BYTES],
+                                   struct config_detail *ret_detail) {
     enum status status = config_path(directory, name, ret_path, CONFIG_PATH_BYTES);
     if (status != STATUS_OK) config_detail_set(ret_detail, "the path %s is too long", directory);
     return status;
@@ -81,10 +81,10 @@ static enum status make_secrets(const struct testnet_plan *plan, uint32_t member
     char directory[CONFIG_PATH_BYTES];
     char path[CONFIG_PATH_BYTES];
     TRY(testnet_member_directory(plan->directory, member, directory, sizeof directory));
-    TRY(make_directory(directory, ret_detail));
-    TRY(path_of(directory, KEY_FILE, path, ret_detail));
+    TRY(testnet_make_directory(directory, ret_detail));
+    TRY(testnet_path_of(directory, KEY_FILE, path, ret_detail));
     TRY(key_create(path, ret_key, ret_detail));
-    TRY(path_of(directory, TOKEN_FILE, path, ret_detail));
+    TRY(testnet_path_of(directory, TOKEN_FILE, path, ret_detail));
     return token_create(path, ret_detail);
 }
 
@@ -97,7 +97,7 @@ static enum status write_member(struct node_config *config, const struct testnet
     (void)snprintf(config->listen, sizeof config->listen, "127.0.0.1:%u", port);
     (void)snprintf(config->api, sizeof config->api, "127.0.0.1:%u", port + TESTNET_API_PORT_OFFSET);
     cometbft_settings_choose(config);
-    TRY(path_of(config->directory, GENESIS_FILE, path, ret_detail));
+    TRY(testnet_path_of(config->directory, GENESIS_FILE, path, ret_detail));
     TRY(genesis_write(path, &config->genesis, ret_detail));
     return node_config_write(config, ret_detail);
 }
@@ -117,13 +117,13 @@ static void plan_genesis(const struct testnet_plan *plan, struct node_config *co
     }
 }
 
-static enum status create(const struct testnet_plan *plan, struct node_config *config,
-                          struct config_detail *ret_detail) {
+static enum status testnet_write_members(const struct testnet_plan *plan, struct node_config *config,
+                                         struct config_detail *ret_detail) {
     char path[CONFIG_PATH_BYTES];
     plan_genesis(plan, config);
     TRY(name_members(plan->names, &config->genesis, ret_detail));
-    TRY(make_directory(plan->directory, ret_detail));
-    TRY(path_of(plan->directory, GENESIS_FILE, path, ret_detail));
+    TRY(testnet_make_directory(plan->directory, ret_detail));
+    TRY(testnet_path_of(plan->directory, GENESIS_FILE, path, ret_detail));
     struct stat about;
     if (stat(path, &about) == 0) {
         config_detail_set(ret_detail, "%s exists: there is already a group in %s; choose another directory", path,
@@ -143,7 +143,7 @@ enum status testnet_create(const struct testnet_plan *plan, struct config_detail
     struct node_config *config = calloc(1, sizeof *config);
     CHECK(config != NULL);
     config_detail_set(ret_detail, "the path %s is too long", plan->directory);
-    enum status status = create(plan, config, ret_detail);
+    enum status status = testnet_write_members(plan, config, ret_detail);
     free(config);
     return status;
 }
@@ -180,7 +180,7 @@ static const struct option_spec options[] = {
     {0},
 };
 
-static int run(const struct invocation *invocation) {
+static int testnet_run(const struct invocation *invocation) {
     struct testnet_plan plan;
     struct config_detail detail;
     int code = testnet_plan_from(invocation, OPTION_MEMBERS, OPTION_THRESHOLD, OPTION_BASE_PORT, &plan);
@@ -213,5 +213,5 @@ const struct command command_testnet_new = {
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,
-    .run = run,
+    .run = testnet_run,
 };

@@ -61,7 +61,7 @@ static int testnet_start_place(struct testnet *net, uint32_t place) {
                           strerror(errno));
 }
 
-static void report_end(const struct testnet *net, uint32_t place, int how) {
+static void testnet_up_report_end(const struct testnet *net, uint32_t place, int how) {
     uint32_t member = place % net->members;
     (void)fprintf(stderr, "%sm%u ", place == member ? "" : "the node of ", member);
     if (WIFSIGNALED(how)) {
@@ -74,18 +74,18 @@ static void report_end(const struct testnet *net, uint32_t place, int how) {
 }
 
 /* Takes note of every member that ended; true when there was one. */
-static bool reap(struct testnet *net, bool report) {
+static bool testnet_up_reap(struct testnet *net, bool report) {
     bool any = false;
     uint32_t member;
     int how;
     while (processes_reap(&net->processes, &member, &how)) {
         any = true;
-        if (report) report_end(net, member, how);
+        if (report) testnet_up_report_end(net, member, how);
     }
     return any;
 }
 
-static bool is_ready(const struct testnet *net, uint32_t member) {
+static bool testnet_up_is_ready(const struct testnet *net, uint32_t member) {
     char directory[CONFIG_PATH_BYTES];
     CHECK(testnet_member_directory(net->directory, member, directory, sizeof directory) == STATUS_OK);
     if (net->genesis.engine == ENGINE_COMETBFT && !cometbft_program_serves(net->rpcs[member], &net->chain))
@@ -96,7 +96,7 @@ static bool is_ready(const struct testnet *net, uint32_t member) {
 static bool all_ready(struct testnet *net) {
     bool all = true;
     for (uint32_t i = 0; i < net->members; i++) {
-        if (!net->ready[i]) net->ready[i] = is_ready(net, i);
+        if (!net->ready[i]) net->ready[i] = testnet_up_is_ready(net, i);
         all = all && net->ready[i];
     }
     return all;
@@ -116,7 +116,7 @@ static int give_up(struct testnet *net, const char *why) {
 
 static int wait_until_ready(struct testnet *net) {
     for (int round = 0; round < READY_ROUNDS; round++) {
-        if (reap(net, true)) return give_up(net, "a member exited before it was ready");
+        if (testnet_up_reap(net, true)) return give_up(net, "a member exited before it was ready");
         if (all_ready(net)) return COMMAND_DONE;
         int taken = processes_next_signal(&net->processes, ROUND_MS);
         if (taken != 0 && taken != SIGCHLD) return give_up(net, "interrupted");
@@ -124,7 +124,7 @@ static int wait_until_ready(struct testnet *net) {
     return give_up(net, "not every member was ready in time");
 }
 
-static void print_table(const struct testnet *net) {
+static void testnet_up_print_table(const struct testnet *net) {
     (void)printf("%-16s %-24s %s\n", "MEMBER", "API", "DIRECTORY");
     for (uint32_t i = 0; i < net->members; i++) {
         (void)printf("%-16s http://%-17s %s/m%u\n", screen_name(net->genesis.member_names[i]), net->apis[i],
@@ -135,10 +135,10 @@ static void print_table(const struct testnet *net) {
     (void)fflush(stdout);
 }
 
-static int serve(struct testnet *net) {
+static int testnet_up_serve(struct testnet *net) {
     while (processes_running(&net->processes) > 0) {
         int taken = processes_next_signal(&net->processes, 1000);
-        (void)reap(net, true);
+        (void)testnet_up_reap(net, true);
         if (taken == 0 || taken == SIGCHLD) continue;
         processes_stop_all(&net->processes);
         (void)printf("stopped\n");
@@ -148,7 +148,7 @@ static int serve(struct testnet *net) {
 }
 
 /* The members' addresses, from their own configurations. */
-static int load_members(struct testnet *net) {
+static int testnet_up_load_members(struct testnet *net) {
     struct config_detail detail;
     struct node_config *config = calloc(1, sizeof *config);
     CHECK(config != NULL);
@@ -174,7 +174,7 @@ static int testnet_require_engine(const struct testnet *net, enum engine engine)
 }
 
 static int run_all(struct testnet *net) {
-    int code = load_members(net);
+    int code = testnet_up_load_members(net);
     if (code == COMMAND_DONE) code = testnet_require_engine(net, net->genesis.engine);
     if (code != COMMAND_DONE) return code;
     processes_begin(&net->processes, SIGTERM);
@@ -185,8 +185,8 @@ static int run_all(struct testnet *net) {
     }
     code = wait_until_ready(net);
     if (code != COMMAND_DONE) return code;
-    print_table(net);
-    return serve(net);
+    testnet_up_print_table(net);
+    return testnet_up_serve(net);
 }
 
 /* Creates the group if needed; an existing one must match the options. */
@@ -225,7 +225,7 @@ static int find_or_make(struct testnet *net) {
         net->genesis.threshold.denominator);
 }
 
-static int run(const struct invocation *invocation) {
+static int testnet_up_run(const struct invocation *invocation) {
     struct testnet *net = calloc(1, sizeof *net);
     CHECK(net != NULL);
     net->invocation = invocation;
@@ -246,5 +246,5 @@ const struct command command_testnet_up = {
     .options = options,
     .arguments_min = 1,
     .arguments_max = 1,
-    .run = run,
+    .run = testnet_up_run,
 };

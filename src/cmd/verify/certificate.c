@@ -15,7 +15,7 @@ static const struct option_spec options[] = {
     {0},
 };
 
-static void print_json(const struct invocation *invocation, const char *question, size_t bytes) {
+static void certificate_print_json(const struct invocation *invocation, const char *question, size_t bytes) {
     const char *family = option_text(invocation, OPTION_FAMILY, NULL);
     json_t *json = json_pack("{s:s, s:I}", question != NULL ? "question" : "family",
                              question != NULL ? question : family, "bytes", (json_int_t)bytes);
@@ -23,7 +23,8 @@ static void print_json(const struct invocation *invocation, const char *question
 }
 
 /* `id` is a question's, or NULL for a family. */
-static int fetch(const struct invocation *invocation, const char *path, const char *id, const char *output) {
+static int certificate_fetch(const struct invocation *invocation, const char *path, const char *id,
+                             const char *output) {
     struct client *client;
     struct reply reply;
     int code = client_open(invocation, invocation->arguments[0], false, &client);
@@ -36,7 +37,7 @@ static int fetch(const struct invocation *invocation, const char *path, const ch
             (void)printf("%s: %zu bytes; check it with: credimus verify %s --genesis %s%s" GENESIS_FILE "\n", output,
                          reply.bytes, output, directory, directory[0] != '\0' ? "/" : "");
         } else if (code == COMMAND_DONE) {
-            print_json(invocation, id, reply.bytes);
+            certificate_print_json(invocation, id, reply.bytes);
         }
         reply_free(&reply);
     }
@@ -44,7 +45,7 @@ static int fetch(const struct invocation *invocation, const char *path, const ch
     return code;
 }
 
-static int run(const struct invocation *invocation) {
+static int certificate_run(const struct invocation *invocation) {
     char question[QUESTION_TEXT_BYTES];
     char family[FAMILY_PATH_BYTES];
     char path[FAMILY_PATH_BYTES + 64];
@@ -62,7 +63,7 @@ static int run(const struct invocation *invocation) {
     if (code != COMMAND_DONE) return code;
     (void)snprintf(path, sizeof path, "/v1/certificates/%s%s", name != NULL ? "families/" : "",
                    name != NULL ? family : question);
-    return fetch(invocation, path, name != NULL ? NULL : question, output);
+    return certificate_fetch(invocation, path, name != NULL ? NULL : question, output);
 }
 
 const struct command command_certificate = {
@@ -74,5 +75,5 @@ const struct command command_certificate = {
     .arguments_max = 2,
     .json = true,
     .remote = true,
-    .run = run,
+    .run = certificate_run,
 };

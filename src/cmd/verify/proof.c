@@ -26,7 +26,7 @@ enum { PROOF_FILE_BYTES_MAX = PROOF_BYTES_MAX / 3 * 4 + 128 };
 
 /* --- what a running member knows --- */
 
-static int fetch(const struct invocation *invocation, const char *path, struct reply *ret_reply) {
+static int proof_fetch(const struct invocation *invocation, const char *path, struct reply *ret_reply) {
     struct client *client;
     int code = client_open(invocation, invocation->arguments[0], false, &client);
     if (code != COMMAND_DONE) return code;
@@ -38,7 +38,7 @@ static int fetch(const struct invocation *invocation, const char *path, struct r
 /* Convictions that rest on the log alone, such as those from CometBFT's evidence. */
 static int proof_list_logged(const struct invocation *invocation) {
     struct reply reply;
-    int code = fetch(invocation, "/v1/status", &reply);
+    int code = proof_fetch(invocation, "/v1/status", &reply);
     if (code != COMMAND_DONE) return code;
     const json_t *all = json_object_get(reply.json, "misbehaviour"), *accused;
     size_t i;
@@ -52,9 +52,9 @@ static int proof_list_logged(const struct invocation *invocation) {
     return COMMAND_DONE;
 }
 
-static int list(const struct invocation *invocation) {
+static int proof_run_list(const struct invocation *invocation) {
     struct reply reply;
-    int code = fetch(invocation, "/v1/proofs", &reply);
+    int code = proof_fetch(invocation, "/v1/proofs", &reply);
     if (code != COMMAND_DONE) return code;
     const json_t *proofs = json_object_get(reply.json, "proofs");
     size_t i;
@@ -77,14 +77,14 @@ static const struct option_spec save_options[] = {
     {0},
 };
 
-static int save(const struct invocation *invocation) {
+static int proof_run_save(const struct invocation *invocation) {
     const char *output = option_text(invocation, OPTION_OUTPUT, NULL);
     struct reply reply;
     uint64_t number;
     if (output == NULL) return command_misuse(invocation, "missing option: -o FILE");
     if (options_number(invocation->arguments[1], 0, 65535, &number) != STATUS_OK)
         return command_misuse(invocation, "NUMBER must be a proof's number, as shown by `credimus proof list`");
-    int code = fetch(invocation, "/v1/proofs", &reply);
+    int code = proof_fetch(invocation, "/v1/proofs", &reply);
     if (code != COMMAND_DONE) return code;
     const json_t *proof = json_array_get(json_object_get(reply.json, "proofs"), number);
     if (proof == NULL) {
@@ -114,7 +114,7 @@ static const struct option_spec verify_options[] = {
     {0},
 };
 
-struct case_file {
+struct proof_case {
     struct genesis genesis;
     struct hash chain;
     struct pinned pinned;
@@ -127,7 +127,7 @@ struct case_file {
 };
 
 /* The proof inside the one line of the file. */
-static enum status unwrap(struct case_file *file, size_t file_bytes, struct slice *ret_proof) {
+static enum status proof_unwrap(struct proof_case *file, size_t file_bytes, struct slice *ret_proof) {
     size_t prefix = strlen(PROOF_PREFIX), bytes;
     if (file_bytes < prefix + 2 || memcmp(file->file, PROOF_PREFIX, prefix) != 0) return STATUS_BAD_FORMAT;
     if (file->file[file_bytes - 1] != '\n') return STATUS_BAD_FORMAT;
@@ -137,7 +137,8 @@ static enum status unwrap(struct case_file *file, size_t file_bytes, struct slic
     return STATUS_OK;
 }
 
-static int report(const struct invocation *invocation, const struct case_file *file, const struct proof *proof) {
+static int proof_report(const struct invocation *invocation, const struct proof_case *file,
+                        const struct proof *proof) {
     const char *name = screen_name(file->roster.names[proof->member]);
     const char *what =
         proof->kind == PROOF_FORK ? "signed two different batches at position" : "signed conflicting votes in view";
@@ -164,7 +165,7 @@ static struct slice skip_lines(struct slice text, uint64_t lines) {
 
 /* A key is never reused, so a proof is valid in any epoch whose roster has the key. `ret_lines` counts the handovers
  * followed or skipped; `ret_lost` means that the next one is invalid. */
-static enum status judge_in_any_epoch(struct case_file *file, struct slice proof_bytes, struct proof *ret_proof,
+static enum status judge_in_any_epoch(struct proof_case *file, struct slice proof_bytes, struct proof *ret_proof,
                                       uint64_t *ret_lines, bool *ret_lost) {
     struct slice handovers = slice_of(file->handovers, file->handovers_bytes);
     roster_of(&file->genesis, &file->roster);
@@ -181,15 +182,15 @@ static enum status judge_in_any_epoch(struct case_file *file, struct slice proof
     }
 }
 
-static enum status load(const struct invocation *invocation, struct case_file *file, size_t *ret_file_bytes,
-                        struct config_detail *ret_detail) {
+static enum status proof_load_file(const struct invocation *invocation, struct proof_case *file,
+                                   size_t *ret_file_bytes, struct config_detail *ret_detail) {
     const char *handovers = option_text(invocation, OPTION_HANDOVERS, NULL);
     if (handovers != NULL)
         TRY(file_read(handovers, false, file->handovers, sizeof file->handovers, &file->handovers_bytes, ret_detail));
     return file_read(invocation->arguments[0], false, file->file, sizeof file->file, ret_file_bytes, ret_detail);
 }
 
-static int judge(const struct invocation *invocation, struct case_file *file) {
+static int proof_check_file(const struct invocation *invocation, struct proof_case *file) {
     struct config_detail detail;
     struct slice bytes;
     struct proof proof;
@@ -199,13 +200,13 @@ static int judge(const struct invocation *invocation, struct case_file *file) {
     genesis_chain(&file->genesis, &file->chain);
     int code = pinned_load(invocation, OPTION_ROSTER, &file->genesis, &file->pinned);
     if (code != COMMAND_DONE) return code;
-    status = load(invocation, file, &file_bytes, &detail);
+    status = proof_load_file(invocation, file, &file_bytes, &detail);
     if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
-    status = unwrap(file, file_bytes, &bytes);
+    status = proof_unwrap(file, file_bytes, &bytes);
     uint64_t lines = 0;
     bool is_lost = false;
     if (status == STATUS_OK) status = judge_in_any_epoch(file, bytes, &proof, &lines, &is_lost);
-    if (status == STATUS_OK) return report(invocation, file, &proof);
+    if (status == STATUS_OK) return proof_report(invocation, file, &proof);
     if (is_lost)
         return command_refuse(invocation, status_name(status), "%s, line %" PRIu64 ": %s",
                               option_text(invocation, OPTION_HANDOVERS, ""), lines + 1, status_text(status));
@@ -218,12 +219,12 @@ static int judge(const struct invocation *invocation, struct case_file *file) {
                               : "");
 }
 
-static int verify(const struct invocation *invocation) {
+static int proof_run_verify(const struct invocation *invocation) {
     if (!option_given(invocation, OPTION_GENESIS))
         return command_misuse(invocation, "missing option: --genesis FILE, the group's genesis.json");
-    struct case_file *file = calloc(1, sizeof *file);
+    struct proof_case *file = calloc(1, sizeof *file);
     CHECK(file != NULL);
-    int code = judge(invocation, file);
+    int code = proof_check_file(invocation, file);
     free(file);
     return code;
 }
@@ -236,7 +237,7 @@ const struct command command_proof_list = {
     .arguments_max = 1,
     .json = true,
     .remote = true,
-    .run = list,
+    .run = proof_run_list,
 };
 
 const struct command command_proof_save = {
@@ -248,7 +249,7 @@ const struct command command_proof_save = {
     .arguments_max = 2,
     .json = true,
     .remote = true,
-    .run = save,
+    .run = proof_run_save,
 };
 
 const struct command command_proof_verify = {
@@ -261,5 +262,5 @@ const struct command command_proof_verify = {
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
-    .run = verify,
+    .run = proof_run_verify,
 };

@@ -13,7 +13,8 @@
 #include "crypto/sha256.h"
 
 /* Hashes the whole file, so that any other tool gives the same result. */
-static void fingerprint_of(const struct hash *chain, const struct roster *roster, char ret_hex[2 * HASH_BYTES + 1]) {
+static void roster_fingerprint(const struct hash *chain, const struct roster *roster,
+                               char ret_hex[2 * HASH_BYTES + 1]) {
     uint8_t text[ROSTER_FILE_BYTES_MAX];
     struct writer writer = writer_of(text, sizeof text);
     struct hash hash;
@@ -35,10 +36,10 @@ static json_t *members_json(const struct roster *roster) {
     return members;
 }
 
-static void print_json(const struct hash *chain, const struct roster *roster) {
+static void roster_print_json(const struct hash *chain, const struct roster *roster) {
     char fingerprint[2 * HASH_BYTES + 1];
     char threshold[32];
-    fingerprint_of(chain, roster, fingerprint);
+    roster_fingerprint(chain, roster, fingerprint);
     (void)snprintf(threshold, sizeof threshold, "%u/%u", roster->threshold.numerator, roster->threshold.denominator);
     json_t *json = json_pack("{s:I, s:I, s:s, s:i, s:o, s:s}", "epoch", (json_int_t)roster->epoch, "height",
                              (json_int_t)roster->height, "threshold", threshold, "rules", (int)roster->rules,
@@ -46,7 +47,7 @@ static void print_json(const struct hash *chain, const struct roster *roster) {
     command_print_json(json, 0);
 }
 
-static void print(const struct hash *chain, const struct roster *roster) {
+static void roster_print_text(const struct hash *chain, const struct roster *roster) {
     char hex[2 * HASH_BYTES + 1];
     (void)printf("the members of epoch %" PRIu64 ", after height %" PRIu64 ": %u, threshold %u/%u, rules %u\n",
                  roster->epoch, roster->height, roster_heads(roster), roster->threshold.numerator,
@@ -56,15 +57,15 @@ static void print(const struct hash *chain, const struct roster *roster) {
         bytes_to_hex(roster->keys[m], KEY_BYTES, hex);
         (void)printf("  %s  %s\n", hex, screen_name(roster->names[m]));
     }
-    fingerprint_of(chain, roster, hex);
+    roster_fingerprint(chain, roster, hex);
     (void)printf("SHA-256 of the file, to compare with other members:\n  %s\n", hex);
 }
 
-static void tell(const struct invocation *invocation, const struct hash *chain, const struct roster *roster) {
+static void roster_print(const struct invocation *invocation, const struct hash *chain, const struct roster *roster) {
     if (invocation->json)
-        print_json(chain, roster);
+        roster_print_json(chain, roster);
     else
-        print(chain, roster);
+        roster_print_text(chain, roster);
 }
 
 /* --- save --- */
@@ -73,7 +74,7 @@ enum { OPTION_OUTPUT };
 
 static const struct option_spec save_options[] = {{"output", "FILE", "the file to write", 'o'}, {0}};
 
-static int write_file(const struct succession *succession, const char *path) {
+static int roster_write_file(const struct succession *succession, const char *path) {
     const struct invocation *invocation = succession->invocation;
     uint8_t text[ROSTER_FILE_BYTES_MAX];
     struct writer writer = writer_of(text, sizeof text);
@@ -84,11 +85,11 @@ static int write_file(const struct succession *succession, const char *path) {
     roster_file_put(&writer, &succession->chain, &succession->roster);
     CHECK(writer_status(&writer) == STATUS_OK);
     int code = output_write(invocation, path, writer_slice(&writer));
-    if (code == COMMAND_DONE) tell(invocation, &succession->chain, &succession->roster);
+    if (code == COMMAND_DONE) roster_print(invocation, &succession->chain, &succession->roster);
     return code;
 }
 
-static int save(const struct invocation *invocation) {
+static int roster_run_save(const struct invocation *invocation) {
     const char *path = option_text(invocation, OPTION_OUTPUT, NULL);
     if (path == NULL) return command_misuse(invocation, "missing option: -o FILE");
     struct succession *succession = calloc(1, sizeof *succession);
@@ -102,7 +103,7 @@ static int save(const struct invocation *invocation) {
         succession->chain = config->chain;
         roster_of(&config->genesis, &succession->roster);
         code = succession_follow(succession);
-        if (code == COMMAND_DONE) code = write_file(succession, path);
+        if (code == COMMAND_DONE) code = roster_write_file(succession, path);
     }
     client_close(succession->client);
     free(succession);
@@ -118,7 +119,7 @@ static const struct option_spec check_options[] = {
     {0},
 };
 
-static int check(const struct invocation *invocation) {
+static int roster_run_check(const struct invocation *invocation) {
     static struct genesis genesis;
     static struct roster roster;
     struct config_detail detail;
@@ -133,7 +134,7 @@ static int check(const struct invocation *invocation) {
     int code = pinned_read(invocation, invocation->arguments[0], &genesis, &roster);
     if (code != COMMAND_DONE) return code;
     genesis_chain(&genesis, &chain);
-    tell(invocation, &chain, &roster);
+    roster_print(invocation, &chain, &roster);
     return COMMAND_DONE;
 }
 
@@ -149,7 +150,7 @@ const struct command command_roster_save = {
     .arguments_max = 1,
     .json = true,
     .remote = true,
-    .run = save,
+    .run = roster_run_save,
 };
 
 const struct command command_roster_check = {
@@ -162,5 +163,5 @@ const struct command command_roster_check = {
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
-    .run = check,
+    .run = roster_run_check,
 };

@@ -58,7 +58,7 @@ static const struct option_spec options[] = {
 #define SHOWN_MAX 0.999999
 
 /* Everything large is here, on the heap. */
-struct case_file {
+struct verify_case {
     struct genesis genesis;
     struct pinned pinned;
     struct verify_policy policy;
@@ -68,7 +68,7 @@ struct case_file {
 };
 
 /* Copies a text of the certificate, for a terminal. */
-static const char *text_of(struct slice text, char *buffer, size_t bytes) {
+static const char *verify_text_of(struct slice text, char *buffer, size_t bytes) {
     (void)snprintf(buffer, bytes, "%.*s", (int)text.bytes, (const char *)text.data);
     screen_clean(buffer);
     return buffer;
@@ -81,7 +81,7 @@ static double shown_probability(const struct record_belief *belief) {
     return 1 / sum;
 }
 
-static json_t *skills_json(const struct case_file *file) {
+static json_t *skills_json(const struct verify_case *file) {
     json_t *skills = json_array();
     for (uint32_t m = 0; m < file->result.calibration.members; m++) {
         const struct record_skill *skill = &file->result.calibration.skills[m];
@@ -94,14 +94,14 @@ static json_t *skills_json(const struct case_file *file) {
     return skills;
 }
 
-static int print_calibration_json(const struct case_file *file) {
+static int print_calibration_json(const struct verify_case *file) {
     const struct record_calibration *calibration = &file->result.calibration;
     char family[FAMILY_BYTES_MAX + 1];
     char results[2 * HASH_BYTES + 1];
     bytes_to_hex(calibration->results.bytes, HASH_BYTES, results);
     json_t *json =
         json_pack("{s:b, s:s, s:i, s:i, s:i, s:i, s:b, s:b, s:I, s:s, s:o}", "ok", 1, "family",
-                  text_of(calibration->family, family, sizeof family), "labels", (int)calibration->labels,
+                  verify_text_of(calibration->family, family, sizeof family), "labels", (int)calibration->labels,
                   "questions", (int)calibration->questions, "decided", (int)calibration->decided, "canaries",
                   (int)calibration->canaries, "leak", calibration->leak, "alarm", calibration->alarm, "version",
                   (json_int_t)calibration->version, "results", results, "skills", skills_json(file));
@@ -111,14 +111,14 @@ static int print_calibration_json(const struct case_file *file) {
 }
 
 /* Adds the fields of a numeric verdict, whose probability is given as 0. */
-static void add_number(json_t *json, const struct record_belief *belief) {
+static void verify_add_number(json_t *json, const struct record_belief *belief) {
     char unit[UNIT_BYTES_MAX + 1];
     if (!belief->about.is_number) return;
     CHECK(json_object_del(json, "probability") == 0);
-    CHECK(json_object_set_new(json, "unit", json_string(text_of(belief->about.unit, unit, sizeof unit))) == 0);
+    CHECK(json_object_set_new(json, "unit", json_string(verify_text_of(belief->about.unit, unit, sizeof unit))) == 0);
 }
 
-static int print_json(const struct case_file *file) {
+static int verify_print_json(const struct verify_case *file) {
     const struct verify_result *result = &file->result;
     const struct record_belief *belief = &result->belief;
     char question[2 * QUESTION_ID_BYTES + 1];
@@ -126,24 +126,24 @@ static int print_json(const struct case_file *file) {
     char top[HYPOTHESIS_BYTES_MAX + 1];
     uint8_t value[ABOUT_VALUE_BYTES_MAX];
     bytes_to_hex(belief->question.bytes, QUESTION_ID_BYTES, question);
-    const char *name = text_of(record_outcome(belief, value), top, sizeof top);
+    const char *name = verify_text_of(record_outcome(belief, value), top, sizeof top);
     json_t *json =
         json_pack("{s:b, s:s, s:s, s:s, s:s?, s:f, s:i}", "ok", 1, "question", question, "title",
-                  text_of(belief->title, title, sizeof title), "status", render_status_name(belief->status),
+                  verify_text_of(belief->title, title, sizeof title), "status", render_status_name(belief->status),
                   "outcome", belief->status == QUESTION_DECIDED ? name : NULL, "probability",
                   belief->about.is_number ? 0 : shown_probability(belief), "flip_margin", (int)belief->flip_margin);
-    add_number(json, belief);
+    verify_add_number(json, belief);
     signers_add(json, &file->result);
     command_print_json(json, 0);
     return COMMAND_DONE;
 }
 
-static int print_calibration_report(const struct case_file *file) {
+static int print_calibration_report(const struct verify_case *file) {
     const struct record_calibration *calibration = &file->result.calibration;
     char text[FAMILY_BYTES_MAX + 1];
     char results[2 * HASH_BYTES + 1];
     bytes_to_hex(calibration->results.bytes, HASH_BYTES, results);
-    (void)printf("OK  the calibration of the family %s\n", text_of(calibration->family, text, sizeof text));
+    (void)printf("OK  the calibration of the family %s\n", verify_text_of(calibration->family, text, sizeof text));
     (void)printf("  %u of %u questions decided%s, %u canaries%s%s\n", calibration->decided, calibration->questions,
                  calibration->version > 1 ? " (right about 95 times in 100)" : "", calibration->canaries,
                  calibration->leak ? ", LEAK" : "", calibration->alarm ? ", ALARM" : "");
@@ -164,7 +164,7 @@ static void print_amount(const struct record_belief *belief, int64_t amount) {
     struct writer writer = writer_of(bytes, sizeof bytes);
     about_put_value(&writer, &belief->about, amount);
     (void)printf("%.*s%s%s", (int)writer.bytes, (const char *)bytes, belief->about.unit.bytes > 0 ? " " : "",
-                 text_of(belief->about.unit, unit, sizeof unit));
+                 verify_text_of(belief->about.unit, unit, sizeof unit));
 }
 
 static void print_number(const struct record_belief *belief) {
@@ -179,8 +179,8 @@ static void print_leading(const struct record_belief *belief) {
     char text[HYPOTHESIS_BYTES_MAX + 1];
     double probability = shown_probability(belief);
     (void)printf("  %s: %s, probability %s%.6f\n", render_status_name(belief->status),
-                 text_of(belief->hypotheses[belief->top], text, sizeof text), probability > SHOWN_MAX ? "above " : "",
-                 fmin(probability, SHOWN_MAX));
+                 verify_text_of(belief->hypotheses[belief->top], text, sizeof text),
+                 probability > SHOWN_MAX ? "above " : "", fmin(probability, SHOWN_MAX));
 }
 
 /* Warns that the verdict may have changed since. */
@@ -195,11 +195,11 @@ static void print_standing(const struct record_belief *belief) {
         (void)printf("  the question stays open, and has had no verdict yet\n");
 }
 
-static int print_report(const struct case_file *file) {
+static int print_report(const struct verify_case *file) {
     const struct verify_result *result = &file->result;
     const struct record_belief *belief = &result->belief;
     char text[TITLE_BYTES_MAX + 1];
-    (void)printf("OK  %s\n", text_of(belief->title, text, sizeof text));
+    (void)printf("OK  %s\n", verify_text_of(belief->title, text, sizeof text));
     if (belief->about.is_number)
         print_number(belief);
     else
@@ -212,7 +212,7 @@ static int print_report(const struct case_file *file) {
 }
 
 /* Up to the signatures a step can fail in many ways, so the status is worth adding. */
-static int verify_refuse_invalid(const struct invocation *invocation, struct case_file *file,
+static int verify_refuse_invalid(const struct invocation *invocation, struct verify_case *file,
                                  struct slice certificate, enum verify_step step, enum status status) {
     const char *path = invocation->arguments[0], *error = status_name(status);
     if (verify_is_foreign(certificate, &file->genesis, file->scratch, sizeof file->scratch))
@@ -239,7 +239,7 @@ static void verify_put_shortfall(const struct invocation *invocation, const stru
                        render_status_name(belief->status), option_text(invocation, OPTION_EXPECT, ""));
     else if (step == VERIFY_OUTCOME)
         (void)snprintf(ret_text, bytes, "the verdict is \"%s\" and you expected \"%s\"",
-                       text_of(record_outcome(belief, value), outcome, sizeof outcome),
+                       verify_text_of(record_outcome(belief, value), outcome, sizeof outcome),
                        option_text(invocation, OPTION_EXPECT, ""));
     else if (step == VERIFY_MARGIN)
         (void)snprintf(ret_text, bytes, "its margin is %u and you asked for %s", belief->flip_margin,
@@ -253,7 +253,7 @@ static void verify_put_shortfall(const struct invocation *invocation, const stru
 }
 
 /* A failed check leaves no result, so a valid certificate is read again without the requirements. */
-static int verify_refuse(const struct invocation *invocation, struct case_file *file, struct slice certificate,
+static int verify_refuse(const struct invocation *invocation, struct verify_case *file, struct slice certificate,
                          enum verify_step step, enum status status) {
     const struct verify_policy lenient = {.pinned = file->policy.pinned};
     char shortfall[2 * HYPOTHESIS_BYTES_MAX + 128];
@@ -268,11 +268,11 @@ static int verify_refuse(const struct invocation *invocation, struct case_file *
 }
 
 /* Titles are compared byte by byte, so that another question's certificate can't pass. */
-static int check_title(const struct invocation *invocation, const struct case_file *file) {
+static int check_title(const struct invocation *invocation, const struct verify_case *file) {
     char title[TITLE_BYTES_MAX + 1] = "";
     const char *wanted = option_text(invocation, OPTION_TITLE, NULL);
     if (wanted == NULL) return COMMAND_DONE;
-    if (!file->result.is_calibration) (void)text_of(file->result.belief.title, title, sizeof title);
+    if (!file->result.is_calibration) (void)verify_text_of(file->result.belief.title, title, sizeof title);
     if (!file->result.is_calibration && strcmp(title, wanted) == 0) return COMMAND_DONE;
     (void)command_refuse(invocation, status_name(STATUS_WRONG_OUTCOME), "NOT AS ASKED %s: valid, but it is about: %s",
                          invocation->arguments[0],
@@ -281,7 +281,7 @@ static int check_title(const struct invocation *invocation, const struct case_fi
 }
 
 /* Uses this machine's clock; a certificate dated in the future counts as fresh. */
-static int check_age(const struct invocation *invocation, const struct case_file *file) {
+static int check_age(const struct invocation *invocation, const struct verify_case *file) {
     uint64_t most_us, now_us = (uint64_t)time(NULL) * 1000000;
     char text[RFC3339_BYTES];
     const char *age = option_text(invocation, OPTION_MAX_AGE, NULL);
@@ -296,7 +296,7 @@ static int check_age(const struct invocation *invocation, const struct case_file
     return VERIFY_UNEXPECTED;
 }
 
-static int judge(const struct invocation *invocation, struct case_file *file) {
+static int verify_check_file(const struct invocation *invocation, struct verify_case *file) {
     struct config_detail detail;
     size_t bytes;
     enum verify_step step;
@@ -319,11 +319,11 @@ static int judge(const struct invocation *invocation, struct case_file *file) {
     if (file->result.is_calibration) {
         return invocation->json ? print_calibration_json(file) : print_calibration_report(file);
     }
-    return invocation->json ? print_json(file) : print_report(file);
+    return invocation->json ? verify_print_json(file) : print_report(file);
 }
 
 /* Parsed exactly, without floating point. */
-static int take_probability(const struct invocation *invocation, int64_t *ret_probability) {
+static int verify_take_probability(const struct invocation *invocation, int64_t *ret_probability) {
     const char *text = option_text(invocation, OPTION_MIN_PROBABILITY, "0");
     enum status status = decimal_parse(slice_of_text(text), PROBABILITY_SCALE, ret_probability);
     if (status == STATUS_OK && *ret_probability >= 0 && *ret_probability <= PROBABILITY_ONE) return COMMAND_DONE;
@@ -331,25 +331,25 @@ static int take_probability(const struct invocation *invocation, int64_t *ret_pr
                           text, PROBABILITY_SCALE);
 }
 
-static int take_policy(const struct invocation *invocation, struct verify_policy *policy) {
+static int verify_take_policy(const struct invocation *invocation, struct verify_policy *policy) {
     uint64_t margin;
     policy->has_expect = option_given(invocation, OPTION_EXPECT);
     policy->expect = slice_of_text(option_text(invocation, OPTION_EXPECT, ""));
     policy->has_threshold = option_given(invocation, OPTION_THRESHOLD);
     int code = option_threshold(invocation, OPTION_THRESHOLD, THRESHOLD_DEFAULT, &policy->threshold);
     if (code == COMMAND_DONE) code = option_number(invocation, OPTION_MIN_MARGIN, 0, MEMBERS_MAX, 0, &margin);
-    if (code == COMMAND_DONE) code = take_probability(invocation, &policy->min_probability);
+    if (code == COMMAND_DONE) code = verify_take_probability(invocation, &policy->min_probability);
     if (code == COMMAND_DONE) policy->min_margin = (uint32_t)margin;
     return code;
 }
 
-static int run(const struct invocation *invocation) {
+static int verify_run(const struct invocation *invocation) {
     if (!option_given(invocation, OPTION_GENESIS))
         return command_misuse(invocation, "missing option: --genesis FILE, the group's genesis.json");
-    struct case_file *file = calloc(1, sizeof *file);
+    struct verify_case *file = calloc(1, sizeof *file);
     CHECK(file != NULL);
-    int code = take_policy(invocation, &file->policy);
-    if (code == COMMAND_DONE) code = judge(invocation, file);
+    int code = verify_take_policy(invocation, &file->policy);
+    if (code == COMMAND_DONE) code = verify_check_file(invocation, file);
     free(file);
     return code;
 }
@@ -366,5 +366,5 @@ const struct command command_verify = {
     .arguments_min = 1,
     .arguments_max = 1,
     .json = true,
-    .run = run,
+    .run = verify_run,
 };

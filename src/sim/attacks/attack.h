@@ -10,7 +10,7 @@
 
 enum { KEPT_FRAMES = 64 };
 
-struct attack;
+struct sim_attack;
 
 struct attacker {
     struct sim_member *body;
@@ -19,9 +19,9 @@ struct attacker {
     uint32_t members;
     const uint8_t *secret;
     struct prng dice;
-    const struct attack *attack; /* the one that is under way */
-    bool mixed;                  /* takes another one now and then */
-    uint64_t until_us;           /* when a mixed one does */
+    const struct sim_attack *attack; /* the one that is under way */
+    bool mixed;                      /* takes another one now and then */
+    uint64_t until_us;               /* when a mixed one does */
     struct flying *kept[KEPT_FRAMES];
     uint32_t kept_next;
     struct hash shadow; /* forked lane: the newest header of the second version */
@@ -33,7 +33,7 @@ struct attacker {
     uint8_t *piece;  /* as many: an object inside it */
 };
 
-struct attack {
+struct sim_attack {
     const char *name;
     const char *text;
     /* Its replica sends `bytes` to `to`; a->frame is the same decoded. NULL: it is passed on. */
@@ -43,7 +43,7 @@ struct attack {
     bool has_twin; /* a second copy of the member runs beside the first */
 };
 
-extern const struct attack attack_double_signer, attack_double_voter, attack_equivocator, attack_fabricator,
+extern const struct sim_attack attack_double_signer, attack_double_voter, attack_equivocator, attack_fabricator,
     attack_flooder, attack_forger, attack_forked_lane, attack_mutator, attack_oversizer, attack_perjurer,
     attack_replayer, attack_shouter, attack_silent, attack_skipper, attack_slow_leader, attack_swapper, attack_twins,
     attack_withholder_of_batches, attack_withholder_of_votes;

@@ -10,7 +10,7 @@
 /* A mixed liar stays with one attack for up to so long. */
 #define MIX_US UINT64_C(8000000)
 
-static const struct attack *const attacks[] = {
+static const struct sim_attack *const attacks[] = {
     &attack_double_voter,
     &attack_equivocator,
     &attack_fabricator,
@@ -33,7 +33,7 @@ static const struct attack *const attacks[] = {
 };
 enum { ATTACKS = sizeof attacks / sizeof *attacks };
 
-static const struct attack *find(const char *name) {
+static const struct sim_attack *attacks_find(const char *name) {
     for (size_t i = 0; i < ATTACKS; i++) {
         if (strcmp(attacks[i]->name, name) == 0) return attacks[i];
     }
@@ -46,10 +46,10 @@ const char *sim_attack_name(uint32_t index, const char **ret_text) {
     return attacks[index]->name;
 }
 
-bool sim_attack_known(const char *name) { return strcmp(name, "mix") == 0 || find(name) != NULL; }
+bool sim_attack_known(const char *name) { return strcmp(name, "mix") == 0 || attacks_find(name) != NULL; }
 
 bool sim_attack_has_twin(const char *name) {
-    const struct attack *attack = find(name);
+    const struct sim_attack *attack = attacks_find(name);
     return attack != NULL && attack->has_twin;
 }
 
@@ -67,10 +67,11 @@ static void take_another(struct attacker *a) {
 }
 
 static void tick_later(struct attacker *a) {
-    sim_schedule(a->sim, (struct event){.at_us = a->sim->now_us + TICK_US, .kind = ON_ATTACK, .body = a->body->body});
+    sim_schedule(a->sim,
+                 (struct sim_event){.at_us = a->sim->now_us + TICK_US, .kind = ON_ATTACK, .body = a->body->body});
 }
 
-static void *taken(size_t bytes) {
+static void *attacks_allocate(size_t bytes) {
     void *memory = calloc(1, bytes);
     CHECK(memory != NULL);
     return memory;
@@ -79,16 +80,16 @@ static void *taken(size_t bytes) {
 void sim_attacker_new(struct sim_member *body, const char *name) {
     struct sim *sim = body->sim;
     sim_attacker_close(body);
-    struct attacker *a = taken(sizeof *a);
+    struct attacker *a = attacks_allocate(sizeof *a);
     a->body = body;
     a->sim = sim;
     a->number = body->number;
     a->members = sim->config.members;
     a->secret = sim->secrets[body->number];
     a->dice = prng_fork(&sim->chaos);
-    a->frame = taken(sizeof *a->frame);
-    a->header = taken(sizeof *a->header);
-    a->block = taken(sizeof *a->block);
+    a->frame = attacks_allocate(sizeof *a->frame);
+    a->header = attacks_allocate(sizeof *a->header);
+    a->block = attacks_allocate(sizeof *a->block);
     a->buffer = region_take(FRAME_BYTES_MAX);
     a->piece = region_take(FRAME_BYTES_MAX);
     CHECK(a->buffer != NULL && a->piece != NULL);
@@ -97,7 +98,7 @@ void sim_attacker_new(struct sim_member *body, const char *name) {
     if (a->mixed) {
         take_another(a);
     } else {
-        a->attack = find(name);
+        a->attack = attacks_find(name);
         CHECK(a->attack != NULL);
     }
     tick_later(a);
@@ -116,7 +117,7 @@ void sim_attacker_close(struct sim_member *body) {
     body->attacker = NULL;
 }
 
-static void keep(struct attacker *a, struct flying *frame) {
+static void attacks_keep_frame(struct attacker *a, struct flying *frame) {
     if (!prng_chance(&a->dice, 1, 8)) return;
     struct flying **place = &a->kept[a->kept_next++ % KEPT_FRAMES];
     sim_frame_drop(*place);
@@ -126,7 +127,7 @@ static void keep(struct attacker *a, struct flying *frame) {
 
 void sim_attacker_send(struct sim_member *body, uint32_t to, struct flying *frame) {
     struct attacker *a = body->attacker;
-    keep(a, frame);
+    attacks_keep_frame(a, frame);
     if (a->attack->on_send == NULL || frame_read(slice_of(frame->data, frame->bytes), a->frame) != STATUS_OK) {
         attack_pass(a, to, frame);
     } else {
@@ -134,7 +135,7 @@ void sim_attacker_send(struct sim_member *body, uint32_t to, struct flying *fram
     }
 }
 
-void sim_on_attack(struct sim *sim, const struct event *event) {
+void sim_on_attack(struct sim *sim, const struct sim_event *event) {
     struct attacker *a = sim->members[event->body].attacker;
     if (a == NULL) return;
     tick_later(a);
@@ -192,7 +193,7 @@ void attack_send_proposal(struct attacker *a, uint32_t to) {
     struct writer writer = writer_of(a->piece, FRAME_BYTES_MAX);
     block_put(&writer, a->block, &a->sim->chain);
     frame.proposal.block = writer_slice(&writer);
-    struct block *read = taken(sizeof *read);
+    struct block *read = attacks_allocate(sizeof *read);
     bool whole = writer_status(&writer) == STATUS_OK &&
                  block_read(frame.proposal.block, &a->sim->chain, read, &vote.block) == STATUS_OK;
     free(read);

@@ -17,6 +17,6 @@ static void double_signer_send(struct attacker *a, uint32_t to, struct flying *b
     attack_send_frame(a, to, a->frame);
 }
 
-const struct attack attack_double_signer = {.name = "double-signer",
-                                            .text = "gives different members different signatures of one batch",
-                                            .on_send = double_signer_send};
+const struct sim_attack attack_double_signer = {.name = "double-signer",
+                                                .text = "gives different members different signatures of one batch",
+                                                .on_send = double_signer_send};

@@ -13,7 +13,7 @@ static void vote_otherwise(struct attacker *a, uint32_t to, const struct vote *v
     }
 }
 
-static void on_send(struct attacker *a, uint32_t to, struct flying *bytes) {
+static void double_voter_on_send(struct attacker *a, uint32_t to, struct flying *bytes) {
     if (a->frame->type != FRAME_VOTE || a->frame->vote.member != a->number) {
         attack_pass(a, to, bytes);
         return;
@@ -24,5 +24,6 @@ static void on_send(struct attacker *a, uint32_t to, struct flying *bytes) {
     if (to % 2 == 1 || both) vote_otherwise(a, to, &vote);
 }
 
-const struct attack attack_double_voter = {
-    .name = "double-voter", .text = "votes for different things at different members", .on_send = on_send};
+const struct sim_attack attack_double_voter = {.name = "double-voter",
+                                               .text = "votes for different things at different members",
+                                               .on_send = double_voter_on_send};

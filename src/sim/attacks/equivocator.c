@@ -16,7 +16,7 @@ static bool second_block(struct attacker *a) {
     return true;
 }
 
-static void on_send(struct attacker *a, uint32_t to, struct flying *bytes) {
+static void equivocator_on_send(struct attacker *a, uint32_t to, struct flying *bytes) {
     bool other_half = to % 2 == 1;
     if (a->frame->type == FRAME_PROPOSAL && other_half && second_block(a)) {
         attack_send_proposal(a, to);
@@ -27,5 +27,6 @@ static void on_send(struct attacker *a, uint32_t to, struct flying *bytes) {
     }
 }
 
-const struct attack attack_equivocator = {
-    .name = "equivocator", .text = "leads with two blocks in a view, one for each half", .on_send = on_send};
+const struct sim_attack attack_equivocator = {.name = "equivocator",
+                                              .text = "leads with two blocks in a view, one for each half",
+                                              .on_send = equivocator_on_send};

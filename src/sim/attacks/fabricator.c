@@ -56,7 +56,7 @@ static void proposal_of_another(struct attacker *a) {
     attack_send_proposal(a, attack_random_peer(a));
 }
 
-static void on_tick(struct attacker *a) {
+static void fabricator_on_tick(struct attacker *a) {
     switch (prng_below(&a->dice, 4)) {
     case 0: batch_from_nowhere(a); break;
     case 1: block_that_nobody_wants(a); break;
@@ -65,5 +65,6 @@ static void on_tick(struct attacker *a) {
     }
 }
 
-const struct attack attack_fabricator = {
-    .name = "fabricator", .text = "makes up batches, blocks and ranges out of nothing", .on_tick = on_tick};
+const struct sim_attack attack_fabricator = {.name = "fabricator",
+                                             .text = "makes up batches, blocks and ranges out of nothing",
+                                             .on_tick = fabricator_on_tick};

@@ -8,7 +8,7 @@ static void far_votes(struct attacker *a, uint32_t to) {
     attack_send_vote(a, to, view, (enum vote_kind)(1 + prng_below(&a->dice, 3)), &hash);
 }
 
-static void wants(struct attacker *a, uint32_t to) {
+static void flooder_send_requests(struct attacker *a, uint32_t to) {
     struct frame frame = {.type = FRAME_FETCH_BATCH};
     frame.fetch_batch = (struct tip){attack_random_peer(a), 1 + prng_below(&a->dice, 1000), attack_random_hash(a)};
     if (prng_chance(&a->dice, 1, 2)) frame.fetch_batch.hash = (struct hash){0};
@@ -21,7 +21,7 @@ static void wants(struct attacker *a, uint32_t to) {
     attack_send_frame(a, to, &frame);
 }
 
-static void claims(struct attacker *a, uint32_t to) {
+static void flooder_send_claims(struct attacker *a, uint32_t to) {
     uint64_t far = prng_chance(&a->dice, 1, 2) ? UINT64_MAX : attack_view(a) + prng_below(&a->dice, 1000);
     struct frame frame = {.type = FRAME_HEARTBEAT, .heartbeat = {far, far, far}};
     attack_send_frame(a, to, &frame);
@@ -36,7 +36,7 @@ static void claims(struct attacker *a, uint32_t to) {
     attack_send_frame(a, to, &frame);
 }
 
-static void attestations(struct attacker *a, uint32_t to) {
+static void flooder_send_attestations(struct attacker *a, uint32_t to) {
     struct frame frame = {.type = FRAME_ATTESTATION};
     struct checkpoint *checkpoint = &frame.attestation.checkpoint;
     *checkpoint = (struct checkpoint){.epoch = attack_epoch(a),
@@ -49,7 +49,7 @@ static void attestations(struct attacker *a, uint32_t to) {
 }
 
 /* Two votes that may stand beside each other, or that an honest member never signed. */
-static void proofs(struct attacker *a, uint32_t to) {
+static void flooder_send_proofs(struct attacker *a, uint32_t to) {
     struct vote votes[2];
     uint8_t bytes[2][VOTE_BYTES_MAX], proof[PROOF_BYTES_MAX];
     struct slice slices[2];
@@ -67,10 +67,11 @@ static void proofs(struct attacker *a, uint32_t to) {
     attack_send_frame(a, to, &frame);
 }
 
-static void on_tick(struct attacker *a) {
-    static void (*const kinds[])(struct attacker *, uint32_t) = {far_votes, wants, claims, attestations, proofs};
+static void flooder_on_tick(struct attacker *a) {
+    static void (*const kinds[])(struct attacker *, uint32_t) = {
+        far_votes, flooder_send_requests, flooder_send_claims, flooder_send_attestations, flooder_send_proofs};
     for (int i = 0; i < 5; i++) kinds[prng_below(&a->dice, sizeof kinds / sizeof *kinds)](a, attack_random_peer(a));
 }
 
-const struct attack attack_flooder = {
-    .name = "flooder", .text = "asks, claims and votes for what does not exist", .on_tick = on_tick};
+const struct sim_attack attack_flooder = {
+    .name = "flooder", .text = "asks, claims and votes for what does not exist", .on_tick = flooder_on_tick};

@@ -2,7 +2,7 @@
  * deps on batches of its own making. All of it validly signed (docs/protocol.md 2). */
 #include "sim/attacks/attack.h"
 
-static void forge(struct attacker *a) {
+static void forger_alter_header(struct attacker *a) {
     struct header *header = a->header;
     struct tip *dep = &header->deps[0];
     switch (prng_below(&a->dice, 5)) {
@@ -22,7 +22,7 @@ static void forge(struct attacker *a) {
 }
 
 /* Everybody gets the same forgery, so it is no fork: the dice are thrown once for each batch. */
-static void on_send(struct attacker *a, uint32_t to, struct flying *bytes) {
+static void forger_on_send(struct attacker *a, uint32_t to, struct flying *bytes) {
     struct hash hash;
     bool own = a->frame->type == FRAME_BATCH &&
                header_read(a->frame->batch.header, &a->sim->chain, a->header, &hash) == STATUS_OK &&
@@ -33,10 +33,10 @@ static void on_send(struct attacker *a, uint32_t to, struct flying *bytes) {
     }
     struct prng dice = a->dice;
     a->dice = prng_seeded(a->header->seq);
-    forge(a);
+    forger_alter_header(a);
     a->dice = dice;
     attack_send_batch(a, to, NULL);
 }
 
-const struct attack attack_forger = {
-    .name = "forger", .text = "signs batches with forged clocks and deps", .on_send = on_send};
+const struct sim_attack attack_forger = {
+    .name = "forger", .text = "signs batches with forged clocks and deps", .on_send = forger_on_send};

@@ -10,7 +10,7 @@ static bool second_version(struct attacker *a) {
     return true;
 }
 
-static void on_send(struct attacker *a, uint32_t to, struct flying *bytes) {
+static void forked_lane_on_send(struct attacker *a, uint32_t to, struct flying *bytes) {
     struct hash hash;
     bool own = a->frame->type == FRAME_BATCH && to % 2 == 1 &&
                header_read(a->frame->batch.header, &a->sim->chain, a->header, &hash) == STATUS_OK &&
@@ -27,5 +27,6 @@ static void on_send(struct attacker *a, uint32_t to, struct flying *bytes) {
     a->shadow_seq = seq;
 }
 
-const struct attack attack_forked_lane = {
-    .name = "forked-lane", .text = "shows different versions of its lane to different members", .on_send = on_send};
+const struct sim_attack attack_forked_lane = {.name = "forked-lane",
+                                              .text = "shows different versions of its lane to different members",
+                                              .on_send = forked_lane_on_send};

@@ -73,7 +73,7 @@ static void mutate_attestation(struct attacker *a, uint32_t to) {
     attack_send_frame(a, to, &frame);
 }
 
-static void on_send(struct attacker *a, uint32_t to, struct flying *bytes) {
+static void mutator_on_send(struct attacker *a, uint32_t to, struct flying *bytes) {
     switch (prng_below(&a->dice, 6)) {
     case 0: flip_a_byte(a, to, bytes); return;
     case 1: cut_short(a, to, bytes); return;
@@ -89,5 +89,5 @@ static void on_send(struct attacker *a, uint32_t to, struct flying *bytes) {
     }
 }
 
-const struct attack attack_mutator = {
-    .name = "mutator", .text = "changes one field of what would have been valid", .on_send = on_send};
+const struct sim_attack attack_mutator = {
+    .name = "mutator", .text = "changes one field of what would have been valid", .on_send = mutator_on_send};

@@ -2,7 +2,7 @@
  * many certificates as fit, frames of noise up to the limit. */
 #include "sim/attacks/attack.h"
 
-static void noise(struct attacker *a) {
+static void oversizer_noise(struct attacker *a) {
     static const size_t sizes[] = {1, 64, 4096, 65536, 1 << 20};
     size_t bytes = sizes[prng_below(&a->dice, sizeof sizes / sizeof *sizes)];
     for (size_t i = 0; i < bytes; i++) a->buffer[i] = (uint8_t)(i * 31 + bytes);
@@ -58,9 +58,9 @@ static void propose_everything(struct attacker *a) {
     attack_send_proposal(a, attack_random_peer(a));
 }
 
-static void on_tick(struct attacker *a) {
+static void oversizer_on_tick(struct attacker *a) {
     switch (prng_below(&a->dice, 8)) {
-    case 0: noise(a); break;
+    case 0: oversizer_noise(a); break;
     case 1: acknowledge_everything(a); break;
     case 2: depend_on_everybody(a); break;
     case 3: propose_everything(a); break;
@@ -68,5 +68,5 @@ static void on_tick(struct attacker *a) {
     }
 }
 
-const struct attack attack_oversizer = {
-    .name = "oversizer", .text = "sends everything as large as it can be", .on_tick = on_tick};
+const struct sim_attack attack_oversizer = {
+    .name = "oversizer", .text = "sends everything as large as it can be", .on_tick = oversizer_on_tick};

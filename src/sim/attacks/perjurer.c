@@ -2,7 +2,7 @@
 #include "base/check.h"
 #include "sim/attacks/attack.h"
 
-static void on_tick(struct attacker *a) {
+static void perjurer_on_tick(struct attacker *a) {
     struct item item = {.kind = ITEM_ANSWER};
     const struct machine *machine = replica_machine(a->body->replica);
     if (machine_challenge(machine, a->number, &item.answer.height, &item.answer.digest) != STATUS_OK) return;
@@ -20,4 +20,5 @@ static void on_tick(struct attacker *a) {
     if (status == STATUS_OK) a->sim->report.lies++;
 }
 
-const struct attack attack_perjurer = {.name = "perjurer", .text = "answers challenges wrongly", .on_tick = on_tick};
+const struct sim_attack attack_perjurer = {
+    .name = "perjurer", .text = "answers challenges wrongly", .on_tick = perjurer_on_tick};

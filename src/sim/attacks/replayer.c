@@ -2,7 +2,7 @@
  * must count only in the context it was made for. */
 #include "sim/attacks/attack.h"
 
-static void replay(struct attacker *a) {
+static void replayer_resend(struct attacker *a) {
     struct flying *frame = a->kept[prng_below(&a->dice, KEPT_FRAMES)];
     if (frame == NULL) return;
     a->sim->report.lies++;
@@ -30,11 +30,12 @@ static void from_another_epoch(struct attacker *a) {
     attack_send_frame(a, attack_random_peer(a), &frame);
 }
 
-static void on_tick(struct attacker *a) {
-    for (int i = 0; i < 4; i++) replay(a);
+static void replayer_on_tick(struct attacker *a) {
+    for (int i = 0; i < 4; i++) replayer_resend(a);
     from_another_chain(a);
     from_another_epoch(a);
 }
 
-const struct attack attack_replayer = {
-    .name = "replayer", .text = "repeats old frames and those of other chains and epochs", .on_tick = on_tick};
+const struct sim_attack attack_replayer = {.name = "replayer",
+                                           .text = "repeats old frames and those of other chains and epochs",
+                                           .on_tick = replayer_on_tick};

@@ -4,7 +4,7 @@
 #include "sim/attacks/attack.h"
 
 /* About once a second: more would be a flood, which is another attack. */
-static void on_tick(struct attacker *a) {
+static void shouter_on_tick(struct attacker *a) {
     struct item item = {.kind = ITEM_LEVEL, .level = LEVEL_SEVERE};
     uint8_t bytes[8];
     struct writer writer = writer_of(bytes, sizeof bytes);
@@ -22,5 +22,5 @@ static void on_tick(struct attacker *a) {
     sim_after_input(a->body);
 }
 
-const struct attack attack_shouter = {
-    .name = "shouter", .text = "says partition levels at random, mostly the worst", .on_tick = on_tick};
+const struct sim_attack attack_shouter = {
+    .name = "shouter", .text = "says partition levels at random, mostly the worst", .on_tick = shouter_on_tick};

@@ -7,7 +7,7 @@ static const struct hash *final_at(const struct sim *sim, uint64_t height) {
     return height <= sim->finals_count ? &sim->finals[height - 1].block : NULL;
 }
 
-static void on_send(struct attacker *a, uint32_t to, struct flying *bytes) {
+static void skipper_on_send(struct attacker *a, uint32_t to, struct flying *bytes) {
     struct hash hash;
     const struct hash *earlier = NULL;
     if (a->frame->type == FRAME_PROPOSAL &&
@@ -22,5 +22,5 @@ static void on_send(struct attacker *a, uint32_t to, struct flying *bytes) {
     attack_send_proposal(a, to);
 }
 
-const struct attack attack_skipper = {
-    .name = "skipper", .text = "leads with a block that leaves out the one before it", .on_send = on_send};
+const struct sim_attack attack_skipper = {
+    .name = "skipper", .text = "leads with a block that leaves out the one before it", .on_send = skipper_on_send};

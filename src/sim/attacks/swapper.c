@@ -15,7 +15,7 @@ static bool copy_replaced(uint8_t *to, struct slice bytes, const void *old, cons
     return false;
 }
 
-static void on_send(struct attacker *a, uint32_t to, struct flying *bytes) {
+static void swapper_on_send(struct attacker *a, uint32_t to, struct flying *bytes) {
     struct frame frame = {.type = FRAME_BATCH, .batch = a->frame->batch};
     struct slice header = frame.batch.header, body = frame.batch.body;
     struct hash hash, root;
@@ -33,5 +33,5 @@ static void on_send(struct attacker *a, uint32_t to, struct flying *bytes) {
     attack_send_frame(a, to, &frame);
 }
 
-const struct attack attack_swapper = {
-    .name = "swapper", .text = "swaps items under a signed header for one member", .on_send = on_send};
+const struct sim_attack attack_swapper = {
+    .name = "swapper", .text = "swaps items under a signed header for one member", .on_send = swapper_on_send};

@@ -2,5 +2,5 @@
  * changed on the way; that each talks with a part of the others, and with another part later, is the links' work (sim/links.c). */
 #include "sim/attacks/attack.h"
 
-const struct attack attack_twins = {
+const struct sim_attack attack_twins = {
     .name = "twins", .text = "runs two correct copies of itself with one key", .has_twin = true};

@@ -2,7 +2,7 @@
  * from those who acknowledged). */
 #include "sim/attacks/attack.h"
 
-static void on_send(struct attacker *a, uint32_t to, struct flying *bytes) {
+static void batch_withholder_on_send(struct attacker *a, uint32_t to, struct flying *bytes) {
     bool chosen = to == attack_leader(a, attack_view(a)) || to == (a->number + 1) % a->members;
     if (a->frame->type == FRAME_BATCH && !chosen) {
         attack_withhold(a);
@@ -11,5 +11,6 @@ static void on_send(struct attacker *a, uint32_t to, struct flying *bytes) {
     }
 }
 
-const struct attack attack_withholder_of_batches = {
-    .name = "withholder-of-batches", .text = "sends its batches to the leader and one more only", .on_send = on_send};
+const struct sim_attack attack_withholder_of_batches = {.name = "withholder-of-batches",
+                                                        .text = "sends its batches to the leader and one more only",
+                                                        .on_send = batch_withholder_on_send};

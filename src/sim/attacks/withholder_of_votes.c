@@ -6,7 +6,7 @@ static bool about_agreement(const struct frame *frame) {
            frame->type == FRAME_RANGE;
 }
 
-static void on_send(struct attacker *a, uint32_t to, struct flying *bytes) {
+static void vote_withholder_on_send(struct attacker *a, uint32_t to, struct flying *bytes) {
     bool chosen = to == a->sim->now_us / 2000000 % a->members;
     if (about_agreement(a->frame) && !chosen) {
         attack_withhold(a);
@@ -15,6 +15,6 @@ static void on_send(struct attacker *a, uint32_t to, struct flying *bytes) {
     }
 }
 
-const struct attack attack_withholder_of_votes = {.name = "withholder-of-votes",
-                                                  .text = "gives votes and certificates to one member at a time",
-                                                  .on_send = on_send};
+const struct sim_attack attack_withholder_of_votes = {.name = "withholder-of-votes",
+                                                      .text = "gives votes and certificates to one member at a time",
+                                                      .on_send = vote_withholder_on_send};

@@ -27,7 +27,7 @@ static void mirror_init(struct mirror *mirror) {
     memset(mirror, 0xff, sizeof *mirror);
     mirror->charge = 0;
     pool_init(&mirror->pool, mirror->region, MIRROR_BYTES);
-    table_init(&mirror->table, sizeof(struct entry));
+    table_init(&mirror->table, sizeof(struct table_entry));
 }
 
 /* Adds or removes random keys. Only half of them are looked up first, since that fetches their slots. */

@@ -24,7 +24,7 @@ static inline enum status text_source_read(void *context, uint8_t *data, size_t 
 /* Begins to read `text`, `piece` bytes at a time. */
 static inline void tokens_of(struct tokens *tokens, struct text_source *source, struct slice text, size_t piece) {
     *source = (struct text_source){(const char *)text.data, text.bytes, piece};
-    tokens_init(tokens, (struct source){text_source_read, source});
+    tokens_init(tokens, (struct byte_source){text_source_read, source});
 }
 
 #endif

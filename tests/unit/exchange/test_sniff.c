@@ -26,8 +26,8 @@ static void files_are_told_apart(void **state) {
     };
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++)
-        if (sniff(slice_of_text(rows[i].text)) != rows[i].sniffed) fail_msg("%s", rows[i].text);
-    assert_int_equal(sniff(slice_of("\xff\xfe{\0\"\0E\0v\0e\0n\0t\0\"\0:\0", 20)), SNIFFED_MISP);
+        if (sniff_format(slice_of_text(rows[i].text)) != rows[i].sniffed) fail_msg("%s", rows[i].text);
+    assert_int_equal(sniff_format(slice_of("\xff\xfe{\0\"\0E\0v\0e\0n\0t\0\"\0:\0", 20)), SNIFFED_MISP);
 }
 
 int main(void) {

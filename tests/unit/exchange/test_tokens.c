@@ -243,10 +243,10 @@ static void endless_source_is_given_up_and_a_broken_one_is_told(void **state) {
     uint64_t handed = 0;
     enum token token;
     (void)state;
-    tokens_init(&tokens, (struct source){endless, &handed});
+    tokens_init(&tokens, (struct byte_source){endless, &handed});
     assert_int_equal(tokens_next(&tokens, &token), STATUS_TOO_LARGE);
     assert_true(handed <= TOKENS_BYTES_MAX + TOKENS_BUFFER_BYTES);
-    tokens_init(&tokens, (struct source){broken, NULL});
+    tokens_init(&tokens, (struct byte_source){broken, NULL});
     assert_int_equal(tokens_next(&tokens, &token), STATUS_IO);
 }
 

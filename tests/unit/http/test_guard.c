@@ -11,7 +11,7 @@
 #include <cmocka.h>
 
 struct end {
-    struct link *link;
+    struct guard_link *link;
     int ours;   /* the server's */
     int theirs; /* the client's */
 };
@@ -19,7 +19,7 @@ struct end {
 static struct end begin(struct guard *guard, uint64_t now_ms) {
     int fds[2];
     assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM, 0, fds), 0);
-    struct link *link = guard_begin(guard, fds[0], now_ms);
+    struct guard_link *link = guard_begin(guard, fds[0], now_ms);
     assert_non_null(link);
     return (struct end){link, fds[0], fds[1]};
 }

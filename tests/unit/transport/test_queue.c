@@ -23,7 +23,7 @@ static void frames_put_and_taken_at_random_then_same_stream(void **state) {
     uint8_t *frame = malloc(100000);
     size_t put = 0;
     size_t taken = 0;
-    struct queue queue = {0};
+    struct send_queue queue = {0};
     for (int step = 0; step < 2000; step++) {
         size_t size = 1 + (size_t)prng_below(&prng, prng_chance(&prng, 1, 30) ? 100000 : 300);
         if (put + 4 + size > EXPECTED_BYTES) break;
@@ -61,7 +61,7 @@ static void dropped_in_pieces_then_the_rest_of_a_frame_is_known(void **state) {
     static const uint8_t data[40000];
     static const size_t ends[] = {304, 608, 40612}; /* prefixes included */
     for (size_t piece = 1; piece < 50000; piece = piece * 3 + 1) {
-        struct queue queue = {0};
+        struct send_queue queue = {0};
         size_t taken = 0;
         assert_int_equal(queue_put(&queue, slice_of(data, 300), 100000), STATUS_OK);
         assert_int_equal(queue_put(&queue, slice_of(data, 300), 100000), STATUS_OK);
@@ -85,7 +85,7 @@ static void dropped_in_pieces_then_the_rest_of_a_frame_is_known(void **state) {
 static void frame_beyond_bound_then_busy_and_nothing_changed(void **state) {
     (void)state;
     static const uint8_t data[100];
-    struct queue queue = {0};
+    struct send_queue queue = {0};
     assert_int_equal(queue_put(&queue, slice_of(data, 46), 100), STATUS_OK);
     assert_int_equal(queue_put(&queue, slice_of(data, 47), 100), STATUS_BUSY);
     assert_int_equal(queue.bytes, 50);
