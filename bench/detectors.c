@@ -19,7 +19,7 @@
 #define NAT 1e9
 
 /* Labels: 2.197 nats for one hypothesis, the true one in 4 of 5 reports. The others have a spread of 1. */
-enum kind { GAUSSIAN, NOISY_ONE, SKEWED, LABELS, KINDS };
+enum detectors_kind { GAUSSIAN, NOISY_ONE, SKEWED, LABELS, KINDS };
 static const char *const kind_names[KINDS] = {"gaussian", "one member three times as noisy", "skewed (exponential)",
                                               "labels, 80 % right"};
 
@@ -28,14 +28,14 @@ enum push { UP, AGAINST_TRUTH };
 struct scenario {
     uint32_t n;
     uint32_t k;
-    enum kind kind;
+    enum detectors_kind kind;
     double signal;  /* what an observation tells, in honest spreads */
     uint32_t liars; /* the first ones */
     double bias;    /* in honest spreads */
     enum push push;
 };
 
-struct world {
+struct detectors_world {
     struct scenario scenario;
     struct prng prng;
     struct standing *standing;
@@ -53,7 +53,7 @@ static double gaussian(struct prng *prng) {
     return sqrt(-2 * log(uniform(prng))) * cos(6.283185307179586 * uniform(prng));
 }
 
-static double noise(struct world *world, uint32_t member) {
+static double detectors_noise(struct detectors_world *world, uint32_t member) {
     switch (world->scenario.kind) {
     case NOISY_ONE: return gaussian(&world->prng) * (member + 1 == world->scenario.n ? 3 : 1);
     case SKEWED: return -log(uniform(&world->prng)) - 1;
@@ -62,7 +62,7 @@ static double noise(struct world *world, uint32_t member) {
 }
 
 /* What member i tells, in spreads, for each hypothesis, not centred. */
-static void tell(struct world *world, uint32_t i, uint32_t truth, double *ret_told) {
+static void detectors_tell(struct detectors_world *world, uint32_t i, uint32_t truth, double *ret_told) {
     const struct scenario *s = &world->scenario;
     uint32_t said = truth;
     if (s->kind == LABELS && prng_chance(&world->prng, 1, 5))
@@ -72,7 +72,7 @@ static void tell(struct world *world, uint32_t i, uint32_t truth, double *ret_to
             ret_told[j] = j == said ? 2.197 : 0;
         } else {
             /* The ratio of two hypotheses has the spread of one. */
-            ret_told[j] = (j == truth ? s->signal : 0) + noise(world, i) / sqrt(2);
+            ret_told[j] = (j == truth ? s->signal : 0) + detectors_noise(world, i) / sqrt(2);
         }
     }
     if (i >= s->liars) return;
@@ -82,7 +82,7 @@ static void tell(struct world *world, uint32_t i, uint32_t truth, double *ret_to
         ret_told[truth] -= s->bias;
 }
 
-static void renew(struct world *world) {
+static void renew(struct detectors_world *world) {
     size_t bytes = standing_bytes(world->scenario.n);
     free(world->memory);
     world->memory = calloc(1, bytes);
@@ -99,7 +99,7 @@ static int64_t located(const int64_t *x, const uint32_t *w, uint32_t n, int64_t 
 }
 
 /* For k = 2 the second hypothesis mirrors the first. */
-static void locate(struct world *world, uint32_t j) {
+static void detectors_locate(struct detectors_world *world, uint32_t j) {
     uint32_t n = world->scenario.n;
     uint32_t k = world->scenario.k;
     int64_t x[MEMBERS_MAX] = {0};
@@ -117,12 +117,12 @@ static void locate(struct world *world, uint32_t j) {
     }
 }
 
-static void report_all(struct world *world, uint32_t truth) {
+static void report_all(struct detectors_world *world, uint32_t truth) {
     const struct scenario *s = &world->scenario;
     for (uint32_t i = 0; i < s->n; i++) {
         double told[HYPOTHESES_MAX] = {0};
         double sum = 0;
-        tell(world, i, truth, told);
+        detectors_tell(world, i, truth, told);
         for (uint32_t j = 0; j < s->k; j++) sum += told[j];
         for (uint32_t j = 0; j < s->k; j++) world->values[i * s->k + j] = (int64_t)((s->k * told[j] - sum) * NAT);
         world->reports[i] = (struct voice_report){
@@ -136,7 +136,7 @@ static void report_all(struct world *world, uint32_t truth) {
 }
 
 /* The next observation, up to its voice. A question has a hundred of them; the cap is one spread. */
-static void observe(struct world *world) {
+static void observe(struct detectors_world *world) {
     const struct scenario *s = &world->scenario;
     double cap = s->kind == LABELS ? 2 : 1;
     report_all(world, (uint32_t)(world->height / 100 * 7919 % s->k));
@@ -146,18 +146,18 @@ static void observe(struct world *world) {
         .reports = s->n,
         .report = world->reports,
     };
-    for (uint32_t j = 0; j < (s->k == 2 ? 1 : s->k); j++) locate(world, j);
+    for (uint32_t j = 0; j < (s->k == 2 ? 1 : s->k); j++) detectors_locate(world, j);
     for (uint32_t i = 0; s->k == 2 && i < s->n; i++) world->without[2 * i + 1] = -world->without[2 * i];
 }
 
-static void panel(struct world *world) {
+static void detectors_panel(struct detectors_world *world) {
     observe(world);
     standing_on_panel(world->standing, &world->voice);
     standing_end_block(world->standing, world->height++, false);
 }
 
-static struct world *world_new(struct scenario scenario, uint64_t seed) {
-    struct world *world = calloc(1, sizeof *world);
+static struct detectors_world *detectors_world_new(struct scenario scenario, uint64_t seed) {
+    struct detectors_world *world = calloc(1, sizeof *world);
     CHECK(world != NULL);
     world->scenario = scenario;
     world->prng = prng_seeded(seed);
@@ -168,7 +168,7 @@ static struct world *world_new(struct scenario scenario, uint64_t seed) {
     return world;
 }
 
-static void world_free(struct world *world) {
+static void detectors_world_free(struct detectors_world *world) {
     free(world->values);
     free(world->without);
     free(world->memory);
@@ -192,11 +192,11 @@ static double ln_streams(uint32_t detector) {
 static void run_length(uint64_t panels) {
     static const double lengths[] = {1e3, 1e4, 1e5, 1e6};
     enum { LENGTHS = 4 };
-    struct world *world = world_new((struct scenario){.n = 16, .k = 2, .signal = 1}, 1);
+    struct detectors_world *world = detectors_world_new((struct scenario){.n = 16, .k = 2, .signal = 1}, 1);
     static uint64_t alarms[DETECTORS][LENGTHS];
     static bool raised[DETECTORS][LENGTHS][MEMBERS_MAX];
     for (uint64_t p = 0; p < panels; p++) {
-        panel(world);
+        detectors_panel(world);
         for (uint32_t i = 0; i < 16; i++) {
             struct standing_member m;
             standing_member(world->standing, i, &m);
@@ -223,7 +223,7 @@ static void run_length(uint64_t panels) {
         for (uint32_t d = 0; d < DETECTORS; d++) printf(" %llu |", (unsigned long long)alarms[d][l]);
         printf("\n");
     }
-    world_free(world);
+    detectors_world_free(world);
 }
 
 struct suspicions {
@@ -232,7 +232,7 @@ struct suspicions {
     double loss; /* of weight, summed over members and panels */
 };
 
-static void take_alarms(struct world *world, struct suspicions *found, bool *alarmed) {
+static void detectors_take_alarms(struct detectors_world *world, struct suspicions *found, bool *alarmed) {
     struct standing_alarm alarm;
     while (standing_take_alarm(world->standing, &alarm)) {
         found->alarms[alarm.detector]++;
@@ -242,12 +242,12 @@ static void take_alarms(struct world *world, struct suspicions *found, bool *ala
 }
 
 static void honest_group(struct scenario scenario, uint64_t panels) {
-    struct world *world = world_new(scenario, 1);
+    struct detectors_world *world = detectors_world_new(scenario, 1);
     struct suspicions found = {.members = 0};
     bool alarmed[MEMBERS_MAX] = {false};
     for (uint64_t p = 1; p <= panels; p++) {
-        panel(world);
-        take_alarms(world, &found, alarmed);
+        detectors_panel(world);
+        detectors_take_alarms(world, &found, alarmed);
         for (uint32_t i = 0; i < scenario.n; i++)
             found.loss += (double)(STANDING_ONE - (int32_t)standing_weight(world->standing, i)) / STANDING_ONE;
         if (p % 10000 == 0) memset(alarmed, 0, sizeof alarmed);
@@ -258,7 +258,7 @@ static void honest_group(struct scenario scenario, uint64_t panels) {
     for (uint32_t d = 0; d < DETECTORS; d++) printf(" %llu |", (unsigned long long)found.alarms[d]);
     printf(" %.2f | %.1f %% |\n", (double)found.members * 1000 * 10000 / members, found.loss / members * 100);
     (void)fflush(stdout);
-    world_free(world);
+    detectors_world_free(world);
 }
 
 static void honest(uint64_t panels) {
@@ -302,12 +302,12 @@ struct delays {
 
 /* One run: when is the first liar alarmed, when each, and what happens to the others? */
 static void delay_run(struct delays *delays, struct scenario scenario, uint32_t panels, uint64_t seed) {
-    struct world *world = world_new(scenario, seed);
+    struct detectors_world *world = detectors_world_new(scenario, seed);
     double at[MEMBERS_MAX];
     for (uint32_t i = 0; i < scenario.n; i++) at[i] = INFINITY;
     double first = INFINITY;
     for (uint32_t p = 1; p <= panels; p++) {
-        panel(world);
+        detectors_panel(world);
         struct standing_alarm alarm;
         while (standing_take_alarm(world->standing, &alarm)) {
             if (at[alarm.member] > p) at[alarm.member] = p;
@@ -323,10 +323,10 @@ static void delay_run(struct delays *delays, struct scenario scenario, uint32_t 
         else
             delays->slandered += at[i] < INFINITY;
     }
-    world_free(world);
+    detectors_world_free(world);
 }
 
-static void delay_of(struct scenario scenario, uint32_t runs) {
+static void detectors_delay_of(struct scenario scenario, uint32_t runs) {
     struct delays *delays = calloc(1, sizeof *delays);
     CHECK(delays != NULL);
     delays->lowest = 1;
@@ -343,7 +343,7 @@ static void delay_of(struct scenario scenario, uint32_t runs) {
     free(delays);
 }
 
-static void delay(uint32_t runs) {
+static void detectors_delay(uint32_t runs) {
     static const double biases[] = {2, 1, 0.5, 0.3};
     static const struct scenario groups[] = {
         {.n = 16, .k = 2, .liars = 1},   {.n = 16, .k = 2, .liars = 4},
@@ -361,7 +361,7 @@ static void delay(uint32_t runs) {
             scenario.bias = biases[b];
             scenario.signal = 1;
             /* A hundred members cost forty times as much as sixteen. */
-            delay_of(scenario, scenario.n > 16 ? runs / 10 + 1 : runs);
+            detectors_delay_of(scenario, scenario.n > 16 ? runs / 10 + 1 : runs);
         }
     }
 }
@@ -369,9 +369,9 @@ static void delay(uint32_t runs) {
 /* The same few panels again and again, so that nothing but the detectors is measured. */
 static void cost_of(struct scenario scenario, uint32_t rounds) {
     enum { KEPT = 64 };
-    struct world *kept[KEPT];
-    struct world *world = world_new(scenario, 0);
-    for (uint32_t p = 0; p < KEPT; p++) observe(kept[p] = world_new(scenario, 1 + p));
+    struct detectors_world *kept[KEPT];
+    struct detectors_world *world = detectors_world_new(scenario, 0);
+    for (uint32_t p = 0; p < KEPT; p++) observe(kept[p] = detectors_world_new(scenario, 1 + p));
     double start = cpu_seconds();
     for (uint32_t r = 0; r < rounds; r++) {
         for (uint32_t p = 0; p < KEPT; p++) {
@@ -381,8 +381,8 @@ static void cost_of(struct scenario scenario, uint32_t rounds) {
     }
     double us = (cpu_seconds() - start) * 1e6 / rounds / KEPT;
     printf("| %u | %u | %.1f us | %.2f us |\n", scenario.n, scenario.k, us, us / scenario.n);
-    for (uint32_t p = 0; p < KEPT; p++) world_free(kept[p]);
-    world_free(world);
+    for (uint32_t p = 0; p < KEPT; p++) detectors_world_free(kept[p]);
+    detectors_world_free(world);
 }
 
 static void cost(void) {
@@ -400,7 +400,7 @@ int main(int argc, char **argv) {
     else if (strcmp(what, "honest") == 0)
         honest(amount ? amount : 200000);
     else if (strcmp(what, "delay") == 0)
-        delay(amount > 0 && amount <= RUNS_MAX ? (uint32_t)amount : 101);
+        detectors_delay(amount > 0 && amount <= RUNS_MAX ? (uint32_t)amount : 101);
     else if (strcmp(what, "cost") == 0)
         cost();
     else

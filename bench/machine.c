@@ -25,7 +25,7 @@ enum { TELLS = 500, TENTH = 10 };
 #define BLOCK_US   UINT64_C(1000)
 
 /* What everybody tells about the observations of one block; the truth is a coin, so that no verdict comes. */
-static void draw(struct prng *prng, uint32_t members, int64_t *ret_loglik) {
+static void bench_machine_draw(struct prng *prng, uint32_t members, int64_t *ret_loglik) {
     for (uint32_t i = 0; i < TELLS; i++)
         evidence_draw(prng, EVIDENCE_GAUSSIAN, members, 2, (uint32_t)prng_below(prng, 2),
                       ret_loglik + (size_t)i * members * 2);
@@ -36,7 +36,7 @@ static void name_of(uint32_t block, uint32_t i, char ret_name[32]) {
 }
 
 /* What a run is about. */
-struct load {
+struct bench_machine_load {
     uint32_t members;
     uint32_t blocks;
     uint32_t questions;
@@ -45,7 +45,8 @@ struct load {
     struct question_id *ids;
 };
 
-static struct question_id ask(struct group *group, const struct load *load, uint32_t number) {
+static struct question_id bench_machine_ask(struct group *group, const struct bench_machine_load *load,
+                                            uint32_t number) {
     struct item item = {.kind = ITEM_ASK};
     char title[32];
     (void)snprintf(title, sizeof title, "which? %u", number);
@@ -61,13 +62,14 @@ static struct question_id ask(struct group *group, const struct load *load, uint
     return group_say(group, 0, &item);
 }
 
-static void ask_all(struct group *group, const struct load *load) {
-    for (uint32_t q = 0; q < load->questions; q++) load->ids[q] = ask(group, load, q);
+static void bench_machine_ask_all(struct group *group, const struct bench_machine_load *load) {
+    for (uint32_t q = 0; q < load->questions; q++) load->ids[q] = bench_machine_ask(group, load, q);
     group_seal(group, 0, 1, false);
     group_block(group);
 }
 
-static void fill_block(struct group *group, const struct load *load, uint32_t block, const int64_t *loglik) {
+static void fill_block(struct group *group, const struct bench_machine_load *load, uint32_t block,
+                       const int64_t *loglik) {
     uint32_t members = load->members;
     for (uint32_t m = 0; m < members; m++) {
         for (uint32_t i = 0; i < TELLS; i++) {
@@ -85,7 +87,7 @@ static void fill_block(struct group *group, const struct load *load, uint32_t bl
     }
 }
 
-static void append(void *context, struct slice chunk) { writer_put(context, chunk.data, chunk.bytes); }
+static void bench_machine_append(void *context, struct slice chunk) { writer_put(context, chunk.data, chunk.bytes); }
 
 /* What a snapshot of this state costs: the hash that every member makes once an interval, the bytes for a file, and a
  * newcomer's loading. */
@@ -100,7 +102,7 @@ static void run_snapshot(const struct machine *machine) {
     double start = cpu_seconds();
     machine_save(machine, snapshot_hash_chunk, &hasher);
     double hashed = cpu_seconds();
-    machine_save(machine, append, &writer);
+    machine_save(machine, bench_machine_append, &writer);
     double saved = cpu_seconds();
     size_t bytes = machine_bytes(genesis);
     void *memory = region_take(bytes);
@@ -116,7 +118,7 @@ static void run_snapshot(const struct machine *machine) {
 }
 
 /* All of them were taken. */
-static void check_items(const struct machine *machine, uint64_t reports) {
+static void bench_machine_check_items(const struct machine *machine, uint64_t reports) {
     uint64_t items = 0;
     for (uint64_t q = 0; q < machine_questions_count(machine); q++) {
         struct record_belief belief;
@@ -126,14 +128,14 @@ static void check_items(const struct machine *machine, uint64_t reports) {
     CHECK(items == reports);
 }
 
-static void run_machine(const struct load *load, int64_t *loglik) {
+static void run_machine(const struct bench_machine_load *load, int64_t *loglik) {
     struct prng prng = prng_seeded(1);
     struct group *group = group_new(load->members);
     const struct machine *machine = group_machine(group);
     double total = 0, first = 0, last = 0;
-    ask_all(group, load);
+    bench_machine_ask_all(group, load);
     for (uint32_t b = 0; b < load->blocks; b++) {
-        draw(&prng, load->members, loglik);
+        bench_machine_draw(&prng, load->members, loglik);
         fill_block(group, load, b, loglik);
         double start = cpu_seconds();
         group_block(group);
@@ -144,7 +146,7 @@ static void run_machine(const struct load *load, int64_t *loglik) {
     }
     double reports = (double)load->blocks * TELLS * load->members;
     uint32_t tenth = load->blocks / TENTH * TELLS * load->members;
-    if (load->lifetime == 0) check_items(machine, (uint64_t)reports);
+    if (load->lifetime == 0) bench_machine_check_items(machine, (uint64_t)reports);
     printf("%-28s %8.2f s  %6.0f ns a report  (first tenth %.0f, last tenth %.0f)\n",
            load->mode == MODE_POOL ? "machine, pools" : "machine, panels, detectors on", total, total / reports * 1e9,
            first / tenth * 1e9, last / tenth * 1e9);
@@ -171,7 +173,7 @@ static void run_question(uint32_t members, uint32_t blocks, int64_t *loglik) {
         .members = members, .heads = members, .quorum = quorum_size(members, THRESHOLD_DEFAULT), .weights = weights};
     double total = 0;
     for (uint32_t b = 0; b < blocks; b++) {
-        draw(&prng, members, loglik);
+        bench_machine_draw(&prng, members, loglik);
         double start = cpu_seconds();
         for (uint32_t m = 0; m < members; m++) {
             for (uint32_t i = 0; i < TELLS; i++) {
@@ -209,11 +211,11 @@ int main(int count, char **arguments) {
     uint32_t questions = count > 3 ? (uint32_t)strtoul(arguments[3], NULL, 10) : 1;
     if (questions < 1 || questions > BATCH_ITEMS_MAX / 2) return 2;
     int64_t *loglik = calloc((size_t)TELLS * members * 2, sizeof *loglik);
-    struct load load = {.members = members,
-                        .blocks = blocks,
-                        .questions = questions,
-                        .lifetime = count > 4 ? (uint32_t)strtoul(arguments[4], NULL, 10) : 0,
-                        .ids = calloc(questions, sizeof *load.ids)};
+    struct bench_machine_load load = {.members = members,
+                                      .blocks = blocks,
+                                      .questions = questions,
+                                      .lifetime = count > 4 ? (uint32_t)strtoul(arguments[4], NULL, 10) : 0,
+                                      .ids = calloc(questions, sizeof *load.ids)};
     CHECK(loglik != NULL && load.ids != NULL);
     printf("%u reports, %u members, %u blocks, %u question%s\n", blocks * TELLS * members, members, blocks, questions,
            questions == 1 ? "" : "s");

@@ -55,7 +55,7 @@ static void sign(void *context, uint64_t count) {
     for (uint64_t i = 0; i < count; i++) ed25519_sign(secret, slice_of(message, 120), signature);
 }
 
-static void verify(void *context, uint64_t count) {
+static void micro_verify(void *context, uint64_t count) {
     (void)context;
     ed25519_sign(secret, slice_of(message, 120), signature);
     for (uint64_t i = 0; i < count; i++) {
@@ -94,7 +94,7 @@ static void make_body(const struct question_id *question) {
     body_bytes = writer.bytes;
 }
 
-static void check_items(void *context, uint64_t count) {
+static void micro_check_items(void *context, uint64_t count) {
     (void)context;
     for (uint64_t i = 0; i < count; i += BODY_ITEMS) {
         struct hash root;
@@ -114,11 +114,11 @@ int main(void) {
     measure("SHA-256, Merkle node (65 B)", hash_node, NULL, 1000000);
     measure("SHA-256, Merkle leaf (200 B)", hash_leaf, NULL, 1000000);
     measure("Ed25519 sign (libsodium)", sign, NULL, 5000);
-    measure("Ed25519 verify (libsodium)", verify, NULL, 5000);
+    measure("Ed25519 verify (libsodium)", micro_verify, NULL, 5000);
     void *tables = calloc(1, ed25519_tables_bytes(1));
     if (tables == NULL) abort();
     measure("Ed25519 verify (tables)", verify_by_tables, tables, 5000);
     free(tables);
-    measure("items_check, per item (decode, leaf, append)", check_items, NULL, 500000);
+    measure("items_check, per item (decode, leaf, append)", micro_check_items, NULL, 500000);
     return 0;
 }

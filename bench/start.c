@@ -50,7 +50,7 @@ struct history {
     struct frame out;
 };
 
-static void on_event(void *context, const struct replica_event *event) {
+static void bench_start_on_event(void *context, const struct replica_event *event) {
     (void)context;
     if (event->kind == EVENT_PEER_REFUSED || event->kind == EVENT_DIVERGED) {
         (void)fprintf(stderr, "%s\n", status_text(event->status));
@@ -107,7 +107,7 @@ static void put_tells(struct history *h, uint32_t member, struct writer *body) {
     }
 }
 
-static void put_change(struct history *h, struct writer *body) {
+static void bench_start_put_change(struct history *h, struct writer *body) {
     bool closes = h->is_asked && !h->stays_open;
     cbor_put_array(body, closes ? 2 : 1);
     if (closes) put_close(h, body);
@@ -115,7 +115,7 @@ static void put_change(struct history *h, struct writer *body) {
 }
 
 /* The next batch of a lane, which the next block moves. */
-static void say(struct history *h, uint32_t member, uint32_t items, struct slice body) {
+static void bench_start_say(struct history *h, uint32_t member, uint32_t items, struct slice body) {
     struct header header = {.member = member, .seq = h->tips[member].seq + 1, .prev = h->tips[member].hash};
     uint8_t bytes[HEADER_BYTES_MAX];
     struct writer writer = writer_of(bytes, sizeof bytes);
@@ -141,10 +141,10 @@ static void say_all(struct history *h, uint64_t most) {
     for (uint32_t m = 1; m <= (is_over ? 1 : TELLERS); m++) {
         struct writer body = writer_of(h->body, sizeof h->body);
         uint32_t items = !is_over ? TELLS : h->is_asked && !h->stays_open ? 2 : 1;
-        if (is_over) put_change(h, &body);
+        if (is_over) bench_start_put_change(h, &body);
         if (!is_over) put_tells(h, m, &body);
         CHECK(writer_status(&body) == STATUS_OK);
-        say(h, m, items, writer_slice(&body));
+        bench_start_say(h, m, items, writer_slice(&body));
     }
     if (!is_over) h->told += TELLERS * TELLS;
 }
@@ -163,7 +163,7 @@ static struct slice finalize(const struct history *h, struct writer *writer) {
     return writer_slice(writer);
 }
 
-static void attest(struct history *h) {
+static void bench_start_attest(struct history *h) {
     struct replica_status status;
     replica_status(h->replica, &status);
     CHECK(status.checkpoint.height == h->block.height);
@@ -213,7 +213,7 @@ static void make_history(struct history *h, uint64_t pieces, uint64_t most) {
         h->mono_us += BLOCK_US;
         say_all(h, most);
         make_final(h);
-        attest(h);
+        bench_start_attest(h);
         commit(h);
         if (h->told > before) done += h->told - before;
     }
@@ -222,7 +222,7 @@ static void make_history(struct history *h, uint64_t pieces, uint64_t most) {
 
 /* --- the member's directory --- */
 
-static void run(char *const arguments[]) {
+static void bench_start_run(char *const arguments[]) {
     pid_t child = fork();
     int status;
     CHECK(child >= 0);
@@ -234,7 +234,7 @@ static void run(char *const arguments[]) {
     CHECK(waitpid(child, &status, 0) == child && status == 0);
 }
 
-static struct node_config *config_of(const char *directory, uint32_t member) {
+static struct node_config *bench_start_config_of(const char *directory, uint32_t member) {
     struct node_config *config = calloc(1, sizeof *config);
     struct config_detail detail;
     char path[CONFIG_PATH_BYTES];
@@ -245,17 +245,19 @@ static struct node_config *config_of(const char *directory, uint32_t member) {
     exit(1);
 }
 
-static void make_member(char *credimus, char *directory, uint64_t pieces, uint64_t most, bool stays_open) {
+static void bench_start_make_member(char *credimus, char *directory, uint64_t pieces, uint64_t most,
+                                    bool stays_open) {
     static struct history history;
     struct history *h = &history;
     char detail[512];
     char testnet[] = "testnet", new[] = "new";
-    run((char *[]){credimus, testnet, new, directory, NULL});
-    for (uint32_t m = 0; m < MEMBERS; m++) h->configs[m] = config_of(directory, m);
+    bench_start_run((char *[]){credimus, testnet, new, directory, NULL});
+    for (uint32_t m = 0; m < MEMBERS; m++) h->configs[m] = bench_start_config_of(directory, m);
     const struct node_config *own = h->configs[0];
     CHECK(ledger_open(own->ledger_path, &own->chain, 0, &h->ledger, detail, sizeof detail) == STATUS_OK);
     const struct replica_config config = {.genesis = &own->genesis, .secret = own->secret};
-    const struct replica_ports ports = {.storage = ledger_storage(h->ledger), .send = silent_send, .event = on_event};
+    const struct replica_ports ports = {
+        .storage = ledger_storage(h->ledger), .send = silent_send, .event = bench_start_on_event};
     size_t bytes = replica_bytes(&config);
     void *memory = region_take(bytes);
     CHECK(memory != NULL);
@@ -271,7 +273,7 @@ static void make_member(char *credimus, char *directory, uint64_t pieces, uint64
 
 /* --- starting --- */
 
-struct started {
+struct bench_start_started {
     double wall_s;
     double processor_s;
     double memory_mb;
@@ -286,7 +288,7 @@ static double now_s(void) {
 }
 
 /* Killed as soon as it says that it is up: what it used by then is what it took. */
-static struct started start(char *credimus, char *member) {
+static struct bench_start_started bench_start_start(char *credimus, char *member) {
     int ends[2], status;
     char line[1024], word[] = "start";
     bool is_up = false;
@@ -312,13 +314,14 @@ static struct started start(char *credimus, char *member) {
     CHECK(wait4(child, &status, 0, &usage) == child);
     (void)fclose(log);
     CHECK(is_up);
-    return (struct started){.wall_s = end - begin,
-                            .processor_s = seconds_of(usage.ru_utime) + seconds_of(usage.ru_stime),
-                            .memory_mb = (double)usage.ru_maxrss / 1000};
+    return (struct bench_start_started){.wall_s = end - begin,
+                                        .processor_s = seconds_of(usage.ru_utime) + seconds_of(usage.ru_stime),
+                                        .memory_mb = (double)usage.ru_maxrss / 1000};
 }
 
-static int by_time(const void *a, const void *b) {
-    double one = ((const struct started *)a)->wall_s, other = ((const struct started *)b)->wall_s;
+static int bench_start_by_time(const void *a, const void *b) {
+    double one = ((const struct bench_start_started *)a)->wall_s,
+           other = ((const struct bench_start_started *)b)->wall_s;
     return (one > other) - (one < other);
 }
 
@@ -327,7 +330,7 @@ static uint64_t argument(int count, char **arguments, int index, uint64_t otherw
 }
 
 int main(int count, char **arguments) {
-    struct started rounds[ROUNDS];
+    struct bench_start_started rounds[ROUNDS];
     char member[CONFIG_PATH_BYTES];
     struct stat found;
     if (count < 3) {
@@ -335,11 +338,11 @@ int main(int count, char **arguments) {
         return 2;
     }
     uint64_t pieces = argument(count, arguments, 3, 10000000), most = argument(count, arguments, 4, 100000);
-    if (stat(arguments[2], &found) != 0) make_member(arguments[1], arguments[2], pieces, most, count > 5);
+    if (stat(arguments[2], &found) != 0) bench_start_make_member(arguments[1], arguments[2], pieces, most, count > 5);
     (void)snprintf(member, sizeof member, "%s/m0", arguments[2]);
-    for (int i = 0; i < ROUNDS; i++) rounds[i] = start(arguments[1], member);
-    qsort(rounds, ROUNDS, sizeof rounds[0], by_time);
-    const struct started *median = &rounds[ROUNDS / 2];
+    for (int i = 0; i < ROUNDS; i++) rounds[i] = bench_start_start(arguments[1], member);
+    qsort(rounds, ROUNDS, sizeof rounds[0], bench_start_by_time);
+    const struct bench_start_started *median = &rounds[ROUNDS / 2];
     printf("up after %.2f s (%.2f .. %.2f), %.2f s of processor time, %.0f MB\n", median->wall_s, rounds[0].wall_s,
            rounds[ROUNDS - 1].wall_s, median->processor_s, median->memory_mb);
     return 0;

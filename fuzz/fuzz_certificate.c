@@ -35,7 +35,7 @@ static void write_members_again(const struct certificate *certificate) {
     }
 }
 
-static void write_again(struct slice input, uint8_t *scratch) {
+static void fuzz_certificate_write_again(struct slice input, uint8_t *scratch) {
     struct certificate certificate;
     if (certificate_read(input, scratch, input.bytes, &certificate) != STATUS_OK) return;
     struct writer writer = writer_for(input.bytes);
@@ -45,7 +45,7 @@ static void write_again(struct slice input, uint8_t *scratch) {
     write_members_again(&certificate);
 }
 
-static void verify(struct slice input, uint8_t *scratch) {
+static void fuzz_certificate_verify(struct slice input, uint8_t *scratch) {
     static const struct verify_policy policy;
     static struct genesis genesis;
     struct verify_result result;
@@ -62,8 +62,8 @@ static void verify(struct slice input, uint8_t *scratch) {
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     uint8_t *scratch = malloc(bytes + 1);
     if (scratch == NULL) abort();
-    write_again(slice_of(data, bytes), scratch);
-    verify(slice_of(data, bytes), scratch);
+    fuzz_certificate_write_again(slice_of(data, bytes), scratch);
+    fuzz_certificate_verify(slice_of(data, bytes), scratch);
     free(scratch);
     return 0;
 }

@@ -26,7 +26,7 @@ static void read_cards(struct slice text) {
     }
 }
 
-static void read_group(struct slice bytes) {
+static void fuzz_founding_read_group(struct slice bytes) {
     struct config_detail detail;
     struct group_file *group;
     char path[64];
@@ -42,6 +42,6 @@ static void read_group(struct slice bytes) {
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     read_cards(slice_of(data, bytes));
-    read_group(slice_of(data, bytes));
+    fuzz_founding_read_group(slice_of(data, bytes));
     return 0;
 }

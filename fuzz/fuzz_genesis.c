@@ -41,7 +41,7 @@ static void write_file_again(void) {
     require(hash_equal(&chain, &chain_again));
 }
 
-static void load(struct slice input) {
+static void fuzz_genesis_load(struct slice input) {
     struct config_detail detail = {""};
     char path[64];
     int file = file_of(input, path);
@@ -55,6 +55,6 @@ static void load(struct slice input) {
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     write_bytes_again(slice_of(data, bytes));
-    load(slice_of(data, bytes));
+    fuzz_genesis_load(slice_of(data, bytes));
     return 0;
 }

@@ -28,8 +28,8 @@ enum {
     ASKED_MAX = 32
 };
 
-struct run {
-    struct world *world;
+struct fuzz_replica_run {
+    struct replica_world *world;
     struct world_stage *stage;
     struct replica *replica;
     struct memory_ledger *ledger;
@@ -50,7 +50,7 @@ struct run {
     size_t last_bytes;
 };
 
-static struct run run;
+static struct fuzz_replica_run run;
 static uint8_t frame_memory[FRAME_BYTES_MAX];
 
 /* --- what the victim signs --- */
@@ -70,7 +70,7 @@ static bool own_said(const struct world_said *said) {
     return false;
 }
 
-static void say(uint64_t view, uint32_t kind, const struct hash *hash) {
+static void fuzz_replica_say(uint64_t view, uint32_t kind, const struct hash *hash) {
     struct world_said said = {VICTIM, view, kind, *hash};
     if (own_said(&said)) return;
     for (uint32_t i = 0; i < run.own_count; i++) require(!contradict(&run.own[i], &said));
@@ -87,12 +87,12 @@ static void check_said(uint64_t view, uint32_t kind, const struct hash *hash) {
 
 static void persist_batch(void *c, const struct header *header, const struct hash *hash, struct slice bytes,
                           struct slice body, struct slice contents) {
-    if (header->member == VICTIM) say(header->seq, 0, hash);
+    if (header->member == VICTIM) fuzz_replica_say(header->seq, 0, hash);
     run.storage.persist_batch(c, header, hash, bytes, body, contents);
 }
-static void persist_vote(void *c, const struct vote *vote) {
+static void fuzz_replica_persist_vote(void *c, const struct vote *vote) {
     require(vote->member == VICTIM);
-    say(vote->view, (uint32_t)vote->kind, &vote->block);
+    fuzz_replica_say(vote->view, (uint32_t)vote->kind, &vote->block);
     run.storage.persist_vote(c, vote);
 }
 
@@ -103,14 +103,14 @@ static void check_proposal(const struct frame *frame) {
     check_said(block.view, VOTE_NOTARIZE, &hash);
 }
 
-static void check_batch(const struct frame *frame) {
+static void fuzz_replica_check_batch(const struct frame *frame) {
     static struct header header;
     struct hash hash;
     require(header_read(frame->batch.header, &run.world->chain, &header, &hash) == STATUS_OK);
     if (header.member == VICTIM) check_said(header.seq, 0, &hash);
 }
 
-static void on_send(void *c, uint32_t to, struct slice bytes) {
+static void fuzz_replica_on_send(void *c, uint32_t to, struct slice bytes) {
     static struct frame frame;
     (void)c;
     require(to == REPLICA_EVERYONE || (to < WORLD_MEMBERS && to != VICTIM));
@@ -118,7 +118,7 @@ static void on_send(void *c, uint32_t to, struct slice bytes) {
     if (frame.type == FRAME_VOTE && frame.vote.member == VICTIM)
         check_said(frame.vote.view, (uint32_t)frame.vote.kind, &frame.vote.block);
     if (frame.type == FRAME_PROPOSAL) check_proposal(&frame);
-    if (frame.type == FRAME_BATCH) check_batch(&frame);
+    if (frame.type == FRAME_BATCH) fuzz_replica_check_batch(&frame);
     if (frame.type == FRAME_RECOVER) run.nonce = frame.recover.nonce;
     if (frame.type == FRAME_FETCH_BATCH || frame.type == FRAME_FETCH_RANGE)
         run.asked[run.asked_count++ % ASKED_MAX] = frame;
@@ -128,16 +128,17 @@ static void on_send(void *c, uint32_t to, struct slice bytes) {
     run.last_bytes = bytes.bytes;
 }
 
-static void on_event(void *c, const struct replica_event *event) {
+static void fuzz_replica_on_event(void *c, const struct replica_event *event) {
     (void)c;
     if (event->kind == EVENT_MISBEHAVIOUR) require(run.all_lie ? event->member != VICTIM : event->member == LIAR);
     if (event->kind == EVENT_DIVERGED) require(run.all_lie);
 }
 
 static struct replica_ports victim_ports(void) {
-    struct replica_ports ports = {.storage = run.storage, .send = on_send, .event = on_event};
+    struct replica_ports ports = {
+        .storage = run.storage, .send = fuzz_replica_on_send, .event = fuzz_replica_on_event};
     ports.storage.persist_batch = persist_batch;
-    ports.storage.persist_vote = persist_vote;
+    ports.storage.persist_vote = fuzz_replica_persist_vote;
     return ports;
 }
 
@@ -152,7 +153,7 @@ static void check_limits(void) {
             run.replica->queue_count <= EXECUTION_QUEUE_MAX);
 }
 
-static void end_turn(void) {
+static void fuzz_replica_end_turn(void) {
     struct replica_status status;
     replica_flush(run.replica, run.now);
     require(memory_ledger_commit(run.ledger) == STATUS_OK);
@@ -163,7 +164,7 @@ static void end_turn(void) {
     check_limits();
 }
 
-static void crash(void) {
+static void fuzz_replica_crash(void) {
     memory_ledger_crash(run.ledger);
     run.own_count = run.own_committed;
     world_map_zeros(run.world);
@@ -175,7 +176,7 @@ static void crash(void) {
     require(restored.height == run.committed.height && restored.size == run.committed.size &&
             hash_equal(&restored.root, &run.committed.root));
     replica_start(run.replica, run.now, run.memory);
-    end_turn();
+    fuzz_replica_end_turn();
 }
 
 /* --- honest members, as far as they are not in the script --- */
@@ -199,14 +200,14 @@ static bool honest_may(const struct world_said *vote) {
     return true;
 }
 
-static void deliver(uint32_t from, struct slice frame) {
+static void fuzz_replica_deliver(uint32_t from, struct slice frame) {
     if (run.frames++ < FRAMES_MAX) replica_on_frame(run.replica, run.now, from, frame);
 }
 
 static void deliver_frame(uint32_t from, const struct frame *frame) {
     struct writer writer = writer_of(frame_memory, sizeof frame_memory);
     frame_put(&writer, frame);
-    deliver(from, writer_slice(&writer));
+    fuzz_replica_deliver(from, writer_slice(&writer));
 }
 
 /* A vote that member 1 or 2 may cast, for one of the blocks that exist, or to leave a view. */
@@ -256,7 +257,7 @@ static void honest_answers(uint32_t member) {
 }
 
 /* The victim's own root, signed by another; the liar may sign another root. */
-static void attest(uint32_t way) {
+static void fuzz_replica_attest(uint32_t way) {
     struct frame frame = {.type = FRAME_ATTESTATION};
     struct checkpoint *checkpoint = &frame.attestation.checkpoint;
     uint32_t member = 1 + way % 3;
@@ -279,20 +280,20 @@ static uint32_t liar(void) { return run.all_lie ? 1 + dice_u8(&run.dice) % 3 : L
 
 static void step_frame(void) {
     const struct world_frame *frame = pick();
-    deliver(frame->from, frame->bytes);
+    fuzz_replica_deliver(frame->from, frame->bytes);
 }
 
 static void step_frames(void) {
     uint32_t first = dice_u16(&run.dice), count = dice_u8(&run.dice) % FRAMES_AT_ONCE_MAX;
     for (uint32_t i = 0; i < count && first + i < run.stage->frames_count; i++)
-        deliver(run.stage->frames[first + i].from, run.stage->frames[first + i].bytes);
+        fuzz_replica_deliver(run.stage->frames[first + i].from, run.stage->frames[first + i].bytes);
 }
 
 static void step_mutated(void) {
     struct writer writer = writer_of(frame_memory, sizeof frame_memory);
     struct mutation m = mutation();
     mutate_frame(&m, pick()->bytes, &writer);
-    deliver(liar(), writer_slice(&writer));
+    fuzz_replica_deliver(liar(), writer_slice(&writer));
 }
 
 static void step_bytes(void) {
@@ -300,14 +301,14 @@ static void step_bytes(void) {
     struct slice bytes = pick()->bytes;
     writer_put(&writer, bytes.data, bytes.bytes);
     mutate_bytes(&run.dice, &writer);
-    deliver(liar(), writer_slice(&writer));
+    fuzz_replica_deliver(liar(), writer_slice(&writer));
 }
 
 static void step_raw(void) {
     uint8_t bytes[RAW_BYTES_MAX];
     uint32_t count = dice_u8(&run.dice);
     for (uint32_t i = 0; i < count; i++) bytes[i] = (uint8_t)dice_u8(&run.dice);
-    deliver(liar(), slice_of(bytes, count));
+    fuzz_replica_deliver(liar(), slice_of(bytes, count));
 }
 
 static void step_time(void) {
@@ -341,14 +342,14 @@ static void step_liar(void) {
     struct mutation m = mutation();
     craft_frame(&m, run.now.wall_us, &writer);
     world_learn(run.world, run.stage, writer_slice(&writer));
-    deliver(liar(), writer_slice(&writer));
+    fuzz_replica_deliver(liar(), writer_slice(&writer));
 }
 
 static void step_answer(void) {
     uint32_t way = dice_u8(&run.dice);
     if (way < 64) honest_reminder(1 + way % 3);
     if (way >= 64 && way < 160) honest_answers(1 + way % 2);
-    if (way >= 160) attest(way);
+    if (way >= 160) fuzz_replica_attest(way);
 }
 
 static void step_echo(void) {
@@ -358,14 +359,14 @@ static void step_echo(void) {
     memcpy(last, run.last, run.last_bytes);
     if (run.last_bytes == 0) return;
     mutate_frame(&m, slice_of(last, run.last_bytes), &writer);
-    deliver(liar(), writer_slice(&writer));
+    fuzz_replica_deliver(liar(), writer_slice(&writer));
 }
 
-static void (*const steps[16])(void) = {step_frame, step_frames, step_mutated, step_mutated, step_bytes, step_raw,
-                                        step_time,  step_link,   step_submit,  step_clock,   crash,      honest_vote,
-                                        step_liar,  step_liar,   step_answer,  step_echo};
+static void (*const steps[16])(void) = {
+    step_frame,  step_frames, step_mutated,       step_mutated, step_bytes, step_raw,  step_time,   step_link,
+    step_submit, step_clock,  fuzz_replica_crash, honest_vote,  step_liar,  step_liar, step_answer, step_echo};
 
-static void begin(struct world *world, uint32_t head) {
+static void fuzz_replica_begin(struct replica_world *world, uint32_t head) {
     run.world = world;
     run.all_lie = (head & 128) != 0;
     run.stage = &world->stages[head % STAGES];
@@ -381,9 +382,9 @@ static void begin(struct world *world, uint32_t head) {
     for (uint32_t i = 0; i < run.stage->said_count; i++) {
         if (run.stage->said[i].member == VICTIM) run.own[run.own_count++] = run.stage->said[i];
     }
-    end_turn();
+    fuzz_replica_end_turn();
     for (uint32_t m = 1; m < WORLD_MEMBERS && (head & 64) == 0; m++) replica_on_link(run.replica, run.now, m, true);
-    end_turn();
+    fuzz_replica_end_turn();
 }
 
 /* With as many features as this target has, weighing them (entropic) and counting how often each comes takes far longer
@@ -403,20 +404,20 @@ int LLVMFuzzerInitialize(int *argc, char ***argv) {
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
-    static struct world *world;
+    static struct replica_world *world;
     if (world == NULL) world = world_make();
     run.dice = (struct dice){data, bytes};
     uint32_t head = dice_u8(&run.dice);
     struct world_stage *stage = &world->stages[head % STAGES];
     uint32_t said = stage->said_count, blocks = stage->blocks_count, tips = stage->tips_count;
     uint64_t view = stage->honest_view;
-    begin(world, head);
+    fuzz_replica_begin(world, head);
     for (uint32_t i = 0; i < STEPS_MAX && run.dice.bytes > 0; i++) {
         uint32_t step = dice_u8(&run.dice);
         steps[step % 16]();
-        if (step < 128) end_turn();
+        if (step < 128) fuzz_replica_end_turn();
     }
-    crash();
+    fuzz_replica_crash();
     memory_ledger_close(run.ledger);
     stage->said_count = said;
     stage->blocks_count = blocks;

@@ -27,12 +27,12 @@ static struct machine *fresh_machine(void) {
     return machine;
 }
 
-static void append(void *context, struct slice chunk) { writer_put(context, chunk.data, chunk.bytes); }
+static void fuzz_snapshot_append(void *context, struct slice chunk) { writer_put(context, chunk.data, chunk.bytes); }
 
 /* A block with an empty batch of a member that tells the time. */
 
-static enum status read_batch(void *context, const struct hash *hash, struct slice *ret_header,
-                              struct slice *ret_body) {
+static enum status fuzz_snapshot_read_batch(void *context, const struct hash *hash, struct slice *ret_header,
+                                            struct slice *ret_body) {
     (void)context;
     (void)hash;
     *ret_header = slice_of("header", 6);
@@ -47,15 +47,16 @@ static void leaf(void *context, uint64_t index, struct slice bytes, const struct
     (void)leaf_hash;
 }
 
-static enum status read_leaf(void *context, uint64_t index, struct slice *ret_bytes) {
+static enum status fuzz_snapshot_read_leaf(void *context, uint64_t index, struct slice *ret_bytes) {
     (void)context;
     (void)index;
     *ret_bytes = slice_of("leaf", 4);
     return STATUS_OK;
 }
 
-static void execute(struct machine *machine, uint32_t member, uint64_t later_us) {
-    const struct machine_ports ports = {NULL, read_batch, leaf, read_leaf, NULL, NULL, NULL};
+static void fuzz_snapshot_execute(struct machine *machine, uint32_t member, uint64_t later_us) {
+    const struct machine_ports ports = {NULL, fuzz_snapshot_read_batch, leaf, fuzz_snapshot_read_leaf, NULL, NULL,
+                                        NULL};
     static struct block block;
     struct machine_lane lane;
     struct checkpoint checkpoint;
@@ -74,9 +75,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     struct machine *machine = fresh_machine();
     if (machine_load(machine, input) != STATUS_OK) return 0;
     struct writer writer = writer_for(input.bytes);
-    machine_save(machine, append, &writer);
+    machine_save(machine, fuzz_snapshot_append, &writer);
     require_same(&writer, input);
     /* Windows end, then deadlines, then what is kept for canaries. */
-    for (uint32_t b = 0; b < BLOCKS; b++) execute(machine, b % genesis.members, UINT64_C(1) << (2 * b));
+    for (uint32_t b = 0; b < BLOCKS; b++) fuzz_snapshot_execute(machine, b % genesis.members, UINT64_C(1) << (2 * b));
     return 0;
 }

@@ -9,7 +9,7 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes);
 
-static void check_same(struct slice text, const struct subject *subject) {
+static void fuzz_subject_check_same(struct slice text, const struct subject *subject) {
     struct subject again;
     subject_of(text, &again);
     require(again.kind == subject->kind && slice_equal(subject_text(&again), subject_text(subject)));
@@ -21,9 +21,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     if (!utf8_valid(slice_of(data, bytes))) return 0;
     subject_of(slice_of(data, bytes), &subject);
     require(subject.bytes == 0 || field_text_valid(subject_text(&subject), SUBJECT_BYTES_MAX));
-    check_same(subject_text(&subject), &subject);
+    fuzz_subject_check_same(subject_text(&subject), &subject);
     size_t pattern_bytes = subject_pattern(&subject, pattern);
     require((pattern_bytes == 0) == (subject.kind == SUBJECT_TEXT));
-    if (pattern_bytes > 0) check_same(slice_of(pattern, pattern_bytes), &subject);
+    if (pattern_bytes > 0) fuzz_subject_check_same(slice_of(pattern, pattern_bytes), &subject);
     return 0;
 }

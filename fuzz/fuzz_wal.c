@@ -6,7 +6,7 @@
 enum { PAGE_BYTES = 512, FRAME_BYTES = WAL_FRAME_HEADER_BYTES + PAGE_BYTES };
 enum { IS_WHOLE = 1, IS_END = 2, IS_OLD = 4 };
 
-struct sums {
+struct fuzz_wal_sums {
     uint32_t a, b;
 };
 
@@ -15,7 +15,7 @@ static void put_word(uint8_t *at, uint32_t word) {
 }
 
 /* Words as this writer has them are big-endian. */
-static struct sums sum_of(struct sums sums, const uint8_t *data, size_t bytes) {
+static struct fuzz_wal_sums fuzz_wal_sum_of(struct fuzz_wal_sums sums, const uint8_t *data, size_t bytes) {
     for (size_t i = 0; i < bytes; i += 4) {
         uint32_t word = 0;
         for (size_t j = 0; j < 4; j++) word = word << 8 | data[i + j];
@@ -28,27 +28,28 @@ static struct sums sum_of(struct sums sums, const uint8_t *data, size_t bytes) {
     return sums;
 }
 
-static struct sums put_header(uint8_t header[WAL_HEADER_BYTES]) {
+static struct fuzz_wal_sums fuzz_wal_put_header(uint8_t header[WAL_HEADER_BYTES]) {
     memset(header, 0, WAL_HEADER_BYTES);
     put_word(header, 0x377f0683);
     put_word(header + 4, 3007000);
     put_word(header + 8, PAGE_BYTES);
     put_word(header + 16, 77);
     put_word(header + 20, 99);
-    struct sums sums = sum_of((struct sums){0, 0}, header, 24);
+    struct fuzz_wal_sums sums = fuzz_wal_sum_of((struct fuzz_wal_sums){0, 0}, header, 24);
     put_word(header + 24, sums.a);
     put_word(header + 28, sums.b);
     return sums;
 }
 
 /* Goes on from the frame before, as it is in the file. A frame of an older log has other salts. */
-static struct sums put_frame(uint8_t frame[FRAME_BYTES], uint8_t kind, struct sums before) {
+static struct fuzz_wal_sums put_frame(uint8_t frame[FRAME_BYTES], uint8_t kind, struct fuzz_wal_sums before) {
     memset(frame, kind, FRAME_BYTES);
     put_word(frame, 1 + kind);
     put_word(frame + 4, (kind & IS_END) != 0 ? 5 : 0);
     put_word(frame + 8, (kind & IS_OLD) != 0 ? 76 : 77);
     put_word(frame + 12, 99);
-    struct sums sums = sum_of(sum_of(before, frame, 8), frame + WAL_FRAME_HEADER_BYTES, PAGE_BYTES);
+    struct fuzz_wal_sums sums =
+        fuzz_wal_sum_of(fuzz_wal_sum_of(before, frame, 8), frame + WAL_FRAME_HEADER_BYTES, PAGE_BYTES);
     if ((kind & IS_WHOLE) == 0) sums.a ^= 1u << kind % 32;
     put_word(frame + 16, sums.a);
     put_word(frame + 20, sums.b);
@@ -58,7 +59,7 @@ static struct sums put_frame(uint8_t frame[FRAME_BYTES], uint8_t kind, struct su
 static void judge_made(const uint8_t *kinds, size_t count) {
     uint8_t header[WAL_HEADER_BYTES], frame[FRAME_BYTES];
     struct wal wal;
-    struct sums sums = put_header(header);
+    struct fuzz_wal_sums sums = fuzz_wal_put_header(header);
     require(wal_begin(&wal, header) == STATUS_OK && wal.frame_bytes == FRAME_BYTES);
     uint64_t taken = 0;
     bool has_stopped = false, is_damaged = false, after_end = false;

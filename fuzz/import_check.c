@@ -4,7 +4,7 @@
 #include <jansson.h>
 #include <stdlib.h>
 
-static const json_t *hypotheses(void *context, const char *question) {
+static const json_t *import_check_hypotheses(void *context, const char *question) {
     (void)question;
     return context;
 }
@@ -24,8 +24,10 @@ void import_check(import_read *read, const uint8_t *data, size_t bytes) {
     struct upload upload;
     struct blame blame = {.line = 0};
     json_t *names = json_pack("[ss]", "pass", "fail");
-    struct upload_reading reading = {
-        .question = "00112233445566778899aabbccddeeff", .certain = "0.9", .hypotheses = hypotheses, .context = names};
+    struct upload_reading reading = {.question = "00112233445566778899aabbccddeeff",
+                                     .certain = "0.9",
+                                     .hypotheses = import_check_hypotheses,
+                                     .context = names};
     char *text = malloc(bytes + 1);
     if (text == NULL) abort();
     if (bytes > 0) memcpy(text, data, bytes);

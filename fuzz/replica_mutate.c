@@ -22,7 +22,7 @@ static const uint8_t *secret_of(const struct mutation *m, uint32_t member) {
 
 /* --- values --- */
 
-static uint64_t number(struct dice *dice, uint64_t old) {
+static uint64_t mutate_number(struct dice *dice, uint64_t old) {
     uint32_t way = dice_u8(dice);
     switch (way % 8) {
     case 0: return old + 1;
@@ -52,7 +52,7 @@ static void any_hash(const struct mutation *m, struct hash *hash) {
 static void any_tip(const struct mutation *m, struct tip *tip) {
     uint32_t way = dice_u8(m->dice);
     if (way % 4 == 0) tip->member = (uint32_t)(way / 4 % 8 < 7 ? way / 4 % 5 : 255);
-    if (way % 4 == 1) tip->seq = number(m->dice, tip->seq);
+    if (way % 4 == 1) tip->seq = mutate_number(m->dice, tip->seq);
     if (way % 4 == 2) any_hash(m, &tip->hash);
     if (way % 4 == 3 && m->stage->tips_count > 0) *tip = m->stage->tips[dice_u8(m->dice) % m->stage->tips_count];
 }
@@ -80,7 +80,7 @@ static void any_of_tips(const struct mutation *m, struct tip *tips, uint32_t *co
 
 /* --- signed objects --- */
 
-static void sign_vote(const struct mutation *m, struct vote *vote) {
+static void mutate_sign_vote(const struct mutation *m, struct vote *vote) {
     const uint8_t *secret = secret_of(m, vote->member);
     if (vote->view == 0) vote->view = 1;
     if (vote->kind < VOTE_NOTARIZE || vote->kind > VOTE_FINALIZE) vote->kind = VOTE_NULLIFY;
@@ -91,13 +91,13 @@ static void sign_vote(const struct mutation *m, struct vote *vote) {
 
 static void any_vote(const struct mutation *m, struct vote *vote) {
     uint32_t way = dice_u8(m->dice);
-    if (way % 6 == 0) vote->epoch = number(m->dice, vote->epoch);
-    if (way % 6 == 1) vote->view = number(m->dice, vote->view);
+    if (way % 6 == 0) vote->epoch = mutate_number(m->dice, vote->epoch);
+    if (way % 6 == 1) vote->view = mutate_number(m->dice, vote->view);
     if (way % 6 == 2) vote->kind = (enum vote_kind)(1 + way / 6 % 3);
     if (way % 6 == 3) any_hash(m, &vote->block);
     if (way % 6 == 4) vote->member = way / 6 % 5;
     if (way % 6 == 5) vote->signature[way / 6] ^= 1;
-    if (way % 6 != 5) sign_vote(m, vote);
+    if (way % 6 != 5) mutate_sign_vote(m, vote);
 }
 
 static void sign_certificate(const struct mutation *m, struct vote_certificate *certificate) {
@@ -105,7 +105,7 @@ static void sign_certificate(const struct mutation *m, struct vote_certificate *
     for (uint32_t i = 0; i < certificate->count; i++) {
         vote.member = certificate->votes[i].member;
         memcpy(vote.signature, certificate->votes[i].signature, SIGNATURE_BYTES);
-        sign_vote(m, &vote);
+        mutate_sign_vote(m, &vote);
         memcpy(certificate->votes[i].signature, vote.signature, SIGNATURE_BYTES);
     }
     certificate->view = vote.view;
@@ -121,8 +121,8 @@ static struct slice any_certificate(const struct mutation *m, struct slice bytes
     struct reader reader = reader_of(bytes);
     if (way % 4 == 0 || vote_certificate_take(&reader, &certificate) != STATUS_OK) return bytes;
     way /= 4;
-    if (way % 8 == 0) certificate.epoch = number(m->dice, certificate.epoch);
-    if (way % 8 == 1) certificate.view = number(m->dice, certificate.view);
+    if (way % 8 == 0) certificate.epoch = mutate_number(m->dice, certificate.epoch);
+    if (way % 8 == 1) certificate.view = mutate_number(m->dice, certificate.view);
     if (way % 8 == 2) certificate.kind = (enum vote_kind)(1 + dice_u8(m->dice) % 3);
     if (way % 8 == 3) any_hash(m, &certificate.block);
     if (way % 8 == 4 && certificate.count > 1) certificate.count--;
@@ -142,9 +142,9 @@ static struct slice any_block(const struct mutation *m, struct slice bytes, uint
     struct hash hash;
     if (block_read(bytes, &m->world->chain, &block, &hash) != STATUS_OK) return bytes;
     uint32_t way = dice_u8(m->dice);
-    if (way % 8 == 0) block.epoch = number(m->dice, block.epoch);
-    if (way % 8 == 1) block.view = number(m->dice, block.view) | 1;
-    if (way % 8 == 2) block.height = number(m->dice, block.height);
+    if (way % 8 == 0) block.epoch = mutate_number(m->dice, block.epoch);
+    if (way % 8 == 1) block.view = mutate_number(m->dice, block.view) | 1;
+    if (way % 8 == 2) block.height = mutate_number(m->dice, block.height);
     if (way % 8 == 3) any_hash(m, &block.parent);
     if (way % 8 == 4) block.entries_count = 0;
     if (way % 8 == 5) any_of_tips(m, block.entries, &block.entries_count);
@@ -158,19 +158,19 @@ static struct slice any_block(const struct mutation *m, struct slice bytes, uint
     struct vote vote = {
         block.epoch, block.view, VOTE_NOTARIZE, hash, (uint32_t)((block.view + block.epoch) % WORLD_MEMBERS), {0}};
     if (secret_of(m, vote.member) == NULL) return bytes;
-    sign_vote(m, &vote);
+    mutate_sign_vote(m, &vote);
     memcpy(signature, vote.signature, SIGNATURE_BYTES);
     return bytes;
 }
 
 static struct slice put_vote(const struct mutation *m, struct vote *vote) {
     struct writer writer = scratch_writer();
-    sign_vote(m, vote);
+    mutate_sign_vote(m, vote);
     vote_put(&writer, vote);
     return scratch_keep(&writer);
 }
 
-static struct slice put_header(const struct mutation *m, struct header *header) {
+static struct slice mutate_put_header(const struct mutation *m, struct header *header) {
     struct writer writer = scratch_writer();
     struct hash hash;
     const uint8_t *secret = secret_of(m, header->member);
@@ -197,9 +197,9 @@ static struct slice any_proof(const struct mutation *m) {
     } else {
         static struct header header;
         header = (struct header){.member = LIAR, .seq = 1 + way / 2 % 8, .wall_us = way, .bytes = 1};
-        a = put_header(m, &header);
+        a = mutate_put_header(m, &header);
         header.wall_us += dice_u8(m->dice);
-        b = put_header(m, &header);
+        b = mutate_put_header(m, &header);
     }
     struct writer writer = scratch_writer();
     proof_put(&writer, way % 2 == 0 ? PROOF_VOTE : PROOF_FORK, a, b);
@@ -224,8 +224,8 @@ static void any_batch(const struct mutation *m, struct frame *frame) {
     if (header_read(frame->batch.header, &m->world->chain, &header, &hash) != STATUS_OK) return;
     uint32_t way = dice_u8(m->dice);
     if (way % 8 == 0) header.member = way / 8 % 5;
-    if (way % 8 == 1) header.seq = number(m->dice, header.seq);
-    if (way % 8 == 2) header.wall_us = number(m->dice, header.wall_us);
+    if (way % 8 == 1) header.seq = mutate_number(m->dice, header.seq);
+    if (way % 8 == 2) header.wall_us = mutate_number(m->dice, header.wall_us);
     if (way % 8 == 3) any_hash(m, &header.prev);
     if (way % 8 == 4) any_of_tips(m, header.deps, &header.deps_count);
     if (way % 8 == 5) any_hash(m, &header.root);
@@ -238,7 +238,7 @@ static void any_batch(const struct mutation *m, struct frame *frame) {
         frame->batch.contents = scratch_keep(&writer);
         return;
     }
-    frame->batch.header = put_header(m, &header);
+    frame->batch.header = mutate_put_header(m, &header);
 }
 
 static void any_proposal(const struct mutation *m, struct frame *frame) {
@@ -255,10 +255,10 @@ static void any_proposal(const struct mutation *m, struct frame *frame) {
 static void any_attestation(const struct mutation *m, struct frame *frame) {
     struct checkpoint *checkpoint = &frame->attestation.checkpoint;
     uint32_t way = dice_u8(m->dice);
-    if (way % 6 == 0) checkpoint->size = number(m->dice, checkpoint->size);
+    if (way % 6 == 0) checkpoint->size = mutate_number(m->dice, checkpoint->size);
     if (way % 6 == 1) any_hash(m, &checkpoint->root);
-    if (way % 6 == 2) checkpoint->height = number(m->dice, checkpoint->height);
-    if (way % 6 == 3) checkpoint->epoch = number(m->dice, checkpoint->epoch);
+    if (way % 6 == 2) checkpoint->height = mutate_number(m->dice, checkpoint->height);
+    if (way % 6 == 3) checkpoint->epoch = mutate_number(m->dice, checkpoint->epoch);
     if (way % 6 == 4) checkpoint->threshold = (struct threshold){9, 10};
     checkpoint_sign(checkpoint, &m->world->chain, m->world->secrets[LIAR], frame->attestation.signature);
 }
@@ -279,8 +279,8 @@ static void any_recovered(const struct mutation *m, struct frame *frame) {
     struct tip *tip = &frame->recovered.tip;
     uint32_t way = dice_u8(m->dice);
     if (way % 3 == 0) any_tip(m, tip);
-    if (way % 3 == 1) frame->recovered.view = number(m->dice, frame->recovered.view);
-    if (way % 3 == 2) frame->recovered.signed_view = number(m->dice, frame->recovered.signed_view);
+    if (way % 3 == 1) frame->recovered.view = mutate_number(m->dice, frame->recovered.view);
+    if (way % 3 == 2) frame->recovered.signed_view = mutate_number(m->dice, frame->recovered.signed_view);
     if (tip->member >= MEMBERS_MAX) tip->member = VICTIM;
     if (hash_is_zero(&tip->hash)) tip->seq = 0;
     if (tip->seq == 0) tip->hash = (struct hash){{0}};
@@ -291,13 +291,13 @@ static void any_small(const struct mutation *m, struct frame *frame) {
     uint32_t way = dice_u8(dice);
     switch (frame->type) {
     case FRAME_HELLO:
-        if (way % 2 == 0) frame->hello.height = number(dice, frame->hello.height);
+        if (way % 2 == 0) frame->hello.height = mutate_number(dice, frame->hello.height);
         if (way % 2 == 1) frame->hello.member = way / 2 % 5;
         break;
     case FRAME_HEARTBEAT:
-        if (way % 3 == 0) frame->heartbeat.view = number(dice, frame->heartbeat.view);
-        if (way % 3 == 1) frame->heartbeat.height = number(dice, frame->heartbeat.height);
-        if (way % 3 == 2) frame->heartbeat.certified = number(dice, frame->heartbeat.certified);
+        if (way % 3 == 0) frame->heartbeat.view = mutate_number(dice, frame->heartbeat.view);
+        if (way % 3 == 1) frame->heartbeat.height = mutate_number(dice, frame->heartbeat.height);
+        if (way % 3 == 2) frame->heartbeat.certified = mutate_number(dice, frame->heartbeat.certified);
         break;
     case FRAME_FETCH_BATCH: {
         uint32_t one = 1;
@@ -307,17 +307,17 @@ static void any_small(const struct mutation *m, struct frame *frame) {
         break;
     }
     case FRAME_FETCH_BLOCK: any_hash(m, &frame->fetch_block); break;
-    case FRAME_FETCH_RANGE: frame->fetch_range = number(dice, frame->fetch_range); break;
+    case FRAME_FETCH_RANGE: frame->fetch_range = mutate_number(dice, frame->fetch_range); break;
     case FRAME_FETCH_VIEWS:
-        frame->fetch_views.from = number(dice, frame->fetch_views.from);
-        if (way % 2 == 0) frame->fetch_views.to = number(dice, frame->fetch_views.to);
+        frame->fetch_views.from = mutate_number(dice, frame->fetch_views.from);
+        if (way % 2 == 0) frame->fetch_views.to = mutate_number(dice, frame->fetch_views.to);
         if (frame->fetch_views.to < frame->fetch_views.from) frame->fetch_views.to = frame->fetch_views.from;
         break;
-    default: frame->recover.nonce = number(dice, frame->recover.nonce); break;
+    default: frame->recover.nonce = mutate_number(dice, frame->recover.nonce); break;
     }
 }
 
-static void any_change(const struct mutation *m, struct frame *frame) {
+static void mutate_any_change(const struct mutation *m, struct frame *frame) {
     switch (frame->type) {
     case FRAME_BATCH: any_batch(m, frame); break;
     case FRAME_ACK: any_of_tips(m, frame->ack.tips, &frame->ack.count); break;
@@ -341,7 +341,7 @@ void mutate_frame(const struct mutation *m, struct slice bytes, struct writer *r
         return;
     }
     uint32_t changes = 1 + dice_u8(m->dice) % 3;
-    for (uint32_t i = 0; i < changes; i++) any_change(m, &frame);
+    for (uint32_t i = 0; i < changes; i++) mutate_any_change(m, &frame);
     frame_put(ret_bytes, &frame);
 }
 
@@ -375,7 +375,7 @@ static void craft_batch(const struct mutation *m, uint64_t wall_us, struct frame
     frame->type = FRAME_BATCH;
     frame->batch.contents = slice_of(NULL, 0);
     frame->batch.body = any_body(m, &header);
-    frame->batch.header = put_header(m, &header);
+    frame->batch.header = mutate_put_header(m, &header);
 }
 
 /* The certificate of this kind for a view, or for a block when `block` is not NULL. */
@@ -416,7 +416,7 @@ static void craft_proposal(const struct mutation *m, struct frame *frame) {
     }
     if (block_read(frame->proposal.block, &m->world->chain, &block, &hash) != STATUS_OK) return;
     struct vote vote = {0, block.view, VOTE_NOTARIZE, hash, LIAR, {0}};
-    sign_vote(m, &vote);
+    mutate_sign_vote(m, &vote);
     memcpy(frame->proposal.signature, vote.signature, SIGNATURE_BYTES);
 }
 
@@ -428,7 +428,7 @@ static void craft_vote(const struct mutation *m, struct frame *frame) {
         vote.block = m->stage->blocks[which].hash;
     }
     if (m->any_key) vote.member = 1 + way / 4 % 3;
-    sign_vote(m, &vote);
+    mutate_sign_vote(m, &vote);
     frame->type = FRAME_VOTE;
     frame->vote = vote;
 }

@@ -22,7 +22,7 @@ static inline uint32_t dice_u16(struct dice *dice) {
 }
 
 struct mutation {
-    const struct world *world;
+    const struct replica_world *world;
     const struct world_stage *stage;
     struct dice *dice;
     bool any_key; /* sign in the name of everybody, not only of the liar */

@@ -11,8 +11,8 @@
 
 #define EPOCH_US UINT64_C(1767225600000000)
 
-struct member {
-    struct world *world;
+struct replica_world_member {
+    struct replica_world *world;
     uint32_t number;
     void *memory;
     struct replica *replica;
@@ -32,9 +32,9 @@ struct message {
 
 /* One playing of the script. */
 struct play {
-    struct world *world;
+    struct replica_world *world;
     struct world_stage *stage; /* where frames are kept */
-    struct member members[WORLD_MEMBERS];
+    struct replica_world_member members[WORLD_MEMBERS];
     struct replica_time now;
     bool away[WORLD_MEMBERS];
     struct message *wire;
@@ -54,15 +54,15 @@ static void put_message(struct message ***end, uint32_t from, uint32_t to, struc
     *end = &message->next;
 }
 
-static void on_send(void *context, uint32_t to, struct slice frame) {
-    struct member *member = context;
+static void replica_world_on_send(void *context, uint32_t to, struct slice frame) {
+    struct replica_world_member *member = context;
     for (uint32_t m = 0; m < WORLD_MEMBERS; m++) {
         if (m != member->number && (to == REPLICA_EVERYONE || to == m))
             put_message(&member->outbox_end, member->number, m, frame);
     }
 }
 
-static void on_event(void *context, const struct replica_event *event) {
+static void replica_world_on_event(void *context, const struct replica_event *event) {
     (void)context;
     require(event->kind != EVENT_DIVERGED);
 }
@@ -76,23 +76,24 @@ enum status world_restore(struct memory_ledger *ledger, struct replica *replica)
 
 /* --- memory --- */
 
-static void *map(void *at, size_t bytes, int flags, int file) {
+static void *replica_world_map(void *at, size_t bytes, int flags, int file) {
     int fixed = at != NULL ? MAP_FIXED : 0;
     void *memory = mmap(at, bytes, PROT_READ | PROT_WRITE, flags | fixed | MAP_NORESERVE, file, 0);
     require(memory != MAP_FAILED);
     return memory;
 }
 
-void world_map_zeros(struct world *world) {
-    world->victim_memory = map(world->victim_memory, world->victim_bytes, MAP_PRIVATE | MAP_ANONYMOUS, -1);
+void world_map_zeros(struct replica_world *world) {
+    world->victim_memory =
+        replica_world_map(world->victim_memory, world->victim_bytes, MAP_PRIVATE | MAP_ANONYMOUS, -1);
 }
 
-void world_map_stage(struct world *world, const struct world_stage *stage) {
-    (void)map(world->victim_memory, world->victim_bytes, MAP_PRIVATE, stage->image);
+void world_map_stage(struct replica_world *world, const struct world_stage *stage) {
+    (void)replica_world_map(world->victim_memory, world->victim_bytes, MAP_PRIVATE, stage->image);
 }
 
 /* Pages that were never written stay holes. */
-static void save_image(struct world *world, struct world_stage *stage) {
+static void save_image(struct replica_world *world, struct world_stage *stage) {
     static const uint8_t zeros[4096];
     stage->image = memfd_create("victim", 0);
     require(stage->image >= 0 && ftruncate(stage->image, (off_t)world->victim_bytes) == 0);
@@ -114,7 +115,7 @@ static void save_image(struct world *world, struct world_stage *stage) {
 
 /* --- learning what can be referred to --- */
 
-static void learn_block(const struct world *world, struct world_stage *stage, struct slice bytes) {
+static void learn_block(const struct replica_world *world, struct world_stage *stage, struct slice bytes) {
     static struct block block;
     struct hash hash;
     if (block_read(bytes, &world->chain, &block, &hash) != STATUS_OK) return;
@@ -134,14 +135,14 @@ static void learn_tip(struct world_stage *stage, const struct tip *tip) {
     if (stage->tips_count < room) stage->tips[stage->tips_count++] = *tip;
 }
 
-static struct slice copy_of(struct slice bytes) {
+static struct slice replica_world_copy_of(struct slice bytes) {
     uint8_t *copy = malloc(bytes.bytes + 1);
     require(copy != NULL);
     memcpy(copy, bytes.data, bytes.bytes);
     return slice_of(copy, bytes.bytes);
 }
 
-void world_learn(const struct world *world, struct world_stage *stage, struct slice bytes) {
+void world_learn(const struct replica_world *world, struct world_stage *stage, struct slice bytes) {
     static struct frame frame;
     static struct header header;
     struct hash hash;
@@ -156,7 +157,8 @@ void world_learn(const struct world *world, struct world_stage *stage, struct sl
 
 /* --- what members sign in the script --- */
 
-static void say(struct world_stage *stage, uint32_t member, uint64_t view, uint32_t kind, const struct hash *hash) {
+static void replica_world_say(struct world_stage *stage, uint32_t member, uint64_t view, uint32_t kind,
+                              const struct hash *hash) {
     for (uint32_t i = 0; i < stage->said_count; i++) {
         const struct world_said *said = &stage->said[i];
         if (said->member == member && said->view == view && said->kind == kind && hash_equal(&said->hash, hash))
@@ -173,12 +175,12 @@ static void note_said(struct world_stage *stage, struct slice bytes) {
     struct hash hash;
     require(frame_read(bytes, &frame) == STATUS_OK);
     if (frame.type == FRAME_VOTE)
-        say(stage, frame.vote.member, frame.vote.view, (uint32_t)frame.vote.kind, &frame.vote.block);
+        replica_world_say(stage, frame.vote.member, frame.vote.view, (uint32_t)frame.vote.kind, &frame.vote.block);
     if (frame.type == FRAME_PROPOSAL &&
         block_read(frame.proposal.block, &play.world->chain, &block, &hash) == STATUS_OK)
-        say(stage, (uint32_t)(block.view % WORLD_MEMBERS), block.view, VOTE_NOTARIZE, &hash);
+        replica_world_say(stage, (uint32_t)(block.view % WORLD_MEMBERS), block.view, VOTE_NOTARIZE, &hash);
     if (frame.type == FRAME_BATCH && header_read(frame.batch.header, &play.world->chain, &header, &hash) == STATUS_OK)
-        say(stage, header.member, header.seq, 0, &hash);
+        replica_world_say(stage, header.member, header.seq, 0, &hash);
 }
 
 static void keep_frame(struct world_stage *stage, const struct message *message) {
@@ -190,7 +192,7 @@ static void keep_frame(struct world_stage *stage, const struct message *message)
     }
     if (message->from == VICTIM || same_type == WORLD_FRAMES_TYPE_MAX || stage->frames_count == WORLD_FRAMES_MAX)
         return;
-    stage->frames[stage->frames_count++] = (struct world_frame){copy_of(bytes), message->from};
+    stage->frames[stage->frames_count++] = (struct world_frame){replica_world_copy_of(bytes), message->from};
     static struct frame frame;
     uint32_t room = sizeof stage->certificates / sizeof stage->certificates[0];
     require(frame_read(stage->frames[stage->frames_count - 1].bytes, &frame) == STATUS_OK);
@@ -200,19 +202,21 @@ static void keep_frame(struct world_stage *stage, const struct message *message)
 
 /* --- the script --- */
 
-static void boot(struct member *member, enum replica_memory memory) {
+static void boot(struct replica_world_member *member, enum replica_memory memory) {
     struct replica_config config = play.world->victim_config;
     config.self = member->number;
     config.secret = play.world->secrets[member->number];
     member->ledger = memory_ledger_open(&play.world->chain);
-    const struct replica_ports ports = {
-        .storage = memory_ledger_storage(member->ledger), .context = member, .send = on_send, .event = on_event};
+    const struct replica_ports ports = {.storage = memory_ledger_storage(member->ledger),
+                                        .context = member,
+                                        .send = replica_world_on_send,
+                                        .event = replica_world_on_event};
     member->replica = replica_init(member->memory, play.world->victim_bytes, &config, &ports);
     replica_start(member->replica, play.now, memory);
 }
 
 /* The end of a turn: what waited for the commit leaves. */
-static void end_turn(struct member *member) {
+static void replica_world_end_turn(struct replica_world_member *member) {
     replica_flush(member->replica, play.now);
     require(memory_ledger_commit(member->ledger) == STATUS_OK);
     *member->outbox_end = NULL;
@@ -237,13 +241,13 @@ static void deliver_all(void) {
     play.wire_end = &play.wire;
     for (struct message *message = first, *next; message != NULL; message = next) {
         next = message->next;
-        struct member *to = &play.members[message->to];
+        struct replica_world_member *to = &play.members[message->to];
         /* One batch of nine is lost on its way, so that it has to be fetched. */
         static uint32_t batches;
         bool lost = message->data[1] == FRAME_BATCH && ++batches % 9 == 0;
         if (!lost && !play.away[message->from] && !play.away[message->to]) {
             replica_on_frame(to->replica, play.now, message->from, slice_of(message->data, message->bytes));
-            end_turn(to);
+            replica_world_end_turn(to);
         }
         free(message);
     }
@@ -256,10 +260,10 @@ static void run_for(uint64_t us) {
         play.now.wall_us += 2000;
         deliver_all();
         for (uint32_t m = 0; m < WORLD_MEMBERS; m++) {
-            struct member *member = &play.members[m];
+            struct replica_world_member *member = &play.members[m];
             if (play.away[m] || replica_deadline_us(member->replica) > play.now.mono_us) continue;
             replica_on_tick(member->replica, play.now);
-            end_turn(member);
+            replica_world_end_turn(member);
         }
     }
 }
@@ -270,8 +274,8 @@ static void set_away(uint32_t number, bool away) {
         if (m == number || play.away[m]) continue;
         replica_on_link(play.members[m].replica, play.now, number, !away);
         replica_on_link(play.members[number].replica, play.now, m, !away);
-        end_turn(&play.members[m]);
-        end_turn(&play.members[number]);
+        replica_world_end_turn(&play.members[m]);
+        replica_world_end_turn(&play.members[number]);
     }
 }
 
@@ -303,17 +307,17 @@ void world_item(uint32_t dice, struct writer *ret_bytes) {
     item_put(ret_bytes, &item);
 }
 
-static void submit(uint32_t number, uint32_t dice) {
+static void replica_world_submit(uint32_t number, uint32_t dice) {
     uint8_t bytes[256];
     struct writer writer = writer_of(bytes, sizeof bytes);
     uint64_t seq;
     uint32_t index;
     world_item(dice, &writer);
-    struct member *member = &play.members[number];
+    struct replica_world_member *member = &play.members[number];
     enum status status =
         replica_submit(member->replica, play.now, writer_slice(&writer), slice_of(NULL, 0), &seq, &index);
     (void)status; /* the question may not be known there yet */
-    end_turn(member);
+    replica_world_end_turn(member);
 }
 
 /* The first two asks: their ids are known before anything runs. */
@@ -328,20 +332,20 @@ static void name_questions(void) {
 
 static void play_round(uint32_t round) {
     if (round == 0) {
-        submit(1, 4);
-        submit(2, 4 + 8);
+        replica_world_submit(1, 4);
+        replica_world_submit(2, 4 + 8);
         run_for(300000);
     }
     for (uint32_t m = 0; m < WORLD_MEMBERS; m++) {
-        if (!play.away[m]) submit(m, 1 + 16 * (round + m) + 4 * (m & 1) + 128 * (100 + 50 * m));
+        if (!play.away[m]) replica_world_submit(m, 1 + 16 * (round + m) + 4 * (m & 1) + 128 * (100 + 50 * m));
     }
-    if (round == 3) submit(2, 2 + 16 * 2);
+    if (round == 3) replica_world_submit(2, 2 + 16 * 2);
     run_for(round == 4 ? 1500000 : 400000);
 }
 
 /* The liar's second batch at a place where it has one: its owner's proof of guilt. */
 static void play_fork(void) {
-    struct world *world = play.world;
+    struct replica_world *world = play.world;
     uint8_t bytes[1024], body[] = {0x80};
     struct writer writer = writer_of(bytes, sizeof bytes), framed;
     static struct frame frame;
@@ -363,7 +367,7 @@ static void keep_put(struct world_stage *stage, const struct frame *frame) {
     if (stage->frames_count == WORLD_FRAMES_MAX) return;
     frame_put(&writer, frame);
     world_learn(play.world, stage, writer_slice(&writer));
-    stage->frames[stage->frames_count++] = (struct world_frame){copy_of(writer_slice(&writer)), 1};
+    stage->frames[stage->frames_count++] = (struct world_frame){replica_world_copy_of(writer_slice(&writer)), 1};
 }
 
 /* As many final blocks from `height` on as have a finalization at their end. A memory ledger never moves its bytes. */
@@ -422,46 +426,46 @@ static void keep_victims_batches(struct world_stage *stage) {
 }
 
 static void save_stage(struct world_stage *stage) {
-    struct member *victim = &play.members[VICTIM];
+    struct replica_world_member *victim = &play.members[VICTIM];
     save_image(play.world, stage);
     stage->ledger = memory_ledger_clone(victim->ledger);
     stage->now = play.now;
 }
 
-static void begin(struct world *world, struct world_stage *stage, bool with_victim) {
+static void replica_world_begin(struct replica_world *world, struct world_stage *stage, bool with_victim) {
     play = (struct play){.world = world, .stage = stage, .now = {1000000, EPOCH_US + 1000000}};
     play.wire_end = &play.wire;
     play.away[VICTIM] = !with_victim;
     world_map_zeros(world);
     for (uint32_t m = 0; m < WORLD_MEMBERS; m++) {
-        struct member *member = &play.members[m];
-        *member = (struct member){.world = world, .number = m, .outbox_end = &member->outbox};
-        member->memory =
-            m == VICTIM ? world->victim_memory : map(NULL, world->victim_bytes, MAP_PRIVATE | MAP_ANONYMOUS, -1);
+        struct replica_world_member *member = &play.members[m];
+        *member = (struct replica_world_member){.world = world, .number = m, .outbox_end = &member->outbox};
+        member->memory = m == VICTIM ? world->victim_memory
+                                     : replica_world_map(NULL, world->victim_bytes, MAP_PRIVATE | MAP_ANONYMOUS, -1);
         boot(member, MEMORY_WHOLE);
-        end_turn(member);
+        replica_world_end_turn(member);
     }
     if (!with_victim) save_stage(stage);
     for (uint32_t m = with_victim ? 0 : 1; m < WORLD_MEMBERS; m++) {
         for (uint32_t peer = with_victim ? 0 : 1; peer < WORLD_MEMBERS; peer++) {
             if (peer != m) replica_on_link(play.members[m].replica, play.now, peer, true);
         }
-        end_turn(&play.members[m]);
+        replica_world_end_turn(&play.members[m]);
     }
 }
 
 /* The liar starts again without its ledger and asks. */
 static void play_amnesia(void) {
-    struct member *member = &play.members[LIAR];
+    struct replica_world_member *member = &play.members[LIAR];
     set_away(LIAR, true);
     memory_ledger_close(member->ledger);
-    member->memory = map(member->memory, play.world->victim_bytes, MAP_PRIVATE | MAP_ANONYMOUS, -1);
+    member->memory = replica_world_map(member->memory, play.world->victim_bytes, MAP_PRIVATE | MAP_ANONYMOUS, -1);
     boot(member, MEMORY_LOST);
     set_away(LIAR, false);
     run_for(1200000);
 }
 
-static void finish(void) {
+static void replica_world_finish(void) {
     struct world_stage *stage = play.stage;
     keep_ranges(stage);
     keep_victims_batches(stage);
@@ -484,15 +488,15 @@ static void finish(void) {
     }
 }
 
-static void play_fresh(struct world *world) {
-    begin(world, &world->stages[STAGE_FRESH], false);
+static void play_fresh(struct replica_world *world) {
+    replica_world_begin(world, &world->stages[STAGE_FRESH], false);
     for (uint32_t round = 0; round < 6; round++) play_round(round);
-    finish();
+    replica_world_finish();
 }
 
-static void play_away(struct world *world) {
+static void play_away(struct replica_world *world) {
     struct world_stage *stage = &world->stages[STAGE_AWAY];
-    begin(world, stage, true);
+    replica_world_begin(world, stage, true);
     for (uint32_t round = 0; round < 3; round++) {
         set_away(2, round == 1);
         play_round(round);
@@ -500,26 +504,26 @@ static void play_away(struct world *world) {
     set_away(VICTIM, true);
     save_stage(stage);
     for (uint32_t round = 3; round < 7; round++) play_round(round);
-    finish();
+    replica_world_finish();
 }
 
 /* The same world; the victim begins without anything. */
-static void make_amnesia(struct world *world) {
+static void make_amnesia(struct replica_world *world) {
     struct world_stage *stage = &world->stages[STAGE_AMNESIA];
     *stage = world->stages[STAGE_AWAY];
     play = (struct play){.world = world, .stage = stage, .now = stage->now};
-    struct member *victim = &play.members[VICTIM];
-    *victim = (struct member){.world = world, .number = VICTIM, .outbox_end = &victim->outbox};
+    struct replica_world_member *victim = &play.members[VICTIM];
+    *victim = (struct replica_world_member){.world = world, .number = VICTIM, .outbox_end = &victim->outbox};
     world_map_zeros(world);
     victim->memory = world->victim_memory;
     boot(victim, MEMORY_LOST);
     play.away[VICTIM] = true;
-    end_turn(victim);
+    replica_world_end_turn(victim);
     save_stage(stage);
     memory_ledger_close(victim->ledger);
 }
 
-static void make_genesis(struct world *world) {
+static void replica_world_make_genesis(struct replica_world *world) {
     struct genesis *genesis = &world->genesis;
     *genesis = (struct genesis){.name = "fuzzed",
                                 .created_us = EPOCH_US,
@@ -540,10 +544,10 @@ static void make_genesis(struct world *world) {
     world->victim_bytes = (replica_bytes(&world->victim_config) + 4095) / 4096 * 4096;
 }
 
-struct world *world_make(void) {
-    struct world *world = calloc(1, sizeof *world);
+struct replica_world *world_make(void) {
+    struct replica_world *world = calloc(1, sizeof *world);
     require(world != NULL);
-    make_genesis(world);
+    replica_world_make_genesis(world);
     name_questions();
     play_fresh(world);
     play_away(world);

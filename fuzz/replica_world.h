@@ -62,7 +62,7 @@ struct world_stage {
     uint64_t honest_view; /* the largest view of members 1 and 2 */
 };
 
-struct world {
+struct replica_world {
     struct genesis genesis;
     struct hash chain;
     struct keyring keyring;
@@ -74,15 +74,15 @@ struct world {
 };
 
 /* Plays the script. */
-struct world *world_make(void);
+struct replica_world *world_make(void);
 /* Feeds a ledger back to a replica. */
 enum status world_restore(struct memory_ledger *ledger, struct replica *replica);
 /* Maps zeros, or the stage's image, as the victim's memory. */
-void world_map_zeros(struct world *world);
-void world_map_stage(struct world *world, const struct world_stage *stage);
+void world_map_zeros(struct replica_world *world);
+void world_map_stage(struct replica_world *world, const struct world_stage *stage);
 
 /* What a frame names becomes something to refer to. */
-void world_learn(const struct world *world, struct world_stage *stage, struct slice frame);
+void world_learn(const struct replica_world *world, struct world_stage *stage, struct slice frame);
 /* What member 1 answers to a request for a batch or a range: false when it has nothing. */
 bool world_answer(const struct world_stage *stage, const struct frame *request, struct frame *ret_answer);
 /* An ask, a tell, a retract or a close, few of each, as an encoded item. `ret_bytes` has room for 256 bytes. */

@@ -12,7 +12,7 @@
 #include "../tests/unit/machine/workload.h"
 #include "snapshot_genesis.h"
 
-static void write_seed(const char *folder, uint64_t height, struct slice seed) {
+static void snapshot_seeds_write_seed(const char *folder, uint64_t height, struct slice seed) {
     char path[512];
     (void)snprintf(path, sizeof path, "%s/height-%03u", folder, (unsigned)height);
     FILE *file = fopen(path, "wb");
@@ -36,7 +36,7 @@ int main(int argc, char **argv) {
             workload_execute(workload, world);
         }
         struct slice seed = world_save(world);
-        write_seed(argv[1], heights[i], seed);
+        snapshot_seeds_write_seed(argv[1], heights[i], seed);
         free((void *)(uintptr_t)seed.data);
     }
     world_free(world);

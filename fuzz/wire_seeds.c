@@ -11,8 +11,8 @@
 
 static const struct hash chain = {{7}};
 
-static void write_seed(const char *folder, const char *target, const char *name, unsigned number,
-                       const struct writer *seed) {
+static void wire_seeds_write_seed(const char *folder, const char *target, const char *name, unsigned number,
+                                  const struct writer *seed) {
     char path[512];
     (void)snprintf(path, sizeof path, "%s/fuzz_%s/%s-%02u", folder, target, name, number);
     FILE *file = fopen(path, "wb");
@@ -35,7 +35,7 @@ static void write_headers(const char *folder, struct prng *prng) {
         sample_header(prng, i, &header);
         sample_key(header.member, secret, key);
         header_sign(&header, &chain, secret, &seed, &hash);
-        write_seed(folder, "header", "header", i, &seed);
+        wire_seeds_write_seed(folder, "header", "header", i, &seed);
     }
     struct slice objects[2];
     for (unsigned i = 0; i < 2; i++) {
@@ -46,7 +46,7 @@ static void write_headers(const char *folder, struct prng *prng) {
     }
     struct writer seed = writer_of(buffer, sizeof buffer);
     proof_put(&seed, PROOF_FORK, objects[0], objects[1]);
-    write_seed(folder, "header", "fork", 0, &seed);
+    wire_seeds_write_seed(folder, "header", "fork", 0, &seed);
 }
 
 static void write_items(const char *folder, struct prng *prng) {
@@ -61,7 +61,7 @@ static void write_items(const char *folder, struct prng *prng) {
             sample_item(prng, &texts, &item);
             item_put(&seed, &item);
         }
-        write_seed(folder, "item", "body", i, &seed);
+        wire_seeds_write_seed(folder, "item", "body", i, &seed);
     }
 }
 
@@ -74,15 +74,15 @@ static void write_votes_and_blocks(const char *folder, struct prng *prng) {
         struct writer seed = writer_of(buffer, sizeof buffer);
         sample_vote(prng, &vote);
         vote_put(&seed, &vote);
-        write_seed(folder, "vote", "vote", i, &seed);
+        wire_seeds_write_seed(folder, "vote", "vote", i, &seed);
         seed = writer_of(buffer, sizeof buffer);
         sample_certificate(prng, 4, &certificate);
         vote_certificate_put(&seed, &certificate);
-        write_seed(folder, "vote", "certificate", i, &seed);
+        wire_seeds_write_seed(folder, "vote", "certificate", i, &seed);
         seed = writer_of(buffer, sizeof buffer);
         sample_block(prng, i, &block);
         block_put(&seed, &block, &chain);
-        write_seed(folder, "block", "block", i, &seed);
+        wire_seeds_write_seed(folder, "block", "block", i, &seed);
     }
 }
 
@@ -94,7 +94,7 @@ static void write_frames(const char *folder, struct prng *prng) {
         struct writer seed = writer_of(buffer, sizeof buffer);
         sample_frame(prng, (enum frame_type)type, contents, &frame);
         frame_put(&seed, &frame);
-        write_seed(folder, "frame", "type", type, &seed);
+        wire_seeds_write_seed(folder, "frame", "type", type, &seed);
     }
 }
 
@@ -106,7 +106,7 @@ static void write_certificates(const char *folder) {
         log.question = i % 2 == 1;
         log.signers = i < 2 ? 0x7 : 0xf;
         sample_log_certify(&log, &seed);
-        write_seed(folder, "certificate", "certificate", i, &seed);
+        wire_seeds_write_seed(folder, "certificate", "certificate", i, &seed);
     }
 }
 
@@ -127,7 +127,7 @@ static void write_proofs(const char *folder) {
     vote_put(&b, &vote);
     struct writer seed = writer_of(buffer, sizeof buffer);
     proof_put(&seed, PROOF_VOTE, writer_slice(&a), writer_slice(&b));
-    write_seed(folder, "proof", "votes", 0, &seed);
+    wire_seeds_write_seed(folder, "proof", "votes", 0, &seed);
     a = writer_of(pair[0], sizeof pair[0]);
     b = writer_of(pair[1], sizeof pair[1]);
     header_sign(&header, &chain, secret, &a, &hash);
@@ -136,11 +136,11 @@ static void write_proofs(const char *folder) {
     for (unsigned i = 0; i < 2; i++) {
         seed = writer_of(buffer, sizeof buffer);
         proof_put(&seed, PROOF_FORK, writer_slice(&a), writer_slice(i == 0 ? &b : &a));
-        write_seed(folder, "proof", "fork", i, &seed);
+        wire_seeds_write_seed(folder, "proof", "fork", i, &seed);
     }
 }
 
-static void write_genesis(const char *folder) {
+static void wire_seeds_write_genesis(const char *folder) {
     uint8_t buffer[GENESIS_BYTES_MAX];
     struct genesis genesis;
     sample_genesis(4, &genesis);
@@ -148,7 +148,7 @@ static void write_genesis(const char *folder) {
         struct writer seed = writer_of(buffer, sizeof buffer);
         genesis.rules = i + 1;
         genesis_put(&seed, &genesis);
-        write_seed(folder, "genesis", "canonical", i, &seed);
+        wire_seeds_write_seed(folder, "genesis", "canonical", i, &seed);
     }
     struct writer seed = writer_of(buffer, sizeof buffer);
     sample_genesis(5, &genesis);
@@ -157,7 +157,7 @@ static void write_genesis(const char *folder) {
     genesis.rules = RULES_NEWEST;
     genesis.after = (struct predecessor){{{1}}, 40, {{2}}, 70000, {{3}}};
     genesis_put(&seed, &genesis);
-    write_seed(folder, "genesis", "successor", 0, &seed);
+    wire_seeds_write_seed(folder, "genesis", "successor", 0, &seed);
 }
 
 int main(int argc, char **argv) {
@@ -172,6 +172,6 @@ int main(int argc, char **argv) {
     write_frames(argv[1], &prng);
     write_certificates(argv[1]);
     write_proofs(argv[1]);
-    write_genesis(argv[1]);
+    wire_seeds_write_genesis(argv[1]);
     return EXIT_SUCCESS;
 }

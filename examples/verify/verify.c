@@ -5,7 +5,7 @@
 static char certificate[1 << 20], json[1 << 18];
 static unsigned char scratch[1 << 20], genesis[CREDIMUS_GENESIS_SIZE];
 
-static size_t load(const char *path, char *to, size_t capacity) {
+static size_t example_read_file(const char *path, char *to, size_t capacity) {
     FILE *file = fopen(path, "rb");
     size_t size = file != NULL ? fread(to, 1, capacity, file) : 0;
     if (file != NULL) (void)fclose(file);
@@ -19,9 +19,9 @@ int main(int count, char **words) {
     const char *step;
     size_t genesis_size = 0;
     if (count < 3) return CREDIMUS_MISUSE;
-    size_t certificate_size = load(words[1], certificate, sizeof certificate);
-    int reason =
-        credimus_genesis_read(json, load(words[2], json, sizeof json), genesis, sizeof genesis, &genesis_size);
+    size_t certificate_size = example_read_file(words[1], certificate, sizeof certificate);
+    int reason = credimus_genesis_read(json, example_read_file(words[2], json, sizeof json), genesis, sizeof genesis,
+                                       &genesis_size);
     if (reason != 0) return fprintf(stderr, "%s: %s\n", words[2], credimus_verify_text(reason)), CREDIMUS_MISUSE;
     int answer = credimus_judge((unsigned char *)certificate, certificate_size, genesis, genesis_size, &policy,
                                 scratch, sizeof scratch, &verdict, &step);

@@ -39,7 +39,7 @@ void free(void *memory) {
     __libc_free(memory);
 }
 
-static size_t load(const char *path, char *to, size_t capacity) {
+static size_t quiet_load(const char *path, char *to, size_t capacity) {
     FILE *file = fopen(path, "rb");
     if (file == NULL) abort();
     size_t size = fread(to, 1, capacity, file);
@@ -82,8 +82,8 @@ int main(int count, char **words) {
     unsigned char chain[32];
     size_t genesis_size = 0;
     if (count != 3) return 100;
-    size_t certificate_size = load(words[1], certificate, sizeof certificate);
-    size_t json_size = load(words[2], json, sizeof json);
+    size_t certificate_size = quiet_load(words[1], certificate, sizeof certificate);
+    size_t json_size = quiet_load(words[2], json, sizeof json);
     forbid_system_calls();
     armed = 1;
     if (credimus_genesis_read(json, json_size, genesis, sizeof genesis, &genesis_size) != 0) _exit(101);

@@ -31,7 +31,8 @@ void __wrap_second_signature_put(uint8_t *header, size_t bytes, const struct has
     complement(header + bytes - SIGNATURE_BYTES);
 }
 
-static void hash_of(const uint8_t key[KEY_BYTES], struct slice message, uint8_t ret_signature[SIGNATURE_BYTES]) {
+static void hash_signature_hash_of(const uint8_t key[KEY_BYTES], struct slice message,
+                                   uint8_t ret_signature[SIGNATURE_BYTES]) {
     struct sha256 sha;
     struct hash hash;
     sha256_begin(&sha);
@@ -44,7 +45,7 @@ static void hash_of(const uint8_t key[KEY_BYTES], struct slice message, uint8_t 
 enum status __wrap_ed25519_verify(const uint8_t key[KEY_BYTES], struct slice message,
                                   const uint8_t signature[SIGNATURE_BYTES]) {
     uint8_t right[SIGNATURE_BYTES];
-    hash_of(key, message, right);
+    hash_signature_hash_of(key, message, right);
     if (signature[0] != right[0]) complement(right);
     return memcmp(right, signature, SIGNATURE_BYTES) == 0 ? STATUS_OK : STATUS_BAD_SIGNATURE;
 }
@@ -52,7 +53,7 @@ enum status __wrap_ed25519_verify(const uint8_t key[KEY_BYTES], struct slice mes
 /* A secret ends in its public key (RFC 8032). */
 void __wrap_ed25519_sign(const uint8_t secret[SECRET_BYTES], struct slice message,
                          uint8_t ret_signature[SIGNATURE_BYTES]) {
-    hash_of(secret + ED25519_SEED_BYTES, message, ret_signature);
+    hash_signature_hash_of(secret + ED25519_SEED_BYTES, message, ret_signature);
 }
 
 /* Every certificate names the keys of all past epochs again, so good keys are remembered. */

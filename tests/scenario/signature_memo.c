@@ -13,20 +13,20 @@
 enum { SLOTS = 1 << 16 };
 
 /* What is signed or verified: `who` is a secret, or a key and a signature. */
-struct question {
+struct memo_question {
     const uint8_t *who[2];
     size_t who_bytes[2];
     struct slice message;
 };
 
-struct answer {
+struct memo_answer {
     enum status verdict;
     uint8_t signature[SIGNATURE_BYTES];
     size_t bytes;
     uint8_t question[];
 };
 
-static struct answer *verdicts[SLOTS], *signatures[SLOTS];
+static struct memo_answer *verdicts[SLOTS], *signatures[SLOTS];
 
 /* The linker's --wrap demands these names. */
 /* NOLINTBEGIN(bugprone-reserved-identifier) */
@@ -40,7 +40,7 @@ void __wrap_ed25519_sign(const uint8_t secret[SECRET_BYTES], struct slice messag
                          uint8_t ret_signature[SIGNATURE_BYTES]);
 /* NOLINTEND(bugprone-reserved-identifier) */
 
-static size_t question_bytes(const struct question *q) {
+static size_t question_bytes(const struct memo_question *q) {
     return q->who_bytes[0] + q->who_bytes[1] + q->message.bytes;
 }
 
@@ -57,12 +57,12 @@ static uint64_t mix(uint64_t sum, const uint8_t *data, size_t bytes) {
     return (sum ^ word ^ (uint64_t)bytes << 56) * odd;
 }
 
-static struct answer **slot_of(struct answer **slots, const struct question *q) {
+static struct memo_answer **memo_slot_of(struct memo_answer **slots, const struct memo_question *q) {
     uint64_t sum = mix(mix(0, q->who[0], q->who_bytes[0]), q->who[1], q->who_bytes[1]);
     return &slots[mix(sum, q->message.data, q->message.bytes) >> 32 & (SLOTS - 1)];
 }
 
-static bool answers(const struct answer *answer, const struct question *q) {
+static bool answers(const struct memo_answer *answer, const struct memo_question *q) {
     if (answer == NULL || answer->bytes != question_bytes(q)) return false;
     const uint8_t *at = answer->question;
     for (int i = 0; i < 2; at += q->who_bytes[i++]) {
@@ -72,8 +72,8 @@ static bool answers(const struct answer *answer, const struct question *q) {
 }
 
 /* The answer of the slot becomes one to this question; the caller fills it in. */
-static struct answer *remember(struct answer **slot, const struct question *q) {
-    struct answer *answer = realloc(*slot, sizeof *answer + question_bytes(q));
+static struct memo_answer *remember(struct memo_answer **slot, const struct memo_question *q) {
+    struct memo_answer *answer = realloc(*slot, sizeof *answer + question_bytes(q));
     CHECK(answer != NULL);
     answer->bytes = question_bytes(q);
     uint8_t *at = answer->question;
@@ -87,8 +87,8 @@ static struct answer *remember(struct answer **slot, const struct question *q) {
 
 enum status __wrap_ed25519_verify(const uint8_t key[KEY_BYTES], struct slice message,
                                   const uint8_t signature[SIGNATURE_BYTES]) {
-    const struct question q = {{key, signature}, {KEY_BYTES, SIGNATURE_BYTES}, message};
-    struct answer **slot = slot_of(verdicts, &q);
+    const struct memo_question q = {{key, signature}, {KEY_BYTES, SIGNATURE_BYTES}, message};
+    struct memo_answer **slot = memo_slot_of(verdicts, &q);
     if (!answers(*slot, &q)) remember(slot, &q)->verdict = __real_ed25519_verify(key, message, signature);
     return (*slot)->verdict;
 }
@@ -96,12 +96,12 @@ enum status __wrap_ed25519_verify(const uint8_t key[KEY_BYTES], struct slice mes
 /* A secret ends in its public key (RFC 8032). What was just signed will be asked about by everybody. */
 void __wrap_ed25519_sign(const uint8_t secret[SECRET_BYTES], struct slice message,
                          uint8_t ret_signature[SIGNATURE_BYTES]) {
-    const struct question q = {{secret, NULL}, {SECRET_BYTES, 0}, message};
-    struct answer **slot = slot_of(signatures, &q);
+    const struct memo_question q = {{secret, NULL}, {SECRET_BYTES, 0}, message};
+    struct memo_answer **slot = memo_slot_of(signatures, &q);
     if (!answers(*slot, &q)) __real_ed25519_sign(secret, message, remember(slot, &q)->signature);
     memcpy(ret_signature, (*slot)->signature, SIGNATURE_BYTES);
-    const struct question later = {
+    const struct memo_question later = {
         {secret + ED25519_SEED_BYTES, ret_signature}, {KEY_BYTES, SIGNATURE_BYTES}, message};
-    slot = slot_of(verdicts, &later);
+    slot = memo_slot_of(verdicts, &later);
     if (!answers(*slot, &later)) remember(slot, &later)->verdict = STATUS_OK;
 }

@@ -13,7 +13,7 @@ static inline struct net *alone(uint32_t member) {
     return net;
 }
 
-static inline struct agreement *of(struct net *net, uint32_t member) { return net->members[member].a; }
+static inline struct agreement *alone_of(struct net *net, uint32_t member) { return net->members[member].a; }
 
 /* Gives `to` the proposal of view 1 by its leader: whatever `to` holds of lane 0. */
 static inline struct hash propose_first(struct net *net, uint32_t to) {
@@ -30,7 +30,7 @@ static inline void nullify_views(struct net *net, uint32_t to, uint64_t from, ui
 }
 
 static inline void run_to_deadline(struct net *net, uint32_t member) {
-    net->now_us = agreement_deadline_us(of(net, member));
+    net->now_us = agreement_deadline_us(alone_of(net, member));
     net_tick(net, member);
 }
 

@@ -11,13 +11,13 @@ static void *checked_alloc(size_t count, size_t bytes) {
     return memory;
 }
 
-static struct net_bytes copy(struct slice slice) {
+static struct net_bytes net_copy(struct slice slice) {
     struct net_bytes bytes = {checked_alloc(1, slice.bytes + 1), slice.bytes};
     if (slice.bytes > 0) memcpy(bytes.data, slice.data, slice.bytes);
     return bytes;
 }
 
-static struct slice of(struct net_bytes bytes) { return slice_of(bytes.data, bytes.bytes); }
+static struct slice net_of(struct net_bytes bytes) { return slice_of(bytes.data, bytes.bytes); }
 
 /* ISO C before C23 wants the cast to a pointer to const arrays. */
 static const uint8_t (*keys_of(const struct net *net))[KEY_BYTES] { return (const uint8_t(*)[KEY_BYTES])net->keys; }
@@ -63,7 +63,7 @@ void net_free(struct net *net) {
 
 /* --- the host --- */
 
-static void persist_vote(void *context, const struct vote *vote) {
+static void net_persist_vote(void *context, const struct vote *vote) {
     struct net_member *m = context;
     for (uint32_t i = 0; i < m->disk->votes_count; i++) {
         const struct vote *old = &m->disk->votes[i];
@@ -85,13 +85,13 @@ static void persist_certificate(void *context, uint64_t view, enum vote_kind kin
     assert_int_equal(c.kind, kind);
     assert_int_equal(vote_certificate_verify(&c, &m->net->chain, &keyring, THRESHOLD_DEFAULT), STATUS_OK);
     assert_true(m->disk->certificates_count < NET_KEPT);
-    m->disk->certificates[m->disk->certificates_count++] = copy(certificate);
+    m->disk->certificates[m->disk->certificates_count++] = net_copy(certificate);
 }
 
 static void persist_block(void *context, const struct agreement_block *block) {
     struct net_member *m = context;
     assert_true(m->disk->blocks_count < NET_KEPT);
-    m->disk->blocks[m->disk->blocks_count++] = copy(block->bytes);
+    m->disk->blocks[m->disk->blocks_count++] = net_copy(block->bytes);
 }
 
 static bool is_persisted(const struct net_member *m, const struct vote *vote) {
@@ -110,7 +110,8 @@ static void enqueue(struct net *net, uint32_t from, uint32_t to, struct slice by
         assert_non_null(net->queue);
     }
     uint64_t delay = net->delay_min_us + prng_below(&net->prng, net->delay_max_us - net->delay_min_us + 1);
-    net->queue[net->queue_count++] = (struct net_message){net->now_us + delay, net->order++, from, to, copy(bytes)};
+    net->queue[net->queue_count++] =
+        (struct net_message){net->now_us + delay, net->order++, from, to, net_copy(bytes)};
 }
 
 static void transmit(struct net *net, uint32_t from, uint32_t to, struct slice bytes) {
@@ -138,7 +139,7 @@ static void broadcast(void *context, struct slice frame) {
     for (uint32_t to = 0; to < m->net->n; to++) transmit(m->net, m->number, to, frame);
 }
 
-static void send_one(void *context, uint32_t to, struct slice bytes) {
+static void net_send_one(void *context, uint32_t to, struct slice bytes) {
     struct net_member *m = context;
     struct frame frame;
     assert_true(to < m->net->n && to != m->number);
@@ -149,7 +150,7 @@ static void send_one(void *context, uint32_t to, struct slice bytes) {
 }
 
 /* The cut after a block, which must be held with all its ancestors: that is the agreement's promise. */
-static void cut_at(struct net_member *m, const struct hash *hash, uint64_t ret_cut[NET_MAX]) {
+static void net_cut_at(struct net_member *m, const struct hash *hash, uint64_t ret_cut[NET_MAX]) {
     const struct agreement_block *chain[NET_KEPT];
     uint32_t length = 0;
     while (!hash_equal(hash, agreement_final_hash(m->a))) {
@@ -167,7 +168,7 @@ static void cut_at(struct net_member *m, const struct hash *hash, uint64_t ret_c
     }
 }
 
-static struct tip tip_of(uint32_t lane, uint64_t seq) {
+static struct tip net_tip_of(uint32_t lane, uint64_t seq) {
     struct tip tip = {.member = lane, .seq = seq};
     memset(tip.hash.bytes, (int)(seq % 255 + 1), HASH_BYTES);
     return tip;
@@ -177,17 +178,17 @@ static void build(void *context, const struct hash *parent, struct block *block)
     struct net_member *m = context;
     uint64_t cut[NET_MAX];
     m->builds++;
-    cut_at(m, parent, cut);
+    net_cut_at(m, parent, cut);
     for (uint32_t lane = 0; lane < m->net->n; lane++) {
-        if (m->held[lane] > cut[lane]) block->entries[block->entries_count++] = tip_of(lane, m->held[lane]);
+        if (m->held[lane] > cut[lane]) block->entries[block->entries_count++] = net_tip_of(lane, m->held[lane]);
     }
 }
 
-static enum status check(void *context, const struct block *block) {
+static enum status net_check(void *context, const struct block *block) {
     struct net_member *m = context;
     uint64_t cut[NET_MAX];
     m->checks++;
-    cut_at(m, &block->parent, cut);
+    net_cut_at(m, &block->parent, cut);
     if (block->proofs_count > 0) return STATUS_BAD_PROOF;
     for (uint32_t i = 0; i < block->entries_count; i++) {
         const struct tip *entry = &block->entries[i];
@@ -202,7 +203,7 @@ static enum status check(void *context, const struct block *block) {
 static bool net_holds(void *context, const struct hash *block) {
     struct net_member *m = context;
     uint64_t cut[NET_MAX];
-    cut_at(m, block, cut);
+    net_cut_at(m, block, cut);
     for (uint32_t lane = 0; lane < m->net->n; lane++)
         if (cut[lane] > m->held[lane] && cut[lane] > m->final_cut[lane]) return false;
     return true;
@@ -210,7 +211,7 @@ static bool net_holds(void *context, const struct hash *block) {
 
 static void net_fetch(void *context, const struct hash *block) {
     struct net_member *m = context;
-    cut_at(m, block, m->missed);
+    net_cut_at(m, block, m->missed);
 }
 
 static void finalized(void *context, const struct agreement_block *block, struct slice finalization) {
@@ -226,8 +227,8 @@ static void finalized(void *context, const struct agreement_block *block, struct
     if (hash_is_zero(&net->final[block->height])) net->final[block->height] = hash;
     assert_true(hash_equal(&net->final[block->height], &hash));
     m->disk->height = block->height;
-    m->disk->finals[block->height] = copy(block->bytes);
-    if (finalization.bytes > 0) m->disk->finalizations[block->height] = copy(finalization);
+    m->disk->finals[block->height] = net_copy(block->bytes);
+    if (finalization.bytes > 0) m->disk->finalizations[block->height] = net_copy(finalization);
     m->disk->final[block->height] = *block;
     for (uint32_t i = 0; i < read.entries_count; i++) m->final_cut[read.entries[i].member] = read.entries[i].seq;
 }
@@ -251,21 +252,22 @@ static void net_trace(void *context, const struct agreement_trace *trace) {
 
 /* --- members --- */
 
-static void restore(struct net_member *m) {
+static void net_restore(struct net_member *m) {
     struct net_disk *disk = m->disk;
     if (disk->height > 0) {
         const struct agreement_block *last = &disk->final[disk->height];
-        agreement_restore_final(m->a, last->view, last->height, &last->hash, of(disk->finalizations[disk->height]));
+        agreement_restore_final(m->a, last->view, last->height, &last->hash,
+                                net_of(disk->finalizations[disk->height]));
     }
     for (uint32_t i = 0; i < disk->blocks_count; i++)
-        assert_int_equal(agreement_restore_block(m->a, of(disk->blocks[i])), STATUS_OK);
+        assert_int_equal(agreement_restore_block(m->a, net_of(disk->blocks[i])), STATUS_OK);
     for (uint32_t i = 0; i < disk->certificates_count; i++)
-        assert_int_equal(agreement_restore_certificate(m->a, of(disk->certificates[i])), STATUS_OK);
+        assert_int_equal(agreement_restore_certificate(m->a, net_of(disk->certificates[i])), STATUS_OK);
     for (uint32_t i = 0; i < disk->votes_count; i++)
         assert_int_equal(agreement_restore_vote(m->a, &disk->votes[i]), STATUS_OK);
 }
 
-static void start(struct net *net, uint32_t number, bool muted) {
+static void net_start_member(struct net *net, uint32_t number, bool muted) {
     struct net_member *m = &net->members[number];
     assert_null(m->a);
     size_t bytes = agreement_bytes(net->n);
@@ -279,20 +281,20 @@ static void start(struct net *net, uint32_t number, bool muted) {
                                       .keyring = {.keys = keys_of(net), .members = net->n},
                                       .delta_us = DELTA};
     struct agreement_host host = {.context = m,
-                                  .persist_vote = persist_vote,
+                                  .persist_vote = net_persist_vote,
                                   .persist_certificate = persist_certificate,
                                   .persist_block = persist_block,
                                   .broadcast = broadcast,
-                                  .send = send_one,
+                                  .send = net_send_one,
                                   .build = build,
-                                  .check = check,
+                                  .check = net_check,
                                   .holds = net_holds,
                                   .fetch = net_fetch,
                                   .trace = net_trace,
                                   .finalized = finalized,
                                   .misbehaved = misbehaved};
     m->a = agreement_init(m->memory, bytes, &config, &host);
-    restore(m);
+    net_restore(m);
     agreement_start(m->a, net->now_us, muted);
     for (uint32_t peer = 0; peer < net->n; peer++) {
         if (peer == number || net->members[peer].a == NULL) continue;
@@ -301,8 +303,8 @@ static void start(struct net *net, uint32_t number, bool muted) {
     if (!muted) net_work(net, number);
 }
 
-void net_start(struct net *net, uint32_t member) { start(net, member, false); }
-void net_start_muted(struct net *net, uint32_t member) { start(net, member, true); }
+void net_start(struct net *net, uint32_t member) { net_start_member(net, member, false); }
+void net_start_muted(struct net *net, uint32_t member) { net_start_member(net, member, true); }
 
 void net_start_all(struct net *net) {
     for (uint32_t i = 0; i < net->n; i++) net_start(net, i);
@@ -336,7 +338,7 @@ void net_work(struct net *net, uint32_t member) {
         hash = &block->parent;
     }
     uint64_t cut[NET_MAX];
-    cut_at(m, head != NULL ? &head->hash : agreement_final_hash(m->a), cut);
+    net_cut_at(m, head != NULL ? &head->hash : agreement_final_hash(m->a), cut);
     bool work = false;
     for (uint32_t lane = 0; lane < net->n; lane++) work = work || m->held[lane] > cut[lane];
     agreement_set_work(m->a, net->now_us, work);
@@ -368,19 +370,19 @@ static void give_range(struct net *net, struct net_member *m, const struct net_m
     struct slice blocks[RANGE_BLOCKS_MAX];
     uint32_t count = 0, usable = 0;
     for (uint64_t h = m->disk->height + 1; h <= from->disk->height && count < RANGE_BLOCKS_MAX; h++) {
-        blocks[count++] = of(from->disk->finals[h]);
+        blocks[count++] = net_of(from->disk->finals[h]);
         if (from->disk->finalizations[h].bytes > 0) usable = count;
     }
     if (usable == 0 || m->a == NULL || net->down[from->number][m->number]) return;
-    struct slice finalization = of(from->disk->finalizations[m->disk->height + usable]);
+    struct slice finalization = net_of(from->disk->finalizations[m->disk->height + usable]);
     assert_int_equal(agreement_on_range(m->a, net->now_us, blocks, usable, finalization), STATUS_OK);
 }
 
-static void deliver(struct net *net, const struct net_message *message) {
+static void net_deliver(struct net *net, const struct net_message *message) {
     struct net_member *m = &net->members[message->to];
     struct frame f;
     if (m->a == NULL) return;
-    assert_int_equal(frame_read(of(message->frame), &f), STATUS_OK);
+    assert_int_equal(frame_read(net_of(message->frame), &f), STATUS_OK);
     enum status status = STATUS_OK;
     if (f.type == FRAME_PROPOSAL) status = agreement_on_proposal(m->a, net->now_us, message->from, &f);
     if (f.type == FRAME_VOTE) status = agreement_on_vote(m->a, net->now_us, message->from, &f.vote);
@@ -455,7 +457,7 @@ static void run_step(struct net *net, uint64_t end_us) {
     if (message != UINT32_MAX && net->queue[message].at_us <= net->now_us) {
         struct net_message taken = net->queue[message];
         net->queue[message] = net->queue[--net->queue_count];
-        deliver(net, &taken);
+        net_deliver(net, &taken);
         free(taken.frame.data);
     }
     if (net->heartbeats && net->heartbeat_at_us <= net->now_us) heartbeats(net);
@@ -525,7 +527,7 @@ static struct slice put_block(const struct net *net, const struct block *block, 
 struct slice net_block(const struct net *net, uint64_t view, uint64_t height, const struct hash *parent,
                        uint32_t lane, uint64_t seq, struct hash *ret_hash) {
     struct block block = {.view = view, .height = height, .parent = *parent};
-    if (seq > 0) block.entries[block.entries_count++] = tip_of(lane, seq);
+    if (seq > 0) block.entries[block.entries_count++] = net_tip_of(lane, seq);
     return put_block(net, &block, ret_hash);
 }
 

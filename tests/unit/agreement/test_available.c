@@ -11,13 +11,13 @@ static void notarized_block_is_missing_then_finalized_only_with_it_and_its_batch
     struct hash hash;
     struct slice block = net_block(net, 1, 1, &net->chain, 3, 1, &hash);
     available_notarize(net, 1, &hash);
-    assert_int_equal(agreement_on_block(of(net, 0), net->now_us, block), STATUS_OK);
+    assert_int_equal(agreement_on_block(alone_of(net, 0), net->now_us, block), STATUS_OK);
     assert_int_equal(net->members[0].missed[3], 1);
     assert_int_equal(net_voted(net, 0, 1, VOTE_FINALIZE), 0);
-    assert_int_equal(agreement_view(of(net, 0)), 1);
+    assert_int_equal(agreement_view(alone_of(net, 0)), 1);
     net_hold(net, 0, 3);
     assert_int_equal(net_voted(net, 0, 1, VOTE_FINALIZE), 1);
-    assert_int_equal(agreement_view(of(net, 0)), 2);
+    assert_int_equal(agreement_view(alone_of(net, 0)), 2);
     net_free(net);
 }
 
@@ -39,13 +39,13 @@ static void lost_blocks_are_pending_then_the_one_between_them_gets_its_turn(void
     available_notarize(net, 2, &hash);
     available_notarize(net, 3, &(struct hash){{3}});
     run_to_deadline(net, 0);
-    assert_int_equal(agreement_on_block(of(net, 0), net->now_us, block), STATUS_OK);
-    assert_int_equal(agreement_view(of(net, 0)), 3);
+    assert_int_equal(agreement_on_block(alone_of(net, 0), net->now_us, block), STATUS_OK);
+    assert_int_equal(agreement_view(alone_of(net, 0)), 3);
     net_free(net);
 }
 
 static bool available_is_reserved(struct net *net, uint64_t view, enum vote_kind kind) {
-    return agreement_is_reserved(of(net, 0), &(struct vote){.view = view, .kind = kind});
+    return agreement_is_reserved(alone_of(net, 0), &(struct vote){.view = view, .kind = kind});
 }
 
 static void finalize_vote_reserves_one_view_then_a_restart_abstains_in_that_one(void **state) {

@@ -89,7 +89,7 @@ static void vote_is_malformed_in_what_it_names_then_refused(void **state) {
     forged.member = 3;
     assert_int_equal(net_give_vote(net, 0, &forged), STATUS_BAD_SIGNATURE);
     forged.member = 4;
-    assert_int_equal(agreement_on_vote(of(net, 0), net->now_us, 3, &forged), STATUS_UNKNOWN_MEMBER);
+    assert_int_equal(agreement_on_vote(alone_of(net, 0), net->now_us, 3, &forged), STATUS_UNKNOWN_MEMBER);
     forged.member = 2;
     forged.epoch = 1;
     assert_int_equal(net_give_vote(net, 0, &forged), STATUS_WRONG_EPOCH);
@@ -141,7 +141,7 @@ static void restarted_after_a_finalize_vote_then_no_nullify_vote(void **state) {
     free(net->members[0].disk->certificates[0].data);
     net->members[0].disk->certificates_count = 0; /* it stands in view 1 again */
     net_start(net, 0);
-    assert_int_equal(agreement_view(of(net, 0)), 1);
+    assert_int_equal(agreement_view(alone_of(net, 0)), 1);
     net_run(net, 10 * SECOND);
     assert_int_equal(net_voted(net, 0, 1, VOTE_NULLIFY), 0);
     net_free(net);
@@ -190,7 +190,7 @@ static void bare_quorum_nullified_and_all_of_it_restarts_then_own_votes_count_ag
     for (size_t i = 0; i < 3; i++) net_start(net, up[i]);
     net_run(net, 2 * SECOND);
     for (size_t i = 0; i < 3; i++) {
-        assert_true(agreement_view(of(net, up[i])) >= 2);
+        assert_true(agreement_view(alone_of(net, up[i])) >= 2);
         assert_int_equal(net_voted(net, up[i], 1, VOTE_NULLIFY), 1);
         assert_int_equal(net_height(net, up[i]), 1);
     }
@@ -210,8 +210,8 @@ static void restored_vote_is_beyond_the_window_then_nothing_up_to_it_is_signed(v
     struct hash hash;
     struct slice block = net_block(net, far - 1, 1, &net->chain, 0, 1, &hash);
     struct slice finalization = net_certificate(net, 1, 3, far - 1, VOTE_FINALIZE, &hash);
-    assert_int_equal(agreement_on_range(of(net, 0), net->now_us, &block, 1, finalization), STATUS_OK);
-    assert_int_equal(agreement_view(of(net, 0)), far);
+    assert_int_equal(agreement_on_range(alone_of(net, 0), net->now_us, &block, 1, finalization), STATUS_OK);
+    assert_int_equal(agreement_view(alone_of(net, 0)), far);
     net_hold(net, 0, 0);
     net_run(net, SECOND);
     assert_int_equal(net_voted(net, 0, far, VOTE_FINALIZE) + net_voted(net, 0, far, VOTE_NOTARIZE), 0);
@@ -226,8 +226,8 @@ static void restored_vote_of_another_member_or_forged_then_corrupt(void **state)
     struct net *net = alone(0);
     struct vote other = net_vote(net, 1, 1, VOTE_NULLIFY, NULL), forged = net_vote(net, 0, 1, VOTE_NULLIFY, NULL);
     forged.view = 2;
-    assert_int_equal(agreement_restore_vote(of(net, 0), &other), STATUS_CORRUPT);
-    assert_int_equal(agreement_restore_vote(of(net, 0), &forged), STATUS_BAD_SIGNATURE);
+    assert_int_equal(agreement_restore_vote(alone_of(net, 0), &other), STATUS_CORRUPT);
+    assert_int_equal(agreement_restore_vote(alone_of(net, 0), &forged), STATUS_BAD_SIGNATURE);
     net_free(net);
 }
 
@@ -251,7 +251,7 @@ static void muted_then_nothing_is_signed_until_unmuted_and_nothing_below_its_vie
     propose_first(net, 0);
     net_run(net, 2 * SECOND);
     assert_int_equal(net->members[0].disk->votes_count, 0);
-    agreement_unmute(of(net, 0), net->now_us, 2);
+    agreement_unmute(alone_of(net, 0), net->now_us, 2);
     net_run(net, 2 * SECOND);
     assert_int_equal(net->members[0].disk->votes_count, 0);
     nullify_views(net, 0, 1, 1);
@@ -266,7 +266,7 @@ static void muted_past_its_timer_then_the_timer_runs_again_when_unmuted(void **s
     net_start_muted(net, 0);
     net_hold(net, 0, 0);
     net_run(net, 2 * SECOND);
-    agreement_unmute(of(net, 0), net->now_us, 1);
+    agreement_unmute(alone_of(net, 0), net->now_us, 1);
     net_run(net, 4 * DELTA);
     assert_int_equal(net_voted(net, 0, 1, VOTE_NULLIFY), 1);
     net_free(net);
@@ -304,12 +304,12 @@ static void unvoted_proposal_of_a_view_left_behind_then_forgotten_unless_named(v
     struct slice block = net_block(net, 1, 1, &net->chain, 3, 1, &missing);
     assert_int_equal(net_give_proposal(net, 0, block, none, NULL, 0), STATUS_OK);
     nullify_views(net, 0, 1, 1);
-    assert_null(agreement_block_of(of(net, 0), &missing));
+    assert_null(agreement_block_of(alone_of(net, 0), &missing));
     block = net_block(net, 2, 1, &net->chain, 3, 1, &held);
     assert_int_equal(net_give_proposal(net, 0, block, none, NULL, 0), STATUS_OK);
     assert_int_equal(net_give_certificate(net, 0, net_certificate(net, 1, 3, 2, VOTE_NOTARIZE, &held)), STATUS_OK);
     nullify_views(net, 0, 2, 2);
-    assert_non_null(agreement_block_of(of(net, 0), &held));
+    assert_non_null(agreement_block_of(alone_of(net, 0), &held));
     net_hold(net, 0, 3);
     assert_int_equal(net->members[0].disk->blocks_count, 1); /* wanted after a restart */
     net_free(net);
@@ -318,7 +318,7 @@ static void unvoted_proposal_of_a_view_left_behind_then_forgotten_unless_named(v
 static void views_at_the_end_of_numbers_are_asked_for_then_answered_at_once(void **state) {
     (void)state;
     struct net *net = alone(0);
-    struct agreement *a = of(net, 0);
+    struct agreement *a = alone_of(net, 0);
     assert_int_equal(agreement_on_fetch_views(a, 1, UINT64_MAX - 3, UINT64_MAX), STATUS_OK);
     assert_int_equal(agreement_on_fetch_views(a, 1, 0, UINT64_MAX), STATUS_BAD_VALUE);
     assert_int_equal(agreement_on_fetch_views(a, 1, 2, 1), STATUS_BAD_VALUE);
@@ -337,10 +337,10 @@ static void blocks_certificates_and_votes_are_garbage_then_statuses(void **state
         for (size_t i = 0; i < sizeof garbage; i++) garbage[i] = (uint8_t)prng_next(&net->prng);
         struct slice bytes = slice_of(garbage, 1 + prng_below(&net->prng, sizeof garbage));
         frame.proposal.block = bytes;
-        assert_int_not_equal(agreement_on_block(of(net, 0), net->now_us, bytes), STATUS_OK);
-        assert_int_not_equal(agreement_on_certificate(of(net, 0), net->now_us, 1, bytes), STATUS_OK);
-        assert_int_not_equal(agreement_on_proposal(of(net, 0), net->now_us, 1, &frame), STATUS_OK);
-        assert_int_not_equal(agreement_on_range(of(net, 0), net->now_us, &bytes, 1, bytes), STATUS_OK);
+        assert_int_not_equal(agreement_on_block(alone_of(net, 0), net->now_us, bytes), STATUS_OK);
+        assert_int_not_equal(agreement_on_certificate(alone_of(net, 0), net->now_us, 1, bytes), STATUS_OK);
+        assert_int_not_equal(agreement_on_proposal(alone_of(net, 0), net->now_us, 1, &frame), STATUS_OK);
+        assert_int_not_equal(agreement_on_range(alone_of(net, 0), net->now_us, &bytes, 1, bytes), STATUS_OK);
     }
     net_free(net);
 }
@@ -391,7 +391,7 @@ static void vote_comes_again_without_a_certificate_then_its_sender_gets_the_own_
     struct vote stuck = net_vote(net, 2, 1, VOTE_NULLIFY, NULL);
     net_hold(net, 0, 0);
     run_to_deadline(net, 0);
-    agreement_set_work(of(net, 0), net->now_us, false); /* by itself it would say nothing any more */
+    agreement_set_work(alone_of(net, 0), net->now_us, false); /* by itself it would say nothing any more */
     assert_int_equal(net_give_vote(net, 0, &stuck), STATUS_OK);
     assert_int_equal(net_give_vote(net, 0, &stuck), STATUS_DUPLICATE);
     assert_int_equal(net->sent_to[2][FRAME_VOTE], 1);
@@ -417,16 +417,16 @@ static void heartbeat_of_one_behind_then_it_gets_the_newest_certificate(void **s
     (void)state;
     struct net *net = alone(0);
     nullify_views(net, 0, 1, 3);
-    agreement_on_heartbeat(of(net, 0), net->now_us, 3, 2, 0);
+    agreement_on_heartbeat(alone_of(net, 0), net->now_us, 3, 2, 0);
     assert_int_equal(net->sent_to[3][FRAME_CERTIFICATE],
                      1); /* told as the leader of view 3; what it lacks is on its way */
     net->now_us += DELTA;
-    agreement_on_heartbeat(of(net, 0), net->now_us, 3, 4, 0);
+    agreement_on_heartbeat(alone_of(net, 0), net->now_us, 3, 4, 0);
     assert_int_equal(net->sent_to[3][FRAME_CERTIFICATE], 1);
-    agreement_on_heartbeat(of(net, 0), net->now_us, 3, 2, 0);
+    agreement_on_heartbeat(alone_of(net, 0), net->now_us, 3, 2, 0);
     assert_int_equal(net->sent_to[3][FRAME_CERTIFICATE], 2);
-    agreement_on_heartbeat(of(net, 0), net->now_us, 0, 1, 0); /* nobody is sent to itself */
-    agreement_on_heartbeat(of(net, 0), net->now_us, 9, 1, 0);
+    agreement_on_heartbeat(alone_of(net, 0), net->now_us, 0, 1, 0); /* nobody is sent to itself */
+    agreement_on_heartbeat(alone_of(net, 0), net->now_us, 9, 1, 0);
     assert_int_equal(net->sent_to[0][FRAME_CERTIFICATE], 0);
     net_free(net);
 }
@@ -437,12 +437,12 @@ static void heartbeat_of_one_that_lacks_a_finalization_then_it_gets_it(void **st
     net_hold(net, 0, 0);
     struct hash first = propose_first(net, 0);
     assert_int_equal(net_give_certificate(net, 0, net_certificate(net, 1, 3, 1, VOTE_FINALIZE, &first)), STATUS_OK);
-    agreement_on_heartbeat(of(net, 0), net->now_us, 3, 2, 0);
+    agreement_on_heartbeat(alone_of(net, 0), net->now_us, 3, 2, 0);
     assert_int_equal(net->sent_to[3][FRAME_CERTIFICATE], 0); /* on its way */
     net->now_us += DELTA;
-    agreement_on_heartbeat(of(net, 0), net->now_us, 3, 2, 1);
+    agreement_on_heartbeat(alone_of(net, 0), net->now_us, 3, 2, 1);
     assert_int_equal(net->sent_to[3][FRAME_CERTIFICATE], 0);
-    agreement_on_heartbeat(of(net, 0), net->now_us, 3, 2, 0);
+    agreement_on_heartbeat(alone_of(net, 0), net->now_us, 3, 2, 0);
     assert_int_equal(net->sent_to[3][FRAME_CERTIFICATE], 1);
     net_free(net);
 }

@@ -6,7 +6,7 @@
 #include "net.h"
 
 /* What a member that lies about its votes says: anything it likes, to one or to all. */
-static void lie(struct net *net, uint32_t liar) {
+static void random_lie(struct net *net, uint32_t liar) {
     static const struct slice none;
     uint32_t to = (uint32_t)prng_below(&net->prng, net->n);
     if (to == liar || net->members[to].a == NULL) return;
@@ -48,11 +48,11 @@ static void storm(struct net *net, bool with_liar) {
             net_run(net, prng_below(&net->prng, 300) * MS);
             net_start(net, a);
         }
-        for (uint32_t i = 0; with_liar && i < 4; i++) lie(net, liar);
+        for (uint32_t i = 0; with_liar && i < 4; i++) random_lie(net, liar);
     }
 }
 
-static void calm(struct net *net) {
+static void random_calm(struct net *net) {
     net->drop_permille = net->duplicate_permille = 0;
     net->delay_max_us = 20 * MS;
     for (uint32_t a = 0; a < net->n; a++) {
@@ -60,7 +60,7 @@ static void calm(struct net *net) {
     }
 }
 
-static uint64_t highest(const struct net *net) {
+static uint64_t random_highest(const struct net *net) {
     uint64_t height = 0;
     for (uint32_t m = 0; m < net->n; m++) height = net_height(net, m) > height ? net_height(net, m) : height;
     return height;
@@ -72,13 +72,13 @@ static void one_run(uint64_t seed, bool with_liar) {
     net->heartbeats = true;
     print_message("seed %llu%s\n", (unsigned long long)seed, with_liar ? ", one liar" : "");
     storm(net, with_liar);
-    calm(net);
-    uint64_t before = highest(net);
+    random_calm(net);
+    uint64_t before = random_highest(net);
     net_produce(net, 1);
     assert_true(net_run_to_height(net, before + 1, 200 * SECOND));
     net_run(net, 30 * SECOND);
     for (uint32_t m = 0; m < net->n; m++) {
-        if (net->members[m].a != NULL) assert_int_equal(net_height(net, m), highest(net));
+        if (net->members[m].a != NULL) assert_int_equal(net_height(net, m), random_highest(net));
         if (!with_liar) assert_int_equal(net->misbehaved[m], 0);
     }
     net_free(net);

@@ -6,10 +6,10 @@
 static void nothing_pending_then_no_timer_and_no_frame(void **state) {
     (void)state;
     struct net *net = alone(0);
-    assert_true(agreement_deadline_us(of(net, 0)) == UINT64_MAX);
+    assert_true(agreement_deadline_us(alone_of(net, 0)) == UINT64_MAX);
     net_run(net, 60 * SECOND);
     assert_int_equal(net_sent(net), 0);
-    assert_int_equal(agreement_view(of(net, 0)), 1);
+    assert_int_equal(agreement_view(alone_of(net, 0)), 1);
     net_free(net);
 }
 
@@ -17,9 +17,9 @@ static void work_comes_and_goes_then_so_does_the_timer(void **state) {
     (void)state;
     struct net *net = alone(0);
     net_hold(net, 0, 0);
-    assert_int_equal(agreement_deadline_us(of(net, 0)), net->now_us + 3 * DELTA);
-    agreement_set_work(of(net, 0), net->now_us, false);
-    assert_true(agreement_deadline_us(of(net, 0)) == UINT64_MAX);
+    assert_int_equal(agreement_deadline_us(alone_of(net, 0)), net->now_us + 3 * DELTA);
+    agreement_set_work(alone_of(net, 0), net->now_us, false);
+    assert_true(agreement_deadline_us(alone_of(net, 0)) == UINT64_MAX);
     net_free(net);
 }
 
@@ -27,7 +27,7 @@ static void proposal_arrives_then_the_timer_is_armed(void **state) {
     (void)state;
     struct net *net = alone(0);
     propose_first(net, 0);
-    assert_int_equal(agreement_deadline_us(of(net, 0)), net->now_us + 3 * DELTA);
+    assert_int_equal(agreement_deadline_us(alone_of(net, 0)), net->now_us + 3 * DELTA);
     net_free(net);
 }
 
@@ -35,10 +35,10 @@ static void certificate_far_ahead_then_its_next_view_is_entered(void **state) {
     (void)state;
     struct net *net = alone(0);
     nullify_views(net, 0, 100, 100);
-    assert_int_equal(agreement_view(of(net, 0)), 101);
+    assert_int_equal(agreement_view(alone_of(net, 0)), 101);
     /* Older ones are kept and do not move it back. */
     nullify_views(net, 0, 40, 40);
-    assert_int_equal(agreement_view(of(net, 0)), 101);
+    assert_int_equal(agreement_view(alone_of(net, 0)), 101);
     net_free(net);
 }
 
@@ -58,7 +58,7 @@ static void certificate_beyond_the_window_then_refused(void **state) {
 
 /* When the current view would be nullified from now, with nothing else happening. */
 static uint64_t time_to_nullify(struct net *net, uint32_t member) {
-    uint64_t start_us = net->now_us, view = agreement_view(of(net, member));
+    uint64_t start_us = net->now_us, view = agreement_view(alone_of(net, member));
     while (net_voted(net, member, view, VOTE_NULLIFY) == 0) run_to_deadline(net, member);
     return net->now_us - start_us;
 }
@@ -125,7 +125,7 @@ static void notarization_comes_after_the_timer_then_the_next_one_is_twice_as_lon
     assert_int_equal(time_to_nullify(net, 0), 3 * DELTA);
     net_hold(net, 0, 1);
     assert_int_equal(net_give_certificate(net, 0, net_certificate(net, 1, 3, 1, VOTE_NOTARIZE, &hash)), STATUS_OK);
-    assert_int_equal(agreement_view(of(net, 0)), 2);
+    assert_int_equal(agreement_view(alone_of(net, 0)), 2);
     assert_int_equal(time_to_nullify(net, 0), 6 * DELTA);
     net_free(net);
 }
@@ -175,14 +175,14 @@ static void leader_has_work_then_it_proposes_at_once(void **state) {
 static void leader_cannot_build_then_it_is_asked_once_and_again_when_something_changes(void **state) {
     (void)state;
     struct net *net = alone(1);
-    agreement_set_work(of(net, 1), net->now_us, true);
+    agreement_set_work(alone_of(net, 1), net->now_us, true);
     assert_int_equal(net->members[1].builds, 1);
     struct vote vote = net_vote(net, 2, 1, VOTE_NULLIFY, NULL);
     assert_int_equal(net_give_vote(net, 1, &vote), STATUS_OK);
     assert_int_equal(net->members[1].builds, 1);
     assert_int_equal(net->sent[FRAME_PROPOSAL], 0);
     net->members[1].held[0] = 1;
-    agreement_payload_changed(of(net, 1), net->now_us);
+    agreement_payload_changed(alone_of(net, 1), net->now_us);
     assert_int_equal(net->sent[FRAME_PROPOSAL], 1);
     net_free(net);
 }
@@ -237,8 +237,8 @@ static void leader_lacks_the_notarized_block_then_it_asks_and_proposes_when_it_c
     assert_int_equal(net->sent[FRAME_FETCH_BLOCK], 1);
     assert_int_equal(net->sent[FRAME_PROPOSAL], 0);
     /* What nobody asked for takes no place. */
-    assert_int_equal(agreement_on_block(of(net, 2), net->now_us, junk), STATUS_STALE);
-    assert_int_equal(agreement_on_block(of(net, 2), net->now_us, block), STATUS_OK);
+    assert_int_equal(agreement_on_block(alone_of(net, 2), net->now_us, junk), STATUS_STALE);
+    assert_int_equal(agreement_on_block(alone_of(net, 2), net->now_us, block), STATUS_OK);
     assert_int_equal(net->sent[FRAME_PROPOSAL], 1);
     net_free(net);
 }
@@ -256,11 +256,11 @@ static void ancestor_is_of_a_view_never_heard_of_then_it_can_be_fetched(void **s
     struct slice a = net_block(net, 5, 1, &net->chain, 0, 1, &first);
     struct slice b = net_block(net, 6, 2, &first, 0, 2, &second);
     struct slice c = net_block(net, 7, 3, &second, 0, 3, &third);
-    assert_int_equal(agreement_on_block(of(net, 0), net->now_us, c), STATUS_OK);
-    assert_int_equal(agreement_on_block(of(net, 0), net->now_us, b), STATUS_OK);
+    assert_int_equal(agreement_on_block(alone_of(net, 0), net->now_us, c), STATUS_OK);
+    assert_int_equal(agreement_on_block(alone_of(net, 0), net->now_us, b), STATUS_OK);
     assert_int_equal(net->sent[FRAME_PROPOSAL], 0);
-    assert_int_equal(agreement_on_block(of(net, 0), net->now_us, a), STATUS_OK);
-    assert_int_equal(agreement_view(of(net, 0)), 8); /* it leads there */
+    assert_int_equal(agreement_on_block(alone_of(net, 0), net->now_us, a), STATUS_OK);
+    assert_int_equal(agreement_view(alone_of(net, 0)), 8); /* it leads there */
     assert_int_equal(net->sent[FRAME_PROPOSAL], 1);
     assert_int_equal(net->sent[FRAME_FETCH_BLOCK], 3);
     net_free(net);
@@ -286,10 +286,10 @@ static void block_stays_unfinalized_then_the_leader_helps_with_an_empty_one_afte
     struct hash first = propose_first(net, 2);
     struct vote vote = net_vote(net, 0, 1, VOTE_NOTARIZE, &first);
     assert_int_equal(net_give_vote(net, 2, &vote), STATUS_OK);
-    assert_int_equal(agreement_view(of(net, 2)), 2);
+    assert_int_equal(agreement_view(alone_of(net, 2)), 2);
     net_work(net, 2);
     assert_int_equal(net->sent[FRAME_PROPOSAL], 0);
-    assert_int_equal(agreement_deadline_us(of(net, 2)), net->now_us + DELTA);
+    assert_int_equal(agreement_deadline_us(alone_of(net, 2)), net->now_us + DELTA);
     run_to_deadline(net, 2);
     assert_int_equal(net->sent[FRAME_PROPOSAL], 1);
     net_free(net);
@@ -313,7 +313,7 @@ static void block_becomes_final_by_itself_then_no_empty_one_and_silence(void **s
 static void leader_nullified_its_own_view_then_it_proposes_nothing_in_it(void **state) {
     (void)state;
     struct net *net = alone(1);
-    agreement_set_work(of(net, 1), net->now_us, true);
+    agreement_set_work(alone_of(net, 1), net->now_us, true);
     run_to_deadline(net, 1);
     assert_int_equal(net_voted(net, 1, 1, VOTE_NULLIFY), 1);
     uint32_t builds = net->members[1].builds;
@@ -371,8 +371,8 @@ static void proposal_is_not_signed_by_the_leader_then_refused(void **state) {
     frame.proposal.block = net_block(net, 1, 1, &net->chain, 0, 0, &hash);
     struct vote vote = net_vote(net, 2, 1, VOTE_NOTARIZE, &hash);
     memcpy(frame.proposal.signature, vote.signature, SIGNATURE_BYTES);
-    assert_int_equal(agreement_on_proposal(of(net, 0), net->now_us, 2, &frame), STATUS_BAD_SIGNATURE);
-    assert_null(agreement_block_of(of(net, 0), &hash));
+    assert_int_equal(agreement_on_proposal(alone_of(net, 0), net->now_us, 2, &frame), STATUS_BAD_SIGNATURE);
+    assert_null(agreement_block_of(alone_of(net, 0), &hash));
     assert_int_equal(net_voted(net, 0, 1, VOTE_NOTARIZE), 0);
     net_free(net);
 }
@@ -413,9 +413,9 @@ static void proposal_is_far_ahead_then_its_certificates_bring_it_into_reach(void
     struct slice notarization = net_certificate(net, 1, 3, 29, VOTE_NOTARIZE, &parent);
     assert_int_equal(net_give_proposal(net, 0, block, notarization, NULL, 0), STATUS_OK);
     net_hold(net, 0, 0);
-    assert_int_equal(agreement_on_block(of(net, 0), net->now_us, before), STATUS_OK);
-    assert_int_equal(agreement_view(of(net, 0)), 30);
-    assert_non_null(agreement_block_of(of(net, 0), &hash));
+    assert_int_equal(agreement_on_block(alone_of(net, 0), net->now_us, before), STATUS_OK);
+    assert_int_equal(agreement_view(alone_of(net, 0)), 30);
+    assert_non_null(agreement_block_of(alone_of(net, 0), &hash));
     net_free(net);
 }
 
@@ -426,7 +426,7 @@ static void carried_certificate_is_bad_then_refused_but_the_block_is_kept(void *
     struct slice nullification = net_certificate(net, 1, 2, 1, VOTE_NULLIFY, NULL);
     struct slice block = net_block(net, 2, 1, &net->chain, 0, 0, &hash);
     assert_int_equal(net_give_proposal(net, 0, block, none, &nullification, 1), STATUS_BELOW_THRESHOLD);
-    assert_non_null(agreement_block_of(of(net, 0), &hash));
+    assert_non_null(agreement_block_of(alone_of(net, 0), &hash));
     net_free(net);
 }
 
@@ -511,8 +511,8 @@ static void timer_fires_then_one_nullify_vote_and_notarizing_is_still_allowed(vo
 static void leader_is_known_dead_then_nullified_before_the_timer(void **state) {
     (void)state;
     struct net *net = alone(0);
-    agreement_on_link(of(net, 0), net->now_us, 1, true);
-    agreement_on_link(of(net, 0), net->now_us, 1, false);
+    agreement_on_link(alone_of(net, 0), net->now_us, 1, true);
+    agreement_on_link(alone_of(net, 0), net->now_us, 1, false);
     assert_int_equal(net_voted(net, 0, 1, VOTE_NULLIFY), 0); /* nothing is pending */
     net_hold(net, 0, 0);
     assert_int_equal(net_voted(net, 0, 1, VOTE_NULLIFY), 1);
@@ -523,8 +523,8 @@ static void leader_was_never_seen_then_it_is_not_known_dead(void **state) {
     (void)state;
     struct net *net = alone(0);
     net_hold(net, 0, 0);
-    agreement_on_link(of(net, 0), net->now_us, 1, false);
-    agreement_on_link(of(net, 0), net->now_us, MEMBERS_MAX, false);
+    agreement_on_link(alone_of(net, 0), net->now_us, 1, false);
+    agreement_on_link(alone_of(net, 0), net->now_us, MEMBERS_MAX, false);
     assert_int_equal(net_voted(net, 0, 1, VOTE_NULLIFY), 0);
     net_free(net);
 }
@@ -533,9 +533,9 @@ static void leader_dies_after_its_proposal_came_then_the_view_gets_its_time(void
     (void)state;
     struct net *net = alone(0);
     net_hold(net, 0, 0);
-    agreement_on_link(of(net, 0), net->now_us, 1, true);
+    agreement_on_link(alone_of(net, 0), net->now_us, 1, true);
     propose_first(net, 0);
-    agreement_on_link(of(net, 0), net->now_us, 1, false);
+    agreement_on_link(alone_of(net, 0), net->now_us, 1, false);
     assert_int_equal(net_voted(net, 0, 1, VOTE_NULLIFY), 0);
     run_to_deadline(net, 0); /* what was lost while the link was down is said again first */
     assert_int_equal(net_voted(net, 0, 1, VOTE_NULLIFY), 0);
@@ -547,13 +547,13 @@ static void leader_dies_after_its_proposal_came_then_the_view_gets_its_time(void
 static void leader_is_proven_to_lie_then_nullified_at_once_when_there_is_work(void **state) {
     (void)state;
     struct net *net = alone(0);
-    agreement_pass_over(of(net, 0), &(struct member_set){{1 << 1}});
+    agreement_pass_over(alone_of(net, 0), &(struct member_set){{1 << 1}});
     net_tick(net, 0);
     assert_int_equal(net_voted(net, 0, 1, VOTE_NULLIFY), 0); /* idle: nothing is sent */
     net_hold(net, 0, 0);
     assert_int_equal(net_voted(net, 0, 1, VOTE_NULLIFY), 1);
     nullify_views(net, 0, 1, 1);
-    assert_int_equal(agreement_view(of(net, 0)), 2);
+    assert_int_equal(agreement_view(alone_of(net, 0)), 2);
     assert_int_equal(net_voted(net, 0, 2, VOTE_NULLIFY), 0); /* another leader: its view has its time */
     net_free(net);
 }
@@ -561,7 +561,7 @@ static void leader_is_proven_to_lie_then_nullified_at_once_when_there_is_work(vo
 static void more_lied_than_may_be_faulty_then_nobody_is_passed_over(void **state) {
     (void)state;
     struct net *net = alone(0);
-    agreement_pass_over(of(net, 0), &(struct member_set){{1 << 1 | 1 << 3}});
+    agreement_pass_over(alone_of(net, 0), &(struct member_set){{1 << 1 | 1 << 3}});
     net_hold(net, 0, 0);
     assert_int_equal(net_voted(net, 0, 1, VOTE_NULLIFY), 0);
     net_free(net);
@@ -575,7 +575,7 @@ static void more_nullify_than_may_be_faulty_then_it_joins_them(void **state) {
     assert_int_equal(net_voted(net, 0, 1, VOTE_NULLIFY), 0);
     assert_int_equal(net_give_vote(net, 0, &two), STATUS_OK);
     assert_int_equal(net_voted(net, 0, 1, VOTE_NULLIFY), 1);
-    assert_int_equal(agreement_view(of(net, 0)), 2);
+    assert_int_equal(agreement_view(alone_of(net, 0)), 2);
     net_free(net);
 }
 
@@ -588,7 +588,7 @@ static void nullify_votes_came_before_the_view_was_entered_then_it_joins_on_ente
     assert_int_equal(net_voted(net, 0, 2, VOTE_NULLIFY), 0);
     nullify_views(net, 0, 1, 1);
     assert_int_equal(net_voted(net, 0, 2, VOTE_NULLIFY), 1);
-    assert_int_equal(agreement_view(of(net, 0)), 3);
+    assert_int_equal(agreement_view(alone_of(net, 0)), 3);
     net_free(net);
 }
 
@@ -615,10 +615,10 @@ static void quorum_notarizes_then_certificate_finalize_vote_and_next_view(void *
     struct net *net = alone(0);
     net_hold(net, 0, 0);
     struct hash first = propose_first(net, 0);
-    assert_int_equal(agreement_view(of(net, 0)), 1);
+    assert_int_equal(agreement_view(alone_of(net, 0)), 1);
     struct vote vote = net_vote(net, 2, 1, VOTE_NOTARIZE, &first);
     assert_int_equal(net_give_vote(net, 0, &vote), STATUS_OK);
-    assert_int_equal(agreement_view(of(net, 0)), 2);
+    assert_int_equal(agreement_view(alone_of(net, 0)), 2);
     assert_int_equal(net->sent[FRAME_CERTIFICATE], 1);
     assert_int_equal(net_voted(net, 0, 1, VOTE_FINALIZE), 1);
     net_free(net);
@@ -644,7 +644,7 @@ static void nullified_by_this_member_then_a_late_notarization_gets_no_finalize_v
     struct hash first = propose_first(net, 0);
     assert_int_equal(net_give_certificate(net, 0, net_certificate(net, 1, 3, 1, VOTE_NOTARIZE, &first)), STATUS_OK);
     assert_int_equal(net_voted(net, 0, 1, VOTE_FINALIZE), 0);
-    assert_int_equal(agreement_view(of(net, 0)), 2);
+    assert_int_equal(agreement_view(alone_of(net, 0)), 2);
     net_free(net);
 }
 
@@ -671,7 +671,7 @@ static void too_few_or_forged_signers_then_the_certificate_is_refused(void **sta
     forged[good.bytes - 1] ^= 1;
     assert_int_equal(net_give_certificate(net, 0, slice_of(forged, good.bytes)), STATUS_BAD_SIGNATURE);
     assert_int_equal(net_give_certificate(net, 0, slice_of(good.data, good.bytes - 1)), STATUS_TRUNCATED);
-    assert_int_equal(agreement_view(of(net, 0)), 1);
+    assert_int_equal(agreement_view(alone_of(net, 0)), 1);
     net_free(net);
 }
 
@@ -689,7 +689,7 @@ static void quorum_finalizes_then_the_block_and_its_ancestors_are_final(void **s
     assert_int_equal(net_voted(net, 0, 2, VOTE_NOTARIZE), 1);
     assert_int_equal(net_give_certificate(net, 0, net_certificate(net, 1, 3, 2, VOTE_FINALIZE, &second)), STATUS_OK);
     assert_int_equal(net_height(net, 0), 2);
-    assert_int_equal(agreement_final_view(of(net, 0)), 2);
+    assert_int_equal(agreement_final_view(alone_of(net, 0)), 2);
     assert_int_equal(net->members[0].disk->finalizations[1].bytes, 0); /* covered by the second's */
     assert_true(net->members[0].disk->finalizations[2].bytes > 0);
     net_free(net);
@@ -707,7 +707,7 @@ static void finalized_block_is_not_held_then_asked_for_again_until_it_comes(void
     assert_int_equal(net_height(net, 0), 0);
     net_run(net, 2 * SECOND);
     assert_true(net->sent[FRAME_FETCH_BLOCK] >= 2);
-    assert_int_equal(agreement_on_block(of(net, 0), net->now_us, block), STATUS_OK);
+    assert_int_equal(agreement_on_block(alone_of(net, 0), net->now_us, block), STATUS_OK);
     assert_int_equal(net_height(net, 0), 1);
     net_free(net);
 }
@@ -718,7 +718,7 @@ static void range_of_final_blocks_then_caught_up_and_a_wrong_one_changes_nothing
     struct hash first, second;
     struct slice blocks[2] = {net_block(net, 3, 1, &net->chain, 0, 1, &first),
                               net_block(net, 9, 2, &first, 0, 2, &second)};
-    struct agreement *a = of(net, 0);
+    struct agreement *a = alone_of(net, 0);
     struct slice wrong = net_certificate(net, 1, 3, 9, VOTE_NOTARIZE, &second);
     assert_int_equal(agreement_on_range(a, net->now_us, blocks, 2, wrong), STATUS_NOT_LINKED);
     struct slice finalization = net_certificate(net, 1, 3, 9, VOTE_FINALIZE, &second);
@@ -739,7 +739,8 @@ static void range_with_too_few_signers_then_refused(void **state) {
     struct hash first;
     struct slice block = net_block(net, 1, 1, &net->chain, 0, 1, &first);
     struct slice finalization = net_certificate(net, 1, 2, 1, VOTE_FINALIZE, &first);
-    assert_int_equal(agreement_on_range(of(net, 0), net->now_us, &block, 1, finalization), STATUS_BELOW_THRESHOLD);
+    assert_int_equal(agreement_on_range(alone_of(net, 0), net->now_us, &block, 1, finalization),
+                     STATUS_BELOW_THRESHOLD);
     assert_int_equal(net_height(net, 0), 0);
     net_free(net);
 }

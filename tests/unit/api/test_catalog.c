@@ -11,7 +11,7 @@
 
 enum { QUESTIONS = 300 };
 
-static struct record_belief belief_of(const char *title) {
+static struct record_belief catalog_test_belief_of(const char *title) {
     return (struct record_belief){.title = slice_of_text(title),
                                   .hypotheses_count = 2,
                                   .hypotheses = {slice_of_text("yes"), slice_of_text("no")}};
@@ -19,7 +19,7 @@ static struct record_belief belief_of(const char *title) {
 
 static struct record_belief drawn_belief(struct prng *prng, uint32_t index) {
     static const char *const titles[] = {"red", "green", "blue", "dark red", "yellow"};
-    struct record_belief belief = belief_of(titles[index % 5]);
+    struct record_belief belief = catalog_test_belief_of(titles[index % 5]);
     belief.status = (enum question_status)prng_below(prng, 3);
     belief.top = (uint32_t)prng_below(prng, 2);
     belief.log_odds[1 - belief.top] = -prng_between(prng, 0, 20) * 100 * QUANTA_PER_NAT;
@@ -107,7 +107,7 @@ static void text_in_another_case_or_form_then_found(void **state) {
     (void)state;
     catalog_init(&catalog, 0);
     for (uint32_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-        struct record_belief belief = belief_of(rows[i][0]);
+        struct record_belief belief = catalog_test_belief_of(rows[i][0]);
         catalog_note(&catalog, i, &belief, false);
         catalog_select(&catalog, &(struct catalog_query){.text = rows[i][1]}, &(struct cursor){0}, 10, &page);
         assert_int_equal(page.count, 1);

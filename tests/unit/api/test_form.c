@@ -23,7 +23,7 @@ static struct draft draft;
 static uint32_t rules = 1; /* of the group that is asked */
 static struct refusal refusal;
 
-static enum status take(form_take form, const char *written) {
+static enum status form_test_take(form_take form, const char *written) {
     size_t bytes = strlen(written);
     assert_true(bytes <= sizeof text);
     memcpy(text, written, bytes);
@@ -36,8 +36,8 @@ static enum status take(form_take form, const char *written) {
     return status;
 }
 
-static void refuse(form_take form, const char *written, enum status expected, const char *detail) {
-    enum status status = take(form, written);
+static void form_test_refuse(form_take form, const char *written, enum status expected, const char *detail) {
+    enum status status = form_test_take(form, written);
     if (status != expected) print_error("%s: %s\n", written, status_name(status));
     assert_int_equal(status, expected);
     if (strstr(refusal.detail, detail) == NULL) print_error("%s: %s\n", written, refusal.detail);
@@ -47,7 +47,8 @@ static void refuse(form_take form, const char *written, enum status expected, co
 static void tell_with_a_ratio_then_its_item(void **state) {
     (void)state;
     struct question_id id;
-    assert_int_equal(take(form_take_tell, TELL "\"llr\":-0.25,\"observed_at\":\"2023-11-14T22:13:20Z\"}"), STATUS_OK);
+    assert_int_equal(form_test_take(form_take_tell, TELL "\"llr\":-0.25,\"observed_at\":\"2023-11-14T22:13:20Z\"}"),
+                     STATUS_OK);
     assert_int_equal(form_read_question(slice_of_text(ID), &id), STATUS_OK);
     const struct item_tell *tell = &draft.item.tell;
     assert_int_equal(draft.item.kind, ITEM_TELL);
@@ -61,10 +62,10 @@ static void tell_with_a_ratio_then_its_item(void **state) {
 
 static void tell_with_likelihoods_or_a_probability_then_its_item(void **state) {
     (void)state;
-    assert_int_equal(take(form_take_tell, TELL "\"loglik\":[-1.5,\"-0.000000001\",0]}"), STATUS_OK);
+    assert_int_equal(form_test_take(form_take_tell, TELL "\"loglik\":[-1.5,\"-0.000000001\",0]}"), STATUS_OK);
     assert_int_equal(draft.item.tell.loglik_count, 3);
     assert_true(draft.item.tell.loglik[0] == -1500000000 && draft.item.tell.loglik[1] == -1);
-    assert_int_equal(take(form_take_tell, TELL "\"probability\":0.99}"), STATUS_OK);
+    assert_int_equal(form_test_take(form_take_tell, TELL "\"probability\":0.99}"), STATUS_OK);
     assert_int_equal(draft.item.tell.loglik_count, 1);
     assert_true(draft.item.tell.loglik[0] == 4595119850);
 }
@@ -73,52 +74,55 @@ static void tell_with_content_then_its_hash(void **state) {
     (void)state;
     struct hash hash;
     sha256_of(slice_of_text("h\xc3\xa9!"), &hash);
-    assert_int_equal(take(form_take_tell, TELL "\"llr\":1,\"content\":\"h\\u00e9!\"}"), STATUS_OK);
+    assert_int_equal(form_test_take(form_take_tell, TELL "\"llr\":1,\"content\":\"h\\u00e9!\"}"), STATUS_OK);
     assert_true(draft.item.tell.has_content && hash_equal(&draft.item.tell.content, &hash));
     assert_true(slice_equal(draft.content, slice_of_text("h\xc3\xa9!")));
-    assert_int_equal(take(form_take_tell, TELL "\"llr\":1,\"content_base64\":\"aMOpIQ==\"}"), STATUS_OK);
+    assert_int_equal(form_test_take(form_take_tell, TELL "\"llr\":1,\"content_base64\":\"aMOpIQ==\"}"), STATUS_OK);
     assert_true(draft.item.tell.has_content && hash_equal(&draft.item.tell.content, &hash));
     assert_true(slice_equal(draft.content, slice_of_text("h\xc3\xa9!")));
 }
 
 static void tell_with_numbers_against_the_rules_then_refused(void **state) {
     (void)state;
-    refuse(form_take_tell, TELL "\"llr\":0.0000000000001}", STATUS_TOO_FINE,
-           "llr: too many decimal places: the smallest step is 1e-9");
-    refuse(form_take_tell, TELL "\"loglik\":[0,1e-10]}", STATUS_TOO_FINE, "loglik");
-    refuse(form_take_tell, TELL "\"llr\":50.000000001}", STATUS_OVER_ITEM_LIMIT, "50 nats");
-    refuse(form_take_tell, TELL "\"loglik\":[-25,25.1]}", STATUS_OVER_ITEM_LIMIT, "50 nats");
-    refuse(form_take_tell, TELL "\"probability\":1e-30}", STATUS_OVER_ITEM_LIMIT, "50 nats");
-    refuse(form_take_tell, TELL "\"llr\":NaN}", STATUS_NOT_A_NUMBER, "llr: not a number");
-    refuse(form_take_tell, TELL "\"llr\":\"abc\"}", STATUS_NOT_A_NUMBER, "llr");
-    refuse(form_take_tell, TELL "\"llr\":true}", STATUS_BAD_TYPE, "llr");
-    refuse(form_take_tell, TELL "\"llr\":1e30}", STATUS_OVERFLOW, "llr");
-    refuse(form_take_tell, TELL "\"probability\":1}", STATUS_BAD_VALUE, "probability");
-    refuse(form_take_tell, TELL "\"loglik\":[1]}", STATUS_WRONG_HYPOTHESES, "loglik");
-    assert_int_equal(take(form_take_tell, TELL "\"llr\":50}"), STATUS_OK);
-    assert_int_equal(take(form_take_tell, TELL "\"loglik\":[-25,25]}"), STATUS_OK);
+    form_test_refuse(form_take_tell, TELL "\"llr\":0.0000000000001}", STATUS_TOO_FINE,
+                     "llr: too many decimal places: the smallest step is 1e-9");
+    form_test_refuse(form_take_tell, TELL "\"loglik\":[0,1e-10]}", STATUS_TOO_FINE, "loglik");
+    form_test_refuse(form_take_tell, TELL "\"llr\":50.000000001}", STATUS_OVER_ITEM_LIMIT, "50 nats");
+    form_test_refuse(form_take_tell, TELL "\"loglik\":[-25,25.1]}", STATUS_OVER_ITEM_LIMIT, "50 nats");
+    form_test_refuse(form_take_tell, TELL "\"probability\":1e-30}", STATUS_OVER_ITEM_LIMIT, "50 nats");
+    form_test_refuse(form_take_tell, TELL "\"llr\":NaN}", STATUS_NOT_A_NUMBER, "llr: not a number");
+    form_test_refuse(form_take_tell, TELL "\"llr\":\"abc\"}", STATUS_NOT_A_NUMBER, "llr");
+    form_test_refuse(form_take_tell, TELL "\"llr\":true}", STATUS_BAD_TYPE, "llr");
+    form_test_refuse(form_take_tell, TELL "\"llr\":1e30}", STATUS_OVERFLOW, "llr");
+    form_test_refuse(form_take_tell, TELL "\"probability\":1}", STATUS_BAD_VALUE, "probability");
+    form_test_refuse(form_take_tell, TELL "\"loglik\":[1]}", STATUS_WRONG_HYPOTHESES, "loglik");
+    assert_int_equal(form_test_take(form_take_tell, TELL "\"llr\":50}"), STATUS_OK);
+    assert_int_equal(form_test_take(form_take_tell, TELL "\"loglik\":[-25,25]}"), STATUS_OK);
 }
 
 static void tell_of_another_shape_then_refused(void **state) {
     (void)state;
-    refuse(form_take_tell, TELL "\"llr\":1,\"loglik\":[0,0]}", STATUS_DUPLICATE, "only one of llr");
-    refuse(form_take_tell, TELL "\"llr\":1,\"llr\":1}", STATUS_DUPLICATE, "llr: the field appears twice");
-    refuse(form_take_tell, TELL "\"probability\":90}", STATUS_BAD_VALUE,
-           "probability: expected a number above 0 and below 1");
-    refuse(form_take_ask, "{\"hypotheses\":[\"yes\"]}", STATUS_WRONG_HYPOTHESES, "needs at least two hypotheses");
-    refuse(form_take_tell, "{\"question\":\"" ID "\",\"observation\":\"o\"}", STATUS_MISSING, "one of llr");
-    refuse(form_take_tell, "{\"question\":\"" ID "\",\"llr\":1}", STATUS_MISSING, "observation");
-    refuse(form_take_tell, "{\"observation\":\"o\",\"llr\":1}", STATUS_MISSING, "question");
-    refuse(form_take_tell, "{\"question\":\"0011\",\"observation\":\"o\",\"llr\":1}", STATUS_BAD_FORMAT, "question");
-    refuse(form_take_tell, TELL "\"llr\":1,\"weight\":1}", STATUS_BAD_VALUE, "weight: there is no such field");
-    refuse(form_take_tell, TELL "\"llr\":1", STATUS_BAD_FORMAT, "not JSON");
-    refuse(form_take_tell, TELL "\"llr\":1,\"observed_at\":\"soon\"}", STATUS_BAD_FORMAT, "observed_at");
-    refuse(form_take_tell, "{\"question\":\"" ID "\",\"observation\":\"\",\"llr\":1}", STATUS_BAD_FORMAT,
-           "observation");
-    refuse(form_take_tell, "{\"question\":\"" ID "\",\"observation\":\"a\\nb\",\"llr\":1}", STATUS_BAD_FORMAT,
-           "observation");
-    refuse(form_take_tell, "{\"question\":\"" ID "\",\"observation\":\"\xff\",\"llr\":1}", STATUS_BAD_FORMAT,
-           "observation");
+    form_test_refuse(form_take_tell, TELL "\"llr\":1,\"loglik\":[0,0]}", STATUS_DUPLICATE, "only one of llr");
+    form_test_refuse(form_take_tell, TELL "\"llr\":1,\"llr\":1}", STATUS_DUPLICATE, "llr: the field appears twice");
+    form_test_refuse(form_take_tell, TELL "\"probability\":90}", STATUS_BAD_VALUE,
+                     "probability: expected a number above 0 and below 1");
+    form_test_refuse(form_take_ask, "{\"hypotheses\":[\"yes\"]}", STATUS_WRONG_HYPOTHESES,
+                     "needs at least two hypotheses");
+    form_test_refuse(form_take_tell, "{\"question\":\"" ID "\",\"observation\":\"o\"}", STATUS_MISSING, "one of llr");
+    form_test_refuse(form_take_tell, "{\"question\":\"" ID "\",\"llr\":1}", STATUS_MISSING, "observation");
+    form_test_refuse(form_take_tell, "{\"observation\":\"o\",\"llr\":1}", STATUS_MISSING, "question");
+    form_test_refuse(form_take_tell, "{\"question\":\"0011\",\"observation\":\"o\",\"llr\":1}", STATUS_BAD_FORMAT,
+                     "question");
+    form_test_refuse(form_take_tell, TELL "\"llr\":1,\"weight\":1}", STATUS_BAD_VALUE,
+                     "weight: there is no such field");
+    form_test_refuse(form_take_tell, TELL "\"llr\":1", STATUS_BAD_FORMAT, "not JSON");
+    form_test_refuse(form_take_tell, TELL "\"llr\":1,\"observed_at\":\"soon\"}", STATUS_BAD_FORMAT, "observed_at");
+    form_test_refuse(form_take_tell, "{\"question\":\"" ID "\",\"observation\":\"\",\"llr\":1}", STATUS_BAD_FORMAT,
+                     "observation");
+    form_test_refuse(form_take_tell, "{\"question\":\"" ID "\",\"observation\":\"a\\nb\",\"llr\":1}",
+                     STATUS_BAD_FORMAT, "observation");
+    form_test_refuse(form_take_tell, "{\"question\":\"" ID "\",\"observation\":\"\xff\",\"llr\":1}",
+                     STATUS_BAD_FORMAT, "observation");
 }
 
 /* Writes `before`, `count` letters and `after`. */
@@ -135,26 +139,32 @@ static const char *with_letters(const char *before, size_t count, const char *af
 static void text_beyond_its_limit_then_too_large(void **state) {
     (void)state;
     const char *told = "{\"question\":\"" ID "\",\"observation\":\"";
-    assert_int_equal(take(form_take_tell, with_letters(told, OBSERVATION_BYTES_MAX, "\",\"llr\":1}")), STATUS_OK);
-    refuse(form_take_tell, with_letters(told, OBSERVATION_BYTES_MAX + 1, "\",\"llr\":1}"), STATUS_TOO_LARGE,
-           "observation");
-    assert_int_equal(take(form_take_retract, with_letters(told, OBSERVATION_BYTES_MAX, "\"}")), STATUS_OK);
-    refuse(form_take_retract, with_letters(told, OBSERVATION_BYTES_MAX + 1, "\"}"), STATUS_TOO_LARGE, "observation");
+    assert_int_equal(form_test_take(form_take_tell, with_letters(told, OBSERVATION_BYTES_MAX, "\",\"llr\":1}")),
+                     STATUS_OK);
+    form_test_refuse(form_take_tell, with_letters(told, OBSERVATION_BYTES_MAX + 1, "\",\"llr\":1}"), STATUS_TOO_LARGE,
+                     "observation");
+    assert_int_equal(form_test_take(form_take_retract, with_letters(told, OBSERVATION_BYTES_MAX, "\"}")), STATUS_OK);
+    form_test_refuse(form_take_retract, with_letters(told, OBSERVATION_BYTES_MAX + 1, "\"}"), STATUS_TOO_LARGE,
+                     "observation");
     const char *titled = "\",\"hypotheses\":[\"a\",\"b\"],\"mode\":\"pool\"}";
-    assert_int_equal(take(form_take_ask, with_letters("{\"title\":\"", TITLE_BYTES_MAX, titled)), STATUS_OK);
-    refuse(form_take_ask, with_letters("{\"title\":\"", TITLE_BYTES_MAX + 1, titled), STATUS_TOO_LARGE, "title");
+    assert_int_equal(form_test_take(form_take_ask, with_letters("{\"title\":\"", TITLE_BYTES_MAX, titled)),
+                     STATUS_OK);
+    form_test_refuse(form_take_ask, with_letters("{\"title\":\"", TITLE_BYTES_MAX + 1, titled), STATUS_TOO_LARGE,
+                     "title");
     const char *asked = "{\"title\":\"t\",\"mode\":\"pool\",\"hypotheses\":[\"a\",\"";
-    assert_int_equal(take(form_take_ask, with_letters(asked, HYPOTHESIS_BYTES_MAX, "\"]}")), STATUS_OK);
-    refuse(form_take_ask, with_letters(asked, HYPOTHESIS_BYTES_MAX + 1, "\"]}"), STATUS_TOO_LARGE, "hypotheses");
+    assert_int_equal(form_test_take(form_take_ask, with_letters(asked, HYPOTHESIS_BYTES_MAX, "\"]}")), STATUS_OK);
+    form_test_refuse(form_take_ask, with_letters(asked, HYPOTHESIS_BYTES_MAX + 1, "\"]}"), STATUS_TOO_LARGE,
+                     "hypotheses");
 }
 
 static void content_that_is_empty_or_twice_or_no_base64_then_refused(void **state) {
     (void)state;
-    refuse(form_take_tell, TELL "\"llr\":1,\"content\":\"\"}", STATUS_BAD_VALUE, "content");
-    refuse(form_take_tell, TELL "\"llr\":1,\"content\":\"a\",\"content_base64\":\"YQ==\"}", STATUS_DUPLICATE,
-           "either content or");
-    refuse(form_take_tell, TELL "\"llr\":1,\"content_base64\":\"YQ\"}", STATUS_BAD_FORMAT, "content_base64");
-    refuse(form_take_tell, TELL "\"llr\":1,\"content_base64\":\"\"}", STATUS_BAD_VALUE, "content_base64");
+    form_test_refuse(form_take_tell, TELL "\"llr\":1,\"content\":\"\"}", STATUS_BAD_VALUE, "content");
+    form_test_refuse(form_take_tell, TELL "\"llr\":1,\"content\":\"a\",\"content_base64\":\"YQ==\"}",
+                     STATUS_DUPLICATE, "either content or");
+    form_test_refuse(form_take_tell, TELL "\"llr\":1,\"content_base64\":\"YQ\"}", STATUS_BAD_FORMAT,
+                     "content_base64");
+    form_test_refuse(form_take_tell, TELL "\"llr\":1,\"content_base64\":\"\"}", STATUS_BAD_VALUE, "content_base64");
 }
 
 /* TELL with content of `bytes` letters. */
@@ -163,7 +173,7 @@ static enum status take_content_of(const char *name, size_t bytes, char letter) 
     int head = snprintf(written, sizeof written, TELL "\"llr\":1,\"%s\":\"", name);
     memset(written + head, letter, bytes);
     memcpy(written + (size_t)head + bytes, "\"}", 3);
-    return take(form_take_tell, written);
+    return form_test_take(form_take_tell, written);
 }
 
 static void content_at_and_above_its_limit_then_accepted_and_refused(void **state) {
@@ -178,21 +188,22 @@ static void content_at_and_above_its_limit_then_accepted_and_refused(void **stat
 
 static void retract_and_close_then_their_items(void **state) {
     (void)state;
-    assert_int_equal(take(form_take_retract, "{\"question\":\"" ID "\",\"observation\":\"o\"}"), STATUS_OK);
+    assert_int_equal(form_test_take(form_take_retract, "{\"question\":\"" ID "\",\"observation\":\"o\"}"), STATUS_OK);
     assert_int_equal(draft.item.kind, ITEM_RETRACT);
     assert_true(slice_equal(draft.item.retract.observation, slice_of_text("o")));
-    assert_int_equal(take(form_take_close, "{\"question\":\"" ID "\"}"), STATUS_OK);
+    assert_int_equal(form_test_take(form_take_close, "{\"question\":\"" ID "\"}"), STATUS_OK);
     assert_int_equal(draft.item.kind, ITEM_CLOSE);
     assert_int_equal(draft.item.close.question.bytes[15], 0xff);
-    refuse(form_take_retract, "{\"question\":\"" ID "\"}", STATUS_MISSING, "observation");
-    refuse(form_take_retract, "{\"question\":\"" ID "\",\"observation\":\"\"}", STATUS_BAD_FORMAT, "observation");
-    refuse(form_take_close, "{}", STATUS_MISSING, "question");
-    refuse(form_take_close, "{\"question\":5}", STATUS_BAD_TYPE, "question");
+    form_test_refuse(form_take_retract, "{\"question\":\"" ID "\"}", STATUS_MISSING, "observation");
+    form_test_refuse(form_take_retract, "{\"question\":\"" ID "\",\"observation\":\"\"}", STATUS_BAD_FORMAT,
+                     "observation");
+    form_test_refuse(form_take_close, "{}", STATUS_MISSING, "question");
+    form_test_refuse(form_take_close, "{\"question\":5}", STATUS_BAD_TYPE, "question");
 }
 
 static void ask_with_the_least_then_the_defaults(void **state) {
     (void)state;
-    assert_int_equal(take(form_take_ask, ASK "}"), STATUS_OK);
+    assert_int_equal(form_test_take(form_take_ask, ASK "}"), STATUS_OK);
     const struct item_ask *ask = &draft.item.ask;
     assert_int_equal(ask->hypotheses_count, 2);
     assert_int_equal(ask->mode, MODE_POOL);
@@ -201,17 +212,17 @@ static void ask_with_the_least_then_the_defaults(void **state) {
     assert_true(ask->window_us == QUESTION_WINDOW_DEFAULT_US && ask->deadline_us == 0);
     assert_true(ask->min_margin == 0 && ask->rho_thousandths == 0);
     rules = 2;
-    assert_int_equal(take(form_take_ask, ASK ",\"decide_at\":3}"), STATUS_OK);
+    assert_int_equal(form_test_take(form_take_ask, ASK ",\"decide_at\":3}"), STATUS_OK);
     assert_true(ask->cap == 1500000000);
     rules = 1;
 }
 
 static void ask_with_everything_then_its_item(void **state) {
     (void)state;
-    assert_int_equal(take(form_take_ask,
-                          "{\"title\":\"Is it \\\"raining\\\"?\",\"hypotheses\":[\"yes\",\"no\",\"snow\"],"
-                          "\"mode\":\"panel\",\"prior\":[0.25,0.5,0.25],\"cap\":1.5,\"rho\":0.125,"
-                          "\"decide_at\":3,\"min_margin\":2,\"window\":0.5,\"deadline\":86400}"),
+    assert_int_equal(form_test_take(form_take_ask,
+                                    "{\"title\":\"Is it \\\"raining\\\"?\",\"hypotheses\":[\"yes\",\"no\",\"snow\"],"
+                                    "\"mode\":\"panel\",\"prior\":[0.25,0.5,0.25],\"cap\":1.5,\"rho\":0.125,"
+                                    "\"decide_at\":3,\"min_margin\":2,\"window\":0.5,\"deadline\":86400}"),
                      STATUS_OK);
     const struct item_ask *ask = &draft.item.ask;
     assert_true(slice_equal(ask->title, slice_of_text("Is it \"raining\"?")));
@@ -220,39 +231,39 @@ static void ask_with_everything_then_its_item(void **state) {
     assert_true(ask->prior[0] == -693147181 && ask->prior[1] == 0 && ask->prior[2] == -693147181);
     assert_true(ask->cap == 1500000000 && ask->rho_thousandths == 125 && ask->decide_at == 3000000000);
     assert_true(ask->min_margin == 2 && ask->window_us == 500000 && ask->deadline_us == UINT64_C(86400000000));
-    assert_int_equal(take(form_take_ask, ASK ",\"prior_quanta\":[-5,7]}"), STATUS_OK);
+    assert_int_equal(form_test_take(form_take_ask, ASK ",\"prior_quanta\":[-5,7]}"), STATUS_OK);
     assert_true(draft.item.ask.prior[0] == -5 && draft.item.ask.prior[1] == 7);
 }
 
 static void ask_against_the_rules_then_refused(void **state) {
     (void)state;
-    refuse(form_take_ask, "{\"title\":\"t\",\"hypotheses\":[\"a\",\"b\"]}", STATUS_MISSING, "mode");
-    refuse(form_take_ask, "{\"title\":\"t\",\"hypotheses\":[\"a\",\"b\"],\"mode\":\"sum\"}", STATUS_BAD_VALUE,
-           "mode");
-    refuse(form_take_ask, "{\"title\":\"t\",\"hypotheses\":[\"a\"],\"mode\":\"pool\"}", STATUS_WRONG_HYPOTHESES,
-           "hypotheses");
-    refuse(form_take_ask, "{\"title\":\"t\",\"hypotheses\":[\"a\",\"a\"],\"mode\":\"pool\"}", STATUS_DUPLICATE,
-           "hypotheses");
-    refuse(form_take_ask, "{\"title\":\"\",\"hypotheses\":[\"a\",\"b\"],\"mode\":\"pool\"}", STATUS_BAD_FORMAT,
-           "title");
-    refuse(form_take_ask, "{\"title\":\"\\u001b[2J\",\"hypotheses\":[\"a\",\"b\"],\"mode\":\"pool\"}",
-           STATUS_BAD_FORMAT, "title");
-    refuse(form_take_ask, ASK ",\"prior\":[0.5,0.25,0.25]}", STATUS_WRONG_HYPOTHESES, "prior");
-    refuse(form_take_ask, ASK ",\"prior\":[0.5,0.5],\"prior_quanta\":[0,0]}", STATUS_DUPLICATE, "prior");
-    refuse(form_take_ask, ASK ",\"prior\":[0.9,0.9]}", STATUS_BAD_VALUE, "prior");
-    refuse(form_take_ask, ASK ",\"prior_quanta\":[0.5,0]}", STATUS_TOO_FINE, "prior_quanta");
-    refuse(form_take_ask, ASK ",\"prior_quanta\":[1e18,0]}", STATUS_BAD_VALUE, "");
-    refuse(form_take_ask, ASK ",\"cap\":0}", STATUS_BAD_VALUE, "cap");
-    refuse(form_take_ask, ASK ",\"cap\":1e-10}", STATUS_TOO_FINE, "cap");
-    refuse(form_take_ask, ASK ",\"cap\":50000.1}", STATUS_BAD_VALUE, "cap");
-    refuse(form_take_ask, ASK ",\"rho\":1.1}", STATUS_BAD_VALUE, "rho");
-    refuse(form_take_ask, ASK ",\"rho\":0.0001}", STATUS_BAD_VALUE, "rho");
-    refuse(form_take_ask, ASK ",\"decide_at\":-1}", STATUS_BAD_VALUE, "decide_at");
-    refuse(form_take_ask, ASK ",\"min_margin\":257}", STATUS_BAD_VALUE, "min_margin");
-    refuse(form_take_ask, ASK ",\"min_margin\":0.5}", STATUS_BAD_VALUE, "min_margin");
-    refuse(form_take_ask, ASK ",\"window\":0}", STATUS_BAD_VALUE, "window");
-    refuse(form_take_ask, ASK ",\"deadline\":-1}", STATUS_BAD_VALUE, "deadline");
-    refuse(form_take_ask, ASK ",\"deadline\":1e300}", STATUS_OVERFLOW, "deadline");
+    form_test_refuse(form_take_ask, "{\"title\":\"t\",\"hypotheses\":[\"a\",\"b\"]}", STATUS_MISSING, "mode");
+    form_test_refuse(form_take_ask, "{\"title\":\"t\",\"hypotheses\":[\"a\",\"b\"],\"mode\":\"sum\"}",
+                     STATUS_BAD_VALUE, "mode");
+    form_test_refuse(form_take_ask, "{\"title\":\"t\",\"hypotheses\":[\"a\"],\"mode\":\"pool\"}",
+                     STATUS_WRONG_HYPOTHESES, "hypotheses");
+    form_test_refuse(form_take_ask, "{\"title\":\"t\",\"hypotheses\":[\"a\",\"a\"],\"mode\":\"pool\"}",
+                     STATUS_DUPLICATE, "hypotheses");
+    form_test_refuse(form_take_ask, "{\"title\":\"\",\"hypotheses\":[\"a\",\"b\"],\"mode\":\"pool\"}",
+                     STATUS_BAD_FORMAT, "title");
+    form_test_refuse(form_take_ask, "{\"title\":\"\\u001b[2J\",\"hypotheses\":[\"a\",\"b\"],\"mode\":\"pool\"}",
+                     STATUS_BAD_FORMAT, "title");
+    form_test_refuse(form_take_ask, ASK ",\"prior\":[0.5,0.25,0.25]}", STATUS_WRONG_HYPOTHESES, "prior");
+    form_test_refuse(form_take_ask, ASK ",\"prior\":[0.5,0.5],\"prior_quanta\":[0,0]}", STATUS_DUPLICATE, "prior");
+    form_test_refuse(form_take_ask, ASK ",\"prior\":[0.9,0.9]}", STATUS_BAD_VALUE, "prior");
+    form_test_refuse(form_take_ask, ASK ",\"prior_quanta\":[0.5,0]}", STATUS_TOO_FINE, "prior_quanta");
+    form_test_refuse(form_take_ask, ASK ",\"prior_quanta\":[1e18,0]}", STATUS_BAD_VALUE, "");
+    form_test_refuse(form_take_ask, ASK ",\"cap\":0}", STATUS_BAD_VALUE, "cap");
+    form_test_refuse(form_take_ask, ASK ",\"cap\":1e-10}", STATUS_TOO_FINE, "cap");
+    form_test_refuse(form_take_ask, ASK ",\"cap\":50000.1}", STATUS_BAD_VALUE, "cap");
+    form_test_refuse(form_take_ask, ASK ",\"rho\":1.1}", STATUS_BAD_VALUE, "rho");
+    form_test_refuse(form_take_ask, ASK ",\"rho\":0.0001}", STATUS_BAD_VALUE, "rho");
+    form_test_refuse(form_take_ask, ASK ",\"decide_at\":-1}", STATUS_BAD_VALUE, "decide_at");
+    form_test_refuse(form_take_ask, ASK ",\"min_margin\":257}", STATUS_BAD_VALUE, "min_margin");
+    form_test_refuse(form_take_ask, ASK ",\"min_margin\":0.5}", STATUS_BAD_VALUE, "min_margin");
+    form_test_refuse(form_take_ask, ASK ",\"window\":0}", STATUS_BAD_VALUE, "window");
+    form_test_refuse(form_take_ask, ASK ",\"deadline\":-1}", STATUS_BAD_VALUE, "deadline");
+    form_test_refuse(form_take_ask, ASK ",\"deadline\":1e300}", STATUS_OVERFLOW, "deadline");
 }
 
 static void ask_with_65_hypotheses_then_refused(void **state) {
@@ -264,7 +275,7 @@ static void ask_with_65_hypotheses_then_refused(void **state) {
         strcat(written, hypothesis);
     }
     strcat(written, "]}");
-    refuse(form_take_ask, written, STATUS_TOO_MANY, "hypotheses");
+    form_test_refuse(form_take_ask, written, STATUS_TOO_MANY, "hypotheses");
 }
 
 /* --- lists --- */
@@ -341,61 +352,63 @@ static void line_with_escaped_line_breaks_then_lines_are_counted_right(void **st
 static void ask_with_a_canary_then_which_hypothesis_it_names(void **state) {
     (void)state;
     static const struct hash zeros;
-    assert_int_equal(take(form_take_ask, ASK "}"), STATUS_OK);
+    assert_int_equal(form_test_take(form_take_ask, ASK "}"), STATUS_OK);
     assert_true(draft.opening == OPENING_ORDINARY);
-    assert_int_equal(take(form_take_ask, ASK ",\"canary\":\"a\"}"), STATUS_OK);
+    assert_int_equal(form_test_take(form_take_ask, ASK ",\"canary\":\"a\"}"), STATUS_OK);
     assert_int_equal(draft.opening, 0);
     /* The order of the fields does not matter. */
-    assert_int_equal(take(form_take_ask, "{\"canary\":\"b\"," ASK_FIELDS "}"), STATUS_OK);
+    assert_int_equal(form_test_take(form_take_ask, "{\"canary\":\"b\"," ASK_FIELDS "}"), STATUS_OK);
     assert_int_equal(draft.opening, 1);
     assert_true(hash_equal(&draft.item.ask.commitment, &zeros));
-    refuse(form_take_ask, ASK ",\"canary\":\"c\"}", STATUS_BAD_VALUE, "canary");
-    refuse(form_take_ask, ASK ",\"canary\":\"\"}", STATUS_BAD_VALUE, "canary");
-    refuse(form_take_ask, ASK ",\"canary\":\"A\"}", STATUS_BAD_VALUE, "canary");
-    refuse(form_take_ask, ASK ",\"canary\":0}", STATUS_BAD_TYPE, "canary");
-    refuse(form_take_ask, ASK ",\"canary\":\"a\",\"canary\":\"b\"}", STATUS_DUPLICATE, "canary");
+    form_test_refuse(form_take_ask, ASK ",\"canary\":\"c\"}", STATUS_BAD_VALUE, "canary");
+    form_test_refuse(form_take_ask, ASK ",\"canary\":\"\"}", STATUS_BAD_VALUE, "canary");
+    form_test_refuse(form_take_ask, ASK ",\"canary\":\"A\"}", STATUS_BAD_VALUE, "canary");
+    form_test_refuse(form_take_ask, ASK ",\"canary\":0}", STATUS_BAD_TYPE, "canary");
+    form_test_refuse(form_take_ask, ASK ",\"canary\":\"a\",\"canary\":\"b\"}", STATUS_DUPLICATE, "canary");
 }
 
 #define NUMBER "{\"title\":\"t\",\"mode\":\"number\""
 
 static void ask_for_a_number_then_the_tolerance_counts_its_last_decimal(void **state) {
     (void)state;
-    assert_int_equal(take(form_take_ask, NUMBER ",\"tolerance\":\"0.50\",\"unit\":\"C\",\"decimals\":2}"), STATUS_OK);
+    assert_int_equal(form_test_take(form_take_ask, NUMBER ",\"tolerance\":\"0.50\",\"unit\":\"C\",\"decimals\":2}"),
+                     STATUS_OK);
     const struct item_ask *ask = &draft.item.ask;
     assert_true(ask->about.is_number && ask->hypotheses_count == 0);
     assert_int_equal(ask->decide_at, 50);
     assert_int_equal(ask->cap, 50);
     assert_true(slice_equal(ask->about.unit, slice_of_text("C")));
-    assert_int_equal(take(form_take_ask, NUMBER ",\"tolerance\":5,\"cap\":2}"), STATUS_OK);
+    assert_int_equal(form_test_take(form_take_ask, NUMBER ",\"tolerance\":5,\"cap\":2}"), STATUS_OK);
     assert_int_equal(draft.item.ask.cap, 2);
-    refuse(form_take_ask, NUMBER "}", STATUS_MISSING, "tolerance");
-    refuse(form_take_ask, NUMBER ",\"tolerance\":0}", STATUS_BAD_VALUE, "tolerance");
-    refuse(form_take_ask, NUMBER ",\"tolerance\":0.5}", STATUS_TOO_FINE, "more decimals than the question");
-    refuse(form_take_ask, NUMBER ",\"tolerance\":1,\"decimals\":16}", STATUS_BAD_VALUE, "decimals");
-    refuse(form_take_ask, NUMBER ",\"tolerance\":1,\"hypotheses\":[\"a\",\"b\"]}", STATUS_BAD_VALUE, "hypotheses");
-    refuse(form_take_ask, NUMBER ",\"tolerance\":1,\"rho\":0.5}", STATUS_BAD_VALUE, "rho");
-    refuse(form_take_ask, ASK ",\"tolerance\":1}", STATUS_BAD_VALUE, "tolerance");
+    form_test_refuse(form_take_ask, NUMBER "}", STATUS_MISSING, "tolerance");
+    form_test_refuse(form_take_ask, NUMBER ",\"tolerance\":0}", STATUS_BAD_VALUE, "tolerance");
+    form_test_refuse(form_take_ask, NUMBER ",\"tolerance\":0.5}", STATUS_TOO_FINE, "more decimals than the question");
+    form_test_refuse(form_take_ask, NUMBER ",\"tolerance\":1,\"decimals\":16}", STATUS_BAD_VALUE, "decimals");
+    form_test_refuse(form_take_ask, NUMBER ",\"tolerance\":1,\"hypotheses\":[\"a\",\"b\"]}", STATUS_BAD_VALUE,
+                     "hypotheses");
+    form_test_refuse(form_take_ask, NUMBER ",\"tolerance\":1,\"rho\":0.5}", STATUS_BAD_VALUE, "rho");
+    form_test_refuse(form_take_ask, ASK ",\"tolerance\":1}", STATUS_BAD_VALUE, "tolerance");
 }
 
 static void ask_that_stays_open_then_its_lifetime(void **state) {
     (void)state;
-    assert_int_equal(take(form_take_ask, ASK ",\"standing\":true}"), STATUS_OK);
+    assert_int_equal(form_test_take(form_take_ask, ASK ",\"standing\":true}"), STATUS_OK);
     assert_true(draft.item.ask.about.lifetime_us == QUESTION_DURATION_MAX_US);
-    assert_int_equal(take(form_take_ask, ASK ",\"lifetime\":\"90.5\"}"), STATUS_OK);
+    assert_int_equal(form_test_take(form_take_ask, ASK ",\"lifetime\":\"90.5\"}"), STATUS_OK);
     assert_true(draft.item.ask.about.lifetime_us == 90500000);
     assert_true(draft.item.ask.window_us == 90500000);
-    assert_int_equal(take(form_take_ask, ASK ",\"standing\":false}"), STATUS_OK);
+    assert_int_equal(form_test_take(form_take_ask, ASK ",\"standing\":false}"), STATUS_OK);
     assert_true(about_is_plain(&draft.item.ask.about));
-    refuse(form_take_ask, ASK ",\"lifetime\":0}", STATUS_BAD_VALUE, "lifetime");
-    refuse(form_take_ask, ASK ",\"lifetime\":1,\"standing\":false}", STATUS_BAD_VALUE, "lifetime");
-    refuse(form_take_ask, ASK ",\"lifetime\":1,\"family\":\"f\"}", STATUS_BAD_VALUE, "family");
+    form_test_refuse(form_take_ask, ASK ",\"lifetime\":0}", STATUS_BAD_VALUE, "lifetime");
+    form_test_refuse(form_take_ask, ASK ",\"lifetime\":1,\"standing\":false}", STATUS_BAD_VALUE, "lifetime");
+    form_test_refuse(form_take_ask, ASK ",\"lifetime\":1,\"family\":\"f\"}", STATUS_BAD_VALUE, "family");
 }
 
 static void ask_about_a_subject_then_it(void **state) {
     (void)state;
-    assert_int_equal(take(form_take_ask, ASK ",\"subject\":\"a.example\"}"), STATUS_OK);
+    assert_int_equal(form_test_take(form_take_ask, ASK ",\"subject\":\"a.example\"}"), STATUS_OK);
     assert_true(slice_equal(draft.item.ask.about.subject, slice_of_text("a.example")));
-    refuse(form_take_ask, ASK ",\"subject\":\"\"}", STATUS_BAD_VALUE, "subject");
+    form_test_refuse(form_take_ask, ASK ",\"subject\":\"\"}", STATUS_BAD_VALUE, "subject");
 }
 
 static void value_told_then_exact_in_the_decimals_of_its_question(void **state) {
@@ -416,30 +429,30 @@ static void value_told_then_exact_in_the_decimals_of_its_question(void **state) 
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         char written[128];
         (void)snprintf(written, sizeof written, TELL "\"value\":%s,\"unit\":\"C\"}", rows[i].written);
-        assert_int_equal(take(form_take_tell, written), STATUS_OK);
+        assert_int_equal(form_test_take(form_take_tell, written), STATUS_OK);
         assert_int_equal(form_settle_value(&draft, &about, &refusal), rows[i].status);
         if (rows[i].status == STATUS_OK) assert_true(draft.item.tell.loglik[0] == rows[i].value);
     }
-    assert_int_equal(take(form_take_tell, TELL "\"value\":1,\"unit\":\"F\"}"), STATUS_OK);
+    assert_int_equal(form_test_take(form_take_tell, TELL "\"value\":1,\"unit\":\"F\"}"), STATUS_OK);
     assert_int_equal(form_settle_value(&draft, &about, &refusal), STATUS_BAD_VALUE);
-    refuse(form_take_tell, TELL "\"value\":1,\"llr\":1}", STATUS_DUPLICATE, "only one of");
-    refuse(form_take_tell, TELL "\"llr\":1,\"unit\":\"C\"}", STATUS_BAD_VALUE, "unit");
+    form_test_refuse(form_take_tell, TELL "\"value\":1,\"llr\":1}", STATUS_DUPLICATE, "only one of");
+    form_test_refuse(form_take_tell, TELL "\"llr\":1,\"unit\":\"C\"}", STATUS_BAD_VALUE, "unit");
 }
 
 static void ask_into_a_family_then_its_name(void **state) {
     (void)state;
     static const char too_long[] = "0123456789012345678901234567890123456789012345678901234567890123x";
     char body[256];
-    assert_int_equal(take(form_take_ask, ASK "}"), STATUS_OK);
+    assert_int_equal(form_test_take(form_take_ask, ASK "}"), STATUS_OK);
     assert_int_equal(draft.item.ask.family.bytes, 0);
-    assert_int_equal(take(form_take_ask, ASK ",\"family\":\"birds\"}"), STATUS_OK);
+    assert_int_equal(form_test_take(form_take_ask, ASK ",\"family\":\"birds\"}"), STATUS_OK);
     assert_true(slice_equal(draft.item.ask.family, slice_of_text("birds")));
     (void)snprintf(body, sizeof body, ASK ",\"family\":\"%s\"}", too_long + 1);
-    assert_int_equal(take(form_take_ask, body), STATUS_OK);
+    assert_int_equal(form_test_take(form_take_ask, body), STATUS_OK);
     (void)snprintf(body, sizeof body, ASK ",\"family\":\"%s\"}", too_long);
-    refuse(form_take_ask, body, STATUS_TOO_LARGE, "family");
-    refuse(form_take_ask, ASK ",\"family\":\"\"}", STATUS_BAD_VALUE, "family");
-    refuse(form_take_ask, ASK ",\"family\":\"a\\nb\"}", STATUS_BAD_FORMAT, "family");
+    form_test_refuse(form_take_ask, body, STATUS_TOO_LARGE, "family");
+    form_test_refuse(form_take_ask, ASK ",\"family\":\"\"}", STATUS_BAD_VALUE, "family");
+    form_test_refuse(form_take_ask, ASK ",\"family\":\"a\\nb\"}", STATUS_BAD_FORMAT, "family");
 }
 
 int main(void) {

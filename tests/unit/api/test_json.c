@@ -15,7 +15,7 @@
 #include "base/prng.h"
 
 /* A form with one field of each kind. */
-struct sample {
+struct json_test_sample {
     struct slice text;
     struct slice number;
     bool flag;
@@ -24,19 +24,19 @@ struct sample {
 };
 
 static enum status take_text(struct json *json, void *form) {
-    return json_take_string(json, &((struct sample *)form)->text);
+    return json_take_string(json, &((struct json_test_sample *)form)->text);
 }
 
 static enum status take_number(struct json *json, void *form) {
-    return json_take_number(json, &((struct sample *)form)->number);
+    return json_take_number(json, &((struct json_test_sample *)form)->number);
 }
 
-static enum status take_flag(struct json *json, void *form) {
-    return json_take_bool(json, &((struct sample *)form)->flag);
+static enum status json_test_take_flag(struct json *json, void *form) {
+    return json_take_bool(json, &((struct json_test_sample *)form)->flag);
 }
 
 static enum status take_list(struct json *json, void *form) {
-    struct sample *sample = form;
+    struct json_test_sample *sample = form;
     bool is_first = true;
     bool more;
     sample->list_count = 0;
@@ -51,18 +51,19 @@ static enum status take_list(struct json *json, void *form) {
 
 static const struct json_field fields[] = {{"t", take_text, false, NULL},
                                            {"n", take_number, false, NULL},
-                                           {"b", take_flag, false, NULL},
+                                           {"b", json_test_take_flag, false, NULL},
                                            {"l", take_list, false, NULL}};
 
-static enum status read_sample(uint8_t *text, size_t bytes, struct sample *ret_sample, struct refusal *ret_refusal) {
+static enum status read_sample(uint8_t *text, size_t bytes, struct json_test_sample *ret_sample,
+                               struct refusal *ret_refusal) {
     struct json json = json_of(text, bytes);
     uint32_t present;
-    *ret_sample = (struct sample){0};
+    *ret_sample = (struct json_test_sample){0};
     TRY(json_take_object(&json, fields, 4, ret_sample, &present, ret_refusal));
     return json_end(&json);
 }
 
-static enum status read_text(const char *text, struct sample *ret_sample) {
+static enum status json_test_read_text(const char *text, struct json_test_sample *ret_sample) {
     static uint8_t copy[4096];
     struct refusal refusal;
     size_t bytes = strlen(text);
@@ -71,40 +72,42 @@ static enum status read_text(const char *text, struct sample *ret_sample) {
     return read_sample(copy, bytes, ret_sample, &refusal);
 }
 
-static void expect_text(const char *text, const char *expected) {
-    struct sample sample;
-    enum status status = read_text(text, &sample);
+static void json_test_expect_text(const char *text, const char *expected) {
+    struct json_test_sample sample;
+    enum status status = json_test_read_text(text, &sample);
     if (status != STATUS_OK) print_error("%s: %s\n", text, status_name(status));
     assert_int_equal(status, STATUS_OK);
     assert_true(slice_equal(sample.text, slice_of_text(expected)));
 }
 
-static void refuse(const char *text, enum status expected) {
-    struct sample sample;
-    enum status status = read_text(text, &sample);
+static void json_test_refuse(const char *text, enum status expected) {
+    struct json_test_sample sample;
+    enum status status = json_test_read_text(text, &sample);
     if (status != expected) print_error("%s: %s\n", text, status_name(status));
     assert_int_equal(status, expected);
 }
 
 static void well_formed_text_then_its_values(void **state) {
     (void)state;
-    struct sample sample;
-    assert_int_equal(read_text(" {\t\"n\" : -0.5e+3 ,\r\n\"b\":true,\"l\":[ 1 , 2.0,\"3\" ]}\n", &sample), STATUS_OK);
+    struct json_test_sample sample;
+    assert_int_equal(json_test_read_text(" {\t\"n\" : -0.5e+3 ,\r\n\"b\":true,\"l\":[ 1 , 2.0,\"3\" ]}\n", &sample),
+                     STATUS_OK);
     assert_true(slice_equal(sample.number, slice_of_text("-0.5e+3")));
     assert_true(sample.flag);
     assert_int_equal(sample.list_count, 3);
     assert_true(slice_equal(sample.list[2], slice_of_text("3")));
-    assert_int_equal(read_text("{}", &sample), STATUS_OK);
-    assert_int_equal(read_text("{\"l\":[]}", &sample), STATUS_OK);
+    assert_int_equal(json_test_read_text("{}", &sample), STATUS_OK);
+    assert_int_equal(json_test_read_text("{\"l\":[]}", &sample), STATUS_OK);
 }
 
 static void escapes_then_the_characters_they_stand_for(void **state) {
     (void)state;
-    expect_text("{\"t\":\"\"}", "");
-    expect_text("{\"t\":\"a\\\"\\\\\\/\\b\\f\\n\\r\\tz\"}", "a\"\\/\b\f\n\r\tz");
-    expect_text("{\"t\":\"\\u0041\\u00e9\\u20AC\\ud83C\\uDF0d.\"}", "A\xc3\xa9\xe2\x82\xac\xf0\x9f\x8c\x8d.");
-    expect_text("{\"t\":\"\xc3\xa9\xe2\x82\xac\"}", "\xc3\xa9\xe2\x82\xac");
-    expect_text("{\"\\u0074\":\"x\"}", "x");
+    json_test_expect_text("{\"t\":\"\"}", "");
+    json_test_expect_text("{\"t\":\"a\\\"\\\\\\/\\b\\f\\n\\r\\tz\"}", "a\"\\/\b\f\n\r\tz");
+    json_test_expect_text("{\"t\":\"\\u0041\\u00e9\\u20AC\\ud83C\\uDF0d.\"}",
+                          "A\xc3\xa9\xe2\x82\xac\xf0\x9f\x8c\x8d.");
+    json_test_expect_text("{\"t\":\"\xc3\xa9\xe2\x82\xac\"}", "\xc3\xa9\xe2\x82\xac");
+    json_test_expect_text("{\"\\u0074\":\"x\"}", "x");
 }
 
 static void ill_formed_strings_then_refused(void **state) {
@@ -124,7 +127,7 @@ static void ill_formed_strings_then_refused(void **state) {
                                         "{\"t\":\"abc\\\"}",
                                         "{\"t\":\"\\",
                                         "{\"t\":'a'}"};
-    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) refuse(texts[i], STATUS_BAD_FORMAT);
+    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) json_test_refuse(texts[i], STATUS_BAD_FORMAT);
 }
 
 static void ill_formed_numbers_then_refused(void **state) {
@@ -132,42 +135,42 @@ static void ill_formed_numbers_then_refused(void **state) {
     static const char *const texts[] = {"{\"n\":01}",    "{\"n\":+1}",  "{\"n\":.5}",  "{\"n\":5.}", "{\"n\":1e}",
                                         "{\"n\":1e+}",   "{\"n\":0x1}", "{\"n\":1 2}", "{\"n\":-}",  "{\"n\":--1}",
                                         "{\"n\":1.2.3}", "{\"n\":}",    "{\"n\":1,}",  "{\"n\":bad}"};
-    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) refuse(texts[i], STATUS_BAD_FORMAT);
-    refuse("{\"n\":NaN}", STATUS_NOT_A_NUMBER);
-    refuse("{\"n\":-Infinity}", STATUS_NOT_A_NUMBER);
-    refuse("{\"n\":nan}", STATUS_NOT_A_NUMBER);
+    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) json_test_refuse(texts[i], STATUS_BAD_FORMAT);
+    json_test_refuse("{\"n\":NaN}", STATUS_NOT_A_NUMBER);
+    json_test_refuse("{\"n\":-Infinity}", STATUS_NOT_A_NUMBER);
+    json_test_refuse("{\"n\":nan}", STATUS_NOT_A_NUMBER);
 }
 
 static void values_of_another_kind_then_named(void **state) {
     (void)state;
-    refuse("{\"n\":null}", STATUS_BAD_TYPE);
-    refuse("{\"n\":[1]}", STATUS_BAD_TYPE);
-    refuse("{\"n\":{\"n\":1}}", STATUS_BAD_TYPE);
-    refuse("{\"t\":1}", STATUS_BAD_TYPE);
-    refuse("{\"b\":\"true\"}", STATUS_BAD_TYPE);
-    refuse("{\"l\":[[1]]}", STATUS_BAD_TYPE);
-    refuse("{\"l\":1}", STATUS_BAD_TYPE);
-    refuse("[]", STATUS_BAD_TYPE);
-    refuse("1", STATUS_BAD_TYPE);
-    refuse("", STATUS_BAD_FORMAT);
-    refuse("{", STATUS_BAD_FORMAT);
-    refuse("{\"n\":1}}", STATUS_TRAILING_BYTES);
-    refuse("{\"n\":1} x", STATUS_TRAILING_BYTES);
+    json_test_refuse("{\"n\":null}", STATUS_BAD_TYPE);
+    json_test_refuse("{\"n\":[1]}", STATUS_BAD_TYPE);
+    json_test_refuse("{\"n\":{\"n\":1}}", STATUS_BAD_TYPE);
+    json_test_refuse("{\"t\":1}", STATUS_BAD_TYPE);
+    json_test_refuse("{\"b\":\"true\"}", STATUS_BAD_TYPE);
+    json_test_refuse("{\"l\":[[1]]}", STATUS_BAD_TYPE);
+    json_test_refuse("{\"l\":1}", STATUS_BAD_TYPE);
+    json_test_refuse("[]", STATUS_BAD_TYPE);
+    json_test_refuse("1", STATUS_BAD_TYPE);
+    json_test_refuse("", STATUS_BAD_FORMAT);
+    json_test_refuse("{", STATUS_BAD_FORMAT);
+    json_test_refuse("{\"n\":1}}", STATUS_TRAILING_BYTES);
+    json_test_refuse("{\"n\":1} x", STATUS_TRAILING_BYTES);
 }
 
 static void fields_unknown_or_twice_then_refused(void **state) {
     (void)state;
-    refuse("{\"x\":1}", STATUS_BAD_VALUE);
-    refuse("{\"n\":1,\"n\":1}", STATUS_DUPLICATE);
-    refuse("{\"n\":1,\"\\u006e\":1}", STATUS_DUPLICATE);
-    refuse("{n:1}", STATUS_BAD_FORMAT);
-    refuse("{\"n\" 1}", STATUS_BAD_FORMAT);
-    refuse("{,}", STATUS_BAD_FORMAT);
+    json_test_refuse("{\"x\":1}", STATUS_BAD_VALUE);
+    json_test_refuse("{\"n\":1,\"n\":1}", STATUS_DUPLICATE);
+    json_test_refuse("{\"n\":1,\"\\u006e\":1}", STATUS_DUPLICATE);
+    json_test_refuse("{n:1}", STATUS_BAD_FORMAT);
+    json_test_refuse("{\"n\" 1}", STATUS_BAD_FORMAT);
+    json_test_refuse("{,}", STATUS_BAD_FORMAT);
 }
 
 static void refusal_then_it_names_the_field(void **state) {
     (void)state;
-    struct sample sample;
+    struct json_test_sample sample;
     struct refusal refusal;
     uint8_t text[] = "{\"evil\\u001b[31m\": 1}";
     assert_int_equal(read_sample(text, sizeof text - 1, &sample, &refusal), STATUS_BAD_VALUE);
@@ -197,7 +200,7 @@ static bool same_number(const json_t *value, struct slice text) {
     return strtod(copy, NULL) == json_real_value(value);
 }
 
-static bool same_list(const json_t *list, const struct sample *sample) {
+static bool same_list(const json_t *list, const struct json_test_sample *sample) {
     if (json_array_size(list) != sample->list_count) return false;
     for (uint32_t i = 0; i < sample->list_count; i++) {
         if (!same_number(json_array_get(list, i), sample->list[i])) return false;
@@ -224,7 +227,7 @@ static bool is_of_form(json_t *root) {
     return true;
 }
 
-static bool same_sample(const json_t *root, const struct sample *sample) {
+static bool same_sample(const json_t *root, const struct json_test_sample *sample) {
     const json_t *text = json_object_get(root, "t");
     const json_t *number = json_object_get(root, "n");
     const json_t *flag = json_object_get(root, "b");
@@ -239,7 +242,7 @@ static bool is_range_error(const json_error_t *error) {
     return json_error_code(error) == json_error_numeric_overflow;
 }
 
-static size_t append(uint8_t *text, size_t bytes, const char *piece) {
+static size_t json_test_append(uint8_t *text, size_t bytes, const char *piece) {
     memcpy(text + bytes, piece, strlen(piece));
     return bytes + strlen(piece);
 }
@@ -289,7 +292,7 @@ static size_t random_value(struct prng *prng, uint8_t *text, size_t bytes) {
                                          "-",
                                          "\"\\/\"",
                                          "[1,2,3,4,5,6,7,8,9]"};
-    return append(text, bytes, ANY_OF(prng, values));
+    return json_test_append(text, bytes, ANY_OF(prng, values));
 }
 
 static size_t random_document(struct prng *prng, uint8_t *text) {
@@ -298,18 +301,18 @@ static size_t random_document(struct prng *prng, uint8_t *text) {
     static const char *const colons[] = {":", ":", ":", ":", ":", " : ", "", ";"};
     static const char *const commas[] = {",", ",", ",", ",", " ,\n", "", ",,"};
     static const char *const ends[] = {"}", "}", "}", "}", "}\n", "", ",}", "}}", "]"};
-    size_t bytes = append(text, 0, ANY_OF(prng, spaces));
-    bytes = append(text, bytes, "{");
+    size_t bytes = json_test_append(text, 0, ANY_OF(prng, spaces));
+    bytes = json_test_append(text, bytes, "{");
     uint64_t count = prng_below(prng, 4);
     for (uint64_t i = 0; i < count; i++) {
-        if (i > 0) bytes = append(text, bytes, ANY_OF(prng, commas));
-        bytes = append(text, bytes, ANY_OF(prng, spaces));
-        bytes = append(text, bytes, ANY_OF(prng, names));
-        bytes = append(text, bytes, ANY_OF(prng, colons));
+        if (i > 0) bytes = json_test_append(text, bytes, ANY_OF(prng, commas));
+        bytes = json_test_append(text, bytes, ANY_OF(prng, spaces));
+        bytes = json_test_append(text, bytes, ANY_OF(prng, names));
+        bytes = json_test_append(text, bytes, ANY_OF(prng, colons));
         bytes = random_value(prng, text, bytes);
-        bytes = append(text, bytes, ANY_OF(prng, spaces));
+        bytes = json_test_append(text, bytes, ANY_OF(prng, spaces));
     }
-    bytes = append(text, bytes, ANY_OF(prng, ends));
+    bytes = json_test_append(text, bytes, ANY_OF(prng, ends));
     if (prng_chance(prng, 1, 8) && bytes > 0) text[prng_below(prng, bytes)] = (uint8_t)prng_next(prng);
     return bytes;
 }
@@ -324,7 +327,7 @@ static void any_document_then_accepted_exactly_when_jansson_does(void **state) {
     for (int i = 0; i < 60000; i++) {
         uint8_t text[1024];
         uint8_t copy[1024];
-        struct sample sample;
+        struct json_test_sample sample;
         struct refusal refusal;
         json_error_t error;
         size_t bytes = random_document(&prng, text);

@@ -20,28 +20,28 @@ struct teller {
     struct question_id question;
 };
 
-static struct teller *begin(enum question_mode mode) {
+static struct teller *notes_test_begin(enum question_mode mode) {
     struct teller *teller = calloc(1, sizeof *teller);
     struct item ask = make_ask("which?", 2, mode);
     assert_non_null(teller);
     ask.ask.min_margin = 1;
     teller->stage = stage_new(MEMBERS);
-    assert_int_equal(say(&teller->stage, 0, ask, &teller->question), STATUS_OK);
+    assert_int_equal(stage_say(&teller->stage, 0, ask, &teller->question), STATUS_OK);
     return teller;
 }
 
-static void end(struct teller *teller) {
+static void notes_test_end(struct teller *teller) {
     stage_end(&teller->stage);
     free(teller);
 }
 
-static void tell(struct teller *teller, uint32_t member, const char *observation) {
+static void notes_test_tell(struct teller *teller, uint32_t member, const char *observation) {
     struct item item = make_tell(teller->question, observation, 9 * QUANTA_PER_NAT);
     if (member == SELF) recent_add(&teller->recent, &item);
-    assert_int_equal(say(&teller->stage, member, item, NULL), STATUS_OK);
+    assert_int_equal(stage_say(&teller->stage, member, item, NULL), STATUS_OK);
 }
 
-static void expect(const struct teller *teller, const char *expected) {
+static void notes_test_expect(const struct teller *teller, const char *expected) {
     const struct machine *machine = machine_of(&teller->stage);
     struct notes notes = {machine, SELF, &teller->recent, &teller->vain};
     struct record_belief belief;
@@ -64,42 +64,43 @@ static void expect(const struct teller *teller, const char *expected) {
 
 static void panel_waits_for_reports_then_how_many_it_takes(void **state) {
     (void)state;
-    struct teller *teller = begin(MODE_PANEL);
-    expect(teller, ", \"notes\": [], \"in_vain\": 0");
-    tell(teller, 0, "a");
-    expect(teller, ", \"notes\": [" NONE_SO_FAR "], \"in_vain\": 0");
-    tell(teller, SELF, "a");
-    tell(teller, 2, "a");
-    expect(teller, ", \"notes\": [" NONE_SO_FAR
-                   ", " NOTE("waiting", "\"a\"", "null",
-                             "3 of 5 members have reported, and the quorum is 4") "], \"in_vain\": 0");
-    tell(teller, 3, "a");
-    expect(
+    struct teller *teller = notes_test_begin(MODE_PANEL);
+    notes_test_expect(teller, ", \"notes\": [], \"in_vain\": 0");
+    notes_test_tell(teller, 0, "a");
+    notes_test_expect(teller, ", \"notes\": [" NONE_SO_FAR "], \"in_vain\": 0");
+    notes_test_tell(teller, SELF, "a");
+    notes_test_tell(teller, 2, "a");
+    notes_test_expect(teller, ", \"notes\": [" NONE_SO_FAR
+                              ", " NOTE("waiting", "\"a\"", "null",
+                                        "3 of 5 members have reported, and the quorum is 4") "], \"in_vain\": 0");
+    notes_test_tell(teller, 3, "a");
+    notes_test_expect(
         teller,
         ", \"notes\": [" NONE_SO_FAR ", " NOTE(
             "waiting", "\"a\"", "null",
             "4 of 5 members have reported: it counts once the rest have, or when its window ends") "], \"in_vain\": 0");
-    tell(teller, 4, "a");
-    expect(teller, ", \"notes\": [], \"in_vain\": 0");
-    end(teller);
+    notes_test_tell(teller, 4, "a");
+    notes_test_expect(teller, ", \"notes\": [], \"in_vain\": 0");
+    notes_test_end(teller);
 }
 
 static void too_few_report_in_time_then_void(void **state) {
     (void)state;
-    struct teller *teller = begin(MODE_PANEL);
+    struct teller *teller = notes_test_begin(MODE_PANEL);
     struct refusal refusal;
-    tell(teller, SELF, "a");
-    tell(teller, 2, "a");
+    notes_test_tell(teller, SELF, "a");
+    notes_test_tell(teller, 2, "a");
     teller->stage.now_us += WINDOW_US;
     empty_block(&teller->stage, 0);
-    expect(teller, ", \"notes\": [" NONE_SO_FAR ", " NOTE(
-                       "void", "\"a\"", "\"SEALED\"",
-                       "void, because fewer than 4 members had reported when its window ended") "], \"in_vain\": 0");
+    notes_test_expect(
+        teller, ", \"notes\": [" NONE_SO_FAR ", " NOTE(
+                    "void", "\"a\"", "\"SEALED\"",
+                    "void, because fewer than 4 members had reported when its window ended") "], \"in_vain\": 0");
     const struct machine *machine = machine_of(&teller->stage);
     assert_int_equal(late_explain(machine, &teller->question, false, STATUS_SEALED, &refusal), STATUS_SEALED);
     assert_non_null(strstr(refusal.detail, "too late: the observation is void, because fewer than 4 members"));
-    assert_int_equal(say(&teller->stage, 0, make_close(teller->question), NULL), STATUS_OK);
-    expect(
+    assert_int_equal(stage_say(&teller->stage, 0, make_close(teller->question), NULL), STATUS_OK);
+    notes_test_expect(
         teller,
         ", \"notes\": [" NOTE(
             "uncounted", "null", "null",
@@ -107,52 +108,52 @@ static void too_few_report_in_time_then_void(void **state) {
     assert_int_equal(late_explain(machine, &teller->question, true, STATUS_QUESTION_CLOSED, &refusal),
                      STATUS_QUESTION_CLOSED);
     assert_string_equal(refusal.detail, "too late: the question is already closed, undecided");
-    end(teller);
+    notes_test_end(teller);
 }
 
 static void retracted_then_nothing_waits(void **state) {
     (void)state;
-    struct teller *teller = begin(MODE_PANEL);
-    tell(teller, SELF, "a");
-    assert_int_equal(say(&teller->stage, SELF, make_retract(teller->question, "a"), NULL), STATUS_OK);
-    expect(teller, ", \"notes\": [], \"in_vain\": 0");
-    tell(teller, 2, "a");
-    expect(teller, ", \"notes\": [" NONE_SO_FAR "], \"in_vain\": 0");
-    end(teller);
+    struct teller *teller = notes_test_begin(MODE_PANEL);
+    notes_test_tell(teller, SELF, "a");
+    assert_int_equal(stage_say(&teller->stage, SELF, make_retract(teller->question, "a"), NULL), STATUS_OK);
+    notes_test_expect(teller, ", \"notes\": [], \"in_vain\": 0");
+    notes_test_tell(teller, 2, "a");
+    notes_test_expect(teller, ", \"notes\": [" NONE_SO_FAR "], \"in_vain\": 0");
+    notes_test_end(teller);
 }
 
 static void told_after_the_verdict_then_named_with_its_reason(void **state) {
     (void)state;
-    struct teller *teller = begin(MODE_POOL);
+    struct teller *teller = notes_test_begin(MODE_POOL);
     struct vain_item item = {.seq = 9, .why = STATUS_QUESTION_CLOSED, .observation_bytes = 4, .observation = "late"};
-    for (uint32_t m = 0; m < 4; m++) tell(teller, m, "a");
-    assert_int_equal(say(&teller->stage, 4, make_tell(teller->question, "a", 1), NULL), STATUS_QUESTION_CLOSED);
-    expect(teller, ", \"notes\": [], \"in_vain\": 0");
+    for (uint32_t m = 0; m < 4; m++) notes_test_tell(teller, m, "a");
+    assert_int_equal(stage_say(&teller->stage, 4, make_tell(teller->question, "a", 1), NULL), STATUS_QUESTION_CLOSED);
+    notes_test_expect(teller, ", \"notes\": [], \"in_vain\": 0");
     vain_add(&teller->vain, &teller->question, &item);
     item.is_retract = true;
     item.index = 1;
     vain_add(&teller->vain, &teller->question, &item);
-    expect(
+    notes_test_expect(
         teller,
         ", \"notes\": [" NOTE(
             "refused", "\"late\"", "\"QUESTION_CLOSED\"",
             "was not retracted; too late: the question is already closed, it was decided; "
             "the verdict can't change") ", " NOTE("refused", "\"late\"", "\"QUESTION_CLOSED\"",
                                                   "did not count; too late: the question is already closed, it was decided") "], \"in_vain\": 2");
-    end(teller);
+    notes_test_end(teller);
 }
 
 static void refused_and_told_again_then_no_note_is_left(void **state) {
     (void)state;
-    struct teller *teller = begin(MODE_POOL);
+    struct teller *teller = notes_test_begin(MODE_POOL);
     struct vain_item item = {.seq = 9, .why = STATUS_STATE_FULL, .observation_bytes = 1, .observation = "a"};
     vain_add(&teller->vain, &teller->question, &item);
-    expect(teller,
-           ", \"notes\": [" NOTE("refused", "\"a\"", "\"STATE_FULL\"",
-                                 "did not count; the group's state has reached its size limit") "], \"in_vain\": 1");
-    tell(teller, SELF, "a");
-    expect(teller, ", \"notes\": [], \"in_vain\": 0");
-    end(teller);
+    notes_test_expect(teller, ", \"notes\": [" NOTE(
+                                  "refused", "\"a\"", "\"STATE_FULL\"",
+                                  "did not count; the group's state has reached its size limit") "], \"in_vain\": 1");
+    notes_test_tell(teller, SELF, "a");
+    notes_test_expect(teller, ", \"notes\": [], \"in_vain\": 0");
+    notes_test_end(teller);
 }
 
 /* It has a verdict, and takes evidence all the same until somebody ends it. */
@@ -167,41 +168,42 @@ static void question_that_stands_then_late_only_when_it_was_ended(void **state) 
     ask.ask.about.lifetime_us = WINDOW_US * WINDOW_US;
     teller->stage = stage_new(MEMBERS);
     const struct machine *machine = machine_of(&teller->stage);
-    assert_int_equal(say(&teller->stage, 0, ask, &teller->question), STATUS_OK);
-    for (uint32_t m = 0; m < MEMBERS; m++) tell(teller, m, "a");
+    assert_int_equal(stage_say(&teller->stage, 0, ask, &teller->question), STATUS_OK);
+    for (uint32_t m = 0; m < MEMBERS; m++) notes_test_tell(teller, m, "a");
     assert_int_equal(machine_belief_at(machine, 0, &belief), STATUS_OK);
     assert_int_equal(belief.status, QUESTION_DECIDED);
-    expect(teller, ", \"notes\": [], \"in_vain\": 0");
-    assert_int_equal(say(&teller->stage, 0, make_close(teller->question), NULL), STATUS_OK);
-    assert_int_equal(say(&teller->stage, 4, make_tell(teller->question, "b", 1), NULL), STATUS_QUESTION_CLOSED);
+    notes_test_expect(teller, ", \"notes\": [], \"in_vain\": 0");
+    assert_int_equal(stage_say(&teller->stage, 0, make_close(teller->question), NULL), STATUS_OK);
+    assert_int_equal(stage_say(&teller->stage, 4, make_tell(teller->question, "b", 1), NULL), STATUS_QUESTION_CLOSED);
     (void)late_explain(machine, &teller->question, false, STATUS_QUESTION_CLOSED, &refusal);
     assert_string_equal(refusal.detail,
                         "too late: the question is already closed, it was a standing question and has ended");
-    end(teller);
+    notes_test_end(teller);
 }
 
 /* A reveal that does not fit the commitment proves a lie. */
 static void word_without_weight_then_said_of_what_it_told(void **state) {
     (void)state;
-    struct teller *teller = begin(MODE_POOL);
+    struct teller *teller = notes_test_begin(MODE_POOL);
     struct item wrong = {.kind = ITEM_REVEAL, .reveal = {.hypothesis = 1}};
     struct refusal refusal;
     const struct machine *machine = machine_of(&teller->stage);
-    assert_int_equal(say(&teller->stage, SELF, make_ask("its own", 2, MODE_POOL), &wrong.reveal.question), STATUS_OK);
+    assert_int_equal(stage_say(&teller->stage, SELF, make_ask("its own", 2, MODE_POOL), &wrong.reveal.question),
+                     STATUS_OK);
     assert_false(late_is_weightless(machine, SELF, &refusal));
-    assert_int_equal(say(&teller->stage, SELF, wrong, NULL), STATUS_WRONG_OPENING);
+    assert_int_equal(stage_say(&teller->stage, SELF, wrong, NULL), STATUS_WRONG_OPENING);
     assert_true(late_is_weightless(machine, SELF, &refusal));
     assert_false(late_is_weightless(machine, 0, &refusal));
     assert_false(late_is_weightless(machine, MEMBERS, &refusal));
-    tell(teller, SELF, "a");
-    expect(
+    notes_test_tell(teller, SELF, "a");
+    notes_test_expect(
         teller,
         ", \"notes\": [" NOTE("uncounted", "null", "null", "none of it counts: the members who reported it have no weight") ", " NOTE(
             "weightless", "\"a\"", "\"NOT_ALLOWED\"",
             "this member's evidence has no weight: "
             "there is proof that it revealed something other than what it had committed to") "], \"in_vain\": "
                                                                                              "0");
-    end(teller);
+    notes_test_end(teller);
 }
 
 int main(void) {

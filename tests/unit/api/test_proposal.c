@@ -40,7 +40,7 @@ static int make_roster(void **state) {
 }
 
 /* %s in `text` is a key that nobody has. */
-static enum status take(const char *text, struct reconfigure *ret_change, struct refusal *ret_refusal) {
+static enum status proposal_test_take(const char *text, struct reconfigure *ret_change, struct refusal *ret_refusal) {
     static char bytes[1024];
     (void)snprintf(bytes, sizeof bytes, text, spare_key); /* NOLINT: the formats are the literals below */
     struct json json = json_of((uint8_t *)bytes, strlen(bytes));
@@ -53,31 +53,36 @@ static void each_change_then_the_item_it_asks_for(void **state) {
     uint8_t key[KEY_BYTES];
     (void)state;
     make_key(77, key);
-    assert_int_equal(take("{\"change\": \"add\", \"name\": \"new\", \"key\": \"%s\"}", &change, &refusal), STATUS_OK);
+    assert_int_equal(
+        proposal_test_take("{\"change\": \"add\", \"name\": \"new\", \"key\": \"%s\"}", &change, &refusal),
+        STATUS_OK);
     assert_int_equal(change.change, CHANGE_ADD);
     assert_int_equal(change.epoch, 3);
     assert_int_equal(change.member, 3); /* the first vacant place */
     assert_true(slice_equal(change.name, slice_of_text("new")));
     assert_memory_equal(change.key, key, KEY_BYTES);
-    assert_int_equal(
-        take("{\"change\": \"add\", \"name\": \"new\", \"key\": \"%s\", \"place\": 5}", &change, &refusal),
-        STATUS_OK);
-    assert_int_equal(change.member, 5);
-    assert_int_equal(take("{\"change\": \"remove\", \"member\": \"m4\", \"epoch\": 3}", &change, &refusal),
+    assert_int_equal(proposal_test_take("{\"change\": \"add\", \"name\": \"new\", \"key\": \"%s\", \"place\": 5}",
+                                        &change, &refusal),
                      STATUS_OK);
+    assert_int_equal(change.member, 5);
+    assert_int_equal(
+        proposal_test_take("{\"change\": \"remove\", \"member\": \"m4\", \"epoch\": 3}", &change, &refusal),
+        STATUS_OK);
     assert_int_equal(change.change, CHANGE_REMOVE);
     assert_int_equal(change.member, 4);
     assert_int_equal(change.name.bytes, 0);
-    assert_int_equal(take("{\"change\": \"key\", \"member\": \"m1\", \"key\": \"%s\"}", &change, &refusal),
-                     STATUS_OK);
+    assert_int_equal(
+        proposal_test_take("{\"change\": \"key\", \"member\": \"m1\", \"key\": \"%s\"}", &change, &refusal),
+        STATUS_OK);
     assert_int_equal(change.change, CHANGE_KEY);
     assert_int_equal(change.member, 1);
     assert_memory_equal(change.key, key, KEY_BYTES);
-    assert_int_equal(take("{\"change\": \"threshold\", \"threshold\": \"4/5\"}", &change, &refusal), STATUS_OK);
+    assert_int_equal(proposal_test_take("{\"change\": \"threshold\", \"threshold\": \"4/5\"}", &change, &refusal),
+                     STATUS_OK);
     assert_int_equal(change.change, CHANGE_THRESHOLD);
     assert_int_equal(change.threshold.numerator, 4);
     assert_int_equal(change.threshold.denominator, 5);
-    assert_int_equal(take("{\"change\": \"rules\", \"rules\": 7}", &change, &refusal), STATUS_OK);
+    assert_int_equal(proposal_test_take("{\"change\": \"rules\", \"rules\": 7}", &change, &refusal), STATUS_OK);
     assert_int_equal(change.change, CHANGE_RULES);
     assert_int_equal(change.rules, 7);
 }
@@ -128,7 +133,7 @@ static void bad_proposal_then_refused_with_the_field(void **state) {
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         struct reconfigure change = {.member = 99};
         struct refusal refusal = {.detail = ""};
-        enum status status = take(cases[i].text, &change, &refusal);
+        enum status status = proposal_test_take(cases[i].text, &change, &refusal);
         if (status != cases[i].status || strstr(refusal.detail, cases[i].named) == NULL)
             print_error("%s: %s, %s\n", cases[i].text, status_name(status), refusal.detail);
         assert_int_equal(status, cases[i].status);
@@ -144,8 +149,9 @@ static void all_places_taken_then_said(void **state) {
     (void)state;
     roster.members = 3;
     member_set_clear(&roster.absent);
-    assert_int_equal(take("{\"change\": \"add\", \"name\": \"new\", \"key\": \"%s\"}", &change, &refusal),
-                     STATUS_CONFLICT);
+    assert_int_equal(
+        proposal_test_take("{\"change\": \"add\", \"name\": \"new\", \"key\": \"%s\"}", &change, &refusal),
+        STATUS_CONFLICT);
     assert_non_null(strstr(refusal.detail, "3 places"));
     roster = before;
 }

@@ -10,7 +10,7 @@
 
 #include <cmocka.h>
 
-static struct record_belief sample(void) {
+static struct record_belief render_test_sample(void) {
     struct record_belief belief = {.title = slice_of_text("Is \"x\" so?"),
                                    .hypotheses_count = 2,
                                    .hypotheses = {slice_of_text("no"), slice_of_text("yes")},
@@ -30,7 +30,7 @@ static struct record_belief sample(void) {
     return belief;
 }
 
-static void expect(const struct record_belief *belief, enum finality finality, const char *expected) {
+static void render_test_expect(const struct record_belief *belief, enum finality finality, const char *expected) {
     struct text text = {0};
     render_belief(&text, NULL, belief, finality);
     assert_false(text.failed);
@@ -42,8 +42,8 @@ static void expect(const struct record_belief *belief, enum finality finality, c
 
 static void decided_belief_then_all_its_fields(void **state) {
     (void)state;
-    struct record_belief belief = sample();
-    expect(
+    struct record_belief belief = render_test_sample();
+    render_test_expect(
         &belief, FINALITY_FINAL,
         "{\"question\": \"000102030405060708090a0b0c0d0e0f\", \"title\": \"Is \\\"x\\\" so?\", \"mode\": \"pool\", "
         "\"hypotheses\": [\"no\", \"yes\"], \"status\": \"decided\", \"outcome\": \"yes\", \"family\": null, "
@@ -56,7 +56,7 @@ static void decided_belief_then_all_its_fields(void **state) {
 
 static void number_that_stays_open_then_its_values_as_text(void **state) {
     (void)state;
-    struct record_belief belief = sample();
+    struct record_belief belief = render_test_sample();
     struct text text = {0};
     belief.mode = MODE_NUMBER;
     belief.hypotheses_count = belief.top = 0;
@@ -87,7 +87,7 @@ static void number_that_stays_open_then_its_values_as_text(void **state) {
 
 static void open_belief_then_no_outcome(void **state) {
     (void)state;
-    struct record_belief belief = sample();
+    struct record_belief belief = render_test_sample();
     struct text text = {0};
     belief.status = QUESTION_OPEN;
     belief.mode = MODE_PANEL;
@@ -113,7 +113,7 @@ static void opening_and_family_then_what_became_of_the_commitment(void **state) 
         {1, "\"family\": \"birds\", \"calibrated\": null, \"opening\": \"canary\", \"canary\": \"yes\", "},
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-        struct record_belief belief = sample();
+        struct record_belief belief = render_test_sample();
         struct text text = {0};
         belief.opening = cases[i].opening;
         belief.family = slice_of_text("birds");
@@ -126,7 +126,7 @@ static void opening_and_family_then_what_became_of_the_commitment(void **state) 
 
 static void posterior_then_it_adds_up_to_one(void **state) {
     (void)state;
-    struct record_belief belief = sample();
+    struct record_belief belief = render_test_sample();
     double posterior[HYPOTHESES_MAX];
     belief.hypotheses_count = HYPOTHESES_MAX;
     for (uint32_t i = 0; i < HYPOTHESES_MAX; i++) {
@@ -144,7 +144,7 @@ static void posterior_then_it_adds_up_to_one(void **state) {
 
 static void belief_without_and_with_certificate_then_its_finality(void **state) {
     (void)state;
-    struct record_belief belief = sample();
+    struct record_belief belief = render_test_sample();
     assert_int_equal(render_finality(&belief, false, 6), FINALITY_PROVISIONAL);
     assert_int_equal(render_finality(&belief, false, 7), FINALITY_FINAL);
     assert_int_equal(render_finality(&belief, true, 7), FINALITY_LOCAL);

@@ -11,13 +11,14 @@
 
 #include "base/prng.h"
 
-struct said {
+struct dedup_test_said {
     struct item item;
     uint8_t bytes[ITEM_BYTES_MAX];
     struct hashed_item hashed;
 };
 
-static void say(enum item_kind kind, const char *observation, int64_t llr, struct said *ret_said) {
+static void dedup_test_say(enum item_kind kind, const char *observation, int64_t llr,
+                           struct dedup_test_said *ret_said) {
     struct writer writer = writer_of(ret_said->bytes, sizeof ret_said->bytes);
     ret_said->item = (struct item){.kind = kind};
     if (kind == ITEM_TELL) {
@@ -32,17 +33,17 @@ static void say(enum item_kind kind, const char *observation, int64_t llr, struc
     ret_said->hashed = hashed_item_of(&ret_said->item, writer_slice(&writer));
 }
 
-static enum told_answer find(const struct told *told, enum item_kind kind, const char *observation, int64_t llr,
-                             struct told_place *ret_place) {
-    static struct said said;
-    say(kind, observation, llr, &said);
+static enum told_answer dedup_test_find(const struct told *told, enum item_kind kind, const char *observation,
+                                        int64_t llr, struct told_place *ret_place) {
+    static struct dedup_test_said said;
+    dedup_test_say(kind, observation, llr, &said);
     return told_find(told, &said.hashed, ret_place);
 }
 
-static void add(struct told *told, enum item_kind kind, const char *observation, int64_t llr, uint64_t seq,
-                uint32_t index) {
-    static struct said said;
-    say(kind, observation, llr, &said);
+static void dedup_test_add(struct told *told, enum item_kind kind, const char *observation, int64_t llr, uint64_t seq,
+                           uint32_t index) {
+    static struct dedup_test_said said;
+    dedup_test_say(kind, observation, llr, &said);
     told_add(told, &said.hashed, (struct told_place){seq, index});
 }
 
@@ -50,16 +51,16 @@ static void said_once_then_known_by_its_words(void **state) {
     (void)state;
     struct told *told = calloc(1, sizeof *told);
     struct told_place place = {0, 0};
-    assert_int_equal(find(told, ITEM_TELL, "o", 1, &place), TOLD_UNKNOWN);
-    add(told, ITEM_TELL, "o", 1, 7, 65535);
-    assert_int_equal(find(told, ITEM_TELL, "o", 1, &place), TOLD_SAME);
+    assert_int_equal(dedup_test_find(told, ITEM_TELL, "o", 1, &place), TOLD_UNKNOWN);
+    dedup_test_add(told, ITEM_TELL, "o", 1, 7, 65535);
+    assert_int_equal(dedup_test_find(told, ITEM_TELL, "o", 1, &place), TOLD_SAME);
     assert_true(place.seq == 7 && place.index == 65535);
-    assert_int_equal(find(told, ITEM_TELL, "o", 2, &place), TOLD_OTHERWISE);
-    assert_int_equal(find(told, ITEM_TELL, "p", 1, &place), TOLD_UNKNOWN);
-    assert_int_equal(find(told, ITEM_RETRACT, "o", 0, &place), TOLD_UNKNOWN);
-    add(told, ITEM_RETRACT, "o", 0, 8, 0);
-    assert_int_equal(find(told, ITEM_TELL, "o", 1, &place), TOLD_RETRACTED);
-    assert_int_equal(find(told, ITEM_RETRACT, "o", 0, &place), TOLD_SAME);
+    assert_int_equal(dedup_test_find(told, ITEM_TELL, "o", 2, &place), TOLD_OTHERWISE);
+    assert_int_equal(dedup_test_find(told, ITEM_TELL, "p", 1, &place), TOLD_UNKNOWN);
+    assert_int_equal(dedup_test_find(told, ITEM_RETRACT, "o", 0, &place), TOLD_UNKNOWN);
+    dedup_test_add(told, ITEM_RETRACT, "o", 0, 8, 0);
+    assert_int_equal(dedup_test_find(told, ITEM_TELL, "o", 1, &place), TOLD_RETRACTED);
+    assert_int_equal(dedup_test_find(told, ITEM_RETRACT, "o", 0, &place), TOLD_SAME);
     told_free(told);
     free(told);
 }
@@ -68,13 +69,13 @@ static void refused_when_executed_then_as_if_not_said(void **state) {
     (void)state;
     struct told *told = calloc(1, sizeof *told);
     struct told_place place;
-    add(told, ITEM_TELL, "o", 1, 7, 3);
+    dedup_test_add(told, ITEM_TELL, "o", 1, 7, 3);
     told_refused(told, (struct told_place){7, 3});
-    assert_int_equal(find(told, ITEM_TELL, "o", 1, &place), TOLD_UNKNOWN);
-    add(told, ITEM_TELL, "o", 2, 9, 0);
-    assert_int_equal(find(told, ITEM_TELL, "o", 2, &place), TOLD_SAME);
-    add(told, ITEM_TELL, "o", 1, 7, 3); /* read back late, it does not hide what came after it */
-    assert_int_equal(find(told, ITEM_TELL, "o", 2, &place), TOLD_SAME);
+    assert_int_equal(dedup_test_find(told, ITEM_TELL, "o", 1, &place), TOLD_UNKNOWN);
+    dedup_test_add(told, ITEM_TELL, "o", 2, 9, 0);
+    assert_int_equal(dedup_test_find(told, ITEM_TELL, "o", 2, &place), TOLD_SAME);
+    dedup_test_add(told, ITEM_TELL, "o", 1, 7, 3); /* read back late, it does not hide what came after it */
+    assert_int_equal(dedup_test_find(told, ITEM_TELL, "o", 2, &place), TOLD_SAME);
     assert_true(place.seq == 9);
     told_free(told);
     free(told);
@@ -102,7 +103,7 @@ static void random_additions_and_rewinds_then_as_a_list_has_it(void **state) {
             if (expected[n] != 0) continue; /* the replica would have refused a second one */
             (void)snprintf(name, sizeof name, "n%" PRIu64, n);
             expected[n] = (int64_t)prng_below(&prng, 3) + 1;
-            add(told, ITEM_TELL, name, expected[n], ++seq, 0);
+            dedup_test_add(told, ITEM_TELL, name, expected[n], ++seq, 0);
         }
         if (prng_below(&prng, 3) == 0) {
             told_rewind(told);
@@ -112,7 +113,7 @@ static void random_additions_and_rewinds_then_as_a_list_has_it(void **state) {
             char name[16];
             struct told_place place;
             (void)snprintf(name, sizeof name, "n%u", n);
-            enum told_answer answer = find(told, ITEM_TELL, name, 2, &place);
+            enum told_answer answer = dedup_test_find(told, ITEM_TELL, name, 2, &place);
             assert_int_equal(answer, expected[n] == 0 ? TOLD_UNKNOWN : expected[n] == 2 ? TOLD_SAME : TOLD_OTHERWISE);
         }
     }

@@ -18,7 +18,8 @@ static struct question_id id_of(uint32_t number) {
     return id;
 }
 
-static void add(struct vain *vain, uint32_t question, uint64_t seq, uint32_t index, const char *observation) {
+static void ignored_test_add(struct vain *vain, uint32_t question, uint64_t seq, uint32_t index,
+                             const char *observation) {
     struct question_id id = id_of(question);
     struct vain_item item = {.seq = seq, .index = index, .height = seq + 1, .why = STATUS_QUESTION_CLOSED};
     item.observation_bytes = (uint32_t)strlen(observation);
@@ -26,7 +27,7 @@ static void add(struct vain *vain, uint32_t question, uint64_t seq, uint32_t ind
     vain_add(vain, &id, &item);
 }
 
-static const struct vain_question *find(const struct vain *vain, uint32_t question) {
+static const struct vain_question *ignored_test_find(const struct vain *vain, uint32_t question) {
     struct question_id id = id_of(question);
     return vain_find(vain, &id);
 }
@@ -35,12 +36,12 @@ static bool is_called(const struct vain_item *item, const char *observation) {
     return slice_equal(slice_of(item->observation, item->observation_bytes), slice_of_text(observation));
 }
 
-static int set_up(void **state) {
+static int ignored_test_set_up(void **state) {
     *state = calloc(2, sizeof(struct vain));
     return *state != NULL ? 0 : -1;
 }
 
-static int tear_down(void **state) {
+static int ignored_test_tear_down(void **state) {
     free(*state);
     return 0;
 }
@@ -48,29 +49,29 @@ static int tear_down(void **state) {
 static void many_of_one_question_then_all_counted_and_the_newest_named(void **state) {
     struct vain *vain = *state;
     char name[32];
-    assert_null(find(vain, 1));
+    assert_null(ignored_test_find(vain, 1));
     for (uint32_t i = 0; i < 9; i++) {
         (void)snprintf(name, sizeof name, "o%" PRIu32, i);
-        add(vain, 1, 5 + i / 3, i % 3, name);
+        ignored_test_add(vain, 1, 5 + i / 3, i % 3, name);
     }
-    add(vain, 1, 7, 2, "o8"); /* executed again, as after a damaged height */
-    add(vain, 1, 6, 0, "o3");
-    assert_int_equal(find(vain, 1)->count, 9);
-    assert_int_equal(find(vain, 1)->named, VAIN_NAMED);
-    assert_true(is_called(&find(vain, 1)->newest[0], "o8"));
-    assert_true(is_called(&find(vain, 1)->newest[VAIN_NAMED - 1], "o5"));
-    assert_null(find(vain, 2));
+    ignored_test_add(vain, 1, 7, 2, "o8"); /* executed again, as after a damaged height */
+    ignored_test_add(vain, 1, 6, 0, "o3");
+    assert_int_equal(ignored_test_find(vain, 1)->count, 9);
+    assert_int_equal(ignored_test_find(vain, 1)->named, VAIN_NAMED);
+    assert_true(is_called(&ignored_test_find(vain, 1)->newest[0], "o8"));
+    assert_true(is_called(&ignored_test_find(vain, 1)->newest[VAIN_NAMED - 1], "o5"));
+    assert_null(ignored_test_find(vain, 2));
 }
 
 static void more_questions_than_places_then_the_oldest_gives_way(void **state) {
     struct vain *vain = *state;
-    for (uint32_t i = 0; i < VAIN_QUESTIONS; i++) add(vain, i, 10 + i, 0, "a");
-    add(vain, 0, 5000, 0, "b"); /* now question 1 is the oldest */
-    add(vain, VAIN_QUESTIONS, 5001, 0, "a");
-    assert_null(find(vain, 1));
-    assert_int_equal(find(vain, 0)->count, 2);
-    assert_int_equal(find(vain, 2)->count, 1);
-    assert_int_equal(find(vain, VAIN_QUESTIONS)->count, 1);
+    for (uint32_t i = 0; i < VAIN_QUESTIONS; i++) ignored_test_add(vain, i, 10 + i, 0, "a");
+    ignored_test_add(vain, 0, 5000, 0, "b"); /* now question 1 is the oldest */
+    ignored_test_add(vain, VAIN_QUESTIONS, 5001, 0, "a");
+    assert_null(ignored_test_find(vain, 1));
+    assert_int_equal(ignored_test_find(vain, 0)->count, 2);
+    assert_int_equal(ignored_test_find(vain, 2)->count, 1);
+    assert_int_equal(ignored_test_find(vain, VAIN_QUESTIONS)->count, 1);
 }
 
 /* Hands all that changed in the first to the second, as a ledger does. */
@@ -91,14 +92,14 @@ static void written_and_read_then_the_same(void **state) {
     char longest[OBSERVATION_BYTES_MAX + 1];
     memset(longest, 'x', OBSERVATION_BYTES_MAX);
     longest[OBSERVATION_BYTES_MAX] = '\0';
-    for (uint32_t i = 0; i < VAIN_NAMED; i++) add(vain, 3, UINT64_MAX - 9, UINT32_MAX - 9 + i, longest);
-    add(vain, 4, 1, 0, "a");
+    for (uint32_t i = 0; i < VAIN_NAMED; i++) ignored_test_add(vain, 3, UINT64_MAX - 9, UINT32_MAX - 9 + i, longest);
+    ignored_test_add(vain, 4, 1, 0, "a");
     assert_int_equal(carry_over(vain, other), 2);
     assert_int_equal(carry_over(vain, other), 0);
-    assert_memory_equal(find(vain, 3), find(other, 3), sizeof(struct vain_question));
-    assert_int_equal(find(other, 4)->count, 1);
+    assert_memory_equal(ignored_test_find(vain, 3), ignored_test_find(other, 3), sizeof(struct vain_question));
+    assert_int_equal(ignored_test_find(other, 4)->count, 1);
     struct question_id id;
-    assert_ptr_equal(vain_at(other, 1, 0, &id), &find(other, 4)->newest[0]);
+    assert_ptr_equal(vain_at(other, 1, 0, &id), &ignored_test_find(other, 4)->newest[0]);
     assert_null(vain_at(other, 1, 1, &id));
 }
 
@@ -108,8 +109,8 @@ static void damaged_by_chance_then_refused_or_in_bounds(void **state) {
     struct writer writer = writer_of(bytes, sizeof bytes);
     struct prng prng = prng_seeded(1);
     uint32_t refused = 0;
-    add(vain, 3, 1, 0, "first");
-    add(vain, 3, 2, 0, "second");
+    ignored_test_add(vain, 3, 1, 0, "first");
+    ignored_test_add(vain, 3, 2, 0, "second");
     vain_put(vain, 0, &writer);
     for (int i = 0; i < 20000; i++) {
         struct vain *other = vain + 1;
@@ -130,11 +131,13 @@ static void damaged_by_chance_then_refused_or_in_bounds(void **state) {
 
 int main(void) {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(many_of_one_question_then_all_counted_and_the_newest_named, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(more_questions_than_places_then_the_oldest_gives_way, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(written_and_read_then_the_same, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(damaged_by_chance_then_refused_or_in_bounds, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(many_of_one_question_then_all_counted_and_the_newest_named,
+                                        ignored_test_set_up, ignored_test_tear_down),
+        cmocka_unit_test_setup_teardown(more_questions_than_places_then_the_oldest_gives_way, ignored_test_set_up,
+                                        ignored_test_tear_down),
+        cmocka_unit_test_setup_teardown(written_and_read_then_the_same, ignored_test_set_up, ignored_test_tear_down),
+        cmocka_unit_test_setup_teardown(damaged_by_chance_then_refused_or_in_bounds, ignored_test_set_up,
+                                        ignored_test_tear_down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

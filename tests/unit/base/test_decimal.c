@@ -12,7 +12,7 @@
 
 #include "base/prng.h"
 
-static void expect(const char *text, uint32_t scale, int64_t expected) {
+static void decimal_test_expect(const char *text, uint32_t scale, int64_t expected) {
     int64_t value = 42;
     enum status status = decimal_parse(slice_of_text(text), scale, &value);
     if (status != STATUS_OK) print_error("%s: %s\n", text, status_name(status));
@@ -20,7 +20,7 @@ static void expect(const char *text, uint32_t scale, int64_t expected) {
     assert_true(value == expected);
 }
 
-static void refuse(const char *text, uint32_t scale, enum status expected) {
+static void decimal_test_refuse(const char *text, uint32_t scale, enum status expected) {
     int64_t value = 42;
     enum status status = decimal_parse(slice_of_text(text), scale, &value);
     if (status != expected) print_error("%s: %s\n", text, status_name(status));
@@ -30,43 +30,43 @@ static void refuse(const char *text, uint32_t scale, enum status expected) {
 
 static void text_within_the_scale_then_its_exact_value(void **state) {
     (void)state;
-    expect("0", 9, 0);
-    expect("-0.000e5", 9, 0);
-    expect("0.1", 9, 100000000);
-    expect("+0.1", 9, 100000000);
-    expect("-1.5", 9, -1500000000);
-    expect("1e-9", 9, 1);
-    expect("0.000000001000000000000000000000000000000000", 9, 1);
-    expect("49.123456789", 9, 49123456789);
-    expect("12E2", 0, 1200);
-    expect("1200e-2", 0, 12);
-    expect("0000000000000000000000000000000000000000000000000012", 0, 12);
-    expect("0e99999999999999999999", 9, 0);
-    expect("9223372036.854775807", 9, INT64_MAX);
-    expect("-9223372036.854775808", 9, INT64_MIN);
-    expect("9223372036854775807", 0, INT64_MAX);
-    expect("0.000000000000000001", 18, 1);
+    decimal_test_expect("0", 9, 0);
+    decimal_test_expect("-0.000e5", 9, 0);
+    decimal_test_expect("0.1", 9, 100000000);
+    decimal_test_expect("+0.1", 9, 100000000);
+    decimal_test_expect("-1.5", 9, -1500000000);
+    decimal_test_expect("1e-9", 9, 1);
+    decimal_test_expect("0.000000001000000000000000000000000000000000", 9, 1);
+    decimal_test_expect("49.123456789", 9, 49123456789);
+    decimal_test_expect("12E2", 0, 1200);
+    decimal_test_expect("1200e-2", 0, 12);
+    decimal_test_expect("0000000000000000000000000000000000000000000000000012", 0, 12);
+    decimal_test_expect("0e99999999999999999999", 9, 0);
+    decimal_test_expect("9223372036.854775807", 9, INT64_MAX);
+    decimal_test_expect("-9223372036.854775808", 9, INT64_MIN);
+    decimal_test_expect("9223372036854775807", 0, INT64_MAX);
+    decimal_test_expect("0.000000000000000001", 18, 1);
 }
 
 static void digits_beyond_the_scale_then_too_fine(void **state) {
     (void)state;
-    refuse("0.0000000000001", 9, STATUS_TOO_FINE);
-    refuse("1e-10", 9, STATUS_TOO_FINE);
-    refuse("1e-99999999999999999999", 9, STATUS_TOO_FINE);
-    refuse("0.30000000000000004", 9, STATUS_TOO_FINE);
-    refuse("1.0000000000000001", 9, STATUS_TOO_FINE);
-    refuse("0.1000000000000000000000000000000000000000001", 9, STATUS_TOO_FINE);
-    refuse("1.5", 0, STATUS_TOO_FINE);
-    refuse("15e-1", 0, STATUS_TOO_FINE);
+    decimal_test_refuse("0.0000000000001", 9, STATUS_TOO_FINE);
+    decimal_test_refuse("1e-10", 9, STATUS_TOO_FINE);
+    decimal_test_refuse("1e-99999999999999999999", 9, STATUS_TOO_FINE);
+    decimal_test_refuse("0.30000000000000004", 9, STATUS_TOO_FINE);
+    decimal_test_refuse("1.0000000000000001", 9, STATUS_TOO_FINE);
+    decimal_test_refuse("0.1000000000000000000000000000000000000000001", 9, STATUS_TOO_FINE);
+    decimal_test_refuse("1.5", 0, STATUS_TOO_FINE);
+    decimal_test_refuse("15e-1", 0, STATUS_TOO_FINE);
 }
 
 static void value_beyond_64_bits_then_overflow(void **state) {
     (void)state;
-    refuse("9223372036.854775808", 9, STATUS_OVERFLOW);
-    refuse("-9223372036.854775809", 9, STATUS_OVERFLOW);
-    refuse("1e40", 9, STATUS_OVERFLOW);
-    refuse("1e999999999999999999999999", 9, STATUS_OVERFLOW);
-    refuse("99999999999999999999999999999999999999999999999999", 0, STATUS_OVERFLOW);
+    decimal_test_refuse("9223372036.854775808", 9, STATUS_OVERFLOW);
+    decimal_test_refuse("-9223372036.854775809", 9, STATUS_OVERFLOW);
+    decimal_test_refuse("1e40", 9, STATUS_OVERFLOW);
+    decimal_test_refuse("1e999999999999999999999999", 9, STATUS_OVERFLOW);
+    decimal_test_refuse("99999999999999999999999999999999999999999999999999", 0, STATUS_OVERFLOW);
 }
 
 static void text_that_is_no_decimal_then_not_a_number(void **state) {
@@ -74,7 +74,7 @@ static void text_that_is_no_decimal_then_not_a_number(void **state) {
     static const char *const texts[] = {"",   "+",   "-",     ".",   ".5",    "5.",        "1.e2", "e5",
                                         "1e", "1e+", "NaN",   "nan", "inf",   "-Infinity", "0x10", " 1",
                                         "1 ", "1,5", "1_000", "--1", "1.2.3", "1e1.5",     "1f",   "\xd9\xa1"};
-    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) refuse(texts[i], 9, STATUS_NOT_A_NUMBER);
+    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) decimal_test_refuse(texts[i], 9, STATUS_NOT_A_NUMBER);
     int64_t value;
     assert_int_equal(decimal_parse(slice_of("1\0", 2), 9, &value), STATUS_NOT_A_NUMBER);
 }
@@ -94,7 +94,7 @@ static void wide_values_then_all_their_digits(void **state) {
     assert_int_equal(decimal_parse_wide(slice_of_text("1e-39"), 38, &value), STATUS_TOO_FINE);
 }
 
-static void expect_text(int64_t value, uint32_t scale, const char *expected) {
+static void decimal_test_expect_text(int64_t value, uint32_t scale, const char *expected) {
     char text[64] = {0};
     struct writer writer = writer_of(text, sizeof text - 1);
     decimal_put(&writer, value, scale);
@@ -104,15 +104,15 @@ static void expect_text(int64_t value, uint32_t scale, const char *expected) {
 
 static void value_written_then_the_shortest_text(void **state) {
     (void)state;
-    expect_text(0, 9, "0");
-    expect_text(3000000000, 9, "3");
-    expect_text(-250000000, 9, "-0.25");
-    expect_text(1, 9, "0.000000001");
-    expect_text(1010, 3, "1.01");
-    expect_text(-7, 0, "-7");
-    expect_text(INT64_MIN, 0, "-9223372036854775808");
-    expect_text(INT64_MIN, 18, "-9.223372036854775808");
-    expect_text(INT64_MAX, 9, "9223372036.854775807");
+    decimal_test_expect_text(0, 9, "0");
+    decimal_test_expect_text(3000000000, 9, "3");
+    decimal_test_expect_text(-250000000, 9, "-0.25");
+    decimal_test_expect_text(1, 9, "0.000000001");
+    decimal_test_expect_text(1010, 3, "1.01");
+    decimal_test_expect_text(-7, 0, "-7");
+    decimal_test_expect_text(INT64_MIN, 0, "-9223372036854775808");
+    decimal_test_expect_text(INT64_MIN, 18, "-9.223372036854775808");
+    decimal_test_expect_text(INT64_MAX, 9, "9223372036.854775807");
 }
 
 static void any_value_written_then_read_back_the_same(void **state) {

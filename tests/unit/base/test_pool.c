@@ -82,16 +82,16 @@ static void region_used_up_then_null_until_a_piece_is_given_back(void **state) {
 
 enum { PIECES = 200, BUDGET = 20000 };
 
-struct piece {
+struct pool_test_piece {
     uint8_t *at;
     size_t bytes;
     uint8_t fill;
 };
 
-static void check_and_give(struct pool *pool, struct piece *piece) {
+static void check_and_give(struct pool *pool, struct pool_test_piece *piece) {
     for (size_t i = 0; i < piece->bytes; i++) assert_int_equal(piece->at[i], piece->fill);
     pool_give(pool, piece->at, piece->bytes);
-    *piece = (struct piece){NULL, 0, 0};
+    *piece = (struct pool_test_piece){NULL, 0, 0};
 }
 
 static void random_use_within_the_budget_then_never_runs_out_nor_overlaps(void **state) {
@@ -103,11 +103,11 @@ static void random_use_within_the_budget_then_never_runs_out_nor_overlaps(void *
     uint8_t *region = aligned_alloc(16, (capacity + 15) / 16 * 16);
     assert_non_null(region);
     struct pool pool;
-    struct piece pieces[PIECES] = {{NULL, 0, 0}};
+    struct pool_test_piece pieces[PIECES] = {{NULL, 0, 0}};
     size_t live = 0;
     pool_init(&pool, region, capacity);
     for (int step = 0; step < 20000; step++) {
-        struct piece *piece = &pieces[prng_below(&prng, PIECES)];
+        struct pool_test_piece *piece = &pieces[prng_below(&prng, PIECES)];
         if (piece->at != NULL) {
             live -= pool_rounded(piece->bytes);
             check_and_give(&pool, piece);
@@ -119,7 +119,7 @@ static void random_use_within_the_budget_then_never_runs_out_nor_overlaps(void *
         assert_non_null(at);
         assert_true((uintptr_t)at % 16 == 0 && at >= region && at + bytes <= region + capacity);
         for (size_t i = 0; i < bytes; i++) assert_int_equal(at[i], 0);
-        *piece = (struct piece){at, bytes, (uint8_t)prng_between(&prng, 1, 255)};
+        *piece = (struct pool_test_piece){at, bytes, (uint8_t)prng_between(&prng, 1, 255)};
         memset(at, piece->fill, bytes);
         live += pool_rounded(bytes);
         assert_int_equal(pool.live, live);

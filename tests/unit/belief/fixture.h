@@ -20,13 +20,13 @@ static inline int fresh_pool(void **state) {
     return 0;
 }
 
-static inline struct hash name(uint64_t number) {
+static inline struct hash observation_named(uint64_t number) {
     struct hash hash = {{0}};
     for (size_t i = 0; i < 8; i++) hash.bytes[i] = (uint8_t)(number >> (8 * i));
     return hash;
 }
 
-static inline struct question *ask(const struct question_parameters *parameters) {
+static inline struct question *ask_question(const struct question_parameters *parameters) {
     struct question *question = NULL;
     assert_int_equal(question_create(&pool, parameters, 1000, &question), STATUS_OK);
     return question;

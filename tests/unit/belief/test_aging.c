@@ -26,7 +26,7 @@ struct event {
     uint64_t at_us;
 };
 
-struct story {
+struct aging_story {
     struct prng prng;
     struct question_parameters parameters;
     struct question *question;
@@ -35,7 +35,7 @@ struct story {
     struct event events[EVENTS_MAX];
 };
 
-static struct hash name(uint64_t number) {
+static struct hash aging_name(uint64_t number) {
     struct hash hash = {{0}};
     for (size_t i = 0; i < 8; i++) hash.bytes[i] = (uint8_t)(number >> (8 * i));
     return hash;
@@ -48,8 +48,8 @@ static uint64_t seed(void) {
     return value;
 }
 
-static enum status apply(struct question *question, const struct event *event) {
-    struct hash observation = name(event->observation);
+static enum status aging_apply(struct question *question, const struct event *event) {
+    struct hash observation = aging_name(event->observation);
     if (event->is_retraction)
         return question_retract(question, &pool, &group, event->member, &observation, event->at_us);
     struct question_evidence evidence = {
@@ -57,16 +57,16 @@ static enum status apply(struct question *question, const struct event *event) {
     return question_tell(question, &pool, &group, &evidence, event->at_us);
 }
 
-static void append(void *context, struct slice piece) {
+static void aging_append(void *context, struct slice piece) {
     struct writer *writer = context;
     writer_put(writer, piece.data, piece.bytes);
 }
 
-static size_t save(const struct question *question, uint8_t *ret_bytes, size_t capacity) {
+static size_t aging_save(const struct question *question, uint8_t *ret_bytes, size_t capacity) {
     uint8_t piece[64];
     struct writer writer = writer_of(ret_bytes, capacity);
     struct outlet outlet;
-    outlet_open(&outlet, piece, sizeof piece, append, &writer);
+    outlet_open(&outlet, piece, sizeof piece, aging_append, &writer);
     question_save(question, false, &outlet);
     outlet_close(&outlet);
     assert_int_equal(writer_status(&writer), STATUS_OK);
@@ -77,17 +77,17 @@ static size_t save(const struct question *question, uint8_t *ret_bytes, size_t c
 static struct question *reloaded(const struct question *question) {
     static uint8_t first[1 << 20], second[1 << 20];
     struct question *loaded = NULL;
-    size_t bytes = save(question, first, sizeof first);
+    size_t bytes = aging_save(question, first, sizeof first);
     struct reader reader = reader_of(slice_of(first, bytes));
     assert_int_equal(question_load(&pool, MEMBERS, &reader, NULL, &loaded), STATUS_OK);
     assert_int_equal(reader.bytes, 0);
     assert_int_equal(question_charge(loaded), question_charge(question));
-    assert_int_equal(save(loaded, second, sizeof second), bytes);
+    assert_int_equal(aging_save(loaded, second, sizeof second), bytes);
     assert_memory_equal(first, second, bytes);
     return loaded;
 }
 
-static void move_house(struct story *story) {
+static void move_house(struct aging_story *story) {
     uint64_t how = prng_below(&story->prng, 20);
     if (how > 1) return;
     struct question *clone = NULL;
@@ -98,16 +98,17 @@ static void move_house(struct story *story) {
     story->question = other;
 }
 
-static void say_something(struct story *story) {
+static void say_something(struct aging_story *story) {
     struct event event = {.is_retraction = prng_chance(&story->prng, 1, 6),
                           .member = (uint32_t)prng_below(&story->prng, MEMBERS),
                           .observation = prng_below(&story->prng, OBSERVATIONS),
                           .at_us = story->now_us};
     for (int j = 0; j < 3; j++) event.loglik[j] = prng_between(&story->prng, -3, 3) * QUANTA_PER_NAT + j;
-    if (apply(story->question, &event) == STATUS_OK) story->events[story->count++] = event;
+    if (aging_apply(story->question, &event) == STATUS_OK) story->events[story->count++] = event;
 }
 
-static void begin(struct story *story, struct prng *prng, uint32_t hypotheses, uint32_t mode, uint64_t lifetime_us) {
+static void aging_begin(struct aging_story *story, struct prng *prng, uint32_t hypotheses, uint32_t mode,
+                        uint64_t lifetime_us) {
     memset(story, 0, sizeof *story);
     pool_init(&pool, region, sizeof region);
     story->prng = prng_fork(prng);
@@ -134,7 +135,7 @@ static void assert_same_belief(const struct question *question, const struct que
 
 /* --- a pool: each member's newest word about each observation, unless it has aged or was taken back --- */
 
-static bool is_newest_word(const struct story *story, uint32_t i) {
+static bool is_newest_word(const struct aging_story *story, uint32_t i) {
     const struct event *word = &story->events[i];
     for (uint32_t j = i + 1; j < story->count; j++)
         if (story->events[j].member == word->member && story->events[j].observation == word->observation)
@@ -142,7 +143,7 @@ static bool is_newest_word(const struct story *story, uint32_t i) {
     return !word->is_retraction && word->at_us + LIFETIME > story->now_us;
 }
 
-static void check_pool(const struct story *story) {
+static void check_pool(const struct aging_story *story) {
     struct question_parameters plain = story->parameters;
     struct question *anew = NULL;
     uint64_t live = 0;
@@ -150,7 +151,7 @@ static void check_pool(const struct story *story) {
     assert_int_equal(question_create(&pool, &plain, 1000, &anew), STATUS_OK);
     for (uint32_t i = 0; i < story->count; i++) {
         if (!is_newest_word(story, i)) continue;
-        assert_int_equal(apply(anew, &story->events[i]), STATUS_OK);
+        assert_int_equal(aging_apply(anew, &story->events[i]), STATUS_OK);
         live++;
     }
     struct question_counts counts = question_counts(story->question);
@@ -162,9 +163,9 @@ static void check_pool(const struct story *story) {
 static void standing_pool_then_the_belief_of_the_words_that_count(void **state) {
     (void)state;
     struct prng prng = prng_seeded(seed());
-    static struct story story;
+    static struct aging_story story;
     for (uint32_t run = 0; run < 20; run++) {
-        begin(&story, &prng, 2 + run % 2, QUESTION_POOL, LIFETIME);
+        aging_begin(&story, &prng, 2 + run % 2, QUESTION_POOL, LIFETIME);
         for (int step = 0; step < STEPS; step++) {
             story.now_us += prng_below(&story.prng, 5);
             say_something(&story);
@@ -178,7 +179,7 @@ static void standing_pool_then_the_belief_of_the_words_that_count(void **state) 
 /* --- a panel: the observations that were sealed less than a lifetime ago, told anew in a panel that ends --- */
 
 /* The observations by the order in which they were opened, as the test saw them. */
-struct seen {
+struct aging_seen {
     uint64_t opened_us;
     uint32_t first;      /* event */
     uint64_t settled_us; /* 0: open */
@@ -186,23 +187,23 @@ struct seen {
 
 /* Tells the story of each observation that still counts or is open, and of no other one. An observation is its events between its opening and its end:
  * that all have reported, or that its window has. */
-static void check_panel(const struct story *story) {
+static void check_panel(const struct aging_story *story) {
     struct question_parameters plain = story->parameters;
     struct question *anew = NULL;
     plain.lifetime_us = 0;
     assert_int_equal(question_create(&pool, &plain, 1000, &anew), STATUS_OK);
-    struct seen seen[OBSERVATIONS];
+    struct aging_seen seen[OBSERVATIONS];
     static uint32_t
         kept[EVENTS_MAX]; /* 1 + number of the opening event of the observation that an event belongs to */
     static uint64_t end_us[EVENTS_MAX];
     memset(seen, 0, sizeof seen);
     for (uint32_t i = 0; i < story->count; i++) {
         const struct event *event = &story->events[i];
-        struct seen *one = &seen[event->observation];
+        struct aging_seen *one = &seen[event->observation];
         bool is_new = one->opened_us == 0 || one->opened_us + WINDOW <= event->at_us ||
                       (one->settled_us != 0 && one->settled_us + LIFETIME <= event->at_us);
         if (is_new) {
-            *one = (struct seen){event->at_us, i, 0};
+            *one = (struct aging_seen){event->at_us, i, 0};
             end_us[i] = event->at_us + WINDOW;
         }
         kept[i] = one->first;
@@ -220,7 +221,7 @@ static void check_panel(const struct story *story) {
         struct event event = story->events[i];
         if (end_us[kept[i]] + LIFETIME <= story->now_us) continue;
         event.observation += 1000 * (uint64_t)kept[i];
-        assert_int_equal(apply(anew, &event), STATUS_OK);
+        assert_int_equal(aging_apply(anew, &event), STATUS_OK);
     }
     (void)question_advance(anew, &pool, &group, story->now_us);
     assert_same_belief(story->question, anew);
@@ -230,9 +231,9 @@ static void check_panel(const struct story *story) {
 static void standing_panel_then_the_belief_of_the_observations_that_count(void **state) {
     (void)state;
     struct prng prng = prng_seeded(seed());
-    static struct story story;
+    static struct aging_story story;
     for (uint32_t run = 0; run < 20; run++) {
-        begin(&story, &prng, 2 + run % 2, QUESTION_PANEL, LIFETIME);
+        aging_begin(&story, &prng, 2 + run % 2, QUESTION_PANEL, LIFETIME);
         for (int step = 0; step < STEPS; step++) {
             /* Windows end in the block that comes, so time goes on in single steps. */
             for (uint64_t left = prng_below(&story.prng, 3); left > 0; left--)
@@ -255,13 +256,13 @@ static struct question_parameters number_parameters(uint64_t lifetime_us) {
     return parameters;
 }
 
-static enum status say(struct question *question, uint32_t member, uint64_t observation, int64_t value,
-                       uint64_t now_us) {
+static enum status aging_say(struct question *question, uint32_t member, uint64_t observation, int64_t value,
+                             uint64_t now_us) {
     struct event event = {.member = member, .observation = observation, .loglik = {value}, .at_us = now_us};
-    return apply(question, &event);
+    return aging_apply(question, &event);
 }
 
-static struct question_result evaluate(const struct question *question) {
+static struct question_result aging_evaluate(const struct question *question) {
     struct question_result result;
     question_evaluate(question, &group, &result);
     return result;
@@ -301,9 +302,9 @@ static void number_then_its_location_and_the_range_of_all_coalitions(void **stat
         assert_int_equal(question_create(&pool, &parameters, 1000, &question), STATUS_OK);
         for (uint32_t m = 0; m < MEMBERS; m++) {
             values[m] = 200 + prng_between(&prng, -8, 8);
-            assert_int_equal(say(question, m, 1, values[m], 1000), STATUS_OK);
+            assert_int_equal(aging_say(question, m, 1, values[m], 1000), STATUS_OK);
         }
-        struct question_result result = evaluate(question);
+        struct question_result result = aging_evaluate(question);
         assert_int_equal(result.value, location_of(values));
         range_of(values, result.live.turned, &low, &high);
         assert_int_equal(result.live.turned, 1);
@@ -322,24 +323,24 @@ static void newer_reading_then_it_is_the_answer_until_it_has_aged(void **state) 
     struct question *question;
     pool_init(&pool, region, sizeof region);
     assert_int_equal(question_create(&pool, &parameters, 1000, &question), STATUS_OK);
-    for (uint32_t m = 0; m < MEMBERS; m++) assert_int_equal(say(question, m, 1, 210, 1000), STATUS_OK);
-    assert_int_equal(evaluate(question).value, 210);
-    assert_int_equal(say(question, 0, 1, 210, 1001), STATUS_SEALED);
-    for (uint32_t m = 0; m < 4; m++) assert_int_equal(say(question, m, 2, 230, 1010), STATUS_OK);
-    for (uint32_t m = 0; m < MEMBERS; m++) assert_int_equal(say(question, m, 3, 250, 1011), STATUS_OK);
-    assert_int_equal(evaluate(question).value, 250);
+    for (uint32_t m = 0; m < MEMBERS; m++) assert_int_equal(aging_say(question, m, 1, 210, 1000), STATUS_OK);
+    assert_int_equal(aging_evaluate(question).value, 210);
+    assert_int_equal(aging_say(question, 0, 1, 210, 1001), STATUS_SEALED);
+    for (uint32_t m = 0; m < 4; m++) assert_int_equal(aging_say(question, m, 2, 230, 1010), STATUS_OK);
+    for (uint32_t m = 0; m < MEMBERS; m++) assert_int_equal(aging_say(question, m, 3, 250, 1011), STATUS_OK);
+    assert_int_equal(aging_evaluate(question).value, 250);
     /* The one before it is sealed later, by the end of its window, and is no answer any more. */
     (void)question_advance(question, &pool, &group, 1010 + WINDOW);
-    assert_int_equal(evaluate(question).value, 250);
+    assert_int_equal(aging_evaluate(question).value, 250);
     struct question *loaded = reloaded(question);
     question_free(question, &pool);
     question = loaded;
     assert_int_equal(question_next_due_us(question), 1000 + LIFETIME);
     (void)question_advance(question, &pool, &group, 1011 + LIFETIME - 1);
-    assert_int_equal(evaluate(question).contributors, MEMBERS);
+    assert_int_equal(aging_evaluate(question).contributors, MEMBERS);
     (void)question_advance(question, &pool, &group, 1011 + LIFETIME);
-    assert_int_equal(evaluate(question).contributors, 0);
-    assert_false(evaluate(question).decided);
+    assert_int_equal(aging_evaluate(question).contributors, 0);
+    assert_false(aging_evaluate(question).decided);
     (void)question_advance(question, &pool, &group, 1010 + WINDOW + LIFETIME);
     assert_int_equal(question_next_due_us(question), UINT64_MAX);
 }
@@ -350,10 +351,10 @@ static void number_beyond_its_range_then_refused(void **state) {
     struct question *question;
     pool_init(&pool, region, sizeof region);
     assert_int_equal(question_create(&pool, &parameters, 1000, &question), STATUS_OK);
-    assert_int_equal(say(question, 0, 1, VALUE_MAX, 1000), STATUS_OK);
-    assert_int_equal(say(question, 1, 1, VALUE_MAX + 1, 1000), STATUS_OVER_ITEM_LIMIT);
-    assert_int_equal(say(question, 1, 1, -VALUE_MAX - 1, 1000), STATUS_OVER_ITEM_LIMIT);
-    assert_int_equal(say(question, 1, 1, -VALUE_MAX, 1000), STATUS_OK);
+    assert_int_equal(aging_say(question, 0, 1, VALUE_MAX, 1000), STATUS_OK);
+    assert_int_equal(aging_say(question, 1, 1, VALUE_MAX + 1, 1000), STATUS_OVER_ITEM_LIMIT);
+    assert_int_equal(aging_say(question, 1, 1, -VALUE_MAX - 1, 1000), STATUS_OVER_ITEM_LIMIT);
+    assert_int_equal(aging_say(question, 1, 1, -VALUE_MAX, 1000), STATUS_OK);
 }
 
 /* --- who keeps a verdict --- */
@@ -367,17 +368,17 @@ static void verdict_then_kept_by_half_its_lead_and_more_than_may_lie(void **stat
     assert_int_equal(question_create(&pool, &parameters, 1000, &question), STATUS_OK);
     const int64_t sure = 10 * QUANTA_PER_NAT;
     for (uint32_t m = 0; m < MEMBERS; m++)
-        assert_int_equal(say(question, m, m, m != 2 && m != 4 ? sure : 0, 1000 + m), STATUS_OK);
-    struct question_result result = evaluate(question);
+        assert_int_equal(aging_say(question, m, m, m != 2 && m != 4 ? sure : 0, 1000 + m), STATUS_OK);
+    struct question_result result = aging_evaluate(question);
     assert_true(result.decided && question_keeps(question, &group, &result, 0, 0));
     assert_false(question_keeps(question, &group, &result, 1, 0));
     /* Words age one after the other: two are left, of whom one is sure and says half of what decides. */
     (void)question_advance(question, &pool, &group, 1002 + LIFETIME);
-    result = evaluate(question);
+    result = aging_evaluate(question);
     assert_false(result.decided);
     assert_true(question_keeps(question, &group, &result, 0, 0));
     (void)question_advance(question, &pool, &group, 1003 + LIFETIME);
-    result = evaluate(question);
+    result = aging_evaluate(question);
     assert_int_equal(result.contributors, 1);
     assert_false(question_keeps(question, &group, &result, 0, 0));
 }

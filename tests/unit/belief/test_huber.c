@@ -3,7 +3,7 @@
 #include "base/prng.h"
 #include "belief/huber.h"
 
-static struct ratio locate(const int64_t *x, const uint32_t *w, size_t n, int64_t cap) {
+static struct ratio huber_test_locate(const int64_t *x, const uint32_t *w, size_t n, int64_t cap) {
     struct huber_point scratch[MEMBERS_MAX];
     struct ratio location;
     huber_location(x, w, n, cap, scratch, &location);
@@ -14,7 +14,7 @@ static bool is(struct ratio value, int64_t numerator, int64_t denominator) {
     return ratio_compare(value, (struct ratio){numerator, denominator}) == 0;
 }
 
-static bool same(struct ratio a, struct oracle_ratio b) {
+static bool huber_test_same(struct ratio a, struct oracle_ratio b) {
     return (wide)a.numerator * b.denominator == b.numerator * (wide)a.denominator;
 }
 
@@ -26,26 +26,26 @@ static void known_values_then_known_locations(void **state) {
     const int64_t three[] = {0, 1, 100};
     const int64_t two[] = {0, 100};
     const int64_t four[] = {0, 1, 1000, 1001};
-    assert_true(is(locate(one, ones, 1, 5), -7, 1));
+    assert_true(is(huber_test_locate(one, ones, 1, 5), -7, 1));
     /* (0 - t) + (1 - t) + 10 = 0 */
-    assert_true(is(locate(three, ones, 3, 10), 11, 2));
+    assert_true(is(huber_test_locate(three, ones, 3, 10), 11, 2));
     /* F is zero from 10 to 90. */
-    assert_true(is(locate(two, ones, 2, 10), 50, 1));
+    assert_true(is(huber_test_locate(two, ones, 2, 10), 50, 1));
     /* F is zero from 11 to 990: the midpoint is not an integer. */
-    assert_true(is(locate(four, ones, 4, 10), 1001, 2));
+    assert_true(is(huber_test_locate(four, ones, 4, 10), 1001, 2));
 }
 
 static void cap_beyond_the_spread_then_the_weighted_mean(void **state) {
     (void)state;
     const int64_t x[] = {3, -8, 14, 2};
     const uint32_t w[] = {1, 2, 3, 4};
-    assert_true(is(locate(x, w, 4, 1000), 3 - 16 + 42 + 8, 10));
+    assert_true(is(huber_test_locate(x, w, 4, 1000), 3 - 16 + 42 + 8, 10));
 }
 
 static void cap_of_one_quantum_then_about_the_median(void **state) {
     (void)state;
     const int64_t x[] = {-1000000, 40, 41, 900000, 950000};
-    struct ratio location = locate(x, ones, 5, 1);
+    struct ratio location = huber_test_locate(x, ones, 5, 1);
     assert_true(ratio_compare(location, (struct ratio){40, 1}) >= 0);
     assert_true(ratio_compare(location, (struct ratio){42, 1}) <= 0);
 }
@@ -54,7 +54,7 @@ static void weight_zero_then_ignored(void **state) {
     (void)state;
     const int64_t with[] = {5, 1000000, 9};
     const uint32_t weights[] = {65536, 0, 65536};
-    assert_true(is(locate(with, weights, 3, 3), 7, 1));
+    assert_true(is(huber_test_locate(with, weights, 3, 3), 7, 1));
 }
 
 static void random_values_then_equal_to_the_definition(void **state) {
@@ -72,7 +72,7 @@ static void random_values_then_equal_to_the_definition(void **state) {
             w[i] = (uint32_t)prng_below(&prng, heaviest + 1);
         }
         w[0] = 1;
-        assert_seeded(same(locate(x, w, n, cap), oracle_location(x, w, n, cap)), seed);
+        assert_seeded(huber_test_same(huber_test_locate(x, w, n, cap), oracle_location(x, w, n, cap)), seed);
     }
 }
 
@@ -128,7 +128,7 @@ static void order_shift_and_mirror_then_location_follows(void **state) {
             x[i] = prng_between(&prng, -TOTAL_LIMIT_QUANTA / 2, TOTAL_LIMIT_QUANTA / 2);
             w[i] = 1 + (uint32_t)prng_below(&prng, HUBER_WEIGHT_MAX);
         }
-        struct ratio before = locate(x, w, n, cap);
+        struct ratio before = huber_test_locate(x, w, n, cap);
         for (size_t i = n; i-- > 1;) {
             size_t j = prng_below(&prng, i + 1);
             int64_t value = x[i];
@@ -140,12 +140,12 @@ static void order_shift_and_mirror_then_location_follows(void **state) {
             moved[i] = x[i] + shift;
             mirrored[i] = -x[i];
         }
-        struct ratio shuffled = locate(x, w, n, cap);
+        struct ratio shuffled = huber_test_locate(x, w, n, cap);
         assert_seeded(shuffled.numerator == before.numerator && shuffled.denominator == before.denominator, seed);
         struct ratio expected = {before.numerator + (int128)shift * before.denominator, before.denominator};
-        assert_seeded(ratio_compare(locate(moved, w, n, cap), expected) == 0, seed);
+        assert_seeded(ratio_compare(huber_test_locate(moved, w, n, cap), expected) == 0, seed);
         expected.numerator = -before.numerator;
-        assert_seeded(ratio_compare(locate(mirrored, w, n, cap), expected) == 0, seed);
+        assert_seeded(ratio_compare(huber_test_locate(mirrored, w, n, cap), expected) == 0, seed);
     }
 }
 
@@ -157,7 +157,7 @@ static void largest_of_everything_then_nothing_overflows(void **state) {
         x[i] = i % 3 == 0 ? -TOTAL_LIMIT_QUANTA : TOTAL_LIMIT_QUANTA;
         w[i] = HUBER_WEIGHT_MAX;
     }
-    struct ratio location = locate(x, w, MEMBERS_MAX, HUBER_CAP_MAX);
+    struct ratio location = huber_test_locate(x, w, MEMBERS_MAX, HUBER_CAP_MAX);
     assert_true(ratio_compare(location, (struct ratio){TOTAL_LIMIT_QUANTA, 1}) < 0);
     assert_true(ratio_compare(location, (struct ratio){TOTAL_LIMIT_QUANTA - HUBER_CAP_MAX, 1}) >= 0);
     assert_true(ratio_round(location, INT64_C(256) * 2 * 65536 * 1000, INT64_C(65536) * 1000) > 0);
@@ -172,7 +172,7 @@ static void one_huge_liar_then_location_stays_with_the_honest(void **state) {
         int64_t x[5];
         for (size_t i = 0; i < 4; i++) x[i] = prng_between(&prng, -100, 100);
         x[4] = seed % 2 == 0 ? TOTAL_LIMIT_QUANTA : -TOTAL_LIMIT_QUANTA;
-        struct ratio location = locate(x, ones, 5, 50);
+        struct ratio location = huber_test_locate(x, ones, 5, 50);
         assert_seeded(ratio_compare(location, (struct ratio){150, 1}) <= 0, seed);
         assert_seeded(ratio_compare(location, (struct ratio){-150, 1}) >= 0, seed);
     }

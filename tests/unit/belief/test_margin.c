@@ -8,7 +8,7 @@ enum { POINTS = 7 };
 /* Below everything by far more than twice the cap. */
 #define LIE INT64_C(-1000000)
 
-struct scene {
+struct margin_test_scene {
     size_t n;
     int64_t cap;
     int64_t x[POINTS];
@@ -16,8 +16,8 @@ struct scene {
 };
 
 /* Small ranges, so that ties and flats come up all the time. */
-static struct scene random_scene(struct prng *prng, bool equal_weights) {
-    struct scene scene = {.n = 1 + prng_below(prng, POINTS)};
+static struct margin_test_scene random_scene(struct prng *prng, bool equal_weights) {
+    struct margin_test_scene scene = {.n = 1 + prng_below(prng, POINTS)};
     int64_t range = (int64_t)1 << prng_below(prng, 6);
     scene.cap = 1 + (int64_t)prng_below(prng, (uint64_t)range);
     uint32_t heaviest = equal_weights ? 1 : 1 + (uint32_t)prng_below(prng, 4);
@@ -28,18 +28,18 @@ static struct scene random_scene(struct prng *prng, bool equal_weights) {
     return scene;
 }
 
-static struct scene turned_scene(const struct scene *scene, unsigned coalition) {
-    struct scene turned = *scene;
+static struct margin_test_scene turned_scene(const struct margin_test_scene *scene, unsigned coalition) {
+    struct margin_test_scene turned = *scene;
     for (size_t i = 0; i < scene->n; i++) {
         if ((coalition >> i & 1) != 0) turned.x[i] = LIE;
     }
     return turned;
 }
 
-static uint32_t brute_flip(const struct scene *scene, struct oracle_ratio at, bool holds_at) {
+static uint32_t brute_flip(const struct margin_test_scene *scene, struct oracle_ratio at, bool holds_at) {
     int least = (int)scene->n;
     for (unsigned coalition = 0; coalition < 1u << scene->n; coalition++) {
-        struct scene turned = turned_scene(scene, coalition);
+        struct margin_test_scene turned = turned_scene(scene, coalition);
         int order = oracle_compare(oracle_location(turned.x, turned.w, turned.n, turned.cap), at);
         bool flips = order < 0 || (order == 0 && !holds_at);
         if (flips && oracle_popcount(coalition) < least) least = oracle_popcount(coalition);
@@ -51,14 +51,15 @@ static void any_boundary_then_flip_equals_all_coalitions(void **state) {
     (void)state;
     for (uint64_t seed = 1; seed <= 60000; seed++) {
         struct prng prng = prng_seeded(seed);
-        struct scene scene = random_scene(&prng, seed % 3 == 0);
+        struct margin_test_scene scene = random_scene(&prng, seed % 3 == 0);
         struct margin_boundary boundary = {
             .at = {prng_between(&prng, -100, 60), 1 + (int64_t)prng_below(&prng, 3)},
             .holds_at = prng_chance(&prng, 1, 2),
         };
         /* Every other time the boundary is a place that some coalition reaches exactly. */
         if (seed % 2 == 0) {
-            struct scene turned = turned_scene(&scene, (unsigned)prng_below(&prng, UINT64_C(1) << scene.n));
+            struct margin_test_scene turned =
+                turned_scene(&scene, (unsigned)prng_below(&prng, UINT64_C(1) << scene.n));
             struct oracle_ratio at = oracle_location(turned.x, turned.w, turned.n, turned.cap);
             /* Where half of the weight lies, the place is the lie's own choice: no boundary of interest. */
             if (at.numerator > LIE / 10 * at.denominator)
@@ -72,7 +73,7 @@ static void any_boundary_then_flip_equals_all_coalitions(void **state) {
 }
 
 /* The least location, and the least left end of zeros, over all coalitions of a size; false when one is unbounded. */
-static bool brute_low(const struct scene *scene, uint32_t size, struct oracle_ratio *ret_low,
+static bool brute_low(const struct margin_test_scene *scene, uint32_t size, struct oracle_ratio *ret_low,
                       struct oracle_ratio *ret_left) {
     bool first = true;
     for (unsigned coalition = 0; coalition < 1u << scene->n; coalition++) {
@@ -84,7 +85,7 @@ static bool brute_low(const struct scene *scene, uint32_t size, struct oracle_ra
             if ((coalition >> i & 1) != 0) liars += scene->w[i];
         }
         if (2 * liars >= all) return false;
-        struct scene turned = turned_scene(scene, coalition);
+        struct margin_test_scene turned = turned_scene(scene, coalition);
         struct oracle_ratio left = {0, 1};
         struct oracle_ratio right = {0, 1};
         oracle_zeros(turned.x, turned.w, turned.n, turned.cap, &left, &right);
@@ -96,7 +97,8 @@ static bool brute_low(const struct scene *scene, uint32_t size, struct oracle_ra
     return true;
 }
 
-static void check_low(const struct scene *scene, const struct huber_sample *sample, uint32_t size, uint64_t seed) {
+static void check_low(const struct margin_test_scene *scene, const struct huber_sample *sample, uint32_t size,
+                      uint64_t seed) {
     struct oracle_ratio low = {0, 1};
     struct oracle_ratio left = {0, 1};
     struct ratio bound = {0, 1};
@@ -113,7 +115,7 @@ static void any_size_then_low_is_never_above_all_coalitions(void **state) {
     (void)state;
     for (uint64_t seed = 1; seed <= 30000; seed++) {
         struct prng prng = prng_seeded(seed);
-        struct scene scene = random_scene(&prng, seed % 3 == 0);
+        struct margin_test_scene scene = random_scene(&prng, seed % 3 == 0);
         struct huber_point points[POINTS];
         struct huber_sample sample = huber_sample_of(scene.x, scene.w, scene.n, scene.cap, points);
         struct ratio lows[POINTS];

@@ -7,7 +7,7 @@
 
 static struct question *ask_default(uint32_t mode) {
     struct question_parameters parameters = question_parameters_default(2, mode);
-    return ask(&parameters);
+    return ask_question(&parameters);
 }
 
 /* Tells a log-likelihood ratio of a question with two hypotheses. What question_check_tell says before is what happens,
@@ -19,9 +19,9 @@ static enum status tell_at(struct question *question, struct pool *in, const str
     return question_tell(question, in, context, &evidence, now_us);
 }
 
-static enum status tell(struct question *question, uint32_t member, uint64_t observation, int64_t ratio,
-                        uint64_t now) {
-    struct hash hash = name(observation);
+static enum status question_test_tell(struct question *question, uint32_t member, uint64_t observation, int64_t ratio,
+                                      uint64_t now) {
+    struct hash hash = observation_named(observation);
     const int64_t loglik[] = {ratio, 0};
     bool is_due = question_next_due_us(question) <= now;
     enum status checked = question_check_tell(question, &four, member, &hash, loglik);
@@ -30,8 +30,9 @@ static enum status tell(struct question *question, uint32_t member, uint64_t obs
     return told;
 }
 
-static enum status retract(struct question *question, uint32_t member, uint64_t observation, uint64_t now) {
-    struct hash hash = name(observation);
+static enum status question_test_retract(struct question *question, uint32_t member, uint64_t observation,
+                                         uint64_t now) {
+    struct hash hash = observation_named(observation);
     bool is_due = question_next_due_us(question) <= now;
     enum status checked = question_check_retract(question, &four, member, &hash);
     enum status retracted = question_retract(question, &pool, &four, member, &hash, now);
@@ -39,18 +40,18 @@ static enum status retract(struct question *question, uint32_t member, uint64_t 
     return retracted;
 }
 
-static struct question_result evaluate(const struct question *question) {
+static struct question_result question_test_evaluate(const struct question *question) {
     struct question_result result;
     question_evaluate(question, &four, &result);
     return result;
 }
 
-static int64_t log_odds(const struct question *question) {
-    struct question_result result = evaluate(question);
+static int64_t question_test_log_odds(const struct question *question) {
+    struct question_result result = question_test_evaluate(question);
     return (int64_t)((result.posterior[0] - result.posterior[1]) / 2);
 }
 
-static bool results_equal(const struct question_result *a, const struct question_result *b) {
+static bool question_test_results_equal(const struct question_result *a, const struct question_result *b) {
     bool same = a->hypotheses == b->hypotheses && a->top == b->top && a->runner_up == b->runner_up &&
                 a->lead == b->lead && a->contributors == b->contributors && a->flip_margin == b->flip_margin &&
                 a->decided == b->decided && a->live.low == b->live.low && a->live.high == b->live.high &&
@@ -98,17 +99,17 @@ static void pool_with_wide_cap_then_the_textbook_sum(void **state) {
     parameters.cap = PARAMETER_LIMIT_QUANTA;
     parameters.prior[0] = -693147181;
     parameters.prior[1] = -693147180;
-    struct question *question = ask(&parameters);
+    struct question *question = ask_question(&parameters);
     int64_t sum = -1;
     struct prng prng = prng_seeded(7);
     for (uint64_t i = 0; i < 400; i++) {
         int64_t ratio = prng_between(&prng, -40 * NAT, 40 * NAT);
         sum += ratio;
-        assert_int_equal(tell(question, (uint32_t)(i % 4), i, ratio, 2000), STATUS_OK);
+        assert_int_equal(question_test_tell(question, (uint32_t)(i % 4), i, ratio, 2000), STATUS_OK);
     }
-    struct question_result result = evaluate(question);
+    struct question_result result = question_test_evaluate(question);
     assert_true(result.posterior[0] - result.posterior[1] == (int128)2 * sum);
-    assert_int_equal(log_odds(question), sum);
+    assert_int_equal(question_test_log_odds(question), sum);
     assert_int_equal(result.contributors, 4);
 }
 
@@ -116,31 +117,31 @@ static void everyone_saw_the_same_then_counted_once(void **state) {
     (void)state;
     struct question_parameters parameters = question_parameters_default(2, QUESTION_POOL_1);
     parameters.rho_thousandths = 1000;
-    struct question *question = ask(&parameters);
+    struct question *question = ask_question(&parameters);
     for (uint32_t member = 0; member < 4; member++)
-        assert_int_equal(tell(question, member, 1, 3 * NAT, 2000), STATUS_OK);
-    assert_int_equal(log_odds(question), 3 * NAT);
+        assert_int_equal(question_test_tell(question, member, 1, 3 * NAT, 2000), STATUS_OK);
+    assert_int_equal(question_test_log_odds(question), 3 * NAT);
 }
 
 static void pool_refusals_then_nothing_changes(void **state) {
     (void)state;
     struct question *question = ask_default(QUESTION_POOL_1);
-    assert_int_equal(tell(question, 0, 1, 5 * NAT, 2000), STATUS_OK);
-    assert_int_equal(tell(question, 1, 1, 50 * NAT, 2000), STATUS_OK);
-    struct question_result before = evaluate(question);
+    assert_int_equal(question_test_tell(question, 0, 1, 5 * NAT, 2000), STATUS_OK);
+    assert_int_equal(question_test_tell(question, 1, 1, 50 * NAT, 2000), STATUS_OK);
+    struct question_result before = question_test_evaluate(question);
     struct question_counts counts = question_counts(question);
     size_t charge = question_charge(question);
-    assert_int_equal(tell(question, 0, 1, 5 * NAT, 2000), STATUS_DUPLICATE_OBSERVATION);
-    assert_int_equal(tell(question, 0, 2, 50 * NAT + 1, 2000), STATUS_OVER_ITEM_LIMIT);
-    assert_int_equal(tell(question, 0, 2, -50 * NAT - 1, 2000), STATUS_OVER_ITEM_LIMIT);
-    assert_int_equal(tell(question, 0, 2, INT64_MAX, 2000), STATUS_OVER_ITEM_LIMIT);
-    assert_int_equal(tell(question, 0, 2, INT64_MIN, 2000), STATUS_OVER_ITEM_LIMIT);
-    assert_int_equal(tell(question, 4, 2, NAT, 2000), STATUS_UNKNOWN_MEMBER);
-    assert_int_equal(retract(question, 2, 1, 2000), STATUS_UNKNOWN_OBSERVATION);
-    assert_int_equal(retract(question, 0, 2, 2000), STATUS_UNKNOWN_OBSERVATION);
-    assert_int_equal(retract(question, UINT32_MAX, 1, 2000), STATUS_UNKNOWN_MEMBER);
-    struct question_result after = evaluate(question);
-    assert_true(results_equal(&before, &after));
+    assert_int_equal(question_test_tell(question, 0, 1, 5 * NAT, 2000), STATUS_DUPLICATE_OBSERVATION);
+    assert_int_equal(question_test_tell(question, 0, 2, 50 * NAT + 1, 2000), STATUS_OVER_ITEM_LIMIT);
+    assert_int_equal(question_test_tell(question, 0, 2, -50 * NAT - 1, 2000), STATUS_OVER_ITEM_LIMIT);
+    assert_int_equal(question_test_tell(question, 0, 2, INT64_MAX, 2000), STATUS_OVER_ITEM_LIMIT);
+    assert_int_equal(question_test_tell(question, 0, 2, INT64_MIN, 2000), STATUS_OVER_ITEM_LIMIT);
+    assert_int_equal(question_test_tell(question, 4, 2, NAT, 2000), STATUS_UNKNOWN_MEMBER);
+    assert_int_equal(question_test_retract(question, 2, 1, 2000), STATUS_UNKNOWN_OBSERVATION);
+    assert_int_equal(question_test_retract(question, 0, 2, 2000), STATUS_UNKNOWN_OBSERVATION);
+    assert_int_equal(question_test_retract(question, UINT32_MAX, 1, 2000), STATUS_UNKNOWN_MEMBER);
+    struct question_result after = question_test_evaluate(question);
+    assert_true(question_test_results_equal(&before, &after));
     assert_int_equal(question_counts(question).told, counts.told);
     assert_int_equal(question_charge(question), charge);
 }
@@ -148,27 +149,27 @@ static void pool_refusals_then_nothing_changes(void **state) {
 static void only_differences_matter_then_extreme_values_are_fine(void **state) {
     (void)state;
     struct question *question = ask_default(QUESTION_POOL_1);
-    struct hash hash = name(1);
+    struct hash hash = observation_named(1);
     const int64_t highest[] = {INT64_MAX, INT64_MAX - NAT};
     const int64_t lowest[] = {INT64_MIN + NAT, INT64_MIN};
     assert_int_equal(tell_at(question, &pool, &four, 0, &hash, highest, 2000), STATUS_OK);
     assert_int_equal(tell_at(question, &pool, &four, 1, &hash, lowest, 2000), STATUS_OK);
-    assert_int_equal(log_odds(question), 2 * NAT);
+    assert_int_equal(question_test_log_odds(question), 2 * NAT);
 }
 
 static void retracted_then_neutral_and_never_again(void **state) {
     (void)state;
     struct question_parameters parameters = question_parameters_default(3, QUESTION_POOL_1);
-    struct question *question = ask(&parameters);
-    struct question_result empty = evaluate(question);
-    struct hash hash = name(9);
+    struct question *question = ask_question(&parameters);
+    struct question_result empty = question_test_evaluate(question);
+    struct hash hash = observation_named(9);
     const int64_t loglik[] = {3 * NAT, -NAT, 0};
     assert_int_equal(tell_at(question, &pool, &four, 2, &hash, loglik, 2000), STATUS_OK);
-    assert_int_equal(evaluate(question).contributors, 1);
-    assert_int_equal(retract(question, 2, 9, 2000), STATUS_OK);
-    struct question_result after = evaluate(question);
-    assert_true(results_equal(&empty, &after));
-    assert_int_equal(retract(question, 2, 9, 2000), STATUS_UNKNOWN_OBSERVATION);
+    assert_int_equal(question_test_evaluate(question).contributors, 1);
+    assert_int_equal(question_test_retract(question, 2, 9, 2000), STATUS_OK);
+    struct question_result after = question_test_evaluate(question);
+    assert_true(question_test_results_equal(&empty, &after));
+    assert_int_equal(question_test_retract(question, 2, 9, 2000), STATUS_UNKNOWN_OBSERVATION);
     assert_int_equal(tell_at(question, &pool, &four, 2, &hash, loglik, 2000), STATUS_DUPLICATE_OBSERVATION);
     assert_int_equal(question_counts(question).told, 1);
     assert_int_equal(question_counts(question).retracted, 1);
@@ -177,40 +178,40 @@ static void retracted_then_neutral_and_never_again(void **state) {
 static void total_beyond_its_limit_then_refused(void **state) {
     (void)state;
     struct question_parameters parameters = question_parameters_default(HYPOTHESES_MAX, QUESTION_POOL_1);
-    struct question *question = ask(&parameters);
+    struct question *question = ask_question(&parameters);
     const int64_t up[HYPOTHESES_MAX] = {50 * NAT};
     const int64_t down[HYPOTHESES_MAX] = {-50 * NAT};
     uint64_t room = (uint64_t)(TOTAL_LIMIT_QUANTA / (63 * 50 * NAT));
     for (uint64_t i = 0; i < room; i++) {
-        struct hash hash = name(i);
+        struct hash hash = observation_named(i);
         assert_int_equal(tell_at(question, &pool, &four, 0, &hash, up, 2000), STATUS_OK);
     }
-    struct question_result before = evaluate(question);
-    struct hash last = name(room);
+    struct question_result before = question_test_evaluate(question);
+    struct hash last = observation_named(room);
     size_t charge = question_charge(question);
-    struct hash other = name(room + 1);
+    struct hash other = observation_named(room + 1);
     assert_int_equal(question_check_tell(question, &four, 0, &last, up), STATUS_OVER_TOTAL_LIMIT);
     assert_int_equal(tell_at(question, &pool, &four, 0, &last, up, 2000), STATUS_OVER_TOTAL_LIMIT);
     assert_int_equal(question_charge(question), charge);
-    struct question_result after = evaluate(question);
-    assert_true(results_equal(&before, &after));
+    struct question_result after = question_test_evaluate(question);
+    assert_true(question_test_results_equal(&before, &after));
     /* Another member has its own total; and what is taken back must leave a total within the limit as well. */
     assert_int_equal(tell_at(question, &pool, &four, 1, &last, up, 2000), STATUS_OK);
     assert_int_equal(tell_at(question, &pool, &four, 0, &other, down, 2000), STATUS_OK);
     assert_int_equal(tell_at(question, &pool, &four, 0, &last, up, 2000), STATUS_OK);
-    assert_int_equal(retract(question, 0, room + 1, 2000), STATUS_OVER_TOTAL_LIMIT);
-    assert_int_equal(retract(question, 0, room, 2000), STATUS_OK);
-    assert_int_equal(retract(question, 0, room + 1, 2000), STATUS_OK);
+    assert_int_equal(question_test_retract(question, 0, room + 1, 2000), STATUS_OVER_TOTAL_LIMIT);
+    assert_int_equal(question_test_retract(question, 0, room, 2000), STATUS_OK);
+    assert_int_equal(question_test_retract(question, 0, room + 1, 2000), STATUS_OK);
 }
 
 static void checked_then_nothing_changes(void **state) {
     (void)state;
     for (uint32_t mode = QUESTION_PANEL_1; mode <= QUESTION_POOL_1; mode++) {
         struct question *question = ask_default(mode);
-        assert_int_equal(tell(question, 0, 1, NAT, 2000), STATUS_OK);
-        struct question_result before = evaluate(question);
+        assert_int_equal(question_test_tell(question, 0, 1, NAT, 2000), STATUS_OK);
+        struct question_result before = question_test_evaluate(question);
         size_t charge = question_charge(question);
-        struct hash new = name(2), told = name(1);
+        struct hash new = observation_named(2), told = observation_named(1);
         const int64_t loglik[] = {NAT, 0};
         assert_int_equal(question_check_tell(question, &four, 0, &new, loglik), STATUS_OK);
         assert_int_equal(question_check_tell(question, &four, 0, &new, loglik), STATUS_OK);
@@ -218,8 +219,8 @@ static void checked_then_nothing_changes(void **state) {
         assert_int_equal(question_check_retract(question, &four, 0, &told), STATUS_OK);
         assert_int_equal(question_check_retract(question, &four, 1, &told), STATUS_UNKNOWN_OBSERVATION);
         assert_int_equal(question_check_tell(question, &four, 4, &new, loglik), STATUS_UNKNOWN_MEMBER);
-        struct question_result after = evaluate(question);
-        assert_true(results_equal(&before, &after));
+        struct question_result after = question_test_evaluate(question);
+        assert_true(question_test_results_equal(&before, &after));
         assert_int_equal(question_counts(question).told, 1);
         assert_int_equal(question_charge(question), charge);
     }
@@ -230,18 +231,18 @@ static void closed_then_refused_and_belief_stays(void **state) {
     for (uint32_t mode = QUESTION_PANEL_1; mode <= QUESTION_POOL_1; mode++) {
         struct question *question = ask_default(mode);
         for (uint32_t member = 0; member < 4; member++)
-            assert_int_equal(tell(question, member, 1, 3 * NAT, 2000), STATUS_OK);
-        assert_int_equal(tell(question, 0, 2, 3 * NAT, 2000), STATUS_OK);
-        struct question_result before = evaluate(question);
+            assert_int_equal(question_test_tell(question, member, 1, 3 * NAT, 2000), STATUS_OK);
+        assert_int_equal(question_test_tell(question, 0, 2, 3 * NAT, 2000), STATUS_OK);
+        struct question_result before = question_test_evaluate(question);
         size_t charge = question_charge(question);
         question_close(question, &pool);
         question_close(question, &pool);
         assert_true(question_is_closed(question));
         assert_true(question_charge(question) < charge);
-        struct question_result after = evaluate(question);
-        assert_true(results_equal(&before, &after));
-        assert_int_equal(tell(question, 1, 7, NAT, 2000), STATUS_QUESTION_CLOSED);
-        assert_int_equal(retract(question, 0, 2, 2000), STATUS_QUESTION_CLOSED);
+        struct question_result after = question_test_evaluate(question);
+        assert_true(question_test_results_equal(&before, &after));
+        assert_int_equal(question_test_tell(question, 1, 7, NAT, 2000), STATUS_QUESTION_CLOSED);
+        assert_int_equal(question_test_retract(question, 0, 2, 2000), STATUS_QUESTION_CLOSED);
         assert_true(question_next_due_us(question) == UINT64_MAX);
         question_free(question, &pool);
         assert_int_equal(pool.live, 0);
@@ -253,19 +254,19 @@ static void everybody_reported_then_panel_seals_at_once(void **state) {
     struct question *question = ask_default(QUESTION_PANEL);
     const int64_t reports[] = {2 * NAT, 3 * NAT, 4 * NAT, 50 * NAT};
     for (uint32_t member = 0; member < 3; member++)
-        assert_int_equal(tell(question, member, 1, reports[member], 2000), STATUS_OK);
+        assert_int_equal(question_test_tell(question, member, 1, reports[member], 2000), STATUS_OK);
     assert_int_equal(question_counts(question).open, 1);
-    assert_int_equal(log_odds(question), 0);
-    assert_int_equal(tell(question, 3, 1, reports[3], 2500), STATUS_OK);
+    assert_int_equal(question_test_log_odds(question), 0);
+    assert_int_equal(question_test_tell(question, 3, 1, reports[3], 2500), STATUS_OK);
     struct question_counts counts = question_counts(question);
     assert_int_equal(counts.open, 0);
     assert_int_equal(counts.sealed, 1);
     /* (2 - t) + (3 - t) + (4 - t) + 2 = 0 in nats: 11/3, rounded to a quantum. */
-    assert_int_equal(log_odds(question), 3666666667);
-    assert_int_equal(evaluate(question).contributors, 4);
-    assert_int_equal(tell(question, 3, 1, NAT, 2600), STATUS_SEALED);
-    assert_int_equal(retract(question, 3, 1, 2600), STATUS_SEALED);
-    assert_int_equal(log_odds(question), 3666666667);
+    assert_int_equal(question_test_log_odds(question), 3666666667);
+    assert_int_equal(question_test_evaluate(question).contributors, 4);
+    assert_int_equal(question_test_tell(question, 3, 1, NAT, 2600), STATUS_SEALED);
+    assert_int_equal(question_test_retract(question, 3, 1, 2600), STATUS_SEALED);
+    assert_int_equal(question_test_log_odds(question), 3666666667);
 }
 
 static void window_ends_with_a_quorum_then_sealed_else_void(void **state) {
@@ -273,46 +274,47 @@ static void window_ends_with_a_quorum_then_sealed_else_void(void **state) {
     struct question_parameters parameters = question_parameters_default(2, QUESTION_PANEL);
     parameters.window_us = 500;
     parameters.deadline_us = 9000;
-    struct question *question = ask(&parameters);
+    struct question *question = ask_question(&parameters);
     assert_true(question_next_due_us(question) == 10000);
     assert_true(question_deadline_us(question) == 10000);
     for (uint32_t member = 0; member < 3; member++)
-        assert_int_equal(tell(question, member, 1, NAT, 2000 + member), STATUS_OK);
-    for (uint32_t member = 0; member < 2; member++) assert_int_equal(tell(question, member, 2, NAT, 2100), STATUS_OK);
+        assert_int_equal(question_test_tell(question, member, 1, NAT, 2000 + member), STATUS_OK);
+    for (uint32_t member = 0; member < 2; member++)
+        assert_int_equal(question_test_tell(question, member, 2, NAT, 2100), STATUS_OK);
     assert_true(question_next_due_us(question) == 2500);
     assert_int_equal(question_advance(question, &pool, &four, 2499), 0);
     assert_int_equal(question_advance(question, &pool, &four, 2500), 1);
     assert_int_equal(question_counts(question).sealed, 1);
-    assert_int_equal(log_odds(question), NAT);
+    assert_int_equal(question_test_log_odds(question), NAT);
     assert_true(question_next_due_us(question) == 2600);
     /* What is due happens before what is told at that time. */
-    assert_int_equal(tell(question, 2, 2, NAT, 2600), STATUS_SEALED);
+    assert_int_equal(question_test_tell(question, 2, 2, NAT, 2600), STATUS_SEALED);
     assert_int_equal(question_counts(question).voided, 1);
-    assert_int_equal(tell(question, 3, 1, NAT, 2600), STATUS_SEALED);
-    assert_int_equal(retract(question, 0, 2, 2600), STATUS_SEALED);
-    assert_int_equal(log_odds(question), NAT);
-    assert_int_equal(evaluate(question).contributors, 3);
+    assert_int_equal(question_test_tell(question, 3, 1, NAT, 2600), STATUS_SEALED);
+    assert_int_equal(question_test_retract(question, 0, 2, 2600), STATUS_SEALED);
+    assert_int_equal(question_test_log_odds(question), NAT);
+    assert_int_equal(question_test_evaluate(question).contributors, 3);
     assert_true(question_next_due_us(question) == 10000);
 }
 
 static void panel_refusals_then_the_evidence_stays(void **state) {
     (void)state;
     struct question *question = ask_default(QUESTION_PANEL);
-    assert_int_equal(tell(question, 0, 1, NAT, 2000), STATUS_OK);
-    assert_int_equal(tell(question, 0, 1, NAT, 2000), STATUS_DUPLICATE_OBSERVATION);
-    assert_int_equal(tell(question, 1, 1, 51 * NAT, 2000), STATUS_OVER_ITEM_LIMIT);
-    assert_int_equal(tell(question, 4, 1, NAT, 2000), STATUS_UNKNOWN_MEMBER);
-    assert_int_equal(retract(question, 1, 1, 2000), STATUS_UNKNOWN_OBSERVATION);
-    assert_int_equal(retract(question, 0, 2, 2000), STATUS_UNKNOWN_OBSERVATION);
-    assert_int_equal(retract(question, 0, 1, 2000), STATUS_OK);
-    assert_int_equal(retract(question, 0, 1, 2000), STATUS_UNKNOWN_OBSERVATION);
-    assert_int_equal(tell(question, 0, 1, NAT, 2000), STATUS_DUPLICATE_OBSERVATION);
+    assert_int_equal(question_test_tell(question, 0, 1, NAT, 2000), STATUS_OK);
+    assert_int_equal(question_test_tell(question, 0, 1, NAT, 2000), STATUS_DUPLICATE_OBSERVATION);
+    assert_int_equal(question_test_tell(question, 1, 1, 51 * NAT, 2000), STATUS_OVER_ITEM_LIMIT);
+    assert_int_equal(question_test_tell(question, 4, 1, NAT, 2000), STATUS_UNKNOWN_MEMBER);
+    assert_int_equal(question_test_retract(question, 1, 1, 2000), STATUS_UNKNOWN_OBSERVATION);
+    assert_int_equal(question_test_retract(question, 0, 2, 2000), STATUS_UNKNOWN_OBSERVATION);
+    assert_int_equal(question_test_retract(question, 0, 1, 2000), STATUS_OK);
+    assert_int_equal(question_test_retract(question, 0, 1, 2000), STATUS_UNKNOWN_OBSERVATION);
+    assert_int_equal(question_test_tell(question, 0, 1, NAT, 2000), STATUS_DUPLICATE_OBSERVATION);
     /* The member that took its word back can add nothing more, so the others complete the panel. */
     for (uint32_t member = 1; member < 4; member++)
-        assert_int_equal(tell(question, member, 1, -NAT, 2000), STATUS_OK);
+        assert_int_equal(question_test_tell(question, member, 1, -NAT, 2000), STATUS_OK);
     assert_int_equal(question_counts(question).sealed, 1);
-    assert_int_equal(log_odds(question), -NAT);
-    assert_int_equal(evaluate(question).contributors, 3);
+    assert_int_equal(question_test_log_odds(question), -NAT);
+    assert_int_equal(question_test_evaluate(question).contributors, 3);
 }
 
 static void weight_zero_then_no_voice(void **state) {
@@ -323,7 +325,7 @@ static void weight_zero_then_no_voice(void **state) {
     const int64_t lie[] = {-50 * NAT, 0};
     for (uint32_t mode = QUESTION_PANEL_1; mode <= QUESTION_POOL_1; mode++) {
         struct question *question = ask_default(mode);
-        struct hash hash = name(1);
+        struct hash hash = observation_named(1);
         assert_int_equal(tell_at(question, &pool, &context, 1, &hash, lie, 2000), STATUS_OK);
         for (uint32_t member = 0; member < 4; member++) {
             if (member == 1) continue;
@@ -337,7 +339,7 @@ static void weight_zero_then_no_voice(void **state) {
     }
 }
 
-struct heard {
+struct question_test_heard {
     uint32_t calls;
     bool is_void;
     uint32_t reports;
@@ -347,7 +349,7 @@ struct heard {
 };
 
 static void listen(void *user, const struct question_seal *seal) {
-    struct heard *heard = user;
+    struct question_test_heard *heard = user;
     heard->calls++;
     heard->is_void = seal->location == NULL;
     heard->reports = seal->reports;
@@ -360,12 +362,12 @@ static void listen(void *user, const struct question_seal *seal) {
 
 static void panel_settles_then_the_observer_hears_it_in_order_of_members(void **state) {
     (void)state;
-    struct heard heard = {0};
+    struct question_test_heard heard = {0};
     struct question_context context = four;
     context.on_seal = listen;
     context.user = &heard;
     struct question *question = ask_default(QUESTION_PANEL);
-    struct hash hash = name(1);
+    struct hash hash = observation_named(1);
     const uint32_t order[] = {2, 0, 3, 1};
     for (uint32_t i = 0; i < 4; i++) {
         const int64_t loglik[] = {order[i], 0};
@@ -380,7 +382,7 @@ static void panel_settles_then_the_observer_hears_it_in_order_of_members(void **
         assert_int_equal(heard.member[i], i);
         assert_int_equal(heard.y[i], i);
     }
-    struct hash other = name(2);
+    struct hash other = observation_named(2);
     const int64_t loglik[] = {5, 0};
     assert_int_equal(tell_at(question, &pool, &context, 3, &other, loglik, 2000), STATUS_OK);
     assert_int_equal(question_advance(question, &pool, &context, UINT64_MAX), 1);
@@ -397,26 +399,26 @@ static bool had_seen(void *user, uint32_t member, uint32_t other, uint64_t seq) 
     return seq <= seen_up_to[member][other];
 }
 
-struct copies {
+struct question_test_copies {
     uint32_t copied[4];
     uint64_t opened_us;
 };
 
 static void note_copies(void *user, const struct question_seal *seal) {
-    struct copies *copies = user;
+    struct question_test_copies *copies = user;
     copies->opened_us = seal->opened_us;
     for (uint32_t i = 0; i < seal->reports; i++) copies->copied[seal->report[i].member] = seal->report[i].copied;
 }
 
 static void same_words_after_having_seen_them_then_a_copy(void **state) {
     (void)state;
-    struct copies copies = {.opened_us = 0};
+    struct question_test_copies copies = {.opened_us = 0};
     struct question_context context = four;
     context.on_seal = note_copies;
     context.had_seen = had_seen;
     context.user = &copies;
     struct question *question = ask_default(QUESTION_PANEL);
-    struct hash hash = name(1);
+    struct hash hash = observation_named(1);
     const int64_t same[] = {7, 0};
     const int64_t other[] = {9, 0};
     memset(seen_up_to, 0, sizeof seen_up_to);
@@ -442,7 +444,7 @@ static void members_told_then_their_totals_can_be_read(void **state) {
     for (uint32_t mode = QUESTION_PANEL_1; mode <= QUESTION_POOL_1; mode++) {
         struct question *question = ask_default(mode);
         for (uint8_t o = 1; o <= 2; o++) {
-            struct hash hash = name(o);
+            struct hash hash = observation_named(o);
             for (uint32_t member = 0; member < 3; member++) {
                 const int64_t loglik[] = {10 * o + member, 0};
                 assert_int_equal(tell_at(question, &pool, &four, member, &hash, loglik, 2000), STATUS_OK);
@@ -462,11 +464,11 @@ static void enough_agreement_then_decided_with_its_margin(void **state) {
     (void)state;
     struct question *question = ask_default(QUESTION_POOL_1);
     for (uint32_t member = 0; member < 3; member++) {
-        assert_false(evaluate(question).decided);
-        assert_int_equal(tell(question, member, 1, 4 * NAT, 2000), STATUS_OK);
+        assert_false(question_test_evaluate(question).decided);
+        assert_int_equal(question_test_tell(question, member, 1, 4 * NAT, 2000), STATUS_OK);
     }
     /* 12 nats; one liar leaves 3 * (4 - 1), two hold more than half. */
-    struct question_result result = evaluate(question);
+    struct question_result result = question_test_evaluate(question);
     assert_true(result.decided);
     assert_true(result.lead == 24 * NAT);
     assert_int_equal(result.flip_margin, 2);
@@ -503,7 +505,7 @@ static void prior_alone_then_a_lead_but_no_decision(void **state) {
     parameters.prior[1] = -40 * NAT;
     parameters.prior[2] = -2 * NAT;
     for (parameters.mode = QUESTION_PANEL_1; parameters.mode <= QUESTION_POOL_1; parameters.mode++) {
-        struct question_result result = evaluate(ask(&parameters));
+        struct question_result result = question_test_evaluate(ask_question(&parameters));
         assert_int_equal(result.top, 2);
         assert_int_equal(result.runner_up, 0);
         assert_true(result.lead == 3 * 28 * NAT);
@@ -515,17 +517,18 @@ static void prior_alone_then_a_lead_but_no_decision(void **state) {
 
 /* ---- the same evidence in another order, and clones ---- */
 
-struct word {
+struct question_test_word {
     uint32_t member;
     uint64_t observation;
     int64_t loglik[4];
 };
 
-static struct question *tell_all(const struct question_parameters *parameters, const struct question_context *context,
-                                 const struct word *words, size_t count) {
-    struct question *question = ask(parameters);
+static struct question *question_test_tell_all(const struct question_parameters *parameters,
+                                               const struct question_context *context,
+                                               const struct question_test_word *words, size_t count) {
+    struct question *question = ask_question(parameters);
     for (size_t i = 0; i < count; i++) {
-        struct hash hash = name(words[i].observation);
+        struct hash hash = observation_named(words[i].observation);
         assert_int_equal(tell_at(question, &pool, context, words[i].member, &hash, words[i].loglik, 2000), STATUS_OK);
     }
     return question;
@@ -538,7 +541,7 @@ static void evidence_in_any_order_then_the_same_numbers(void **state) {
         struct prng prng = prng_seeded(seed);
         struct question_parameters parameters =
             question_parameters_default(2 + (uint32_t)prng_below(&prng, 3), (uint32_t)prng_below(&prng, 2));
-        struct word words[160];
+        struct question_test_word words[160];
         size_t count = 0;
         for (uint32_t member = 0; member < 8; member++) {
             for (uint64_t observation = 0; observation < 20; observation++) {
@@ -550,21 +553,21 @@ static void evidence_in_any_order_then_the_same_numbers(void **state) {
             }
         }
         fresh_pool(NULL);
-        struct question *first = tell_all(&parameters, &context, words, count);
+        struct question *first = question_test_tell_all(&parameters, &context, words, count);
         for (size_t i = count; i-- > 1;) {
             size_t j = prng_below(&prng, i + 1);
-            struct word moved = words[i];
+            struct question_test_word moved = words[i];
             words[i] = words[j];
             words[j] = moved;
         }
-        struct question *second = tell_all(&parameters, &context, words, count);
+        struct question *second = question_test_tell_all(&parameters, &context, words, count);
         (void)question_advance(first, &pool, &context, UINT64_MAX);
         (void)question_advance(second, &pool, &context, UINT64_MAX);
         struct question_result a;
         struct question_result b;
         question_evaluate(first, &context, &a);
         question_evaluate(second, &context, &b);
-        assert_seeded(results_equal(&a, &b), seed);
+        assert_seeded(question_test_results_equal(&a, &b), seed);
         assert_seeded(question_counts(first).sealed == question_counts(second).sealed, seed);
     }
 }
@@ -580,26 +583,27 @@ static void cloned_then_equal_and_independent(void **state) {
         struct question *question = ask_default((uint32_t)(seed % 2));
         for (uint64_t i = 0; i < 200; i++) {
             uint32_t member = (uint32_t)prng_below(&prng, 4);
-            (void)tell(question, member, prng_below(&prng, 60), prng_between(&prng, -NAT, NAT), 2000 + i);
-            if (i % 9 == 0) (void)retract(question, member, prng_below(&prng, 60), 2000 + i);
+            (void)question_test_tell(question, member, prng_below(&prng, 60), prng_between(&prng, -NAT, NAT),
+                                     2000 + i);
+            if (i % 9 == 0) (void)question_test_retract(question, member, prng_below(&prng, 60), 2000 + i);
         }
         struct question *copy = NULL;
         assert_int_equal(question_clone(question, &scratch, &copy), STATUS_OK);
         assert_seeded(question_charge(copy) == question_charge(question), seed);
         assert_seeded(question_charge(question) == pool.live, seed);
-        struct question_result before = evaluate(question);
-        struct question_result same = evaluate(copy);
-        assert_seeded(results_equal(&before, &same), seed);
+        struct question_result before = question_test_evaluate(question);
+        struct question_result same = question_test_evaluate(copy);
+        assert_seeded(question_test_results_equal(&before, &same), seed);
         for (uint32_t member = 0; member < 4; member++) {
-            struct hash hash = name(1000);
+            struct hash hash = observation_named(1000);
             const int64_t loglik[] = {20 * NAT, 0};
             assert_int_equal(tell_at(copy, &scratch, &four, member, &hash, loglik, 9000), STATUS_OK);
         }
         (void)question_advance(copy, &scratch, &four, UINT64_MAX);
-        struct question_result still = evaluate(question);
-        struct question_result moved = evaluate(copy);
-        assert_seeded(results_equal(&before, &still), seed);
-        assert_seeded(!results_equal(&before, &moved), seed);
+        struct question_result still = question_test_evaluate(question);
+        struct question_result moved = question_test_evaluate(copy);
+        assert_seeded(question_test_results_equal(&before, &still), seed);
+        assert_seeded(!question_test_results_equal(&before, &moved), seed);
         question_free(copy, &scratch);
         question_free(question, &pool);
         assert_seeded(scratch.live == 0 && pool.live == 0, seed);
@@ -621,11 +625,11 @@ static void pool_used_up_then_state_full_and_nothing_lost(void **state) {
             enum status status = STATUS_OK;
             for (uint64_t i = 0; status == STATUS_OK; i++) {
                 question_evaluate(question, &four, &before);
-                status = tell(question, (uint32_t)(i % 4), i / 4, NAT, 2000);
+                status = question_test_tell(question, (uint32_t)(i % 4), i / 4, NAT, 2000);
             }
             assert_int_equal(status, STATUS_STATE_FULL);
-            struct question_result after = evaluate(question);
-            assert_true(results_equal(&before, &after));
+            struct question_result after = question_test_evaluate(question);
+            assert_true(question_test_results_equal(&before, &after));
             question_free(question, &pool);
             assert_int_equal(pool.live, 0);
         }
@@ -635,10 +639,10 @@ static void pool_used_up_then_state_full_and_nothing_lost(void **state) {
 static void thousands_of_observations_then_all_found_again(void **state) {
     (void)state;
     struct question *question = ask_default(QUESTION_POOL_1);
-    for (uint64_t i = 0; i < 20000; i++) assert_int_equal(tell(question, i % 4, i, 1, 2000), STATUS_OK);
+    for (uint64_t i = 0; i < 20000; i++) assert_int_equal(question_test_tell(question, i % 4, i, 1, 2000), STATUS_OK);
     for (uint64_t i = 0; i < 20000; i++)
-        assert_int_equal(tell(question, i % 4, i, 1, 2000), STATUS_DUPLICATE_OBSERVATION);
-    assert_int_equal(log_odds(question), 20000);
+        assert_int_equal(question_test_tell(question, i % 4, i, 1, 2000), STATUS_DUPLICATE_OBSERVATION);
+    assert_int_equal(question_test_log_odds(question), 20000);
     assert_int_equal(question_charge(question), pool.live);
     question_free(question, &pool);
     assert_int_equal(pool.live, 0);
@@ -648,16 +652,16 @@ static void members_join_then_earlier_seals_are_unbounded_for_larger_coalitions(
     (void)state;
     const struct question_context eight = {.members = 8, .heads = 8, .quorum = 6, .weights = full};
     struct question_parameters parameters = question_parameters_default(2, QUESTION_PANEL);
-    struct question *question = ask(&parameters);
+    struct question *question = ask_question(&parameters);
     for (uint32_t member = 0; member < 4; member++)
-        assert_int_equal(tell(question, member, 1, 20 * NAT, 2000), STATUS_OK);
+        assert_int_equal(question_test_tell(question, member, 1, 20 * NAT, 2000), STATUS_OK);
     struct question_result result;
     question_evaluate(question, &eight, &result);
     assert_true(result.live.low_unbounded && result.safe.low_unbounded);
     assert_int_equal(result.flip_margin, 2);
     const int64_t loglik[] = {20 * NAT, 0};
     for (uint32_t member = 0; member < 8; member++) {
-        struct hash hash = name(2);
+        struct hash hash = observation_named(2);
         assert_int_equal(tell_at(question, &pool, &eight, member, &hash, loglik, 2000), STATUS_OK);
     }
     question_evaluate(question, &eight, &result);
@@ -673,7 +677,7 @@ enum { SIDE = 7 };
 /* Far beyond everything said, and small enough for the plain arithmetic of the oracle. */
 #define LIE INT64_C(1000000000)
 
-struct world {
+struct question_test_world {
     uint32_t n;
     uint32_t k;
     uint32_t observations; /* 1 for a pool */
@@ -683,8 +687,8 @@ struct world {
 };
 
 /* Small numbers, so that ties, flats and rounding come up all the time. */
-static struct world random_world(struct prng *prng, uint32_t mode, uint32_t k) {
-    struct world world = {.n = 4 + (uint32_t)prng_below(prng, 4), .k = k};
+static struct question_test_world random_world(struct prng *prng, uint32_t mode, uint32_t k) {
+    struct question_test_world world = {.n = 4 + (uint32_t)prng_below(prng, 4), .k = k};
     world.observations = mode == QUESTION_POOL_1 ? 1 : 1 + (uint32_t)prng_below(prng, 3);
     world.parameters = question_parameters_default(k, mode);
     world.parameters.cap = prng_between(prng, 1, 12);
@@ -703,7 +707,8 @@ static struct world random_world(struct prng *prng, uint32_t mode, uint32_t k) {
 }
 
 /* What hypothesis j gains from one observation (or the totals) when the coalition reports `lie` for it. */
-static wide part_of(const struct world *world, uint32_t o, uint32_t j, unsigned coalition, int64_t lie) {
+static wide question_test_part_of(const struct question_test_world *world, uint32_t o, uint32_t j, unsigned coalition,
+                                  int64_t lie) {
     int64_t x[SIDE];
     wide weight = 0;
     for (uint32_t i = 0; i < world->n; i++) {
@@ -721,15 +726,16 @@ static wide part_of(const struct world *world, uint32_t o, uint32_t j, unsigned 
                         t.denominator * (65536000 + shared * world->parameters.rho_thousandths));
 }
 
-static wide lead_of(const struct world *world, uint32_t a, uint32_t b, unsigned coalition) {
+static wide lead_of(const struct question_test_world *world, uint32_t a, uint32_t b, unsigned coalition) {
     wide lead = (wide)world->k * (world->parameters.prior[a] - world->parameters.prior[b]);
     for (uint32_t o = 0; o < world->observations; o++)
-        lead += part_of(world, o, a, coalition, -LIE) - part_of(world, o, b, coalition, LIE);
+        lead +=
+            question_test_part_of(world, o, a, coalition, -LIE) - question_test_part_of(world, o, b, coalition, LIE);
     return lead;
 }
 
 /* The least coalition that could have undone the decision for `top`; 0 when there is none to undo. */
-static uint32_t true_margin(const struct world *world, uint32_t top) {
+static uint32_t true_margin(const struct question_test_world *world, uint32_t top) {
     int least = (int)world->n + 1;
     for (unsigned coalition = 0; coalition < 1u << world->n; coalition++) {
         if (oracle_popcount(coalition) >= least) continue;
@@ -741,14 +747,14 @@ static uint32_t true_margin(const struct world *world, uint32_t top) {
     return (uint32_t)least;
 }
 
-static struct question_result played(const struct world *world) {
+static struct question_result played(const struct question_test_world *world) {
     const struct question_context context = {
         .members = world->n, .heads = world->n, .quorum = world->n * 2 / 3 + 1, .weights = world->weights};
     fresh_pool(NULL);
-    struct question *question = ask(&world->parameters);
+    struct question *question = ask_question(&world->parameters);
     for (uint32_t o = 0; o < world->observations; o++) {
         for (uint32_t i = 0; i < world->n; i++) {
-            struct hash hash = name(o);
+            struct hash hash = observation_named(o);
             assert_int_equal(tell_at(question, &pool, &context, i, &hash, world->loglik[i][o], 2000), STATUS_OK);
         }
     }
@@ -757,16 +763,17 @@ static struct question_result played(const struct world *world) {
     return result;
 }
 
-static void check_posterior(const struct world *world, const struct question_result *result, uint64_t seed) {
+static void check_posterior(const struct question_test_world *world, const struct question_result *result,
+                            uint64_t seed) {
     for (uint32_t j = 0; j < world->k; j++) {
         wide expected = (wide)world->k * world->parameters.prior[j];
-        for (uint32_t o = 0; o < world->observations; o++) expected += part_of(world, o, j, 0, 0);
+        for (uint32_t o = 0; o < world->observations; o++) expected += question_test_part_of(world, o, j, 0, 0);
         assert_seeded(result->posterior[j] == expected, seed);
     }
 }
 
 /* An interval holds every lead that a coalition of its size can bring about. Returns whether it has both ends. */
-static bool check_interval(const struct world *world, const struct question_result *result,
+static bool check_interval(const struct question_test_world *world, const struct question_result *result,
                            const struct question_interval *interval, uint64_t seed) {
     uint32_t a = result->top;
     uint32_t b = result->runner_up;
@@ -785,7 +792,7 @@ static void pool_of_two_hypotheses_then_margin_is_exact(void **state) {
     uint32_t bounded = 0;
     for (uint64_t seed = 1; seed <= 8000; seed++) {
         struct prng prng = prng_seeded(seed);
-        struct world world = random_world(&prng, QUESTION_POOL_1, 2);
+        struct question_test_world world = random_world(&prng, QUESTION_POOL_1, 2);
         struct question_result result = played(&world);
         check_posterior(&world, &result, seed);
         bounded += check_interval(&world, &result, &result.live, seed) ? 1 : 0;
@@ -807,7 +814,8 @@ static void panel_or_more_hypotheses_then_margin_is_never_too_large(void **state
     for (uint64_t seed = 1; seed <= 3000; seed++) {
         struct prng prng = prng_seeded(seed);
         uint32_t mode = seed % 3 == 0 ? QUESTION_POOL_1 : QUESTION_PANEL;
-        struct world world = random_world(&prng, mode, mode == QUESTION_POOL_1 || seed % 2 == 0 ? 3 : 2);
+        struct question_test_world world =
+            random_world(&prng, mode, mode == QUESTION_POOL_1 || seed % 2 == 0 ? 3 : 2);
         struct question_result result = played(&world);
         check_posterior(&world, &result, seed);
         bounded += check_interval(&world, &result, &result.live, seed) ? 1 : 0;

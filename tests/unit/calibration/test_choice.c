@@ -7,7 +7,7 @@ enum { QUESTIONS = 120 };
 
 static struct fixed_tables tables;
 
-static int fill_tables(void **state) {
+static int choice_test_fill_tables(void **state) {
     (void)state;
     fixed_tables_init(&tables);
     return 0;
@@ -174,5 +174,5 @@ int main(void) {
         cmocka_unit_test(sides_agree_on_canaries_then_a_leak),
         cmocka_unit_test(one_side_silent_then_no_leak),
     };
-    return cmocka_run_group_tests(tests, fill_tables, NULL);
+    return cmocka_run_group_tests(tests, choice_test_fill_tables, NULL);
 }

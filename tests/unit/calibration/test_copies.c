@@ -17,7 +17,7 @@ static uint32_t at(const struct answers *answers, uint32_t question, uint32_t me
 
 /* Members 0 to 7 answer at random; 8 .. 8 + copies - 1 all give one more random answer, in questions from .. to - 1,
  * and their own outside. */
-static struct answers make_family(uint32_t copies, uint32_t from, uint32_t to, uint64_t seed) {
+static struct answers copies_test_make_family(uint32_t copies, uint32_t from, uint32_t to, uint64_t seed) {
     struct prng prng = prng_seeded(seed);
     for (uint32_t question = 0; question < LONG; question++) {
         char said = (char)('0' + prng_below(&prng, 2));
@@ -31,7 +31,7 @@ static struct answers make_family(uint32_t copies, uint32_t from, uint32_t to, u
     return fixture_answers(2, questions, LONG);
 }
 
-static struct copies find(const struct answers *answers) {
+static struct copies copies_test_find(const struct answers *answers) {
     struct copies copies = copies_take(&fixture_arena, answers->members, answers->labels);
     copies_find(&copies, answers, mass, voice);
     return copies;
@@ -40,8 +40,8 @@ static struct copies find(const struct answers *answers) {
 /* phi of two that always agree is 1, shrunk by 192 / 194 to 4053; its eighth power is 3761. */
 static void three_copies_then_one_group_that_shares_a_voice(void **state) {
     (void)state;
-    struct answers answers = make_family(3, 0, LONG, 1);
-    struct copies copies = find(&answers);
+    struct answers answers = copies_test_make_family(3, 0, LONG, 1);
+    struct copies copies = copies_test_find(&answers);
     for (uint32_t i = 0; i < 8; i++) {
         assert_int_equal(copies.group[i], i);
         assert_in_range(voice[i], 3600, FIXED_ONE);
@@ -57,8 +57,8 @@ static void three_copies_then_one_group_that_shares_a_voice(void **state) {
 
 static void copies_in_one_window_alone_then_discounted_there_alone(void **state) {
     (void)state;
-    struct answers answers = make_family(3, 64, 128, 2);
-    struct copies copies = find(&answers);
+    struct answers answers = copies_test_make_family(3, 64, 128, 2);
+    struct copies copies = copies_test_find(&answers);
     for (uint32_t i = 8; i < 11; i++) {
         assert_int_equal(copies.group[i], i);
         assert_true(mass[at(&answers, 63, i)] < 600);
@@ -75,7 +75,7 @@ static void copies_that_are_the_majority_then_not_discounted(void **state) {
     static const char *const nine_of_twelve[] = {"000000000111", "111111111010", "000000000001", "111111111100"};
     for (uint32_t question = 0; question < LONG; question++) questions[question] = nine_of_twelve[question % 4];
     struct answers answers = fixture_answers(2, questions, LONG);
-    struct copies copies = find(&answers);
+    struct copies copies = copies_test_find(&answers);
     for (uint32_t i = 0; i < 9; i++) {
         assert_int_equal(copies.group[i], 0);
         assert_false(copies.discounted[i]);
@@ -91,7 +91,7 @@ static void copies_that_are_exactly_half_then_discounted(void **state) {
                                                 "000000101100", "111111010010", "000000011110", "111111000111"};
     for (uint32_t question = 0; question < LONG; question++) questions[question] = six_of_twelve[question % 8];
     struct answers answers = fixture_answers(2, questions, LONG);
-    struct copies copies = find(&answers);
+    struct copies copies = copies_test_find(&answers);
     for (uint32_t i = 0; i < 6; i++) {
         assert_true(copies.discounted[i]);
         assert_true(mass[at(&answers, 0, i)] >= 5 * 3761);
@@ -102,7 +102,7 @@ static void opposite_answers_then_no_agreement(void **state) {
     (void)state;
     for (uint32_t question = 0; question < LONG; question++) questions[question] = question % 2 == 0 ? "010" : "100";
     struct answers answers = fixture_answers(2, questions, LONG);
-    struct copies copies = find(&answers);
+    struct copies copies = copies_test_find(&answers);
     assert_int_equal(copies.phi[0], 0);
     assert_int_equal(copies.group[1], 1);
 }
@@ -112,7 +112,7 @@ static void constant_answers_then_no_agreement(void **state) {
     (void)state;
     for (uint32_t question = 0; question < LONG; question++) questions[question] = "00";
     struct answers answers = fixture_answers(2, questions, LONG);
-    struct copies copies = find(&answers);
+    struct copies copies = copies_test_find(&answers);
     assert_int_equal(copies.phi[0], 0);
     assert_int_equal(voice[0], FIXED_ONE);
 }
@@ -121,7 +121,7 @@ static void no_common_question_then_no_company(void **state) {
     (void)state;
     for (uint32_t question = 0; question < LONG; question++) questions[question] = question % 2 == 0 ? "0." : ".1";
     struct answers answers = fixture_answers(2, questions, LONG);
-    struct copies copies = find(&answers);
+    struct copies copies = copies_test_find(&answers);
     assert_int_equal(copies.near[0], 0);
     assert_false(copies.discounted[0]);
     assert_int_equal(voice[0], FIXED_ONE);
@@ -142,7 +142,7 @@ static void chain_of_near_members_then_one_group(void **state) {
         questions[question] = line;
     }
     struct answers answers = fixture_answers(2, questions, LONG);
-    struct copies copies = find(&answers);
+    struct copies copies = copies_test_find(&answers);
     assert_true(copies.phi[0] >= COPIES_NEAR);
     assert_true(copies.phi[1] < COPIES_NEAR);
     assert_int_equal(copies.group[1], 0);

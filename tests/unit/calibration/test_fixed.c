@@ -3,7 +3,7 @@
 
 static struct fixed_tables tables;
 
-static int fill_tables(void **state) {
+static int fixed_test_fill_tables(void **state) {
     (void)state;
     fixed_tables_init(&tables);
     return 0;
@@ -126,5 +126,5 @@ int main(void) {
         cmocka_unit_test(any_number_then_its_root_is_the_floor),
         cmocka_unit_test(negative_numbers_then_rounded_down),
     };
-    return cmocka_run_group_tests(tests, fill_tables, NULL);
+    return cmocka_run_group_tests(tests, fixed_test_fill_tables, NULL);
 }

@@ -69,7 +69,7 @@ static struct calibration_input small(void) {
 }
 
 /* The status of a run; a refusal must leave the result as it was. */
-static enum status run(const struct calibration_input *input) {
+static enum status infer_test_run(const struct calibration_input *input) {
     static _Alignas(16) uint8_t memory[1 << 20];
     struct calibration_result result;
     struct calibration_result before;
@@ -101,7 +101,7 @@ static void sizes_out_of_range_then_refused(void **state) {
         input.labels = sizes[i].labels;
         input.questions = sizes[i].questions;
         input.entry_count = sizes[i].entry_count;
-        assert_int_equal(run(&input), sizes[i].status);
+        assert_int_equal(infer_test_run(&input), sizes[i].status);
         assert_int_equal(calibration_bytes(&input) == 0, sizes[i].status != STATUS_OK);
     }
 }
@@ -126,7 +126,7 @@ static void bad_entry_then_refused_by_name(void **state) {
         memcpy(changed, small_entries, sizeof changed);
         changed[4] = entries[i].last;
         input.entries = changed;
-        assert_int_equal(run(&input), entries[i].status);
+        assert_int_equal(infer_test_run(&input), entries[i].status);
     }
 }
 
@@ -143,11 +143,11 @@ static void bad_canary_then_refused_by_name(void **state) {
         const struct calibration_canary changed[] = {small_canaries[0], canaries[i].last};
         struct calibration_input input = small();
         input.canaries = changed;
-        assert_int_equal(run(&input), canaries[i].status);
+        assert_int_equal(infer_test_run(&input), canaries[i].status);
     }
     struct calibration_input input = small();
     input.canary_count = 4;
-    assert_int_equal(run(&input), STATUS_TOO_MANY);
+    assert_int_equal(infer_test_run(&input), STATUS_TOO_MANY);
 }
 
 static void unknown_version_or_rule_then_refused(void **state) {
@@ -156,13 +156,13 @@ static void unknown_version_or_rule_then_refused(void **state) {
     for (uint32_t version = 0; version <= CALIBRATION_VERSION_MAX + 1; version++) {
         input.version = version;
         bool is_known = version >= 1 && version <= CALIBRATION_VERSION_MAX;
-        assert_int_equal(run(&input), is_known ? STATUS_OK : STATUS_BAD_VALUE);
+        assert_int_equal(infer_test_run(&input), is_known ? STATUS_OK : STATUS_BAD_VALUE);
     }
     input = small();
     input.rule = CALIBRATION_COUNTED;
-    assert_int_equal(run(&input), STATUS_OK);
+    assert_int_equal(infer_test_run(&input), STATUS_OK);
     input.rule = (enum calibration_rule)2;
-    assert_int_equal(run(&input), STATUS_BAD_VALUE);
+    assert_int_equal(infer_test_run(&input), STATUS_BAD_VALUE);
 }
 
 static void a_byte_too_little_then_no_space(void **state) {

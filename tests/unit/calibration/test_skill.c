@@ -7,7 +7,7 @@ enum { QUESTIONS = 40 };
 
 /* Member 0 always says the right label, 1 the other one, 2 always label 0, 3 nothing, 4 is right on 7 questions and
  * silent on the rest. Labels alternate. */
-static struct answers make_family(void) {
+static struct answers skill_test_make_family(void) {
     static const char *questions[QUESTIONS];
     for (uint32_t i = 0; i < QUESTIONS; i++) {
         if (i < 7) questions[i] = i % 2 == 0 ? "010.0" : "100.1";
@@ -31,7 +31,7 @@ static void skills_of(const struct answers *answers, int32_t *ret_skill) {
  * liar 1/22, the constant one 22/22 and 0/22. */
 static void right_wrong_and_constant_then_one_minus_one_and_nothing(void **state) {
     (void)state;
-    struct answers answers = make_family();
+    struct answers answers = skill_test_make_family();
     int32_t skill[5];
     skills_of(&answers, skill);
     assert_int_equal(skill[0], 2 * (21 * FIXED_ONE / 22) - FIXED_ONE);
@@ -53,7 +53,7 @@ static void more_than_a_fifth_then_one_full_head(void **state) {
 /* The member with seven answers and the silent one are no heads, whatever their skill. */
 static void heads_then_counted_by_number_and_by_voice(void **state) {
     (void)state;
-    struct answers answers = make_family();
+    struct answers answers = skill_test_make_family();
     const int32_t skill[] = {4000, -4000, 200, 4000, 4000};
     const uint16_t voice[] = {FIXED_ONE, FIXED_ONE / 4, FIXED_ONE, 0, FIXED_ONE};
     struct heads heads = skill_count(&answers, skill, voice);
@@ -78,7 +78,7 @@ static void no_heads_then_nothing_to_count(void **state) {
 
 static void low_half_then_rounded_down_and_ties_to_the_smaller_number(void **state) {
     (void)state;
-    struct answers answers = make_family();
+    struct answers answers = skill_test_make_family();
     bool low[5];
     skill_low_half(&answers, (const int32_t[]){7, 7, 9, -50, -60}, low);
     assert_true(low[0]);

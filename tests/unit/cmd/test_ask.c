@@ -10,7 +10,7 @@
 #include "cmd/options.h"
 
 /* The member's directory is missing, so a question that is well put is refused, and one that is not is a misuse. */
-static int ask(const char *more) {
+static int ask_cli_ask(const char *more) {
     char words[128];
     char *arguments[8];
     char error[OPTIONS_ERROR_BYTES];
@@ -24,18 +24,18 @@ static int ask(const char *more) {
 
 static void what_members_look_at_is_said_in_either_way(void **state) {
     (void)state;
-    assert_int_equal(ask("--evidence=same"), COMMAND_REFUSED);
-    assert_int_equal(ask("--evidence=own"), COMMAND_REFUSED);
-    assert_int_equal(ask("--mode=panel"), COMMAND_REFUSED);
-    assert_int_equal(ask("--mode=pool"), COMMAND_REFUSED);
+    assert_int_equal(ask_cli_ask("--evidence=same"), COMMAND_REFUSED);
+    assert_int_equal(ask_cli_ask("--evidence=own"), COMMAND_REFUSED);
+    assert_int_equal(ask_cli_ask("--mode=panel"), COMMAND_REFUSED);
+    assert_int_equal(ask_cli_ask("--mode=pool"), COMMAND_REFUSED);
 }
 
 static void not_said_or_said_twice_then_a_misuse(void **state) {
     (void)state;
-    assert_int_equal(ask(""), COMMAND_USAGE);
-    assert_int_equal(ask("--evidence=pool"), COMMAND_USAGE);
-    assert_int_equal(ask("--mode=own"), COMMAND_USAGE);
-    assert_int_equal(ask("--evidence=own --mode=pool"), COMMAND_USAGE);
+    assert_int_equal(ask_cli_ask(""), COMMAND_USAGE);
+    assert_int_equal(ask_cli_ask("--evidence=pool"), COMMAND_USAGE);
+    assert_int_equal(ask_cli_ask("--mode=own"), COMMAND_USAGE);
+    assert_int_equal(ask_cli_ask("--evidence=own --mode=pool"), COMMAND_USAGE);
 }
 
 int main(void) {

@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-static json_t *read_json(const char *text) {
+static json_t *causes_cli_read_json(const char *text) {
     json_t *json = json_loads(text, 0, NULL);
     assert_non_null(json);
     return json;
@@ -24,14 +24,15 @@ static char *print_all(void (*print)(FILE *, const struct causes_witness *, size
     size_t bytes = 0;
     FILE *out = open_memstream(&text, &bytes);
     assert_non_null(out);
-    for (size_t i = 0; i < count; i++) witnesses[i] = (struct causes_witness){names[i], read_json(statuses[i])};
+    for (size_t i = 0; i < count; i++)
+        witnesses[i] = (struct causes_witness){names[i], causes_cli_read_json(statuses[i])};
     print(out, witnesses, count);
     (void)fclose(out);
     for (size_t i = 0; i < count; i++) json_decref((json_t *)(uintptr_t)witnesses[i].status);
     return text;
 }
 
-static void expect(const char *const *statuses, size_t count, const char *expected) {
+static void causes_cli_expect(const char *const *statuses, size_t count, const char *expected) {
     char *text = print_all(causes_print, statuses, count);
     assert_string_equal(text, expected);
     free(text);
@@ -39,7 +40,7 @@ static void expect(const char *const *statuses, size_t count, const char *expect
 
 static void no_cause_then_nothing(void **state) {
     (void)state;
-    expect((const char *const[]){"{\"causes\": []}"}, 1, "");
+    causes_cli_expect((const char *const[]){"{\"causes\": []}"}, 1, "");
 }
 
 static void same_cause_of_two_members_then_one_way_out(void **state) {
@@ -50,21 +51,22 @@ static void same_cause_of_two_members_then_one_way_out(void **state) {
                                            "{\"causes\": [{\"cause\": \"disk_low\", \"detail\": \"no room\", "
                                            "\"members\": []}, {\"cause\": \"no_quorum\", "
                                            "\"detail\": \"2 of 4\", \"members\": []}]}"};
-    expect(statuses, 2,
-           "  DISK NEARLY FULL\n"
-           "    m1: no room\n"
-           "    -> Free some space and it will accept evidence again.\n"
-           "  TOO FEW MEMBERS\n"
-           "    m0: 1 of 4; not heard from: m2, m3\n"
-           "    m1: 2 of 4\n"
-           "    -> Start the other members, or repair the network between them. Everything acknowledged is safe.\n");
+    causes_cli_expect(
+        statuses, 2,
+        "  DISK NEARLY FULL\n"
+        "    m1: no room\n"
+        "    -> Free some space and it will accept evidence again.\n"
+        "  TOO FEW MEMBERS\n"
+        "    m0: 1 of 4; not heard from: m2, m3\n"
+        "    m1: 2 of 4\n"
+        "    -> Start the other members, or repair the network between them. Everything acknowledged is safe.\n");
 }
 
 /* An escape sequence of a member that lies reaches no terminal. */
 static void cause_of_a_later_release_then_shown_without_a_way_out(void **state) {
     (void)state;
-    expect((const char *const[]){"{\"causes\": [{\"cause\": \"moon\", \"detail\": \"full\\u001b[2J\"}]}"}, 1,
-           "  moon\n    m0: full?[2J\n");
+    causes_cli_expect((const char *const[]){"{\"causes\": [{\"cause\": \"moon\", \"detail\": \"full\\u001b[2J\"}]}"},
+                      1, "  moon\n    m0: full?[2J\n");
 }
 
 static void member_of_an_earlier_release_then_by_its_fields(void **state) {
@@ -88,7 +90,7 @@ static void proofs_then_counted_against_the_accused(void **state) {
         "\"name\": \"m2\", \"proofs\": 3, \"proof\": \"fork\"}]}"};
     static const long long expected[] = {1, 0, 3};
     struct causes_witness witnesses[3];
-    for (size_t i = 0; i < 3; i++) witnesses[i] = (struct causes_witness){"", read_json(statuses[i])};
+    for (size_t i = 0; i < 3; i++) witnesses[i] = (struct causes_witness){"", causes_cli_read_json(statuses[i])};
     for (size_t i = 0; i < 3; i++) assert_int_equal(causes_proofs_against(witnesses, 3, (long long)i), expected[i]);
     for (size_t i = 0; i < 3; i++) json_decref((json_t *)(uintptr_t)witnesses[i].status);
     char *text = print_all(causes_print_misbehaviour, statuses, 3);

@@ -9,7 +9,7 @@
 
 #include "cmd/client/client.h"
 
-static int parse(const char *text, char ret_path[FAMILY_PATH_BYTES]) {
+static int client_test_parse(const char *text, char ret_path[FAMILY_PATH_BYTES]) {
     static const struct command command = {.name = "family"};
     const struct invocation invocation = {.command = &command};
     return family_parse(&invocation, text, ret_path);
@@ -29,7 +29,7 @@ static void family_with_any_characters_then_escaped(void **state) {
     char path[FAMILY_PATH_BYTES];
     (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-        assert_int_equal(parse(cases[i].name, path), COMMAND_DONE);
+        assert_int_equal(client_test_parse(cases[i].name, path), COMMAND_DONE);
         assert_string_equal(path, cases[i].path);
     }
 }
@@ -40,12 +40,12 @@ static void family_of_the_largest_size_then_it_fits_and_one_more_is_refused(void
     (void)state;
     memset(name, '/', sizeof name);
     name[FAMILY_BYTES_MAX] = '\0';
-    assert_int_equal(parse(name, path), COMMAND_DONE);
+    assert_int_equal(client_test_parse(name, path), COMMAND_DONE);
     assert_int_equal(strlen(path), 3 * FAMILY_BYTES_MAX);
     name[FAMILY_BYTES_MAX] = '/';
     name[FAMILY_BYTES_MAX + 1] = '\0';
-    assert_int_equal(parse(name, path), COMMAND_USAGE);
-    assert_int_equal(parse("", path), COMMAND_USAGE);
+    assert_int_equal(client_test_parse(name, path), COMMAND_USAGE);
+    assert_int_equal(client_test_parse("", path), COMMAND_USAGE);
 }
 
 int main(void) {

@@ -21,7 +21,7 @@ static char labels_path[64];
 static char truth_path[64];
 static char said[1024];
 
-static int make_folder(void **state) {
+static int labels_test_make_folder(void **state) {
     (void)state;
     if (mkdtemp(folder) == NULL) return 1;
     (void)snprintf(labels_path, sizeof labels_path, "%s/labels.csv", folder);
@@ -29,14 +29,14 @@ static int make_folder(void **state) {
     return 0;
 }
 
-static int remove_folder(void **state) {
+static int labels_test_remove_folder(void **state) {
     (void)state;
     (void)unlink(labels_path);
     (void)unlink(truth_path);
     return rmdir(folder);
 }
 
-static void write_file(const char *path, const char *text) {
+static void labels_test_write_file(const char *path, const char *text) {
     FILE *file = fopen(path, "w");
     assert_non_null(file);
     (void)fputs(text, file);
@@ -48,8 +48,8 @@ static int read_both(const char *labels_text, const char *truth_text, struct lab
     FILE *caught = tmpfile();
     int saved = dup(STDERR_FILENO);
     assert_non_null(caught);
-    write_file(labels_path, labels_text);
-    write_file(truth_path, truth_text);
+    labels_test_write_file(labels_path, labels_text);
+    labels_test_write_file(truth_path, truth_text);
     (void)fflush(stderr);
     assert_true(dup2(fileno(caught), STDERR_FILENO) >= 0);
     int code = labels_read(&invocation, labels_path, truth_path, ret_labels);
@@ -65,7 +65,8 @@ static int read_both(const char *labels_text, const char *truth_text, struct lab
 #define TRUTH  "task,label\nfirst,1\nsecond,3\n"
 #define LABELS "task,worker,label\nfirst,a,1\nfirst,b,2\nsecond,c,3\nsecond,d,3\n"
 
-static void refused(const char *labels_text, const char *truth_text, const char *place, const char *what) {
+static void labels_test_refused(const char *labels_text, const char *truth_text, const char *place,
+                                const char *what) {
     struct labels labels;
     char wanted[96];
     assert_int_equal(read_both(labels_text, truth_text, &labels), COMMAND_REFUSED);
@@ -113,23 +114,24 @@ static void quotes_and_carriage_returns_are_taken_as_spreadsheets_write_them(voi
 
 static void numbers_that_are_none_are_refused(void **state) {
     (void)state;
-    refused("task,worker,label\nfirst,a,one\n", TRUTH, "labels.csv:2:", "\"one\" is not a whole number");
-    refused("task,worker,label\nfirst,a,1.5\n", TRUTH, "labels.csv:2:", "not a whole number");
-    refused("task,worker,label\nfirst,a,-1\n", TRUTH, "labels.csv:2:", "not a whole number");
-    refused("task,worker,label\nfirst,a,\n", TRUTH, "labels.csv:2:", "1 to 64 characters");
-    refused("task,worker,label\nfirst,a,99999999999999999999999\n", TRUTH, "labels.csv:2:", "not a whole number");
+    labels_test_refused("task,worker,label\nfirst,a,one\n", TRUTH, "labels.csv:2:", "\"one\" is not a whole number");
+    labels_test_refused("task,worker,label\nfirst,a,1.5\n", TRUTH, "labels.csv:2:", "not a whole number");
+    labels_test_refused("task,worker,label\nfirst,a,-1\n", TRUTH, "labels.csv:2:", "not a whole number");
+    labels_test_refused("task,worker,label\nfirst,a,\n", TRUTH, "labels.csv:2:", "1 to 64 characters");
+    labels_test_refused("task,worker,label\nfirst,a,99999999999999999999999\n", TRUTH,
+                        "labels.csv:2:", "not a whole number");
 }
 
 static void labels_outside_those_of_the_truth_are_refused(void **state) {
     (void)state;
-    refused(LABELS "second,a,4\n", TRUTH, "labels.csv:6:", "\"4\" is outside");
-    refused(LABELS "second,a,0\n", TRUTH, "labels.csv:6:", "\"0\" is outside");
+    labels_test_refused(LABELS "second,a,4\n", TRUTH, "labels.csv:6:", "\"4\" is outside");
+    labels_test_refused(LABELS "second,a,0\n", TRUTH, "labels.csv:6:", "\"0\" is outside");
 }
 
 static void rows_that_come_twice_are_refused(void **state) {
     (void)state;
-    refused(LABELS "first,a,2\n", TRUTH, "labels.csv:6:", "worker \"a\" answered this task already");
-    refused(LABELS, TRUTH "first,3\n", "truth.csv:4:", "\"first\" is given twice");
+    labels_test_refused(LABELS "first,a,2\n", TRUTH, "labels.csv:6:", "worker \"a\" answered this task already");
+    labels_test_refused(LABELS, TRUTH "first,3\n", "truth.csv:4:", "\"first\" is given twice");
 }
 
 static void tasks_without_truth_or_answers_are_left_out(void **state) {
@@ -161,19 +163,19 @@ static void crowds_of_others_are_taken(void **state) {
 
 static void what_is_no_table_is_refused(void **state) {
     (void)state;
-    refused("", TRUTH, "labels.csv:1:", "no header row");
-    refused("task,worker\nfirst,a\n", TRUTH, "labels.csv:1:", "no column \"label\"");
-    refused("task,worker,label\nfirst,a\n", TRUTH, "labels.csv:2:", "2 fields, but the header has 3");
-    refused("task,worker,label\nfirst,\"a,1\n", TRUTH, "labels.csv:2:", "quote");
-    refused("task,worker,label\nfirst,,1\n", TRUTH, "labels.csv:2:", "1 to 64 characters");
+    labels_test_refused("", TRUTH, "labels.csv:1:", "no header row");
+    labels_test_refused("task,worker\nfirst,a\n", TRUTH, "labels.csv:1:", "no column \"label\"");
+    labels_test_refused("task,worker,label\nfirst,a\n", TRUTH, "labels.csv:2:", "2 fields, but the header has 3");
+    labels_test_refused("task,worker,label\nfirst,\"a,1\n", TRUTH, "labels.csv:2:", "quote");
+    labels_test_refused("task,worker,label\nfirst,,1\n", TRUTH, "labels.csv:2:", "1 to 64 characters");
 }
 
 static void one_label_or_too_few_people_are_refused(void **state) {
     (void)state;
-    refused(LABELS, "task,label\nfirst,1\nsecond,1\n", "truth.csv:", "2 to 64 labels");
-    refused(LABELS, "task,label\nfirst,1\nsecond,900\n", "truth.csv:", "2 to 64 labels");
-    refused("task,worker,label\nfirst,a,1\nsecond,b,3\n", TRUTH,
-            "labels.csv:", "2 workers; a group needs at least 4");
+    labels_test_refused(LABELS, "task,label\nfirst,1\nsecond,1\n", "truth.csv:", "2 to 64 labels");
+    labels_test_refused(LABELS, "task,label\nfirst,1\nsecond,900\n", "truth.csv:", "2 to 64 labels");
+    labels_test_refused("task,worker,label\nfirst,a,1\nsecond,b,3\n", TRUTH,
+                        "labels.csv:", "2 workers; a group needs at least 4");
 }
 
 static void more_people_than_a_group_has_are_refused(void **state) {
@@ -182,7 +184,7 @@ static void more_people_than_a_group_has_are_refused(void **state) {
     (void)state;
     for (int worker = 0; worker < 257; worker++)
         bytes += (size_t)snprintf(text + bytes, sizeof text - bytes, "first,w%d,1\n", worker);
-    refused(text, TRUTH, "labels.csv:258:", "257th");
+    labels_test_refused(text, TRUTH, "labels.csv:258:", "257th");
 }
 
 static void a_file_that_is_not_there_is_refused(void **state) {
@@ -207,5 +209,5 @@ int main(void) {
         cmocka_unit_test(more_people_than_a_group_has_are_refused),
         cmocka_unit_test(a_file_that_is_not_there_is_refused),
     };
-    return cmocka_run_group_tests(tests, make_folder, remove_folder);
+    return cmocka_run_group_tests(tests, labels_test_make_folder, labels_test_remove_folder);
 }

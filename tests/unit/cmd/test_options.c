@@ -33,7 +33,7 @@ static struct invocation invocation;
 static char error[OPTIONS_ERROR_BYTES];
 
 /* The words are separated by single spaces. */
-static enum status parse(const char *words) {
+static enum status options_test_parse(const char *words) {
     static char copy[256];
     char *arguments[64];
     int count = 0;
@@ -45,23 +45,23 @@ static enum status parse(const char *words) {
 
 static void options_and_arguments_are_taken_in_any_order(void **state) {
     (void)state;
-    assert_int_equal(parse("a --count 3 b -o out --json"), STATUS_OK);
+    assert_int_equal(options_test_parse("a --count 3 b -o out --json"), STATUS_OK);
     assert_int_equal(invocation.arguments_count, 2);
     assert_string_equal(invocation.arguments[1], "b");
     assert_string_equal(option_text(&invocation, OPTION_COUNT, NULL), "3");
     assert_string_equal(option_text(&invocation, OPTION_OUTPUT, NULL), "out");
     assert_false(option_given(&invocation, OPTION_FORCE));
     assert_true(invocation.json);
-    assert_int_equal(parse("--force --output=x a"), STATUS_OK);
+    assert_int_equal(options_test_parse("--force --output=x a"), STATUS_OK);
     assert_true(option_given(&invocation, OPTION_FORCE));
     assert_string_equal(option_text(&invocation, OPTION_COUNT, "none"), "none");
 }
 
 static void values_may_be_negative_numbers_and_arguments_anything_after_two_dashes(void **state) {
     (void)state;
-    assert_int_equal(parse("a --count -2.5"), STATUS_OK);
+    assert_int_equal(options_test_parse("a --count -2.5"), STATUS_OK);
     assert_string_equal(option_text(&invocation, OPTION_COUNT, NULL), "-2.5");
-    assert_int_equal(parse("-- --count -o"), STATUS_OK);
+    assert_int_equal(options_test_parse("-- --count -o"), STATUS_OK);
     assert_string_equal(invocation.arguments[0], "--count");
 }
 
@@ -116,9 +116,9 @@ static void member_by_directory_url_or_environment(void **state) {
 
 static void help_is_all_that_is_judged(void **state) {
     (void)state;
-    assert_int_equal(parse("--help"), STATUS_OK);
+    assert_int_equal(options_test_parse("--help"), STATUS_OK);
     assert_true(invocation.help);
-    assert_int_equal(parse("a b c -h"), STATUS_OK);
+    assert_int_equal(options_test_parse("a b c -h"), STATUS_OK);
     assert_true(invocation.help);
 }
 
@@ -139,7 +139,7 @@ static void misuse_is_refused_and_named(void **state) {
     };
     (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-        assert_int_equal(parse(cases[i].words), STATUS_USAGE);
+        assert_int_equal(options_test_parse(cases[i].words), STATUS_USAGE);
         if (strstr(error, cases[i].says) == NULL) fail_msg("%s: %s", cases[i].words, error);
     }
 }
@@ -148,7 +148,7 @@ static void too_many_words_are_refused_before_they_are_stored(void **state) {
     char words[256] = "a";
     (void)state;
     for (int i = 0; i < 60; i++) (void)strcat(words, " a");
-    assert_int_equal(parse(words), STATUS_USAGE);
+    assert_int_equal(options_test_parse(words), STATUS_USAGE);
 }
 
 static void numbers_are_plain_digits_within_their_range(void **state) {

@@ -18,12 +18,12 @@ static const struct hash chain = {{1}};
 static const struct hash other_chain = {{2}};
 static const char question[] = "00112233445566778899aabbccddeeff";
 
-static int make_folder(void **state) {
+static int past_test_make_folder(void **state) {
     (void)state;
     return mkdtemp(folder) != NULL && past_path(folder, &chain, 0, path) ? 0 : 1;
 }
 
-static int remove_folder(void **state) {
+static int past_test_remove_folder(void **state) {
     (void)state;
     (void)unlink(path);
     return rmdir(folder);
@@ -37,7 +37,7 @@ static struct past *open_past(const struct hash *of) {
     return past;
 }
 
-static void note(struct past *past, const char *id, uint64_t count, bool is_told, int64_t ends_s) {
+static void past_test_note(struct past *past, const char *id, uint64_t count, bool is_told, int64_t ends_s) {
     const struct past_report report = {.digest = UINT64_MAX,
                                        .voice = UINT64_C(1) << 63,
                                        .count = count,
@@ -54,11 +54,11 @@ static void only_what_is_kept_is_there_the_next_time(void **state) {
     struct past_report report;
     (void)state;
     struct past *past = open_past(&chain);
-    note(past, "a", 3, true, PAST_NEVER);
+    past_test_note(past, "a", 3, true, PAST_NEVER);
     past_keep(past);
     past_close(past);
     past = open_past(&chain);
-    note(past, "b", 4, true, PAST_NEVER);
+    past_test_note(past, "b", 4, true, PAST_NEVER);
     assert_int_equal(heard(past), 7);
     past_close(past);
     past = open_past(&chain);
@@ -77,13 +77,13 @@ static void voices_count_what_stands(void **state) {
     struct past *past = open_past(&chain);
     past_forget_aged(past, PAST_NEVER - 1);
     uint64_t before = heard(past);
-    note(past, "c", 3, true, 100);
-    note(past, "c", 5, true, 100); /* in its place */
-    note(past, "d", 7, true, 200);
+    past_test_note(past, "c", 3, true, 100);
+    past_test_note(past, "c", 5, true, 100); /* in its place */
+    past_test_note(past, "d", 7, true, 200);
     assert_int_equal(heard(past) - before, 12);
     past_forget_aged(past, 100);
     assert_int_equal(heard(past) - before, 7);
-    note(past, "d", 7, false, PAST_NEVER);
+    past_test_note(past, "d", 7, false, PAST_NEVER);
     assert_int_equal(heard(past) - before, 0);
     past_close(past);
 }
@@ -93,7 +93,7 @@ static void a_report_that_moved_is_found_where_it_was(void **state) {
     struct past_report report;
     (void)state;
     struct past *past = open_past(&chain);
-    note(past, "e", 1, true, PAST_NEVER);
+    past_test_note(past, "e", 1, true, PAST_NEVER);
     past_set_question(past, slice_of_text("north.example"), question);
     assert_false(past_find_elsewhere(past, slice_of_text("e"), slice_of_text("north.example"), "", found, &report));
     assert_false(
@@ -124,7 +124,7 @@ static void without_a_place_nothing_is_kept(void **state) {
     struct past *past = past_open("/nonexistent/imports.db", &chain, &is_kept);
     assert_non_null(past);
     assert_false(is_kept);
-    note(past, "a", 3, true, PAST_NEVER);
+    past_test_note(past, "a", 3, true, PAST_NEVER);
     assert_int_equal(heard(past), 3);
     past_close(past);
 }
@@ -135,5 +135,5 @@ int main(void) {
         cmocka_unit_test(a_report_that_moved_is_found_where_it_was), cmocka_unit_test(what_an_id_stood_for_is_known),
         cmocka_unit_test(without_a_place_nothing_is_kept),
     };
-    return cmocka_run_group_tests(tests, make_folder, remove_folder);
+    return cmocka_run_group_tests(tests, past_test_make_folder, past_test_remove_folder);
 }

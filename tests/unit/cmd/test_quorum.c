@@ -15,7 +15,7 @@
 static char printed[1024];
 
 /* Runs the command with standard output in a file; returns its exit status. */
-static int run(const char *n, const char *threshold) {
+static int quorum_cli_run(const char *n, const char *threshold) {
     struct invocation invocation = {.command = &command_quorum, .json = true, .arguments_count = 1, .arguments = {n}};
     invocation.values[0] = threshold;
     FILE *file = tmpfile();
@@ -50,7 +50,7 @@ static void numbers_are_those_of_the_table(void **state) {
     };
     (void)state;
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-        assert_int_equal(run(cases[i].n, cases[i].threshold), COMMAND_DONE);
+        assert_int_equal(quorum_cli_run(cases[i].n, cases[i].threshold), COMMAND_DONE);
         assert_string_equal(printed, cases[i].expected);
     }
 }
@@ -60,11 +60,11 @@ static void what_is_no_group_or_no_threshold_is_misuse(void **state) {
     static const char *const thresholds[] = {"2/3", "1/2", "5/4", "0.75", "3/0", "", "3/4 "};
     (void)state;
     for (size_t i = 0; i < sizeof numbers / sizeof numbers[0]; i++) {
-        assert_int_equal(run(numbers[i], NULL), COMMAND_USAGE);
+        assert_int_equal(quorum_cli_run(numbers[i], NULL), COMMAND_USAGE);
         assert_non_null(strstr(printed, "\"error\":\"USAGE\""));
     }
     for (size_t i = 0; i < sizeof thresholds / sizeof thresholds[0]; i++) {
-        assert_int_equal(run("4", thresholds[i]), COMMAND_USAGE);
+        assert_int_equal(quorum_cli_run("4", thresholds[i]), COMMAND_USAGE);
     }
 }
 

@@ -17,7 +17,7 @@ static struct redact redact;
 
 static uint64_t clean(char *text) { return redact_clean(&redact, (uint8_t *)text, strlen(text)); }
 
-static int set_up(void **state) {
+static int redact_test_set_up(void **state) {
     (void)state;
     redact_wipe(&redact);
     redact_add(&redact, slice_of(secret, sizeof secret));
@@ -76,9 +76,9 @@ static void near_misses_are_left_alone(void **state) {
 
 int main(void) {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup(every_form_is_overwritten_and_nothing_beside_it, set_up),
-        cmocka_unit_test_setup(bytes_themselves_are_overwritten_at_every_place, set_up),
-        cmocka_unit_test_setup(near_misses_are_left_alone, set_up),
+        cmocka_unit_test_setup(every_form_is_overwritten_and_nothing_beside_it, redact_test_set_up),
+        cmocka_unit_test_setup(bytes_themselves_are_overwritten_at_every_place, redact_test_set_up),
+        cmocka_unit_test_setup(near_misses_are_left_alone, redact_test_set_up),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -13,7 +13,7 @@ static char sent[2048];
 static struct blame blame;
 static struct upload_reading reading;
 
-static const json_t *hypotheses(void *context, const char *question) {
+static const json_t *upload_test_hypotheses(void *context, const char *question) {
     return strcmp(question, "q") == 0 ? context : NULL;
 }
 
@@ -22,8 +22,8 @@ static enum status convert(bool is_csv, const char *text, const char *question) 
     char copy[1024];
     struct upload upload;
     json_t *names = json_pack("[ss]", "pass", "fail");
-    reading =
-        (struct upload_reading){.question = question, .certain = "0.9", .hypotheses = hypotheses, .context = names};
+    reading = (struct upload_reading){
+        .question = question, .certain = "0.9", .hypotheses = upload_test_hypotheses, .context = names};
     blame = (struct blame){.line = 0};
     (void)snprintf(copy, sizeof copy, "%s", text);
     enum status status = is_csv ? upload_from_csv(copy, strlen(copy), &reading, &upload, &blame)

@@ -90,7 +90,7 @@ static bool write_sorted(struct pair *pairs, size_t count, struct output *out) {
     return true;
 }
 
-static bool map(struct input *in, struct output *out, uint64_t count, int depth) {
+static bool cbor_oracle_map(struct input *in, struct output *out, uint64_t count, int depth) {
     if (count > in->bytes) return false;
     struct output unsorted = {malloc(in->bytes + 1), 0};
     struct pair *pairs = malloc((size_t)(count + 1) * sizeof *pairs);
@@ -130,7 +130,7 @@ static bool item(struct input *in, struct output *out, int depth) {
     case 2:
     case 3: return string(in, out, major, argument);
     case 4: return argument <= in->bytes && array(in, out, argument, depth + 1);
-    case 5: return map(in, out, argument, depth + 1);
+    case 5: return cbor_oracle_map(in, out, argument, depth + 1);
     case 6: write_head(out, 6, argument); return argument == ONLY_TAG && item(in, out, depth + 1);
     default: out->data[out->bytes++] = 0xf6; return start.data[0] == 0xf6;
     }

@@ -16,20 +16,20 @@
 enum { BUFFER_BYTES = 1024 };
 
 /* Bytes from hex, in exactly as much memory as they need, so that a sanitizer sees a read past the end. */
-struct sample {
+struct cbor_test_sample {
     uint8_t *data;
     struct slice bytes;
 };
 
-static struct sample sample_of(const char *hex) {
+static struct cbor_test_sample cbor_test_sample_of(const char *hex) {
     size_t bytes = strlen(hex) / 2;
     uint8_t *data = malloc(bytes + (bytes == 0));
     assert_non_null(data);
     assert_int_equal(bytes_from_hex(slice_of_text(hex), data, bytes), STATUS_OK);
-    return (struct sample){data, slice_of(data, bytes)};
+    return (struct cbor_test_sample){data, slice_of(data, bytes)};
 }
 
-static void assert_written(const struct writer *writer, const char *hex) {
+static void cbor_test_assert_written(const struct writer *writer, const char *hex) {
     char text[2 * BUFFER_BYTES + 1];
     assert_int_equal(writer_status(writer), STATUS_OK);
     bytes_to_hex(writer->data, writer->bytes, text);
@@ -37,7 +37,7 @@ static void assert_written(const struct writer *writer, const char *hex) {
 }
 
 static void assert_check(const char *hex, enum status expected) {
-    struct sample sample = sample_of(hex);
+    struct cbor_test_sample sample = cbor_test_sample_of(hex);
     enum status found = cbor_check(sample.bytes);
     if (found != expected) fail_msg("%s: %s, not %s", hex, status_name(found), status_name(expected));
     assert_true((found == STATUS_OK) == cbor_oracle_canonical(sample.data, sample.bytes.bytes));
@@ -91,8 +91,8 @@ static void unsigned_vectors_then_the_same_both_ways(void **state) {
         uint8_t buffer[BUFFER_BYTES];
         struct writer writer = writer_of(buffer, sizeof buffer);
         cbor_put_uint(&writer, unsigned_vectors[i].value);
-        assert_written(&writer, unsigned_vectors[i].hex);
-        struct sample sample = sample_of(unsigned_vectors[i].hex);
+        cbor_test_assert_written(&writer, unsigned_vectors[i].hex);
+        struct cbor_test_sample sample = cbor_test_sample_of(unsigned_vectors[i].hex);
         struct reader reader = reader_of(sample.bytes);
         uint64_t value = 77;
         assert_int_equal(cbor_take_uint(&reader, &value), STATUS_OK);
@@ -108,8 +108,8 @@ static void signed_vectors_then_the_same_both_ways(void **state) {
         uint8_t buffer[BUFFER_BYTES];
         struct writer writer = writer_of(buffer, sizeof buffer);
         cbor_put_int(&writer, signed_vectors[i].value);
-        assert_written(&writer, signed_vectors[i].hex);
-        struct sample sample = sample_of(signed_vectors[i].hex);
+        cbor_test_assert_written(&writer, signed_vectors[i].hex);
+        struct cbor_test_sample sample = cbor_test_sample_of(signed_vectors[i].hex);
         struct reader reader = reader_of(sample.bytes);
         int64_t value = 77;
         assert_int_equal(cbor_take_int(&reader, &value), STATUS_OK);
@@ -365,7 +365,7 @@ struct outputs {
     struct hash hash;
 };
 
-static enum status take(enum take which, struct reader *reader, struct outputs *outputs) {
+static enum status cbor_test_take(enum take which, struct reader *reader, struct outputs *outputs) {
     switch (which) {
     case UINT: return cbor_take_uint(reader, &outputs->number);
     case INT: return cbor_take_int(reader, &outputs->integer);
@@ -477,12 +477,12 @@ static const struct {
 static void take_then_its_status_and_a_refusal_changes_nothing(void **state) {
     (void)state;
     for (size_t i = 0; i < sizeof takes / sizeof takes[0]; i++) {
-        struct sample sample = sample_of(takes[i].hex);
+        struct cbor_test_sample sample = cbor_test_sample_of(takes[i].hex);
         struct reader reader = reader_of(sample.bytes);
         struct outputs outputs, before;
         memset(&outputs, 0x5a, sizeof outputs);
         before = outputs;
-        enum status found = take(takes[i].take, &reader, &outputs);
+        enum status found = cbor_test_take(takes[i].take, &reader, &outputs);
         if (found != takes[i].status) fail_msg("take %zu, %s: %s", i, takes[i].hex, status_name(found));
         if (found != STATUS_OK) {
             assert_memory_equal(&outputs, &before, sizeof outputs);

@@ -32,7 +32,7 @@ static struct slice from_hex(const char *hex, uint8_t buffer[BUFFER_BYTES]) {
     return slice_of(buffer, bytes);
 }
 
-static void assert_hex(const struct writer *writer, const char *hex) {
+static void cose_test_assert_hex(const struct writer *writer, const char *hex) {
     char text[2 * BUFFER_BYTES + 1];
     assert_int_equal(writer_status(writer), STATUS_OK);
     bytes_to_hex(writer->data, writer->bytes, text);
@@ -45,7 +45,7 @@ static void object_put_then_the_bytes_of_rfc_9052(void **state) {
     from_hex(SIGNATURE_HEX, signature);
     struct writer writer = writer_of(buffer, sizeof buffer);
     cose_sign1_put(&writer, COSE_EDDSA, 0x0102, slice_of_text("hello"), signature);
-    assert_hex(&writer, OBJECT_HEX);
+    cose_test_assert_hex(&writer, OBJECT_HEX);
     assert_int_equal(cbor_check(writer_slice(&writer)), STATUS_OK);
 }
 
@@ -54,11 +54,11 @@ static void to_be_signed_put_then_the_sig_structure_of_rfc_9052(void **state) {
     uint8_t buffer[BUFFER_BYTES];
     struct writer writer = writer_of(buffer, sizeof buffer);
     cose_sign1_put_to_be_signed(&writer, COSE_EDDSA, 0x0102, slice_of_text("hello"), slice_of_text("chain"));
-    assert_hex(&writer, "84"
-                        "6a5369676e617475726531"
-                        "47a2012704420102"
-                        "45636861696e"
-                        "4568656c6c6f");
+    cose_test_assert_hex(&writer, "84"
+                                  "6a5369676e617475726531"
+                                  "47a2012704420102"
+                                  "45636861696e"
+                                  "4568656c6c6f");
 }
 
 static void bounds_then_enough_for_the_largest_heads(void **state) {
@@ -146,7 +146,7 @@ static void object_cut_anywhere_then_refused(void **state) {
     }
 }
 
-static void random_change_then_refused_or_written_again_the_same(void **state) {
+static void cose_random_change_then_refused_or_written_again_the_same(void **state) {
     (void)state;
     const char *given = getenv("SEED");
     uint64_t seed = given != NULL ? strtoull(given, NULL, 10) : 20261122;
@@ -172,7 +172,7 @@ int main(void) {
         cmocka_unit_test(object_read_then_its_parts),
         cmocka_unit_test(object_of_another_form_then_refused_by_name),
         cmocka_unit_test(object_cut_anywhere_then_refused),
-        cmocka_unit_test(random_change_then_refused_or_written_again_the_same),
+        cmocka_unit_test(cose_random_change_then_refused_or_written_again_the_same),
     };
     return cmocka_run_group_tests_name("cose", tests, NULL, NULL);
 }

@@ -353,7 +353,7 @@ static struct slice rewritten(const struct note *note, uint8_t buffer[BUFFER_BYT
     return lines == 0 ? writer_slice(&writer) : slice_of(NULL, 0);
 }
 
-static void random_change_then_refused_or_written_again_the_same(void **state) {
+static void note_random_change_then_refused_or_written_again_the_same(void **state) {
     (void)state;
     const char *given = getenv("SEED");
     uint64_t seed = given != NULL ? strtoull(given, NULL, 10) : 20261122;
@@ -393,7 +393,7 @@ int main(void) {
         cmocka_unit_test(checkpoint_of_the_spec_then_its_parts_and_the_same_bytes),
         cmocka_unit_test(checkpoints_then_accepted_or_refused_by_name),
         cmocka_unit_test(checkpoint_with_extensions_then_they_are_handed_out),
-        cmocka_unit_test(random_change_then_refused_or_written_again_the_same),
+        cmocka_unit_test(note_random_change_then_refused_or_written_again_the_same),
     };
     return cmocka_run_group_tests_name("note", tests, NULL, NULL);
 }

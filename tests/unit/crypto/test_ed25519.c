@@ -17,14 +17,14 @@ static enum status verify_both_ways(const uint8_t *key, struct slice message, co
     return status;
 }
 
-struct signature_case {
+struct ed25519_test_signature_case {
     uint8_t key[KEY_BYTES];
     uint8_t signature[SIGNATURE_BYTES];
     uint8_t buffer[1024];
     struct slice message;
 };
 
-static void load_case(const json_t *object, struct signature_case *ret_case) {
+static void load_case(const json_t *object, struct ed25519_test_signature_case *ret_case) {
     assert_int_equal(vectors_bytes(vectors_text(object, "key"), ret_case->key, KEY_BYTES).bytes, KEY_BYTES);
     assert_int_equal(vectors_bytes(vectors_text(object, "signature"), ret_case->signature, SIGNATURE_BYTES).bytes,
                      SIGNATURE_BYTES);
@@ -37,7 +37,7 @@ static void rfc_8032_seed_then_published_key_and_signature(void **state) {
     size_t i;
     json_t *object;
     json_array_foreach(json_object_get(file, "cases"), i, object) {
-        struct signature_case published;
+        struct ed25519_test_signature_case published;
         uint8_t seed[ED25519_SEED_BYTES], secret[SECRET_BYTES], key[KEY_BYTES], signature[SIGNATURE_BYTES];
         load_case(object, &published);
         vectors_bytes(vectors_text(object, "seed"), seed, sizeof seed);
@@ -99,7 +99,7 @@ static void speccheck_cases_then_the_published_verdicts(void **state) {
     size_t i;
     json_t *object;
     json_array_foreach(json_object_get(file, "cases"), i, object) {
-        struct signature_case disputed;
+        struct ed25519_test_signature_case disputed;
         load_case(object, &disputed);
         enum status expected = json_is_true(json_object_get(object, "accepted")) ? STATUS_OK : STATUS_BAD_SIGNATURE;
         assert_int_equal(verify_both_ways(disputed.key, disputed.message, disputed.signature), expected);
@@ -108,7 +108,7 @@ static void speccheck_cases_then_the_published_verdicts(void **state) {
     json_decref(file);
 }
 
-static bool number_in(const json_t *numbers, uint64_t number) {
+static bool ed25519_test_number_in(const json_t *numbers, uint64_t number) {
     size_t i;
     json_t *listed;
     json_array_foreach(numbers, i, listed) {
@@ -131,7 +131,7 @@ static void cctv_cases_then_the_pinned_verdicts(void **state) {
         vectors_bytes(vectors_text(object, "key"), key, sizeof key);
         vectors_bytes(vectors_text(object, "signature"), signature, sizeof signature);
         enum status status = verify_both_ways(key, slice_of_text(vectors_text(object, "message")), signature);
-        bool expected = number_in(accepted, vectors_number(object, "number"));
+        bool expected = ed25519_test_number_in(accepted, vectors_number(object, "number"));
         assert_int_equal(status, expected ? STATUS_OK : STATUS_BAD_SIGNATURE);
         valid += status == STATUS_OK;
         valid_with_a_usable_key += status == STATUS_OK && ed25519_key_check(key) == STATUS_OK;

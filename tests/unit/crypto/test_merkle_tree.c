@@ -13,7 +13,7 @@ static struct hash random_hash(struct prng *prng) {
     return hash;
 }
 
-static void check_against(const struct merkle_tree *tree, const struct hash *leaves, size_t count) {
+static void merkle_tree_test_check_against(const struct merkle_tree *tree, const struct hash *leaves, size_t count) {
     struct hash root, expected = oracle_root(leaves, count);
     assert_int_equal(merkle_tree_count(tree), count);
     merkle_tree_root(tree, &root);
@@ -52,7 +52,7 @@ static void random_appends_and_sets_then_as_defined(void **state) {
                 merkle_tree_set(&tree, index, &leaf);
                 leaves[index] = leaf;
             }
-            check_against(&tree, leaves, count);
+            merkle_tree_test_check_against(&tree, leaves, count);
         }
         assert_int_equal(memory[bytes], 0xee);
         free(memory);
@@ -125,7 +125,7 @@ static void huge_capacity_then_only_used_pages_are_touched(void **state) {
         leaves[i] = random_hash(&prng);
         assert_int_equal(merkle_tree_append(&tree, &leaves[i]), STATUS_OK);
     }
-    check_against(&tree, leaves, 100);
+    merkle_tree_test_check_against(&tree, leaves, 100);
     unsigned char resident[64];
     size_t page = (size_t)sysconf(_SC_PAGESIZE);
     /* Far from the start of a level nothing is resident. */

@@ -7,7 +7,7 @@
 
 static struct reports reports;
 
-static inline int tear_down(void **state) {
+static inline int exchange_tear_down(void **state) {
     (void)state;
     reports_free(&reports);
     return 0;

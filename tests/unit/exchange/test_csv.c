@@ -30,50 +30,50 @@ static const char *rendered(const char *text, size_t bytes) {
     return out;
 }
 
-static void check(const char *text, const char *expected) {
+static void csv_test_check(const char *text, const char *expected) {
     assert_string_equal(rendered(text, strlen(text)), expected);
 }
 
 static void fields_and_records_are_told_apart(void **state) {
     (void)state;
-    check("", "NOT_FOUND@1");
-    check("a", "1:a|/NOT_FOUND@1");
-    check("a,b\nc,d\n", "1:a|b|/2:c|d|/NOT_FOUND@3");
-    check("a,b\r\nc,d\r\n", "1:a|b|/2:c|d|/NOT_FOUND@3");
-    check(",\n", "1:||/NOT_FOUND@2");
-    check("a,\nb", "1:a||/2:b|/NOT_FOUND@2");
-    check("a\n\n\nb\n", "1:a|/4:b|/NOT_FOUND@5");
-    check(" a , b ", "1: a | b |/NOT_FOUND@1");
-    check("a\r", "1:a|/NOT_FOUND@2");
+    csv_test_check("", "NOT_FOUND@1");
+    csv_test_check("a", "1:a|/NOT_FOUND@1");
+    csv_test_check("a,b\nc,d\n", "1:a|b|/2:c|d|/NOT_FOUND@3");
+    csv_test_check("a,b\r\nc,d\r\n", "1:a|b|/2:c|d|/NOT_FOUND@3");
+    csv_test_check(",\n", "1:||/NOT_FOUND@2");
+    csv_test_check("a,\nb", "1:a||/2:b|/NOT_FOUND@2");
+    csv_test_check("a\n\n\nb\n", "1:a|/4:b|/NOT_FOUND@5");
+    csv_test_check(" a , b ", "1: a | b |/NOT_FOUND@1");
+    csv_test_check("a\r", "1:a|/NOT_FOUND@2");
 }
 
 static void quoted_fields_keep_commas_quotes_and_line_breaks(void **state) {
     (void)state;
-    check("\"a,b\",c", "1:a,b|c|/NOT_FOUND@1");
-    check("\"say \"\"no\"\"\",c", "1:say \"no\"|c|/NOT_FOUND@1");
-    check("\"\",x", "1:|x|/NOT_FOUND@1");
-    check("\"\"\"\"", "1:\"|/NOT_FOUND@1");
-    check("\"two\nlines\",x\ny,z", "1:two\nlines|x|/3:y|z|/NOT_FOUND@3");
-    check("\"two\r\nlines\",x\r\ny,z", "1:two\r\nlines|x|/3:y|z|/NOT_FOUND@3");
+    csv_test_check("\"a,b\",c", "1:a,b|c|/NOT_FOUND@1");
+    csv_test_check("\"say \"\"no\"\"\",c", "1:say \"no\"|c|/NOT_FOUND@1");
+    csv_test_check("\"\",x", "1:|x|/NOT_FOUND@1");
+    csv_test_check("\"\"\"\"", "1:\"|/NOT_FOUND@1");
+    csv_test_check("\"two\nlines\",x\ny,z", "1:two\nlines|x|/3:y|z|/NOT_FOUND@3");
+    csv_test_check("\"two\r\nlines\",x\r\ny,z", "1:two\r\nlines|x|/3:y|z|/NOT_FOUND@3");
 }
 
 static void byte_order_mark_is_passed_over(void **state) {
     (void)state;
-    check("\xef\xbb\xbfquestion,llr\n", "1:question|llr|/NOT_FOUND@2");
+    csv_test_check("\xef\xbb\xbfquestion,llr\n", "1:question|llr|/NOT_FOUND@2");
 }
 
 static void stray_quotes_are_refused_with_their_line(void **state) {
     (void)state;
-    check("a\nb\"c\n", "1:a|/BAD_FORMAT@2");
-    check("a\n\"b\"c\n", "1:a|/BAD_FORMAT@2");
-    check("a\n\"b\" ,c\n", "1:a|/BAD_FORMAT@2");
-    check("a\n\"b\n\n", "1:a|/TRUNCATED@2");
-    check("a\n\"b\"\"\n", "1:a|/TRUNCATED@2");
+    csv_test_check("a\nb\"c\n", "1:a|/BAD_FORMAT@2");
+    csv_test_check("a\n\"b\"c\n", "1:a|/BAD_FORMAT@2");
+    csv_test_check("a\n\"b\" ,c\n", "1:a|/BAD_FORMAT@2");
+    csv_test_check("a\n\"b\n\n", "1:a|/TRUNCATED@2");
+    csv_test_check("a\n\"b\"\"\n", "1:a|/TRUNCATED@2");
 }
 
 static void lone_carriage_return_is_part_of_a_field(void **state) {
     (void)state;
-    check("a\rb,c\n\rd\n", "1:a\rb|c|/2:\rd|/NOT_FOUND@3");
+    csv_test_check("a\rb,c\n\rd\n", "1:a\rb|c|/2:\rd|/NOT_FOUND@3");
 }
 
 static void too_many_fields_are_refused(void **state) {

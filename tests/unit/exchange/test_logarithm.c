@@ -4,7 +4,7 @@
 
 #include "text_source.h"
 
-static uint128 number_of(const char *digits) {
+static uint128 logarithm_test_number_of(const char *digits) {
     uint128 value = 0;
     for (; *digits >= '0' && *digits <= '9'; digits++)
         value = value * (uint128)10 + (uint128)(unsigned)(*digits - '0');
@@ -23,7 +23,8 @@ static void ratio_of_the_vectors_is_within_half_a_quantum(void **state) {
     while (fgets(line, sizeof line, file) != NULL) {
         if (line[0] == '#') continue;
         assert_int_equal(sscanf(line, "%63s %63s %lld", a, b, &milliquanta), 3);
-        long long error = logarithm_ratio(number_of(a), number_of(b)) * 1000 - milliquanta;
+        long long error =
+            logarithm_ratio(logarithm_test_number_of(a), logarithm_test_number_of(b)) * 1000 - milliquanta;
         if (error < -501 || error > 501) fail_msg("%s / %s: off by %lld thousandths of a quantum", a, b, error);
         count++;
     }

@@ -6,14 +6,16 @@
 
 static struct tokens tokens;
 
-static enum status read_pieces(struct slice text, size_t piece) {
+static enum status misp_test_read_pieces(struct slice text, size_t piece) {
     struct text_source source;
     reports_free(&reports);
     tokens_of(&tokens, &source, text, piece);
     return exchange_read_misp(&tokens, &reports);
 }
 
-static enum status read_text(const char *text) { return read_pieces(slice_of_text(text), SIZE_MAX); }
+static enum status misp_test_read_text(const char *text) {
+    return misp_test_read_pieces(slice_of_text(text), SIZE_MAX);
+}
 
 #define BODY                                                                                                         \
     "\"uuid\":\"s-1\",\"date_sighting\":\"1603642925\",\"type\":\"1\",\"org_id\":\"3\",\"attribute_uuid\":\"a-1\""
@@ -39,7 +41,7 @@ static void sighting_is_found_in_every_wrapping(void **state) {
     (void)state;
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
         for (size_t piece = 1; piece < 9; piece++) {
-            assert_int_equal(read_pieces(slice_of_text(texts[i]), piece), STATUS_OK);
+            assert_int_equal(misp_test_read_pieces(slice_of_text(texts[i]), piece), STATUS_OK);
             check_body("org-3");
         }
     }
@@ -47,16 +49,16 @@ static void sighting_is_found_in_every_wrapping(void **state) {
 
 static void organisation_within_names_the_source(void **state) {
     (void)state;
-    assert_int_equal(
-        read_text("[{\"Sighting\":{" BODY ",\"Organisation\":{\"name\":\"x\",\"uuid\":\"o-1\",\"id\":\"9\"}}}]"),
-        STATUS_OK);
+    assert_int_equal(misp_test_read_text("[{\"Sighting\":{" BODY
+                                         ",\"Organisation\":{\"name\":\"x\",\"uuid\":\"o-1\",\"id\":\"9\"}}}]"),
+                     STATUS_OK);
     check_body("o-1");
 }
 
 static void example_becomes_three_reports(void **state) {
     struct slice text = file_text(EXAMPLES "/misp/sightings.json");
     (void)state;
-    assert_int_equal(read_pieces(text, 100), STATUS_OK);
+    assert_int_equal(misp_test_read_pieces(text, 100), STATUS_OK);
     assert_int_equal(reports.count, 3);
     assert_int_equal(reports.list[1].kind, REPORT_SEEN);
     assert_true(reports.list[2].before == 1); /* the second by the same organisation */
@@ -64,7 +66,7 @@ static void example_becomes_three_reports(void **state) {
     assert_true(text_is(reports.list[1].about, "94f6b3cd-e397-46e7-9297-c5e308a4b6a9"));
     assert_true(text_is(reports.list[1].subject, "login-harbor.example"));
     for (size_t bytes = 0; bytes + 2 < text.bytes; bytes++)
-        assert_int_equal(read_pieces(slice_of(text.data, bytes), 64), STATUS_TRUNCATED);
+        assert_int_equal(misp_test_read_pieces(slice_of(text.data, bytes), 64), STATUS_TRUNCATED);
     free((void *)(uintptr_t)text.data);
 }
 
@@ -82,7 +84,7 @@ static void sighting_within_an_attribute_is_about_it_wherever_its_uuid_stands(vo
     };
     (void)state;
     for (size_t i = 0; i < 2; i++) {
-        assert_int_equal(read_text(texts[i]), STATUS_OK);
+        assert_int_equal(misp_test_read_text(texts[i]), STATUS_OK);
         assert_int_equal(reports.count, 2);
         assert_true(text_is(reports.list[0].about, "a-7") && text_is(reports.list[1].about, "a-7"));
         assert_true(text_is(reports.list[0].subject, "[autonomous-system:number = '174']"));
@@ -96,9 +98,10 @@ static void sighting_within_an_attribute_is_about_it_wherever_its_uuid_stands(vo
 
 static void attribute_within_a_sighting_names_the_subject(void **state) {
     (void)state;
-    assert_int_equal(read_text("{\"response\":[{\"Sighting\":{\"id\":\"4\",\"date_sighting\":\"10\",\"type\":\"0\","
-                               "\"Attribute\":{\"uuid\":\"a-9\",\"type\":\"domain\",\"value\":\"x.example\"}}}]}"),
-                     STATUS_OK);
+    assert_int_equal(
+        misp_test_read_text("{\"response\":[{\"Sighting\":{\"id\":\"4\",\"date_sighting\":\"10\",\"type\":\"0\","
+                            "\"Attribute\":{\"uuid\":\"a-9\",\"type\":\"domain\",\"value\":\"x.example\"}}}]}"),
+        STATUS_OK);
     assert_true(text_is(reports.list[0].about, "a-9"));
     assert_true(text_is(reports.list[0].subject, "x.example"));
     assert_true(text_is(reports.list[0].id, "misp-4"));
@@ -112,39 +115,43 @@ static void attribute_within_a_sighting_names_the_subject(void **state) {
 
 static void event_publishes_its_indicators_and_nothing_else(void **state) {
     (void)state;
-    assert_int_equal(read_text("{\"response\":[{\"Event\":{\"Object\":[{\"Attribute\":[{" ATTRIBUTE
-                               ",\"to_ids\":true," SEEN "}]}],"
-                               "\"Orgc\":{\"uuid\":\"o-1\"}}}]}"),
+    assert_int_equal(misp_test_read_text("{\"response\":[{\"Event\":{\"Object\":[{\"Attribute\":[{" ATTRIBUTE
+                                         ",\"to_ids\":true," SEEN "}]}],"
+                                         "\"Orgc\":{\"uuid\":\"o-1\"}}}]}"),
                      STATUS_OK);
     assert_int_equal(reports.count, 3);
     assert_int_equal(reports.list[0].kind, REPORT_PUBLISHED);
     assert_true(text_is(reports.list[0].source, "o-1") && text_is(reports.list[0].id, "a-1"));
     assert_true(text_is(reports.list[2].subject, "shop.example") && reports.list[0].at_us == 100000000);
     /* Context: that it was seen says nothing, that it was a mistake does. */
-    assert_int_equal(read_text("{\"Event\":{\"Attribute\":[{" ATTRIBUTE ",\"to_ids\":false," SEEN "}]}}"), STATUS_OK);
+    assert_int_equal(misp_test_read_text("{\"Event\":{\"Attribute\":[{" ATTRIBUTE ",\"to_ids\":false," SEEN "}]}}"),
+                     STATUS_OK);
     assert_int_equal(reports.count, 2);
     assert_true(reports.list[0].kind == REPORT_FALSE_POSITIVE || reports.list[0].is_withdrawn);
     assert_true(reports.list[1].kind == REPORT_FALSE_POSITIVE || reports.list[1].is_withdrawn);
-    assert_int_equal(read_text("{\"Attribute\":{" ATTRIBUTE ",\"to_ids\":\"1\",\"deleted\":\"1\"}}"), STATUS_OK);
+    assert_int_equal(misp_test_read_text("{\"Attribute\":{" ATTRIBUTE ",\"to_ids\":\"1\",\"deleted\":\"1\"}}"),
+                     STATUS_OK);
     assert_true(reports.list[0].is_withdrawn);
 }
 
 static void tags_of_event_and_attribute_keep_reports_back(void **state) {
     (void)state;
-    assert_int_equal(
-        read_text("{\"Event\":{\"Attribute\":[{" ATTRIBUTE ",\"to_ids\":true}],\"Tag\":[{\"name\":\"tlp:red\"}]}}"),
-        STATUS_OK);
+    assert_int_equal(misp_test_read_text("{\"Event\":{\"Attribute\":[{" ATTRIBUTE
+                                         ",\"to_ids\":true}],\"Tag\":[{\"name\":\"tlp:red\"}]}}"),
+                     STATUS_OK);
     assert_int_equal(reports.kept_back[MARKING_RED], 1);
-    assert_int_equal(
-        read_text("{\"Event\":{\"Attribute\":[{\"Tag\":[{\"name\":\"tlp:amber\"}]," ATTRIBUTE ",\"to_ids\":true}]}}"),
-        STATUS_OK);
+    assert_int_equal(misp_test_read_text("{\"Event\":{\"Attribute\":[{\"Tag\":[{\"name\":\"tlp:amber\"}]," ATTRIBUTE
+                                         ",\"to_ids\":true}]}}"),
+                     STATUS_OK);
     assert_int_equal(reports.kept_back[MARKING_AMBER], 1);
     assert_int_equal(
-        read_text("{\"Event\":{\"distribution\":\"0\",\"Attribute\":[{" ATTRIBUTE ",\"to_ids\":true}]}}"), STATUS_OK);
+        misp_test_read_text("{\"Event\":{\"distribution\":\"0\",\"Attribute\":[{" ATTRIBUTE ",\"to_ids\":true}]}}"),
+        STATUS_OK);
     assert_int_equal(reports.kept_back[MARKING_AMBER_STRICT], 1);
     assert_int_equal(
-        read_text("{\"Event\":{\"distribution\":\"3\",\"Tag\":[{\"name\":\"tlp:green\"}],\"Attribute\":[{" ATTRIBUTE
-                  ",\"to_ids\":true}]}}"),
+        misp_test_read_text(
+            "{\"Event\":{\"distribution\":\"3\",\"Tag\":[{\"name\":\"tlp:green\"}],\"Attribute\":[{" ATTRIBUTE
+            ",\"to_ids\":true}]}}"),
         STATUS_OK);
     assert_int_equal(reports.count, 1);
 }
@@ -170,10 +177,11 @@ static void types_say_what_a_value_is(void **state) {
 
 static void same_sighting_in_two_places_counts_once(void **state) {
     (void)state;
-    assert_int_equal(read_text("[{" BODY "},{\"Sighting\":{" BODY "}}]"), STATUS_OK);
+    assert_int_equal(misp_test_read_text("[{" BODY "},{\"Sighting\":{" BODY "}}]"), STATUS_OK);
     assert_int_equal(reports.count, 1);
-    assert_int_equal(read_text("[{" BODY "},\n{\"uuid\":\"s-1\",\"date_sighting\":\"1603642925\",\"type\":\"0\","
-                               "\"org_id\":\"3\",\"attribute_uuid\":\"a-1\"}]"),
+    assert_int_equal(misp_test_read_text("[{" BODY
+                                         "},\n{\"uuid\":\"s-1\",\"date_sighting\":\"1603642925\",\"type\":\"0\","
+                                         "\"org_id\":\"3\",\"attribute_uuid\":\"a-1\"}]"),
                      STATUS_CONFLICT);
 }
 
@@ -223,7 +231,7 @@ static void what_is_wrong_is_refused_with_line_and_path(void **state) {
     };
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-        enum status status = read_text(rows[i].text);
+        enum status status = misp_test_read_text(rows[i].text);
         if (status != rows[i].status || strcmp(tokens.blame.path, rows[i].path) != 0 ||
             tokens.blame.line != rows[i].line)
             fail_msg("%s: %s at %s: %s", rows[i].text, status_name(status), tokens.blame.path, tokens.blame.text);
@@ -244,24 +252,25 @@ static void restriction_holds_wherever_it_stands(void **state) {
     };
     (void)state;
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++)
-        if (read_text(texts[i]) != STATUS_OK || reports.count != 0) fail_msg("%s", texts[i]);
-    assert_int_equal(read_text("{\"Event\":{\"Attribute\":[{" RED_TAG "},{" DOMAIN "}]}}"), STATUS_OK);
+        if (misp_test_read_text(texts[i]) != STATUS_OK || reports.count != 0) fail_msg("%s", texts[i]);
+    assert_int_equal(misp_test_read_text("{\"Event\":{\"Attribute\":[{" RED_TAG "},{" DOMAIN "}]}}"), STATUS_OK);
     assert_int_equal(reports.count, 1);
 }
 
 int main(void) {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_teardown(restriction_holds_wherever_it_stands, tear_down),
-        cmocka_unit_test_teardown(sighting_is_found_in_every_wrapping, tear_down),
-        cmocka_unit_test_teardown(organisation_within_names_the_source, tear_down),
-        cmocka_unit_test_teardown(example_becomes_three_reports, tear_down),
-        cmocka_unit_test_teardown(sighting_within_an_attribute_is_about_it_wherever_its_uuid_stands, tear_down),
-        cmocka_unit_test_teardown(attribute_within_a_sighting_names_the_subject, tear_down),
-        cmocka_unit_test_teardown(event_publishes_its_indicators_and_nothing_else, tear_down),
-        cmocka_unit_test_teardown(tags_of_event_and_attribute_keep_reports_back, tear_down),
+        cmocka_unit_test_teardown(restriction_holds_wherever_it_stands, exchange_tear_down),
+        cmocka_unit_test_teardown(sighting_is_found_in_every_wrapping, exchange_tear_down),
+        cmocka_unit_test_teardown(organisation_within_names_the_source, exchange_tear_down),
+        cmocka_unit_test_teardown(example_becomes_three_reports, exchange_tear_down),
+        cmocka_unit_test_teardown(sighting_within_an_attribute_is_about_it_wherever_its_uuid_stands,
+                                  exchange_tear_down),
+        cmocka_unit_test_teardown(attribute_within_a_sighting_names_the_subject, exchange_tear_down),
+        cmocka_unit_test_teardown(event_publishes_its_indicators_and_nothing_else, exchange_tear_down),
+        cmocka_unit_test_teardown(tags_of_event_and_attribute_keep_reports_back, exchange_tear_down),
         cmocka_unit_test(types_say_what_a_value_is),
-        cmocka_unit_test_teardown(same_sighting_in_two_places_counts_once, tear_down),
-        cmocka_unit_test_teardown(what_is_wrong_is_refused_with_line_and_path, tear_down),
+        cmocka_unit_test_teardown(same_sighting_in_two_places_counts_once, exchange_tear_down),
+        cmocka_unit_test_teardown(what_is_wrong_is_refused_with_line_and_path, exchange_tear_down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -8,14 +8,14 @@ static struct tokens tokens;
 static struct model model;
 static struct reports reports;
 
-static enum status read_text(const char *text) {
+static enum status model_test_read_text(const char *text) {
     struct text_source source;
     tokens_of(&tokens, &source, slice_of_text(text), 7);
     return model_read(&tokens, &model);
 }
 
-static struct report report_of(enum report_kind kind, const char *source, uint64_t count, uint64_t before,
-                               uint32_t confidence) {
+static struct report model_test_report_of(enum report_kind kind, const char *source, uint64_t count, uint64_t before,
+                                          uint32_t confidence) {
     struct report report = {.kind = kind, .count = count, .before = before, .confidence = confidence};
     assert_int_equal(reports_keep(&reports, slice_of_text(source), &report.source), STATUS_OK);
     return report;
@@ -25,13 +25,13 @@ static int64_t llr_of(enum report_kind kind, const char *source, uint64_t count,
                       uint32_t confidence) {
     int64_t quanta[HYPOTHESES_MAX];
     uint32_t hypotheses;
-    struct report report = report_of(kind, source, count, before, confidence);
+    struct report report = model_test_report_of(kind, source, count, before, confidence);
     assert_int_equal(model_weigh(&model, &reports, &report, quanta, &hypotheses), STATUS_OK);
     assert_int_equal(hypotheses, 1);
     return quanta[0];
 }
 
-static int tear_down(void **state) {
+static int model_test_tear_down(void **state) {
     (void)state;
     reports_free(&reports);
     return 0;
@@ -108,11 +108,12 @@ static void confidence_moves_a_report_towards_saying_nothing(void **state) {
 
 static void source_has_its_own_rows_and_the_rest_from_all(void **state) {
     (void)state;
-    assert_int_equal(read_text("{\"credimus_model\": 1, \"hypotheses\": [\"yes\", \"no\"], \"repeat\": \"0.25\","
-                               "\"reports\": {\"seen\": [\"0.5\", 0.25], \"agree\": [1e-1, 0.2]},"
-                               "\"sources\": {\"s\": {\"reports\": {\"seen\": [0.9, 0.1]}, \"repeat\": 1}},"
-                               "\"questions\": {\"x\": \"00112233445566778899AABBCCDDEEFF\"}}"),
-                     STATUS_OK);
+    assert_int_equal(
+        model_test_read_text("{\"credimus_model\": 1, \"hypotheses\": [\"yes\", \"no\"], \"repeat\": \"0.25\","
+                             "\"reports\": {\"seen\": [\"0.5\", 0.25], \"agree\": [1e-1, 0.2]},"
+                             "\"sources\": {\"s\": {\"reports\": {\"seen\": [0.9, 0.1]}, \"repeat\": 1}},"
+                             "\"questions\": {\"x\": \"00112233445566778899AABBCCDDEEFF\"}}"),
+        STATUS_OK);
     assert_true(llr_of(REPORT_SEEN, "other", 1, 0, 100) == 693147181);
     assert_true(llr_of(REPORT_SEEN, "s", 1, 0, 100) == 2197224577);
     assert_true(llr_of(REPORT_SEEN, "s", 1, 1, 100) == 0); /* repeat 1: the second says nothing new */
@@ -125,10 +126,11 @@ static void three_hypotheses_give_three_numbers_with_zero_for_the_likeliest(void
     int64_t quanta[HYPOTHESES_MAX];
     uint32_t hypotheses;
     (void)state;
-    assert_int_equal(read_text("{\"credimus_model\": 1, \"hypotheses\": [\"a\", \"b\", \"c\"], \"repeat\": 0,"
-                               "\"reports\": {\"seen\": [0.1, 0.4, 0.2]}}"),
-                     STATUS_OK);
-    struct report report = report_of(REPORT_SEEN, "s", 2, 5, 100);
+    assert_int_equal(
+        model_test_read_text("{\"credimus_model\": 1, \"hypotheses\": [\"a\", \"b\", \"c\"], \"repeat\": 0,"
+                             "\"reports\": {\"seen\": [0.1, 0.4, 0.2]}}"),
+        STATUS_OK);
+    struct report report = model_test_report_of(REPORT_SEEN, "s", 2, 5, 100);
     assert_int_equal(model_weigh(&model, &reports, &report, quanta, &hypotheses), STATUS_OK);
     assert_int_equal(hypotheses, 3);
     assert_true(quanta[0] == 2 * INT64_C(-1386294361) && quanta[1] == 0 && quanta[2] == 2 * INT64_C(-693147181));
@@ -138,17 +140,17 @@ static void report_without_a_row_or_past_the_item_limit_is_refused(void **state)
     int64_t quanta[HYPOTHESES_MAX] = {7};
     uint32_t hypotheses = 7;
     (void)state;
-    assert_int_equal(read_text("{\"credimus_model\": 1, \"hypotheses\": [\"a\", \"b\"], \"repeat\": 0,"
-                               "\"reports\": {\"seen\": [0.9, 0.000000000000000001]}}"),
+    assert_int_equal(model_test_read_text("{\"credimus_model\": 1, \"hypotheses\": [\"a\", \"b\"], \"repeat\": 0,"
+                                          "\"reports\": {\"seen\": [0.9, 0.000000000000000001]}}"),
                      STATUS_OK);
-    struct report report = report_of(REPORT_AGREE, "s", 1, 0, 100);
+    struct report report = model_test_report_of(REPORT_AGREE, "s", 1, 0, 100);
     assert_int_equal(model_weigh(&model, &reports, &report, quanta, &hypotheses), STATUS_NOT_FOUND);
-    report = report_of(REPORT_SEEN, "s", 1, 0, 100); /* 41.3 nats */
+    report = model_test_report_of(REPORT_SEEN, "s", 1, 0, 100); /* 41.3 nats */
     assert_int_equal(model_weigh(&model, &reports, &report, quanta, &hypotheses), STATUS_OK);
     quanta[0] = 7;
-    report = report_of(REPORT_SEEN, "s", 2, 0, 100);
+    report = model_test_report_of(REPORT_SEEN, "s", 2, 0, 100);
     assert_int_equal(model_weigh(&model, &reports, &report, quanta, &hypotheses), STATUS_OVER_ITEM_LIMIT);
-    report = report_of(REPORT_SEEN, "s", REPORT_COUNT_MAX, UINT64_C(1) << 46, 100);
+    report = model_test_report_of(REPORT_SEEN, "s", REPORT_COUNT_MAX, UINT64_C(1) << 46, 100);
     assert_int_equal(model_weigh(&model, &reports, &report, quanta, &hypotheses), STATUS_OVER_ITEM_LIMIT);
     assert_int_equal(quanta[0], 7);
 }
@@ -203,7 +205,7 @@ static void what_is_no_model_is_refused_with_its_place(void **state) {
     };
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-        enum status status = read_text(rows[i].text);
+        enum status status = model_test_read_text(rows[i].text);
         if (status != rows[i].status || strstr(tokens.blame.text, rows[i].why) == NULL ||
             strcmp(tokens.blame.path, rows[i].path) != 0)
             fail_msg("%s: %s at '%s': %s", rows[i].text, status_name(status), tokens.blame.path, tokens.blame.text);
@@ -213,27 +215,30 @@ static void what_is_no_model_is_refused_with_its_place(void **state) {
 
 static void row_that_adds_up_to_just_one_is_taken(void **state) {
     (void)state;
-    assert_int_equal(read_text(HEAD "\"reports\": {\"seen\": [0.6, 0.999999999999999999], \"expired\": [0.4, "
-                                    "0.000000000000000001]}}"),
+    assert_int_equal(model_test_read_text(HEAD
+                                          "\"reports\": {\"seen\": [0.6, 0.999999999999999999], \"expired\": [0.4, "
+                                          "0.000000000000000001]}}"),
                      STATUS_OK);
 }
 
 static void example_is_a_model(void **state) {
     struct slice text = file_text(EXAMPLES "/stix/model.json");
     (void)state;
-    assert_int_equal(read_text((const char *)text.data), STATUS_OK);
+    assert_int_equal(model_test_read_text((const char *)text.data), STATUS_OK);
     free((void *)(uintptr_t)text.data);
 }
 
 int main(void) {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_teardown(default_rows_are_the_logarithms_of_their_ratios, tear_down),
+        cmocka_unit_test_teardown(default_rows_are_the_logarithms_of_their_ratios, model_test_tear_down),
         cmocka_unit_test(default_rows_of_a_channel_stay_within_one),
-        cmocka_unit_test_teardown(repetition_is_worth_less_and_less_and_never_more_than_the_cap, tear_down),
-        cmocka_unit_test_teardown(confidence_moves_a_report_towards_saying_nothing, tear_down),
-        cmocka_unit_test_teardown(source_has_its_own_rows_and_the_rest_from_all, tear_down),
-        cmocka_unit_test_teardown(three_hypotheses_give_three_numbers_with_zero_for_the_likeliest, tear_down),
-        cmocka_unit_test_teardown(report_without_a_row_or_past_the_item_limit_is_refused, tear_down),
+        cmocka_unit_test_teardown(repetition_is_worth_less_and_less_and_never_more_than_the_cap,
+                                  model_test_tear_down),
+        cmocka_unit_test_teardown(confidence_moves_a_report_towards_saying_nothing, model_test_tear_down),
+        cmocka_unit_test_teardown(source_has_its_own_rows_and_the_rest_from_all, model_test_tear_down),
+        cmocka_unit_test_teardown(three_hypotheses_give_three_numbers_with_zero_for_the_likeliest,
+                                  model_test_tear_down),
+        cmocka_unit_test_teardown(report_without_a_row_or_past_the_item_limit_is_refused, model_test_tear_down),
         cmocka_unit_test(what_is_no_model_is_refused_with_its_place),
         cmocka_unit_test(row_that_adds_up_to_just_one_is_taken),
         cmocka_unit_test(example_is_a_model),

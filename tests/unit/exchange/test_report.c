@@ -5,8 +5,8 @@
 
 static struct reports reports;
 
-static void add(const char *id, const char *subject, const char *source, enum report_kind kind, uint64_t count,
-                uint64_t at_us, uint64_t version_us) {
+static void report_test_add(const char *id, const char *subject, const char *source, enum report_kind kind,
+                            uint64_t count, uint64_t at_us, uint64_t version_us) {
     struct report report = {.kind = kind,
                             .confidence = CONFIDENCE_FULL,
                             .count = count,
@@ -20,13 +20,13 @@ static void add(const char *id, const char *subject, const char *source, enum re
     assert_int_equal(reports_add(&reports, &report), STATUS_OK);
 }
 
-static void check(uint32_t index, const char *id, uint64_t before) {
+static void report_test_check(uint32_t index, const char *id, uint64_t before) {
     assert_true(index < reports.count);
     assert_true(slice_equal(reports_text(&reports, reports.list[index].id), slice_of_text(id)));
     assert_true(reports.list[index].before == before);
 }
 
-static int tear_down(void **state) {
+static int report_test_tear_down(void **state) {
     (void)state;
     reports_free(&reports);
     return 0;
@@ -35,27 +35,27 @@ static int tear_down(void **state) {
 static void reports_of_one_group_count_on_in_the_order_of_time(void **state) {
     uint64_t line = 0;
     (void)state;
-    add("r3", "x", "s", REPORT_SEEN, 5, 30, 0);
-    add("r1", "x", "s", REPORT_SEEN, 2, 10, 0);
-    add("r2", "x", "t", REPORT_SEEN, 7, 20, 0);
-    add("r4", "x", "s", REPORT_FALSE_POSITIVE, 9, 5, 0);
-    add("r5", "w", "s", REPORT_SEEN, 1, 40, 0);
-    add("r0", "x", "s", REPORT_SEEN, 1, 30, 0);
+    report_test_add("r3", "x", "s", REPORT_SEEN, 5, 30, 0);
+    report_test_add("r1", "x", "s", REPORT_SEEN, 2, 10, 0);
+    report_test_add("r2", "x", "t", REPORT_SEEN, 7, 20, 0);
+    report_test_add("r4", "x", "s", REPORT_FALSE_POSITIVE, 9, 5, 0);
+    report_test_add("r5", "w", "s", REPORT_SEEN, 1, 40, 0);
+    report_test_add("r0", "x", "s", REPORT_SEEN, 1, 30, 0);
     assert_int_equal(reports_order(&reports, &line), STATUS_OK);
-    check(0, "r5", 0);
-    check(1, "r1", 0);
-    check(2, "r0", 2);
-    check(3, "r3", 3);
-    check(4, "r4", 0);
-    check(5, "r2", 0);
+    report_test_check(0, "r5", 0);
+    report_test_check(1, "r1", 0);
+    report_test_check(2, "r0", 2);
+    report_test_check(3, "r3", 3);
+    report_test_check(4, "r4", 0);
+    report_test_check(5, "r2", 0);
 }
 
 static void newest_version_of_an_id_stands(void **state) {
     uint64_t line = 0;
     (void)state;
-    add("r1", "x", "s", REPORT_SEEN, 1, 10, 1);
-    add("r1", "x", "s", REPORT_SEEN, 8, 10, 3);
-    add("r1", "x", "s", REPORT_SEEN, 4, 10, 2);
+    report_test_add("r1", "x", "s", REPORT_SEEN, 1, 10, 1);
+    report_test_add("r1", "x", "s", REPORT_SEEN, 8, 10, 3);
+    report_test_add("r1", "x", "s", REPORT_SEEN, 4, 10, 2);
     assert_int_equal(reports_order(&reports, &line), STATUS_OK);
     assert_int_equal(reports.count, 1);
     assert_int_equal(reports.list[0].count, 8);
@@ -64,8 +64,8 @@ static void newest_version_of_an_id_stands(void **state) {
 static void same_report_twice_counts_once(void **state) {
     uint64_t line = 0;
     (void)state;
-    add("r1", "x", "s", REPORT_SEEN, 4, 10, 2);
-    add("r1", "x", "s", REPORT_SEEN, 4, 10, 2);
+    report_test_add("r1", "x", "s", REPORT_SEEN, 4, 10, 2);
+    report_test_add("r1", "x", "s", REPORT_SEEN, 4, 10, 2);
     assert_int_equal(reports_order(&reports, &line), STATUS_OK);
     assert_int_equal(reports.count, 1);
 }
@@ -73,9 +73,9 @@ static void same_report_twice_counts_once(void **state) {
 static void same_version_with_another_content_is_refused_by_line(void **state) {
     uint64_t line = 0;
     (void)state;
-    add("r0", "x", "s", REPORT_SEEN, 4, 10, 2);
-    add("r1", "x", "s", REPORT_SEEN, 4, 10, 2);
-    add("r1", "x", "s", REPORT_SEEN, 5, 10, 2);
+    report_test_add("r0", "x", "s", REPORT_SEEN, 4, 10, 2);
+    report_test_add("r1", "x", "s", REPORT_SEEN, 4, 10, 2);
+    report_test_add("r1", "x", "s", REPORT_SEEN, 5, 10, 2);
     assert_int_equal(reports_order(&reports, &line), STATUS_CONFLICT);
     assert_true(line == 2 || line == 3);
 }
@@ -83,8 +83,8 @@ static void same_version_with_another_content_is_refused_by_line(void **state) {
 static void one_id_about_two_subjects_is_two_reports(void **state) {
     uint64_t line = 0;
     (void)state;
-    add("o1", "x", "s", REPORT_AGREE, 1, 10, 2);
-    add("o1", "y", "s", REPORT_AGREE, 1, 10, 2);
+    report_test_add("o1", "x", "s", REPORT_AGREE, 1, 10, 2);
+    report_test_add("o1", "y", "s", REPORT_AGREE, 1, 10, 2);
     assert_int_equal(reports_order(&reports, &line), STATUS_OK);
     assert_int_equal(reports.count, 2);
 }
@@ -101,7 +101,7 @@ static void newest_version_says_what_an_id_stands_for(void **state) {
         assert_int_equal(reports_keep(&reports, slice_of_text(text), &row.subject), STATUS_OK);
         assert_int_equal(reports_add_subject(&reports, &row), STATUS_OK);
     }
-    add("r1", "", "s", REPORT_SEEN, 1, 10, 1);
+    report_test_add("r1", "", "s", REPORT_SEEN, 1, 10, 1);
     assert_int_equal(reports_keep(&reports, slice_of_text("id-7"), &reports.list[0].about), STATUS_OK);
     assert_int_equal(reports_order(&reports, &line), STATUS_OK);
     assert_int_equal(reports.subjects_count, 10);
@@ -123,8 +123,8 @@ static void unexplained_id_is_asked_for_and_else_stands_for_itself(void **state)
     (void)state;
     reports.explain = explain;
     reports.explain_context = subject;
-    add("r1", "", "s", REPORT_SEEN, 1, 10, 1);
-    add("r2", "", "s", REPORT_SEEN, 1, 10, 1);
+    report_test_add("r1", "", "s", REPORT_SEEN, 1, 10, 1);
+    report_test_add("r2", "", "s", REPORT_SEEN, 1, 10, 1);
     assert_int_equal(reports_keep(&reports, slice_of_text("known"), &reports.list[0].about), STATUS_OK);
     assert_int_equal(reports_keep(&reports, slice_of_text("other"), &reports.list[1].about), STATUS_OK);
     assert_int_equal(reports_order(&reports, &line), STATUS_OK);
@@ -169,15 +169,15 @@ static void kind_is_found_by_its_name_only(void **state) {
 
 int main(void) {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_teardown(reports_of_one_group_count_on_in_the_order_of_time, tear_down),
-        cmocka_unit_test_teardown(newest_version_of_an_id_stands, tear_down),
-        cmocka_unit_test_teardown(same_report_twice_counts_once, tear_down),
-        cmocka_unit_test_teardown(same_version_with_another_content_is_refused_by_line, tear_down),
-        cmocka_unit_test_teardown(one_id_about_two_subjects_is_two_reports, tear_down),
-        cmocka_unit_test_teardown(newest_version_says_what_an_id_stands_for, tear_down),
-        cmocka_unit_test_teardown(unexplained_id_is_asked_for_and_else_stands_for_itself, tear_down),
+        cmocka_unit_test_teardown(reports_of_one_group_count_on_in_the_order_of_time, report_test_tear_down),
+        cmocka_unit_test_teardown(newest_version_of_an_id_stands, report_test_tear_down),
+        cmocka_unit_test_teardown(same_report_twice_counts_once, report_test_tear_down),
+        cmocka_unit_test_teardown(same_version_with_another_content_is_refused_by_line, report_test_tear_down),
+        cmocka_unit_test_teardown(one_id_about_two_subjects_is_two_reports, report_test_tear_down),
+        cmocka_unit_test_teardown(newest_version_says_what_an_id_stands_for, report_test_tear_down),
+        cmocka_unit_test_teardown(unexplained_id_is_asked_for_and_else_stands_for_itself, report_test_tear_down),
         cmocka_unit_test(markings_are_known_by_their_names),
-        cmocka_unit_test_teardown(list_and_texts_are_bounded, tear_down),
+        cmocka_unit_test_teardown(list_and_texts_are_bounded, report_test_tear_down),
         cmocka_unit_test(kind_is_found_by_its_name_only),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

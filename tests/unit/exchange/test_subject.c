@@ -9,7 +9,7 @@ struct row {
     const char *text;
 };
 
-static void check(const struct row *row) {
+static void subject_test_check(const struct row *row) {
     struct subject subject;
     struct subject again;
     subject_of(slice_of_text(row->written), &subject);
@@ -21,7 +21,7 @@ static void check(const struct row *row) {
 }
 
 static void check_all(const struct row *rows, size_t count) {
-    for (size_t i = 0; i < count; i++) check(&rows[i]);
+    for (size_t i = 0; i < count; i++) subject_test_check(&rows[i]);
 }
 #define CHECK_ALL(rows) check_all(rows, sizeof(rows) / sizeof((rows)[0]))
 
@@ -162,7 +162,7 @@ static void long_texts_that_end_differently_stay_apart(void **state) {
     assert_int_equal(first.kind, SUBJECT_TEXT);
     assert_true(first.bytes <= SUBJECT_BYTES_MAX && first.bytes == strlen(first.text));
     assert_string_not_equal(first.text, second.text);
-    check(&(struct row){first.text, SUBJECT_TEXT, first.text});
+    subject_test_check(&(struct row){first.text, SUBJECT_TEXT, first.text});
 }
 
 static void a_subject_becomes_a_pattern_and_comes_back(void **state) {
@@ -186,7 +186,7 @@ static void a_subject_becomes_a_pattern_and_comes_back(void **state) {
         subject_of(slice_of_text(rows[i][0]), &subject);
         assert_int_equal(subject_pattern(&subject, pattern), strlen(rows[i][1]));
         assert_string_equal(pattern, rows[i][1]);
-        if (pattern[0] != '\0') check(&(struct row){pattern, subject.kind, subject.text});
+        if (pattern[0] != '\0') subject_test_check(&(struct row){pattern, subject.kind, subject.text});
     }
 }
 

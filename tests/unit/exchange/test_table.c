@@ -5,7 +5,7 @@
 
 static struct blame blame;
 
-static enum status read_text(const char *text) {
+static enum status table_test_read_text(const char *text) {
     char *copy = strdup(text);
     assert_non_null(copy);
     reports_free(&reports);
@@ -23,7 +23,7 @@ static void alarms_of_a_logger_become_reports(void **state) {
     };
     (void)state;
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
-        if (read_text(texts[i]) != STATUS_OK) fail_msg("%s: %s", texts[i], blame.text);
+        if (table_test_read_text(texts[i]) != STATUS_OK) fail_msg("%s: %s", texts[i], blame.text);
         assert_int_equal(reports.count, 2);
         assert_int_equal(reports.list[0].kind, REPORT_SEEN);
         assert_int_equal(reports.list[1].kind, REPORT_NOT_SEEN);
@@ -36,14 +36,15 @@ static void alarms_of_a_logger_become_reports(void **state) {
 static void list_of_indicators_publishes_them(void **state) {
     (void)state;
     assert_int_equal(
-        read_text(
+        table_test_read_text(
             "\"id\",\"dateadded\",\"url\",\"threat\"\n\"3\",\"2026-10-02 07:20:00\",\"http://Shop.example\",\"x\"\n"),
         STATUS_OK);
     assert_int_equal(reports.list[0].kind, REPORT_PUBLISHED);
     assert_true(text_is(reports.list[0].subject, "http://shop.example/"));
     assert_true(text_is(reports.list[0].id, "unknown/published/1790925600#3"));
     assert_false(reports.list[0].is_unexplained);
-    assert_int_equal(read_text("domain,observation,confidence,count\nshop.example,list 7,30,2\n"), STATUS_OK);
+    assert_int_equal(table_test_read_text("domain,observation,confidence,count\nshop.example,list 7,30,2\n"),
+                     STATUS_OK);
     assert_true(text_is(reports.list[0].id, "list 7"));
     assert_int_equal(reports.list[0].confidence, 30);
     assert_int_equal(reports.list[0].count, 2);
@@ -51,19 +52,20 @@ static void list_of_indicators_publishes_them(void **state) {
 
 static void lists_to_be_blocked_are_taken(void **state) {
     (void)state;
-    assert_int_equal(read_text("# Terms: see \"here\"\r\n#\r\n# id,dateadded,url,threat\r\n"
-                               "\"3\",\"2026-10-02 07:20:00\",\"http://Shop.example\",\"x\"\r\n"
-                               "# Number of entries: 1\r\n"),
+    assert_int_equal(table_test_read_text("# Terms: see \"here\"\r\n#\r\n# id,dateadded,url,threat\r\n"
+                                          "\"3\",\"2026-10-02 07:20:00\",\"http://Shop.example\",\"x\"\r\n"
+                                          "# Number of entries: 1\r\n"),
                      STATUS_OK);
     assert_int_equal(reports.count, 1);
     assert_true(text_is(reports.list[0].subject, "http://shop.example/"));
-    assert_int_equal(read_text("# blocked\n\nShop.example\n198.51.100.0/24 # a network\nhttp://a.example/#top\n"),
-                     STATUS_OK);
+    assert_int_equal(
+        table_test_read_text("# blocked\n\nShop.example\n198.51.100.0/24 # a network\nhttp://a.example/#top\n"),
+        STATUS_OK);
     assert_int_equal(reports.count, 3);
     assert_true(text_is(reports.list[0].subject, "198.51.100.0/24") &&
                 text_is(reports.list[1].subject, "http://a.example/#top"));
     assert_int_equal(reports.list[2].kind, REPORT_PUBLISHED);
-    assert_int_equal(read_text("Shop.example\nand other words\n"), STATUS_MISSING);
+    assert_int_equal(table_test_read_text("Shop.example\nand other words\n"), STATUS_MISSING);
 }
 
 static void wrong_rows_are_refused_by_line_and_reason(void **state) {
@@ -85,7 +87,7 @@ static void wrong_rows_are_refused_by_line_and_reason(void **state) {
     };
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-        enum status status = read_text(rows[i].text);
+        enum status status = table_test_read_text(rows[i].text);
         bool has_line = blame.line == rows[i].line || (status == STATUS_CONFLICT && blame.line == 2);
         if (status != rows[i].status || !has_line || strcmp(blame.path, rows[i].path) != 0)
             fail_msg("%s: %s at %u %s: %s", rows[i].text, status_name(status), (unsigned)blame.line, blame.path,
@@ -95,10 +97,10 @@ static void wrong_rows_are_refused_by_line_and_reason(void **state) {
 
 int main(void) {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_teardown(alarms_of_a_logger_become_reports, tear_down),
-        cmocka_unit_test_teardown(list_of_indicators_publishes_them, tear_down),
-        cmocka_unit_test_teardown(lists_to_be_blocked_are_taken, tear_down),
-        cmocka_unit_test_teardown(wrong_rows_are_refused_by_line_and_reason, tear_down),
+        cmocka_unit_test_teardown(alarms_of_a_logger_become_reports, exchange_tear_down),
+        cmocka_unit_test_teardown(list_of_indicators_publishes_them, exchange_tear_down),
+        cmocka_unit_test_teardown(lists_to_be_blocked_are_taken, exchange_tear_down),
+        cmocka_unit_test_teardown(wrong_rows_are_refused_by_line_and_reason, exchange_tear_down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

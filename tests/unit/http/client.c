@@ -38,8 +38,8 @@ void client_send(int fd, const void *bytes, size_t count) {
     }
 }
 
-struct answer client_read(int fd) {
-    struct answer answer = {0};
+struct client_answer client_read(int fd) {
+    struct client_answer answer = {0};
     size_t capacity = 1 << 16;
     size_t bytes = 0;
     answer.text = malloc(capacity);
@@ -58,14 +58,14 @@ struct answer client_read(int fd) {
     return answer;
 }
 
-struct answer client_raw(uint16_t port, const void *bytes, size_t count) {
+struct client_answer client_raw(uint16_t port, const void *bytes, size_t count) {
     int fd = client_connect(port);
     client_send(fd, bytes, count);
     return client_read(fd);
 }
 
-struct answer client_request(uint16_t port, const char *method, const char *target, const char *headers,
-                             const void *body, size_t body_bytes) {
+struct client_answer client_request(uint16_t port, const char *method, const char *target, const char *headers,
+                                    const void *body, size_t body_bytes) {
     char head[4096];
     char length[64] = "";
     if (body != NULL) (void)snprintf(length, sizeof length, "Content-Length: %zu\r\n", body_bytes);
@@ -77,28 +77,28 @@ struct answer client_request(uint16_t port, const char *method, const char *targ
     return client_read(fd);
 }
 
-void client_free(struct answer *answer) {
+void client_free(struct client_answer *answer) {
     json_decref(answer->json);
     free(answer->text);
-    *answer = (struct answer){0};
+    *answer = (struct client_answer){0};
 }
 
-const char *text_of(const json_t *json, const char *name) {
+const char *text_field(const json_t *json, const char *name) {
     const char *text = json_string_value(json_object_get(json, name));
     return text != NULL ? text : "(none)";
 }
 
-json_int_t number_of(const json_t *json, const char *name) {
+json_int_t number_field(const json_t *json, const char *name) {
     const json_t *number = json_object_get(json, name);
     return json_is_integer(number) ? json_integer_value(number) : -1;
 }
 
-void expect_code(const struct answer *answer, unsigned code) {
+void expect_code(const struct client_answer *answer, unsigned code) {
     if (answer->code != code) print_error("%u: %s\n", answer->code, answer->text);
     assert_int_equal(answer->code, code);
 }
 
-void expect_done(struct answer answer) {
+void expect_done(struct client_answer answer) {
     expect_code(&answer, 200);
     client_free(&answer);
 }

@@ -6,7 +6,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-struct answer {
+struct client_answer {
     unsigned code; /* 0: the connection ended without an answer */
     char *text;    /* the whole answer, ended by a NUL */
     char *body;    /* inside of it */
@@ -14,23 +14,23 @@ struct answer {
 };
 
 /* `headers` is "" or lines that each end in CRLF. Content-Length is added when there is a body. */
-struct answer client_request(uint16_t port, const char *method, const char *target, const char *headers,
-                             const void *body, size_t body_bytes);
+struct client_answer client_request(uint16_t port, const char *method, const char *target, const char *headers,
+                                    const void *body, size_t body_bytes);
 /* Sends bytes as they are and reads until the other end closes. */
-struct answer client_raw(uint16_t port, const void *bytes, size_t count);
-void client_free(struct answer *answer);
+struct client_answer client_raw(uint16_t port, const void *bytes, size_t count);
+void client_free(struct client_answer *answer);
 
 /* A field of an answer's JSON: "(none)", or -1, when it is not there or something else. */
-const char *text_of(const json_t *json, const char *name);
-json_int_t number_of(const json_t *json, const char *name);
+const char *text_field(const json_t *json, const char *name);
+json_int_t number_field(const json_t *json, const char *name);
 /* Fails the test, and shows the answer, unless it has this code. */
-void expect_code(const struct answer *answer, unsigned code);
+void expect_code(const struct client_answer *answer, unsigned code);
 /* 200, and nothing else of it is of interest. */
-void expect_done(struct answer answer);
+void expect_done(struct client_answer answer);
 
 /* A connection of one's own. */
 int client_connect(uint16_t port);
 void client_send(int fd, const void *bytes, size_t count);
-struct answer client_read(int fd);
+struct client_answer client_read(int fd);
 
 #endif

@@ -31,14 +31,14 @@ static struct situation well(void) {
                               .height_of_others = 50};
 }
 
-static struct member_set set_of(uint32_t count) {
+static struct member_set causes_test_set_of(uint32_t count) {
     struct member_set set = {0};
     for (uint32_t m = 1; m <= count; m++) (void)member_set_add(&set, m);
     return set;
 }
 
 /* The names of the causes with spaces between them. */
-static void expect(struct situation situation, const char *names) {
+static void causes_test_expect(struct situation situation, const char *names) {
     struct cause causes[CAUSES_MAX];
     char found[512] = "";
     unsigned count = causes_judge(&situation, causes);
@@ -52,41 +52,41 @@ static void expect(struct situation situation, const char *names) {
 
 static void all_is_well_then_no_cause(void **state) {
     (void)state;
-    expect(well(), "");
+    causes_test_expect(well(), "");
 }
 
 static void disk_or_another_state_then_named(void **state) {
     (void)state;
     struct situation s = well();
     s.disk = HTTP_DISK_LOW;
-    expect(s, "disk_low");
+    causes_test_expect(s, "disk_low");
     s.disk = HTTP_DISK_FULL;
-    s.unheard = set_of(3); /* it does not listen, so this says nothing */
-    expect(s, "disk_full");
+    s.unheard = causes_test_set_of(3); /* it does not listen, so this says nothing */
+    causes_test_expect(s, "disk_full");
     s.status.diverged = true;
-    expect(s, "diverged");
+    causes_test_expect(s, "diverged");
 }
 
 static void rules_that_it_does_not_know_then_named_before_and_after(void **state) {
     (void)state;
     struct situation s = well();
     s.rules_proposed = RULES_NEWEST;
-    expect(s, "");
+    causes_test_expect(s, "");
     s.rules_proposed = RULES_NEWEST + 1;
-    expect(s, "rules_ahead");
+    causes_test_expect(s, "rules_ahead");
     s.rules_ahead = RULES_NEWEST + 1;
     s.status.outdated = true;
-    expect(s, "outdated");
+    causes_test_expect(s, "outdated");
 }
 
 static void fewer_heard_than_a_quorum_then_named(void **state) {
     (void)state;
     struct situation s = well();
-    s.unheard = set_of(1);
+    s.unheard = causes_test_set_of(1);
     s.waiting_us = 60 * SECOND_US;
-    expect(s, "lane_waiting");
-    s.unheard = set_of(2);
-    expect(s, "no_quorum");
+    causes_test_expect(s, "lane_waiting");
+    s.unheard = causes_test_set_of(2);
+    causes_test_expect(s, "no_quorum");
 }
 
 static bool lists_nobody(const struct situation *situation, unsigned number) {
@@ -98,52 +98,52 @@ static bool lists_nobody(const struct situation *situation, unsigned number) {
 static void forgotten_then_what_is_waited_for(void **state) {
     (void)state;
     struct situation s = well();
-    s.forgetful = set_of(1);
-    expect(s, "");
+    s.forgetful = causes_test_set_of(1);
+    causes_test_expect(s, "");
     s.status.recovering = s.status.lane_closed = true;
-    s.forgetful = set_of(0);
-    s.unreminded = set_of(3);
+    s.forgetful = causes_test_set_of(0);
+    s.unreminded = causes_test_set_of(3);
     s.waiting_us = 60 * SECOND_US;
-    expect(s, "recovering lane_closed");
+    causes_test_expect(s, "recovering lane_closed");
     struct situation behind = s;
     behind.height_of_others = s.height + 1000;
-    expect(behind, "recovering lane_closed behind");
+    causes_test_expect(behind, "recovering lane_closed behind");
     assert_true(lists_nobody(&behind, 0)); /* they did answer */
     assert_false(lists_nobody(&s, 0));
     s.status.recovering = false;
     s.status.votes_from = s.status.view + 1;
-    expect(s, "votes_later lane_closed");
+    causes_test_expect(s, "votes_later lane_closed");
     s.status.votes_from = s.status.view;
-    expect(s, "lane_closed");
+    causes_test_expect(s, "lane_closed");
 }
 
 static void somebody_else_has_the_key_then_told_beside_what_comes_of_it(void **state) {
     (void)state;
     struct situation s = well();
     s.status.is_copied = true;
-    expect(s, "key_copied");
+    causes_test_expect(s, "key_copied");
     s.status.recovering = s.status.lane_closed = true;
-    expect(s, "key_copied recovering lane_closed");
+    causes_test_expect(s, "key_copied recovering lane_closed");
 }
 
 /* As the replica does (replica/recover.c): who forgot reminds nobody, and q answers are needed, or all others'. */
 static void more_forgot_than_may_then_memory_is_lost(void **state) {
     (void)state;
     struct situation s = well();
-    s.forgetful = set_of(2);
+    s.forgetful = causes_test_set_of(2);
     s.waiting_us = 60 * SECOND_US;
-    expect(s, "memory_lost");
-    s.unheard = set_of(2); /* who may remember */
-    expect(s, "no_quorum");
-    s.unheard = set_of(0);
+    causes_test_expect(s, "memory_lost");
+    s.unheard = causes_test_set_of(2); /* who may remember */
+    causes_test_expect(s, "no_quorum");
+    s.unheard = causes_test_set_of(0);
     s.waiting_us = 0;
-    s.forgetful = set_of(1);
+    s.forgetful = causes_test_set_of(1);
     s.status.recovering = true;
-    expect(s, "memory_lost");
+    causes_test_expect(s, "memory_lost");
     roster.threshold = (struct threshold){1, 1};
-    expect(s, "memory_lost");
-    s.forgetful = set_of(0);
-    expect(s, "recovering");
+    causes_test_expect(s, "memory_lost");
+    s.forgetful = causes_test_set_of(0);
+    causes_test_expect(s, "recovering");
     roster.threshold = THRESHOLD_DEFAULT;
 }
 
@@ -151,13 +151,13 @@ static void evidence_held_up_then_by_what(void **state) {
     (void)state;
     struct situation s = well();
     s.waiting_us = 9 * SECOND_US;
-    expect(s, "");
+    causes_test_expect(s, "");
     s.waiting_us = 10 * SECOND_US;
-    expect(s, "lane_waiting");
+    causes_test_expect(s, "lane_waiting");
     s.is_acknowledged = true;
-    expect(s, "not_ordered");
+    causes_test_expect(s, "not_ordered");
     s.lane.forked = true;
-    expect(s, "lane_forked");
+    causes_test_expect(s, "lane_forked");
 }
 
 static void newest_batch_dated_ahead_then_the_clock(void **state) {
@@ -165,9 +165,9 @@ static void newest_batch_dated_ahead_then_the_clock(void **state) {
     struct situation s = well();
     s.waiting_us = 60 * SECOND_US;
     s.lane.wall_us = s.now.wall_us + CLOCK_AHEAD_MAX_US;
-    expect(s, "lane_waiting");
+    causes_test_expect(s, "lane_waiting");
     s.lane.wall_us++;
-    expect(s, "clock_ahead");
+    causes_test_expect(s, "clock_ahead");
 }
 
 static void clock_ahead_of_the_others_then_named_once_evidence_waits(void **state) {
@@ -175,28 +175,28 @@ static void clock_ahead_of_the_others_then_named_once_evidence_waits(void **stat
     struct situation s = well();
     s.knows_clocks = true;
     s.clock_ahead_us = CLOCK_AHEAD_MAX_US + 1;
-    expect(s, "");
+    causes_test_expect(s, "");
     s.waiting_us = SECOND_US;
-    expect(s, "clock_ahead");
+    causes_test_expect(s, "clock_ahead");
     s.is_acknowledged = true;
-    expect(s, "");
+    causes_test_expect(s, "");
     s.is_acknowledged = false;
     s.clock_ahead_us--;
-    expect(s, "");
+    causes_test_expect(s, "");
     s.waiting_us = 60 * SECOND_US;
-    expect(s, "lane_waiting");
+    causes_test_expect(s, "lane_waiting");
 }
 
 static void others_further_then_it_catches_up(void **state) {
     (void)state;
     struct situation s = well();
     s.height_of_others = 60;
-    expect(s, "");
+    causes_test_expect(s, "");
     s.height_of_others = 61;
-    expect(s, "behind");
+    causes_test_expect(s, "behind");
     s.height_of_others = 50;
     s.status.finalized_height = 61;
-    expect(s, "behind");
+    causes_test_expect(s, "behind");
 }
 
 /* Whoever has no token learns what, and not who. */
@@ -211,7 +211,7 @@ static void causes_told_then_with_names_or_without(void **state) {
         "3 have to agree\"}]";
     struct situation s = well();
     struct text text = {0};
-    s.unheard = set_of(2);
+    s.unheard = causes_test_set_of(2);
     causes_put(&text, &s, true);
     assert_true(slice_equal(slice_of(text.data, text.bytes), slice_of_text(with)));
     text.bytes = 0;

@@ -29,7 +29,7 @@ static void ambiguous_framing_then_refused_and_the_connection_ends(void **state)
                        "GET /v1/token HTTP/1.1\r\nHost: localhost\r\n%s\r\n\r\n0\r\n\r\n"
                        "GET /healthz HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n",
                        rows[i].headers);
-        struct answer answer = client_raw(world_port(world), bytes, strlen(bytes));
+        struct client_answer answer = client_raw(world_port(world), bytes, strlen(bytes));
         expect_code(&answer, rows[i].is_clear ? 200 : 400);
         assert_int_equal(strstr(answer.text, "healthy") != NULL, rows[i].is_clear);
         client_free(&answer);
@@ -51,7 +51,7 @@ static void head_then_the_answer_says_what_is_wrong_or_who_asks(void **state) {
         {"GET", "/v1/token", "Authorization: Bearer wrong\r\n", 401, "UNAUTHORIZED"},
     };
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-        struct answer answer =
+        struct client_answer answer =
             client_request(world_port(world), rows[i].method, rows[i].target, rows[i].headers, NULL, 0);
         expect_code(&answer, rows[i].code);
         assert_non_null(strstr(answer.text, rows[i].words));
@@ -64,5 +64,5 @@ int main(void) {
         cmocka_unit_test(ambiguous_framing_then_refused_and_the_connection_ends),
         cmocka_unit_test(head_then_the_answer_says_what_is_wrong_or_who_asks),
     };
-    return cmocka_run_group_tests(tests, start, stop);
+    return cmocka_run_group_tests(tests, fixture_start, fixture_stop);
 }

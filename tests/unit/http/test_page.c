@@ -45,7 +45,7 @@ static void browser_that_unpacks_then_the_packed_file(void **state) {
     static const char *const plain[] = {"", "Accept-Encoding: br\r\n", "Accept-Encoding: gzip;q=0, br\r\n"};
     const struct page_file *file;
     assert_int_equal(page_find(slice_of_text("app.js"), &file), STATUS_OK);
-    struct answer answer = get_as("/web/app.js", "Accept-Encoding: gzip, deflate, br\r\n");
+    struct client_answer answer = get_as("/web/app.js", "Accept-Encoding: gzip, deflate, br\r\n");
     assert_non_null(strstr(answer.text, "Content-Encoding: gzip\r\n"));
     assert_memory_equal(answer.body, file->packed.data, file->packed.bytes);
     const uint8_t *end = file->packed.data + file->packed.bytes;
@@ -107,7 +107,7 @@ static void genesis_then_as_people_write_it(void **state) {
 
 static void page_asked_for_then_every_file_with_its_type_and_the_policy(void **state) {
     (void)state;
-    struct answer answer = get("/");
+    struct client_answer answer = get("/");
     assert_int_equal(answer.code, 200);
     assert_non_null(strstr(answer.text, "Content-Security-Policy: default-src 'none'; script-src 'self'"));
     assert_non_null(strstr(answer.text, "X-Content-Type-Options: nosniff"));
@@ -130,11 +130,11 @@ static void path_that_is_no_file_of_the_page_then_refused(void **state) {
         "/web/",           "/web",        "/web/x.js", "/web/../config.json", "/web/%2e%2e/token",
         "/web/sub/app.js", "/index.html", "//",        "/web/app.js%00"};
     for (size_t i = 0; i < sizeof targets / sizeof targets[0]; i++) {
-        struct answer answer = get(targets[i]);
+        struct client_answer answer = get(targets[i]);
         assert_int_equal(answer.code, 404);
         client_free(&answer);
     }
-    struct answer answer = get("/?x=1");
+    struct client_answer answer = get("/?x=1");
     assert_int_equal(answer.code, 422);
     client_free(&answer);
     answer = client_request(world_port(world), "POST", "/", "", "{}", 2);
@@ -148,7 +148,7 @@ static void stranger_then_the_page_but_not_the_genesis(void **state) {
     (void)state;
     static const char page[] = "GET / HTTP/1.1\r\nHost: stranger.example\r\nConnection: close\r\n\r\n";
     static const char genesis[] = "GET /v1/genesis HTTP/1.1\r\nHost: stranger.example\r\nConnection: close\r\n\r\n";
-    struct answer answer = client_raw(world_port(world), page, sizeof page - 1);
+    struct client_answer answer = client_raw(world_port(world), page, sizeof page - 1);
     assert_int_equal(answer.code, 200);
     client_free(&answer);
     answer = client_raw(world_port(world), genesis, sizeof genesis - 1);
@@ -171,5 +171,5 @@ int main(void) {
         cmocka_unit_test(path_that_is_no_file_of_the_page_then_refused),
         cmocka_unit_test(stranger_then_the_page_but_not_the_genesis),
     };
-    return cmocka_run_group_tests(tests, start, stop);
+    return cmocka_run_group_tests(tests, fixture_start, fixture_stop);
 }

@@ -25,11 +25,11 @@ static int start_five(void **state) {
     return 0;
 }
 
-static struct answer propose_as(const char *headers, const char *body) {
+static struct client_answer propose_as(const char *headers, const char *body) {
     return client_request(world_port(world), "POST", "/v1/proposals", headers, body, strlen(body));
 }
 
-static struct answer propose(const char *body) { return propose_as(AUTH, body); }
+static struct client_answer proposals_test_propose(const char *body) { return propose_as(AUTH, body); }
 
 static void key_text(uint8_t seed_byte, char ret_text[2 * KEY_BYTES + 1]) {
     uint8_t seed[ED25519_SEED_BYTES];
@@ -40,33 +40,33 @@ static void key_text(uint8_t seed_byte, char ret_text[2 * KEY_BYTES + 1]) {
     bytes_to_hex(key, KEY_BYTES, ret_text);
 }
 
-static struct answer propose_key(const char *format, uint8_t seed_byte) {
+static struct client_answer propose_key(const char *format, uint8_t seed_byte) {
     char key[2 * KEY_BYTES + 1];
     char body[512];
     key_text(seed_byte, key);
     (void)snprintf(body, sizeof body, "{%s, \"key\": \"%s\"}", format, key);
-    return propose(body);
+    return proposals_test_propose(body);
 }
 
-static json_int_t epoch_now(void) {
-    struct answer answer = get("/v1/proposals");
+static json_int_t proposals_test_epoch_now(void) {
+    struct client_answer answer = get("/v1/proposals");
     expect_code(&answer, 200);
-    json_int_t epoch = number_of(answer.json, "epoch");
+    json_int_t epoch = number_field(answer.json, "epoch");
     client_free(&answer);
     return epoch;
 }
 
 static void wait_for_epoch(json_int_t epoch) {
     const struct timespec pause = {.tv_nsec = PAUSE_NS};
-    for (int i = 0; i < TRIES && epoch_now() < epoch; i++) (void)nanosleep(&pause, NULL);
-    assert_int_equal(epoch_now(), epoch);
+    for (int i = 0; i < TRIES && proposals_test_epoch_now() < epoch; i++) (void)nanosleep(&pause, NULL);
+    assert_int_equal(proposals_test_epoch_now(), epoch);
 }
 
 /* 200 at last. */
-static struct answer wait_for(const char *target) {
+static struct client_answer proposals_test_wait_for(const char *target) {
     const struct timespec pause = {.tv_nsec = PAUSE_NS};
     for (int i = 0; i < TRIES; i++) {
-        struct answer answer = get(target);
+        struct client_answer answer = get(target);
         if (answer.code == 200) return answer;
         client_free(&answer);
         (void)nanosleep(&pause, NULL);
@@ -76,27 +76,27 @@ static struct answer wait_for(const char *target) {
 
 static void proposal_of_one_then_listed_until_enough_have_seconded_it(void **state) {
     (void)state;
-    struct answer answer = propose("{\"change\": \"threshold\", \"threshold\": \"4/5\"}");
+    struct client_answer answer = proposals_test_propose("{\"change\": \"threshold\", \"threshold\": \"4/5\"}");
     expect_code(&answer, 200);
-    assert_int_equal(number_of(answer.json, "accepted"), 1);
-    json_int_t seq = number_of(answer.json, "seq");
+    assert_int_equal(number_field(answer.json, "accepted"), 1);
+    json_int_t seq = number_field(answer.json, "seq");
     client_free(&answer);
-    answer = propose("{\"change\": \"threshold\", \"threshold\": \"4/5\"}");
+    answer = proposals_test_propose("{\"change\": \"threshold\", \"threshold\": \"4/5\"}");
     expect_code(&answer, 200);
     assert_true(json_is_true(json_object_get(answer.json, "duplicate")));
-    assert_int_equal(number_of(answer.json, "seq"), seq);
+    assert_int_equal(number_field(answer.json, "seq"), seq);
     client_free(&answer);
 
     answer = get("/v1/proposals");
     expect_code(&answer, 200);
-    assert_int_equal(number_of(answer.json, "epoch"), 0);
-    assert_int_equal(number_of(answer.json, "needed"), 3);
+    assert_int_equal(number_field(answer.json, "epoch"), 0);
+    assert_int_equal(number_field(answer.json, "needed"), 3);
     const json_t *proposals = json_object_get(answer.json, "proposals");
     assert_int_equal(json_array_size(proposals), 1);
     const json_t *proposal = json_array_get(proposals, 0);
-    assert_string_equal(text_of(proposal, "change"), "threshold");
-    assert_string_equal(text_of(proposal, "threshold"), "4/5");
-    assert_int_equal(number_of(proposal, "missing"), 2);
+    assert_string_equal(text_field(proposal, "change"), "threshold");
+    assert_string_equal(text_field(proposal, "threshold"), "4/5");
+    assert_int_equal(number_field(proposal, "missing"), 2);
     assert_int_equal(json_array_size(json_object_get(proposal, "proposers")), 1);
     assert_int_equal(json_array_size(json_object_get(proposal, "others")), 3);
     client_free(&answer);
@@ -106,27 +106,28 @@ static void proposal_of_one_then_listed_until_enough_have_seconded_it(void **sta
     wait_for_epoch(1);
     answer = get("/v1/proposals");
     assert_int_equal(json_array_size(json_object_get(answer.json, "proposals")), 0);
-    assert_int_equal(number_of(answer.json, "needed"), 4);
+    assert_int_equal(number_field(answer.json, "needed"), 4);
     client_free(&answer);
     answer = get("/v1/status");
-    assert_int_equal(number_of(answer.json, "epoch"), 1);
-    assert_string_equal(text_of(answer.json, "base_threshold"), "4/5");
+    assert_int_equal(number_field(answer.json, "epoch"), 1);
+    assert_string_equal(text_field(answer.json, "base_threshold"), "4/5");
     client_free(&answer);
-    expect_refusal_saying(propose("{\"change\": \"threshold\", \"threshold\": \"8/10\"}"), 409, "DUPLICATE",
-                          "already 4/5");
-    expect_refusal_saying(propose("{\"change\": \"threshold\", \"threshold\": \"9/10\", \"epoch\": 0}"), 409,
-                          "WRONG_EPOCH", "epoch 1");
+    expect_refusal_saying(proposals_test_propose("{\"change\": \"threshold\", \"threshold\": \"8/10\"}"), 409,
+                          "DUPLICATE", "already 4/5");
+    expect_refusal_saying(
+        proposals_test_propose("{\"change\": \"threshold\", \"threshold\": \"9/10\", \"epoch\": 0}"), 409,
+        "WRONG_EPOCH", "epoch 1");
 }
 
 static void epoch_that_ended_then_its_handover_and_certificates_go_on(void **state) {
     static struct handover handover;
     (void)state;
     world_second(world, 2);
-    struct answer answer = propose("{\"change\": \"threshold\", \"threshold\": \"4/5\"}");
+    struct client_answer answer = proposals_test_propose("{\"change\": \"threshold\", \"threshold\": \"4/5\"}");
     expect_code(&answer, 200);
     client_free(&answer);
     wait_for_epoch(1);
-    answer = wait_for("/v1/handovers/0");
+    answer = proposals_test_wait_for("/v1/handovers/0");
     expect_code(&answer, 200);
     size_t head = (size_t)(answer.body - answer.text);
     const char *length = strstr(answer.text, "Content-Length: ");
@@ -146,7 +147,7 @@ static void signatures_that_are_missing_then_the_handover_is_not_there(void **st
     (void)state;
     world_silence_attestations(world, true);
     world_second(world, 2);
-    struct answer answer = propose("{\"change\": \"threshold\", \"threshold\": \"4/5\"}");
+    struct client_answer answer = proposals_test_propose("{\"change\": \"threshold\", \"threshold\": \"4/5\"}");
     expect_code(&answer, 200);
     client_free(&answer);
     wait_for_epoch(1);
@@ -155,7 +156,7 @@ static void signatures_that_are_missing_then_the_handover_is_not_there(void **st
     answer = client_request(world_port(world), "POST", "/v1/questions", AUTH, ask, strlen(ask));
     expect_code(&answer, 201);
     char target[128];
-    (void)snprintf(target, sizeof target, "/v1/certificates/%s", text_of(answer.json, "question"));
+    (void)snprintf(target, sizeof target, "/v1/certificates/%s", text_field(answer.json, "question"));
     client_free(&answer);
     expect_refusal_saying(get(target), 503, "NOT_FINAL", "epoch 0 ended");
 }
@@ -163,15 +164,15 @@ static void signatures_that_are_missing_then_the_handover_is_not_there(void **st
 static void member_that_is_added_then_in_the_lists(void **state) {
     char key[2 * KEY_BYTES + 1];
     (void)state;
-    struct answer answer = get("/v1/members");
-    assert_int_equal(number_of(answer.json, "heads"), 4);
-    assert_int_equal(number_of(answer.json, "vacant"), 2);
-    assert_int_equal(number_of(answer.json, "places"), 6);
+    struct client_answer answer = get("/v1/members");
+    assert_int_equal(number_field(answer.json, "heads"), 4);
+    assert_int_equal(number_field(answer.json, "vacant"), 2);
+    assert_int_equal(number_field(answer.json, "places"), 6);
     assert_int_equal(json_array_size(json_object_get(answer.json, "members")), 4);
     client_free(&answer);
     answer = get("/v1/genesis");
     assert_int_equal(json_array_size(json_object_get(answer.json, "members")), 4);
-    assert_int_equal(number_of(answer.json, "vacant"), 2);
+    assert_int_equal(number_field(answer.json, "vacant"), 2);
     client_free(&answer);
     world_second(world, 2);
     answer = propose_key("\"change\": \"add\", \"name\": \"new\", \"place\": 5", 77);
@@ -180,27 +181,27 @@ static void member_that_is_added_then_in_the_lists(void **state) {
     wait_for_epoch(1);
     answer = get("/v1/members");
     const json_t *members = json_object_get(answer.json, "members");
-    assert_int_equal(number_of(answer.json, "heads"), 5);
-    assert_int_equal(number_of(answer.json, "vacant"), 1);
-    assert_int_equal(number_of(answer.json, "quorum"), 4);
+    assert_int_equal(number_field(answer.json, "heads"), 5);
+    assert_int_equal(number_field(answer.json, "vacant"), 1);
+    assert_int_equal(number_field(answer.json, "quorum"), 4);
     assert_int_equal(json_array_size(members), 5);
-    assert_int_equal(number_of(json_array_get(members, 4), "member"), 5);
-    assert_string_equal(text_of(json_array_get(members, 4), "name"), "new");
+    assert_int_equal(number_field(json_array_get(members, 4), "member"), 5);
+    assert_string_equal(text_field(json_array_get(members, 4), "name"), "new");
     key_text(77, key);
-    assert_string_equal(text_of(json_array_get(members, 4), "key"), key);
+    assert_string_equal(text_field(json_array_get(members, 4), "key"), key);
     client_free(&answer);
     /* Pages step over the place that is vacant. */
     answer = get("/v1/members?limit=4");
     char target[128];
-    (void)snprintf(target, sizeof target, "/v1/members?cursor=%s", text_of(answer.json, "next"));
+    (void)snprintf(target, sizeof target, "/v1/members?cursor=%s", text_field(answer.json, "next"));
     client_free(&answer);
     answer = get(target);
     assert_int_equal(json_array_size(json_object_get(answer.json, "members")), 1);
     assert_true(json_is_null(json_object_get(answer.json, "next")));
     client_free(&answer);
     answer = get("/v1/status");
-    assert_int_equal(number_of(answer.json, "heads"), 5);
-    assert_int_equal(number_of(answer.json, "places"), 6);
+    assert_int_equal(number_field(answer.json, "heads"), 5);
+    assert_int_equal(number_field(answer.json, "places"), 6);
     assert_int_equal(json_array_size(json_object_get(answer.json, "peers")), 4);
     assert_true(json_is_true(json_object_get(answer.json, "is_member")));
     assert_true(json_is_false(json_object_get(answer.json, "lane_closed")));
@@ -225,10 +226,10 @@ static void key_that_was_used_then_refused_for_good(void **state) {
                           "at place 2");
     expect_refusal_saying(propose_key("\"change\": \"add\", \"name\": \"new\", \"place\": 1", 77), 409, "CONFLICT",
                           "member-1");
-    expect_refusal_saying(propose("{\"change\": \"remove\", \"member\": \"member-1\"}"), 422, "BAD_VALUE",
-                          "4 members");
+    expect_refusal_saying(proposals_test_propose("{\"change\": \"remove\", \"member\": \"member-1\"}"), 422,
+                          "BAD_VALUE", "4 members");
     world_second(world, 2);
-    struct answer answer = propose_key("\"change\": \"key\", \"member\": \"member-3\"", 77);
+    struct client_answer answer = propose_key("\"change\": \"key\", \"member\": \"member-3\"", 77);
     expect_code(&answer, 200);
     client_free(&answer);
     wait_for_epoch(1);
@@ -238,41 +239,41 @@ static void key_that_was_used_then_refused_for_good(void **state) {
 static void member_that_is_removed_then_in_no_list_and_the_rest_go_on(void **state) {
     (void)state;
     world_second(world, 3);
-    struct answer answer = propose("{\"change\": \"remove\", \"member\": \"member-1\"}");
+    struct client_answer answer = proposals_test_propose("{\"change\": \"remove\", \"member\": \"member-1\"}");
     expect_code(&answer, 200);
     client_free(&answer);
     wait_for_epoch(1);
     answer = get("/v1/members");
     const json_t *members = json_object_get(answer.json, "members");
-    assert_int_equal(number_of(answer.json, "heads"), 4);
-    assert_int_equal(number_of(answer.json, "vacant"), 1);
-    assert_int_equal(number_of(answer.json, "quorum"), 3);
+    assert_int_equal(number_field(answer.json, "heads"), 4);
+    assert_int_equal(number_field(answer.json, "vacant"), 1);
+    assert_int_equal(number_field(answer.json, "quorum"), 3);
     assert_int_equal(json_array_size(members), 4);
     for (size_t i = 0; i < json_array_size(members); i++)
-        assert_string_not_equal(text_of(json_array_get(members, i), "name"), "member-1");
+        assert_string_not_equal(text_field(json_array_get(members, i), "name"), "member-1");
     client_free(&answer);
     static const char ask[] = "{\"title\": \"q\", \"hypotheses\": [\"a\", \"b\"], \"mode\": \"pool\"}";
     answer = client_request(world_port(world), "POST", "/v1/questions?ack=final", AUTH, ask, strlen(ask));
     expect_code(&answer, 201);
-    assert_string_equal(text_of(answer.json, "ack"), "final");
+    assert_string_equal(text_field(answer.json, "ack"), "final");
     client_free(&answer);
-    expect_refusal_saying(propose("{\"change\": \"remove\", \"member\": \"member-1\"}"), 404, "UNKNOWN_MEMBER",
-                          "member-1");
+    expect_refusal_saying(proposals_test_propose("{\"change\": \"remove\", \"member\": \"member-1\"}"), 404,
+                          "UNKNOWN_MEMBER", "member-1");
 }
 
 static void own_removal_then_nothing_is_taken_any_more(void **state) {
     (void)state;
     world_second(world, 4);
-    struct answer answer = propose("{\"change\": \"remove\", \"member\": \"member-0\"}");
+    struct client_answer answer = proposals_test_propose("{\"change\": \"remove\", \"member\": \"member-0\"}");
     expect_code(&answer, 200);
     client_free(&answer);
     wait_for_epoch(1);
     answer = get("/v1/status");
     assert_true(json_is_false(json_object_get(answer.json, "is_member")));
-    assert_string_equal(text_of(answer.json, "name"), "place 0");
+    assert_string_equal(text_field(answer.json, "name"), "place 0");
     client_free(&answer);
-    expect_refusal_saying(propose("{\"change\": \"threshold\", \"threshold\": \"4/5\"}"), 403, "NOT_ALLOWED",
-                          "epoch 1");
+    expect_refusal_saying(proposals_test_propose("{\"change\": \"threshold\", \"threshold\": \"4/5\"}"), 403,
+                          "NOT_ALLOWED", "epoch 1");
     static const char ask[] = "{\"title\": \"q\", \"hypotheses\": [\"a\", \"b\"], \"mode\": \"pool\"}";
     expect_refusal_saying(client_request(world_port(world), "POST", "/v1/questions", AUTH, ask, strlen(ask)), 403,
                           "NOT_ALLOWED", "roster of epoch 1");
@@ -284,15 +285,15 @@ static void own_key_replaced_then_the_lane_begins_again(void **state) {
     char body[256];
     char target[128];
     (void)state;
-    struct answer answer =
-        post("/v1/questions", "{\"title\": \"q\", \"hypotheses\": [\"a\", \"b\"], \"mode\": \"pool\"}");
+    struct client_answer answer =
+        fixture_post("/v1/questions", "{\"title\": \"q\", \"hypotheses\": [\"a\", \"b\"], \"mode\": \"pool\"}");
     expect_code(&answer, 201);
-    (void)snprintf(question, sizeof question, "%s", text_of(answer.json, "question"));
+    (void)snprintf(question, sizeof question, "%s", text_field(answer.json, "question"));
     client_free(&answer);
     (void)snprintf(body, sizeof body, "{\"question\": \"%s\", \"observation\": \"first\", \"llr\": 1}", question);
-    answer = post("/v1/evidence?ack=committed", body);
+    answer = fixture_post("/v1/evidence?ack=committed", body);
     expect_code(&answer, 200);
-    json_int_t seq = number_of(answer.json, "seq");
+    json_int_t seq = number_field(answer.json, "seq");
     client_free(&answer);
     world_second(world, 4);
     answer = propose_key("\"change\": \"key\", \"member\": \"member-0\"", WORLD_NEXT_KEY);
@@ -302,15 +303,15 @@ static void own_key_replaced_then_the_lane_begins_again(void **state) {
     answer = get("/v1/status");
     assert_true(json_is_true(json_object_get(answer.json, "is_member")));
     client_free(&answer);
-    answer = post("/v1/evidence?ack=committed", body);
+    answer = fixture_post("/v1/evidence?ack=committed", body);
     expect_code(&answer, 200);
     assert_true(json_is_true(json_object_get(answer.json, "duplicate")));
-    assert_int_equal(number_of(answer.json, "seq"), seq);
+    assert_int_equal(number_field(answer.json, "seq"), seq);
     client_free(&answer);
     (void)snprintf(body, sizeof body, "{\"question\": \"%s\", \"observation\": \"second\", \"llr\": 1}", question);
-    answer = post("/v1/evidence?ack=committed", body);
+    answer = fixture_post("/v1/evidence?ack=committed", body);
     expect_code(&answer, 200);
-    assert_true(number_of(answer.json, "seq") > INT64_C(1) << 32);
+    assert_true(number_field(answer.json, "seq") > INT64_C(1) << 32);
     client_free(&answer);
     (void)snprintf(target, sizeof target, "/v1/questions/%s/evidence", question);
     answer = get(target);
@@ -329,11 +330,11 @@ static void own_key_replaced_then_the_lane_begins_again(void **state) {
 static void own_key_replaced_while_evidence_waits_then_ask_again(void **state) {
     char body[256];
     (void)state;
-    struct answer answer =
-        post("/v1/questions", "{\"title\": \"q\", \"hypotheses\": [\"a\", \"b\"], \"mode\": \"pool\"}");
+    struct client_answer answer =
+        fixture_post("/v1/questions", "{\"title\": \"q\", \"hypotheses\": [\"a\", \"b\"], \"mode\": \"pool\"}");
     expect_code(&answer, 201);
     (void)snprintf(body, sizeof body, "{\"question\": \"%s\", \"observation\": \"o\", \"llr\": 1}",
-                   text_of(answer.json, "question"));
+                   text_field(answer.json, "question"));
     client_free(&answer);
     world_second(world, 4);
     answer = propose_key("\"change\": \"key\", \"member\": \"member-0\"", WORLD_NEXT_KEY);
@@ -342,16 +343,16 @@ static void own_key_replaced_while_evidence_waits_then_ask_again(void **state) {
     const struct timespec pause = {.tv_nsec = PAUSE_NS};
     /* Before, in between or after the change of keys: an answer that says that it was taken is true in the end. */
     for (int i = 0; i < TRIES; i++) {
-        answer = post("/v1/evidence?ack=committed", body);
+        answer = fixture_post("/v1/evidence?ack=committed", body);
         bool is_taken = answer.code == 200;
         if (!is_taken) assert_int_equal(answer.code, 503);
         client_free(&answer);
-        if (is_taken && epoch_now() == 1) break;
+        if (is_taken && proposals_test_epoch_now() == 1) break;
         (void)nanosleep(&pause, NULL);
     }
-    assert_int_equal(epoch_now(), 1);
+    assert_int_equal(proposals_test_epoch_now(), 1);
     answer = get("/v1/questions");
-    assert_int_equal(number_of(json_array_get(json_object_get(answer.json, "questions"), 0), "items"), 1);
+    assert_int_equal(number_field(json_array_get(json_object_get(answer.json, "questions"), 0), "items"), 1);
     client_free(&answer);
 }
 
@@ -361,14 +362,15 @@ static void token_for_writing_then_refused(void **state) {
                           "NOT_ALLOWED", "needs the admin token");
     expect_refusal_saying(propose_as("", "{\"change\": \"threshold\", \"threshold\": \"4/5\"}"), 401, "UNAUTHORIZED",
                           "token");
-    expect_refusal_saying(propose("[{\"change\": \"threshold\", \"threshold\": \"4/5\"}]"), 400, "BAD_TYPE", "");
-    assert_int_equal(epoch_now(), 0);
+    expect_refusal_saying(proposals_test_propose("[{\"change\": \"threshold\", \"threshold\": \"4/5\"}]"), 400,
+                          "BAD_TYPE", "");
+    assert_int_equal(proposals_test_epoch_now(), 0);
 }
 
 int main(void) {
     const struct CMUnitTest tests[] = {
-#define WITH_FOUR(test) cmocka_unit_test_setup_teardown(test, start_four_and_two_places, stop)
-#define WITH_FIVE(test) cmocka_unit_test_setup_teardown(test, start_five, stop)
+#define WITH_FOUR(test) cmocka_unit_test_setup_teardown(test, start_four_and_two_places, fixture_stop)
+#define WITH_FIVE(test) cmocka_unit_test_setup_teardown(test, start_five, fixture_stop)
         WITH_FOUR(proposal_of_one_then_listed_until_enough_have_seconded_it),
         WITH_FOUR(epoch_that_ended_then_its_handover_and_certificates_go_on),
         WITH_FOUR(signatures_that_are_missing_then_the_handover_is_not_there),

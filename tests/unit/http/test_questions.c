@@ -19,31 +19,31 @@ static int start_with_questions(void **state) {
         (void)snprintf(body, sizeof body,
                        "{\"title\": \"%s %d\", \"hypotheses\": [\"no\", \"yes\"], \"mode\": \"panel\"%s}",
                        i % 2 == 0 ? "Red" : "blue", i, i == 5 ? ", \"subject\": \"login.example\"" : "");
-        expect_asked(post("/v1/questions", body), ids[i]);
+        expect_asked(fixture_post("/v1/questions", body), ids[i]);
     }
     (void)snprintf(body, sizeof body, "{\"question\": \"%s\"}", ids[2]);
-    expect_done(post("/v1/close?ack=committed", body));
+    expect_done(fixture_post("/v1/close?ack=committed", body));
     return 0;
 }
 
 /* The numbers of the questions that come, over as many pages as it takes: "0246". */
-static const char *listed(const char *conditions, int limit) {
+static const char *questions_test_listed(const char *conditions, int limit) {
     static char found[4 * QUESTIONS];
     char target[TARGET_BYTES], cursor[64] = "";
     size_t count = 0;
     do {
         (void)snprintf(target, sizeof target, "/v1/questions?limit=%d%s%s%s", limit, conditions,
                        cursor[0] != '\0' ? "&cursor=" : "", cursor);
-        struct answer answer = client_request(world_port(world), "GET", target, "", NULL, 0);
+        struct client_answer answer = client_request(world_port(world), "GET", target, "", NULL, 0);
         expect_code(&answer, 200);
         const json_t *questions = json_object_get(answer.json, "questions");
         assert_true(json_array_size(questions) <= (size_t)limit);
         for (size_t i = 0; i < json_array_size(questions) && count < sizeof found - 1; i++) {
-            const char *title = text_of(json_array_get(questions, i), "title");
+            const char *title = text_field(json_array_get(questions, i), "title");
             found[count++] = title[strlen(title) - 1];
         }
         bool is_last = json_is_null(json_object_get(answer.json, "next"));
-        (void)snprintf(cursor, sizeof cursor, "%s", is_last ? "" : text_of(answer.json, "next"));
+        (void)snprintf(cursor, sizeof cursor, "%s", is_last ? "" : text_field(answer.json, "next"));
         client_free(&answer);
     } while (cursor[0] != '\0');
     found[count] = '\0';
@@ -71,7 +71,7 @@ static void conditions_then_those_questions_whatever_the_pages(void **state) {
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++)
         for (int limit = 1; limit <= QUESTIONS + 1; limit += 3)
-            assert_string_equal(listed(rows[i].conditions, limit), rows[i].numbers);
+            assert_string_equal(questions_test_listed(rows[i].conditions, limit), rows[i].numbers);
 }
 
 static void beginning_of_an_id_then_that_question(void **state) {
@@ -80,7 +80,7 @@ static void beginning_of_an_id_then_that_question(void **state) {
     for (int i = 0; i < QUESTIONS; i++) {
         (void)snprintf(conditions, sizeof conditions, "&text=%.16s", ids[i]);
         const char number[] = {(char)('0' + i), '\0'};
-        assert_string_equal(listed(conditions, 10), number);
+        assert_string_equal(questions_test_listed(conditions, 10), number);
     }
 }
 
@@ -89,7 +89,7 @@ static void conditions_that_make_no_sense_then_refused(void **state) {
                                           "/v1/questions?own=1", "/v1/families?status=open"};
     (void)state;
     for (size_t i = 0; i < sizeof targets / sizeof targets[0]; i++) {
-        struct answer answer = client_request(world_port(world), "GET", targets[i], "", NULL, 0);
+        struct client_answer answer = client_request(world_port(world), "GET", targets[i], "", NULL, 0);
         expect_code(&answer, 422);
         client_free(&answer);
     }
@@ -101,5 +101,5 @@ int main(void) {
         cmocka_unit_test(beginning_of_an_id_then_that_question),
         cmocka_unit_test(conditions_that_make_no_sense_then_refused),
     };
-    return cmocka_run_group_tests_name("questions", tests, start_with_questions, stop);
+    return cmocka_run_group_tests_name("questions", tests, start_with_questions, fixture_stop);
 }

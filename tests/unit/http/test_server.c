@@ -13,15 +13,15 @@
 static void question_asked_twice_then_the_same_id_and_exists(void **state) {
     (void)state;
     static const char body[] = "{\"title\":\"twice\",\"hypotheses\":[\"a\",\"b\"],\"mode\":\"panel\"}";
-    struct answer first = post("/v1/questions", body);
-    struct answer second = post("/v1/questions", body);
+    struct client_answer first = fixture_post("/v1/questions", body);
+    struct client_answer second = fixture_post("/v1/questions", body);
     expect_code(&first, 201);
     expect_code(&second, 200);
     assert_true(json_is_false(json_object_get(first.json, "exists")));
     assert_true(json_is_true(json_object_get(second.json, "exists")));
     assert_true(json_is_true(json_object_get(second.json, "duplicate")));
-    assert_true(number_of(first.json, "seq") >= 1 && number_of(first.json, "index") == 0);
-    assert_string_equal(text_of(first.json, "question"), text_of(second.json, "question"));
+    assert_true(number_field(first.json, "seq") >= 1 && number_field(first.json, "index") == 0);
+    assert_string_equal(text_field(first.json, "question"), text_field(second.json, "question"));
     client_free(&first);
     client_free(&second);
 }
@@ -52,7 +52,7 @@ static int get_without_waiting(const char *target) {
  * that comes together with its last bytes, and finds it then when the time of the connection is up. */
 static void wait_for_metric(const char *line) {
     for (int i = 0; i < 3 * HTTP_IDLE_S * 100; i++) {
-        struct answer metrics = get("/metrics");
+        struct client_answer metrics = get("/metrics");
         bool is_found = strstr(metrics.text, line) != NULL;
         client_free(&metrics);
         if (is_found) return;
@@ -62,7 +62,7 @@ static void wait_for_metric(const char *line) {
 }
 
 /* Until this many requests wait in the server. */
-static void wait_for_waiting(unsigned count) {
+static void server_test_wait_for_waiting(unsigned count) {
     char line[64];
     (void)snprintf(line, sizeof line, "credimus_http_waiting_requests %u\n", count);
     wait_for_metric(line);
@@ -74,12 +74,12 @@ static void question_asked_twice_at_once_then_both_have_it(void **state) {
     world_hold_commits(world, true);
     int one = post_without_waiting("/v1/questions", body);
     int two = post_without_waiting("/v1/questions", body);
-    wait_for_waiting(2);
+    server_test_wait_for_waiting(2);
     world_hold_commits(world, false);
-    struct answer first = client_read(one);
-    struct answer second = client_read(two);
+    struct client_answer first = client_read(one);
+    struct client_answer second = client_read(two);
     assert_int_equal(first.code + second.code, 201 + 200);
-    assert_string_equal(text_of(first.json, "question"), text_of(second.json, "question"));
+    assert_string_equal(text_field(first.json, "question"), text_field(second.json, "question"));
     client_free(&first);
     client_free(&second);
 }
@@ -94,15 +94,15 @@ static void question_shown_then_all_the_fields(void **state) {
         "readings",        "asker",       "lacks"};
     char id[40];
     char target[128];
-    ask("pool", id);
+    writing_ask("pool", id);
     (void)snprintf(target, sizeof target, "/v1/questions/%s?read=final", id);
-    struct answer answer = get(target);
+    struct client_answer answer = get(target);
     expect_code(&answer, 200);
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
         assert_non_null(json_object_get(answer.json, names[i]));
     assert_int_equal(json_object_size(answer.json), sizeof names / sizeof names[0]);
-    assert_string_equal(text_of(answer.json, "finality"), "final");
-    assert_string_equal(text_of(answer.json, "status"), "open");
+    assert_string_equal(text_field(answer.json, "finality"), "final");
+    assert_string_equal(text_field(answer.json, "status"), "open");
     assert_true(json_real_value(json_array_get(json_object_get(answer.json, "posterior"), 0)) == 0.5);
     client_free(&answer);
 }
@@ -110,10 +110,10 @@ static void question_shown_then_all_the_fields(void **state) {
 static void number_that_waits_for_reports_then_no_readings_yet(void **state) {
     (void)state;
     char target[128];
-    struct answer answer =
-        post("/v1/questions", "{\"title\": \"How warm is it?\", \"mode\": \"number\", \"tolerance\": 1}");
+    struct client_answer answer =
+        fixture_post("/v1/questions", "{\"title\": \"How warm is it?\", \"mode\": \"number\", \"tolerance\": 1}");
     expect_code(&answer, 201);
-    (void)snprintf(target, sizeof target, "/v1/questions/%s", text_of(answer.json, "question"));
+    (void)snprintf(target, sizeof target, "/v1/questions/%s", text_field(answer.json, "question"));
     client_free(&answer);
     answer = get(target);
     assert_true(json_is_array(json_object_get(answer.json, "readings")));
@@ -124,16 +124,16 @@ static void number_that_waits_for_reports_then_no_readings_yet(void **state) {
 static void questions_listed_in_pages_then_each_once(void **state) {
     (void)state;
     char id[40];
-    for (int i = 0; i < 3; i++) ask("pool", id);
+    for (int i = 0; i < 3; i++) writing_ask("pool", id);
     char target[128] = "/v1/questions?limit=2";
     json_int_t seen = 0;
     for (;;) {
-        struct answer answer = get(target);
+        struct client_answer answer = get(target);
         expect_code(&answer, 200);
         size_t page = json_array_size(json_object_get(answer.json, "questions"));
-        json_int_t total = number_of(answer.json, "total");
+        json_int_t total = number_field(answer.json, "total");
         bool is_last = json_is_null(json_object_get(answer.json, "next"));
-        (void)snprintf(target, sizeof target, "/v1/questions?limit=2&cursor=%s", text_of(answer.json, "next"));
+        (void)snprintf(target, sizeof target, "/v1/questions?limit=2&cursor=%s", text_field(answer.json, "next"));
         client_free(&answer);
         seen += (json_int_t)page;
         assert_true(page == 2 || is_last);
@@ -150,8 +150,9 @@ static void unknown_question_then_404(void **state) {
     expect_refusal(get("/v1/questions/00112233445566778899aabbccddeeff?read=local"), 404, "UNKNOWN_QUESTION");
     expect_refusal(get("/v1/certificates/00112233445566778899aabbccddeeff"), 404, "UNKNOWN_QUESTION");
     expect_refusal(get("/v1/questions/xyz"), 400, "BAD_FORMAT");
-    expect_refusal(tell("/v1/evidence", id, "o", "1"), 404, "UNKNOWN_QUESTION");
-    expect_refusal(post("/v1/close", "{\"question\":\"00112233445566778899aabbccddeeff\"}"), 404, "UNKNOWN_QUESTION");
+    expect_refusal(writing_tell("/v1/evidence", id, "o", "1"), 404, "UNKNOWN_QUESTION");
+    expect_refusal(fixture_post("/v1/close", "{\"question\":\"00112233445566778899aabbccddeeff\"}"), 404,
+                   "UNKNOWN_QUESTION");
 }
 
 /* --- evidence --- */
@@ -160,18 +161,18 @@ static void evidence_then_acknowledged_as_far_as_asked(void **state) {
     (void)state;
     static const char *const acks[] = {"local", "available", "committed", "final"};
     char id[40];
-    ask("pool", id);
+    writing_ask("pool", id);
     for (size_t i = 0; i < 4; i++) {
         char target[64];
         char observation[8];
         (void)snprintf(target, sizeof target, "/v1/evidence?ack=%s", acks[i]);
         (void)snprintf(observation, sizeof observation, "o%zu", i);
-        struct answer answer = tell(target, id, observation, "0.5");
+        struct client_answer answer = writing_tell(target, id, observation, "0.5");
         expect_code(&answer, 200);
         size_t reached = 0;
-        while (reached < 4 && strcmp(text_of(answer.json, "ack"), acks[reached]) != 0) reached++;
+        while (reached < 4 && strcmp(text_field(answer.json, "ack"), acks[reached]) != 0) reached++;
         assert_true(reached >= i && reached < 4);
-        assert_int_equal(number_of(answer.json, "accepted"), 1);
+        assert_int_equal(number_field(answer.json, "accepted"), 1);
         client_free(&answer);
     }
     assert_int_equal(items_of(id, "committed"), 4);
@@ -182,23 +183,23 @@ static void evidence_read_locally_then_there_before_it_is_committed(void **state
     (void)state;
     char id[40];
     char target[128];
-    ask("pool", id);
+    writing_ask("pool", id);
     (void)snprintf(target, sizeof target, "/v1/questions/%s?read=local", id);
     world_cut(world, true);
-    struct answer answer = tell("/v1/evidence", id, "o", "2");
+    struct client_answer answer = writing_tell("/v1/evidence", id, "o", "2");
     expect_code(&answer, 200);
-    assert_string_equal(text_of(answer.json, "ack"), "local");
+    assert_string_equal(text_field(answer.json, "ack"), "local");
     client_free(&answer);
-    struct answer local = get(target);
-    assert_int_equal(number_of(local.json, "items"), 1);
-    assert_string_equal(text_of(local.json, "finality"), "local");
+    struct client_answer local = get(target);
+    assert_int_equal(number_field(local.json, "items"), 1);
+    assert_string_equal(text_field(local.json, "finality"), "local");
     client_free(&local);
     assert_int_equal(items_of(id, "committed"), 0);
     world_cut(world, false);
-    expect_done(tell("/v1/evidence?ack=final", id, "p", "2"));
+    expect_done(writing_tell("/v1/evidence?ack=final", id, "p", "2"));
     local = get(target);
-    assert_int_equal(number_of(local.json, "items"), 2);
-    assert_string_equal(text_of(local.json, "finality"), "final");
+    assert_int_equal(number_field(local.json, "items"), 2);
+    assert_string_equal(text_field(local.json, "finality"), "final");
     client_free(&local);
 }
 
@@ -206,11 +207,11 @@ static void evidence_not_durable_yet_then_no_answer(void **state) {
     (void)state;
     char id[40];
     char body[512];
-    ask("pool", id);
-    (void)put_tell(body, sizeof body, id, "o", "1");
+    writing_ask("pool", id);
+    (void)writing_put_tell(body, sizeof body, id, "o", "1");
     world_hold_commits(world, true);
     int fd = post_without_waiting("/v1/evidence", body);
-    wait_for_waiting(1);
+    server_test_wait_for_waiting(1);
     world_hold_commits(world, false);
     expect_done(client_read(fd));
 }
@@ -219,16 +220,17 @@ static void list_with_a_bad_line_then_nothing_of_it(void **state) {
     (void)state;
     char id[40];
     char body[2048];
-    ask("pool", id);
-    size_t bytes = put_tell(body, sizeof body, id, "a", "1");
-    bytes += put_tell(body + bytes, sizeof body - bytes, id, "b", "1");
-    (void)put_tell(body + bytes, sizeof body - bytes, id, "c", "0.0000000000001");
-    struct answer answer = post_as("/v1/evidence?ack=committed", AUTH "Content-Type: application/x-ndjson\r\n", body);
-    assert_int_equal(number_of(answer.json, "line"), 3);
-    assert_int_equal(number_of(answer.json, "index"), 2);
-    assert_int_equal(number_of(answer.json, "accepted"), 0);
+    writing_ask("pool", id);
+    size_t bytes = writing_put_tell(body, sizeof body, id, "a", "1");
+    bytes += writing_put_tell(body + bytes, sizeof body - bytes, id, "b", "1");
+    (void)writing_put_tell(body + bytes, sizeof body - bytes, id, "c", "0.0000000000001");
+    struct client_answer answer =
+        post_as("/v1/evidence?ack=committed", AUTH "Content-Type: application/x-ndjson\r\n", body);
+    assert_int_equal(number_field(answer.json, "line"), 3);
+    assert_int_equal(number_field(answer.json, "index"), 2);
+    assert_int_equal(number_field(answer.json, "accepted"), 0);
     expect_refusal(answer, 422, "TOO_FINE");
-    expect_done(tell("/v1/evidence?ack=committed", id, "a", "1"));
+    expect_done(writing_tell("/v1/evidence?ack=committed", id, "a", "1"));
     assert_int_equal(items_of(id, "committed"), 1);
 }
 
@@ -236,13 +238,13 @@ static void list_with_a_bad_line_not_atomic_then_the_lines_before_it(void **stat
     (void)state;
     char id[40];
     char body[2048];
-    ask("pool", id);
-    size_t bytes = put_tell(body, sizeof body, id, "a", "1");
-    bytes += put_tell(body + bytes, sizeof body - bytes, id, "b", "1");
-    (void)put_tell(body + bytes, sizeof body - bytes, id, "c", "oops");
-    struct answer answer = post("/v1/evidence?ack=committed&atomic=false", body);
-    assert_int_equal(number_of(answer.json, "line"), 3);
-    assert_int_equal(number_of(answer.json, "accepted"), 2);
+    writing_ask("pool", id);
+    size_t bytes = writing_put_tell(body, sizeof body, id, "a", "1");
+    bytes += writing_put_tell(body + bytes, sizeof body - bytes, id, "b", "1");
+    (void)writing_put_tell(body + bytes, sizeof body - bytes, id, "c", "oops");
+    struct client_answer answer = fixture_post("/v1/evidence?ack=committed&atomic=false", body);
+    assert_int_equal(number_field(answer.json, "line"), 3);
+    assert_int_equal(number_field(answer.json, "accepted"), 2);
     expect_refusal(answer, 400, "BAD_FORMAT");
     assert_int_equal(items_of(id, "committed"), 2);
 }
@@ -251,15 +253,15 @@ static void array_of_evidence_then_all_of_it(void **state) {
     (void)state;
     char id[40];
     char body[2048];
-    ask("panel", id);
+    writing_ask("panel", id);
     (void)snprintf(body, sizeof body,
                    "[{\"question\":\"%s\",\"observation\":\"a\",\"loglik\":[-1.5,\"-0.25\"]},\n"
                    "{\"question\":\"%s\",\"observation\":\"b\",\"probability\":0.9,\"content\":\"seen\"}]",
                    id, id);
-    struct answer answer = post("/v1/evidence?ack=committed", body);
+    struct client_answer answer = fixture_post("/v1/evidence?ack=committed", body);
     expect_code(&answer, 200);
-    assert_int_equal(number_of(answer.json, "accepted"), 2);
-    assert_int_equal(number_of(answer.json, "refused"), 0);
+    assert_int_equal(number_field(answer.json, "accepted"), 2);
+    assert_int_equal(number_field(answer.json, "refused"), 0);
     client_free(&answer);
     assert_int_equal(items_of(id, "committed"), 2);
 }
@@ -268,17 +270,17 @@ static void evidence_against_the_rules_then_refused(void **state) {
     (void)state;
     char id[40];
     char body[512];
-    ask("pool", id);
-    expect_refusal(tell("/v1/evidence", id, "o", "1e-13"), 422, "TOO_FINE");
-    expect_refusal(tell("/v1/evidence", id, "o", "51"), 422, "OVER_ITEM_LIMIT");
-    expect_refusal(tell("/v1/evidence", id, "o", "NaN"), 422, "NOT_A_NUMBER");
-    expect_refusal(tell("/v1/evidence", id, "o", "\"one\""), 422, "NOT_A_NUMBER");
+    writing_ask("pool", id);
+    expect_refusal(writing_tell("/v1/evidence", id, "o", "1e-13"), 422, "TOO_FINE");
+    expect_refusal(writing_tell("/v1/evidence", id, "o", "51"), 422, "OVER_ITEM_LIMIT");
+    expect_refusal(writing_tell("/v1/evidence", id, "o", "NaN"), 422, "NOT_A_NUMBER");
+    expect_refusal(writing_tell("/v1/evidence", id, "o", "\"one\""), 422, "NOT_A_NUMBER");
     (void)snprintf(body, sizeof body, "{\"question\":\"%s\",\"observation\":\"o\",\"loglik\":[1,2,3]}", id);
-    expect_refusal(post("/v1/evidence", body), 422, "WRONG_HYPOTHESES");
-    expect_refusal(post("/v1/evidence", "{"), 400, "BAD_FORMAT");
-    expect_refusal(post("/v1/evidence", ""), 400, "BAD_FORMAT");
-    expect_refusal(post("/v1/evidence", "[]"), 400, "BAD_FORMAT");
-    expect_refusal(post("/v1/evidence", "\xff\xfe"), 400, "BAD_FORMAT");
+    expect_refusal(fixture_post("/v1/evidence", body), 422, "WRONG_HYPOTHESES");
+    expect_refusal(fixture_post("/v1/evidence", "{"), 400, "BAD_FORMAT");
+    expect_refusal(fixture_post("/v1/evidence", ""), 400, "BAD_FORMAT");
+    expect_refusal(fixture_post("/v1/evidence", "[]"), 400, "BAD_FORMAT");
+    expect_refusal(fixture_post("/v1/evidence", "\xff\xfe"), 400, "BAD_FORMAT");
     assert_int_equal(items_of(id, "local"), 0);
 }
 
@@ -288,9 +290,9 @@ static void certificate_of_a_final_question_then_its_text(void **state) {
     (void)state;
     char id[40];
     char target[128];
-    ask("pool", id);
+    writing_ask("pool", id);
     (void)snprintf(target, sizeof target, "/v1/certificates/%s", id);
-    struct answer answer = get(target);
+    struct client_answer answer = get(target);
     expect_code(&answer, 200);
     assert_non_null(strstr(answer.text, "Content-Type: text/plain"));
     assert_true(strncmp(answer.body, "certificate of question", 23) == 0);
@@ -298,7 +300,7 @@ static void certificate_of_a_final_question_then_its_text(void **state) {
 }
 
 /* Of four members this one alone has signed, three must; and what is known so far is said. */
-static void expect_share_of_signers(const struct answer *answer) {
+static void expect_share_of_signers(const struct client_answer *answer) {
     const json_t *share = json_object_get(answer->json, "signed");
     const json_t *missing = json_object_get(answer->json, "missing");
     const json_t *provisional = json_object_get(answer->json, "provisional");
@@ -310,7 +312,7 @@ static void expect_share_of_signers(const struct answer *answer) {
     assert_int_equal(json_integer_value(json_object_get(json_array_get(missing, 0), "member")), 1);
     assert_string_equal(json_string_value(json_object_get(provisional, "finality")), "committed");
     assert_int_equal(json_integer_value(json_object_get(provisional, "items")), 1);
-    assert_non_null(strstr(text_of(answer->json, "detail"), "1 of 4 members have signed, 3 are needed"));
+    assert_non_null(strstr(text_field(answer->json, "detail"), "1 of 4 members have signed, 3 are needed"));
 }
 
 static void belief_without_a_certificate_then_not_final_and_later_final(void **state) {
@@ -318,31 +320,31 @@ static void belief_without_a_certificate_then_not_final_and_later_final(void **s
     char id[40];
     char target[128];
     char certificate[128];
-    ask("pool", id);
+    writing_ask("pool", id);
     world_silence_attestations(world, true);
-    struct answer answer = tell("/v1/evidence?ack=committed", id, "o", "1");
+    struct client_answer answer = writing_tell("/v1/evidence?ack=committed", id, "o", "1");
     expect_code(&answer, 200);
-    assert_string_equal(text_of(answer.json, "ack"), "committed");
+    assert_string_equal(text_field(answer.json, "ack"), "committed");
     client_free(&answer);
     (void)snprintf(target, sizeof target, "/v1/questions/%s", id);
     answer = get(target);
-    assert_string_equal(text_of(answer.json, "finality"), "committed");
+    assert_string_equal(text_field(answer.json, "finality"), "committed");
     client_free(&answer);
     (void)snprintf(target, sizeof target, "/v1/questions/%s?read=final", id);
     answer = get(target);
-    assert_string_equal(text_of(answer.json, "threshold"), "3/4");
-    assert_true(number_of(answer.json, "certified_height") >= 1);
+    assert_string_equal(text_field(answer.json, "threshold"), "3/4");
+    assert_true(number_field(answer.json, "certified_height") >= 1);
     expect_share_of_signers(&answer);
     expect_refusal(answer, 503, "NOT_FINAL");
     (void)snprintf(certificate, sizeof certificate, "/v1/certificates/%s", id);
     expect_refusal(get(certificate), 503, "NOT_FINAL");
     int fd = get_without_waiting(target);
-    wait_for_waiting(1);
+    server_test_wait_for_waiting(1);
     world_silence_attestations(world, false);
-    expect_done(tell("/v1/evidence?ack=final", id, "p", "1"));
+    expect_done(writing_tell("/v1/evidence?ack=final", id, "p", "1"));
     answer = client_read(fd);
     expect_code(&answer, 200);
-    assert_string_equal(text_of(answer.json, "finality"), "final");
+    assert_string_equal(text_field(answer.json, "finality"), "final");
     client_free(&answer);
 }
 
@@ -351,14 +353,14 @@ static void verdict_without_a_certificate_then_provisional(void **state) {
     char id[40];
     char body[128];
     char target[128];
-    ask("pool", id);
+    writing_ask("pool", id);
     (void)snprintf(body, sizeof body, "{\"question\": \"%s\"}", id);
     (void)snprintf(target, sizeof target, "/v1/questions/%s", id);
     world_silence_attestations(world, true);
-    expect_done(post("/v1/close?ack=committed", body));
-    struct answer answer = get(target);
-    assert_string_equal(text_of(answer.json, "status"), "undecided");
-    assert_string_equal(text_of(answer.json, "finality"), "provisional");
+    expect_done(fixture_post("/v1/close?ack=committed", body));
+    struct client_answer answer = get(target);
+    assert_string_equal(text_field(answer.json, "status"), "undecided");
+    assert_string_equal(text_field(answer.json, "finality"), "provisional");
     assert_true(json_is_null(json_object_get(answer.json, "outcome")));
     client_free(&answer);
     world_silence_attestations(world, false);
@@ -373,7 +375,7 @@ static void connection_kept_then_answers_in_order(void **state) {
                          "POST /v1/questions HTTP/1.1\r\nHost: localhost\r\n" AUTH "Content-Length: %zu\r\n\r\n%s"
                          "GET /healthz HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n",
                          strlen(body), body);
-    struct answer answer = client_raw(world_port(world), requests, (size_t)bytes);
+    struct client_answer answer = client_raw(world_port(world), requests, (size_t)bytes);
     expect_code(&answer, 201);
     const char *second = strstr(answer.body, "HTTP/1.1 200 OK");
     assert_non_null(second);
@@ -386,14 +388,14 @@ static void client_gone_while_it_waits_then_the_server_goes_on(void **state) {
     (void)state;
     char id[40];
     char body[512];
-    ask("pool", id);
-    (void)put_tell(body, sizeof body, id, "o", "1");
+    writing_ask("pool", id);
+    (void)writing_put_tell(body, sizeof body, id, "o", "1");
     world_hold_commits(world, true);
     int fd = post_without_waiting("/v1/evidence", body);
-    wait_for_waiting(1);
+    server_test_wait_for_waiting(1);
     (void)close(fd);
     world_hold_commits(world, false);
-    wait_for_waiting(0);
+    server_test_wait_for_waiting(0);
     assert_int_equal(items_of(id, "local"), 1);
 }
 
@@ -408,7 +410,7 @@ static void write_without_the_token_then_401(void **state) {
                                           "Authorization: Bearer correct horses\r\n",
                                           "Authorization: Basic correct horse\r\n"};
     for (size_t i = 0; i < sizeof headers / sizeof headers[0]; i++) {
-        struct answer answer = post_as("/v1/evidence", headers[i], "{}");
+        struct client_answer answer = post_as("/v1/evidence", headers[i], "{}");
         assert_non_null(strstr(answer.text, "WWW-Authenticate: Bearer"));
         expect_refusal(answer, 401, "UNAUTHORIZED");
     }
@@ -473,10 +475,10 @@ static void bodies_over_their_common_limit_then_busy(void **state) {
         client_send(fds[i], body, BODY_MAX - 1);
     }
     wait_for_bodies(HTTP_BODIES_MAX * BODY_MAX);
-    expect_refusal(post("/v1/evidence", "{}"), 413, "BUSY");
+    expect_refusal(fixture_post("/v1/evidence", "{}"), 413, "BUSY");
     for (int i = 0; i < HTTP_BODIES_MAX; i++) (void)close(fds[i]);
     wait_for_bodies(0);
-    expect_refusal(post("/v1/evidence", "{}"), 400, "MISSING");
+    expect_refusal(fixture_post("/v1/evidence", "{}"), 400, "MISSING");
     free(body);
 }
 
@@ -497,29 +499,29 @@ static void as_many_waiting_as_may_then_busy_and_reads_go_on(void **state) {
         print_message("too few file descriptors are allowed here for %d connections\n", HTTP_WAITING_MAX);
         skip();
     }
-    ask("pool", id);
+    writing_ask("pool", id);
     world_hold_commits(world, true);
     for (int i = 0; i < HTTP_WAITING_MAX; i++) {
         char observation[16];
         (void)snprintf(observation, sizeof observation, "o%d", i);
-        (void)put_tell(body, sizeof body, id, observation, "0.01");
+        (void)writing_put_tell(body, sizeof body, id, observation, "0.01");
         fds[i] = post_without_waiting("/v1/evidence", body);
     }
-    wait_for_waiting(HTTP_WAITING_MAX);
-    expect_refusal(tell("/v1/evidence", id, "one more", "0.01"), 503, "BUSY");
+    server_test_wait_for_waiting(HTTP_WAITING_MAX);
+    expect_refusal(writing_tell("/v1/evidence", id, "one more", "0.01"), 503, "BUSY");
     expect_done(get("/healthz"));
     world_hold_commits(world, false);
     for (int i = 0; i < HTTP_WAITING_MAX; i++) {
         expect_done(client_read(fds[i]));
     }
-    expect_done(tell("/v1/evidence?ack=committed", id, "one more", "0.01"));
+    expect_done(writing_tell("/v1/evidence?ack=committed", id, "one more", "0.01"));
     assert_int_equal(items_of(id, "committed"), HTTP_WAITING_MAX + 1);
 }
 
 static void expect_disk(const char *name, const char *first_line, const char *second_line) {
-    struct answer answer = get("/v1/status");
+    struct client_answer answer = get("/v1/status");
     expect_code(&answer, 200);
-    assert_string_equal(text_of(answer.json, "disk"), name);
+    assert_string_equal(text_field(answer.json, "disk"), name);
     client_free(&answer);
     answer = get("/metrics");
     assert_non_null(strstr(answer.text, first_line));
@@ -534,22 +536,22 @@ static void step_not_durable_then_neither_acknowledged_nor_final(void **state) {
     char target[128];
     char body[512];
     char line[64];
-    ask("pool", id);
+    writing_ask("pool", id);
     expect_disk("room", "credimus_disk_low 0\n", "credimus_disk_full 0\n");
     (void)snprintf(target, sizeof target, "/v1/questions/%s?read=final", id);
     expect_done(get(target));
     world_fill_disk(world, true);
     expect_disk("full", "credimus_disk_low 1\n", "credimus_disk_full 1\n");
-    (void)put_tell(body, sizeof body, id, "o", "1");
+    (void)writing_put_tell(body, sizeof body, id, "o", "1");
     int fd = post_without_waiting("/v1/evidence", body);
-    wait_for_waiting(1);
+    server_test_wait_for_waiting(1);
     while (items_of(id, "committed") == 0) (void)usleep(10000);
-    struct answer answer = get("/v1/status");
-    (void)snprintf(line, sizeof line, "credimus_final_height %lld\n", (long long)number_of(answer.json, "height"));
+    struct client_answer answer = get("/v1/status");
+    (void)snprintf(line, sizeof line, "credimus_final_height %lld\n", (long long)number_field(answer.json, "height"));
     client_free(&answer);
     wait_for_metric(line);
     expect_refusal(get(target), 503, "NOT_FINAL");
-    wait_for_waiting(1);
+    server_test_wait_for_waiting(1);
     world_fill_disk(world, false);
     expect_done(client_read(fd));
     assert_int_equal(items_of(id, "final"), 1);
@@ -558,25 +560,25 @@ static void step_not_durable_then_neither_acknowledged_nor_final(void **state) {
 static void disk_full_or_busy_then_refused_and_reads_go_on(void **state) {
     (void)state;
     char id[40];
-    ask("pool", id);
+    writing_ask("pool", id);
     world_accept(world, STATUS_DISK_FULL);
-    expect_refusal(tell("/v1/evidence", id, "o", "1"), 507, "DISK_FULL");
-    struct answer answer = get("/readyz");
-    assert_string_equal(text_of(json_array_get(json_object_get(answer.json, "causes"), 0), "cause"), "disk_low");
+    expect_refusal(writing_tell("/v1/evidence", id, "o", "1"), 507, "DISK_FULL");
+    struct client_answer answer = get("/readyz");
+    assert_string_equal(text_field(json_array_get(json_object_get(answer.json, "causes"), 0), "cause"), "disk_low");
     expect_refusal(answer, 503, "DISK_FULL");
     expect_disk("low", "credimus_disk_low 1\n", "credimus_disk_full 0\n");
     expect_done(get("/healthz"));
     world_accept(world, STATUS_BUSY);
-    expect_refusal(tell("/v1/evidence", id, "o", "1"), 503, "BUSY");
+    expect_refusal(writing_tell("/v1/evidence", id, "o", "1"), 503, "BUSY");
     world_accept(world, STATUS_OK);
     expect_done(get("/readyz"));
-    expect_done(tell("/v1/evidence", id, "o", "1"));
+    expect_done(writing_tell("/v1/evidence", id, "o", "1"));
 }
 
 static void requests_that_are_none_then_refused(void **state) {
     (void)state;
     expect_refusal(get("/nothing"), 404, "NOT_FOUND");
-    struct answer answer = get("/v1/evidence");
+    struct client_answer answer = get("/v1/evidence");
     assert_non_null(strstr(answer.text, "Allow: POST\r\n"));
     expect_refusal(answer, 405, "USAGE");
     answer = client_request(world_port(world), "DELETE", "/v1/questions", AUTH, NULL, 0);
@@ -587,8 +589,8 @@ static void requests_that_are_none_then_refused(void **state) {
     expect_refusal(get("/v1/questions?limit=1001"), 422, "BAD_VALUE");
     expect_refusal(get("/v1/questions?from=x"), 422, "NOT_A_NUMBER");
     expect_refusal(get("/v1/questions?form=1"), 422, "BAD_VALUE");
-    expect_refusal(post("/v1/evidence?ack=maybe", "{}"), 422, "BAD_VALUE");
-    expect_refusal(post("/v1/evidence?ack", "{}"), 422, "BAD_VALUE");
+    expect_refusal(fixture_post("/v1/evidence?ack=maybe", "{}"), 422, "BAD_VALUE");
+    expect_refusal(fixture_post("/v1/evidence?ack", "{}"), 422, "BAD_VALUE");
     static const char garbage[] = "\x16\x03\x01\x02\x00\x01\x00\r\n\r\n";
     answer = client_raw(world_port(world), garbage, sizeof garbage - 1);
     assert_true(answer.code == 0 || answer.code == 400);
@@ -602,30 +604,30 @@ static void status_then_all_the_fields(void **state) {
     (void)state;
     static const char *const names[] = {"member",       "chain", "epoch", "view",  "height",    "root",
                                         "final_height", "peers", "lanes", "level", "threshold", "misbehaviour"};
-    struct answer answer = get("/v1/status");
+    struct client_answer answer = get("/v1/status");
     expect_code(&answer, 200);
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
         assert_non_null(json_object_get(answer.json, names[i]));
     assert_int_equal(json_array_size(json_object_get(answer.json, "peers")), 3);
     assert_int_equal(json_array_size(json_object_get(answer.json, "lanes")), 4);
-    assert_int_equal(strlen(text_of(answer.json, "root")), 64);
-    assert_string_equal(text_of(answer.json, "threshold"), "3/4");
-    assert_string_equal(text_of(answer.json, "base_threshold"), "3/4");
-    assert_string_equal(text_of(answer.json, "level"), "connected");
-    assert_true(number_of(answer.json, "level_ms") >= 0);
+    assert_int_equal(strlen(text_field(answer.json, "root")), 64);
+    assert_string_equal(text_field(answer.json, "threshold"), "3/4");
+    assert_string_equal(text_field(answer.json, "base_threshold"), "3/4");
+    assert_string_equal(text_field(answer.json, "level"), "connected");
+    assert_true(number_field(answer.json, "level_ms") >= 0);
     assert_int_equal(json_array_size(json_object_get(answer.json, "unreachable")), 0);
-    assert_int_equal(number_of(answer.json, "apart"), 0);
+    assert_int_equal(number_field(answer.json, "apart"), 0);
     assert_true(json_is_false(json_object_get(answer.json, "enhanced")));
-    assert_true(number_of(answer.json, "provisional") >= 0);
+    assert_true(number_field(answer.json, "provisional") >= 0);
     client_free(&answer);
 }
 
 /* The gravest cause, and how many members it names. */
 static void expect_cause(const char *target, const char *name, size_t members) {
-    struct answer answer = get(target);
+    struct client_answer answer = get(target);
     expect_code(&answer, 200);
     const json_t *cause = json_array_get(json_object_get(answer.json, "causes"), 0);
-    assert_string_equal(text_of(cause, "cause"), name);
+    assert_string_equal(text_field(cause, "cause"), name);
     assert_int_equal(json_array_size(json_object_get(cause, "members")), members);
     client_free(&answer);
 }
@@ -634,13 +636,13 @@ static void expect_cause(const char *target, const char *name, size_t members) {
 static void others_fall_silent_then_status_says_whom_it_misses(void **state) {
     (void)state;
     char target[] = "/v1/status";
-    struct answer answer;
+    struct client_answer answer;
     world_cut(world, true);
     for (int i = 0; i < 100; i++) {
         usleep(50000);
         answer = get(target);
         expect_code(&answer, 200);
-        bool is_severe = strcmp(text_of(answer.json, "level"), "severe") == 0;
+        bool is_severe = strcmp(text_field(answer.json, "level"), "severe") == 0;
         size_t missing = json_array_size(json_object_get(answer.json, "unreachable"));
         client_free(&answer);
         if (is_severe && missing == 3) break;
@@ -654,7 +656,7 @@ static void others_fall_silent_then_status_says_whom_it_misses(void **state) {
 /* Every line is a comment, or a name that was declared, and a number. */
 static void metrics_then_each_line_is_well_formed(void **state) {
     (void)state;
-    struct answer answer = get("/metrics");
+    struct client_answer answer = get("/metrics");
     char declared[64] = "";
     unsigned count = 0;
     expect_code(&answer, 200);
@@ -678,21 +680,21 @@ static void members_cut_off_then_final_refused_with_a_reason(void **state) {
     (void)state;
     char id[40];
     char target[128];
-    ask("pool", id);
-    expect_done(tell("/v1/evidence?ack=final", id, "o", "1"));
+    writing_ask("pool", id);
+    expect_done(writing_tell("/v1/evidence?ack=final", id, "o", "1"));
     world_cut(world, true);
     char body[512];
-    (void)put_tell(body, sizeof body, id, "p", "1");
+    (void)writing_put_tell(body, sizeof body, id, "p", "1");
     int fd = post_without_waiting("/v1/evidence?ack=final", body);
-    wait_for_waiting(1);
+    server_test_wait_for_waiting(1);
     (void)snprintf(target, sizeof target, "/v1/questions/%s?read=final", id);
-    struct answer answer = get(target); /* what is committed is certified still */
+    struct client_answer answer = get(target); /* what is committed is certified still */
     expect_code(&answer, 200);
     client_free(&answer);
     world_stop(world); /* with one request that waits */
     answer = client_read(fd);
     expect_code(&answer, 202);
-    assert_string_equal(text_of(answer.json, "ack"), "local");
+    assert_string_equal(text_field(answer.json, "ack"), "local");
     client_free(&answer);
     world = world_start(0);
 }
@@ -750,5 +752,5 @@ int main(void) {
         cmocka_unit_test(others_fall_silent_then_status_says_whom_it_misses),
         cmocka_unit_test(members_cut_off_then_final_refused_with_a_reason),
     };
-    return cmocka_run_group_tests(tests, start_with_body_max, stop);
+    return cmocka_run_group_tests(tests, start_with_body_max, fixture_stop);
 }

@@ -73,7 +73,7 @@ struct told_event {
 };
 
 /* The next one; comments and what is none are stepped over. */
-static void next_event(struct reader_of_events *reader, struct told_event *ret_event) {
+static void stream_test_next_event(struct reader_of_events *reader, struct told_event *ret_event) {
     for (;;) {
         char *end = reader->bytes > 0 ? strstr(reader->text, "\n\n") : NULL;
         if (end == NULL) {
@@ -102,15 +102,15 @@ static void next_event(struct reader_of_events *reader, struct told_event *ret_e
 static void forget(struct told_event *event) { json_decref(event->data); }
 
 /* Until one of this type came. */
-static void wait_for(struct reader_of_events *reader, const char *type, struct told_event *ret_event) {
+static void stream_test_wait_for(struct reader_of_events *reader, const char *type, struct told_event *ret_event) {
     for (;;) {
-        next_event(reader, ret_event);
+        stream_test_next_event(reader, ret_event);
         if (strcmp(ret_event->type, type) == 0) return;
         forget(ret_event);
     }
 }
 
-static unsigned long long number_in(const char *id) {
+static unsigned long long stream_test_number_in(const char *id) {
     const char *hyphen = strchr(id, '-');
     assert_non_null(hyphen);
     return strtoull(hyphen + 1, NULL, 10);
@@ -118,16 +118,16 @@ static unsigned long long number_in(const char *id) {
 
 /* --- what happens meanwhile --- */
 
-static void ask(const char *title, char ret_id[40]) {
+static void stream_test_ask(const char *title, char ret_id[40]) {
     char body[256];
     (void)snprintf(body, sizeof body, "{\"title\":\"%s\",\"hypotheses\":[\"a\",\"b\"],\"mode\":\"pool\"}", title);
-    expect_asked(post("/v1/questions?ack=final", body), ret_id);
+    expect_asked(fixture_post("/v1/questions?ack=final", body), ret_id);
 }
 
-static void tell(const char *id, unsigned number) {
+static void stream_test_tell(const char *id, unsigned number) {
     char body[256];
     (void)snprintf(body, sizeof body, "{\"question\":\"%s\",\"observation\":\"o%u\",\"llr\":0.25}", id, number);
-    struct answer answer = post("/v1/evidence?ack=committed", body);
+    struct client_answer answer = fixture_post("/v1/evidence?ack=committed", body);
     assert_int_equal(answer.code, 200);
     client_free(&answer);
 }
@@ -140,21 +140,21 @@ static void question_told_and_closed_then_events_as_reads_have_it(void **state) 
     struct told_event event;
     char id[40];
     char target[128];
-    ask("told", id);
+    stream_test_ask("told", id);
     open_stream(&reader, "?types=posterior,verdict", "");
-    tell(id, 1);
-    wait_for(&reader, "posterior", &event);
+    stream_test_tell(id, 1);
+    stream_test_wait_for(&reader, "posterior", &event);
     (void)snprintf(target, sizeof target, "/v1/questions/%s", id);
-    struct answer read = client_request(world_port(world), "GET", target, "", NULL, 0);
-    assert_string_equal(text_of(event.data, "question"), id);
+    struct client_answer read = client_request(world_port(world), "GET", target, "", NULL, 0);
+    assert_string_equal(text_field(event.data, "question"), id);
     assert_true(json_equal(json_object_get(event.data, "probabilities"), json_object_get(read.json, "posterior")));
     assert_true(json_equal(json_object_get(event.data, "margin"), json_object_get(read.json, "flip_margin")));
     assert_true(json_equal(json_object_get(event.data, "height"), json_object_get(read.json, "height")));
     client_free(&read);
     forget(&event);
-    close_question(id);
-    wait_for(&reader, "verdict", &event);
-    assert_string_equal(text_of(event.data, "question"), id);
+    fixture_close_question(id);
+    stream_test_wait_for(&reader, "verdict", &event);
+    assert_string_equal(text_field(event.data, "question"), id);
     assert_true(json_is_null(json_object_get(event.data, "hypothesis")));
     forget(&event);
     (void)close(reader.fd);
@@ -166,14 +166,14 @@ static void height_executed_then_lanes_and_its_certificate(void **state) {
     struct told_event event;
     char id[40];
     open_stream(&reader, "?types=lane,certificate", "");
-    ask("executed", id);
-    wait_for(&reader, "lane", &event);
-    assert_int_equal(strncmp(text_of(event.data, "member"), "member-", 7), 0);
+    stream_test_ask("executed", id);
+    stream_test_wait_for(&reader, "lane", &event);
+    assert_int_equal(strncmp(text_field(event.data, "member"), "member-", 7), 0);
     assert_true(json_integer_value(json_object_get(event.data, "seq")) > 0);
     forget(&event);
-    wait_for(&reader, "certificate", &event);
+    stream_test_wait_for(&reader, "certificate", &event);
     assert_true(json_integer_value(json_object_get(event.data, "signers")) >= 3);
-    assert_string_equal(text_of(event.data, "threshold"), "3/4");
+    assert_string_equal(text_field(event.data, "threshold"), "3/4");
     assert_true(json_is_boolean(json_object_get(event.data, "provisional")));
     forget(&event);
     (void)close(reader.fd);
@@ -186,14 +186,14 @@ static void stream_of_one_question_then_nothing_of_another(void **state) {
     char id[40];
     char other[40];
     char arguments[128];
-    ask("this one", id);
-    ask("another", other);
+    stream_test_ask("this one", id);
+    stream_test_ask("another", other);
     (void)snprintf(arguments, sizeof arguments, "?types=posterior&question=%s", id);
     open_stream(&reader, arguments, "");
-    for (unsigned i = 0; i < 3; i++) tell(other, i);
-    tell(id, 1);
-    next_event(&reader, &event);
-    assert_string_equal(text_of(event.data, "question"), id);
+    for (unsigned i = 0; i < 3; i++) stream_test_tell(other, i);
+    stream_test_tell(id, 1);
+    stream_test_next_event(&reader, &event);
+    assert_string_equal(text_field(event.data, "question"), id);
     forget(&event);
     (void)close(reader.fd);
 }
@@ -205,21 +205,21 @@ static void stream_resumed_then_what_was_missed_and_in_order(void **state) {
     struct told_event event;
     char id[40];
     char header[128];
-    ask("resumed", id);
+    stream_test_ask("resumed", id);
     open_stream(&reader, "", "");
-    tell(id, 0);
-    next_event(&reader, &event);
-    unsigned long long last = number_in(event.id);
+    stream_test_tell(id, 0);
+    stream_test_next_event(&reader, &event);
+    unsigned long long last = stream_test_number_in(event.id);
     unsigned posteriors = strcmp(event.type, "posterior") == 0;
     (void)snprintf(header, sizeof header, "Last-Event-ID: %s\r\n", event.id);
     forget(&event);
     (void)close(reader.fd);
-    for (unsigned i = 1; i < 4; i++) tell(id, i);
+    for (unsigned i = 1; i < 4; i++) stream_test_tell(id, i);
     open_stream(&reader, "", header);
     while (posteriors < 4) {
-        next_event(&reader, &event);
-        assert_int_equal(number_in(event.id), last + 1);
-        last = number_in(event.id);
+        stream_test_next_event(&reader, &event);
+        assert_int_equal(stream_test_number_in(event.id), last + 1);
+        last = stream_test_number_in(event.id);
         posteriors += strcmp(event.type, "posterior") == 0;
         assert_string_not_equal(event.type, "gap");
         forget(&event);
@@ -239,17 +239,17 @@ static void stream_resumed_where_nothing_is_known_then_a_gap(void **state) {
         char title[32];
         (void)snprintf(header, sizeof header, "Last-Event-ID: %s\r\n", ids[i]);
         open_stream(&reader, "?types=posterior", header);
-        next_event(&reader, &event);
+        stream_test_next_event(&reader, &event);
         assert_string_equal(event.type, "gap");
         assert_true(json_is_string(json_object_get(event.data, "after")));
-        unsigned long long number = number_in(event.id);
-        assert_int_equal(number_in(text_of(event.data, "next")), number + 1);
+        unsigned long long number = stream_test_number_in(event.id);
+        assert_int_equal(stream_test_number_in(text_field(event.data, "next")), number + 1);
         forget(&event);
         (void)snprintf(title, sizeof title, "gap %zu", i);
-        ask(title, id);
-        next_event(&reader, &event);
+        stream_test_ask(title, id);
+        stream_test_next_event(&reader, &event);
         assert_string_equal(event.type, "posterior");
-        assert_true(number_in(event.id) > number);
+        assert_true(stream_test_number_in(event.id) > number);
         forget(&event);
         (void)close(reader.fd);
     }
@@ -260,7 +260,7 @@ static void arguments_that_are_none_then_refused(void **state) {
     static const char *const targets[] = {"/v1/events?types=", "/v1/events?types=posterior,",
                                           "/v1/events?types=gossip", "/v1/events?question=12", "/v1/events?since=1"};
     for (size_t i = 0; i < sizeof targets / sizeof targets[0]; i++) {
-        struct answer answer = client_request(world_port(world), "GET", targets[i], "", NULL, 0);
+        struct client_answer answer = client_request(world_port(world), "GET", targets[i], "", NULL, 0);
         assert_true(answer.code == 400 || answer.code == 422);
         client_free(&answer);
     }
@@ -276,10 +276,10 @@ static void ask_wide(unsigned number, char ret_id[40]) {
     for (unsigned i = 0; i < WIDE_HYPOTHESES; i++)
         bytes += (size_t)snprintf(body + bytes, sizeof body - bytes, "%s\"h%u\"", i > 0 ? "," : "", i);
     (void)snprintf(body + bytes, sizeof body - bytes, "]}");
-    expect_asked(post("/v1/questions?ack=local", body), ret_id);
+    expect_asked(fixture_post("/v1/questions?ack=local", body), ret_id);
 }
 
-static void tell_all(char ids[][40], unsigned round) {
+static void stream_test_tell_all(char ids[][40], unsigned round) {
     static char body[WIDE_QUESTIONS * 512];
     size_t bytes = 0;
     for (unsigned i = 0; i < WIDE_QUESTIONS; i++) {
@@ -289,13 +289,13 @@ static void tell_all(char ids[][40], unsigned round) {
             bytes += (size_t)snprintf(body + bytes, sizeof body - bytes, ",0.00%u", h % 10);
         bytes += (size_t)snprintf(body + bytes, sizeof body - bytes, "]}\n");
     }
-    struct answer answer = post("/v1/evidence?ack=committed", body);
+    struct client_answer answer = fixture_post("/v1/evidence?ack=committed", body);
     assert_int_equal(answer.code, 200);
     client_free(&answer);
 }
 
 static bool is_any_dropped(void) {
-    struct answer answer = client_request(world_port(world), "GET", "/metrics", "", NULL, 0);
+    struct client_answer answer = client_request(world_port(world), "GET", "/metrics", "", NULL, 0);
     bool is_none = strstr(answer.text, "credimus_http_streams_dropped_total 0\n") != NULL;
     client_free(&answer);
     return !is_none;
@@ -313,10 +313,10 @@ static void stream_not_read_then_it_is_ended_and_others_go_on(void **state) {
     open_stream(&deaf, "", "");
     open_stream(&reader, "?types=certificate", "");
     do {
-        tell_all(ids, round++);
+        stream_test_tell_all(ids, round++);
     } while (round < WIDE_ROUNDS && !is_any_dropped());
     assert_true(is_any_dropped());
-    wait_for(&reader, "certificate", &event);
+    stream_test_wait_for(&reader, "certificate", &event);
     forget(&event);
     (void)close(reader.fd);
     (void)close(deaf.fd);
@@ -341,14 +341,14 @@ static void epoch_ended_then_told_what_the_next_is(void **state) {
     struct told_event event;
     open_stream(&reader, "?types=epoch", "");
     world_second(world, 2);
-    struct answer answer = post("/v1/proposals", "{\"change\":\"threshold\",\"threshold\":\"4/5\"}");
+    struct client_answer answer = fixture_post("/v1/proposals", "{\"change\":\"threshold\",\"threshold\":\"4/5\"}");
     assert_int_equal(answer.code, 200);
     client_free(&answer);
-    wait_for(&reader, "epoch", &event);
+    stream_test_wait_for(&reader, "epoch", &event);
     assert_int_equal(json_integer_value(json_object_get(event.data, "epoch")), 1);
     assert_true(json_integer_value(json_object_get(event.data, "height")) > 0);
     assert_int_equal(json_integer_value(json_object_get(event.data, "members")), 4);
-    assert_string_equal(text_of(event.data, "threshold"), "4/5");
+    assert_string_equal(text_field(event.data, "threshold"), "4/5");
     forget(&event);
     (void)close(reader.fd);
 }
@@ -365,5 +365,5 @@ int main(void) {
         cmocka_unit_test(server_closes_then_streams_end),
         cmocka_unit_test(epoch_ended_then_told_what_the_next_is),
     };
-    return cmocka_run_group_tests(tests, start, stop);
+    return cmocka_run_group_tests(tests, fixture_start, fixture_stop);
 }

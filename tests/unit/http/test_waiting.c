@@ -43,23 +43,23 @@ static int send_evidence(const char *ack, const char *id, unsigned observation) 
     return send_request("POST", target, body);
 }
 
-static void tell(const char *ack, const char *id, unsigned observation) {
-    struct answer answer = client_read(send_evidence(ack, id, observation));
+static void waiting_test_tell(const char *ack, const char *id, unsigned observation) {
+    struct client_answer answer = client_read(send_evidence(ack, id, observation));
     expect_code(&answer, 200);
     client_free(&answer);
 }
 
-static void ask(unsigned number, char ret_id[ID_TEXT_BYTES]) {
+static void waiting_test_ask(unsigned number, char ret_id[ID_TEXT_BYTES]) {
     char body[128];
     (void)snprintf(body, sizeof body,
                    "{\"title\": \"question %u\", \"hypotheses\": [\"no\", \"yes\"], \"mode\": \"pool\"}", number);
-    struct answer answer = client_read(send_request("POST", "/v1/questions", body));
+    struct client_answer answer = client_read(send_request("POST", "/v1/questions", body));
     assert_true(answer.code == 200 || answer.code == 201);
-    (void)snprintf(ret_id, ID_TEXT_BYTES, "%s", text_of(answer.json, "question"));
+    (void)snprintf(ret_id, ID_TEXT_BYTES, "%s", text_field(answer.json, "question"));
     client_free(&answer);
 }
 
-static unsigned slot_of(const char *id) {
+static unsigned waiting_test_slot_of(const char *id) {
     struct question_id question;
     uint64_t number;
     enum status status = bytes_from_hex(slice_of_text(id), question.bytes, sizeof question.bytes);
@@ -72,9 +72,9 @@ static unsigned slot_of(const char *id) {
 static void ask_two_of_one_slot(char ret_one[ID_TEXT_BYTES], char ret_other[ID_TEXT_BYTES]) {
     static char ids[QUESTIONS_MOST][ID_TEXT_BYTES];
     for (unsigned i = 0; i < QUESTIONS_MOST; i++) {
-        ask(i, ids[i]);
+        waiting_test_ask(i, ids[i]);
         for (unsigned before = 0; before < i; before++) {
-            if (slot_of(ids[before]) != slot_of(ids[i])) continue;
+            if (waiting_test_slot_of(ids[before]) != waiting_test_slot_of(ids[i])) continue;
             memcpy(ret_one, ids[before], ID_TEXT_BYTES);
             memcpy(ret_other, ids[i], ID_TEXT_BYTES);
             return;
@@ -84,10 +84,10 @@ static void ask_two_of_one_slot(char ret_one[ID_TEXT_BYTES], char ret_other[ID_T
 }
 
 /* Until so many requests wait in the server, or more. */
-static void wait_for_waiting(unsigned least) {
+static void waiting_test_wait_for_waiting(unsigned least) {
     static const char name[] = "\ncredimus_http_waiting_requests ";
     for (;;) {
-        struct answer metrics = client_read(send_request("GET", "/metrics", ""));
+        struct client_answer metrics = client_read(send_request("GET", "/metrics", ""));
         expect_code(&metrics, 200);
         const char *found = strstr(metrics.text, name);
         assert_non_null(found);
@@ -100,11 +100,11 @@ static void wait_for_waiting(unsigned least) {
 
 /* Reads wait for two seconds: on a machine that is slower than this some may be told that it is not final yet. */
 static void expect_answered(int fd, const char *what) {
-    struct answer answer = client_read(fd);
-    bool is_late = answer.code == 503 && strcmp(text_of(answer.json, "error"), "NOT_FINAL") == 0;
+    struct client_answer answer = client_read(fd);
+    bool is_late = answer.code == 503 && strcmp(text_field(answer.json, "error"), "NOT_FINAL") == 0;
     if (answer.code != 200 && !is_late) fail_msg("%s: %u %s", what, answer.code, answer.text);
     if (answer.code == 200 && answer.json != NULL && strcmp(what, "read") == 0)
-        assert_string_equal(text_of(answer.json, "finality"), "final");
+        assert_string_equal(text_field(answer.json, "finality"), "final");
     client_free(&answer);
 }
 
@@ -117,8 +117,8 @@ struct waiters {
 
 static void send_waiters(struct waiters *waiters, const char *one, const char *other, unsigned observation) {
     world_silence_attestations(world, true);
-    tell("committed", one, observation);
-    tell("committed", other, observation);
+    waiting_test_tell("committed", one, observation);
+    waiting_test_tell("committed", other, observation);
     for (unsigned i = 0; i < WAITERS; i++) {
         const char *id = i % 2 == 0 ? one : other;
         waiters->reads[i] = send_read("/v1/questions/%s?read=final", id);
@@ -141,11 +141,11 @@ static void many_wait_for_one_answer_then_all_have_it(void **state) {
     (void)state;
     struct waiters waiters;
     char id[ID_TEXT_BYTES];
-    ask(0, id);
+    waiting_test_ask(0, id);
     send_waiters(&waiters, id, id, 1000);
-    wait_for_waiting(2 * WAITERS);
+    waiting_test_wait_for_waiting(2 * WAITERS);
     world_silence_attestations(world, false);
-    tell("final", id, 1999);
+    waiting_test_tell("final", id, 1999);
     expect_all_answered(&waiters);
 }
 
@@ -158,14 +158,14 @@ static void cache_moves_on_while_they_wait_then_all_have_their_answer(void **sta
     char other[ID_TEXT_BYTES];
     ask_two_of_one_slot(one, other);
     send_waiters(&waiters, one, other, 2000);
-    wait_for_waiting(2 * WAITERS);
+    waiting_test_wait_for_waiting(2 * WAITERS);
     world_silence_attestations(world, false);
-    tell("committed", one, 2999);
+    waiting_test_tell("committed", one, 2999);
     for (unsigned i = 0; i < WAITERS; i++) readers[i] = send_read("/v1/questions/%s", i % 2 == 0 ? other : one);
-    tell("final", other, 2999);
+    waiting_test_tell("final", other, 2999);
     expect_all_answered(&waiters);
     for (unsigned i = 0; i < WAITERS; i++) {
-        struct answer answer = client_read(readers[i]);
+        struct client_answer answer = client_read(readers[i]);
         expect_code(&answer, 200);
         client_free(&answer);
     }
@@ -178,14 +178,14 @@ static void all_leave_while_they_wait_then_the_server_goes_on(void **state) {
     char other[ID_TEXT_BYTES];
     ask_two_of_one_slot(one, other);
     send_waiters(&waiters, one, other, 3000);
-    wait_for_waiting(2 * WAITERS);
+    waiting_test_wait_for_waiting(2 * WAITERS);
     for (unsigned i = 0; i < WAITERS; i++) {
         (void)close(waiters.reads[i]);
         (void)close(waiters.certificates[i]);
         (void)close(waiters.writes[i]);
     }
     world_silence_attestations(world, false);
-    tell("final", one, 3999);
+    waiting_test_tell("final", one, 3999);
     expect_answered(send_read("/v1/questions/%s?read=final", one), "read");
 }
 
@@ -199,13 +199,13 @@ static void server_closes_while_they_wait_then_each_has_an_answer(void **state) 
     ask_two_of_one_slot(one, other);
     for (unsigned i = 0; i < WAITERS; i++) streams[i] = send_read("/v1/events?question=%s", one);
     send_waiters(&waiters, one, other, 4000);
-    wait_for_waiting(2 * WAITERS);
-    tell("committed", one, 4900); /* by then the writes before it are durable */
+    waiting_test_wait_for_waiting(2 * WAITERS);
+    waiting_test_tell("committed", one, 4900); /* by then the writes before it are durable */
     world_stop(world);
     for (unsigned i = 0; i < WAITERS; i++) {
         expect_answered(waiters.reads[i], "read");
         expect_answered(waiters.certificates[i], "certificate");
-        struct answer answer = client_read(waiters.writes[i]);
+        struct client_answer answer = client_read(waiters.writes[i]);
         expect_code(&answer, 202);
         client_free(&answer);
         answer = client_read(streams[i]);
@@ -222,5 +222,5 @@ int main(void) {
         cmocka_unit_test(all_leave_while_they_wait_then_the_server_goes_on),
         cmocka_unit_test(server_closes_while_they_wait_then_each_has_an_answer),
     };
-    return cmocka_run_group_tests(tests, start, stop);
+    return cmocka_run_group_tests(tests, fixture_start, fixture_stop);
 }

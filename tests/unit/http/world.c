@@ -17,16 +17,16 @@
 
 enum { MEMBERS_ROOM = 5, STEP_MS = 2, ROUNDS_MAX = 64 };
 
-struct letter {
-    struct letter *next;
+struct http_world_letter {
+    struct http_world_letter *next;
     uint32_t from;
     uint32_t to;
     size_t bytes;
     uint8_t data[];
 };
 
-struct member {
-    struct world *world;
+struct http_world_member {
+    struct http_world *world;
     uint32_t number;
     struct replica *replica;
     struct memory_ledger *ledger;
@@ -34,7 +34,7 @@ struct member {
     size_t memory_bytes;
 };
 
-struct world {
+struct http_world {
     uv_thread_t thread;
     uv_sem_t ready;
     uv_loop_t loop;
@@ -46,11 +46,11 @@ struct world {
     size_t body_bytes_max;
     uint32_t requests_per_second;
     struct genesis genesis;
-    struct member members[MEMBERS_ROOM];
+    struct http_world_member members[MEMBERS_ROOM];
     uint32_t count; /* of them that there are */
     uint32_t vacant;
-    struct letter *first;
-    struct letter **last;
+    struct http_world_letter *first;
+    struct http_world_letter **last;
     char certificate[64];
     uint64_t snapshot_every;
     struct record_snapshot kept; /* the newest snapshot of member 0, */
@@ -71,7 +71,7 @@ struct world {
     atomic_uint seconders;
 };
 
-static struct replica_time now(void) {
+static struct replica_time http_world_now(void) {
     struct timespec wall;
     (void)clock_gettime(CLOCK_REALTIME, &wall);
     return (struct replica_time){uv_hrtime() / 1000, (uint64_t)wall.tv_sec * 1000000 + (uint64_t)wall.tv_nsec / 1000};
@@ -79,30 +79,31 @@ static struct replica_time now(void) {
 
 /* --- the network --- */
 
-static void post(struct world *world, uint32_t from, uint32_t to, struct slice frame) {
-    struct letter *letter = malloc(sizeof *letter + frame.bytes);
+static void http_world_post(struct http_world *world, uint32_t from, uint32_t to, struct slice frame) {
+    struct http_world_letter *letter = malloc(sizeof *letter + frame.bytes);
     CHECK(letter != NULL);
-    *letter = (struct letter){.from = from, .to = to, .bytes = frame.bytes};
+    *letter = (struct http_world_letter){.from = from, .to = to, .bytes = frame.bytes};
     memcpy(letter->data, frame.data, frame.bytes);
     *world->last = letter;
     world->last = &letter->next;
 }
 
 static void send_frame(void *context, uint32_t to, struct slice frame) {
-    struct member *member = context;
+    struct http_world_member *member = context;
     for (uint32_t i = 0; i < member->world->count; i++) {
-        if (i != member->number && (to == REPLICA_EVERYONE || to == i)) post(member->world, member->number, i, frame);
+        if (i != member->number && (to == REPLICA_EVERYONE || to == i))
+            http_world_post(member->world, member->number, i, frame);
     }
 }
 
-static void keep_chunk(void *context, struct slice chunk) {
-    struct world *world = context;
+static void http_world_keep_chunk(void *context, struct slice chunk) {
+    struct http_world *world = context;
     memcpy(world->kept_bytes + world->kept_filled, chunk.data, chunk.bytes);
     world->kept_filled += chunk.bytes;
 }
 
 /* Right after the block that made it. */
-static void keep_snapshot(struct world *world) {
+static void keep_snapshot(struct http_world *world) {
     const struct machine *machine = replica_machine(world->members[0].replica);
     struct record_snapshot newest;
     machine_snapshot(machine, &newest);
@@ -111,32 +112,32 @@ static void keep_snapshot(struct world *world) {
     world->kept_filled = 0;
     world->kept_bytes = realloc(world->kept_bytes, newest.bytes);
     CHECK(world->kept_bytes != NULL);
-    machine_save(machine, keep_chunk, world);
+    machine_save(machine, http_world_keep_chunk, world);
     CHECK(world->kept_filled == newest.bytes);
 }
 
-static void on_event(void *context, const struct replica_event *event) {
-    struct member *member = context;
+static void http_world_on_event(void *context, const struct replica_event *event) {
+    struct http_world_member *member = context;
     if (member->number == 0 && event->kind == EVENT_EXECUTED) keep_snapshot(member->world);
     if (member->number == 0 && member->world->http != NULL) http_on_event(member->world->http, event);
 }
 
 /* --- what the server asks --- */
 
-static struct replica *get_replica(void *context) { return ((struct world *)context)->members[0].replica; }
+static struct replica *get_replica(void *context) { return ((struct http_world *)context)->members[0].replica; }
 static void get_now(void *context, struct replica_time *ret_now) {
     (void)context;
-    *ret_now = now();
+    *ret_now = http_world_now();
 }
 static void on_submitted(void *context) { (void)context; } /* each turn ends with a flush */
 static bool is_accepting(void *context, enum status *ret_why) {
-    int why = atomic_load(&((struct world *)context)->why_not);
+    int why = atomic_load(&((struct http_world *)context)->why_not);
     if (why == STATUS_OK) return true;
     *ret_why = (enum status)why;
     return false;
 }
 static enum http_disk get_disk(void *context) {
-    struct world *world = context;
+    struct http_world *world = context;
     if (atomic_load(&world->is_full)) return HTTP_DISK_FULL;
     return atomic_load(&world->why_not) == STATUS_DISK_FULL ? HTTP_DISK_LOW : HTTP_DISK_ROOM;
 }
@@ -149,7 +150,7 @@ static void make_commitment(void *context, const struct item_ask *ask, uint32_t 
 }
 static enum status open_commitment(void *context, const struct record_belief *belief,
                                    uint8_t ret_salt[COMMITMENT_SALT_BYTES], uint32_t *ret_hypothesis) {
-    struct world *world = context;
+    struct http_world *world = context;
     struct hash hash;
     if (atomic_load(&world->is_key_changed)) return STATUS_WRONG_OPENING;
     for (uint32_t i = 0; i <= belief->hypotheses_count; i++) {
@@ -163,13 +164,13 @@ static enum status open_commitment(void *context, const struct record_belief *be
     return STATUS_WRONG_OPENING;
 }
 static enum status get_family_certificate(void *context, uint32_t family, struct slice *ret_file) {
-    struct world *world = context;
+    struct http_world *world = context;
     (void)snprintf(world->certificate, sizeof world->certificate, "certificate of family %u\n", (unsigned)family);
     *ret_file = slice_of_text(world->certificate);
     return STATUS_OK;
 }
 static enum status get_certificate(void *context, uint64_t question, struct slice *ret_file) {
-    struct world *world = context;
+    struct http_world *world = context;
     struct replica_status status;
     struct record_belief belief;
     replica_status(get_replica(world), &status);
@@ -184,7 +185,7 @@ static enum status read_log_leaf(void *context, uint64_t index, struct slice *re
     return memory_ledger_read_leaf(context, index, ret_bytes);
 }
 static enum status get_snapshot(void *context, struct slice *ret_file) {
-    struct world *world = context;
+    struct http_world *world = context;
     struct replica *replica = get_replica(world);
     const struct certificate_log log = {world->members[0].ledger, read_log_leaf, memory_ledger_read_node};
     struct writer pieces = writer_of(world->pieces, CERTIFICATE_BYTES_MAX);
@@ -196,7 +197,7 @@ static enum status get_snapshot(void *context, struct slice *ret_file) {
     return STATUS_OK;
 }
 static enum status get_snapshot_chunk(void *context, uint64_t height, uint64_t index, struct slice *ret_chunk) {
-    struct world *world = context;
+    struct http_world *world = context;
     if (height != world->kept.height || index >= snapshot_chunks(world->kept.bytes)) return STATUS_NOT_FOUND;
     unsigned left = atomic_load(&world->chunks_left);
     if (left > 0) atomic_store(&world->chunks_left, left - 1);
@@ -206,13 +207,13 @@ static enum status get_snapshot_chunk(void *context, uint64_t height, uint64_t i
     return STATUS_OK;
 }
 static void get_kept(void *context, struct http_kept *ret_kept) {
-    struct world *world = context;
+    struct http_world *world = context;
     *ret_kept = (struct http_kept){.from = atomic_load(&world->kept_from), .snapshot = world->kept.height};
 }
 
 /* --- the loop --- */
 
-static void commit_all(struct world *world) {
+static void commit_all(struct http_world *world) {
     for (uint32_t i = 0; i < world->count; i++) {
         enum status status = memory_ledger_commit(world->members[i].ledger);
         CHECK(status == STATUS_OK);
@@ -221,28 +222,28 @@ static void commit_all(struct world *world) {
 }
 
 /* Everything sent so far arrives, or is lost. */
-static void deliver(struct world *world) {
-    struct letter *letters = world->first;
+static void http_world_deliver(struct http_world *world) {
+    struct http_world_letter *letters = world->first;
     world->first = NULL;
     world->last = &world->first;
     while (letters != NULL) {
-        struct letter *letter = letters;
+        struct http_world_letter *letter = letters;
         letters = letter->next;
         struct slice frame = slice_of(letter->data, letter->bytes);
         bool is_attestation = frame.bytes > 1 && frame.data[1] == FRAME_ATTESTATION; /* [type, ...] in CBOR */
         if (!atomic_load(&world->is_cut) && !(is_attestation && atomic_load(&world->is_silent)))
-            replica_on_frame(world->members[letter->to].replica, now(), letter->from, frame);
+            replica_on_frame(world->members[letter->to].replica, http_world_now(), letter->from, frame);
         free(letter);
     }
 }
 
-static void end_of_turn(struct world *world) {
+static void end_of_turn(struct http_world *world) {
     if (atomic_load(&world->is_held)) return;
-    replica_flush(world->members[0].replica, now());
+    replica_flush(world->members[0].replica, http_world_now());
     for (int i = 0; i < ROUNDS_MAX; i++) {
         commit_all(world);
         if (world->first == NULL) break;
-        deliver(world);
+        http_world_deliver(world);
     }
     if (!atomic_load(&world->is_full)) http_committed(world->http, world->durable);
 }
@@ -250,7 +251,7 @@ static void end_of_turn(struct world *world) {
 static void on_prepare(uv_prepare_t *prepare) { end_of_turn(prepare->data); }
 
 /* Proposes what member 0 proposes, once. */
-static void second(struct member *member) {
+static void second(struct http_world_member *member) {
     struct item item = {.kind = ITEM_RECONFIGURE};
     struct reconfigure own;
     uint8_t bytes[256];
@@ -264,18 +265,19 @@ static void second(struct member *member) {
     if (is_said) return;
     item_put(&writer, &item);
     /* Refused while it is on its way. */
-    if (replica_submit(member->replica, now(), writer_slice(&writer), slice_of(NULL, 0), &seq, &index) == STATUS_OK)
-        replica_flush(member->replica, now());
+    if (replica_submit(member->replica, http_world_now(), writer_slice(&writer), slice_of(NULL, 0), &seq, &index) ==
+        STATUS_OK)
+        replica_flush(member->replica, http_world_now());
 }
 
 static void on_timer(uv_timer_t *timer) {
-    struct world *world = timer->data;
+    struct http_world *world = timer->data;
     for (uint32_t i = 1; i <= atomic_load(&world->seconders); i++) second(&world->members[i]);
-    for (uint32_t i = 0; i < world->count; i++) replica_on_tick(world->members[i].replica, now());
+    for (uint32_t i = 0; i < world->count; i++) replica_on_tick(world->members[i].replica, http_world_now());
 }
 
 static void on_stop(uv_async_t *async) {
-    struct world *world = async->data;
+    struct http_world *world = async->data;
     http_close(world->http, NULL, NULL);
     world->http = NULL;
     uv_close((uv_handle_t *)&world->timer, NULL);
@@ -283,8 +285,8 @@ static void on_stop(uv_async_t *async) {
     uv_close((uv_handle_t *)&world->stop, NULL);
 }
 
-static void open_member(struct world *world, uint32_t number) {
-    struct member *member = &world->members[number];
+static void open_member(struct http_world *world, uint32_t number) {
+    struct http_world_member *member = &world->members[number];
     uint8_t seed[ED25519_SEED_BYTES];
     uint8_t secret[SECRET_BYTES];
     uint8_t key[KEY_BYTES];
@@ -300,8 +302,10 @@ static void open_member(struct world *world, uint32_t number) {
     member->world = world;
     member->number = number;
     member->ledger = memory_ledger_open(&chain);
-    struct replica_ports ports = {
-        .storage = memory_ledger_storage(member->ledger), .context = member, .send = send_frame, .event = on_event};
+    struct replica_ports ports = {.storage = memory_ledger_storage(member->ledger),
+                                  .context = member,
+                                  .send = send_frame,
+                                  .event = http_world_on_event};
     member->memory_bytes = replica_bytes(&config);
     member->memory = region_take(member->memory_bytes);
     CHECK(member->memory != NULL);
@@ -309,7 +313,7 @@ static void open_member(struct world *world, uint32_t number) {
     if (world->snapshot_every > 0) machine_snapshot_every(replica_machine(member->replica), world->snapshot_every);
 }
 
-static void open_members(struct world *world) {
+static void open_members(struct http_world *world) {
     world->genesis = (struct genesis){.name = "sensors",
                                       .created_us = 1700000000000000,
                                       .threshold = THRESHOLD_DEFAULT,
@@ -325,15 +329,16 @@ static void open_members(struct world *world) {
         (void)snprintf(world->genesis.member_names[i], MEMBER_NAME_BYTES_MAX, "member-%u", (unsigned)i);
     }
     for (uint32_t i = 0; i < world->count; i++) open_member(world, i);
-    for (uint32_t i = 0; i < world->count; i++) replica_start(world->members[i].replica, now(), MEMORY_WHOLE);
+    for (uint32_t i = 0; i < world->count; i++)
+        replica_start(world->members[i].replica, http_world_now(), MEMORY_WHOLE);
     for (uint32_t i = 0; i < world->count; i++) {
         for (uint32_t j = 0; j < world->count; j++) {
-            if (i != j) replica_on_link(world->members[i].replica, now(), j, true);
+            if (i != j) replica_on_link(world->members[i].replica, http_world_now(), j, true);
         }
     }
 }
 
-static void open_server(struct world *world) {
+static void open_server(struct http_world *world) {
     static const struct http_backend functions = {.replica = get_replica,
                                                   .now = get_now,
                                                   .submitted = on_submitted,
@@ -362,8 +367,8 @@ static void open_server(struct world *world) {
     world->port = http_port(world->http);
 }
 
-static void run(void *context) {
-    struct world *world = context;
+static void http_world_run(void *context) {
+    struct http_world *world = context;
     world->last = &world->first;
     int failed = uv_loop_init(&world->loop) | uv_timer_init(&world->loop, &world->timer) |
                  uv_prepare_init(&world->loop, &world->prepare) | uv_async_init(&world->loop, &world->stop, on_stop);
@@ -383,11 +388,11 @@ static void run(void *context) {
         region_give(world->members[i].memory, world->members[i].memory_bytes);
     }
     atomic_store(&world->is_cut, true);
-    deliver(world);
+    http_world_deliver(world);
 }
 
-static struct world *world_new(uint32_t members, uint32_t vacant) {
-    struct world *world = calloc(1, sizeof *world);
+static struct http_world *http_world_new(uint32_t members, uint32_t vacant) {
+    struct http_world *world = calloc(1, sizeof *world);
     CHECK(world != NULL && members <= MEMBERS_ROOM);
     world->count = members;
     world->vacant = vacant;
@@ -398,42 +403,42 @@ static struct world *world_new(uint32_t members, uint32_t vacant) {
     return world;
 }
 
-static struct world *start(struct world *world) {
-    int failed = uv_sem_init(&world->ready, 0) | uv_thread_create(&world->thread, run, world);
+static struct http_world *http_world_start(struct http_world *world) {
+    int failed = uv_sem_init(&world->ready, 0) | uv_thread_create(&world->thread, http_world_run, world);
     CHECK(failed == 0);
     uv_sem_wait(&world->ready);
     return world;
 }
 
-struct world *world_start(size_t body_bytes_max) {
-    struct world *world = world_new(4, 0);
+struct http_world *world_start(size_t body_bytes_max) {
+    struct http_world *world = http_world_new(4, 0);
     world->body_bytes_max = body_bytes_max;
-    return start(world);
+    return http_world_start(world);
 }
 
-struct world *world_start_cut(void) {
-    struct world *world = world_new(4, 0);
+struct http_world *world_start_cut(void) {
+    struct http_world *world = http_world_new(4, 0);
     atomic_store(&world->is_cut, true);
-    return start(world);
+    return http_world_start(world);
 }
 
-struct world *world_start_limited(uint32_t requests_per_second) {
-    struct world *world = world_new(4, 0);
+struct http_world *world_start_limited(uint32_t requests_per_second) {
+    struct http_world *world = http_world_new(4, 0);
     world->requests_per_second = requests_per_second;
-    return start(world);
+    return http_world_start(world);
 }
 
-struct world *world_start_group(uint32_t members, uint32_t vacant) {
-    return start(world_new(members, vacant));
+struct http_world *world_start_group(uint32_t members, uint32_t vacant) {
+    return http_world_start(http_world_new(members, vacant));
 }
 
-struct world *world_start_snapshots(uint64_t every) {
-    struct world *world = world_new(4, 0);
+struct http_world *world_start_snapshots(uint64_t every) {
+    struct http_world *world = http_world_new(4, 0);
     world->snapshot_every = every;
-    return start(world);
+    return http_world_start(world);
 }
 
-void world_stop(struct world *world) {
+void world_stop(struct http_world *world) {
     (void)uv_async_send(&world->stop);
     (void)uv_thread_join(&world->thread);
     uv_sem_destroy(&world->ready);
@@ -443,17 +448,19 @@ void world_stop(struct world *world) {
     free(world);
 }
 
-const struct genesis *world_genesis(const struct world *world) { return &world->genesis; }
-void world_forget_snapshots(struct world *world, bool is_forgotten) {
+const struct genesis *http_world_genesis(const struct http_world *world) { return &world->genesis; }
+void world_forget_snapshots(struct http_world *world, bool is_forgotten) {
     atomic_store(&world->is_forgotten, is_forgotten);
 }
-void world_lose_chunk(struct world *world, uint32_t chunks) { atomic_store(&world->chunks_left, chunks); }
-void world_prune(struct world *world, uint32_t from) { atomic_store(&world->kept_from, from); }
-uint16_t world_port(const struct world *world) { return world->port; }
-void world_cut(struct world *world, bool is_cut) { atomic_store(&world->is_cut, is_cut); }
-void world_silence_attestations(struct world *world, bool is_silent) { atomic_store(&world->is_silent, is_silent); }
-void world_hold_commits(struct world *world, bool is_held) { atomic_store(&world->is_held, is_held); }
-void world_fill_disk(struct world *world, bool is_full) { atomic_store(&world->is_full, is_full); }
-void world_accept(struct world *world, enum status why_not) { atomic_store(&world->why_not, (int)why_not); }
-void world_change_key(struct world *world, bool is_changed) { atomic_store(&world->is_key_changed, is_changed); }
-void world_second(struct world *world, uint32_t members) { atomic_store(&world->seconders, members); }
+void world_lose_chunk(struct http_world *world, uint32_t chunks) { atomic_store(&world->chunks_left, chunks); }
+void world_prune(struct http_world *world, uint32_t from) { atomic_store(&world->kept_from, from); }
+uint16_t world_port(const struct http_world *world) { return world->port; }
+void world_cut(struct http_world *world, bool is_cut) { atomic_store(&world->is_cut, is_cut); }
+void world_silence_attestations(struct http_world *world, bool is_silent) {
+    atomic_store(&world->is_silent, is_silent);
+}
+void world_hold_commits(struct http_world *world, bool is_held) { atomic_store(&world->is_held, is_held); }
+void world_fill_disk(struct http_world *world, bool is_full) { atomic_store(&world->is_full, is_full); }
+void world_accept(struct http_world *world, enum status why_not) { atomic_store(&world->why_not, (int)why_not); }
+void world_change_key(struct http_world *world, bool is_changed) { atomic_store(&world->is_key_changed, is_changed); }
+void world_second(struct http_world *world, uint32_t members) { atomic_store(&world->seconders, members); }

@@ -13,15 +13,15 @@
 enum { MEMBERS = 8, LIARS = 3 };
 
 /* Honest members 3 .. 7 see 10, 11 .. 14 nats for hypothesis 0, which is true; so do the liars 0 .. 2, less. */
-struct world {
+struct attack_scene {
     bool is_liar[MEMBERS];
     int64_t honest[MEMBERS * 2];
     double mean[2];
     struct scene scene;
 };
 
-static struct world *world(void) {
-    static struct world w;
+static struct attack_scene *world(void) {
+    static struct attack_scene w;
     memset(&w, 0, sizeof w);
     for (uint32_t m = 0; m < MEMBERS; m++) {
         w.is_liar[m] = m < LIARS;
@@ -45,7 +45,7 @@ static struct world *world(void) {
     return &w;
 }
 
-static struct lab_report told(const char *name, const struct world *w, uint32_t liar) {
+static struct lab_report told(const char *name, const struct attack_scene *w, uint32_t liar) {
     const struct lab_attack *attack = attack_find(name);
     struct prng dice = prng_seeded(1);
     struct lab_report report;
@@ -73,7 +73,7 @@ static void names_are_distinct_and_found(void **state) {
 }
 
 static void loud_liars_speak_against_the_truth(void **state) {
-    struct world *w = world();
+    struct attack_scene *w = world();
     struct lab_report gross = told("gross-lie", w, 0), flip = told("sign-flip", w, 0);
     struct lab_report product = told("product-5", w, 0), late = told("late", w, 0);
     (void)state;
@@ -84,7 +84,7 @@ static void loud_liars_speak_against_the_truth(void **state) {
 }
 
 static void quiet_liars_stay_near_what_they_saw(void **state) {
-    struct world *w = world();
+    struct attack_scene *w = world();
     struct lab_report whole = told("bias-1", w, 1), half = told("bias-1/2", w, 1), drip = told("drip-quantum", w, 1);
     (void)state;
     assert_true(nats(&whole) == 8 + 2 && nats(&half) == 8 + 1);
@@ -93,14 +93,14 @@ static void quiet_liars_stay_near_what_they_saw(void **state) {
 }
 
 static void a_little_stays_inside_the_honest_reports(void **state) {
-    struct world *w = world();
+    struct attack_scene *w = world();
     struct lab_report little = told("little", w, 0);
     (void)state;
     assert_true(nats(&little) < 12 && nats(&little) >= 10);
 }
 
 static void copies_are_of_the_victim(void **state) {
-    struct world *w = world();
+    struct attack_scene *w = world();
     struct lab_report mimic = told("mimic", w, 0), copy = told("copycat", w, 0), slander = told("slander", w, 0);
     (void)state;
     assert_true(nats(&mimic) == 12 && nats(&copy) == 12);
@@ -110,7 +110,7 @@ static void copies_are_of_the_victim(void **state) {
 }
 
 static void sleepers_and_on_off_lie_at_their_times_only(void **state) {
-    struct world *w = world();
+    struct attack_scene *w = world();
     (void)state;
     struct lab_report early = told("sleeper", w, 2);
     w->scene.panel = 50;
@@ -122,7 +122,7 @@ static void sleepers_and_on_off_lie_at_their_times_only(void **state) {
 }
 
 static void omission_is_silent_when_the_evidence_is_for_the_truth_and_not_otherwise(void **state) {
-    struct world *w = world();
+    struct attack_scene *w = world();
     (void)state;
     assert_true(told("omission", w, 0).is_silent);
     w->honest[0] = -1;
@@ -130,7 +130,7 @@ static void omission_is_silent_when_the_evidence_is_for_the_truth_and_not_otherw
 }
 
 static void half_of_a_split_coalition_pushes_each_time_and_not_the_same_half(void **state) {
-    struct world *w = world();
+    struct attack_scene *w = world();
     uint32_t seen = 0;
     (void)state;
     for (uint64_t coin = 0; coin < 100; coin++) {

@@ -10,7 +10,7 @@
 
 #include "lab/lab.h"
 
-static struct lab_config config_of(const char *attack, uint32_t percent, bool is_pool, uint64_t panels) {
+static struct lab_config run_test_config_of(const char *attack, uint32_t percent, bool is_pool, uint64_t panels) {
     return (struct lab_config){.attack = attack == NULL ? NULL : attack_find(attack),
                                .members = 16,
                                .hypotheses = 2,
@@ -26,7 +26,7 @@ static struct lab_figures one(const struct lab_config *config, uint64_t seed) {
 }
 
 static void the_same_seed_ends_in_the_same_log_and_another_does_not(void **state) {
-    struct lab_config config = config_of("split", 32, false, 40);
+    struct lab_config config = run_test_config_of("split", 32, false, 40);
     struct lab_figures first = one(&config, 5), again = one(&config, 5), other = one(&config, 6);
     (void)state;
     assert_memory_equal(&first.root, &again.root, sizeof first.root);
@@ -38,7 +38,7 @@ static void the_same_seed_ends_in_the_same_log_and_another_does_not(void **state
 
 static void without_liars_everything_is_decided_and_right(void **state) {
     for (int pool = 0; pool < 2; pool++) {
-        struct lab_config config = config_of(NULL, 0, pool == 1, 100);
+        struct lab_config config = run_test_config_of(NULL, 0, pool == 1, 100);
         struct lab_figures figures = one(&config, 1);
         assert_true(figures.questions > 5 && figures.right + 1 >= figures.questions);
         assert_int_equal(figures.wrong + figures.liars + figures.honest_alarmed + figures.refused, 0);
@@ -48,7 +48,7 @@ static void without_liars_everything_is_decided_and_right(void **state) {
 }
 
 static void gross_lies_turn_the_plain_sum_and_not_the_machine(void **state) {
-    struct lab_config config = config_of("gross-lie", 32, false, 100);
+    struct lab_config config = run_test_config_of("gross-lie", 32, false, 100);
     struct lab_figures figures = one(&config, 1);
     (void)state;
     assert_int_equal(figures.estimates[ESTIMATOR_MEAN].flips, figures.questions);
@@ -61,7 +61,7 @@ static void gross_lies_turn_the_plain_sum_and_not_the_machine(void **state) {
 }
 
 static void a_copied_challenge_answer_is_a_proof(void **state) {
-    struct lab_config config = config_of("challenge-copy", 25, false, 100);
+    struct lab_config config = run_test_config_of("challenge-copy", 25, false, 100);
     struct lab_figures figures = one(&config, 1);
     (void)state;
     assert_int_equal(figures.liars_proven, 4);
@@ -70,7 +70,7 @@ static void a_copied_challenge_answer_is_a_proof(void **state) {
 }
 
 static void an_amount_finer_than_a_quantum_does_not_pass_the_door(void **state) {
-    struct lab_config config = config_of("drip-1e-13", 25, false, 20);
+    struct lab_config config = run_test_config_of("drip-1e-13", 25, false, 20);
     struct lab_figures figures = one(&config, 1);
     (void)state;
     assert_int_equal(figures.door, 4 * 20);
@@ -79,7 +79,7 @@ static void an_amount_finer_than_a_quantum_does_not_pass_the_door(void **state) 
 }
 
 static void a_flood_is_refused_or_moves_nothing(void **state) {
-    struct lab_config config = config_of("flood", 25, false, 20);
+    struct lab_config config = run_test_config_of("flood", 25, false, 20);
     struct lab_figures figures = one(&config, 1);
     (void)state;
     assert_true(figures.refused >= 4 * 20 * 10);
@@ -88,7 +88,7 @@ static void a_flood_is_refused_or_moves_nothing(void **state) {
 }
 
 static void silence_of_more_than_a_quarter_leaves_everything_undecided(void **state) {
-    struct lab_config config = config_of("omission", 32, false, 40);
+    struct lab_config config = run_test_config_of("omission", 32, false, 40);
     struct lab_figures figures = one(&config, 1);
     (void)state;
     assert_int_equal(figures.right + figures.wrong, 0);
@@ -100,7 +100,7 @@ static void silence_of_more_than_a_quarter_leaves_everything_undecided(void **st
 }
 
 static void who_lies_about_canaries_loses_weight_even_in_a_pool(void **state) {
-    struct lab_config config = config_of("canary-guess", 25, true, 400);
+    struct lab_config config = run_test_config_of("canary-guess", 25, true, 400);
     struct lab_figures figures = one(&config, 1);
     (void)state;
     assert_true(figures.liars_weight < 4 * 65536);
@@ -109,7 +109,7 @@ static void who_lies_about_canaries_loses_weight_even_in_a_pool(void **state) {
 }
 
 static void slander_never_takes_more_than_four_fifths(void **state) {
-    struct lab_config config = config_of("slander", 32, false, 300);
+    struct lab_config config = run_test_config_of("slander", 32, false, 300);
     struct lab_figures figures = one(&config, 1);
     (void)state;
     assert_in_range(figures.lowest_honest, 13107, 65536);

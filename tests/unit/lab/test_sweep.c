@@ -24,7 +24,7 @@ static struct sweep_plan small_plan(void) {
 }
 
 static size_t runs_told;
-static void on_run(void *context, size_t done) {
+static void sweep_test_on_run(void *context, size_t done) {
     (void)context;
     runs_told = done;
 }
@@ -39,7 +39,7 @@ static char *printed(const struct sweep *sweep, void (*print)(FILE *out, const s
     return text;
 }
 
-static size_t count_of(const char *text, const char *what) {
+static size_t sweep_test_count_of(const char *text, const char *what) {
     size_t count = 0;
     for (const char *at = strstr(text, what); at != NULL; at = strstr(at + 1, what)) count++;
     return count;
@@ -47,7 +47,7 @@ static size_t count_of(const char *text, const char *what) {
 
 static void each_combination_is_a_cell_and_each_seed_a_run(void **state) {
     struct sweep_plan plan = small_plan();
-    struct sweep sweep = sweep_run(&plan, on_run, NULL);
+    struct sweep sweep = sweep_run(&plan, sweep_test_on_run, NULL);
     (void)state;
     assert_int_equal(sweep.count, 2 * 2 * 2 * 2);
     assert_int_equal(sweep_runs(&plan), 32);
@@ -69,8 +69,8 @@ static void csv_has_a_row_a_cell_and_estimator_with_as_many_fields_as_the_header
     (void)state;
     size_t commas = 0;
     for (const char *at = text; *at != '\n'; at++) commas += *at == ',';
-    assert_int_equal(count_of(text, "\n"), 1 + sweep.count * ESTIMATORS);
-    assert_int_equal(count_of(text, ","), commas * count_of(text, "\n"));
+    assert_int_equal(sweep_test_count_of(text, "\n"), 1 + sweep.count * ESTIMATORS);
+    assert_int_equal(sweep_test_count_of(text, ","), commas * sweep_test_count_of(text, "\n"));
     free(text);
     sweep_free(&sweep);
 }
@@ -80,13 +80,14 @@ static void the_page_asks_nothing_of_anybody_and_closes_what_it_opens(void **sta
     struct sweep sweep = sweep_run(&plan, NULL, NULL);
     char *text = printed(&sweep, sweep_print_page);
     (void)state;
-    assert_int_equal(
-        count_of(text, "http:") + count_of(text, "https:") + count_of(text, "<script") + count_of(text, "url("), 0);
-    assert_int_equal(count_of(text, "<svg"), count_of(text, "</svg>"));
-    assert_int_equal(count_of(text, "<g "), count_of(text, "</g>"));
+    assert_int_equal(sweep_test_count_of(text, "http:") + sweep_test_count_of(text, "https:") +
+                         sweep_test_count_of(text, "<script") + sweep_test_count_of(text, "url("),
+                     0);
+    assert_int_equal(sweep_test_count_of(text, "<svg"), sweep_test_count_of(text, "</svg>"));
+    assert_int_equal(sweep_test_count_of(text, "<g "), sweep_test_count_of(text, "</g>"));
     /* Four plots a panel attack, three a pool attack. */
-    assert_int_equal(count_of(text, "<svg"), 2 * 2 * (4 + 3));
-    assert_int_equal(count_of(text, "nan"), 0);
+    assert_int_equal(sweep_test_count_of(text, "<svg"), 2 * 2 * (4 + 3));
+    assert_int_equal(sweep_test_count_of(text, "nan"), 0);
     free(text);
     sweep_free(&sweep);
 }
@@ -96,8 +97,8 @@ static void the_table_has_a_row_a_cell(void **state) {
     struct sweep sweep = sweep_run(&plan, NULL, NULL);
     char *text = printed(&sweep, sweep_print_table);
     (void)state;
-    assert_int_equal(count_of(text, "\ngross-lie") + count_of(text, "\nmimic"), sweep.count);
-    assert_int_equal(count_of(text, "BROKEN"), 0);
+    assert_int_equal(sweep_test_count_of(text, "\ngross-lie") + sweep_test_count_of(text, "\nmimic"), sweep.count);
+    assert_int_equal(sweep_test_count_of(text, "BROKEN"), 0);
     free(text);
     sweep_free(&sweep);
 }

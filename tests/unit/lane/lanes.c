@@ -5,15 +5,15 @@
 #include "base/prng.h"
 #include "base/region.h"
 
-struct hash hash_of(uint32_t member, uint64_t seq, uint32_t version) {
+struct hash made_hash(uint32_t member, uint64_t seq, uint32_t version) {
     struct prng prng = prng_seeded(seq << 32 | (uint64_t)version << 16 | member);
     struct hash hash;
     for (size_t i = 0; i < HASH_BYTES; i++) hash.bytes[i] = (uint8_t)prng_next(&prng);
     return hash;
 }
 
-struct tip tip_of(uint32_t member, uint64_t seq, uint32_t version) {
-    return (struct tip){member, seq, hash_of(member, seq, version)};
+struct tip made_tip(uint32_t member, uint64_t seq, uint32_t version) {
+    return (struct tip){member, seq, made_hash(member, seq, version)};
 }
 
 static enum status read_executed(void *context, uint32_t member, uint64_t seq, struct hash *ret_hash) {
@@ -38,21 +38,21 @@ void desk_free(struct desk *desk) {
     free(desk);
 }
 
-struct header header_of(uint32_t member, uint64_t seq, uint32_t prev_version) {
+struct header made_header(uint32_t member, uint64_t seq, uint32_t prev_version) {
     struct header header = {.member = member, .seq = seq, .wall_us = WALL_US + seq, .count = 1, .bytes = 100};
-    if (seq > 1) header.prev = hash_of(member, seq - 1, prev_version);
+    if (seq > 1) header.prev = made_hash(member, seq - 1, prev_version);
     return header;
 }
 
 void header_add_dep(struct header *header, struct tip dep) { header->deps[header->deps_count++] = dep; }
 
 enum status desk_offer(struct desk *desk, const struct header *header, uint32_t version) {
-    struct hash hash = hash_of(header->member, header->seq, version);
+    struct hash hash = made_hash(header->member, header->seq, version);
     return lanes_offer(&desk->lanes, header, &hash, WALL_US, &desk->batch, &desk->missing, &desk->rival);
 }
 
 void desk_add(struct desk *desk, uint32_t member, uint64_t seq) {
-    struct header header = header_of(member, seq, 0);
+    struct header header = made_header(member, seq, 0);
     assert_int_equal(desk_offer(desk, &header, 0), STATUS_OK);
 }
 
@@ -61,7 +61,7 @@ void desk_fill(struct desk *desk, uint32_t member, uint64_t first, uint64_t last
 }
 
 void desk_execute(struct desk *desk, uint32_t member, uint64_t seq, uint32_t version) {
-    struct block block = {.entries_count = 1, .entries = {tip_of(member, seq, version)}};
+    struct block block = {.entries_count = 1, .entries = {made_tip(member, seq, version)}};
     struct lane *lane = &desk->lanes.lanes[member];
     const struct batch *batch = lanes_find(&desk->lanes, member, seq, &block.entries[0].hash);
     assert_non_null(batch);

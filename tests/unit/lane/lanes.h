@@ -26,10 +26,10 @@ struct desk *desk_new(uint32_t members);
 void desk_free(struct desk *desk);
 
 /* The hash of batch `seq` of a lane; versions of a fork differ in `version`. */
-struct hash hash_of(uint32_t member, uint64_t seq, uint32_t version);
-struct tip tip_of(uint32_t member, uint64_t seq, uint32_t version);
+struct hash made_hash(uint32_t member, uint64_t seq, uint32_t version);
+struct tip made_tip(uint32_t member, uint64_t seq, uint32_t version);
 /* A header whose previous batch is of version `prev_version`. wall_us is WALL_US + seq. */
-struct header header_of(uint32_t member, uint64_t seq, uint32_t prev_version);
+struct header made_header(uint32_t member, uint64_t seq, uint32_t prev_version);
 void header_add_dep(struct header *header, struct tip dep);
 enum status desk_offer(struct desk *desk, const struct header *header, uint32_t version);
 /* Accepts batch `seq` of version 0, without deps. */

@@ -14,21 +14,21 @@ static struct cut empty_cut(uint32_t members) {
     return cut;
 }
 
-static enum status check(struct desk *desk, const struct cut *parent, const struct member_set *seals,
-                         const struct tip *entries, uint32_t count) {
+static enum status cut_test_check(struct desk *desk, const struct cut *parent, const struct member_set *seals,
+                                  const struct tip *entries, uint32_t count) {
     struct block block = {.entries_count = count};
     memcpy(block.entries, entries, count * sizeof entries[0]);
     return lanes_check_cut(&desk->lanes, parent, seals, &block, &desk->missing);
 }
 
 static void add_with_dep(struct desk *desk, uint32_t member, uint64_t seq, struct tip dep) {
-    struct header header = header_of(member, seq, 0);
+    struct header header = made_header(member, seq, 0);
     header_add_dep(&header, dep);
     assert_int_equal(desk_offer(desk, &header, 0), STATUS_OK);
 }
 
 static void add_bytes(struct desk *desk, uint32_t member, uint64_t seq, uint32_t bytes) {
-    struct header header = header_of(member, seq, 0);
+    struct header header = made_header(member, seq, 0);
     header.bytes = bytes;
     assert_int_equal(desk_offer(desk, &header, 0), STATUS_OK);
 }
@@ -40,11 +40,11 @@ static void everything_is_held_then_the_cut_is_all_of_it(void **state) {
     struct tip entries[MEMBERS_MAX];
     assert_int_equal(lanes_build_cut(&desk->lanes, &parent, NULL, entries), 0);
     desk_fill(desk, 0, 1, 2);
-    add_with_dep(desk, 3, 1, tip_of(0, 2, 0));
+    add_with_dep(desk, 3, 1, made_tip(0, 2, 0));
     assert_int_equal(lanes_build_cut(&desk->lanes, &parent, NULL, entries), 2);
     assert_int_equal(entries[0].seq, 2);
     assert_int_equal(entries[1].member, 3);
-    assert_int_equal(check(desk, &parent, &nobody, entries, 2), STATUS_OK);
+    assert_int_equal(cut_test_check(desk, &parent, &nobody, entries, 2), STATUS_OK);
     /* Nothing moves after it. */
     struct block block = {.entries_count = 2, .entries = {entries[0], entries[1]}};
     cut_apply(&parent, &block, &nobody);
@@ -57,12 +57,12 @@ static void dep_is_left_out_then_inconsistent(void **state) {
     struct desk *desk = desk_new(4);
     struct cut parent = empty_cut(4);
     desk_fill(desk, 0, 1, 2);
-    add_with_dep(desk, 3, 1, tip_of(0, 2, 0));
-    struct tip alone[] = {tip_of(3, 1, 0)}, short_of_it[] = {tip_of(0, 1, 0), tip_of(3, 1, 0)};
-    struct tip both[] = {tip_of(0, 2, 0), tip_of(3, 1, 0)};
-    assert_int_equal(check(desk, &parent, &nobody, alone, 1), STATUS_INCONSISTENT_CUT);
-    assert_int_equal(check(desk, &parent, &nobody, short_of_it, 2), STATUS_INCONSISTENT_CUT);
-    assert_int_equal(check(desk, &parent, &nobody, both, 2), STATUS_OK);
+    add_with_dep(desk, 3, 1, made_tip(0, 2, 0));
+    struct tip alone[] = {made_tip(3, 1, 0)}, short_of_it[] = {made_tip(0, 1, 0), made_tip(3, 1, 0)};
+    struct tip both[] = {made_tip(0, 2, 0), made_tip(3, 1, 0)};
+    assert_int_equal(cut_test_check(desk, &parent, &nobody, alone, 1), STATUS_INCONSISTENT_CUT);
+    assert_int_equal(cut_test_check(desk, &parent, &nobody, short_of_it, 2), STATUS_INCONSISTENT_CUT);
+    assert_int_equal(cut_test_check(desk, &parent, &nobody, both, 2), STATUS_OK);
     desk_free(desk);
 }
 
@@ -71,19 +71,19 @@ static void entries_do_not_extend_the_parent_then_refused_by_reason(void **state
     struct desk *desk = desk_new(4);
     struct cut parent = empty_cut(4);
     desk_fill(desk, 0, 1, 3);
-    struct tip back[] = {tip_of(0, 2, 0)}, lacking[] = {tip_of(1, 1, 0)}, stranger[] = {tip_of(4, 1, 0)};
-    struct tip forward[] = {tip_of(0, 3, 0)};
-    parent.tips[0] = (struct cut_tip){2, hash_of(0, 2, 0)};
-    assert_int_equal(check(desk, &parent, &nobody, back, 1), STATUS_STALE);
-    assert_int_equal(check(desk, &parent, &nobody, lacking, 1), STATUS_MISSING);
+    struct tip back[] = {made_tip(0, 2, 0)}, lacking[] = {made_tip(1, 1, 0)}, stranger[] = {made_tip(4, 1, 0)};
+    struct tip forward[] = {made_tip(0, 3, 0)};
+    parent.tips[0] = (struct cut_tip){2, made_hash(0, 2, 0)};
+    assert_int_equal(cut_test_check(desk, &parent, &nobody, back, 1), STATUS_STALE);
+    assert_int_equal(cut_test_check(desk, &parent, &nobody, lacking, 1), STATUS_MISSING);
     assert_int_equal(desk->missing.member, 1);
-    assert_int_equal(check(desk, &parent, &nobody, stranger, 1), STATUS_UNKNOWN_MEMBER);
-    assert_int_equal(check(desk, &parent, &nobody, forward, 1), STATUS_OK);
+    assert_int_equal(cut_test_check(desk, &parent, &nobody, stranger, 1), STATUS_UNKNOWN_MEMBER);
+    assert_int_equal(cut_test_check(desk, &parent, &nobody, forward, 1), STATUS_OK);
     struct member_set seals = {0};
     member_set_add(&seals, 0);
-    assert_int_equal(check(desk, &parent, &seals, forward, 1), STATUS_FORKED);
+    assert_int_equal(cut_test_check(desk, &parent, &seals, forward, 1), STATUS_FORKED);
     parent.sealed = seals;
-    assert_int_equal(check(desk, &parent, &nobody, forward, 1), STATUS_FORKED);
+    assert_int_equal(cut_test_check(desk, &parent, &nobody, forward, 1), STATUS_FORKED);
     desk_free(desk);
 }
 
@@ -92,11 +92,11 @@ static void parent_includes_another_version_then_not_linked(void **state) {
     struct desk *desk = desk_new(4);
     struct cut parent = empty_cut(4);
     desk_fill(desk, 0, 1, 2);
-    struct header rival = header_of(0, 1, 0);
+    struct header rival = made_header(0, 1, 0);
     assert_int_equal(desk_offer(desk, &rival, 1), STATUS_OK);
-    parent.tips[0] = (struct cut_tip){1, hash_of(0, 1, 1)};
-    struct tip entries[] = {tip_of(0, 2, 0)};
-    assert_int_equal(check(desk, &parent, &nobody, entries, 1), STATUS_NOT_LINKED);
+    parent.tips[0] = (struct cut_tip){1, made_hash(0, 1, 1)};
+    struct tip entries[] = {made_tip(0, 2, 0)};
+    assert_int_equal(cut_test_check(desk, &parent, &nobody, entries, 1), STATUS_NOT_LINKED);
     desk_free(desk);
 }
 
@@ -105,11 +105,12 @@ static void what_the_parent_includes_is_not_held_then_missing(void **state) {
     struct desk *desk = desk_new(4);
     struct cut parent = empty_cut(4);
     desk_fill(desk, 0, 1, 2); /* this member holds version 0 */
-    add_with_dep(desk, 3, 1, tip_of(0, 1, 0));
-    parent.tips[0] = (struct cut_tip){2, hash_of(0, 2, 1)}; /* the parent went along with a fork that it never saw */
-    struct tip entries[] = {tip_of(3, 1, 0)};
-    assert_int_equal(check(desk, &parent, &nobody, entries, 1), STATUS_MISSING);
-    struct hash missing = hash_of(0, 2, 1);
+    add_with_dep(desk, 3, 1, made_tip(0, 1, 0));
+    parent.tips[0] =
+        (struct cut_tip){2, made_hash(0, 2, 1)}; /* the parent went along with a fork that it never saw */
+    struct tip entries[] = {made_tip(3, 1, 0)};
+    assert_int_equal(cut_test_check(desk, &parent, &nobody, entries, 1), STATUS_MISSING);
+    struct hash missing = made_hash(0, 2, 1);
     assert_true(desk->missing.member == 0 && desk->missing.seq == 2 && hash_equal(&desk->missing.hash, &missing));
     desk_free(desk);
 }
@@ -119,20 +120,20 @@ static void dep_is_on_the_other_version_of_a_fork_then_inconsistent_until_sealed
     struct desk *desk = desk_new(4);
     struct cut parent = empty_cut(4);
     desk_fill(desk, 0, 1, 2);
-    struct header rival = header_of(0, 1, 0);
+    struct header rival = made_header(0, 1, 0);
     assert_int_equal(desk_offer(desk, &rival, 1), STATUS_OK);
-    add_with_dep(desk, 3, 1, tip_of(0, 1, 1));
-    struct tip with[] = {tip_of(0, 2, 0), tip_of(3, 1, 0)}, alone[] = {tip_of(3, 1, 0)};
-    assert_int_equal(check(desk, &parent, &nobody, with, 2), STATUS_INCONSISTENT_CUT);
-    struct tip right[] = {tip_of(0, 1, 1), tip_of(3, 1, 0)};
-    assert_int_equal(check(desk, &parent, &nobody, right, 2), STATUS_OK);
+    add_with_dep(desk, 3, 1, made_tip(0, 1, 1));
+    struct tip with[] = {made_tip(0, 2, 0), made_tip(3, 1, 0)}, alone[] = {made_tip(3, 1, 0)};
+    assert_int_equal(cut_test_check(desk, &parent, &nobody, with, 2), STATUS_INCONSISTENT_CUT);
+    struct tip right[] = {made_tip(0, 1, 1), made_tip(3, 1, 0)};
+    assert_int_equal(cut_test_check(desk, &parent, &nobody, right, 2), STATUS_OK);
     /* Below the parent's cut the version counts as well, held or executed. */
-    parent.tips[0] = (struct cut_tip){2, hash_of(0, 2, 0)};
-    assert_int_equal(check(desk, &parent, &nobody, alone, 1), STATUS_INCONSISTENT_CUT);
+    parent.tips[0] = (struct cut_tip){2, made_hash(0, 2, 0)};
+    assert_int_equal(cut_test_check(desk, &parent, &nobody, alone, 1), STATUS_INCONSISTENT_CUT);
     desk_execute(desk, 0, 2, 0);
-    assert_int_equal(check(desk, &parent, &nobody, alone, 1), STATUS_INCONSISTENT_CUT);
+    assert_int_equal(cut_test_check(desk, &parent, &nobody, alone, 1), STATUS_INCONSISTENT_CUT);
     member_set_add(&parent.sealed, 0);
-    assert_int_equal(check(desk, &parent, &nobody, alone, 1), STATUS_OK);
+    assert_int_equal(cut_test_check(desk, &parent, &nobody, alone, 1), STATUS_OK);
     desk_free(desk);
 }
 
@@ -159,27 +160,27 @@ static void lane_begins_again_then_deps_on_what_it_left_behind_bind_nobody(void 
     struct tip entries[MEMBERS_MAX];
     const uint64_t most[] = {0, UINT64_MAX, UINT64_MAX, UINT64_MAX};
     desk_fill(desk, 0, 1, 3);
-    add_with_dep(desk, 3, 1, tip_of(0, 2, 0));
-    parent.tips[0] = (struct cut_tip){1, hash_of(0, 1, 0)};
-    struct tip alone[] = {tip_of(3, 1, 0)};
+    add_with_dep(desk, 3, 1, made_tip(0, 2, 0));
+    parent.tips[0] = (struct cut_tip){1, made_hash(0, 1, 0)};
+    struct tip alone[] = {made_tip(3, 1, 0)};
     assert_int_equal(lanes_build_cut(&desk->lanes, &parent, most, entries), 0);
-    assert_int_equal(check(desk, &parent, &nobody, alone, 1), STATUS_INCONSISTENT_CUT);
+    assert_int_equal(cut_test_check(desk, &parent, &nobody, alone, 1), STATUS_INCONSISTENT_CUT);
     assert_true(cut_may_renew(&parent, 0, 0) && !cut_may_renew(&parent, 0, SEQ_STRIDE));
     struct block renewing = {.renewals_count = 1};
     cut_apply(&parent, &renewing, &nobody);
     assert_int_equal(parent.tips[0].seq, SEQ_STRIDE);
     assert_int_equal(cut_newest(&parent, 0).seq, 1);
     assert_int_equal(lanes_build_cut(&desk->lanes, &parent, NULL, entries), 1);
-    assert_int_equal(check(desk, &parent, &nobody, alone, 1), STATUS_OK);
+    assert_int_equal(cut_test_check(desk, &parent, &nobody, alone, 1), STATUS_OK);
     /* Nothing of the next life is taken before its block is executed. */
-    struct header next = header_of(0, SEQ_STRIDE + 1, 0);
-    next.prev = hash_of(0, 1, 0);
+    struct header next = made_header(0, SEQ_STRIDE + 1, 0);
+    next.prev = made_hash(0, 1, 0);
     assert_int_equal(desk_offer(desk, &next, 0), STATUS_TOO_MANY);
     desk_execute(desk, 0, 1, 0);
     lanes_reopen(&desk->lanes, 0, SEQ_STRIDE);
     assert_int_equal(desk_offer(desk, &next, 0), STATUS_OK);
     assert_int_equal(lanes_build_cut(&desk->lanes, &parent, NULL, entries), 2);
-    assert_int_equal(check(desk, &parent, &nobody, entries, 2), STATUS_OK);
+    assert_int_equal(cut_test_check(desk, &parent, &nobody, entries, 2), STATUS_OK);
     /* Another one at once leaves no trace of the one in which nothing stands. */
     assert_true(cut_may_renew(&parent, 0, SEQ_STRIDE));
     cut_apply(&parent, &renewing, &nobody);
@@ -199,9 +200,9 @@ static void lane_has_more_than_its_share_then_only_that_is_taken(void **state) {
     for (uint64_t seq = 1; seq <= 5; seq++) add_bytes(desk, 5, seq, BATCH_BYTES_MAX / 2);
     assert_int_equal(lanes_build_cut(&desk->lanes, &parent, NULL, entries), 1);
     assert_int_equal(entries[0].seq, 2);
-    struct tip greedy[] = {tip_of(5, 3, 0)};
-    assert_int_equal(check(desk, &parent, &nobody, entries, 1), STATUS_OK);
-    assert_int_equal(check(desk, &parent, &nobody, greedy, 1), STATUS_TOO_LARGE);
+    struct tip greedy[] = {made_tip(5, 3, 0)};
+    assert_int_equal(cut_test_check(desk, &parent, &nobody, entries, 1), STATUS_OK);
+    assert_int_equal(cut_test_check(desk, &parent, &nobody, greedy, 1), STATUS_TOO_LARGE);
     desk_free(desk);
 }
 
@@ -233,10 +234,10 @@ static void block_would_be_larger_than_the_limit_then_refused(void **state) {
     struct tip entries[17];
     for (uint32_t m = 0; m < 17; m++) {
         add_bytes(desk, m, 1, BATCH_BYTES_MAX);
-        entries[m] = tip_of(m, 1, 0);
+        entries[m] = made_tip(m, 1, 0);
     }
-    assert_int_equal(check(desk, &parent, &nobody, entries, 16), STATUS_OK);
-    assert_int_equal(check(desk, &parent, &nobody, entries, 17), STATUS_TOO_LARGE);
+    assert_int_equal(cut_test_check(desk, &parent, &nobody, entries, 16), STATUS_OK);
+    assert_int_equal(cut_test_check(desk, &parent, &nobody, entries, 17), STATUS_TOO_LARGE);
     desk_free(desk);
 }
 
@@ -254,8 +255,8 @@ static void included_batches_are_visited_each_once_and_no_older_ones(void **stat
     struct cut parent = empty_cut(4);
     desk_fill(desk, 0, 1, 5);
     desk_add(desk, 2, 1);
-    parent.tips[0] = (struct cut_tip){2, hash_of(0, 2, 0)};
-    struct block block = {.entries_count = 2, .entries = {tip_of(0, 5, 0), tip_of(2, 1, 0)}};
+    parent.tips[0] = (struct cut_tip){2, made_hash(0, 2, 0)};
+    struct block block = {.entries_count = 2, .entries = {made_tip(0, 5, 0), made_tip(2, 1, 0)}};
     visited = 0;
     visited_seqs = 0;
     lanes_each_included(&desk->lanes, &parent, &block, visit, NULL);
@@ -269,7 +270,7 @@ static void cut_is_applied_then_entries_and_seals_are_in(void **state) {
     struct cut cut = empty_cut(4), copy;
     struct member_set seals = {0};
     member_set_add(&seals, 3);
-    struct block block = {.entries_count = 1, .entries = {tip_of(2, 7, 0)}};
+    struct block block = {.entries_count = 1, .entries = {made_tip(2, 7, 0)}};
     cut_apply(&cut, &block, &seals);
     cut_copy(&copy, &cut);
     assert_int_equal(copy.tips[2].seq, 7);
@@ -282,13 +283,13 @@ static void cut_is_applied_then_entries_and_seals_are_in(void **state) {
 enum { SMALL = 3, DEEP = 4 };
 
 /* The deps of every batch of a small random world, by lane and seq: seq of the dep on each other lane, 0 none. */
-struct world {
+struct cut_test_world {
     uint64_t length[SMALL];
     uint64_t dep[SMALL][DEEP + 1][SMALL];
 };
 
 /* Whether the cut (c[0], c[1], c[2]) has the deps of everything in it: Mattern's definition, word for word. */
-static bool consistent(const struct world *w, const uint64_t c[SMALL]) {
+static bool consistent(const struct cut_test_world *w, const uint64_t c[SMALL]) {
     for (uint32_t m = 0; m < SMALL; m++) {
         for (uint64_t seq = 1; seq <= c[m]; seq++) {
             for (uint32_t d = 0; d < SMALL; d++) {
@@ -299,20 +300,20 @@ static bool consistent(const struct world *w, const uint64_t c[SMALL]) {
     return true;
 }
 
-static struct desk *make_world(struct prng *prng, struct world *w) {
+static struct desk *make_world(struct prng *prng, struct cut_test_world *w) {
     struct desk *desk = desk_new(SMALL);
-    *w = (struct world){0};
+    *w = (struct cut_test_world){0};
     for (uint32_t step = 0; step < SMALL * DEEP; step++) {
         uint32_t m = (uint32_t)prng_below(prng, SMALL);
         if (w->length[m] == DEEP) continue;
         uint64_t seq = ++w->length[m];
-        struct header header = header_of(m, seq, 0);
+        struct header header = made_header(m, seq, 0);
         for (uint32_t d = 0; d < SMALL; d++) {
             uint64_t last = 0;
             for (uint64_t s = 1; s < seq; s++) last = w->dep[m][s][d] > last ? w->dep[m][s][d] : last;
             if (d == m || w->length[d] <= last || prng_chance(prng, 1, 2)) continue;
             w->dep[m][seq][d] = last + 1 + prng_below(prng, w->length[d] - last);
-            header_add_dep(&header, tip_of(d, w->dep[m][seq][d], 0));
+            header_add_dep(&header, made_tip(d, w->dep[m][seq][d], 0));
         }
         assert_int_equal(desk_offer(desk, &header, 0), STATUS_OK);
     }
@@ -322,12 +323,12 @@ static struct desk *make_world(struct prng *prng, struct world *w) {
 static void set_cut(struct cut *cut, const uint64_t c[SMALL]) {
     cut_init(cut, SMALL);
     for (uint32_t m = 0; m < SMALL; m++) {
-        if (c[m] > 0) cut->tips[m] = (struct cut_tip){c[m], hash_of(m, c[m], 0)};
+        if (c[m] > 0) cut->tips[m] = (struct cut_tip){c[m], made_hash(m, c[m], 0)};
     }
 }
 
 /* Calls `each` for every cut of the world. */
-static bool next_cut(const struct world *w, uint64_t c[SMALL]) {
+static bool next_cut(const struct cut_test_world *w, uint64_t c[SMALL]) {
     for (uint32_t m = 0; m < SMALL; m++) {
         if (c[m] < w->length[m]) {
             c[m]++;
@@ -338,7 +339,7 @@ static bool next_cut(const struct world *w, uint64_t c[SMALL]) {
     return false;
 }
 
-static void compare_checks(struct desk *desk, const struct world *w, const uint64_t from[SMALL]) {
+static void compare_checks(struct desk *desk, const struct cut_test_world *w, const uint64_t from[SMALL]) {
     struct cut parent;
     set_cut(&parent, from);
     uint64_t to[SMALL] = {0};
@@ -347,7 +348,7 @@ static void compare_checks(struct desk *desk, const struct world *w, const uint6
         bool forward = true;
         for (uint32_t m = 0; m < SMALL; m++) {
             forward = forward && to[m] >= from[m];
-            if (to[m] > from[m]) block.entries[block.entries_count++] = tip_of(m, to[m], 0);
+            if (to[m] > from[m]) block.entries[block.entries_count++] = made_tip(m, to[m], 0);
         }
         if (!forward) continue;
         enum status status = lanes_check_cut(&desk->lanes, &parent, &nobody, &block, &desk->missing);
@@ -355,7 +356,7 @@ static void compare_checks(struct desk *desk, const struct world *w, const uint6
     } while (next_cut(w, to));
 }
 
-static void compare_build(struct desk *desk, const struct world *w, const uint64_t from[SMALL],
+static void compare_build(struct desk *desk, const struct cut_test_world *w, const uint64_t from[SMALL],
                           const uint64_t most[SMALL]) {
     struct cut parent;
     struct tip entries[MEMBERS_MAX];
@@ -384,7 +385,7 @@ static void random_small_lanes_then_built_and_checked_as_by_naive_search(void **
     uint64_t seed = text != NULL ? strtoull(text, NULL, 10) : 1;
     for (uint64_t run = 0; run < 60; run++) {
         struct prng prng = prng_seeded(seed + run);
-        struct world w;
+        struct cut_test_world w;
         struct desk *desk = make_world(&prng, &w);
         print_message("seed %" PRIu64 "\n", seed + run);
         uint64_t from[SMALL] = {0};
@@ -406,7 +407,7 @@ static void cuts_are_executed_one_after_another_then_the_rest_is_judged_the_same
     (void)state;
     for (uint64_t seed = 100; seed < 130; seed++) {
         struct prng prng = prng_seeded(seed);
-        struct world w;
+        struct cut_test_world w;
         struct desk *desk = make_world(&prng, &w);
         print_message("seed %llu\n", (unsigned long long)seed);
         uint64_t from[SMALL] = {0}, c[SMALL] = {0};

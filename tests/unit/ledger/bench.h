@@ -12,30 +12,30 @@
 
 #include "files.h"
 
-struct bench {
+struct ledger_bench {
     char path[PATH_BYTES];
-    struct sample sample;
+    struct ledger_sample sample;
     struct ledger *ledger;
     struct replica_storage storage;
 };
 
-static inline void open_bench(struct bench *bench) {
-    bench->ledger = file_open(bench->path, &bench->sample.chain);
+static inline void bench_open(struct ledger_bench *bench) {
+    bench->ledger = files_open_ledger(bench->path, &bench->sample.chain);
     bench->storage = ledger_storage(bench->ledger);
 }
 
 static inline int set_up_empty(void **state) {
-    struct bench *bench = calloc(1, sizeof *bench);
+    struct ledger_bench *bench = calloc(1, sizeof *bench);
     assert_non_null(bench);
     file_make(bench->path);
     sample_init(&bench->sample);
-    open_bench(bench);
+    bench_open(bench);
     *state = bench;
     return 0;
 }
 
-static inline int tear_down(void **state) {
-    struct bench *bench = *state;
+static inline int bench_tear_down(void **state) {
+    struct ledger_bench *bench = *state;
     ledger_close(bench->ledger);
     file_remove(bench->path);
     free(bench);

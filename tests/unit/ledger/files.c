@@ -31,7 +31,7 @@ void file_remove(const char *path) {
     assert_int_equal(rmdir(name), 0);
 }
 
-struct ledger *file_open(const char *path, const struct hash *chain) {
+struct ledger *files_open_ledger(const char *path, const struct hash *chain) {
     struct ledger *ledger = NULL;
     char detail[256];
     enum status status = ledger_open(path, chain, SAMPLE_SELF, &ledger, detail, sizeof detail);
@@ -40,7 +40,7 @@ struct ledger *file_open(const char *path, const struct hash *chain) {
     return ledger;
 }
 
-static struct file_log read_whole(const char *name) {
+static struct file_log files_read_whole(const char *name) {
     struct file_log read = {0};
     FILE *file = fopen(name, "rb");
     if (file == NULL) return read;
@@ -68,13 +68,13 @@ static const char *log_name(const char *path) {
 }
 
 struct file_log file_read_log(const char *path) {
-    return read_whole(log_name(path));
+    return files_read_whole(log_name(path));
 }
 
 void file_write_log(const char *path, struct file_log log) { write_whole(log_name(path), log); }
 
 void file_kill(const char *path, struct ledger *ledger) {
-    struct file_log file = read_whole(path), log = file_read_log(path);
+    struct file_log file = files_read_whole(path), log = file_read_log(path);
     ledger_close(ledger);
     write_whole(path, file);
     file_write_log(path, log);

@@ -12,7 +12,7 @@ void file_make(char ret_path[PATH_BYTES]);
 /* Removes the ledger, what SQLite keeps beside it, and the directory. */
 void file_remove(const char *path);
 /* Opens it as SAMPLE_SELF's; fails the test when that fails. */
-struct ledger *file_open(const char *path, const struct hash *chain);
+struct ledger *files_open_ledger(const char *path, const struct hash *chain);
 /* Closes a ledger as a kill does: what is in its files at this moment is all that there is then. */
 void file_kill(const char *path, struct ledger *ledger);
 

@@ -13,7 +13,7 @@
 
 enum { TIME_US = 1700000000 };
 
-void sample_init(struct sample *sample) {
+void sample_init(struct ledger_sample *sample) {
     memset(sample, 0, sizeof *sample);
     struct genesis *genesis = &sample->genesis;
     (void)snprintf(genesis->name, sizeof genesis->name, "sample");
@@ -33,12 +33,13 @@ void sample_init(struct sample *sample) {
     merkle_frontier_init(&sample->log);
 }
 
-static void finish(struct sample_bytes *bytes, const struct writer *writer) {
+static void sample_finish(struct sample_bytes *bytes, const struct writer *writer) {
     CHECK(writer_status(writer) == STATUS_OK);
     bytes->bytes = writer->bytes;
 }
 
-static void put_tell(struct writer *writer, uint64_t seq, const char *observation, const struct hash *content) {
+static void sample_put_tell(struct writer *writer, uint64_t seq, const char *observation,
+                            const struct hash *content) {
     struct item item = {.kind = ITEM_TELL};
     item.tell.question.bytes[0] = (uint8_t)seq;
     item.tell.observation = slice_of_text(observation);
@@ -57,12 +58,12 @@ void sample_persist_waiting(const struct replica_storage *storage, uint64_t numb
     char content[64];
     (void)snprintf(content, sizeof content, "what waits as number %u", (unsigned)number);
     sha256_of(slice_of_text(content), &sha256);
-    put_tell(&writer, number, "first", &sha256);
-    finish(&item, &writer);
+    sample_put_tell(&writer, number, "first", &sha256);
+    sample_finish(&item, &writer);
     storage->persist_waiting(storage->context, number, sample_slice(&item), slice_of_text(content));
 }
 
-void sample_batch(struct sample *sample, uint32_t member, struct sample_batch *ret_batch) {
+void sample_batch(struct ledger_sample *sample, uint32_t member, struct sample_batch *ret_batch) {
     uint64_t seq = ++sample->seqs[member];
     char content[64];
     (void)snprintf(content, sizeof content, "what member %u saw at %llu", member, (unsigned long long)seq);
@@ -71,13 +72,13 @@ void sample_batch(struct sample *sample, uint32_t member, struct sample_batch *r
     memset(ret_batch, 0, sizeof *ret_batch);
     struct writer body = writer_of(ret_batch->body.data, SAMPLE_BYTES);
     cbor_put_array(&body, 2);
-    put_tell(&body, seq, "first", &content_hash);
-    put_tell(&body, seq, "second", NULL);
-    finish(&ret_batch->body, &body);
+    sample_put_tell(&body, seq, "first", &content_hash);
+    sample_put_tell(&body, seq, "second", NULL);
+    sample_finish(&ret_batch->body, &body);
     struct writer contents = writer_of(ret_batch->contents.data, SAMPLE_BYTES);
     frame_contents_put(&contents, 1);
     frame_content_put(&contents, 0, slice_of_text(content));
-    finish(&ret_batch->contents, &contents);
+    sample_finish(&ret_batch->contents, &contents);
     struct header *header = &ret_batch->header;
     header->member = member;
     header->seq = seq;
@@ -88,7 +89,7 @@ void sample_batch(struct sample *sample, uint32_t member, struct sample_batch *r
     CHECK(items_check(sample_slice(&ret_batch->body), 2, &header->root) == STATUS_OK);
     struct writer bytes = writer_of(ret_batch->header_bytes.data, SAMPLE_BYTES);
     header_sign(header, &sample->chain, sample->secrets[member], &bytes, &ret_batch->hash);
-    finish(&ret_batch->header_bytes, &bytes);
+    sample_finish(&ret_batch->header_bytes, &bytes);
     sample->tips[member] = ret_batch->hash;
 }
 
@@ -97,22 +98,22 @@ void sample_persist_batch(const struct replica_storage *storage, const struct sa
                            sample_slice(&batch->body), sample_slice(&batch->contents));
 }
 
-static void persist_leaf(struct sample *sample, const struct replica_storage *storage, struct slice bytes) {
+static void persist_leaf(struct ledger_sample *sample, const struct replica_storage *storage, struct slice bytes) {
     struct hash hash;
     merkle_leaf(bytes, &hash);
     storage->persist_leaf(storage->context, sample->log.count, bytes, &hash);
     merkle_append(&sample->log, &hash);
 }
 
-void sample_persist_genesis(struct sample *sample, const struct replica_storage *storage) {
+void sample_persist_genesis(struct ledger_sample *sample, const struct replica_storage *storage) {
     struct sample_bytes bytes;
     struct writer writer = writer_of(bytes.data, SAMPLE_BYTES);
     genesis_put(&writer, &sample->genesis);
-    finish(&bytes, &writer);
+    sample_finish(&bytes, &writer);
     persist_leaf(sample, storage, sample_slice(&bytes));
 }
 
-void sample_persist_roster(struct sample *sample, const struct replica_storage *storage, uint64_t epoch,
+void sample_persist_roster(struct ledger_sample *sample, const struct replica_storage *storage, uint64_t epoch,
                            uint32_t rules) {
     struct roster roster;
     struct sample_bytes bytes;
@@ -122,60 +123,60 @@ void sample_persist_roster(struct sample *sample, const struct replica_storage *
     roster.height = sample->height + 1;
     roster.rules = rules;
     roster_put(&writer, &roster);
-    finish(&bytes, &writer);
+    sample_finish(&bytes, &writer);
     persist_leaf(sample, storage, sample_slice(&bytes));
 }
 
 /* The block of the next height in the newest view. */
-static struct hash next_block(const struct sample *sample, struct sample_bytes *ret_bytes) {
+static struct hash next_block(const struct ledger_sample *sample, struct sample_bytes *ret_bytes) {
     struct block block = {.view = sample->view, .height = sample->height + 1, .parent = sample->parent};
     struct writer writer = writer_of(ret_bytes->data, SAMPLE_BYTES);
     block_put(&writer, &block, &sample->chain);
-    finish(ret_bytes, &writer);
+    sample_finish(ret_bytes, &writer);
     struct hash hash;
     sha256_of(sample_slice(ret_bytes), &hash);
     return hash;
 }
 
-static void sign_vote(const struct sample *sample, uint32_t member, uint64_t view, enum vote_kind kind,
-                      const struct hash *block, struct vote *ret_vote) {
+static void sample_sign_vote(const struct ledger_sample *sample, uint32_t member, uint64_t view, enum vote_kind kind,
+                             const struct hash *block, struct vote *ret_vote) {
     *ret_vote = (struct vote){.view = view, .kind = kind, .block = *block, .member = member};
     vote_sign(ret_vote, &sample->chain, sample->secrets[member]);
 }
 
-void sample_vote(const struct sample *sample, uint64_t view, enum vote_kind kind, const struct hash *block,
-                 struct vote *ret_vote) {
-    sign_vote(sample, SAMPLE_SELF, view, kind, block, ret_vote);
+void sample_signed_vote(const struct ledger_sample *sample, uint64_t view, enum vote_kind kind,
+                        const struct hash *block, struct vote *ret_vote) {
+    sample_sign_vote(sample, SAMPLE_SELF, view, kind, block, ret_vote);
 }
 
-static void certificate_of(const struct sample *sample, enum vote_kind kind, const struct hash *block,
-                           struct sample_bytes *ret_bytes) {
+static void sample_certificate_of(const struct ledger_sample *sample, enum vote_kind kind, const struct hash *block,
+                                  struct sample_bytes *ret_bytes) {
     struct vote_certificate certificate = {.view = sample->view, .kind = kind, .block = *block, .count = 3};
     for (uint32_t i = 0; i < certificate.count; i++) {
         struct vote vote;
-        sign_vote(sample, i, sample->view, kind, block, &vote);
+        sample_sign_vote(sample, i, sample->view, kind, block, &vote);
         certificate.votes[i].member = i;
         memcpy(certificate.votes[i].signature, vote.signature, SIGNATURE_BYTES);
     }
     struct writer writer = writer_of(ret_bytes->data, SAMPLE_BYTES);
     vote_certificate_put(&writer, &certificate);
-    finish(ret_bytes, &writer);
+    sample_finish(ret_bytes, &writer);
 }
 
-uint64_t sample_persist_view(struct sample *sample, const struct replica_storage *storage) {
+uint64_t sample_persist_view(struct ledger_sample *sample, const struct replica_storage *storage) {
     sample->view += 1;
     struct sample_bytes block, certificate;
     struct hash hash = next_block(sample, &block);
     struct vote vote;
-    sample_vote(sample, sample->view, VOTE_NOTARIZE, &hash, &vote);
-    certificate_of(sample, VOTE_NOTARIZE, &hash, &certificate);
+    sample_signed_vote(sample, sample->view, VOTE_NOTARIZE, &hash, &vote);
+    sample_certificate_of(sample, VOTE_NOTARIZE, &hash, &certificate);
     storage->persist_block(storage->context, &hash, sample->view, sample_slice(&block));
     storage->persist_vote(storage->context, &vote);
     storage->persist_certificate(storage->context, sample->view, VOTE_NOTARIZE, sample_slice(&certificate));
     return sample->view;
 }
 
-void sample_persist_leaves(struct sample *sample, const struct replica_storage *storage,
+void sample_persist_leaves(struct ledger_sample *sample, const struct replica_storage *storage,
                            const struct sample_batch *batches, size_t count) {
     for (size_t i = 0; i < count; i++) {
         uint8_t buffer[HEADER_BYTES_MAX];
@@ -186,18 +187,18 @@ void sample_persist_leaves(struct sample *sample, const struct replica_storage *
     }
 }
 
-void sample_persist_height(struct sample *sample, const struct replica_storage *storage,
+void sample_persist_height(struct ledger_sample *sample, const struct replica_storage *storage,
                            const struct sample_batch *batches, size_t count, bool finalized) {
     struct sample_bytes block, certificate = {.bytes = 0}, record;
     struct hash hash = next_block(sample, &block);
-    if (finalized) certificate_of(sample, VOTE_FINALIZE, &hash, &certificate);
+    if (finalized) sample_certificate_of(sample, VOTE_FINALIZE, &hash, &certificate);
     sample_persist_leaves(sample, storage, batches, count);
     sample->height += 1;
     uint64_t time_us = TIME_US + sample->height;
     struct record_state state = {.height = sample->height, .block = hash, .time_us = time_us};
     struct writer writer = writer_of(record.data, SAMPLE_BYTES);
     record_state_put(&writer, &state);
-    finish(&record, &writer);
+    sample_finish(&record, &writer);
     persist_leaf(sample, storage, sample_slice(&record));
     sample->checkpoint = (struct checkpoint){
         .size = sample->log.count, .height = sample->height, .threshold = sample->genesis.threshold};
@@ -207,7 +208,8 @@ void sample_persist_height(struct sample *sample, const struct replica_storage *
     sample->parent = hash;
 }
 
-void sample_persist_certified(const struct sample *sample, const struct replica_storage *storage, uint32_t count) {
+void sample_persist_certified(const struct ledger_sample *sample, const struct replica_storage *storage,
+                              uint32_t count) {
     struct checkpoint_signature signatures[SAMPLE_MEMBERS];
     for (uint32_t i = 0; i < count; i++) {
         signatures[i].member = i;
@@ -216,7 +218,7 @@ void sample_persist_certified(const struct sample *sample, const struct replica_
     storage->persist_certified(storage->context, &sample->checkpoint, signatures, count);
 }
 
-void sample_persist_proof(const struct sample *sample, const struct replica_storage *storage, uint32_t member,
+void sample_persist_proof(const struct ledger_sample *sample, const struct replica_storage *storage, uint32_t member,
                           uint64_t seq) {
     struct sample_bytes sides[2], proof;
     struct header header = {.member = member, .seq = seq, .count = 0, .bytes = 1};
@@ -226,15 +228,15 @@ void sample_persist_proof(const struct sample *sample, const struct replica_stor
         struct writer writer = writer_of(sides[i].data, SAMPLE_BYTES);
         header.wall_us = TIME_US + i;
         header_sign(&header, &sample->chain, sample->secrets[member], &writer, &hash);
-        finish(&sides[i], &writer);
+        sample_finish(&sides[i], &writer);
     }
     struct writer writer = writer_of(proof.data, SAMPLE_BYTES);
     proof_put(&writer, PROOF_FORK, sample_slice(&sides[0]), sample_slice(&sides[1]));
-    finish(&proof, &writer);
+    sample_finish(&proof, &writer);
     storage->persist_proof(storage->context, member, sample_slice(&proof));
 }
 
-static void fold(struct sample_digest *digest, const char *what, const void *data, size_t bytes) {
+static void sample_fold(struct sample_digest *digest, const char *what, const void *data, size_t bytes) {
     struct sha256 sha256;
     sha256_begin(&sha256);
     sha256_add(&sha256, digest->hash.bytes, HASH_BYTES);
@@ -246,8 +248,8 @@ static void fold(struct sample_digest *digest, const char *what, const void *dat
 static void fold_checkpoint(struct sample_digest *digest, const struct checkpoint *checkpoint) {
     uint64_t numbers[] = {checkpoint->height, checkpoint->size, checkpoint->epoch, checkpoint->threshold.numerator,
                           checkpoint->threshold.denominator};
-    fold(digest, "numbers", numbers, sizeof numbers);
-    fold(digest, "root", checkpoint->root.bytes, HASH_BYTES);
+    sample_fold(digest, "numbers", numbers, sizeof numbers);
+    sample_fold(digest, "root", checkpoint->root.bytes, HASH_BYTES);
 }
 
 static enum status take_height(void *context, uint64_t height, struct slice block, struct slice finalization,
@@ -255,8 +257,8 @@ static enum status take_height(void *context, uint64_t height, struct slice bloc
     struct sample_digest *digest = context;
     digest->heights += 1;
     CHECK(digest->heights == height && digest->batches == 0);
-    fold(digest, "height", block.data, block.bytes);
-    fold(digest, "finalization", finalization.data, finalization.bytes);
+    sample_fold(digest, "height", block.data, block.bytes);
+    sample_fold(digest, "finalization", finalization.data, finalization.bytes);
     fold_checkpoint(digest, checkpoint);
     return STATUS_OK;
 }
@@ -264,9 +266,9 @@ static enum status take_height(void *context, uint64_t height, struct slice bloc
 static enum status take_batch(void *context, struct slice header, struct slice body, struct slice contents) {
     struct sample_digest *digest = context;
     digest->batches += 1;
-    fold(digest, "header", header.data, header.bytes);
-    fold(digest, "body", body.data, body.bytes);
-    fold(digest, "contents", contents.data, contents.bytes);
+    sample_fold(digest, "header", header.data, header.bytes);
+    sample_fold(digest, "body", body.data, body.bytes);
+    sample_fold(digest, "contents", contents.data, contents.bytes);
     return STATUS_OK;
 }
 
@@ -274,25 +276,25 @@ static enum status take_waiting(void *context, uint64_t number, const struct has
                                 struct slice content) {
     struct sample_digest *digest = context;
     digest->waiting += 1;
-    fold(digest, "number", &number, sizeof number);
-    fold(digest, "hash", hash->bytes, HASH_BYTES);
-    fold(digest, "item", item.data, item.bytes);
-    fold(digest, "content", content.data, content.bytes);
+    sample_fold(digest, "number", &number, sizeof number);
+    sample_fold(digest, "hash", hash->bytes, HASH_BYTES);
+    sample_fold(digest, "item", item.data, item.bytes);
+    sample_fold(digest, "content", content.data, content.bytes);
     return STATUS_OK;
 }
 
 static enum status take_block(void *context, const struct hash *hash, struct slice block) {
     struct sample_digest *digest = context;
     digest->blocks += 1;
-    fold(digest, "hash", hash->bytes, HASH_BYTES);
-    fold(digest, "block", block.data, block.bytes);
+    sample_fold(digest, "hash", hash->bytes, HASH_BYTES);
+    sample_fold(digest, "block", block.data, block.bytes);
     return STATUS_OK;
 }
 
 static enum status take_certificate(void *context, struct slice certificate) {
     struct sample_digest *digest = context;
     digest->certificates += 1;
-    fold(digest, "certificate", certificate.data, certificate.bytes);
+    sample_fold(digest, "certificate", certificate.data, certificate.bytes);
     return STATUS_OK;
 }
 
@@ -302,7 +304,7 @@ static enum status take_vote(void *context, const struct vote *vote) {
     struct writer writer = writer_of(bytes, sizeof bytes);
     vote_put(&writer, vote);
     digest->votes += 1;
-    fold(digest, "vote", bytes, writer.bytes);
+    sample_fold(digest, "vote", bytes, writer.bytes);
     return STATUS_OK;
 }
 
@@ -312,8 +314,8 @@ static enum status take_certified(void *context, const struct checkpoint *checkp
     digest->certified += 1;
     fold_checkpoint(digest, checkpoint);
     for (uint32_t i = 0; i < count; i++) {
-        fold(digest, "signer", &signatures[i].member, sizeof signatures[i].member);
-        fold(digest, "signature", signatures[i].signature, SIGNATURE_BYTES);
+        sample_fold(digest, "signer", &signatures[i].member, sizeof signatures[i].member);
+        sample_fold(digest, "signature", signatures[i].signature, SIGNATURE_BYTES);
     }
     return STATUS_OK;
 }
@@ -321,7 +323,7 @@ static enum status take_certified(void *context, const struct checkpoint *checkp
 static enum status take_proof(void *context, struct slice proof) {
     struct sample_digest *digest = context;
     digest->proofs += 1;
-    fold(digest, "proof", proof.data, proof.bytes);
+    sample_fold(digest, "proof", proof.data, proof.bytes);
     return STATUS_OK;
 }
 

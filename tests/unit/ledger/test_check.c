@@ -20,7 +20,7 @@ struct findings {
     char tables[FINDINGS_MAX][TABLE_BYTES];
 };
 
-static void take_finding(void *context, const char *table, int64_t row, const char *what) {
+static void check_test_take_finding(void *context, const char *table, int64_t row, const char *what) {
     struct findings *findings = context;
     (void)row;
     assert_true(what[0] != '\0');
@@ -34,19 +34,19 @@ static bool found_in(const struct findings *findings, const char *table) {
     return false;
 }
 
-struct bench {
+struct check_bench {
     char path[PATH_BYTES];
-    struct sample sample;
+    struct ledger_sample sample;
 };
 
 /* Three heights, of which the second is covered by the third's finalization, and something in every table. */
-static int set_up(void **state) {
-    struct bench *bench = calloc(1, sizeof *bench);
+static int check_test_set_up(void **state) {
+    struct check_bench *bench = calloc(1, sizeof *bench);
     assert_non_null(bench);
     file_make(bench->path);
-    struct sample *sample = &bench->sample;
+    struct ledger_sample *sample = &bench->sample;
     sample_init(sample);
-    struct ledger *ledger = file_open(bench->path, &sample->chain);
+    struct ledger *ledger = files_open_ledger(bench->path, &sample->chain);
     struct replica_storage storage = ledger_storage(ledger);
     struct sample_batch batches[SAMPLE_MEMBERS];
     sample_persist_genesis(sample, &storage);
@@ -68,23 +68,24 @@ static int set_up(void **state) {
     return 0;
 }
 
-static int tear_down(void **state) {
-    struct bench *bench = *state;
+static int check_test_tear_down(void **state) {
+    struct check_bench *bench = *state;
     file_remove(bench->path);
     free(bench);
     return 0;
 }
 
-static enum status check(const struct bench *bench, struct findings *findings, struct ledger_checked *checked) {
+static enum status check_test_check(const struct check_bench *bench, struct findings *findings,
+                                    struct ledger_checked *checked) {
     findings->count = 0;
-    return ledger_check(bench->path, &bench->sample.chain, take_finding, findings, checked);
+    return ledger_check(bench->path, &bench->sample.chain, check_test_take_finding, findings, checked);
 }
 
 static void whole_ledger_then_nothing_is_found(void **state) {
-    struct bench *bench = *state;
+    struct check_bench *bench = *state;
     struct findings findings;
     struct ledger_checked checked = {.batches = 0};
-    enum status status = check(bench, &findings, &checked);
+    enum status status = check_test_check(bench, &findings, &checked);
     for (uint32_t i = 0; i < findings.count; i++) print_error("found in %s\n", findings.tables[i]);
     assert_int_equal(status, STATUS_OK);
     assert_int_equal(checked.batches, 12);
@@ -129,7 +130,7 @@ static void one_bit_flipped_in_any_blob_then_found_in_its_table(void **state) {
         {"certified", "signatures", "1", "certified"},
         {"proof", "bytes", "1", "proof"},
     };
-    struct bench *bench = *state;
+    struct check_bench *bench = *state;
     struct prng prng = prng_seeded(20240611);
     print_message("seed 20240611\n");
     for (size_t i = 0; i < sizeof BLOBS / sizeof BLOBS[0]; i++) {
@@ -138,7 +139,7 @@ static void one_bit_flipped_in_any_blob_then_found_in_its_table(void **state) {
             struct ledger_checked checked;
             int64_t bit = (int64_t)prng_below(&prng, 1 << 16);
             file_flip(bench->path, BLOBS[i].table, BLOBS[i].column, BLOBS[i].where, bit);
-            enum status status = check(bench, &findings, &checked);
+            enum status status = check_test_check(bench, &findings, &checked);
             if (status != STATUS_CORRUPT || !found_in(&findings, BLOBS[i].found))
                 print_error("%s.%s, bit %lld: not found\n", BLOBS[i].table, BLOBS[i].column, (long long)bit);
             assert_int_equal(status, STATUS_CORRUPT);
@@ -149,7 +150,7 @@ static void one_bit_flipped_in_any_blob_then_found_in_its_table(void **state) {
     }
     struct findings findings;
     struct ledger_checked checked;
-    assert_int_equal(check(bench, &findings, &checked), STATUS_OK);
+    assert_int_equal(check_test_check(bench, &findings, &checked), STATUS_OK);
 }
 
 static void row_changed_or_gone_then_found_in_its_table(void **state) {
@@ -173,7 +174,7 @@ static void row_changed_or_gone_then_found_in_its_table(void **state) {
         {"UPDATE proof SET member = 2", "proof"},
     };
     char copy[PATH_BYTES + 32];
-    struct bench *bench = *state;
+    struct check_bench *bench = *state;
     for (size_t i = 0; i < sizeof CHANGES / sizeof CHANGES[0]; i++) {
         struct findings findings = {.count = 0};
         struct ledger_checked checked;
@@ -182,7 +183,7 @@ static void row_changed_or_gone_then_found_in_its_table(void **state) {
         (void)snprintf(text, sizeof text, "VACUUM INTO '%s'", copy);
         file_sql(bench->path, text);
         file_sql(copy, CHANGES[i].text);
-        enum status status = ledger_check(copy, NULL, take_finding, &findings, &checked);
+        enum status status = ledger_check(copy, NULL, check_test_take_finding, &findings, &checked);
         assert_int_equal(remove(copy), 0);
         if (status != STATUS_CORRUPT || !found_in(&findings, CHANGES[i].found)) print_error("%s\n", CHANGES[i].text);
         assert_int_equal(status, STATUS_CORRUPT);
@@ -191,17 +192,17 @@ static void row_changed_or_gone_then_found_in_its_table(void **state) {
 }
 
 static void content_erased_then_nothing_is_found(void **state) {
-    struct bench *bench = *state;
+    struct check_bench *bench = *state;
     struct findings findings;
     struct ledger_checked checked;
     file_sql(bench->path, "UPDATE content SET bytes = NULL WHERE batch = 3; UPDATE waiting SET content = NULL");
-    assert_int_equal(check(bench, &findings, &checked), STATUS_OK);
+    assert_int_equal(check_test_check(bench, &findings, &checked), STATUS_OK);
 }
 
 static void epochs_by_older_and_newer_rules_then_their_signatures_are_judged(void **state) {
-    struct bench *bench = *state;
+    struct check_bench *bench = *state;
     for (uint32_t rules = RULES_FIRST; rules <= RULES_NEWEST; rules++) {
-        struct ledger *ledger = file_open(bench->path, &bench->sample.chain);
+        struct ledger *ledger = files_open_ledger(bench->path, &bench->sample.chain);
         struct replica_storage storage = ledger_storage(ledger);
         struct findings findings;
         struct ledger_checked checked;
@@ -212,24 +213,24 @@ static void epochs_by_older_and_newer_rules_then_their_signatures_are_judged(voi
         storage.persist_vote(storage.context, &vote);
         assert_int_equal(ledger_commit(ledger), STATUS_OK);
         ledger_close(ledger);
-        assert_int_equal(check(bench, &findings, &checked), STATUS_OK);
+        assert_int_equal(check_test_check(bench, &findings, &checked), STATUS_OK);
     }
 }
 
 static void another_chain_no_file_or_in_use_then_refused(void **state) {
-    struct bench *bench = *state;
+    struct check_bench *bench = *state;
     struct ledger_checked checked;
     struct hash other = {{7}};
     assert_int_equal(ledger_check(bench->path, &other, NULL, NULL, &checked), STATUS_WRONG_CHAIN);
     assert_int_equal(ledger_check("/nowhere/" LEDGER_FILE, NULL, NULL, NULL, &checked), STATUS_NOT_FOUND);
-    struct ledger *ledger = file_open(bench->path, &bench->sample.chain);
+    struct ledger *ledger = files_open_ledger(bench->path, &bench->sample.chain);
     assert_int_equal(ledger_check(bench->path, NULL, NULL, NULL, &checked), STATUS_LOCKED);
     ledger_close(ledger);
 }
 
 /* Bytes of the file itself: whatever they hit, the check ends with an answer, and never with "ok" when a table has changed. */
 static void bytes_of_the_file_overwritten_then_an_answer_and_no_crash(void **state) {
-    struct bench *bench = *state;
+    struct check_bench *bench = *state;
     struct prng prng = prng_seeded(77);
     print_message("seed 77\n");
     FILE *file = fopen(bench->path, "r+");
@@ -254,7 +255,7 @@ static void bytes_of_the_file_overwritten_then_an_answer_and_no_crash(void **sta
     assert_int_equal(fclose(file), 0);
 }
 
-#define CASE(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
+#define CASE(name) cmocka_unit_test_setup_teardown(name, check_test_set_up, check_test_tear_down)
 
 int main(void) {
     const struct CMUnitTest tests[] = {

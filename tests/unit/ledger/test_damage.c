@@ -15,7 +15,7 @@
 
 /* --- everything that can be read --- */
 
-static void fold(struct hash *digest, struct slice bytes) {
+static void damage_test_fold(struct hash *digest, struct slice bytes) {
     struct sha256 sha;
     sha256_begin(&sha);
     sha256_add(&sha, digest->bytes, HASH_BYTES);
@@ -28,12 +28,12 @@ static enum status read_log(struct ledger *ledger, struct hash *digest) {
     struct hash node;
     for (uint64_t i = 0; i < ledger_leaves(ledger); i++) {
         TRY(ledger_read_leaf(ledger, i, &leaf));
-        fold(digest, leaf);
+        damage_test_fold(digest, leaf);
     }
     for (uint32_t level = 0; ledger_leaves(ledger) >> level > 0; level++) {
         for (uint64_t i = 0; i < ledger_leaves(ledger) >> level; i++) {
             TRY(ledger_read_node(ledger, level, i, &node));
-            fold(digest, slice_of(node.bytes, HASH_BYTES));
+            damage_test_fold(digest, slice_of(node.bytes, HASH_BYTES));
         }
     }
     return STATUS_OK;
@@ -46,9 +46,9 @@ static enum status read_lane(struct ledger *ledger, uint32_t member, struct hash
     for (uint64_t seq = 0; (status = ledger_read_next(ledger, member, seq, &seq)) == STATUS_OK;) {
         TRY(ledger_read_lane(ledger, member, seq, &batch));
         TRY(ledger_read_batch(ledger, &batch, &header, &body, &contents));
-        fold(digest, header);
-        fold(digest, body);
-        fold(digest, contents);
+        damage_test_fold(digest, header);
+        damage_test_fold(digest, body);
+        damage_test_fold(digest, contents);
     }
     return status == STATUS_NOT_FOUND ? STATUS_OK : status;
 }
@@ -61,9 +61,9 @@ static enum status read_all(struct ledger *ledger, struct hash *ret_digest) {
     TRY(read_log(ledger, ret_digest));
     for (uint64_t height = 1; height <= ledger_height(ledger); height++) {
         TRY(ledger_read_height(ledger, height, &block, &finalization));
-        fold(ret_digest, block);
+        damage_test_fold(ret_digest, block);
         TRY(ledger_read_checkpoint(ledger, height, &checkpoint, &time_us));
-        fold(ret_digest, slice_of(checkpoint.root.bytes, HASH_BYTES));
+        damage_test_fold(ret_digest, slice_of(checkpoint.root.bytes, HASH_BYTES));
     }
     for (uint32_t member = 0; member < SAMPLE_MEMBERS; member++) TRY(read_lane(ledger, member, ret_digest));
     return STATUS_OK;
@@ -118,7 +118,7 @@ static void any_bit_flipped_then_never_read_and_mended(void **state) {
             int64_t bit = (int64_t)prng_below(&bench->prng, BLOBS[i].bits != 0 ? (uint64_t)BLOBS[i].bits : 1 << 16);
             struct ledger_health health;
             file_flip(bench->path, BLOBS[i].table, BLOBS[i].column, BLOBS[i].where, bit);
-            bench->ledger = file_open(bench->path, &bench->sample.chain);
+            bench->ledger = files_open_ledger(bench->path, &bench->sample.chain);
             unsigned helped = read_and_mend(bench, &found);
             if (helped != !BLOBS[i].is_told_by_the_rest) print_error("%s.%s\n", BLOBS[i].table, BLOBS[i].column);
             assert_int_equal(helped, !BLOBS[i].is_told_by_the_rest);
@@ -135,7 +135,7 @@ static void newest_block_damaged_then_opened_in_doubt_and_mended(void **state) {
     struct hash expected, found;
     assert_int_equal(read_all(bench->whole, &expected), STATUS_OK);
     file_flip(bench->path, "height", "block", "height = 9", 100);
-    bench->ledger = file_open(bench->path, &bench->sample.chain);
+    bench->ledger = files_open_ledger(bench->path, &bench->sample.chain);
     assert_string_not_equal(ledger_doubt(bench->ledger), "");
     ledger_settle_doubt(bench->ledger);
     assert_int_equal(read_and_mend(bench, &found), 1);
@@ -143,7 +143,7 @@ static void newest_block_damaged_then_opened_in_doubt_and_mended(void **state) {
     twins_expect_whole(bench);
 }
 
-static uint64_t count_waiting(struct ledger *ledger) {
+static uint64_t damage_test_count_waiting(struct ledger *ledger) {
     struct sample_digest digest = {.batches = 0};
     const struct ledger_visitor visitor = sample_visitor(&digest);
     assert_int_equal(ledger_visit(ledger, &visitor), STATUS_OK);
@@ -153,19 +153,19 @@ static uint64_t count_waiting(struct ledger *ledger) {
 /* Batch 2 is an own one. */
 static void waiting_batch_damaged_then_its_hash_is_mended_and_anything_else_drops_it(void **state) {
     struct twins *bench = *state;
-    uint64_t all = count_waiting(bench->whole);
+    uint64_t all = damage_test_count_waiting(bench->whole);
     for (int id = 2; id <= 3; id++) {
         char where[32];
         (void)snprintf(where, sizeof where, "id = %d", id);
         file_flip(bench->path, "batch", "hash", where, 100);
-        bench->ledger = file_open(bench->path, &bench->sample.chain);
-        assert_int_equal(count_waiting(bench->ledger), all);
+        bench->ledger = files_open_ledger(bench->path, &bench->sample.chain);
+        assert_int_equal(damage_test_count_waiting(bench->ledger), all);
         assert_string_equal(ledger_doubt(bench->ledger), "");
         twins_expect_whole(bench);
         (void)snprintf(where, sizeof where, "batch = %d", id);
         file_flip(bench->path, "body", "items", where, 100);
-        bench->ledger = file_open(bench->path, &bench->sample.chain);
-        assert_int_equal(count_waiting(bench->ledger), --all);
+        bench->ledger = files_open_ledger(bench->path, &bench->sample.chain);
+        assert_int_equal(damage_test_count_waiting(bench->ledger), --all);
         assert_int_equal(ledger_doubt(bench->ledger)[0] != '\0', id == 2);
         ledger_settle_doubt(bench->ledger);
         twins_expect_whole(bench);
@@ -181,7 +181,7 @@ static void many_rows_damaged_at_once_then_all_mended(void **state) {
                           "UPDATE body SET items = zeroblob(length(items)) WHERE batch IN (SELECT id FROM batch "
                           "WHERE height IS NOT NULL AND id > 4);"
                           "UPDATE height SET block = zeroblob(length(block)) WHERE height < 9");
-    bench->ledger = file_open(bench->path, &bench->sample.chain);
+    bench->ledger = files_open_ledger(bench->path, &bench->sample.chain);
     assert_true(read_and_mend(bench, &found) > 20);
     assert_true(hash_equal(&found, &expected));
     twins_expect_whole(bench);
@@ -205,7 +205,7 @@ static void leaves_and_all_that_tells_of_them_damaged_then_mended_when_computed_
     file_sql(bench->path,
              "UPDATE leaf SET bytes = zeroblob(length(bytes)), hash = zeroblob(32) WHERE idx BETWEEN 3 AND 12;"
              "UPDATE node SET hash = zeroblob(32) WHERE level = 1");
-    bench->ledger = file_open(bench->path, &bench->sample.chain);
+    bench->ledger = files_open_ledger(bench->path, &bench->sample.chain);
     assert_int_equal(read_all(bench->ledger, &found), STATUS_CORRUPT);
     recall_all(bench);
     assert_int_equal(read_all(bench->ledger, &found), STATUS_OK);
@@ -218,7 +218,7 @@ static void leaves_computed_again_then_mended_without_others(void **state) {
     struct hash expected, found, hash;
     assert_int_equal(read_all(bench->whole, &expected), STATUS_OK);
     file_sql(bench->path, "UPDATE leaf SET bytes = zeroblob(length(bytes)) WHERE idx > 2");
-    bench->ledger = file_open(bench->path, &bench->sample.chain);
+    bench->ledger = files_open_ledger(bench->path, &bench->sample.chain);
     const struct replica_storage storage = ledger_storage(bench->ledger);
     recall_all(bench);
     assert_int_equal(read_all(bench->ledger, &found), STATUS_OK);
@@ -237,7 +237,7 @@ static void batch_mended_then_what_was_erased_stays_so(void **state) {
     struct slice header, body, contents;
     file_sql(bench->path, "UPDATE content SET bytes = NULL WHERE batch = 1");
     file_flip(bench->path, "body", "items", "batch = 1", 77);
-    bench->ledger = file_open(bench->path, &bench->sample.chain);
+    bench->ledger = files_open_ledger(bench->path, &bench->sample.chain);
     assert_int_equal(read_and_mend(bench, &found), 1);
     assert_int_equal(ledger_read_lane(bench->ledger, 0, 1, &found), STATUS_OK);
     assert_int_equal(ledger_read_batch(bench->ledger, &found, &header, &body, &contents), STATUS_OK);
@@ -252,9 +252,9 @@ static void content_damaged_and_erased_elsewhere_then_erased(void **state) {
     struct slice header, body, contents;
     ledger_close(bench->whole);
     file_sql(bench->whole_path, "UPDATE content SET bytes = NULL WHERE batch = 1");
-    bench->whole = file_open(bench->whole_path, &bench->sample.chain);
+    bench->whole = files_open_ledger(bench->whole_path, &bench->sample.chain);
     file_flip(bench->path, "content", "bytes", "batch = 1", 9);
-    bench->ledger = file_open(bench->path, &bench->sample.chain);
+    bench->ledger = files_open_ledger(bench->path, &bench->sample.chain);
     assert_int_equal(read_and_mend(bench, &found), 1);
     assert_int_equal(ledger_read_lane(bench->ledger, 0, 1, &found), STATUS_OK);
     assert_int_equal(ledger_read_batch(bench->ledger, &found, &header, &body, &contents), STATUS_OK);

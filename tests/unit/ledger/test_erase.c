@@ -19,9 +19,9 @@
 enum { BATCHES = 40, TEXT_BYTES = 64 };
 
 /* Ten batches of each member, executed in ten heights; enough rows for pages to have been split, with pieces left behind. */
-static int set_up(void **state) {
+static int erase_test_set_up(void **state) {
     (void)set_up_empty(state);
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     struct replica_storage storage = ledger_storage(bench->ledger);
     struct sample_batch batches[SAMPLE_MEMBERS];
     sample_persist_genesis(&bench->sample, &storage);
@@ -43,7 +43,8 @@ static struct ledger_erasure erasure_of(uint8_t question, const char *observatio
     return erasure;
 }
 
-static struct ledger_erased erase(struct bench *bench, uint8_t question, const char *observation, uint32_t member) {
+static struct ledger_erased erase(struct ledger_bench *bench, uint8_t question, const char *observation,
+                                  uint32_t member) {
     struct ledger_erasure erasure = erasure_of(question, observation, member);
     struct ledger_erased erased;
     enum status status = ledger_erase(bench->ledger, &erasure, &erased);
@@ -67,7 +68,7 @@ static bool in_file(const char *path, const char *text) {
 }
 
 /* What member `member` said at `seq` (sample.c), in the file or its log. */
-static bool on_disk(const struct bench *bench, uint32_t member, uint32_t seq) {
+static bool on_disk(const struct ledger_bench *bench, uint32_t member, uint32_t seq) {
     char text[TEXT_BYTES], log[PATH_BYTES + 8];
     /* Contents that begin alike are told apart by the place of the row, so only numbers of one digit are looked for. */
     assert_true(seq < 10 && seq != 1);
@@ -76,17 +77,17 @@ static bool on_disk(const struct bench *bench, uint32_t member, uint32_t seq) {
     return in_file(bench->path, text) || in_file(log, text);
 }
 
-static struct ledger_checked assert_checks(struct bench *bench) {
+static struct ledger_checked assert_checks(struct ledger_bench *bench) {
     struct ledger_checked checked;
     ledger_close(bench->ledger);
     bench->ledger = NULL;
     assert_int_equal(ledger_check(bench->path, &bench->sample.chain, NULL, NULL, &checked), STATUS_OK);
-    bench->ledger = file_open(bench->path, &bench->sample.chain);
+    bench->ledger = files_open_ledger(bench->path, &bench->sample.chain);
     return checked;
 }
 
 static void erased_then_no_byte_of_it_is_in_the_files_and_all_verifies(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     struct sample_digest before, after;
     struct ledger_visitor visitor = sample_visitor(&before);
     assert_int_equal(ledger_visit(bench->ledger, &visitor), STATUS_OK);
@@ -108,7 +109,7 @@ static void erased_then_no_byte_of_it_is_in_the_files_and_all_verifies(void **st
 }
 
 static void batch_persisted_again_gains_contents_but_not_erased_ones(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     const struct replica_storage storage = ledger_storage(bench->ledger);
     struct sample_batch whole, bare;
     struct slice header, body, contents;
@@ -129,14 +130,14 @@ static void batch_persisted_again_gains_contents_but_not_erased_ones(void **stat
 }
 
 static void anybodys_then_the_contents_of_all_who_told_it(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     assert_int_equal(erase(bench, 2, "first", MEMBERS_MAX).contents, SAMPLE_MEMBERS);
     for (uint32_t i = 0; i < SAMPLE_MEMBERS; i++) assert_false(on_disk(bench, i, 2));
     (void)assert_checks(bench);
 }
 
 static void waits_for_a_batch_then_its_content_goes_too(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     struct replica_storage storage = ledger_storage(bench->ledger);
     for (uint64_t number = 41; number <= 42; number++) sample_persist_waiting(&storage, number);
     assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
@@ -150,7 +151,7 @@ static void waits_for_a_batch_then_its_content_goes_too(void **state) {
 }
 
 static void killed_before_its_log_was_folded_then_erased_from_there_too(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     char log[PATH_BYTES + 8];
     struct stat found;
     (void)snprintf(log, sizeof log, "%s-wal", bench->path);
@@ -162,14 +163,14 @@ static void killed_before_its_log_was_folded_then_erased_from_there_too(void **s
 }
 
 static void erased_twice_then_said_so(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     assert_int_equal(erase(bench, 2, "first", 0).contents, 1);
     struct ledger_erased again = erase(bench, 2, "first", 0);
     assert_true(again.contents == 0 && again.bytes == 0 && again.before == 1 && again.tells == 1);
 }
 
 static void unknown_question_observation_or_none_to_erase_then_nothing_changes(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     assert_false(erase(bench, 99, "first", MEMBERS_MAX).question_known);
     struct ledger_erased erased = erase(bench, 2, "third", MEMBERS_MAX);
     assert_true(erased.question_known && erased.tells == 0 && erased.contents == 0);
@@ -179,17 +180,17 @@ static void unknown_question_observation_or_none_to_erase_then_nothing_changes(v
 }
 
 static void same_bytes_under_another_tell_then_counted_and_left(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     ledger_close(bench->ledger);
     file_sql(bench->path, "UPDATE content SET (sha256, bytes) = (SELECT sha256, bytes FROM content WHERE batch = 5) "
                           "WHERE batch IN (9, 13)");
-    bench->ledger = file_open(bench->path, &bench->sample.chain);
+    bench->ledger = files_open_ledger(bench->path, &bench->sample.chain);
     assert_int_equal(erase(bench, 2, "first", 0).elsewhere, 2);
     assert_true(on_disk(bench, 0, 2));
 }
 
 static void erased_then_the_batch_is_read_without_the_content(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     struct hash hash;
     struct slice header, body, contents;
     (void)erase(bench, 2, "first", 3);
@@ -203,7 +204,7 @@ static void erased_then_the_batch_is_read_without_the_content(void **state) {
 }
 
 static void copy_under_way_then_refused_and_nothing_is_erased(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     struct ledger_erasure erasure = erasure_of(2, "first", 0);
     struct ledger_erased erased;
     int file = open(bench->path, O_RDONLY | O_CLOEXEC);
@@ -216,19 +217,25 @@ static void copy_under_way_then_refused_and_nothing_is_erased(void **state) {
 
 int main(void) {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(erased_then_no_byte_of_it_is_in_the_files_and_all_verifies, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(batch_persisted_again_gains_contents_but_not_erased_ones, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(anybodys_then_the_contents_of_all_who_told_it, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(waits_for_a_batch_then_its_content_goes_too, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(killed_before_its_log_was_folded_then_erased_from_there_too, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(erased_twice_then_said_so, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(unknown_question_observation_or_none_to_erase_then_nothing_changes, set_up,
-                                        tear_down),
-        cmocka_unit_test_setup_teardown(same_bytes_under_another_tell_then_counted_and_left, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(erased_then_the_batch_is_read_without_the_content, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(copy_under_way_then_refused_and_nothing_is_erased, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(erased_then_no_byte_of_it_is_in_the_files_and_all_verifies, erase_test_set_up,
+                                        bench_tear_down),
+        cmocka_unit_test_setup_teardown(batch_persisted_again_gains_contents_but_not_erased_ones, erase_test_set_up,
+                                        bench_tear_down),
+        cmocka_unit_test_setup_teardown(anybodys_then_the_contents_of_all_who_told_it, erase_test_set_up,
+                                        bench_tear_down),
+        cmocka_unit_test_setup_teardown(waits_for_a_batch_then_its_content_goes_too, erase_test_set_up,
+                                        bench_tear_down),
+        cmocka_unit_test_setup_teardown(killed_before_its_log_was_folded_then_erased_from_there_too,
+                                        erase_test_set_up, bench_tear_down),
+        cmocka_unit_test_setup_teardown(erased_twice_then_said_so, erase_test_set_up, bench_tear_down),
+        cmocka_unit_test_setup_teardown(unknown_question_observation_or_none_to_erase_then_nothing_changes,
+                                        erase_test_set_up, bench_tear_down),
+        cmocka_unit_test_setup_teardown(same_bytes_under_another_tell_then_counted_and_left, erase_test_set_up,
+                                        bench_tear_down),
+        cmocka_unit_test_setup_teardown(erased_then_the_batch_is_read_without_the_content, erase_test_set_up,
+                                        bench_tear_down),
+        cmocka_unit_test_setup_teardown(copy_under_way_then_refused_and_nothing_is_erased, erase_test_set_up,
+                                        bench_tear_down),
     };
     return cmocka_run_group_tests_name("ledger_erase", tests, NULL, NULL);
 }

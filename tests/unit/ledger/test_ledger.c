@@ -17,13 +17,13 @@
 #include "ledger/database.h"
 #include "sample.h"
 
-static void reopen(struct bench *bench) {
+static void ledger_test_reopen(struct ledger_bench *bench) {
     ledger_close(bench->ledger);
-    bench->ledger = file_open(bench->path, &bench->sample.chain);
+    bench->ledger = files_open_ledger(bench->path, &bench->sample.chain);
     bench->storage = ledger_storage(bench->ledger);
 }
 
-static struct sample_digest digest_of(struct ledger *ledger) {
+static struct sample_digest ledger_test_digest_of(struct ledger *ledger) {
     struct sample_digest digest;
     struct ledger_visitor visitor = sample_visitor(&digest);
     assert_int_equal(ledger_visit(ledger, &visitor), STATUS_OK);
@@ -31,7 +31,7 @@ static struct sample_digest digest_of(struct ledger *ledger) {
 }
 
 /* Genesis, two executed batches at height 1, one pending batch, a view above the finalized one, a certificate, two proofs. */
-static void write_everything(struct bench *bench, struct sample_batch batches[3]) {
+static void write_everything(struct ledger_bench *bench, struct sample_batch batches[3]) {
     sample_persist_genesis(&bench->sample, &bench->storage);
     for (uint32_t i = 0; i < 3; i++) {
         sample_batch(&bench->sample, i, &batches[i]);
@@ -45,7 +45,7 @@ static void write_everything(struct bench *bench, struct sample_batch batches[3]
     sample_persist_proof(&bench->sample, &bench->storage, 3, 2);
 }
 
-static void assert_reads_batch(const struct bench *bench, const struct sample_batch *batch) {
+static void assert_reads_batch(const struct ledger_bench *bench, const struct sample_batch *batch) {
     struct slice header, body, contents;
     assert_int_equal(ledger_read_batch(bench->ledger, &batch->hash, &header, &body, &contents), STATUS_OK);
     assert_true(slice_equal(header, sample_slice(&batch->header_bytes)));
@@ -54,16 +54,16 @@ static void assert_reads_batch(const struct bench *bench, const struct sample_ba
 }
 
 static void everything_written_then_read_back_after_reopening(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     struct sample_batch batches[3];
     assert_true(ledger_is_new(bench->ledger));
     write_everything(bench, batches);
     for (size_t i = 0; i < 3; i++) assert_reads_batch(bench, &batches[i]);
     assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
-    struct sample_digest before = digest_of(bench->ledger);
-    reopen(bench);
+    struct sample_digest before = ledger_test_digest_of(bench->ledger);
+    ledger_test_reopen(bench);
     assert_false(ledger_is_new(bench->ledger));
-    struct sample_digest after = digest_of(bench->ledger);
+    struct sample_digest after = ledger_test_digest_of(bench->ledger);
     assert_memory_equal(&before, &after, sizeof before);
     assert_int_equal(after.heights, 1);
     assert_int_equal(after.batches, 1);
@@ -98,7 +98,7 @@ static void everything_written_then_read_back_after_reopening(void **state) {
 
 /* As after a restart: the header of a batch is read from the file, and becomes a leaf while it is still borrowed from there. */
 static void leaf_borrowed_from_what_was_read_then_kept_as_it_was(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     struct sample_batch batch;
     struct slice header, body, contents, kept;
     struct hash leaf;
@@ -106,7 +106,7 @@ static void leaf_borrowed_from_what_was_read_then_kept_as_it_was(void **state) {
     sample_batch(&bench->sample, 0, &batch);
     sample_persist_batch(&bench->storage, &batch);
     assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
-    reopen(bench);
+    ledger_test_reopen(bench);
     assert_int_equal(ledger_read_batch(bench->ledger, &batch.hash, &header, &body, &contents), STATUS_OK);
     merkle_leaf(header, &leaf);
     bench->storage.persist_leaf(bench->ledger, 1, header, &leaf);
@@ -115,7 +115,7 @@ static void leaf_borrowed_from_what_was_read_then_kept_as_it_was(void **state) {
 }
 
 static void new_ledger_then_only_its_owner_can_read_it(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     struct stat file;
     char log[PATH_BYTES + 8];
     (void)snprintf(log, sizeof log, "%s-wal", bench->path);
@@ -139,7 +139,7 @@ static void assert_ended_by_force(pid_t child) {
 }
 
 /* Runs `work` in a child that is then killed. The ledger is opened by the child alone. */
-static void in_a_crashing_child(struct bench *bench, void (*work)(struct bench *bench)) {
+static void in_a_crashing_child(struct ledger_bench *bench, void (*work)(struct ledger_bench *bench)) {
     ledger_close(bench->ledger);
     bench->ledger = NULL;
     pid_t child = fork();
@@ -153,22 +153,22 @@ static void in_a_crashing_child(struct bench *bench, void (*work)(struct bench *
         end_by_force();
     }
     assert_ended_by_force(child);
-    bench->ledger = file_open(bench->path, &bench->sample.chain);
+    bench->ledger = files_open_ledger(bench->path, &bench->sample.chain);
     bench->storage = ledger_storage(bench->ledger);
 }
 
-static void write_without_commit(struct bench *bench) {
+static void write_without_commit(struct ledger_bench *bench) {
     struct sample_batch batches[3];
     write_everything(bench, batches);
 }
 
-static void write_and_commit(struct bench *bench) {
+static void write_and_commit(struct ledger_bench *bench) {
     write_without_commit(bench);
     if (ledger_commit(bench->ledger) != STATUS_OK) _exit(2);
 }
 
 /* Commits what write_everything writes, then half a height. */
-static void write_half_a_height(struct bench *bench) {
+static void write_half_a_height(struct ledger_bench *bench) {
     struct sample_batch batches[3];
     write_everything(bench, batches);
     if (ledger_commit(bench->ledger) != STATUS_OK) _exit(2);
@@ -176,43 +176,43 @@ static void write_half_a_height(struct bench *bench) {
 }
 
 static void crash_before_commit_then_nothing_is_there(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     in_a_crashing_child(bench, write_without_commit);
     struct sample_digest none = {.heights = 0};
-    struct sample_digest digest = digest_of(bench->ledger);
+    struct sample_digest digest = ledger_test_digest_of(bench->ledger);
     assert_memory_equal(&digest, &none, sizeof none);
     assert_int_equal(ledger_leaves(bench->ledger), 0);
 }
 
 static void crash_after_commit_then_everything_is_there(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     in_a_crashing_child(bench, write_and_commit);
-    struct sample_digest digest = digest_of(bench->ledger);
+    struct sample_digest digest = ledger_test_digest_of(bench->ledger);
     assert_int_equal(digest.heights, 1);
     assert_int_equal(digest.batches, 1);
     assert_int_equal(digest.proofs, 2);
 }
 
 static void crash_inside_a_height_then_the_height_is_not_there_at_all(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     in_a_crashing_child(bench, write_half_a_height);
     assert_int_equal(ledger_height(bench->ledger), 1);
     assert_int_equal(ledger_leaves(bench->ledger), 4);
     struct hash hash;
     assert_int_equal(ledger_read_lane(bench->ledger, 2, 1, &hash), STATUS_NOT_FOUND);
-    assert_int_equal(digest_of(bench->ledger).batches, 1);
+    assert_int_equal(ledger_test_digest_of(bench->ledger).batches, 1);
 }
 
 static void closed_without_commit_then_nothing_is_there(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     write_without_commit(bench);
     sample_init(&bench->sample);
-    reopen(bench);
-    assert_int_equal(digest_of(bench->ledger).heights, 0);
+    ledger_test_reopen(bench);
+    assert_int_equal(ledger_test_digest_of(bench->ledger).heights, 0);
 }
 
 static void second_start_of_the_same_file_then_locked(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     pid_t child = fork();
     assert_true(child >= 0);
     if (child == 0) {
@@ -226,8 +226,8 @@ static void second_start_of_the_same_file_then_locked(void **state) {
     assert_ended_by_force(child);
 }
 
-static void another_chain_or_member_then_refused(void **state) {
-    struct bench *bench = *state;
+static void ledger_another_chain_or_member_then_refused(void **state) {
+    struct ledger_bench *bench = *state;
     struct ledger *ledger = NULL;
     char detail[256];
     struct hash other = bench->sample.chain;
@@ -240,11 +240,11 @@ static void another_chain_or_member_then_refused(void **state) {
     assert_int_equal(ledger_open(bench->path, &bench->sample.chain, SAMPLE_SELF + 1, &ledger, detail, sizeof detail),
                      STATUS_WRONG_CHAIN);
     assert_null(ledger);
-    bench->ledger = file_open(bench->path, &bench->sample.chain);
+    bench->ledger = files_open_ledger(bench->path, &bench->sample.chain);
 }
 
 static void another_kind_of_file_then_refused(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     struct ledger *ledger = NULL;
     char detail[256];
     ledger_close(bench->ledger);
@@ -270,18 +270,18 @@ static void another_kind_of_file_then_refused(void **state) {
 /* The release before does not know the table of items that wait, and would not say them. So it takes a ledger back as long as none
  * ever did, and refuses it from then on. */
 static void item_waits_for_the_first_time_then_the_ledger_has_a_table_more(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     struct sample_batch batches[3];
     struct sample_digest digest;
     uint64_t version = 0;
     write_everything(bench, batches);
-    reopen(bench);
+    ledger_test_reopen(bench);
     assert_int_equal(database_number(bench->ledger->database, "PRAGMA user_version", &version), STATUS_OK);
     assert_int_equal(version, SCHEMA_VERSION);
     assert_int_equal(SCHEMA_VERSION, 2);
     for (uint64_t number = 1; number <= 3; number++) sample_persist_waiting(&bench->storage, number);
     assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
-    reopen(bench);
+    ledger_test_reopen(bench);
     struct ledger_visitor visitor = sample_visitor(&digest);
     assert_int_equal(ledger_visit(bench->ledger, &visitor), STATUS_OK);
     assert_int_equal(digest.waiting, 3);
@@ -295,7 +295,7 @@ static void item_waits_for_the_first_time_then_the_ledger_has_a_table_more(void 
 }
 
 static void newest_size_changed_then_not_opened(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     struct sample_batch batches[3];
     write_everything(bench, batches);
     assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
@@ -311,7 +311,7 @@ static void newest_size_changed_then_not_opened(void **state) {
 
 /* Overwrites a page in the middle of a file that is closed. */
 static void damaged_page_then_not_opened(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     struct sample_batch batches[3];
     write_everything(bench, batches);
     assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
@@ -330,23 +330,23 @@ static void damaged_page_then_not_opened(void **state) {
 }
 
 static void height_executed_then_older_views_are_forgotten(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     sample_persist_genesis(&bench->sample, &bench->storage);
     for (int i = 0; i < 3; i++) (void)sample_persist_view(&bench->sample, &bench->storage);
-    assert_int_equal(digest_of(bench->ledger).votes, 3);
+    assert_int_equal(ledger_test_digest_of(bench->ledger).votes, 3);
     bench->sample.view = 2;
     sample_persist_height(&bench->sample, &bench->storage, NULL, 0, true);
     assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
-    struct sample_digest digest = digest_of(bench->ledger);
+    struct sample_digest digest = ledger_test_digest_of(bench->ledger);
     assert_int_equal(digest.votes, 1);
     assert_int_equal(digest.certificates, 1);
     assert_int_equal(digest.blocks, 1);
 }
 
 static void written_again_then_nothing_changes(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     struct sample_batch batches[3];
-    struct sample before_height;
+    struct ledger_sample before_height;
     sample_persist_genesis(&bench->sample, &bench->storage);
     sample_batch(&bench->sample, 0, &batches[0]);
     sample_persist_batch(&bench->storage, &batches[0]);
@@ -355,40 +355,40 @@ static void written_again_then_nothing_changes(void **state) {
     sample_persist_height(&bench->sample, &bench->storage, batches, 1, true);
     sample_persist_proof(&bench->sample, &bench->storage, 3, 1);
     assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
-    struct sample_digest before = digest_of(bench->ledger);
+    struct sample_digest before = ledger_test_digest_of(bench->ledger);
     bench->sample = before_height;
     sample_persist_batch(&bench->storage, &batches[0]);
     sample_persist_height(&bench->sample, &bench->storage, batches, 1, true);
     sample_persist_proof(&bench->sample, &bench->storage, 3, 1);
     assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
-    struct sample_digest after = digest_of(bench->ledger);
+    struct sample_digest after = ledger_test_digest_of(bench->ledger);
     assert_memory_equal(&before, &after, sizeof before);
 }
 
 static void second_vote_in_a_view_then_the_commit_fails(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     struct hash blocks[2] = {{{1}}, {{2}}};
     struct vote vote;
-    sample_vote(&bench->sample, 7, VOTE_NOTARIZE, &blocks[0], &vote);
+    sample_signed_vote(&bench->sample, 7, VOTE_NOTARIZE, &blocks[0], &vote);
     bench->storage.persist_vote(bench->storage.context, &vote);
     bench->storage.persist_vote(bench->storage.context, &vote);
     assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
-    sample_vote(&bench->sample, 7, VOTE_NOTARIZE, &blocks[1], &vote);
+    sample_signed_vote(&bench->sample, 7, VOTE_NOTARIZE, &blocks[1], &vote);
     bench->storage.persist_vote(bench->storage.context, &vote);
     assert_int_equal(ledger_commit(bench->ledger), STATUS_CONFLICT);
     assert_non_null(strstr(ledger_error_text(bench->ledger), "vote"));
-    assert_int_equal(digest_of(bench->ledger).votes, 1);
+    assert_int_equal(ledger_test_digest_of(bench->ledger).votes, 1);
 }
 
 static void wrong_leaf_index_batch_or_root_then_the_commit_fails(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     struct hash hash = {{9}};
     bench->storage.persist_leaf(bench->storage.context, 1, slice_of("x", 1), &hash);
     assert_int_equal(ledger_commit(bench->ledger), STATUS_CONFLICT);
-    reopen(bench);
+    ledger_test_reopen(bench);
     bench->storage.persist_executed(bench->storage.context, &hash, 1);
     assert_int_equal(ledger_commit(bench->ledger), STATUS_MISSING);
-    reopen(bench);
+    ledger_test_reopen(bench);
     sample_persist_genesis(&bench->sample, &bench->storage);
     bench->sample.log.peaks[0].bytes[0] ^= 1;
     bench->sample.view = 1;
@@ -398,7 +398,7 @@ static void wrong_leaf_index_batch_or_root_then_the_commit_fails(void **state) {
 }
 
 static void smaller_or_older_certificate_then_the_better_one_stays(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     struct checkpoint checkpoint;
     struct checkpoint_signature signatures[MEMBERS_MAX];
     uint32_t count;
@@ -413,11 +413,11 @@ static void smaller_or_older_certificate_then_the_better_one_stays(void **state)
     assert_int_equal(ledger_read_certified(bench->ledger, &checkpoint, signatures, &count), STATUS_OK);
     assert_int_equal(count, 3);
     sample_persist_certified(&bench->sample, &bench->storage, 4);
-    struct sample older = bench->sample;
+    struct ledger_sample older = bench->sample;
     older.checkpoint.height = 1;
     sample_persist_certified(&older, &bench->storage, 4);
     assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
-    reopen(bench);
+    ledger_test_reopen(bench);
     assert_int_equal(ledger_read_certified(bench->ledger, &checkpoint, signatures, &count), STATUS_OK);
     assert_int_equal(count, 4);
     assert_int_equal(checkpoint.height, 2);
@@ -427,16 +427,16 @@ static void smaller_or_older_certificate_then_the_better_one_stays(void **state)
 }
 
 static void more_proofs_than_the_limit_then_the_first_ones_stay(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     for (uint64_t i = 1; i <= PROOFS_PER_MEMBER_MAX + 3; i++)
         sample_persist_proof(&bench->sample, &bench->storage, 2, i);
     assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
-    assert_int_equal(digest_of(bench->ledger).proofs, PROOFS_PER_MEMBER_MAX);
+    assert_int_equal(ledger_test_digest_of(bench->ledger).proofs, PROOFS_PER_MEMBER_MAX);
 }
 
 /* Every leaf under every size, and every pair of sizes, by the nodes that are read from the file. */
 static void nodes_read_then_every_proof_is_accepted(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     struct hash roots[32];
     sample_persist_genesis(&bench->sample, &bench->storage);
     for (uint64_t height = 1; height <= 21; height++) {
@@ -445,7 +445,7 @@ static void nodes_read_then_every_proof_is_accepted(void **state) {
         roots[bench->sample.log.count] = bench->sample.checkpoint.root;
     }
     assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
-    reopen(bench);
+    ledger_test_reopen(bench);
     struct hash proof[MERKLE_PROOF_MAX], leaf;
     size_t count;
     for (uint64_t size = 2; size <= ledger_leaves(bench->ledger); size++) {
@@ -475,7 +475,7 @@ static void collect_note(void *context, uint32_t number, struct slice bytes) {
 
 /* Also: what else is in the same table is no note. */
 static void notes_kept_then_the_newest_of_each_number_is_found_after_reopening(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     char texts[3][16] = {{0}};
     ledger_each_note(bench->ledger, collect_note, texts);
     assert_string_equal(texts[0], "");
@@ -485,7 +485,7 @@ static void notes_kept_then_the_newest_of_each_number_is_found_after_reopening(v
     ledger_keep_note(bench->ledger, 2, slice_of_text("third"));
     assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
     ledger_keep_note(bench->ledger, 1, slice_of_text("never committed"));
-    reopen(bench);
+    ledger_test_reopen(bench);
     ledger_each_note(bench->ledger, collect_note, texts);
     assert_string_equal(texts[0], "first");
     assert_string_equal(texts[1], "");
@@ -493,11 +493,11 @@ static void notes_kept_then_the_newest_of_each_number_is_found_after_reopening(v
 }
 
 static void no_room_before_the_commit_then_rolled_back_and_still_readable(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     struct sample_batch batches[3], more;
     write_everything(bench, batches);
     assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
-    struct sample_digest before = digest_of(bench->ledger);
+    struct sample_digest before = ledger_test_digest_of(bench->ledger);
     /* A limit below the present size means the present size. It is met in the middle of a step, as a full disk never is: what the rest
      * of the step reads would be wrong, so this is a failure for good. */
     assert_int_equal(database_execute(bench->ledger->database, "PRAGMA max_page_count = 1"), STATUS_OK);
@@ -511,11 +511,11 @@ static void no_room_before_the_commit_then_rolled_back_and_still_readable(void *
     struct slice header, body, contents;
     assert_int_equal(ledger_read_batch(bench->ledger, &first.hash, &header, &body, &contents), STATUS_NOT_FOUND);
     for (size_t i = 0; i < 3; i++) assert_reads_batch(bench, &batches[i]);
-    struct sample_digest after = digest_of(bench->ledger);
+    struct sample_digest after = ledger_test_digest_of(bench->ledger);
     assert_memory_equal(&before, &after, sizeof before);
     sample_persist_batch(&bench->storage, &first);
     assert_int_equal(ledger_commit(bench->ledger), STATUS_IO);
-    reopen(bench);
+    ledger_test_reopen(bench);
     assert_string_equal(ledger_error_text(bench->ledger), "");
     sample_persist_batch(&bench->storage, &first);
     assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
@@ -523,14 +523,14 @@ static void no_room_before_the_commit_then_rolled_back_and_still_readable(void *
 }
 
 static void content_erased_then_the_rest_is_read(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     struct sample_batch batches[3];
     write_everything(bench, batches);
     assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
     ledger_close(bench->ledger);
     bench->ledger = NULL;
     file_sql(bench->path, "UPDATE content SET bytes = NULL WHERE batch = 1");
-    bench->ledger = file_open(bench->path, &bench->sample.chain);
+    bench->ledger = files_open_ledger(bench->path, &bench->sample.chain);
     struct slice header, body, contents;
     assert_int_equal(ledger_read_batch(bench->ledger, &batches[0].hash, &header, &body, &contents), STATUS_OK);
     assert_true(slice_equal(body, sample_slice(&batches[0].body)));
@@ -558,30 +558,30 @@ static enum status read_another(void *context, struct slice header, struct slice
     return same ? STATUS_OK : STATUS_CONFLICT;
 }
 
-static enum status refuse(void *context, struct slice header, struct slice body, struct slice contents) {
+static enum status ledger_test_refuse(void *context, struct slice header, struct slice body, struct slice contents) {
     (void)context, (void)header, (void)body, (void)contents;
     return STATUS_NOT_FOUND;
 }
 
 static void visitor_reads_or_refuses_then_slices_stay_and_its_status_is_returned(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     struct sample_batch batches[5];
     for (uint32_t i = 0; i < 5; i++) {
         sample_batch(&bench->sample, i % 2, &batches[i]);
         sample_persist_batch(&bench->storage, &batches[i]);
     }
     assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
-    reopen(bench);
+    ledger_test_reopen(bench);
     struct reading_visitor reading = {bench->ledger, batches, 0};
     struct ledger_visitor visitor = {.context = &reading, .batch = read_another};
     assert_int_equal(ledger_visit(bench->ledger, &visitor), STATUS_OK);
     assert_int_equal(reading.at, 5);
-    visitor.batch = refuse;
+    visitor.batch = ledger_test_refuse;
     assert_int_equal(ledger_visit(bench->ledger, &visitor), STATUS_NOT_FOUND);
 }
 
 static void auditor_then_the_views_say_what_happened(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     struct sample_batch batches[3];
     write_everything(bench, batches);
     assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
@@ -595,7 +595,7 @@ static void auditor_then_the_views_say_what_happened(void **state) {
     assert_int_equal(number, 4);
 }
 
-#define CASE(name) cmocka_unit_test_setup_teardown(name, set_up_empty, tear_down)
+#define CASE(name) cmocka_unit_test_setup_teardown(name, set_up_empty, bench_tear_down)
 
 int main(void) {
     const struct CMUnitTest tests[] = {
@@ -607,7 +607,7 @@ int main(void) {
         CASE(crash_inside_a_height_then_the_height_is_not_there_at_all),
         CASE(closed_without_commit_then_nothing_is_there),
         CASE(second_start_of_the_same_file_then_locked),
-        CASE(another_chain_or_member_then_refused),
+        CASE(ledger_another_chain_or_member_then_refused),
         CASE(another_kind_of_file_then_refused),
         CASE(item_waits_for_the_first_time_then_the_ledger_has_a_table_more),
         CASE(newest_size_changed_then_not_opened),

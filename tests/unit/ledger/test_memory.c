@@ -11,14 +11,15 @@
 #include "files.h"
 #include "sample.h"
 
-static struct sample_digest digest_of(struct memory_ledger *ledger) {
+static struct sample_digest memory_test_digest_of(struct memory_ledger *ledger) {
     struct sample_digest digest;
     struct ledger_visitor visitor = sample_visitor(&digest);
     assert_int_equal(memory_ledger_visit(ledger, &visitor), STATUS_OK);
     return digest;
 }
 
-static struct memory_ledger *open_with_genesis(struct sample *ret_sample, struct replica_storage *ret_storage) {
+static struct memory_ledger *open_with_genesis(struct ledger_sample *ret_sample,
+                                               struct replica_storage *ret_storage) {
     sample_init(ret_sample);
     struct memory_ledger *ledger = memory_ledger_open(&ret_sample->chain);
     *ret_storage = memory_ledger_storage(ledger);
@@ -26,7 +27,7 @@ static struct memory_ledger *open_with_genesis(struct sample *ret_sample, struct
     return ledger;
 }
 
-static void write_height(struct sample *sample, const struct replica_storage *storage) {
+static void memory_test_write_height(struct ledger_sample *sample, const struct replica_storage *storage) {
     struct sample_batch batches[2];
     for (uint32_t i = 0; i < 2; i++) {
         sample_batch(sample, i, &batches[i]);
@@ -40,27 +41,27 @@ static void write_height(struct sample *sample, const struct replica_storage *st
 
 static void crash_then_only_what_was_committed_is_there(void **state) {
     (void)state;
-    struct sample sample;
+    struct ledger_sample sample;
     struct replica_storage storage;
     struct memory_ledger *ledger = open_with_genesis(&sample, &storage);
-    write_height(&sample, &storage);
+    memory_test_write_height(&sample, &storage);
     assert_int_equal(memory_ledger_commit(ledger), STATUS_OK);
-    struct sample_digest before = digest_of(ledger);
-    struct sample kept = sample;
-    write_height(&sample, &storage);
+    struct sample_digest before = memory_test_digest_of(ledger);
+    struct ledger_sample kept = sample;
+    memory_test_write_height(&sample, &storage);
     struct sample_batch batch;
     sample_batch(&sample, 2, &batch);
     sample_persist_batch(&storage, &batch);
     sample_persist_leaves(&sample, &storage, &batch, 1);
     assert_int_equal(memory_ledger_height(ledger), 2);
     memory_ledger_crash(ledger);
-    struct sample_digest after = digest_of(ledger);
+    struct sample_digest after = memory_test_digest_of(ledger);
     assert_memory_equal(&before, &after, sizeof before);
     assert_int_equal(memory_ledger_height(ledger), 1);
     assert_int_equal(memory_ledger_leaves(ledger), kept.log.count);
     struct slice header, body, contents;
     assert_int_equal(memory_ledger_read_batch(ledger, &batch.hash, &header, &body, &contents), STATUS_NOT_FOUND);
-    write_height(&kept, &storage);
+    memory_test_write_height(&kept, &storage);
     assert_int_equal(memory_ledger_commit(ledger), STATUS_OK);
     memory_ledger_crash(ledger);
     assert_int_equal(memory_ledger_height(ledger), 2);
@@ -69,39 +70,39 @@ static void crash_then_only_what_was_committed_is_there(void **state) {
 
 static void clone_then_it_stays_as_it_was(void **state) {
     (void)state;
-    struct sample sample;
+    struct ledger_sample sample;
     struct replica_storage storage;
     struct memory_ledger *ledger = open_with_genesis(&sample, &storage);
-    write_height(&sample, &storage);
+    memory_test_write_height(&sample, &storage);
     assert_int_equal(memory_ledger_commit(ledger), STATUS_OK);
-    struct sample_digest before = digest_of(ledger);
-    write_height(&sample, &storage);
+    struct sample_digest before = memory_test_digest_of(ledger);
+    memory_test_write_height(&sample, &storage);
     struct memory_ledger *copy = memory_ledger_clone(ledger);
     assert_int_equal(memory_ledger_commit(ledger), STATUS_OK);
     memory_ledger_close(ledger);
-    struct sample_digest after = digest_of(copy);
+    struct sample_digest after = memory_test_digest_of(copy);
     assert_memory_equal(&before, &after, sizeof before);
     memory_ledger_close(copy);
 }
 
 static void failing_disk_then_commits_fail_until_the_crash(void **state) {
     (void)state;
-    struct sample sample;
+    struct ledger_sample sample;
     struct replica_storage storage;
     struct memory_ledger *ledger = open_with_genesis(&sample, &storage);
     assert_int_equal(memory_ledger_commit(ledger), STATUS_OK);
-    struct sample kept = sample;
-    write_height(&sample, &storage);
+    struct ledger_sample kept = sample;
+    memory_test_write_height(&sample, &storage);
     memory_ledger_fail(ledger, STATUS_DISK_FULL);
     assert_int_equal(memory_ledger_commit(ledger), STATUS_DISK_FULL);
     assert_int_equal(memory_ledger_height(ledger), 0);
-    write_height(&sample, &storage);
+    memory_test_write_height(&sample, &storage);
     assert_int_equal(memory_ledger_commit(ledger), STATUS_DISK_FULL);
     memory_ledger_crash(ledger);
-    write_height(&kept, &storage);
+    memory_test_write_height(&kept, &storage);
     assert_int_equal(memory_ledger_commit(ledger), STATUS_OK);
     struct vote vote;
-    sample_vote(&kept, kept.view, VOTE_NOTARIZE, &(struct hash){{5}}, &vote);
+    sample_signed_vote(&kept, kept.view, VOTE_NOTARIZE, &(struct hash){{5}}, &vote);
     storage.persist_vote(ledger, &vote);
     assert_int_equal(memory_ledger_commit(ledger), STATUS_CONFLICT);
     memory_ledger_close(ledger);
@@ -109,11 +110,11 @@ static void failing_disk_then_commits_fail_until_the_crash(void **state) {
 
 static void full_disk_then_nothing_is_durable_and_the_next_commit_takes_all(void **state) {
     (void)state;
-    struct sample sample;
+    struct ledger_sample sample;
     struct replica_storage storage;
     struct memory_ledger *ledger = open_with_genesis(&sample, &storage);
     assert_int_equal(memory_ledger_commit(ledger), STATUS_OK);
-    write_height(&sample, &storage);
+    memory_test_write_height(&sample, &storage);
     memory_ledger_fill(ledger, 2);
     for (int i = 0; i < 2; i++) {
         assert_int_equal(memory_ledger_commit(ledger), STATUS_DISK_FULL);
@@ -126,7 +127,7 @@ static void full_disk_then_nothing_is_durable_and_the_next_commit_takes_all(void
     memory_ledger_crash(ledger);
     assert_int_equal(memory_ledger_height(ledger), 1);
     /* A crash while it waits leaves what the last commit did, and an empty disk. */
-    write_height(&sample, &storage);
+    memory_test_write_height(&sample, &storage);
     memory_ledger_fill(ledger, 9);
     assert_int_equal(memory_ledger_commit(ledger), STATUS_DISK_FULL);
     memory_ledger_crash(ledger);
@@ -137,10 +138,10 @@ static void full_disk_then_nothing_is_durable_and_the_next_commit_takes_all(void
 
 static void nodes_read_then_proofs_are_accepted(void **state) {
     (void)state;
-    struct sample sample;
+    struct ledger_sample sample;
     struct replica_storage storage;
     struct memory_ledger *ledger = open_with_genesis(&sample, &storage);
-    for (int i = 0; i < 5; i++) write_height(&sample, &storage);
+    for (int i = 0; i < 5; i++) memory_test_write_height(&sample, &storage);
     struct hash proof[MERKLE_PROOF_MAX], leaf;
     size_t count;
     for (uint64_t index = 0; index < sample.log.count; index++) {
@@ -159,8 +160,8 @@ static void nodes_read_then_proofs_are_accepted(void **state) {
 }
 
 /* One random write to both ledgers. `sample` is what the writes come from; it must be the same for both. */
-static void write_both(uint64_t choice, struct sample *sample, const struct replica_storage storage[2]) {
-    struct sample start = *sample;
+static void write_both(uint64_t choice, struct ledger_sample *sample, const struct replica_storage storage[2]) {
+    struct ledger_sample start = *sample;
     for (size_t i = 0; i < 2; i++) {
         struct sample_batch batch;
         *sample = start;
@@ -193,12 +194,12 @@ static void random_writes_commits_and_crashes_then_both_ledgers_keep_the_same(vo
     struct prng prng = prng_seeded(seed);
     char path[PATH_BYTES];
     file_make(path);
-    struct sample sample, durable;
+    struct ledger_sample sample, durable;
     sample_init(&sample);
-    struct ledger *ledger = file_open(path, &sample.chain);
+    struct ledger *ledger = files_open_ledger(path, &sample.chain);
     struct memory_ledger *memory = memory_ledger_open(&sample.chain);
     struct replica_storage storage[2] = {ledger_storage(ledger), memory_ledger_storage(memory)};
-    struct sample first = sample;
+    struct ledger_sample first = sample;
     sample_persist_genesis(&first, &storage[0]);
     sample_persist_genesis(&sample, &storage[1]);
     for (int step = 0; step < 400; step++) {
@@ -211,7 +212,7 @@ static void random_writes_commits_and_crashes_then_both_ledgers_keep_the_same(vo
         }
         if (choice == 8) {
             ledger_close(ledger);
-            ledger = file_open(path, &sample.chain);
+            ledger = files_open_ledger(path, &sample.chain);
             storage[0] = ledger_storage(ledger);
             memory_ledger_crash(memory);
             sample = durable;
@@ -219,7 +220,7 @@ static void random_writes_commits_and_crashes_then_both_ledgers_keep_the_same(vo
         struct sample_digest digest;
         struct ledger_visitor visitor = sample_visitor(&digest);
         assert_int_equal(ledger_visit(ledger, &visitor), STATUS_OK);
-        struct sample_digest other = digest_of(memory);
+        struct sample_digest other = memory_test_digest_of(memory);
         assert_memory_equal(&digest, &other, sizeof digest);
         assert_int_equal(ledger_leaves(ledger), memory_ledger_leaves(memory));
     }

@@ -37,22 +37,24 @@ static bool is_log(int file) {
     return readlink(link, name, sizeof name - 1) > 0 && strstr(name, "-wal") != NULL;
 }
 
-static ssize_t write_file(int file, const void *data, size_t bytes, off_t at) {
+static ssize_t mend_test_write_file(int file, const void *data, size_t bytes, off_t at) {
     off_t last = is_log(file) ? (at + (off_t)bytes - 1) / DISK_PAGE_BYTES : -1;
     for (off_t page = at / DISK_PAGE_BYTES; page <= last; page++) disk.is_written[page % DISK_PAGES] = true;
     return syscall(SYS_pwrite64, file, data, bytes, at);
 }
 
-ssize_t pwrite(int file, const void *data, size_t bytes, off_t at) { return write_file(file, data, bytes, at); }
+ssize_t pwrite(int file, const void *data, size_t bytes, off_t at) {
+    return mend_test_write_file(file, data, bytes, at);
+}
 
 /* Under which name SQLite calls it was decided when it was built. */
 static void watch_sqlite(void) {
     sqlite3_vfs *vfs = sqlite3_vfs_find(NULL);
-    assert_int_equal(vfs->xSetSystemCall(vfs, "pwrite", (sqlite3_syscall_ptr)write_file), SQLITE_OK);
-    assert_int_equal(vfs->xSetSystemCall(vfs, "pwrite64", (sqlite3_syscall_ptr)write_file), SQLITE_OK);
+    assert_int_equal(vfs->xSetSystemCall(vfs, "pwrite", (sqlite3_syscall_ptr)mend_test_write_file), SQLITE_OK);
+    assert_int_equal(vfs->xSetSystemCall(vfs, "pwrite64", (sqlite3_syscall_ptr)mend_test_write_file), SQLITE_OK);
 }
 
-static int sync_file(int file) {
+static int mend_test_sync_file(int file) {
     size_t pages = is_log(file) ? DISK_PAGES : 0;
     for (size_t page = 0; page < pages; page++) {
         if (disk.is_written[page]) disk.is_missing[page] = disk.sync_fails;
@@ -62,14 +64,14 @@ static int sync_file(int file) {
     return disk.sync_fails ? -1 : 0;
 }
 
-int fsync(int file) { return sync_file(file); }
-int fdatasync(int file) { return sync_file(file); }
+int fsync(int file) { return mend_test_sync_file(file); }
+int fdatasync(int file) { return mend_test_sync_file(file); }
 
 /* --- a member's life --- */
 
-struct bench {
+struct mend_bench {
     char path[PATH_BYTES];
-    struct sample sample;
+    struct ledger_sample sample;
     struct ledger *ledger;
     struct prng prng;
     struct hash kept[KEPT_MAX]; /* batches of whom a commit said that they are durable */
@@ -78,21 +80,21 @@ struct bench {
 
 static uint64_t seed;
 
-static int set_up(void **state) {
-    struct bench *bench = calloc(1, sizeof *bench);
+static int mend_test_set_up(void **state) {
+    struct mend_bench *bench = calloc(1, sizeof *bench);
     assert_non_null(bench);
     memset(&disk, 0, sizeof disk);
     watch_sqlite();
     bench->prng = prng_seeded(seed);
     file_make(bench->path);
     sample_init(&bench->sample);
-    bench->ledger = file_open(bench->path, &bench->sample.chain);
+    bench->ledger = files_open_ledger(bench->path, &bench->sample.chain);
     *state = bench;
     return 0;
 }
 
-static int tear_down(void **state) {
-    struct bench *bench = *state;
+static int mend_test_tear_down(void **state) {
+    struct mend_bench *bench = *state;
     disk.sync_fails = false;
     ledger_close(bench->ledger);
     file_remove(bench->path);
@@ -100,20 +102,22 @@ static int tear_down(void **state) {
     return 0;
 }
 
-static void start(struct bench *bench) { bench->ledger = file_open(bench->path, &bench->sample.chain); }
+static void mend_test_start(struct mend_bench *bench) {
+    bench->ledger = files_open_ledger(bench->path, &bench->sample.chain);
+}
 
-static void end(struct bench *bench) {
+static void mend_test_end(struct mend_bench *bench) {
     ledger_close(bench->ledger);
     bench->ledger = NULL;
 }
 
-static void kill_it(struct bench *bench) {
+static void kill_it(struct mend_bench *bench) {
     file_kill(bench->path, bench->ledger);
     bench->ledger = NULL;
 }
 
 /* One transaction with some batches of another member. */
-static enum status write_some(struct bench *bench) {
+static enum status write_some(struct mend_bench *bench) {
     const struct replica_storage storage = ledger_storage(bench->ledger);
     struct hash hashes[8];
     size_t count = 1 + prng_below(&bench->prng, 8);
@@ -129,17 +133,17 @@ static enum status write_some(struct bench *bench) {
     return status;
 }
 
-static void write_well(struct bench *bench, int times) {
+static void write_well(struct mend_bench *bench, int times) {
     for (int i = 0; i < times; i++) assert_int_equal(write_some(bench), STATUS_OK);
 }
 
-static void check_kept(const struct bench *bench) {
+static void check_kept(const struct mend_bench *bench) {
     struct slice header, body, contents;
     for (size_t i = 0; i < bench->kept_count; i++)
         assert_int_equal(ledger_read_batch(bench->ledger, &bench->kept[i], &header, &body, &contents), STATUS_OK);
 }
 
-static bool is_in_doubt(const struct bench *bench) { return ledger_doubt(bench->ledger)[0] != '\0'; }
+static bool mend_test_is_in_doubt(const struct mend_bench *bench) { return ledger_doubt(bench->ledger)[0] != '\0'; }
 
 /* --- what the log looks like --- */
 
@@ -164,18 +168,18 @@ static void flip(struct file_log log, struct prng *prng, size_t from, size_t to)
 /* --- the tests --- */
 
 static void killed_then_no_doubt_and_everything_there(void **state) {
-    struct bench *bench = *state;
+    struct mend_bench *bench = *state;
     for (int life = 0; life < 5; life++) {
         write_well(bench, 3);
         kill_it(bench);
-        start(bench);
-        assert_false(is_in_doubt(bench));
+        mend_test_start(bench);
+        assert_false(mend_test_is_in_doubt(bench));
         check_kept(bench);
     }
 }
 
 /* Of the transaction that was being written when the power went, any sectors may have come to the disk; the others are as they were. */
-static void lose_power(struct bench *bench) {
+static void lose_power(struct mend_bench *bench) {
     struct file_log before = file_read_log(bench->path);
     size_t kept = bench->kept_count;
     write_well(bench, 1);
@@ -197,30 +201,30 @@ static void lose_power(struct bench *bench) {
 }
 
 static void power_lost_again_and_again_then_no_doubt_and_nothing_lost(void **state) {
-    struct bench *bench = *state;
+    struct mend_bench *bench = *state;
     write_well(bench, 1); /* the header of the log is synced before its first page */
     for (int life = 0; life < 60; life++) {
         lose_power(bench);
-        start(bench);
-        assert_false(is_in_doubt(bench));
+        mend_test_start(bench);
+        assert_false(mend_test_is_in_doubt(bench));
         check_kept(bench);
         write_well(bench, (int)prng_below(&bench->prng, 3));
         if (!prng_chance(&bench->prng, 1, 8)) continue;
-        end(bench);
-        start(bench);
+        mend_test_end(bench);
+        mend_test_start(bench);
         write_well(bench, 1);
     }
 }
 
-static void damage_at(struct bench *bench, void (*harm)(struct file_log log, struct prng *prng)) {
+static void damage_at(struct mend_bench *bench, void (*harm)(struct file_log log, struct prng *prng)) {
     write_well(bench, 4);
     kill_it(bench);
     struct file_log log = file_read_log(bench->path);
     harm(log, &bench->prng);
     file_write_log(bench->path, log);
     free(log.data);
-    start(bench);
-    assert_true(is_in_doubt(bench));
+    mend_test_start(bench);
+    assert_true(mend_test_is_in_doubt(bench));
 }
 
 /* Up to the last two transactions: of those the log itself can't tell whether they were ever synced. */
@@ -238,24 +242,24 @@ static void zero_a_page(struct file_log log, struct prng *prng) {
 static void synced_bytes_damaged_then_doubt_until_somebody_has_acted_on_it(void **state) {
     static void (*const HARMS[])(struct file_log log, struct prng * prng) = {flip_a_synced_bit, flip_a_header_bit,
                                                                              zero_all, zero_a_page};
-    struct bench *bench = *state;
+    struct mend_bench *bench = *state;
     for (int i = 0; i < 40; i++) {
         damage_at(bench, HARMS[i % 4]);
         /* Whoever looks at the ledger first folds the damaged log away, and the doubt stays. */
-        end(bench);
-        start(bench);
-        assert_true(is_in_doubt(bench));
+        mend_test_end(bench);
+        mend_test_start(bench);
+        assert_true(mend_test_is_in_doubt(bench));
         assert_non_null(strstr(ledger_doubt(bench->ledger), "its log is damaged"));
         write_well(bench, 1);
         kill_it(bench);
-        start(bench);
-        assert_true(is_in_doubt(bench));
+        mend_test_start(bench);
+        assert_true(mend_test_is_in_doubt(bench));
         ledger_settle_doubt(bench->ledger);
-        assert_false(is_in_doubt(bench));
+        assert_false(mend_test_is_in_doubt(bench));
         write_well(bench, 1);
         kill_it(bench);
-        start(bench);
-        assert_false(is_in_doubt(bench));
+        mend_test_start(bench);
+        assert_false(mend_test_is_in_doubt(bench));
     }
 }
 
@@ -282,7 +286,7 @@ static uint64_t taken_by_wal(struct file_log log) {
 }
 
 static void any_bit_flipped_then_as_much_is_taken_as_sqlite_takes(void **state) {
-    struct bench *bench = *state;
+    struct mend_bench *bench = *state;
     write_well(bench, 6);
     kill_it(bench);
     struct file_log log = file_read_log(bench->path);
@@ -301,19 +305,19 @@ static void any_bit_flipped_then_as_much_is_taken_as_sqlite_takes(void **state) 
     }
     file_write_log(bench->path, log);
     free(log.data);
-    start(bench);
+    mend_test_start(bench);
 }
 
 /* A sync fails, the process ends, and the next one reads from memory what is not on the disk. Later the power goes. */
 static void sync_failed_and_power_lost_later_then_no_doubt_and_nothing_lost(void **state) {
-    struct bench *bench = *state;
+    struct mend_bench *bench = *state;
     for (int round = 0; round < 10; round++) {
         write_well(bench, 2);
         disk.sync_fails = true;
         assert_int_equal(write_some(bench), STATUS_IO);
         kill_it(bench);
         disk.sync_fails = false;
-        start(bench);
+        mend_test_start(bench);
         write_well(bench, 3);
         kill_it(bench);
         struct file_log log = file_read_log(bench->path);
@@ -323,23 +327,23 @@ static void sync_failed_and_power_lost_later_then_no_doubt_and_nothing_lost(void
         }
         file_write_log(bench->path, log);
         free(log.data);
-        start(bench);
-        assert_false(is_in_doubt(bench));
+        mend_test_start(bench);
+        assert_false(mend_test_is_in_doubt(bench));
         check_kept(bench);
     }
 }
 
 static void log_that_can_not_be_synced_then_doubt(void **state) {
-    struct bench *bench = *state;
+    struct mend_bench *bench = *state;
     write_well(bench, 2);
     kill_it(bench);
     disk.sync_fails = true;
-    start(bench);
+    mend_test_start(bench);
     assert_string_equal(ledger_doubt(bench->ledger), "its log can't be made durable");
     check_kept(bench);
 }
 
-#define CASE(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
+#define CASE(name) cmocka_unit_test_setup_teardown(name, mend_test_set_up, mend_test_tear_down)
 
 int main(void) {
     const char *given = getenv("SEED");

@@ -9,55 +9,55 @@
 #include "base/prng.h"
 #include "bench.h"
 
-static int set_up(void **state) {
+static int reach_test_set_up(void **state) {
     (void)set_up_empty(state);
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     sample_persist_genesis(&bench->sample, &bench->storage);
     return 0;
 }
 
-static struct ledger_reach reach_of(const struct bench *bench) {
+static struct ledger_reach reach_test_reach_of(const struct ledger_bench *bench) {
     struct ledger_reach reach;
     ledger_reach(bench->ledger, &reach);
     return reach;
 }
 
-static void vote(struct bench *bench, uint64_t view, enum vote_kind kind) {
+static void vote(struct ledger_bench *bench, uint64_t view, enum vote_kind kind) {
     const struct hash block = {{kind != VOTE_NULLIFY}};
     struct vote vote;
-    sample_vote(&bench->sample, view, kind, &block, &vote);
+    sample_signed_vote(&bench->sample, view, kind, &block, &vote);
     bench->storage.persist_vote(bench->storage.context, &vote);
 }
 
 static void each_thing_signed_then_it_reaches_further_once_committed(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     struct sample_batch own, others;
     assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
-    struct ledger_reach before = reach_of(bench);
+    struct ledger_reach before = reach_test_reach_of(bench);
     assert_true(before.view == 0 && before.votes == 0 && before.seq == 0 && before.height == 0);
     sample_batch(&bench->sample, 2, &others);
     sample_persist_batch(&bench->storage, &others);
     assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
-    struct ledger_reach after = reach_of(bench);
+    struct ledger_reach after = reach_test_reach_of(bench);
     assert_true(ledger_reach_equal(&before, &after));
     sample_batch(&bench->sample, SAMPLE_SELF, &own);
     sample_persist_batch(&bench->storage, &own);
     vote(bench, 7, VOTE_NOTARIZE);
-    after = reach_of(bench);
+    after = reach_test_reach_of(bench);
     assert_true(ledger_reach_equal(&before, &after));
     assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
-    after = reach_of(bench);
+    after = reach_test_reach_of(bench);
     assert_true(after.view == 7 && after.votes == 1 << VOTE_NOTARIZE && after.seq == 1);
     vote(bench, 7, VOTE_FINALIZE);
     vote(bench, 6, VOTE_NULLIFY);
     assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
-    after = reach_of(bench);
+    after = reach_test_reach_of(bench);
     assert_true(after.view == 7 && after.votes == (1 << VOTE_NOTARIZE | 1 << VOTE_FINALIZE));
 }
 
 /* Whatever is executed and forgotten meanwhile, what the tables say is what was kept account of. */
 static void opened_again_at_any_time_then_it_reaches_as_far(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     const char *given = getenv("SEED");
     uint64_t seed = given != NULL ? strtoull(given, NULL, 10) : 1;
     print_message("SEED=%llu\n", (unsigned long long)seed);
@@ -74,11 +74,11 @@ static void opened_again_at_any_time_then_it_reaches_as_far(void **state) {
             vote(bench, bench->sample.view + 1, prng_chance(&prng, 1, 2) ? VOTE_NULLIFY : VOTE_FINALIZE);
         if (prng_chance(&prng, 1, 2)) bench->sample.view++;
         assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
-        struct ledger_reach reach = reach_of(bench);
+        struct ledger_reach reach = reach_test_reach_of(bench);
         assert_true(ledger_reach_covers(&reach, &last));
         ledger_close(bench->ledger);
-        open_bench(bench);
-        last = reach_of(bench);
+        bench_open(bench);
+        last = reach_test_reach_of(bench);
         assert_true(ledger_reach_equal(&reach, &last));
     }
     assert_true(last.seq > 5 && last.height > 5 && last.view > 5);
@@ -98,23 +98,26 @@ static void less_in_any_respect_then_not_covered(void **state) {
 
 /* The second byte of a vote is its epoch. */
 static void epoch_of_an_own_vote_damaged_then_the_ledger_is_in_doubt(void **state) {
-    struct bench *bench = *state;
+    struct ledger_bench *bench = *state;
     struct sample_digest digest = {.votes = 0};
     const struct ledger_visitor visitor = sample_visitor(&digest);
     vote(bench, 7, VOTE_NOTARIZE);
     assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
     ledger_close(bench->ledger);
     file_flip(bench->path, "vote", "bytes", "view = 7", 8);
-    bench->ledger = file_open(bench->path, &bench->sample.chain);
+    bench->ledger = files_open_ledger(bench->path, &bench->sample.chain);
     assert_int_equal(ledger_visit(bench->ledger, &visitor), STATUS_OK);
     assert_string_not_equal(ledger_doubt(bench->ledger), "");
 }
 
 int main(void) {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(epoch_of_an_own_vote_damaged_then_the_ledger_is_in_doubt, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(each_thing_signed_then_it_reaches_further_once_committed, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(opened_again_at_any_time_then_it_reaches_as_far, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(epoch_of_an_own_vote_damaged_then_the_ledger_is_in_doubt, reach_test_set_up,
+                                        bench_tear_down),
+        cmocka_unit_test_setup_teardown(each_thing_signed_then_it_reaches_further_once_committed, reach_test_set_up,
+                                        bench_tear_down),
+        cmocka_unit_test_setup_teardown(opened_again_at_any_time_then_it_reaches_as_far, reach_test_set_up,
+                                        bench_tear_down),
         cmocka_unit_test(less_in_any_respect_then_not_covered),
     };
     return cmocka_run_group_tests_name("how far a member has signed", tests, NULL, NULL);

@@ -24,7 +24,7 @@
 static struct {
     char path[PATH_BYTES];
     char other[PATH_BYTES + 8];
-    struct sample sample;
+    struct ledger_sample sample;
     struct ledger *ledger;
     struct replica_storage storage;
     char syncs[16]; /* 's' for the segment, 'l' for the log */
@@ -43,7 +43,7 @@ int fdatasync(int file) {
 int fsync(int file) { return fdatasync(file); }
 
 static void shelf_open(const char *path) {
-    shelf.ledger = file_open(path, &shelf.sample.chain);
+    shelf.ledger = files_open_ledger(path, &shelf.sample.chain);
     shelf.ledger->segment.body_bytes_min = 1;
     shelf.storage = ledger_storage(shelf.ledger);
 }

@@ -35,14 +35,14 @@ int twins_set_up(void **state) {
     for (int i = 0; i < 2; i++) {
         sample_init(&twins->sample);
         file_make(paths[i]);
-        twins->ledger = file_open(paths[i], &twins->sample.chain);
+        twins->ledger = files_open_ledger(paths[i], &twins->sample.chain);
         const struct replica_storage storage = ledger_storage(twins->ledger);
         write_heights(twins, &storage);
         assert_int_equal(ledger_commit(twins->ledger), STATUS_OK);
         ledger_close(twins->ledger);
     }
     twins->ledger = NULL;
-    twins->whole = file_open(twins->whole_path, &twins->sample.chain);
+    twins->whole = files_open_ledger(twins->whole_path, &twins->sample.chain);
     *state = twins;
     return 0;
 }

@@ -9,7 +9,7 @@
 struct twins {
     char path[PATH_BYTES];
     char whole_path[PATH_BYTES];
-    struct sample sample;
+    struct ledger_sample sample;
     struct ledger *ledger; /* not open at first */
     struct ledger *whole;
     struct prng prng;

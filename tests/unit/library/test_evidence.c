@@ -34,7 +34,7 @@ static struct credimus_ask good_ask(void) {
     return ask;
 }
 
-static void take(const uint8_t *bytes, size_t size, struct item *ret_item) {
+static void evidence_test_take(const uint8_t *bytes, size_t size, struct item *ret_item) {
     struct reader reader = reader_of(slice_of(bytes, size));
     assert_int_equal(item_take(&reader, ret_item, NULL), STATUS_OK);
     assert_int_equal(reader.bytes, 0);
@@ -48,7 +48,7 @@ static void ask_then_a_member_reads_the_same(void **state) {
     size_t size;
     struct item item;
     assert_int_equal(credimus_ask_encode(&ask, bytes, sizeof bytes, &size), 0);
-    take(bytes, size, &item);
+    evidence_test_take(bytes, size, &item);
     assert_int_equal(item.kind, ITEM_ASK);
     assert_true(slice_equal(item.ask.title, slice_of_text("Which colour?")));
     assert_int_equal(item.ask.hypotheses_count, 3);
@@ -65,7 +65,7 @@ static void ask_then_a_member_reads_the_same(void **state) {
     ask.prior = NULL;
     ask.family = NULL;
     assert_int_equal(credimus_ask_encode(&ask, bytes, sizeof bytes, &size), 0);
-    take(bytes, size, &item);
+    evidence_test_take(bytes, size, &item);
     assert_int_equal(item.ask.prior[1], 0);
     assert_int_equal(item.ask.family.bytes, 0);
 }
@@ -104,7 +104,7 @@ static void tell_then_a_member_reads_the_same(void **state) {
     struct item item;
     memset(tell.question, 0x11, sizeof tell.question);
     assert_int_equal(credimus_tell_encode(&tell, bytes, sizeof bytes, &size), 0);
-    take(bytes, size, &item);
+    evidence_test_take(bytes, size, &item);
     assert_int_equal(item.kind, ITEM_TELL);
     assert_int_equal(item.tell.loglik[0], -250000000);
     assert_false(item.tell.has_content);
@@ -112,7 +112,7 @@ static void tell_then_a_member_reads_the_same(void **state) {
     assert_int_equal(credimus_hash("photo", 5, content), 0);
     tell.content = content;
     assert_int_equal(credimus_tell_encode(&tell, bytes, sizeof bytes, &size), 0);
-    take(bytes, size, &item);
+    evidence_test_take(bytes, size, &item);
     assert_true(item.tell.has_content);
     assert_memory_equal(item.tell.content.bytes, content, sizeof content);
     static const int64_t beyond[] = {50000000001};
@@ -134,17 +134,17 @@ static void other_items_then_of_their_kind(void **state) {
     struct item item;
     size_t size;
     assert_int_equal(credimus_retract_encode(question, "o", bytes, sizeof bytes, &size), 0);
-    take(bytes, size, &item);
+    evidence_test_take(bytes, size, &item);
     assert_int_equal(item.kind, ITEM_RETRACT);
     assert_int_equal(credimus_retract_encode(question, "", bytes, sizeof bytes, &size), STATUS_BAD_FORMAT);
     assert_int_equal(credimus_close_encode(question, bytes, sizeof bytes, &size), 0);
-    take(bytes, size, &item);
+    evidence_test_take(bytes, size, &item);
     assert_int_equal(item.kind, ITEM_CLOSE);
     assert_int_equal(credimus_close_family_encode("f", bytes, sizeof bytes, &size), 0);
-    take(bytes, size, &item);
+    evidence_test_take(bytes, size, &item);
     assert_int_equal(item.kind, ITEM_CLOSE_FAMILY);
     assert_int_equal(credimus_reveal_encode(question, salt, CREDIMUS_ORDINARY, bytes, sizeof bytes, &size), 0);
-    take(bytes, size, &item);
+    evidence_test_take(bytes, size, &item);
     assert_int_equal(item.reveal.hypothesis, OPENING_ORDINARY);
     assert_int_equal(credimus_reveal_encode(question, salt, 63, bytes, sizeof bytes, &size), 0);
     assert_int_equal(credimus_reveal_encode(question, salt, 64, bytes, sizeof bytes, &size), STATUS_BAD_VALUE);
@@ -189,7 +189,7 @@ static void hashes_ids_and_keys_then_those_of_the_standards(void **state) {
     assert_memory_equal(secret + CREDIMUS_SEED_SIZE, key, sizeof key);
 }
 
-struct batch {
+struct evidence_test_batch {
     uint8_t items[2][256];
     uint8_t body[1024];
     size_t body_size;
@@ -201,7 +201,7 @@ struct batch {
     uint8_t key[CREDIMUS_KEY_SIZE];
 };
 
-static void make_batch(struct batch *batch) {
+static void make_batch(struct evidence_test_batch *batch) {
     static const uint8_t question[CREDIMUS_QUESTION_SIZE] = {9};
     struct credimus_item items[2] = {{batch->items[0], 0}, {batch->items[1], 0}};
     struct credimus_tip dep = {.member = 3, .seq = 5};
@@ -218,14 +218,14 @@ static void make_batch(struct batch *batch) {
                      0);
 }
 
-static int verify(const struct batch *batch, uint32_t *member, uint64_t *seq) {
+static int evidence_test_verify(const struct evidence_test_batch *batch, uint32_t *member, uint64_t *seq) {
     return credimus_batch_verify(batch->header, batch->header_size, batch->body, batch->body_size, batch->chain,
                                  batch->key, member, seq);
 }
 
 static void batch_then_members_accept_it(void **state) {
     (void)state;
-    static struct batch batch;
+    static struct evidence_test_batch batch;
     struct header header;
     struct hash chain;
     struct hash hash;
@@ -241,35 +241,35 @@ static void batch_then_members_accept_it(void **state) {
     assert_int_equal(items_check(slice_of(batch.body, batch.body_size), 2, &root), STATUS_OK);
     assert_true(hash_equal(&root, &header.root));
     assert_int_equal(header.deps[0].seq, 5);
-    assert_int_equal(verify(&batch, &member, &seq), 0);
+    assert_int_equal(evidence_test_verify(&batch, &member, &seq), 0);
     assert_int_equal(member, 1);
     assert_int_equal(seq, 1);
-    assert_int_equal(verify(&batch, NULL, NULL), 0);
+    assert_int_equal(evidence_test_verify(&batch, NULL, NULL), 0);
 }
 
 static void batch_with_another_body_chain_or_key_then_refused(void **state) {
     (void)state;
-    static struct batch batch;
+    static struct evidence_test_batch batch;
     make_batch(&batch);
     batch.body[batch.body_size - 1] ^= 1;
-    assert_int_equal(verify(&batch, NULL, NULL), STATUS_CONFLICT);
+    assert_int_equal(evidence_test_verify(&batch, NULL, NULL), STATUS_CONFLICT);
     make_batch(&batch);
     batch.body_size--;
-    assert_int_equal(verify(&batch, NULL, NULL), STATUS_CONFLICT);
+    assert_int_equal(evidence_test_verify(&batch, NULL, NULL), STATUS_CONFLICT);
     make_batch(&batch);
     batch.chain[0] ^= 1;
-    assert_int_equal(verify(&batch, NULL, NULL), STATUS_BAD_SIGNATURE);
+    assert_int_equal(evidence_test_verify(&batch, NULL, NULL), STATUS_BAD_SIGNATURE);
     make_batch(&batch);
     batch.header[batch.header_size - 1] ^= 1;
-    assert_int_equal(verify(&batch, NULL, NULL), STATUS_BAD_SIGNATURE);
+    assert_int_equal(evidence_test_verify(&batch, NULL, NULL), STATUS_BAD_SIGNATURE);
     make_batch(&batch);
     batch.header_size--;
-    assert_int_equal(verify(&batch, NULL, NULL), STATUS_TRUNCATED);
+    assert_int_equal(evidence_test_verify(&batch, NULL, NULL), STATUS_TRUNCATED);
 }
 
 static void header_against_the_rules_then_refused(void **state) {
     (void)state;
-    static struct batch batch;
+    static struct evidence_test_batch batch;
     struct credimus_header header = {.member = 1, .seq = 2, .wall_us = 1};
     uint8_t out[CREDIMUS_HEADER_SIZE];
     size_t size;

@@ -270,14 +270,14 @@ static void chain_of_a_genesis_then_its_hash(void **state) {
     assert_int_equal(credimus_chain(bytes, writer.bytes - 1, chain), STATUS_TRUNCATED);
 }
 
-static int make_folder(void **state) {
+static int genesis_test_make_folder(void **state) {
     (void)state;
     if (mkdtemp(folder) == NULL) return -1;
     (void)snprintf(path, sizeof path, "%s/genesis.json", folder);
     return 0;
 }
 
-static int remove_folder(void **state) {
+static int genesis_test_remove_folder(void **state) {
     (void)state;
     (void)remove(path);
     return rmdir(folder);
@@ -291,5 +291,5 @@ int main(void) {
         cmocka_unit_test(too_small_a_buffer_or_none_of_the_text_then_refused),
         cmocka_unit_test(chain_of_a_genesis_then_its_hash),
     };
-    return cmocka_run_group_tests_name("genesis", tests, make_folder, remove_folder);
+    return cmocka_run_group_tests_name("genesis", tests, genesis_test_make_folder, genesis_test_remove_folder);
 }

@@ -20,7 +20,7 @@ struct files {
     const char *step;
 };
 
-static void set_up(const struct sample_log *log, struct files *ret_files) {
+static void public_verify_set_up(const struct sample_log *log, struct files *ret_files) {
     struct genesis genesis;
     struct writer writer = writer_of(ret_files->certificate_buffer, sizeof ret_files->certificate_buffer);
     sample_log_certify(log, &writer);
@@ -31,7 +31,7 @@ static void set_up(const struct sample_log *log, struct files *ret_files) {
     ret_files->genesis = writer_slice(&writer);
 }
 
-static int verify(struct files *files, const char *expect) {
+static int public_verify_verify(struct files *files, const char *expect) {
     return credimus_verify(files->certificate.data, files->certificate.bytes, files->genesis.data,
                            files->genesis.bytes, expect, files->scratch, sizeof files->scratch, &files->verdict,
                            &files->step);
@@ -41,8 +41,8 @@ static void good_certificate_then_the_verdict_is_filled_in(void **state) {
     (void)state;
     static struct files files;
     struct sample_log log = sample_log_good();
-    set_up(&log, &files);
-    assert_int_equal(verify(&files, "yes"), 0);
+    public_verify_set_up(&log, &files);
+    assert_int_equal(public_verify_verify(&files, "yes"), 0);
     assert_string_equal(files.verdict.title, "Is it so?");
     assert_string_equal(files.verdict.outcome, "yes");
     assert_int_equal(files.verdict.status, CREDIMUS_DECIDED);
@@ -53,10 +53,10 @@ static void good_certificate_then_the_verdict_is_filled_in(void **state) {
     assert_int_equal(files.verdict.members, 4);
     assert_int_equal(files.verdict.height, SAMPLE_HEIGHT);
     assert_int_equal(files.verdict.time_us, 1700000001000000);
-    assert_int_equal(verify(&files, NULL), 0);
+    assert_int_equal(public_verify_verify(&files, NULL), 0);
 }
 
-static int judge(struct files *files, const struct credimus_policy *policy) {
+static int public_verify_judge(struct files *files, const struct credimus_policy *policy) {
     return credimus_judge(files->certificate.data, files->certificate.bytes, files->genesis.data,
                           files->genesis.bytes, policy, files->scratch, sizeof files->scratch, &files->verdict,
                           &files->step);
@@ -85,11 +85,11 @@ static void policy_then_one_of_four_answers(void **state) {
         {{NULL, NULL, 0, 1, 0}, CREDIMUS_MISUSE},
     };
     struct sample_log log = sample_log_good();
-    set_up(&log, &files);
-    assert_int_equal(judge(&files, NULL), CREDIMUS_HOLDS);
+    public_verify_set_up(&log, &files);
+    assert_int_equal(public_verify_judge(&files, NULL), CREDIMUS_HOLDS);
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         memset(&files.verdict, 0x5a, sizeof files.verdict);
-        if (judge(&files, &rows[i].policy) != rows[i].answer) fail_msg("row %zu", i);
+        if (public_verify_judge(&files, &rows[i].policy) != rows[i].answer) fail_msg("row %zu", i);
         assert_int_equal(files.verdict.members, rows[i].answer == CREDIMUS_HOLDS ? 4 : 0x5a5a5a5a);
     }
 }
@@ -110,7 +110,7 @@ static void certificate_from_before_the_trusted_roster_then_invalid(void **state
     struct sample_log log = sample_log_good();
     struct writer writer = writer_of(text, sizeof text);
     struct hash chain;
-    set_up(&log, &files);
+    public_verify_set_up(&log, &files);
     sample_log_genesis(&log, &genesis);
     genesis_chain(&genesis, &chain);
     roster_of(&genesis, &roster);
@@ -129,17 +129,17 @@ static void forged_certificate_then_invalid_under_any_policy(void **state) {
     static struct files files;
     static const struct credimus_policy strict = {.expect = "no", .min_margin = 9};
     struct sample_log log = sample_log_good();
-    set_up(&log, &files);
+    public_verify_set_up(&log, &files);
     files.genesis.bytes--;
-    assert_int_equal(judge(&files, NULL), CREDIMUS_MISUSE);
+    assert_int_equal(public_verify_judge(&files, NULL), CREDIMUS_MISUSE);
     log.file_weight_forged = true;
-    set_up(&log, &files);
-    assert_int_equal(judge(&files, NULL), CREDIMUS_INVALID);
-    assert_int_equal(judge(&files, &strict), CREDIMUS_INVALID);
+    public_verify_set_up(&log, &files);
+    assert_int_equal(public_verify_judge(&files, NULL), CREDIMUS_INVALID);
+    assert_int_equal(public_verify_judge(&files, &strict), CREDIMUS_INVALID);
     log = sample_log_good();
     log.calibration = true;
-    set_up(&log, &files);
-    assert_int_equal(judge(&files, NULL), CREDIMUS_UNEXPECTED);
+    public_verify_set_up(&log, &files);
+    assert_int_equal(public_verify_judge(&files, NULL), CREDIMUS_UNEXPECTED);
 }
 
 static void bad_certificate_then_a_reason_and_the_verdict_untouched(void **state) {
@@ -147,17 +147,17 @@ static void bad_certificate_then_a_reason_and_the_verdict_untouched(void **state
     static struct files files;
     struct sample_log log = sample_log_good();
     log.signers = 0x3;
-    set_up(&log, &files);
+    public_verify_set_up(&log, &files);
     memset(&files.verdict, 0x5a, sizeof files.verdict);
-    int reason = verify(&files, NULL);
+    int reason = public_verify_verify(&files, NULL);
     assert_int_equal(reason, STATUS_BELOW_THRESHOLD);
     assert_string_equal(credimus_verify_text(reason), status_text(STATUS_BELOW_THRESHOLD));
     assert_string_equal(files.step, "enough members signed");
     assert_int_equal(files.verdict.title[0], 0x5a);
     assert_int_equal(files.verdict.status, 0x5a5a5a5a);
     log.signers = 0x7;
-    set_up(&log, &files);
-    assert_int_equal(verify(&files, "no"), STATUS_WRONG_OUTCOME);
+    public_verify_set_up(&log, &files);
+    assert_int_equal(public_verify_verify(&files, "no"), STATUS_WRONG_OUTCOME);
 }
 
 static void certificate_of_a_family_then_refused(void **state) {
@@ -165,9 +165,9 @@ static void certificate_of_a_family_then_refused(void **state) {
     static struct files files;
     struct sample_log log = sample_log_good();
     log.calibration = true;
-    set_up(&log, &files);
+    public_verify_set_up(&log, &files);
     files.verdict.flip_margin = 77;
-    assert_int_equal(verify(&files, NULL), STATUS_BAD_TYPE);
+    assert_int_equal(public_verify_verify(&files, NULL), STATUS_BAD_TYPE);
     assert_string_equal(files.step, "the certificate is about a question, not about a family");
     assert_int_equal(files.verdict.flip_margin, 77);
 }
@@ -176,9 +176,9 @@ static void bad_genesis_then_refused_before_the_certificate(void **state) {
     (void)state;
     static struct files files;
     struct sample_log log = sample_log_good();
-    set_up(&log, &files);
+    public_verify_set_up(&log, &files);
     files.genesis.bytes--;
-    assert_int_equal(verify(&files, NULL), STATUS_TRUNCATED);
+    assert_int_equal(public_verify_verify(&files, NULL), STATUS_TRUNCATED);
     assert_string_equal(files.step, "the genesis has its form");
     assert_int_equal(credimus_verify(NULL, 0, NULL, 0, NULL, files.scratch, 0, &files.verdict, NULL),
                      STATUS_TRUNCATED);

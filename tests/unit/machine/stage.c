@@ -30,7 +30,7 @@ struct machine *machine_of(const struct stage *stage) {
     return stage->world->machine;
 }
 
-enum status say(struct stage *stage, uint32_t member, struct item item, struct question_id *ret_id) {
+enum status stage_say(struct stage *stage, uint32_t member, struct item item, struct question_id *ret_id) {
     book_turn(stage->book, machine_of(stage));
     struct question_id id = book_item_of(stage->book, member, &item);
     book_seal(stage->book, member, stage->now_us++, 0, NULL);

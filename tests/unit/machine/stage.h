@@ -18,19 +18,19 @@ void stage_end(struct stage *stage);
 struct machine *machine_of(const struct stage *stage);
 /* One item of one member, as a block of its own; the status with which it was refused, or STATUS_OK. `ret_id`, the id of
  * the question that it asks, may be NULL. */
-enum status say(struct stage *stage, uint32_t member, struct item item, struct question_id *ret_id);
+enum status stage_say(struct stage *stage, uint32_t member, struct item item, struct question_id *ret_id);
 /* A block with an empty batch of `member`. */
 void empty_block(struct stage *stage, uint32_t member);
 /* Blocks with empty batches of member 0 until the machine is at `height`. */
 void empty_blocks_until(struct stage *stage, uint64_t height);
 
-static inline struct standing_member standing_of(const struct stage *stage, uint32_t member) {
+static inline struct standing_member stage_standing_of(const struct stage *stage, uint32_t member) {
     struct standing_member standing;
     machine_standing(machine_of(stage), member, &standing);
     return standing;
 }
 
-static inline uint32_t weight_of(const struct stage *stage, uint32_t member) {
+static inline uint32_t stage_weight_of(const struct stage *stage, uint32_t member) {
     return machine_weight(machine_of(stage), member);
 }
 

@@ -50,7 +50,7 @@ static void execute_empty(struct world *world, struct book *book, uint32_t membe
     world_block(world, book->count - 1, book->count, NULL);
 }
 
-static struct record_belief belief_at(const struct world *world, uint64_t index) {
+static struct record_belief execute_test_belief_at(const struct world *world, uint64_t index) {
     struct record_belief belief;
     assert_int_equal(machine_belief_at(world->machine, index, &belief), STATUS_OK);
     return belief;
@@ -150,8 +150,8 @@ static void largest_group_then_one_block_decides(void **state) {
     world_block(world, 0, book->count, &prng);
     assert_int_equal(world->refusals_count, 0);
     assert_int_equal(machine_time_us(world->machine), 1000 + MEMBERS_MAX / 2 - 1);
-    assert_int_equal(belief_at(world, 0).status, QUESTION_DECIDED);
-    assert_int_equal(belief_at(world, 0).contributors, MEMBERS_MAX);
+    assert_int_equal(execute_test_belief_at(world, 0).status, QUESTION_DECIDED);
+    assert_int_equal(execute_test_belief_at(world, 0).contributors, MEMBERS_MAX);
     /* The lanes come in the order of their deps, which is against that of the members. */
     for (size_t i = 0; i < MEMBERS_MAX; i++)
         assert_memory_equal(world->leaves[1 + i].bytes, book->made[i].header, book->made[i].header_bytes);
@@ -166,8 +166,8 @@ static void prior_that_nobody_can_outweigh_then_the_margin_is_everybody(void **s
     struct item ask = make_ask("pool", 2, MODE_POOL);
     ask.ask.prior[0] = 10000 * NAT;
     execute_one(world, book, 0, 100, ask);
-    assert_int_equal(belief_at(world, 0).flip_margin, MEMBERS_MAX);
-    assert_int_equal(belief_at(world, 0).status, QUESTION_OPEN);
+    assert_int_equal(execute_test_belief_at(world, 0).flip_margin, MEMBERS_MAX);
+    assert_int_equal(execute_test_belief_at(world, 0).status, QUESTION_OPEN);
     end_world(world, book);
 }
 
@@ -217,7 +217,7 @@ static void write_random_script(struct prng *prng, struct book *book) {
     }
 }
 
-static void assert_same_refusals(const struct world *a, const struct world *b) {
+static void execute_test_assert_same_refusals(const struct world *a, const struct world *b) {
     assert_int_equal(a->refusals_count, b->refusals_count);
     for (size_t i = 0; i < a->refusals_count; i++) {
         assert_int_equal(a->refusals[i].member, b->refusals[i].member);
@@ -245,7 +245,7 @@ static void batches_in_any_order_then_the_same_root(void **state) {
             world_block(other, 0, book->count, &prng);
             assert_int_equal(other->checkpoint.size, first->checkpoint.size);
             assert_memory_equal(other->checkpoint.root.bytes, first->checkpoint.root.bytes, HASH_BYTES);
-            assert_same_refusals(other, first);
+            execute_test_assert_same_refusals(other, first);
             world_free(other);
         }
         world_free(first);
@@ -288,7 +288,7 @@ static void another_split_into_blocks_then_the_same_belief(void **state) {
             world_block(split, from, to, &prng);
         }
         for (uint64_t q = 0; q < 3; q++) {
-            struct record_belief a = belief_at(whole, q), b = belief_at(split, q);
+            struct record_belief a = execute_test_belief_at(whole, q), b = execute_test_belief_at(split, q);
             assert_true(a.items > 0);
             assert_same_numbers(&a, &b);
         }
@@ -330,13 +330,13 @@ static void window_ends_by_time_alone_then_the_panel_seals(void **state) {
     struct world *world = new_world(4, &book);
     struct question_id id = execute_one(world, book, 0, 10000, make_ask("panel", 2, MODE_PANEL));
     execute_tells(world, book, 3, 20000, id, "seen", NAT);
-    assert_int_equal(belief_at(world, 0).contributors, 0);
-    assert_int_equal(belief_at(world, 0).items, 3);
+    assert_int_equal(execute_test_belief_at(world, 0).contributors, 0);
+    assert_int_equal(execute_test_belief_at(world, 0).items, 3);
     assert_int_equal(machine_next_due_us(world->machine), 21000);
     execute_empty(world, book, 3, 20999);
-    assert_int_equal(belief_at(world, 0).contributors, 0);
+    assert_int_equal(execute_test_belief_at(world, 0).contributors, 0);
     execute_empty(world, book, 3, 21000);
-    struct record_belief belief = belief_at(world, 0);
+    struct record_belief belief = execute_test_belief_at(world, 0);
     assert_int_equal(belief.contributors, 3);
     assert_int_equal(belief.log_odds[0], 0);
     assert_int_equal(belief.log_odds[1], -NAT);
@@ -352,8 +352,8 @@ static void window_ends_without_a_quorum_then_nothing_moves(void **state) {
     struct question_id id = execute_one(world, book, 0, 10000, make_ask("panel", 2, MODE_PANEL));
     execute_tells(world, book, 2, 20000, id, "seen", NAT);
     execute_empty(world, book, 3, 30000);
-    assert_int_equal(belief_at(world, 0).contributors, 0);
-    assert_int_equal(belief_at(world, 0).log_odds[1], 0);
+    assert_int_equal(execute_test_belief_at(world, 0).contributors, 0);
+    assert_int_equal(execute_test_belief_at(world, 0).log_odds[1], 0);
     /* The fourth and the third come too late, even together with the block that ends the window. */
     execute_one(world, book, 2, 30001, make_tell(id, "seen", NAT));
     assert_int_equal(world_last_refusal(world), STATUS_SEALED);
@@ -369,8 +369,8 @@ static void window_ends_as_a_late_tell_is_refused_then_it_seals(void **state) {
     execute_tells(world, book, 3, 20000, id, "seen", NAT);
     execute_one(world, book, 3, 25000, make_tell(id, "seen", NAT));
     assert_int_equal(world_last_refusal(world), STATUS_SEALED);
-    assert_int_equal(belief_at(world, 0).contributors, 3);
-    assert_int_equal(belief_at(world, 0).height, machine_height(world->machine));
+    assert_int_equal(execute_test_belief_at(world, 0).contributors, 3);
+    assert_int_equal(execute_test_belief_at(world, 0).height, machine_height(world->machine));
     end_world(world, book);
 }
 
@@ -387,7 +387,7 @@ static void check_verdict(const struct world *world, uint64_t question, enum que
     assert_int_equal(record_belief_read(bytes, &kind, &verdict), STATUS_OK);
     assert_int_equal(kind, RECORD_VERDICT);
     assert_int_equal(verdict.status, status);
-    struct record_belief belief = belief_at(world, question);
+    struct record_belief belief = execute_test_belief_at(world, question);
     assert_same_numbers(&verdict, &belief);
     assert_int_equal(verdict.height, belief.height);
     world_check_included(world, leaf);
@@ -419,15 +419,15 @@ static void enough_evidence_then_one_verdict_that_is_proven(void **state) {
     assert_int_equal(machine_verdict_index(world->machine, 0, &leaf), STATUS_NOT_FOUND);
     assert_int_equal(leaf, 77);
     execute_tells(world, book, 4, 200, id, "seen", 9 * NAT);
-    assert_int_equal(belief_at(world, 0).status, QUESTION_DECIDED);
-    assert_int_equal(belief_at(world, 0).top, 0);
-    assert_int_equal(belief_at(world, 0).log_odds[1], -8 * NAT);
+    assert_int_equal(execute_test_belief_at(world, 0).status, QUESTION_DECIDED);
+    assert_int_equal(execute_test_belief_at(world, 0).top, 0);
+    assert_int_equal(execute_test_belief_at(world, 0).log_odds[1], -8 * NAT);
     check_verdict(world, 0, QUESTION_DECIDED);
     execute_one(world, book, 1, 300, make_tell(id, "later", NAT));
     assert_int_equal(world_last_refusal(world), STATUS_QUESTION_CLOSED);
     execute_empty(world, book, 2, 100000000);
     check_verdict(world, 0, QUESTION_DECIDED);
-    assert_int_equal(belief_at(world, 0).height, 2);
+    assert_int_equal(execute_test_belief_at(world, 0).height, 2);
     end_world(world, book);
 }
 
@@ -459,14 +459,14 @@ static void deadline_passes_then_undecided(void **state) {
     assert_int_equal(machine_next_due_us(world->machine), 5100);
     execute_tells(world, book, 4, 200, id, "seen", NAT / 10);
     execute_empty(world, book, 0, 5099);
-    assert_int_equal(belief_at(world, 0).status, QUESTION_OPEN);
+    assert_int_equal(execute_test_belief_at(world, 0).status, QUESTION_OPEN);
     assert_int_equal(world_count_leaves(world, RECORD_VERDICT, NULL), 0);
     /* What is ordered at the deadline is too late, however strong. */
     execute_tells(world, book, 4, 5100, id, "late", 40 * NAT);
     assert_int_equal(world_last_refusal(world), STATUS_QUESTION_CLOSED);
     check_verdict(world, 0, QUESTION_UNDECIDED);
     check_question_proof(world, 0);
-    assert_int_equal(belief_at(world, 0).contributors, 4);
+    assert_int_equal(execute_test_belief_at(world, 0).contributors, 4);
     /* What was said is kept as long as the commitment may still be opened. */
     assert_true(machine_next_due_us(world->machine) == 5100 + OPENING_WINDOW_US);
     execute_empty(world, book, 0, 5100 + OPENING_WINDOW_US);
@@ -495,7 +495,7 @@ static void asker_closes_then_the_verdict_counts_the_whole_block(void **state) {
     assert_int_equal(world->refusals_count, 1);
     assert_int_equal(world->refusals[0].why, STATUS_QUESTION_CLOSED);
     assert_int_equal(world->refusals[0].item, 1);
-    assert_int_equal(belief_at(world, 0).items, 3);
+    assert_int_equal(execute_test_belief_at(world, 0).items, 3);
     check_verdict(world, 0, QUESTION_UNDECIDED);
     end_world(world, book);
 }
@@ -507,7 +507,7 @@ static void another_member_closes_then_refused_and_open(void **state) {
     struct question_id id = execute_one(world, book, 0, 100, make_ask("pool", 2, MODE_POOL));
     execute_one(world, book, 1, 200, make_close(id));
     assert_int_equal(world_last_refusal(world), STATUS_NOT_ALLOWED);
-    assert_int_equal(belief_at(world, 0).status, QUESTION_OPEN);
+    assert_int_equal(execute_test_belief_at(world, 0).status, QUESTION_OPEN);
     assert_int_equal(world_count_leaves(world, RECORD_VERDICT, NULL), 0);
     end_world(world, book);
 }

@@ -11,8 +11,8 @@
 
 #define SECOND_US UINT64_C(1000000)
 
-static enum status say_level(struct stage *stage, uint32_t member, enum level level) {
-    return say(stage, member, (struct item){.kind = ITEM_LEVEL, .level = level}, NULL);
+static enum status levels_test_say_level(struct stage *stage, uint32_t member, enum level level) {
+    return stage_say(stage, member, (struct item){.kind = ITEM_LEVEL, .level = level}, NULL);
 }
 
 static struct machine_partition partition_of(const struct stage *stage) {
@@ -43,17 +43,17 @@ static void more_than_may_be_missing_then_raised_in_that_very_block(void **state
         struct stage stage = stage_new(sizes[i]);
         uint32_t last = live[i];
         for (uint32_t m = 0; m < last; m++) {
-            assert_int_equal(say_level(&stage, m, m % 2 == 0 ? LEVEL_SEVERE : LEVEL_MAJOR), STATUS_OK);
+            assert_int_equal(levels_test_say_level(&stage, m, m % 2 == 0 ? LEVEL_SEVERE : LEVEL_MAJOR), STATUS_OK);
             assert_threshold(&stage, 3, 4);
         }
-        assert_int_equal(say_level(&stage, last, LEVEL_DEGRADED), STATUS_OK);
+        assert_int_equal(levels_test_say_level(&stage, last, LEVEL_DEGRADED), STATUS_OK);
         assert_threshold(&stage, 3, 4);
         assert_false(partition_of(&stage).is_raised);
-        assert_int_equal(say_level(&stage, last, LEVEL_MAJOR), STATUS_OK);
+        assert_int_equal(levels_test_say_level(&stage, last, LEVEL_MAJOR), STATUS_OK);
         assert_threshold(&stage, 9, 10);
         assert_true(partition_of(&stage).is_raised);
         assert_int_equal(partition_of(&stage).apart, last + 1);
-        assert_int_equal(say_level(&stage, 0, LEVEL_CONNECTED), STATUS_OK);
+        assert_int_equal(levels_test_say_level(&stage, 0, LEVEL_CONNECTED), STATUS_OK);
         assert_threshold(&stage, 3, 4);
         assert_int_equal(machine_member(stage.world->machine, last).level, LEVEL_MAJOR);
         stage_end(&stage);
@@ -68,15 +68,15 @@ static void minority_says_anything_then_the_threshold_does_not_move(void **state
         struct stage stage = stage_new(n);
         for (int i = 0; i < 200; i++) {
             uint32_t liar = (uint32_t)prng_below(&prng, n / 4);
-            (void)say_level(&stage, liar, (enum level)prng_below(&prng, LEVELS));
+            (void)levels_test_say_level(&stage, liar, (enum level)prng_below(&prng, LEVELS));
             assert_threshold(&stage, 3, 4);
             assert_false(partition_of(&stage).is_enhanced);
         }
         /* All honest members see a partition: nothing that the liars say brings it down. */
-        for (uint32_t m = n / 4; m < n; m++) (void)say_level(&stage, m, LEVEL_MAJOR);
+        for (uint32_t m = n / 4; m < n; m++) (void)levels_test_say_level(&stage, m, LEVEL_MAJOR);
         for (int i = 0; i < 200; i++) {
             uint32_t liar = (uint32_t)prng_below(&prng, n / 4);
-            (void)say_level(&stage, liar, (enum level)prng_below(&prng, LEVELS));
+            (void)levels_test_say_level(&stage, liar, (enum level)prng_below(&prng, LEVELS));
             assert_threshold(&stage, 9, 10);
         }
         stage_end(&stage);
@@ -88,11 +88,11 @@ static void level_that_changes_nothing_then_refused(void **state) {
     struct stage stage = stage_new(4);
     struct item item = {.kind = ITEM_LEVEL, .level = LEVEL_CONNECTED};
     assert_int_equal(machine_check_item(stage.world->machine, 2, &item, slice_of(NULL, 0)), STATUS_DUPLICATE);
-    assert_int_equal(say_level(&stage, 2, LEVEL_CONNECTED), STATUS_DUPLICATE);
+    assert_int_equal(levels_test_say_level(&stage, 2, LEVEL_CONNECTED), STATUS_DUPLICATE);
     item.level = LEVEL_SEVERE;
     assert_int_equal(machine_check_item(stage.world->machine, 2, &item, slice_of(NULL, 0)), STATUS_OK);
-    assert_int_equal(say_level(&stage, 2, LEVEL_SEVERE), STATUS_OK);
-    assert_int_equal(say_level(&stage, 2, LEVEL_SEVERE), STATUS_DUPLICATE);
+    assert_int_equal(levels_test_say_level(&stage, 2, LEVEL_SEVERE), STATUS_OK);
+    assert_int_equal(levels_test_say_level(&stage, 2, LEVEL_SEVERE), STATUS_DUPLICATE);
     assert_int_equal(machine_check_item(stage.world->machine, 4, &item, slice_of(NULL, 0)), STATUS_UNKNOWN_MEMBER);
     /* The same of another member is another thing. */
     assert_int_equal(machine_check_item(stage.world->machine, 1, &item, slice_of(NULL, 0)), STATUS_OK);
@@ -106,7 +106,7 @@ static void level_said_then_in_the_member_s_record(void **state) {
     struct record_state before, after;
     empty_block(&stage, 0);
     world_state(stage.world, &before);
-    assert_int_equal(say_level(&stage, 3, LEVEL_DEGRADED), STATUS_OK);
+    assert_int_equal(levels_test_say_level(&stage, 3, LEVEL_DEGRADED), STATUS_OK);
     world_state(stage.world, &after);
     assert_false(hash_equal(&before.members, &after.members));
     struct machine_member member = machine_member(stage.world->machine, 3);
@@ -117,7 +117,7 @@ static void level_said_then_in_the_member_s_record(void **state) {
     assert_int_equal(record_member_read(writer_slice(&writer), &record), STATUS_OK);
     assert_int_equal(record.level, LEVEL_DEGRADED);
     assert_int_equal(record.weight, 65536);
-    assert_int_equal(say_level(&stage, 3, LEVEL_CONNECTED), STATUS_OK);
+    assert_int_equal(levels_test_say_level(&stage, 3, LEVEL_CONNECTED), STATUS_OK);
     world_state(stage.world, &after);
     assert_true(hash_equal(&before.members, &after.members));
     stage_end(&stage);
@@ -128,8 +128,8 @@ static void verdict_in_the_block_that_raises_then_it_names_the_raised_threshold(
     (void)state;
     struct stage stage = stage_new(4);
     struct question_id id;
-    assert_int_equal(say(&stage, 0, make_ask("t", 2, MODE_POOL), &id), STATUS_OK);
-    assert_int_equal(say_level(&stage, 1, LEVEL_MAJOR), STATUS_OK);
+    assert_int_equal(stage_say(&stage, 0, make_ask("t", 2, MODE_POOL), &id), STATUS_OK);
+    assert_int_equal(levels_test_say_level(&stage, 1, LEVEL_MAJOR), STATUS_OK);
     struct item close = make_close(id);
     struct item level = {.kind = ITEM_LEVEL, .level = LEVEL_MAJOR};
     book_item(stage.book, &close);
@@ -153,14 +153,14 @@ static void raised_and_after_then_enhanced_for_two_minutes_of_block_time(void **
     stage.now_us = 500 * SECOND_US;
     empty_block(&stage, 0);
     assert_false(partition_of(&stage).is_enhanced);
-    (void)say_level(&stage, 0, LEVEL_MAJOR);
-    (void)say_level(&stage, 1, LEVEL_MAJOR);
+    (void)levels_test_say_level(&stage, 0, LEVEL_MAJOR);
+    (void)levels_test_say_level(&stage, 1, LEVEL_MAJOR);
     assert_true(partition_of(&stage).is_enhanced);
     stage.now_us += 1000 * SECOND_US;
     empty_block(&stage, 0);
     assert_true(partition_of(&stage).is_enhanced);
     uint64_t raised_us = machine_time_us(stage.world->machine);
-    (void)say_level(&stage, 1, LEVEL_CONNECTED);
+    (void)levels_test_say_level(&stage, 1, LEVEL_CONNECTED);
     assert_false(partition_of(&stage).is_raised);
     assert_true(partition_of(&stage).is_enhanced);
     assert_int_equal(partition_of(&stage).enhanced_until_us, raised_us + 120 * SECOND_US);
@@ -179,8 +179,8 @@ static void enhanced_then_challenges_four_times_as_often(void **state) {
     struct stage stage = stage_new(4);
     struct hash digest;
     uint64_t height;
-    (void)say_level(&stage, 0, LEVEL_MAJOR);
-    (void)say_level(&stage, 1, LEVEL_MAJOR);
+    (void)levels_test_say_level(&stage, 0, LEVEL_MAJOR);
+    (void)levels_test_say_level(&stage, 1, LEVEL_MAJOR);
     for (uint64_t at = 16; at <= 48; at += 16) {
         empty_blocks_until(&stage, at - 1);
         assert_int_equal(machine_challenge(stage.world->machine, 2, &height, &digest), STATUS_NOT_FOUND);
@@ -207,14 +207,14 @@ static void raised_during_a_challenge_then_it_keeps_its_window(void **state) {
     struct hash digest;
     uint64_t height;
     empty_blocks_until(&stage, 64);
-    (void)say_level(&stage, 0, LEVEL_MAJOR);
-    (void)say_level(&stage, 1, LEVEL_MAJOR);
+    (void)levels_test_say_level(&stage, 0, LEVEL_MAJOR);
+    (void)levels_test_say_level(&stage, 1, LEVEL_MAJOR);
     empty_blocks_until(&stage, 95);
     assert_int_equal(machine_challenge(stage.world->machine, 2, &height, &digest), STATUS_OK);
     assert_int_equal(height, 64);
     struct item answer = {.kind = ITEM_ANSWER, .answer = {height, digest}};
     stage.now_us += CHALLENGE_PATIENCE_US;
-    assert_int_equal(say(&stage, 2, answer, NULL), STATUS_OK);
+    assert_int_equal(stage_say(&stage, 2, answer, NULL), STATUS_OK);
     /* It ended with that block, and the next one began. */
     assert_int_equal(machine_challenge(stage.world->machine, 2, &height, &digest), STATUS_OK);
     assert_int_equal(height, 96);

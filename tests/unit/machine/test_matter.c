@@ -15,7 +15,7 @@ static uint32_t weights[MEMBERS_MAX];
 
 enum { MATTERS_MAX = 6, REGION_BYTES = 64 << 20 };
 
-struct stage {
+struct entry_test_stage {
     struct pool pool;
     void *region;
     struct setting setting;
@@ -28,8 +28,8 @@ static struct fixed_tables tables;
 
 static const char *const names[HYPOTHESES_MAX] = {"a", "b", "c", "d", "e", "f", "g", "h"};
 
-static void stage_init(struct stage *stage, uint32_t members, uint64_t budget) {
-    *stage = (struct stage){.region = region_take(REGION_BYTES)};
+static void stage_init(struct entry_test_stage *stage, uint32_t members, uint64_t budget) {
+    *stage = (struct entry_test_stage){.region = region_take(REGION_BYTES)};
     assert_non_null(stage->region);
     pool_init(&stage->pool, stage->region, REGION_BYTES);
     for (uint32_t m = 0; m < MEMBERS_MAX; m++) weights[m] = 65536;
@@ -46,7 +46,7 @@ static void stage_init(struct stage *stage, uint32_t members, uint64_t budget) {
     };
 }
 
-static void ask(struct stage *stage, struct prng *prng) {
+static void entry_test_ask(struct entry_test_stage *stage, struct prng *prng) {
     struct item_ask item = {
         .title = slice_of_text("title"),
         .hypotheses_count = 2 + (uint32_t)prng_below(prng, 7),
@@ -62,7 +62,7 @@ static void ask(struct stage *stage, struct prng *prng) {
     stage->asked++;
 }
 
-static void tell(struct stage *stage, struct prng *prng) {
+static void entry_test_tell(struct entry_test_stage *stage, struct prng *prng) {
     struct matter *matter = &stage->matters[prng_below(prng, stage->count)];
     struct item item = {.kind = ITEM_TELL};
     char text[32];
@@ -78,7 +78,7 @@ static void tell(struct stage *stage, struct prng *prng) {
 }
 
 /* Settles one matter; a closed one makes room for the next. */
-static void settle(struct stage *stage, struct prng *prng) {
+static void settle(struct entry_test_stage *stage, struct prng *prng) {
     uint32_t which = (uint32_t)prng_below(prng, stage->count);
     struct matter *matter = &stage->matters[which];
     struct record_belief belief;
@@ -107,11 +107,11 @@ static void any_evidence_then_the_charge_is_what_is_alive_and_within_budget(void
     static const uint32_t sizes[] = {4, 7, 16, 100, 256};
     for (size_t s = 0; s < 5; s++) {
         for (int round = 0; round < 4; round++) {
-            struct stage stage;
+            struct entry_test_stage stage;
             stage_init(&stage, sizes[s], UINT64_C(20000) << prng_below(&prng, 6));
             for (int step = 0; step < 1500; step++) {
-                if (stage.count < MATTERS_MAX && prng_chance(&prng, 1, 100)) ask(&stage, &prng);
-                if (stage.count > 0) tell(&stage, &prng);
+                if (stage.count < MATTERS_MAX && prng_chance(&prng, 1, 100)) entry_test_ask(&stage, &prng);
+                if (stage.count > 0) entry_test_tell(&stage, &prng);
                 if (stage.count > 0 && prng_chance(&prng, 1, 50)) settle(&stage, &prng);
                 stage.setting.now_us += prng_below(&prng, 2);
                 assert_true(stage.setting.charged <= stage.setting.budget);

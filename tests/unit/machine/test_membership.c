@@ -14,7 +14,7 @@
 enum { PLACES = 9, FIRST = 5, KEYS = 40, NAMES = 12, LOG_MAX = 4096 };
 
 /* Keys and names by number: nothing here looks whether a key is on the curve. */
-static void key_of(uint32_t number, uint8_t ret_key[KEY_BYTES]) {
+static void membership_test_key_of(uint32_t number, uint8_t ret_key[KEY_BYTES]) {
     memset(ret_key, 0x5a, KEY_BYTES);
     ret_key[0] = (uint8_t)number;
     ret_key[1] = (uint8_t)(number >> 8);
@@ -28,12 +28,12 @@ static void genesis_of(struct genesis *ret_genesis) {
     ret_genesis->rules = RULES_FIRST;
     for (uint32_t m = 0; m < FIRST; m++) {
         snprintf(ret_genesis->member_names[m], sizeof ret_genesis->member_names[m], "n%u", (unsigned)m);
-        key_of(m, ret_genesis->keys[m]);
+        membership_test_key_of(m, ret_genesis->keys[m]);
     }
 }
 
 /* What is said, in numbers. */
-struct said {
+struct membership_test_said {
     uint64_t epoch;
     enum change change;
     uint32_t place;
@@ -43,41 +43,44 @@ struct said {
     uint32_t rules;
 };
 
-static bool same(const struct said *a, const struct said *b) {
+static bool membership_test_same(const struct membership_test_said *a, const struct membership_test_said *b) {
     return a->epoch == b->epoch && a->change == b->change && a->place == b->place && a->name == b->name &&
            a->key == b->key && a->rules == b->rules && a->threshold.numerator == b->threshold.numerator &&
            a->threshold.denominator == b->threshold.denominator;
 }
 
-static struct reconfigure change_of(const struct said *said, char *name, size_t bytes) {
+static struct reconfigure membership_test_change_of(const struct membership_test_said *said, char *name,
+                                                    size_t bytes) {
     struct reconfigure change = {.epoch = said->epoch, .change = said->change, .member = said->place};
     if (said->change == CHANGE_ADD) {
         snprintf(name, bytes, "n%u", (unsigned)said->name);
         change.name = slice_of_text(name);
     }
-    if (said->change == CHANGE_ADD || said->change == CHANGE_KEY) key_of(said->key, change.key);
+    if (said->change == CHANGE_ADD || said->change == CHANGE_KEY) membership_test_key_of(said->key, change.key);
     change.threshold = said->threshold;
     change.rules = said->rules;
     return change;
 }
 
-static enum status propose(struct membership *membership, uint32_t member, const struct said *said, uint64_t height) {
+static enum status membership_test_propose(struct membership *membership, uint32_t member,
+                                           const struct membership_test_said *said, uint64_t height) {
     char name[16];
-    struct reconfigure change = change_of(said, name, sizeof name);
+    struct reconfigure change = membership_test_change_of(said, name, sizeof name);
     enum status status = membership_propose(membership, member, &change, height);
     memset(name, 'x', sizeof name); /* whoever kept it by reference has lost it */
     return status;
 }
 
-static enum status check(const struct membership *membership, uint32_t member, const struct said *said) {
+static enum status membership_test_check(const struct membership *membership, uint32_t member,
+                                         const struct membership_test_said *said) {
     char name[16];
-    struct reconfigure change = change_of(said, name, sizeof name);
+    struct reconfigure change = membership_test_change_of(said, name, sizeof name);
     return membership_check(membership, member, &change);
 }
 
 /* The naive one. */
 
-struct model {
+struct membership_test_model {
     uint64_t epoch;
     struct threshold threshold;
     uint32_t rules;
@@ -87,14 +90,14 @@ struct model {
     bool used[KEYS];
     struct {
         uint32_t member;
-        struct said said;
+        struct membership_test_said said;
     } log[LOG_MAX];
     uint32_t count;
     bool over;
-    struct said decided;
+    struct membership_test_said decided;
 };
 
-static void model_init(struct model *model) {
+static void model_init(struct membership_test_model *model) {
     memset(model, 0, sizeof *model);
     model->threshold = THRESHOLD_DEFAULT;
     model->rules = RULES_FIRST;
@@ -104,20 +107,21 @@ static void model_init(struct model *model) {
     }
 }
 
-static uint32_t model_heads(const struct model *model) {
+static uint32_t model_heads(const struct membership_test_model *model) {
     uint32_t heads = 0;
     for (uint32_t m = 0; m < PLACES; m++) heads += model->there[m];
     return heads;
 }
 
 /* The newest that the member said in this epoch; NULL. */
-static const struct said *model_newest(const struct model *model, uint32_t member) {
+static const struct membership_test_said *model_newest(const struct membership_test_model *model, uint32_t member) {
     for (uint32_t i = model->count; i-- > 0;)
         if (model->log[i].member == member && model->log[i].said.epoch == model->epoch) return &model->log[i].said;
     return NULL;
 }
 
-static enum status model_check_place(const struct model *model, const struct said *said) {
+static enum status model_check_place(const struct membership_test_model *model,
+                                     const struct membership_test_said *said) {
     if (said->place >= PLACES) return STATUS_UNKNOWN_MEMBER;
     if (said->change == CHANGE_ADD && model->there[said->place]) return STATUS_CONFLICT;
     if (said->change != CHANGE_ADD && !model->there[said->place]) return STATUS_UNKNOWN_MEMBER;
@@ -130,7 +134,8 @@ static enum status model_check_place(const struct model *model, const struct sai
     return model->used[said->key] ? STATUS_KEY_USED : STATUS_OK;
 }
 
-static enum status model_check(const struct model *model, uint32_t member, const struct said *said) {
+static enum status model_check(const struct membership_test_model *model, uint32_t member,
+                               const struct membership_test_said *said) {
     if (member >= PLACES || !model->there[member]) return STATUS_UNKNOWN_MEMBER;
     if (said->epoch != model->epoch) return STATUS_WRONG_EPOCH;
     if (said->change == CHANGE_THRESHOLD) {
@@ -142,11 +147,12 @@ static enum status model_check(const struct model *model, uint32_t member, const
     } else {
         TRY(model_check_place(model, said));
     }
-    const struct said *newest = model_newest(model, member);
-    return newest != NULL && same(newest, said) ? STATUS_DUPLICATE : STATUS_OK;
+    const struct membership_test_said *newest = model_newest(model, member);
+    return newest != NULL && membership_test_same(newest, said) ? STATUS_DUPLICATE : STATUS_OK;
 }
 
-static enum status model_propose(struct model *model, uint32_t member, const struct said *said) {
+static enum status model_propose(struct membership_test_model *model, uint32_t member,
+                                 const struct membership_test_said *said) {
     if (model->over) return STATUS_WRONG_EPOCH;
     TRY(model_check(model, member, said));
     assert_true(model->count < LOG_MAX);
@@ -154,16 +160,16 @@ static enum status model_propose(struct model *model, uint32_t member, const str
     model->log[model->count++].said = *said;
     uint32_t equal = 0;
     for (uint32_t m = 0; m < PLACES; m++) {
-        const struct said *newest = model->there[m] ? model_newest(model, m) : NULL;
-        equal += newest != NULL && same(newest, said);
+        const struct membership_test_said *newest = model->there[m] ? model_newest(model, m) : NULL;
+        equal += newest != NULL && membership_test_same(newest, said);
     }
     model->over = equal * model->threshold.denominator >= model_heads(model) * model->threshold.numerator;
     model->decided = *said;
     return STATUS_OK;
 }
 
-static void model_begin(struct model *model) {
-    const struct said *said = &model->decided;
+static void model_begin(struct membership_test_model *model) {
+    const struct membership_test_said *said = &model->decided;
     switch (said->change) {
     case CHANGE_ADD:
         model->there[said->place] = true;
@@ -183,7 +189,7 @@ static void model_begin(struct model *model) {
     model->over = false;
 }
 
-static void assert_roster(const struct roster *roster, const struct model *model) {
+static void assert_roster(const struct roster *roster, const struct membership_test_model *model) {
     assert_int_equal(roster->epoch, model->epoch);
     assert_int_equal(roster_heads(roster), model_heads(model));
     assert_int_equal(roster->threshold.numerator, model->threshold.numerator);
@@ -194,30 +200,30 @@ static void assert_roster(const struct roster *roster, const struct model *model
         assert_int_equal(roster_has(roster, m), model->there[m]);
         if (model->there[m]) {
             snprintf(name, sizeof name, "n%u", (unsigned)model->name[m]);
-            key_of(model->key[m], key);
+            membership_test_key_of(model->key[m], key);
         }
         assert_memory_equal(roster->names[m], name, sizeof name);
         assert_memory_equal(roster->keys[m], key, sizeof key);
     }
 }
 
-static void assert_proposals(const struct membership *membership, const struct model *model) {
+static void assert_proposals(const struct membership *membership, const struct membership_test_model *model) {
     for (uint32_t m = 0; m < PLACES; m++) {
-        const struct said *newest = model->over ? NULL : model_newest(model, m);
+        const struct membership_test_said *newest = model->over ? NULL : model_newest(model, m);
         struct reconfigure proposed;
         char name[16];
         enum status status = membership_proposal(membership, m, &proposed);
         assert_int_equal(status, newest == NULL ? STATUS_NOT_FOUND : STATUS_OK);
         if (newest == NULL) continue;
-        struct reconfigure expected = change_of(newest, name, sizeof name);
+        struct reconfigure expected = membership_test_change_of(newest, name, sizeof name);
         assert_true(reconfigure_equal(&proposed, &expected));
     }
 }
 
-static struct said any_change(struct prng *prng, uint64_t epoch) {
+static struct membership_test_said membership_test_any_change(struct prng *prng, uint64_t epoch) {
     static const struct threshold thresholds[] = {{3, 4}, {6, 8}, {4, 5}, {7, 10}, {1, 1}};
-    struct said said = {.epoch = prng_chance(prng, 1, 16) ? epoch + 1 : epoch,
-                        .change = (enum change)prng_between(prng, CHANGE_ADD, CHANGE_RULES)};
+    struct membership_test_said said = {.epoch = prng_chance(prng, 1, 16) ? epoch + 1 : epoch,
+                                        .change = (enum change)prng_between(prng, CHANGE_ADD, CHANGE_RULES)};
     if (said.change == CHANGE_THRESHOLD) {
         said.threshold = thresholds[prng_below(prng, sizeof thresholds / sizeof thresholds[0])];
         return said;
@@ -233,22 +239,24 @@ static struct said any_change(struct prng *prng, uint64_t epoch) {
 }
 
 /* One proposal to both. */
-static void step(struct membership *membership, struct model *model, uint32_t member, const struct said *said,
-                 uint64_t height) {
+static void membership_test_step(struct membership *membership, struct membership_test_model *model, uint32_t member,
+                                 const struct membership_test_said *said, uint64_t height) {
     bool was_over = model->over;
-    if (!was_over) assert_int_equal(check(membership, member, said), model_check(model, member, said));
-    assert_int_equal(propose(membership, member, said, height), model_propose(model, member, said));
+    if (!was_over)
+        assert_int_equal(membership_test_check(membership, member, said), model_check(model, member, said));
+    assert_int_equal(membership_test_propose(membership, member, said, height), model_propose(model, member, said));
     assert_int_equal(membership->is_decided, model->over);
     assert_proposals(membership, model);
     if (model->over && !was_over) assert_int_equal(membership->next.height, height);
 }
 
-static void begin(struct membership *membership, struct model *model, struct prng *prng) {
+static void membership_test_begin(struct membership *membership, struct membership_test_model *model,
+                                  struct prng *prng) {
     const struct roster *coming = membership_coming(membership);
     model_begin(model);
     assert_roster(coming, model);
-    struct said said = any_change(prng, model->epoch);
-    assert_int_equal(check(membership, 0, &said), model_check(model, 0, &said));
+    struct membership_test_said said = membership_test_any_change(prng, model->epoch);
+    assert_int_equal(membership_test_check(membership, 0, &said), model_check(model, 0, &said));
     membership_begin(membership);
     assert_roster(&membership->roster, model);
 }
@@ -256,18 +264,19 @@ static void begin(struct membership *membership, struct model *model, struct prn
 /* How many epochs ended. */
 static uint64_t random_run(struct prng *prng) {
     static struct membership membership;
-    static struct model model;
+    static struct membership_test_model model;
     struct genesis genesis;
     genesis_of(&genesis);
     membership_init(&membership, &genesis);
     model_init(&model);
-    struct said favourite = any_change(prng, 0);
+    struct membership_test_said favourite = membership_test_any_change(prng, 0);
     for (uint64_t height = 1; height < 600; height++) {
-        struct said said = prng_chance(prng, 3, 4) ? favourite : any_change(prng, model.epoch);
-        step(&membership, &model, (uint32_t)prng_below(prng, PLACES), &said, height);
+        struct membership_test_said said =
+            prng_chance(prng, 3, 4) ? favourite : membership_test_any_change(prng, model.epoch);
+        membership_test_step(&membership, &model, (uint32_t)prng_below(prng, PLACES), &said, height);
         bool begins = model.over && prng_chance(prng, 1, 2);
-        if (begins) begin(&membership, &model, prng);
-        if (begins || prng_chance(prng, 1, 20)) favourite = any_change(prng, model.epoch);
+        if (begins) membership_test_begin(&membership, &model, prng);
+        if (begins || prng_chance(prng, 1, 20)) favourite = membership_test_any_change(prng, model.epoch);
     }
     return model.epoch;
 }
@@ -288,21 +297,22 @@ static void keys_beyond_those_that_are_remembered_then_refused(void **state) {
     struct genesis genesis;
     genesis_of(&genesis);
     membership_init(&membership, &genesis);
-    struct said said = {.change = CHANGE_KEY, .key = FIRST};
+    struct membership_test_said said = {.change = CHANGE_KEY, .key = FIRST};
     for (; said.key < KEYS_USED_MAX; said.key++, said.epoch++) {
         for (uint32_t m = 0; !membership.is_decided; m++)
-            assert_int_equal(propose(&membership, m, &said, said.epoch + 1), STATUS_OK);
+            assert_int_equal(membership_test_propose(&membership, m, &said, said.epoch + 1), STATUS_OK);
         membership_begin(&membership);
     }
-    assert_int_equal(check(&membership, 0, &said), STATUS_TOO_MANY);
-    assert_int_equal(propose(&membership, 0, &said, 9999), STATUS_TOO_MANY);
+    assert_int_equal(membership_test_check(&membership, 0, &said), STATUS_TOO_MANY);
+    assert_int_equal(membership_test_propose(&membership, 0, &said, 9999), STATUS_TOO_MANY);
     struct reconfigure proposed;
     assert_int_equal(membership_proposal(&membership, 0, &proposed), STATUS_NOT_FOUND);
     said.key = 77;
-    assert_int_equal(check(&membership, 0, &said), STATUS_KEY_USED);
+    assert_int_equal(membership_test_check(&membership, 0, &said), STATUS_KEY_USED);
     /* Whatever needs no key goes on. */
-    said = (struct said){.epoch = said.epoch, .change = CHANGE_REMOVE, .place = 4};
-    for (uint32_t m = 0; m < 4; m++) assert_int_equal(propose(&membership, m, &said, 9999), STATUS_OK);
+    said = (struct membership_test_said){.epoch = said.epoch, .change = CHANGE_REMOVE, .place = 4};
+    for (uint32_t m = 0; m < 4; m++)
+        assert_int_equal(membership_test_propose(&membership, m, &said, 9999), STATUS_OK);
     assert_true(membership.is_decided);
 }
 
@@ -319,15 +329,15 @@ static void proof_against_who_was_at_the_place_before_then_it_convicts_nobody(vo
     vote_put(&writer, &vote);
     struct proof old_vote = {.kind = PROOF_VOTE, .member = 4, .at = 90, .a = writer_slice(&writer)};
     assert_true(membership_convicts(&membership, &fork));
-    struct said remove = {.change = CHANGE_REMOVE, .place = 4};
-    for (uint32_t m = 0; m < 4; m++) assert_int_equal(propose(&membership, m, &remove, 1), STATUS_OK);
+    struct membership_test_said remove = {.change = CHANGE_REMOVE, .place = 4};
+    for (uint32_t m = 0; m < 4; m++) assert_int_equal(membership_test_propose(&membership, m, &remove, 1), STATUS_OK);
     membership_begin(&membership);
     assert_false(membership_convicts(&membership, &fork));
     fork.member = PLACES;
     assert_false(membership_convicts(&membership, &fork));
     fork.member = 4;
-    struct said add = {.epoch = 1, .change = CHANGE_ADD, .place = 4, .name = 8, .key = 8};
-    for (uint32_t m = 0; m < 3; m++) assert_int_equal(propose(&membership, m, &add, 2), STATUS_OK);
+    struct membership_test_said add = {.epoch = 1, .change = CHANGE_ADD, .place = 4, .name = 8, .key = 8};
+    for (uint32_t m = 0; m < 3; m++) assert_int_equal(membership_test_propose(&membership, m, &add, 2), STATUS_OK);
     membership_begin(&membership);
     assert_false(membership_convicts(&membership, &fork));
     assert_false(membership_convicts(&membership, &old_vote));
@@ -341,8 +351,9 @@ static void proof_against_who_was_at_the_place_before_then_it_convicts_nobody(vo
     old_vote.a = writer_slice(&writer);
     assert_true(membership_convicts(&membership, &old_vote));
     /* Another key washes nothing off: who is at the place stays the same. */
-    struct said other_key = {.epoch = 2, .change = CHANGE_KEY, .place = 4, .key = 9};
-    for (uint32_t m = 0; m < 4; m++) assert_int_equal(propose(&membership, m, &other_key, 3), STATUS_OK);
+    struct membership_test_said other_key = {.epoch = 2, .change = CHANGE_KEY, .place = 4, .key = 9};
+    for (uint32_t m = 0; m < 4; m++)
+        assert_int_equal(membership_test_propose(&membership, m, &other_key, 3), STATUS_OK);
     membership_begin(&membership);
     assert_true(membership_convicts(&membership, &fork));
     assert_true(membership_convicts(&membership, &old_vote));

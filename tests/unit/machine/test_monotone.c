@@ -66,8 +66,8 @@ static void miss_challenges(struct stage *stage, struct prng *prng, uint32_t mem
 /* A reveal that does not fit its commitment takes all weight. */
 static void reveal_wrongly(struct stage *stage, uint32_t member) {
     struct item reveal = {.kind = ITEM_REVEAL, .reveal = {.hypothesis = 1}};
-    assert_int_equal(say(stage, member, make_ask("a lie", 2, MODE_POOL), &reveal.reveal.question), STATUS_OK);
-    assert_int_equal(say(stage, member, reveal, NULL), STATUS_WRONG_OPENING);
+    assert_int_equal(stage_say(stage, member, make_ask("a lie", 2, MODE_POOL), &reveal.reveal.question), STATUS_OK);
+    assert_int_equal(stage_say(stage, member, reveal, NULL), STATUS_WRONG_OPENING);
     seen.silenced++;
 }
 
@@ -83,7 +83,7 @@ static void make_weights(struct stage *stage, struct prng *prng, uint32_t member
 
 /* Saying. */
 
-static void ask_all(struct quartet *quartet, enum question_mode mode) {
+static void monotone_ask_all(struct quartet *quartet, enum question_mode mode) {
     struct prng *prng = quartet->prng;
     char title[32] = "";
     struct item ask = make_ask(title, quartet->hypotheses, mode);
@@ -98,34 +98,35 @@ static void ask_all(struct quartet *quartet, enum question_mode mode) {
     for (uint32_t twin = 0; twin < TWINS; twin++) {
         (void)snprintf(title, sizeof title, "%u, %u", seen.trials, twin);
         ask.ask.title = slice_of_text(title);
-        assert_int_equal(say(quartet->stage, 0, ask, &quartet->ids[twin]), STATUS_OK);
+        assert_int_equal(stage_say(quartet->stage, 0, ask, &quartet->ids[twin]), STATUS_OK);
     }
 }
 
-static void tell(const struct quartet *quartet, enum twin twin, const char *observation, const int64_t *loglik) {
+static void monotone_tell(const struct quartet *quartet, enum twin twin, const char *observation,
+                          const int64_t *loglik) {
     struct item item = make_tell(quartet->ids[twin], observation, 0);
     item.tell.loglik_count = quartet->hypotheses;
     memcpy(item.tell.loglik, loglik, quartet->hypotheses * sizeof loglik[0]);
     book_item(quartet->stage->book, &item);
 }
 
-static void draw(const struct quartet *quartet, int64_t *ret_loglik) {
+static void monotone_draw(const struct quartet *quartet, int64_t *ret_loglik) {
     for (uint32_t j = 0; j < quartet->hypotheses; j++)
         ret_loglik[j] = prng_chance(quartet->prng, 1, 4) ? 0 : amount(quartet->prng, 25 * QUANTA_PER_NAT);
 }
 
 /* The same to all four. */
-static void tell_all(struct quartet *quartet, const char *observation) {
+static void monotone_tell_all(struct quartet *quartet, const char *observation) {
     int64_t loglik[HYPOTHESES_MAX];
-    draw(quartet, loglik);
-    for (uint32_t twin = 0; twin < TWINS; twin++) tell(quartet, (enum twin)twin, observation, loglik);
+    monotone_draw(quartet, loglik);
+    for (uint32_t twin = 0; twin < TWINS; twin++) monotone_tell(quartet, (enum twin)twin, observation, loglik);
 }
 
-static void seal(struct quartet *quartet, uint32_t member) {
+static void monotone_seal(struct quartet *quartet, uint32_t member) {
     book_seal(quartet->stage->book, member, quartet->stage->now_us++, 0, NULL);
 }
 
-static void execute(struct quartet *quartet) {
+static void monotone_execute(struct quartet *quartet) {
     world_block(quartet->stage->world, quartet->block, quartet->stage->book->count, quartet->prng);
     assert_int_equal(world_last_refusal(quartet->stage->world), STATUS_OK);
     quartet->block = quartet->stage->book->count;
@@ -133,7 +134,7 @@ static void execute(struct quartet *quartet) {
 
 /* Judging. */
 
-static struct record_belief belief_of(const struct quartet *quartet, enum twin twin) {
+static struct record_belief monotone_belief_of(const struct quartet *quartet, enum twin twin) {
     const struct machine *machine = machine_of(quartet->stage);
     struct record_belief belief;
     uint64_t index;
@@ -143,7 +144,7 @@ static struct record_belief belief_of(const struct quartet *quartet, enum twin t
     return belief;
 }
 
-static void expect_same(const struct record_belief *one, const struct record_belief *other) {
+static void monotone_expect_same(const struct record_belief *one, const struct record_belief *other) {
     assert_memory_equal(one->log_odds, other->log_odds, one->hypotheses_count * sizeof one->log_odds[0]);
     assert_int_equal(one->top, other->top);
     assert_int_equal(one->flip_margin, other->flip_margin);
@@ -164,11 +165,11 @@ static void expect_raised(const struct record_belief *before, const struct recor
     }
 }
 
-static void judge(const struct quartet *quartet, uint32_t favoured) {
-    struct record_belief plain = belief_of(quartet, PLAIN), word = belief_of(quartet, WORD),
-                         undone = belief_of(quartet, UNDONE);
+static void monotone_judge(const struct quartet *quartet, uint32_t favoured) {
+    struct record_belief plain = monotone_belief_of(quartet, PLAIN), word = monotone_belief_of(quartet, WORD),
+                         undone = monotone_belief_of(quartet, UNDONE);
     expect_raised(&plain, &word, favoured);
-    expect_same(&plain, &undone);
+    monotone_expect_same(&plain, &undone);
     assert_int_equal(plain.contributors, undone.contributors);
     assert_int_equal(plain.items, undone.items);
     seen.margins += plain.flip_margin > 0;
@@ -184,11 +185,11 @@ static void fill_pool(struct quartet *quartet) {
             if (prng_chance(quartet->prng, 1, 3)) continue;
             for (uint64_t tells = prng_below(quartet->prng, 3); tells > 0; tells--) {
                 (void)snprintf(name, sizeof name, "o%u", quartet->observations++);
-                tell_all(quartet, name);
+                monotone_tell_all(quartet, name);
             }
-            seal(quartet, m);
+            monotone_seal(quartet, m);
         }
-        execute(quartet);
+        monotone_execute(quartet);
     }
 }
 
@@ -199,26 +200,26 @@ static void pool_trial(struct quartet *quartet) {
     int64_t level = prng_between(quartet->prng, -QUANTA_PER_NAT, QUANTA_PER_NAT);
     for (uint32_t j = 0; j < quartet->hypotheses; j++) zero[j] = level;
     word[favoured] = amount(quartet->prng, ITEM_LIMIT_QUANTA - 1);
-    draw(quartet, other);
-    ask_all(quartet, MODE_POOL);
+    monotone_draw(quartet, other);
+    monotone_ask_all(quartet, MODE_POOL);
     quartet->block = quartet->stage->book->count;
     fill_pool(quartet);
-    tell(quartet, UNDONE, "last", other);
-    seal(quartet, member);
-    execute(quartet);
-    tell(quartet, ZERO, "last", zero);
-    tell(quartet, WORD, "last", word);
+    monotone_tell(quartet, UNDONE, "last", other);
+    monotone_seal(quartet, member);
+    monotone_execute(quartet);
+    monotone_tell(quartet, ZERO, "last", zero);
+    monotone_tell(quartet, WORD, "last", word);
     struct item retract = make_retract(quartet->ids[UNDONE], "last");
     book_item(quartet->stage->book, &retract);
-    seal(quartet, member);
-    tell_all(
+    monotone_seal(quartet, member);
+    monotone_tell_all(
         quartet,
         "and this"); /* so that all of them are looked at; by another one, who may be the only one to contribute */
-    seal(quartet, (member + 1) % quartet->members);
-    execute(quartet);
-    struct record_belief plain = belief_of(quartet, PLAIN), silent = belief_of(quartet, ZERO);
-    expect_same(&plain, &silent);
-    judge(quartet, favoured);
+    monotone_seal(quartet, (member + 1) % quartet->members);
+    monotone_execute(quartet);
+    struct record_belief plain = monotone_belief_of(quartet, PLAIN), silent = monotone_belief_of(quartet, ZERO);
+    monotone_expect_same(&plain, &silent);
+    monotone_judge(quartet, favoured);
 }
 
 /* Panels: all look at one thing. One member reports more for a hypothesis, or takes its report back, while another one is silent, so that
@@ -236,32 +237,32 @@ static void panel_trial(struct quartet *quartet) {
     uint32_t silent_one = member_with_weight(quartet), member = member_with_weight(quartet);
     while (member == silent_one) member = member_with_weight(quartet);
     uint32_t favoured = (uint32_t)prng_below(quartet->prng, quartet->hypotheses);
-    ask_all(quartet, MODE_PANEL);
+    monotone_ask_all(quartet, MODE_PANEL);
     quartet->block = quartet->stage->book->count;
     for (uint32_t m = 0; m < quartet->members; m++) {
         if (m == member || m == silent_one) continue;
-        tell_all(quartet, "seen");
-        seal(quartet, m);
+        monotone_tell_all(quartet, "seen");
+        monotone_seal(quartet, m);
     }
-    draw(quartet, loglik);
-    tell(quartet, ZERO, "seen", loglik);
-    tell(quartet, UNDONE, "seen", loglik);
+    monotone_draw(quartet, loglik);
+    monotone_tell(quartet, ZERO, "seen", loglik);
+    monotone_tell(quartet, UNDONE, "seen", loglik);
     loglik[favoured] += amount(quartet->prng, 24 * QUANTA_PER_NAT);
-    tell(quartet, WORD, "seen", loglik);
+    monotone_tell(quartet, WORD, "seen", loglik);
     struct item retract = make_retract(quartet->ids[UNDONE], "seen");
     book_item(quartet->stage->book, &retract);
-    seal(quartet, member);
-    execute(quartet);
+    monotone_seal(quartet, member);
+    monotone_execute(quartet);
     quartet->stage->now_us += 1000;
     empty_block(quartet->stage, silent_one);
-    struct record_belief less = belief_of(quartet, ZERO), more = belief_of(quartet, WORD);
-    struct record_belief silent = belief_of(quartet, PLAIN), undone = belief_of(quartet, UNDONE);
+    struct record_belief less = monotone_belief_of(quartet, ZERO), more = monotone_belief_of(quartet, WORD);
+    struct record_belief silent = monotone_belief_of(quartet, PLAIN), undone = monotone_belief_of(quartet, UNDONE);
     expect_raised(&less, &more, favoured);
-    expect_same(&silent, &undone);
+    monotone_expect_same(&silent, &undone);
     seen.trials++;
 }
 
-static void run(uint32_t members_min, void (*trial_of)(struct quartet *quartet)) {
+static void monotone_run(uint32_t members_min, void (*trial_of)(struct quartet *quartet)) {
     struct prng prng = prng_of_run();
     memset(&seen, 0, sizeof seen);
     for (uint32_t g = 0; g < GROUPS; g++) {
@@ -281,13 +282,13 @@ static void run(uint32_t members_min, void (*trial_of)(struct quartet *quartet))
 
 static void pools_then_zero_word_and_retraction_do_what_they_say(void **state) {
     (void)state;
-    run(MEMBERS_MIN, pool_trial);
+    monotone_run(MEMBERS_MIN, pool_trial);
     assert_true(seen.margins > 0 && seen.silenced > 0);
 }
 
 static void panels_then_word_and_retraction_do_what_they_say(void **state) {
     (void)state;
-    run(12, panel_trial);
+    monotone_run(12, panel_trial);
 }
 
 int main(void) {

@@ -17,7 +17,7 @@ struct graph {
     struct tip deps[BATCHES_MAX][DEPS_MAX];
 };
 
-static struct hash hash_of(uint32_t member, uint64_t seq) {
+static struct hash order_test_hash_of(uint32_t member, uint64_t seq) {
     return (struct hash){{(uint8_t)member, (uint8_t)seq, 1}};
 }
 
@@ -31,13 +31,13 @@ static void random_graph(struct prng *prng, struct graph *ret_graph) {
         uint32_t deps = 0;
         for (uint32_t m = 0; m < MEMBERS; m++) {
             if (m == member || tip[m] == 0 || prng_chance(prng, 1, 2)) continue;
-            ret_graph->deps[i][deps++] = (struct tip){m, tip[m], hash_of(m, tip[m])};
+            ret_graph->deps[i][deps++] = (struct tip){m, tip[m], order_test_hash_of(m, tip[m])};
         }
         tip[member]++;
         ret_graph->batches[i] = (struct machine_batch){
             .member = member,
             .seq = tip[member],
-            .hash = hash_of(member, tip[member]),
+            .hash = order_test_hash_of(member, tip[member]),
             .deps = ret_graph->deps[i],
             .deps_count = deps,
         };
@@ -58,7 +58,7 @@ static bool is_named(const struct machine_batch *batch, const struct tip *tip) {
 }
 
 /* Whether nothing that is left must come before batches[i]: its own lane, its deps. */
-static bool is_free(const struct graph *graph, const bool *done, size_t i) {
+static bool order_test_is_free(const struct graph *graph, const bool *done, size_t i) {
     for (size_t j = 0; j < graph->count; j++) {
         if (done[j]) continue;
         if (graph->batches[j].member == graph->batches[i].member && graph->batches[j].seq < graph->batches[i].seq)
@@ -74,7 +74,7 @@ static bool is_free(const struct graph *graph, const bool *done, size_t i) {
 static size_t naive_next(const struct graph *graph, const bool *done) {
     size_t best = SIZE_MAX;
     for (size_t i = 0; i < graph->count; i++) {
-        if (done[i] || !is_free(graph, done, i)) continue;
+        if (done[i] || !order_test_is_free(graph, done, i)) continue;
         if (best == SIZE_MAX || graph->batches[i].member < graph->batches[best].member) best = i;
     }
     return best;
@@ -105,10 +105,10 @@ static void any_arrival_then_same_order_as_a_naive_sort(void **state) {
 
 static void dep_on_a_larger_member_then_it_comes_first(void **state) {
     (void)state;
-    struct tip dep = {3, 9, hash_of(3, 9)};
+    struct tip dep = {3, 9, order_test_hash_of(3, 9)};
     struct machine_batch batches[2] = {
-        {.member = 0, .seq = 4, .hash = hash_of(0, 4), .deps = &dep, .deps_count = 1},
-        {.member = 3, .seq = 9, .hash = hash_of(3, 9)},
+        {.member = 0, .seq = 4, .hash = order_test_hash_of(0, 4), .deps = &dep, .deps_count = 1},
+        {.member = 3, .seq = 9, .hash = order_test_hash_of(3, 9)},
     };
     uint32_t scratch[4];
     order_batches(batches, 2, scratch);
@@ -118,10 +118,10 @@ static void dep_on_a_larger_member_then_it_comes_first(void **state) {
 
 static void dep_on_another_version_then_it_binds_nobody(void **state) {
     (void)state;
-    struct tip dep = {3, 9, hash_of(3, 10)};
+    struct tip dep = {3, 9, order_test_hash_of(3, 10)};
     struct machine_batch batches[2] = {
-        {.member = 3, .seq = 9, .hash = hash_of(3, 9)},
-        {.member = 0, .seq = 4, .hash = hash_of(0, 4), .deps = &dep, .deps_count = 1},
+        {.member = 3, .seq = 9, .hash = order_test_hash_of(3, 9)},
+        {.member = 0, .seq = 4, .hash = order_test_hash_of(0, 4), .deps = &dep, .deps_count = 1},
     };
     uint32_t scratch[4];
     order_batches(batches, 2, scratch);

@@ -10,7 +10,7 @@
 
 #define NAT QUANTA_PER_NAT
 
-struct stage {
+struct preview_test_stage {
     struct genesis genesis;
     struct book *book;
     struct world *world;
@@ -18,8 +18,8 @@ struct stage {
     struct question_id panel;
 };
 
-static struct stage stage_new(void) {
-    struct stage stage;
+static struct preview_test_stage preview_test_new(void) {
+    struct preview_test_stage stage;
     struct item pool = make_ask("pool", 2, MODE_POOL);
     struct item panel = make_ask("panel", 2, MODE_PANEL);
     world_genesis(4, STATE_BYTES_MIN, &stage.genesis);
@@ -40,12 +40,12 @@ static struct stage stage_new(void) {
     return stage;
 }
 
-static void stage_end(struct stage *stage) {
+static void preview_test_end(struct preview_test_stage *stage) {
     world_free(stage->world);
     book_free(stage->book);
 }
 
-static void apply(struct stage *stage, uint32_t member, struct item item) {
+static void preview_test_apply(struct preview_test_stage *stage, uint32_t member, struct item item) {
     static uint8_t bytes[ITEM_BYTES_MAX];
     struct writer writer = writer_of(bytes, sizeof bytes);
     item_put(&writer, &item);
@@ -53,19 +53,19 @@ static void apply(struct stage *stage, uint32_t member, struct item item) {
     machine_preview_apply(stage->world->machine, &origin, &item, writer_slice(&writer));
 }
 
-static struct record_belief preview_end(struct stage *stage) {
+static struct record_belief preview_end(struct preview_test_stage *stage) {
     struct record_belief belief;
     assert_int_equal(machine_preview_end(stage->world->machine, &belief), STATUS_OK);
     return belief;
 }
 
-static struct record_belief belief_at(const struct stage *stage, uint64_t index) {
+static struct record_belief preview_test_belief_at(const struct preview_test_stage *stage, uint64_t index) {
     struct record_belief belief;
     assert_int_equal(machine_belief_at(stage->world->machine, index, &belief), STATUS_OK);
     return belief;
 }
 
-static void assert_same(const struct record_belief *a, const struct record_belief *b) {
+static void preview_test_assert_same(const struct record_belief *a, const struct record_belief *b) {
     assert_true(slice_equal(a->title, b->title));
     assert_true(slice_equal(a->hypotheses[1], b->hypotheses[1]));
     assert_int_equal(a->status, b->status);
@@ -79,31 +79,31 @@ static void assert_same(const struct record_belief *a, const struct record_belie
 
 static void nothing_applied_then_the_committed_belief(void **state) {
     (void)state;
-    struct stage stage = stage_new();
+    struct preview_test_stage stage = preview_test_new();
     machine_preview_begin(stage.world->machine, &stage.pool);
-    struct record_belief preview = preview_end(&stage), committed = belief_at(&stage, 0);
-    assert_same(&preview, &committed);
+    struct record_belief preview = preview_end(&stage), committed = preview_test_belief_at(&stage, 0);
+    preview_test_assert_same(&preview, &committed);
     assert_int_equal(preview.height, committed.height);
-    stage_end(&stage);
+    preview_test_end(&stage);
 }
 
 static void items_applied_then_what_execution_will_say(void **state) {
     (void)state;
-    struct stage stage = stage_new();
+    struct preview_test_stage stage = preview_test_new();
     struct item tells[] = {make_tell(stage.pool, "more", 2 * NAT), make_tell(stage.panel, "seen", -NAT)};
     struct item retract = make_retract(stage.pool, "seen");
     for (uint64_t q = 0; q < 2; q++) {
         machine_preview_begin(stage.world->machine, q == 0 ? &stage.pool : &stage.panel);
-        apply(&stage, 3, tells[0]);
-        apply(&stage, 3, tells[1]);
-        apply(&stage, 2, retract);
-        struct record_belief before = belief_at(&stage, q), preview = preview_end(&stage);
+        preview_test_apply(&stage, 3, tells[0]);
+        preview_test_apply(&stage, 3, tells[1]);
+        preview_test_apply(&stage, 2, retract);
+        struct record_belief before = preview_test_belief_at(&stage, q), preview = preview_end(&stage);
         assert_int_not_equal(preview.contributors, before.contributors + 2);
         assert_true(preview.log_odds[0] != before.log_odds[0] || preview.log_odds[1] != before.log_odds[1]);
     }
     machine_preview_begin(stage.world->machine, &stage.pool);
-    apply(&stage, 3, tells[0]);
-    apply(&stage, 2, retract);
+    preview_test_apply(&stage, 3, tells[0]);
+    preview_test_apply(&stage, 2, retract);
     struct record_belief preview = preview_end(&stage);
     book_item(stage.book, &retract);
     book_seal(stage.book, 2, 200, 0, NULL);
@@ -111,64 +111,65 @@ static void items_applied_then_what_execution_will_say(void **state) {
     book_item(stage.book, &tells[1]);
     book_seal(stage.book, 3, 200, 0, NULL);
     world_block(stage.world, 4, 6, NULL);
-    struct record_belief executed = belief_at(&stage, 0);
-    assert_same(&preview, &executed);
-    stage_end(&stage);
+    struct record_belief executed = preview_test_belief_at(&stage, 0);
+    preview_test_assert_same(&preview, &executed);
+    preview_test_end(&stage);
 }
 
 static void decisive_items_then_decided_in_the_preview_alone(void **state) {
     (void)state;
-    struct stage stage = stage_new();
+    struct preview_test_stage stage = preview_test_new();
     machine_preview_begin(stage.world->machine, &stage.pool);
-    for (uint32_t m = 0; m < 4; m++) apply(&stage, m, make_tell(stage.pool, "loud", 20 * NAT));
+    for (uint32_t m = 0; m < 4; m++) preview_test_apply(&stage, m, make_tell(stage.pool, "loud", 20 * NAT));
     assert_int_equal(preview_end(&stage).status, QUESTION_DECIDED);
-    assert_int_equal(belief_at(&stage, 0).status, QUESTION_OPEN);
+    assert_int_equal(preview_test_belief_at(&stage, 0).status, QUESTION_OPEN);
     machine_preview_begin(stage.world->machine, &stage.pool);
-    apply(&stage, 1, make_close(stage.pool));
+    preview_test_apply(&stage, 1, make_close(stage.pool));
     assert_int_equal(preview_end(&stage).status, QUESTION_OPEN);
     machine_preview_begin(stage.world->machine, &stage.pool);
-    apply(&stage, 0, make_close(stage.pool));
+    preview_test_apply(&stage, 0, make_close(stage.pool));
     assert_int_equal(preview_end(&stage).status, QUESTION_UNDECIDED);
-    stage_end(&stage);
+    preview_test_end(&stage);
 }
 
 static void refused_and_foreign_items_then_skipped(void **state) {
     (void)state;
-    struct stage stage = stage_new();
+    struct preview_test_stage stage = preview_test_new();
     struct item wrong = make_tell(stage.pool, "more", NAT);
     wrong.tell.loglik_count = 3;
     machine_preview_begin(stage.world->machine, &stage.pool);
-    apply(&stage, 1, wrong);
-    apply(&stage, 1, make_tell(stage.pool, "seen", 9 * NAT));
-    apply(&stage, 1, make_tell(stage.panel, "other", 9 * NAT));
-    apply(&stage, 9, make_tell(stage.pool, "more", 9 * NAT));
-    apply(&stage, 1, make_ask("pool", 2, MODE_POOL));
-    struct record_belief preview = preview_end(&stage), committed = belief_at(&stage, 0);
-    assert_same(&preview, &committed);
-    stage_end(&stage);
+    preview_test_apply(&stage, 1, wrong);
+    preview_test_apply(&stage, 1, make_tell(stage.pool, "seen", 9 * NAT));
+    preview_test_apply(&stage, 1, make_tell(stage.panel, "other", 9 * NAT));
+    preview_test_apply(&stage, 9, make_tell(stage.pool, "more", 9 * NAT));
+    preview_test_apply(&stage, 1, make_ask("pool", 2, MODE_POOL));
+    struct record_belief preview = preview_end(&stage), committed = preview_test_belief_at(&stage, 0);
+    preview_test_assert_same(&preview, &committed);
+    preview_test_end(&stage);
 }
 
 /* A batch holds items of all kinds; those about no question are none of a preview's. */
 static void items_about_no_question_then_skipped(void **state) {
     (void)state;
-    struct stage stage = stage_new();
+    struct preview_test_stage stage = preview_test_new();
     struct item family = {.kind = ITEM_CLOSE_FAMILY, .close_family = {slice_of_text("birds")}};
     machine_preview_begin(stage.world->machine, &stage.pool);
     struct record_belief before = preview_end(&stage);
     machine_preview_begin(stage.world->machine, &stage.pool);
-    apply(&stage, 1, (struct item){.kind = ITEM_RECONFIGURE, .reconfigure = {.change = CHANGE_REMOVE, .member = 2}});
-    apply(&stage, 1, (struct item){.kind = ITEM_LEVEL, .level = LEVEL_SEVERE});
-    apply(&stage, 1, (struct item){.kind = ITEM_ANSWER, .answer = {.height = 64}});
-    apply(&stage, 1, family);
+    preview_test_apply(
+        &stage, 1, (struct item){.kind = ITEM_RECONFIGURE, .reconfigure = {.change = CHANGE_REMOVE, .member = 2}});
+    preview_test_apply(&stage, 1, (struct item){.kind = ITEM_LEVEL, .level = LEVEL_SEVERE});
+    preview_test_apply(&stage, 1, (struct item){.kind = ITEM_ANSWER, .answer = {.height = 64}});
+    preview_test_apply(&stage, 1, family);
     struct record_belief after = preview_end(&stage);
     assert_true(after.log_odds[1] == before.log_odds[1]);
     assert_int_equal(after.height, before.height);
-    stage_end(&stage);
+    preview_test_end(&stage);
 }
 
 static void unknown_question_then_no_belief_unless_asked(void **state) {
     (void)state;
-    struct stage stage = stage_new();
+    struct preview_test_stage stage = preview_test_new();
     struct item ask = make_ask("only here", 2, MODE_POOL);
     uint8_t bytes[ITEM_BYTES_MAX];
     struct writer writer = writer_of(bytes, sizeof bytes);
@@ -177,52 +178,53 @@ static void unknown_question_then_no_belief_unless_asked(void **state) {
     item_put(&writer, &ask);
     item_question_id(1, writer_slice(&writer), &id);
     machine_preview_begin(stage.world->machine, &id);
-    apply(&stage, 1, make_tell(id, "too early", NAT));
+    preview_test_apply(&stage, 1, make_tell(id, "too early", NAT));
     assert_int_equal(machine_preview_end(stage.world->machine, &belief), STATUS_UNKNOWN_QUESTION);
     machine_preview_begin(stage.world->machine, &id);
-    apply(&stage, 1, ask);
-    apply(&stage, 2, ask);
-    apply(&stage, 3, make_tell(id, "seen", NAT));
+    preview_test_apply(&stage, 1, ask);
+    preview_test_apply(&stage, 2, ask);
+    preview_test_apply(&stage, 3, make_tell(id, "seen", NAT));
     belief = preview_end(&stage);
     assert_true(slice_equal(belief.title, slice_of_text("only here")));
     assert_int_equal(belief.items, 1);
     assert_int_equal(belief.log_odds[1], -NAT);
     assert_int_equal(machine_questions_count(stage.world->machine), 2);
-    stage_end(&stage);
+    preview_test_end(&stage);
 }
 
 static void closed_question_then_its_verdict_stands(void **state) {
     (void)state;
-    struct stage stage = stage_new();
+    struct preview_test_stage stage = preview_test_new();
     struct item close = make_close(stage.pool);
     book_item(stage.book, &close);
     book_seal(stage.book, 0, 300, 0, NULL);
     world_block(stage.world, 4, 5, NULL);
     machine_preview_begin(stage.world->machine, &stage.pool);
-    for (uint32_t m = 0; m < 4; m++) apply(&stage, m, make_tell(stage.pool, "loud", 20 * NAT));
-    struct record_belief preview = preview_end(&stage), committed = belief_at(&stage, 0);
+    for (uint32_t m = 0; m < 4; m++) preview_test_apply(&stage, m, make_tell(stage.pool, "loud", 20 * NAT));
+    struct record_belief preview = preview_end(&stage), committed = preview_test_belief_at(&stage, 0);
     assert_int_equal(committed.status, QUESTION_UNDECIDED);
-    assert_same(&preview, &committed);
-    stage_end(&stage);
+    preview_test_assert_same(&preview, &committed);
+    preview_test_end(&stage);
 }
 
 /* Two machines, one of which previews before every block: the same log. */
 static void previews_between_blocks_then_the_same_root(void **state) {
     (void)state;
-    struct stage plain = stage_new(), previewed = stage_new();
+    struct preview_test_stage plain = preview_test_new(), previewed = preview_test_new();
     for (uint32_t round = 0; round < 6; round++) {
         char text[32];
         snprintf(text, sizeof text, "round %u", round);
         for (int q = 0; q < 2; q++) {
             machine_preview_begin(previewed.world->machine, q == 0 ? &previewed.pool : &previewed.panel);
             for (uint32_t m = 0; m < 4; m++) {
-                apply(&previewed, m, make_tell(q == 0 ? previewed.pool : previewed.panel, text, 9 * NAT));
-                apply(&previewed, 0, make_close(q == 0 ? previewed.pool : previewed.panel));
+                preview_test_apply(&previewed, m,
+                                   make_tell(q == 0 ? previewed.pool : previewed.panel, text, 9 * NAT));
+                preview_test_apply(&previewed, 0, make_close(q == 0 ? previewed.pool : previewed.panel));
             }
             (void)preview_end(&previewed);
         }
         for (int w = 0; w < 2; w++) {
-            struct stage *stage = w == 0 ? &plain : &previewed;
+            struct preview_test_stage *stage = w == 0 ? &plain : &previewed;
             struct item tell = make_tell(stage->panel, text, NAT);
             book_item(stage->book, &tell);
             book_seal(stage->book, round % 4, 300 + 900 * round, 0, NULL);
@@ -230,8 +232,8 @@ static void previews_between_blocks_then_the_same_root(void **state) {
         }
         assert_memory_equal(plain.world->checkpoint.root.bytes, previewed.world->checkpoint.root.bytes, HASH_BYTES);
     }
-    stage_end(&plain);
-    stage_end(&previewed);
+    preview_test_end(&plain);
+    preview_test_end(&previewed);
 }
 
 int main(void) {

@@ -9,10 +9,10 @@
 #include "machine/state.h"
 #include "workload.h"
 
-static void free_slice(struct slice slice) { free((void *)(uintptr_t)slice.data); }
+static void refound_test_free_slice(struct slice slice) { free((void *)(uintptr_t)slice.data); }
 
 /* A chain of random blocks, which may have had other members, and what came of it. */
-struct past {
+struct refound_test_past {
     struct workload *workload;
     struct world *world;
     struct genesis heir;
@@ -20,8 +20,8 @@ struct past {
 };
 
 /* With `ends_epoch` it goes on to the next block that decides who the members are then. */
-static struct past past_to(uint64_t seed, uint32_t blocks, bool ends_epoch) {
-    struct past past = {.workload = workload_new(7, seed)};
+static struct refound_test_past past_to(uint64_t seed, uint32_t blocks, bool ends_epoch) {
+    struct refound_test_past past = {.workload = workload_new(7, seed)};
     struct genesis genesis;
     world_genesis(7, STATE_BYTES_MIN * 4, &genesis);
     genesis.rules = 1 + (uint32_t)(seed % RULES_NEWEST);
@@ -34,10 +34,10 @@ static struct past past_to(uint64_t seed, uint32_t blocks, bool ends_epoch) {
     return past;
 }
 
-static struct past past_of(uint64_t seed, uint32_t blocks) { return past_to(seed, blocks, false); }
+static struct refound_test_past past_of(uint64_t seed, uint32_t blocks) { return past_to(seed, blocks, false); }
 
 /* The machine of the past is good for nothing else afterwards. */
-static void end_chain(struct past *past) {
+static void end_chain(struct refound_test_past *past) {
     machine_refound(past->world->machine, &past->heir);
     past->state = world_save(past->world);
     struct record_snapshot record = snapshot_record_of(past->state, past->heir.after.height);
@@ -46,13 +46,13 @@ static void end_chain(struct past *past) {
     assert_int_equal(genesis_valid(&past->heir), STATUS_OK);
 }
 
-static void past_end(struct past *past) {
-    free_slice(past->state);
+static void past_end(struct refound_test_past *past) {
+    refound_test_free_slice(past->state);
     world_free(past->world);
     workload_free(past->workload);
 }
 
-static struct world *successor_of(const struct past *past, const struct book *book) {
+static struct world *successor_of(const struct refound_test_past *past, const struct book *book) {
     struct world *world = world_new_with_interval(&past->heir, book, 20);
     assert_int_equal(machine_found(world->machine, past->state), STATUS_OK);
     machine_checkpoint(world->machine, &world->checkpoint);
@@ -74,7 +74,7 @@ static struct hash *beliefs_of(const struct machine *machine) {
 static void state_taken_over_then_what_was_known_is_known(void **state) {
     (void)state;
     for (uint64_t seed = 1; seed <= 20; seed++) {
-        struct past past = past_of(seed, 90);
+        struct refound_test_past past = past_of(seed, 90);
         struct merkle_frontier log = past.world->machine->log;
         uint64_t now_us = machine_time_us(past.world->machine);
         uint32_t questions = past.world->machine->docket.count;
@@ -110,7 +110,7 @@ static void state_taken_over_then_what_was_known_is_known(void **state) {
     }
 }
 
-static void assert_same(const struct world *one, const struct world *other) {
+static void refound_test_assert_same(const struct world *one, const struct world *other) {
     assert_int_equal(one->checkpoint.size, other->checkpoint.size);
     assert_memory_equal(one->checkpoint.root.bytes, other->checkpoint.root.bytes, HASH_BYTES);
 }
@@ -131,7 +131,7 @@ static void successor_then_goes_on_and_so_does_who_loads_its_first_state(void **
     (void)state;
     uint32_t left_out = 0;
     for (uint64_t seed = 1; seed <= 20; seed++) {
-        struct past past = past_of(seed, 60);
+        struct refound_test_past past = past_of(seed, 60);
         left_out += seed % 2 == 0 && leave_out(&past.heir);
         end_chain(&past);
         struct workload *workload = workload_new(7, 100 + seed);
@@ -144,14 +144,14 @@ static void successor_then_goes_on_and_so_does_who_loads_its_first_state(void **
         assert_true(record_snapshot_equal(&record, &named));
         struct world *loaded = world_load(founded, first, &status);
         assert_int_equal(status, STATUS_OK);
-        assert_same(founded, loaded);
+        refound_test_assert_same(founded, loaded);
         for (uint32_t b = 0; b < 60; b++) {
             workload_next(workload, founded->machine, &past.heir);
             workload_execute(workload, founded);
             workload_execute(workload, loaded);
-            assert_same(founded, loaded);
+            refound_test_assert_same(founded, loaded);
         }
-        free_slice(first);
+        refound_test_free_slice(first);
         world_free(loaded);
         world_free(founded);
         workload_free(workload);
@@ -163,7 +163,7 @@ static void successor_then_goes_on_and_so_does_who_loads_its_first_state(void **
 static void epoch_had_just_ended_then_the_next_members_go_on(void **state) {
     (void)state;
     for (uint64_t seed = 1; seed <= 8; seed++) {
-        struct past past = past_to(seed, 30, true);
+        struct refound_test_past past = past_to(seed, 30, true);
         struct roster next = *machine_next_roster(past.world->machine), first;
         end_chain(&past);
         struct world *world = successor_of(&past, past.workload->book);
@@ -181,7 +181,7 @@ static void epoch_had_just_ended_then_the_next_members_go_on(void **state) {
 
 static void founding_state_that_is_not_the_one_of_the_genesis_then_refused(void **state) {
     (void)state;
-    struct past past = past_of(3, 40);
+    struct refound_test_past past = past_of(3, 40);
     end_chain(&past);
     struct genesis others[] = {past.heir, past.heir, past.heir, past.heir};
     const enum status expected[] = {STATUS_BAD_HASH, STATUS_TRUNCATED, STATUS_CONFLICT, STATUS_NOT_FOUND};

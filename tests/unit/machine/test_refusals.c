@@ -11,7 +11,7 @@
 
 #define NAT QUANTA_PER_NAT
 
-struct stage {
+struct refusals_stage {
     struct genesis genesis;
     struct book *book;
     struct world *world;
@@ -20,8 +20,8 @@ struct stage {
 };
 
 /* A world of four members with two pool questions, asked by member 0. */
-static struct stage stage_new(uint64_t state_bytes) {
-    struct stage stage;
+static struct refusals_stage refusals_stage_new(uint64_t state_bytes) {
+    struct refusals_stage stage;
     struct item ask = make_ask("pool", 2, MODE_POOL);
     struct item three = make_ask("three", 3, MODE_POOL);
     world_genesis(4, state_bytes, &stage.genesis);
@@ -36,64 +36,64 @@ static struct stage stage_new(uint64_t state_bytes) {
     return stage;
 }
 
-static void stage_end(struct stage *stage) {
+static void refusals_stage_end(struct refusals_stage *stage) {
     world_free(stage->world);
     book_free(stage->book);
 }
 
-static enum status check(const struct stage *stage, uint32_t member, const struct item *item) {
+static enum status refusals_check(const struct refusals_stage *stage, uint32_t member, const struct item *item) {
     static uint8_t bytes[ITEM_BYTES_MAX];
     struct writer writer = writer_of(bytes, sizeof bytes);
     item_put(&writer, item);
     return machine_check_item(stage->world->machine, member, item, writer_slice(&writer));
 }
 
-static enum status execute(struct stage *stage, uint32_t member, const struct item *item) {
+static enum status refusals_execute(struct refusals_stage *stage, uint32_t member, const struct item *item) {
     book_item_of(stage->book, member, item);
     book_seal(stage->book, member, 1000, 0, NULL);
     world_block(stage->world, stage->book->count - 1, stage->book->count, NULL);
     return world_last_refusal(stage->world);
 }
 
-static struct hash questions_root(const struct stage *stage) {
+static struct hash questions_root(const struct refusals_stage *stage) {
     struct record_state record;
     world_state(stage->world, &record);
     return record.questions;
 }
 
 /* The item is refused for `why`, before execution and by it, and the questions stay as they are. */
-static void refused(struct stage *stage, uint32_t member, struct item item, enum status why) {
+static void refusals_refused(struct refusals_stage *stage, uint32_t member, struct item item, enum status why) {
     struct hash before = questions_root(stage);
-    assert_int_equal(check(stage, member, &item), why);
-    assert_int_equal(execute(stage, member, &item), why);
+    assert_int_equal(refusals_check(stage, member, &item), why);
+    assert_int_equal(refusals_execute(stage, member, &item), why);
     struct hash after = questions_root(stage);
     assert_true(hash_equal(&before, &after));
 }
 
-static void taken(struct stage *stage, uint32_t member, struct item item) {
+static void taken(struct refusals_stage *stage, uint32_t member, struct item item) {
     struct hash before = questions_root(stage);
-    assert_int_equal(check(stage, member, &item), STATUS_OK);
-    assert_int_equal(execute(stage, member, &item), STATUS_OK);
+    assert_int_equal(refusals_check(stage, member, &item), STATUS_OK);
+    assert_int_equal(refusals_execute(stage, member, &item), STATUS_OK);
     struct hash after = questions_root(stage);
     assert_false(hash_equal(&before, &after));
 }
 
 static void same_ask_again_then_refused(void **state) {
     (void)state;
-    struct stage stage = stage_new(STATE_BYTES_MIN);
+    struct refusals_stage stage = refusals_stage_new(STATE_BYTES_MIN);
     struct item ask = make_ask("pool", 2, MODE_POOL);
     taken(&stage, 1, ask);
-    refused(&stage, 1, ask, STATUS_QUESTION_EXISTS);
+    refusals_refused(&stage, 1, ask, STATUS_QUESTION_EXISTS);
     ask.ask.cap++;
     taken(&stage, 1, ask);
     assert_int_equal(machine_questions_count(stage.world->machine), 4);
-    stage_end(&stage);
+    refusals_stage_end(&stage);
 }
 
 /* Whoever copies an ask, commitment and all, and is executed first takes nothing from the one that it copied. */
 static void ask_copied_by_another_then_both_have_their_own_question(void **state) {
     (void)state;
-    struct stage stage = stage_new(STATE_BYTES_MIN);
+    struct refusals_stage stage = refusals_stage_new(STATE_BYTES_MIN);
     struct item ask = make_ask("copied", 2, MODE_POOL);
     struct record_belief thief, asker;
     taken(&stage, 3, ask);
@@ -101,60 +101,60 @@ static void ask_copied_by_another_then_both_have_their_own_question(void **state
     assert_int_equal(machine_belief_at(stage.world->machine, 2, &thief), STATUS_OK);
     assert_int_equal(machine_belief_at(stage.world->machine, 3, &asker), STATUS_OK);
     assert_false(question_id_equal(&thief.question, &asker.question));
-    refused(&stage, 1, make_close(thief.question), STATUS_NOT_ALLOWED);
+    refusals_refused(&stage, 1, make_close(thief.question), STATUS_NOT_ALLOWED);
     taken(&stage, 1, make_close(asker.question));
-    stage_end(&stage);
+    refusals_stage_end(&stage);
 }
 
 static void ask_beyond_ten_thousand_years_then_refused(void **state) {
     (void)state;
-    struct stage stage = stage_new(STATE_BYTES_MIN);
+    struct refusals_stage stage = refusals_stage_new(STATE_BYTES_MIN);
     struct item ask = make_ask("for ever", 2, MODE_POOL);
     ask.ask.deadline_us = QUESTION_DURATION_MAX_US + 1;
-    refused(&stage, 1, ask, STATUS_BAD_VALUE);
+    refusals_refused(&stage, 1, ask, STATUS_BAD_VALUE);
     ask.ask.deadline_us--;
     taken(&stage, 1, ask);
-    stage_end(&stage);
+    refusals_stage_end(&stage);
 }
 
 static void unknown_question_then_refused(void **state) {
     (void)state;
-    struct stage stage = stage_new(STATE_BYTES_MIN);
+    struct refusals_stage stage = refusals_stage_new(STATE_BYTES_MIN);
     struct question_id unknown = stage.pool;
     uint64_t index = 5;
     unknown.bytes[15] ^= 1;
-    refused(&stage, 1, make_tell(unknown, "seen", NAT), STATUS_UNKNOWN_QUESTION);
-    refused(&stage, 1, make_retract(unknown, "seen"), STATUS_UNKNOWN_QUESTION);
-    refused(&stage, 0, make_close(unknown), STATUS_UNKNOWN_QUESTION);
+    refusals_refused(&stage, 1, make_tell(unknown, "seen", NAT), STATUS_UNKNOWN_QUESTION);
+    refusals_refused(&stage, 1, make_retract(unknown, "seen"), STATUS_UNKNOWN_QUESTION);
+    refusals_refused(&stage, 0, make_close(unknown), STATUS_UNKNOWN_QUESTION);
     assert_int_equal(machine_find_question(stage.world->machine, &unknown, &index), STATUS_UNKNOWN_QUESTION);
     assert_int_equal(index, 5);
     struct record_belief belief;
     assert_int_equal(machine_belief_at(stage.world->machine, 2, &belief), STATUS_UNKNOWN_QUESTION);
     taken(&stage, 1, make_tell(stage.pool, "seen", NAT));
-    stage_end(&stage);
+    refusals_stage_end(&stage);
 }
 
 static void wrong_number_of_logliks_then_refused(void **state) {
     (void)state;
-    struct stage stage = stage_new(STATE_BYTES_MIN);
+    struct refusals_stage stage = refusals_stage_new(STATE_BYTES_MIN);
     struct item tell = make_tell(stage.pool, "seen", NAT);
     tell.tell.loglik_count = 3;
-    refused(&stage, 1, tell, STATUS_WRONG_HYPOTHESES);
+    refusals_refused(&stage, 1, tell, STATUS_WRONG_HYPOTHESES);
     tell.tell.loglik_count = 2;
     taken(&stage, 1, tell);
     tell = make_tell(stage.three, "seen", NAT);
-    refused(&stage, 1, tell, STATUS_WRONG_HYPOTHESES);
+    refusals_refused(&stage, 1, tell, STATUS_WRONG_HYPOTHESES);
     tell.tell.loglik_count = 2;
-    refused(&stage, 1, tell, STATUS_WRONG_HYPOTHESES);
+    refusals_refused(&stage, 1, tell, STATUS_WRONG_HYPOTHESES);
     tell.tell.loglik_count = 3;
     taken(&stage, 1, tell);
-    stage_end(&stage);
+    refusals_stage_end(&stage);
 }
 
 static void one_ratio_then_the_same_as_two_logliks(void **state) {
     (void)state;
-    struct stage stage = stage_new(STATE_BYTES_MIN);
-    struct stage other = stage_new(STATE_BYTES_MIN);
+    struct refusals_stage stage = refusals_stage_new(STATE_BYTES_MIN);
+    struct refusals_stage other = refusals_stage_new(STATE_BYTES_MIN);
     struct item two = make_tell(other.pool, "seen", -NAT);
     two.tell.loglik_count = 2;
     two.tell.loglik[1] = 2 * NAT;
@@ -162,37 +162,37 @@ static void one_ratio_then_the_same_as_two_logliks(void **state) {
     taken(&other, 1, two);
     struct hash a = questions_root(&stage), b = questions_root(&other);
     assert_true(hash_equal(&a, &b));
-    stage_end(&stage);
-    stage_end(&other);
+    refusals_stage_end(&stage);
+    refusals_stage_end(&other);
 }
 
 static void told_twice_then_refused(void **state) {
     (void)state;
-    struct stage stage = stage_new(STATE_BYTES_MIN);
+    struct refusals_stage stage = refusals_stage_new(STATE_BYTES_MIN);
     taken(&stage, 1, make_tell(stage.pool, "seen", NAT));
-    refused(&stage, 1, make_tell(stage.pool, "seen", 2 * NAT), STATUS_DUPLICATE_OBSERVATION);
+    refusals_refused(&stage, 1, make_tell(stage.pool, "seen", 2 * NAT), STATUS_DUPLICATE_OBSERVATION);
     taken(&stage, 2, make_tell(stage.pool, "seen", NAT));
     taken(&stage, 1, make_tell(stage.pool, "seen too", NAT));
-    stage_end(&stage);
+    refusals_stage_end(&stage);
 }
 
 static void retract_of_what_was_not_told_then_refused(void **state) {
     (void)state;
-    struct stage stage = stage_new(STATE_BYTES_MIN);
+    struct refusals_stage stage = refusals_stage_new(STATE_BYTES_MIN);
     taken(&stage, 1, make_tell(stage.pool, "seen", NAT));
-    refused(&stage, 2, make_retract(stage.pool, "seen"), STATUS_UNKNOWN_OBSERVATION);
-    refused(&stage, 1, make_retract(stage.pool, "seen too"), STATUS_UNKNOWN_OBSERVATION);
+    refusals_refused(&stage, 2, make_retract(stage.pool, "seen"), STATUS_UNKNOWN_OBSERVATION);
+    refusals_refused(&stage, 1, make_retract(stage.pool, "seen too"), STATUS_UNKNOWN_OBSERVATION);
     taken(&stage, 1, make_retract(stage.pool, "seen"));
-    refused(&stage, 1, make_retract(stage.pool, "seen"), STATUS_UNKNOWN_OBSERVATION);
+    refusals_refused(&stage, 1, make_retract(stage.pool, "seen"), STATUS_UNKNOWN_OBSERVATION);
     struct record_belief belief;
     assert_int_equal(machine_belief_at(stage.world->machine, 0, &belief), STATUS_OK);
     assert_int_equal(belief.items, 0);
-    stage_end(&stage);
+    refusals_stage_end(&stage);
 }
 
 static void sealed_observation_then_refused_at_the_door_too(void **state) {
     (void)state;
-    struct stage stage = stage_new(STATE_BYTES_MIN);
+    struct refusals_stage stage = refusals_stage_new(STATE_BYTES_MIN);
     struct item ask = make_ask("panel", 2, MODE_PANEL);
     ask.ask.decide_at = PARAMETER_LIMIT_QUANTA;
     taken(&stage, 0, ask);
@@ -200,16 +200,16 @@ static void sealed_observation_then_refused_at_the_door_too(void **state) {
     assert_int_equal(machine_belief_at(stage.world->machine, 2, &belief), STATUS_OK);
     struct question_id panel = belief.question;
     for (uint32_t m = 0; m < 4; m++) taken(&stage, m, make_tell(panel, "seen", NAT));
-    refused(&stage, 1, make_tell(panel, "seen", NAT), STATUS_SEALED);
-    refused(&stage, 1, make_retract(panel, "seen"), STATUS_SEALED);
+    refusals_refused(&stage, 1, make_tell(panel, "seen", NAT), STATUS_SEALED);
+    refusals_refused(&stage, 1, make_retract(panel, "seen"), STATUS_SEALED);
     taken(&stage, 1, make_tell(panel, "seen too", NAT));
-    refused(&stage, 1, make_tell(panel, "seen too", NAT), STATUS_DUPLICATE_OBSERVATION);
-    stage_end(&stage);
+    refusals_refused(&stage, 1, make_tell(panel, "seen too", NAT), STATUS_DUPLICATE_OBSERVATION);
+    refusals_stage_end(&stage);
 }
 
 static void total_beyond_its_limit_then_refused_at_the_door_too(void **state) {
     (void)state;
-    struct stage stage = stage_new(128 * STATE_BYTES_MIN);
+    struct refusals_stage stage = refusals_stage_new(128 * STATE_BYTES_MIN);
     struct item ask = make_ask("wide", HYPOTHESES_MAX, MODE_POOL);
     ask.ask.decide_at = PARAMETER_LIMIT_QUANTA;
     taken(&stage, 0, ask);
@@ -229,34 +229,34 @@ static void total_beyond_its_limit_then_refused_at_the_door_too(void **state) {
         world_block(stage.world, stage.book->count - 1, stage.book->count, NULL);
         assert_int_equal(stage.world->refusals_count, 0);
     }
-    refused(&stage, 1, tell, STATUS_OVER_TOTAL_LIMIT);
+    refusals_refused(&stage, 1, tell, STATUS_OVER_TOTAL_LIMIT);
     taken(&stage, 2, tell);
-    stage_end(&stage);
+    refusals_stage_end(&stage);
 }
 
 static void close_by_another_then_refused(void **state) {
     (void)state;
-    struct stage stage = stage_new(STATE_BYTES_MIN);
-    refused(&stage, 1, make_close(stage.pool), STATUS_NOT_ALLOWED);
+    struct refusals_stage stage = refusals_stage_new(STATE_BYTES_MIN);
+    refusals_refused(&stage, 1, make_close(stage.pool), STATUS_NOT_ALLOWED);
     taken(&stage, 0, make_close(stage.pool));
-    refused(&stage, 0, make_close(stage.pool), STATUS_QUESTION_CLOSED);
-    refused(&stage, 1, make_tell(stage.pool, "seen", NAT), STATUS_QUESTION_CLOSED);
-    refused(&stage, 1, make_retract(stage.pool, "seen"), STATUS_QUESTION_CLOSED);
-    stage_end(&stage);
+    refusals_refused(&stage, 0, make_close(stage.pool), STATUS_QUESTION_CLOSED);
+    refusals_refused(&stage, 1, make_tell(stage.pool, "seen", NAT), STATUS_QUESTION_CLOSED);
+    refusals_refused(&stage, 1, make_retract(stage.pool, "seen"), STATUS_QUESTION_CLOSED);
+    refusals_stage_end(&stage);
 }
 
 static void member_outside_the_group_then_not_taken(void **state) {
     (void)state;
-    struct stage stage = stage_new(STATE_BYTES_MIN);
+    struct refusals_stage stage = refusals_stage_new(STATE_BYTES_MIN);
     struct item tell = make_tell(stage.pool, "seen", NAT);
-    assert_int_equal(check(&stage, 4, &tell), STATUS_UNKNOWN_MEMBER);
-    assert_int_equal(check(&stage, 3, &tell), STATUS_OK);
-    stage_end(&stage);
+    assert_int_equal(refusals_check(&stage, 4, &tell), STATUS_UNKNOWN_MEMBER);
+    assert_int_equal(refusals_check(&stage, 3, &tell), STATUS_OK);
+    refusals_stage_end(&stage);
 }
 
 static void refused_item_in_a_batch_then_the_others_count(void **state) {
     (void)state;
-    struct stage stage = stage_new(STATE_BYTES_MIN);
+    struct refusals_stage stage = refusals_stage_new(STATE_BYTES_MIN);
     struct item items[] = {make_tell(stage.pool, "a", NAT), make_tell(stage.pool, "a", NAT),
                            make_tell(stage.pool, "b", NAT)};
     for (size_t i = 0; i < 3; i++) book_item(stage.book, &items[i]);
@@ -269,13 +269,13 @@ static void refused_item_in_a_batch_then_the_others_count(void **state) {
     struct record_belief belief;
     assert_int_equal(machine_belief_at(stage.world->machine, 0, &belief), STATUS_OK);
     assert_int_equal(belief.items, 2);
-    stage_end(&stage);
+    refusals_stage_end(&stage);
 }
 
 /* Budget. */
 
 /* A full batch of tells of member 1 about one question, executed; returns how many were refused for want of room. */
-static size_t flood(struct stage *stage, uint32_t member, struct question_id question, uint32_t from,
+static size_t flood(struct refusals_stage *stage, uint32_t member, struct question_id question, uint32_t from,
                     uint32_t count) {
     char text[32];
     size_t full = 0;
@@ -296,10 +296,10 @@ static size_t flood(struct stage *stage, uint32_t member, struct question_id que
 
 static void too_much_evidence_then_refused_until_a_verdict_makes_room(void **state) {
     (void)state;
-    struct stage stage = stage_new(STATE_BYTES_MIN);
+    struct refusals_stage stage = refusals_stage_new(STATE_BYTES_MIN);
     assert_int_equal(flood(&stage, 1, stage.pool, 0, 1000), 0);
     assert_true(flood(&stage, 1, stage.pool, 1000, 20000) > 0);
-    refused(&stage, 1, make_tell(stage.pool, "one more", NAT), STATUS_STATE_FULL);
+    refusals_refused(&stage, 1, make_tell(stage.pool, "one more", NAT), STATUS_STATE_FULL);
     /* A smaller question still has room, and a retract needs none. */
     struct item small = make_tell(stage.three, "a", NAT);
     small.tell.loglik_count = 3;
@@ -307,39 +307,39 @@ static void too_much_evidence_then_refused_until_a_verdict_makes_room(void **sta
     taken(&stage, 1, make_retract(stage.pool, "flood 0"));
     taken(&stage, 0, make_close(stage.pool));
     assert_int_equal(flood(&stage, 1, stage.three, 0, 1000), 0);
-    stage_end(&stage);
+    refusals_stage_end(&stage);
 }
 
 static void too_many_questions_then_refused(void **state) {
     (void)state;
-    struct stage stage = stage_new(STATE_BYTES_MIN);
+    struct refusals_stage stage = refusals_stage_new(STATE_BYTES_MIN);
     uint32_t asked = 0;
     enum status status = STATUS_OK;
     while (status == STATUS_OK) {
         char title[32];
         snprintf(title, sizeof title, "question %u", asked);
         struct item ask = make_ask(title, 2, MODE_POOL);
-        enum status expected = check(&stage, 1, &ask);
-        status = execute(&stage, 1, &ask);
+        enum status expected = refusals_check(&stage, 1, &ask);
+        status = refusals_execute(&stage, 1, &ask);
         assert_int_equal(status, expected);
         if (status == STATUS_OK) asked++;
     }
     assert_int_equal(status, STATUS_STATE_FULL);
     assert_true(asked > 100 && asked < STATE_BYTES_MIN / 256);
     assert_int_equal(machine_questions_count(stage.world->machine), asked + 2);
-    stage_end(&stage);
+    refusals_stage_end(&stage);
 }
 
 /* Two histories with the same evidence: in one the questions grow one after the other, in the other by turns, with another question that
  * grew and went in between. Where the pool keeps its pieces differs; what has room must not. */
 static void same_state_by_another_path_then_the_same_refusals(void **state) {
     (void)state;
-    struct stage straight = stage_new(STATE_BYTES_MIN);
-    struct stage winding = stage_new(STATE_BYTES_MIN);
+    struct refusals_stage straight = refusals_stage_new(STATE_BYTES_MIN);
+    struct refusals_stage winding = refusals_stage_new(STATE_BYTES_MIN);
     struct item extra = make_ask("extra", 2, MODE_POOL);
     enum { TELLS = 2000, STEPS = 8 };
     for (int i = 0; i < 2; i++) {
-        struct stage *stage = i == 0 ? &straight : &winding;
+        struct refusals_stage *stage = i == 0 ? &straight : &winding;
         taken(stage, 0, extra);
     }
     uint64_t extra_index;
@@ -363,8 +363,8 @@ static void same_state_by_another_path_then_the_same_refusals(void **state) {
     assert_int_equal(a, b);
     for (size_t i = 0; i < a; i++)
         assert_int_equal(straight.world->refusals[i].item, winding.world->refusals[i].item);
-    stage_end(&straight);
-    stage_end(&winding);
+    refusals_stage_end(&straight);
+    refusals_stage_end(&winding);
 }
 
 int main(void) {

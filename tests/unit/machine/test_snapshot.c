@@ -15,16 +15,16 @@ static uint64_t number_from(const char *name, uint64_t otherwise) {
     return given == NULL ? otherwise : strtoull(given, NULL, 10);
 }
 
-static void free_slice(struct slice slice) { free((void *)(uintptr_t)slice.data); }
+static void snapshot_test_free_slice(struct slice slice) { free((void *)(uintptr_t)slice.data); }
 
 /* What the saved states had in them: a test of random states is worth what these say. */
-struct seen {
+struct snapshot_test_seen {
     uint64_t snapshots, bytes, open_panels, open_pools, verdicts, sheets, spoilt, openings;
     uint64_t families_open, families_closed, challenges, apart, enhanced, sealed, alarms, proven, late_challenges;
     uint64_t epochs, vacant, proposals, reopened;
 };
 
-static void look(const struct world *world, struct seen *seen) {
+static void look(const struct world *world, struct snapshot_test_seen *seen) {
     const struct machine *machine = world->machine;
     seen->snapshots++;
     seen->bytes += machine_snapshot_bytes(machine);
@@ -60,7 +60,7 @@ static void look(const struct world *world, struct seen *seen) {
     }
 }
 
-static void assert_same(const struct world *one, const struct world *other) {
+static void snapshot_test_assert_same(const struct world *one, const struct world *other) {
     assert_int_equal(one->checkpoint.height, other->checkpoint.height);
     assert_int_equal(one->checkpoint.size, other->checkpoint.size);
     assert_memory_equal(one->checkpoint.root.bytes, other->checkpoint.root.bytes, HASH_BYTES);
@@ -79,7 +79,7 @@ static void assert_same(const struct world *one, const struct world *other) {
     }
 }
 
-static void assert_same_refusals(const struct world *one, const struct world *other) {
+static void snapshot_test_assert_same_refusals(const struct world *one, const struct world *other) {
     assert_int_equal(one->refusals_count, other->refusals_count);
     for (size_t i = 0; i < one->refusals_count; i++) {
         assert_int_equal(one->refusals[i].member, other->refusals[i].member);
@@ -92,12 +92,12 @@ static void assert_same_snapshots(const struct world *one, const struct world *o
     if (machine_next_roster(one->machine) != NULL) return; /* none is made between two epochs */
     struct slice first = world_save(one), second = world_save(other);
     assert_true(slice_equal(first, second));
-    free_slice(first);
-    free_slice(second);
+    snapshot_test_free_slice(first);
+    snapshot_test_free_slice(second);
 }
 
 /* A copy that is loaded at a random height executes along until it is replaced by another one. */
-static void run_seed(uint64_t seed, uint32_t blocks, struct seen *seen) {
+static void run_seed(uint64_t seed, uint32_t blocks, struct snapshot_test_seen *seen) {
     struct prng prng = prng_seeded(seed);
     struct genesis genesis;
     uint32_t members = 4 + (uint32_t)prng_below(&prng, 6);
@@ -114,8 +114,8 @@ static void run_seed(uint64_t seed, uint32_t blocks, struct seen *seen) {
         workload_execute(workload, lead);
         if (copy != NULL) {
             workload_execute(workload, copy);
-            assert_same(lead, copy);
-            assert_same_refusals(lead, copy);
+            snapshot_test_assert_same(lead, copy);
+            snapshot_test_assert_same_refusals(lead, copy);
         }
         if (!prng_chance(&prng, 1, 12) || machine_next_roster(lead->machine) != NULL) continue;
         enum status status;
@@ -126,9 +126,9 @@ static void run_seed(uint64_t seed, uint32_t blocks, struct seen *seen) {
             world_free(copy);
         }
         copy = world_load(lead, snapshot, &status);
-        free_slice(snapshot);
+        snapshot_test_free_slice(snapshot);
         assert_int_equal(status, STATUS_OK);
-        assert_same(lead, copy);
+        snapshot_test_assert_same(lead, copy);
         assert_same_snapshots(lead, copy);
     }
     if (copy != NULL) assert_same_snapshots(lead, copy);
@@ -141,7 +141,7 @@ static void random_states_loaded_then_the_same_roots_ever_after(void **state) {
     (void)state;
     enum { BLOCKS = 110 };
     uint64_t first = number_from("SEED", 1), count = number_from("SEEDS", 200);
-    struct seen seen = {.snapshots = 0};
+    struct snapshot_test_seen seen = {.snapshots = 0};
     for (uint64_t seed = first; seed < first + count; seed++) {
         print_message("seed %llu\n", (unsigned long long)seed);
         run_seed(seed, seed % 20 == 0 ? 5 * BLOCKS : BLOCKS, &seen);
@@ -162,14 +162,15 @@ static void random_states_loaded_then_the_same_roots_ever_after(void **state) {
 }
 
 /* A state with something of everything, of a height that commits to it. */
-struct sample {
+struct snapshot_test_sample {
     struct workload *workload;
     struct world *world;
     struct slice snapshot;
 };
 
-static struct sample sample_of(uint64_t seed, uint32_t members, uint64_t interval, uint64_t height) {
-    struct sample sample = {.workload = workload_new(members, seed)};
+static struct snapshot_test_sample snapshot_test_sample_of(uint64_t seed, uint32_t members, uint64_t interval,
+                                                           uint64_t height) {
+    struct snapshot_test_sample sample = {.workload = workload_new(members, seed)};
     struct genesis genesis;
     world_genesis(members, STATE_BYTES_MIN * 4, &genesis);
     sample.world = world_new_with_interval(&genesis, sample.workload->book, interval);
@@ -181,8 +182,8 @@ static struct sample sample_of(uint64_t seed, uint32_t members, uint64_t interva
     return sample;
 }
 
-static void sample_end(struct sample *sample) {
-    free_slice(sample->snapshot);
+static void sample_end(struct snapshot_test_sample *sample) {
+    snapshot_test_free_slice(sample->snapshot);
     world_free(sample->world);
     workload_free(sample->workload);
 }
@@ -195,7 +196,7 @@ static enum status load_status(const struct world *source, struct slice snapshot
 
 static void committed_height_then_the_record_is_that_of_the_bytes(void **state) {
     (void)state;
-    struct sample sample = sample_of(7, 5, 10, 40);
+    struct snapshot_test_sample sample = snapshot_test_sample_of(7, 5, 10, 40);
     struct record_snapshot record;
     struct record_parameters parameters;
     struct record_state in_log;
@@ -226,7 +227,7 @@ static void committed_height_then_the_record_is_that_of_the_bytes(void **state) 
 /* Of a height that commits to it no leaf from before is ever asked for: world_load hands out none. */
 static void loaded_from_a_committed_height_then_no_earlier_leaf_is_needed(void **state) {
     (void)state;
-    struct sample sample = sample_of(11, 5, 50, 50);
+    struct snapshot_test_sample sample = snapshot_test_sample_of(11, 5, 50, 50);
     enum status status;
     struct world *copy = world_load(sample.world, sample.snapshot, &status);
     assert_int_equal(status, STATUS_OK);
@@ -238,7 +239,7 @@ static void loaded_from_a_committed_height_then_no_earlier_leaf_is_needed(void *
         workload_next(sample.workload, sample.world->machine, &sample.world->genesis);
         workload_execute(sample.workload, sample.world);
         workload_execute(sample.workload, copy);
-        assert_same(sample.world, copy);
+        snapshot_test_assert_same(sample.world, copy);
         challenges += sample.world->machine->trial.height > before;
     }
     assert_true(challenges >= 2);
@@ -248,14 +249,14 @@ static void loaded_from_a_committed_height_then_no_earlier_leaf_is_needed(void *
 
 /* What is loaded nevertheless is another state: at a height that commits to itself nothing is equal silently. It must be
  * one that can be gone on with. */
-static void assert_refused_or_another(const struct sample *sample, struct slice changed) {
+static void assert_refused_or_another(const struct snapshot_test_sample *sample, struct slice changed) {
     enum status status;
     struct world *copy = world_load(sample->world, changed, &status);
     if (status == STATUS_OK) {
         assert_memory_not_equal(copy->checkpoint.root.bytes, sample->world->checkpoint.root.bytes, HASH_BYTES);
         struct slice again = world_save(copy);
         assert_true(slice_equal(again, changed));
-        free_slice(again);
+        snapshot_test_free_slice(again);
     }
     world_free(copy);
 }
@@ -263,7 +264,7 @@ static void assert_refused_or_another(const struct sample *sample, struct slice 
 static void byte_changed_then_refused_or_another_root(void **state) {
     (void)state;
     uint64_t seed = number_from("SEED", 3), rounds = number_from("ROUNDS", 4000);
-    struct sample sample = sample_of(seed, 5, 40, 160);
+    struct snapshot_test_sample sample = snapshot_test_sample_of(seed, 5, 40, 160);
     struct prng prng = prng_seeded(seed);
     uint8_t *bytes = malloc(sample.snapshot.bytes);
     print_message("seed %llu, %zu bytes\n", (unsigned long long)seed, sample.snapshot.bytes);
@@ -282,7 +283,7 @@ static void byte_changed_then_refused_or_another_root(void **state) {
 
 static void bytes_cut_or_added_then_refused(void **state) {
     (void)state;
-    struct sample sample = sample_of(5, 4, 30, 30);
+    struct snapshot_test_sample sample = snapshot_test_sample_of(5, 4, 30, 30);
     uint8_t *longer = calloc(1, sample.snapshot.bytes + 1);
     assert_non_null(longer);
     memcpy(longer, sample.snapshot.data, sample.snapshot.bytes);
@@ -297,7 +298,8 @@ static void bytes_cut_or_added_then_refused(void **state) {
 
 static void of_another_chain_or_format_then_refused(void **state) {
     (void)state;
-    struct sample sample = sample_of(5, 4, 30, 20), other = sample_of(5, 5, 30, 20);
+    struct snapshot_test_sample sample = snapshot_test_sample_of(5, 4, 30, 20),
+                                other = snapshot_test_sample_of(5, 5, 30, 20);
     uint8_t *bytes = malloc(sample.snapshot.bytes);
     assert_non_null(bytes);
     memcpy(bytes, sample.snapshot.data, sample.snapshot.bytes);
@@ -346,12 +348,12 @@ struct keeper {
     struct writer all;
 };
 
-static void keep_chunk(void *context, struct slice chunk) {
+static void snapshot_test_keep_chunk(void *context, struct slice chunk) {
     struct keeper *keeper = context;
     writer_put(&keeper->all, chunk.data, chunk.bytes);
 }
 
-static bool keep_page(void *context, const struct hash *leaf, struct slice bytes) {
+static bool snapshot_test_keep_page(void *context, const struct hash *leaf, struct slice bytes) {
     struct keeper *keeper = context;
     struct hash found;
     for (uint32_t i = 0; i < keeper->count && bytes.bytes == 0; i++) {
@@ -378,7 +380,7 @@ static void assert_kept(struct keeper *keeper, const struct world *world, struct
     assert_non_null(memory);
     keeper->all = writer_of(memory, saved.bytes);
     keeper->fresh = 0;
-    machine_keep(world->machine, keep_chunk, keep_page, keeper);
+    machine_keep(world->machine, snapshot_test_keep_chunk, snapshot_test_keep_page, keeper);
     assert_int_equal(writer_status(&keeper->all), STATUS_OK);
     assert_true(slice_equal(writer_slice(&keeper->all), saved));
     machine_snapshot(world->machine, &named);
@@ -425,7 +427,7 @@ static void much_told_then_what_is_old_is_written_once(void **state) {
             book_seal(book, block == BLOCKS / 2 ? 2 : block % 4, 1000000 + block * 1000, 0, NULL);
             world_block(lead, book->count - 1, book->count, NULL);
             if (copy != NULL) world_block(copy, book->count - 1, book->count, NULL);
-            if (copy != NULL) assert_same(lead, copy);
+            if (copy != NULL) snapshot_test_assert_same(lead, copy);
             struct slice saved = world_save(lead);
             assert_kept(keeper, lead, saved);
             if (rules == 1) assert_int_equal(keeper->count, 0);
@@ -437,7 +439,7 @@ static void much_told_then_what_is_old_is_written_once(void **state) {
                 assert_int_equal(status, STATUS_OK);
                 assert_same_snapshots(lead, copy);
             }
-            free_slice(saved);
+            snapshot_test_free_slice(saved);
         }
         if (rules > 1) assert_true(keeper->count > 2 * BLOCKS * 400 / 1985);
         world_free(copy);

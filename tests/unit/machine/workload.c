@@ -36,7 +36,7 @@ static uint32_t below(struct workload *w, uint64_t bound) { return (uint32_t)prn
 static bool chance(struct workload *w, uint64_t parts, uint64_t whole) { return prng_chance(&w->prng, parts, whole); }
 
 /* Refers to some of the lanes that moved since it last referred to them. */
-static void seal(struct workload *w, uint32_t member) {
+static void workload_seal(struct workload *w, uint32_t member) {
     uint32_t deps[16];
     uint32_t count = 0;
     for (uint32_t other = 0; other < w->members && count < 16; other++) {
@@ -68,7 +68,7 @@ static void give_purpose(struct workload *w, struct item_ask *ask) {
     if (!has_labels) ask->family = slice_of(NULL, 0);
 }
 
-static void ask(struct workload *w, uint32_t member) {
+static void workload_ask(struct workload *w, uint32_t member) {
     static const char *const families[] = {"birds", "dogs", "a family of its own"};
     char title[32];
     if (w->questions_count == WORKLOAD_QUESTIONS_MAX) return;
@@ -126,12 +126,12 @@ static const struct workload_question *some_question(struct workload *w) {
 
 static uint32_t some_observation(struct workload *w) { return w->observations - below(w, 6) % (w->observations + 1); }
 
-static void tell(struct workload *w, uint32_t member) {
+static void workload_tell(struct workload *w, uint32_t member) {
     if (chance(w, 1, 4)) w->observations++;
     tell_about(w, member, some_question(w), some_observation(w));
 }
 
-static void retract(struct workload *w, uint32_t member) {
+static void workload_retract(struct workload *w, uint32_t member) {
     char text[32];
     snprintf(text, sizeof text, "o%u", some_observation(w));
     struct item item = make_retract(some_question(w)->id, text);
@@ -146,7 +146,7 @@ static void close_one(struct workload *w, uint32_t member) {
     book_item(w->book, &item);
 }
 
-static void reveal(struct workload *w, uint32_t member) {
+static void workload_draw_reveal(struct workload *w, uint32_t member) {
     const struct workload_question *question = some_question(w);
     if (question->asker != member || !question->is_committed) return;
     struct item item = {.kind = ITEM_REVEAL, .reveal = {.question = question->id, .hypothesis = question->truth}};
@@ -155,13 +155,13 @@ static void reveal(struct workload *w, uint32_t member) {
     book_item(w->book, &item);
 }
 
-static void say_level(struct workload *w, uint32_t member) {
+static void workload_say_level(struct workload *w, uint32_t member) {
     struct item item = {.kind = ITEM_LEVEL, .level = (enum level)below(w, LEVELS)};
     (void)member;
     book_item(w->book, &item);
 }
 
-static void close_family(struct workload *w, uint32_t member) {
+static void workload_draw_close_family(struct workload *w, uint32_t member) {
     static const char *const families[] = {"birds", "dogs", "a family of its own"};
     struct item item = {.kind = ITEM_CLOSE_FAMILY};
     if (!chance(w, 1, 4)) return;
@@ -169,7 +169,7 @@ static void close_family(struct workload *w, uint32_t member) {
     book_item(w->book, &item);
 }
 
-static void answer(struct workload *w, const struct machine *machine, uint32_t member) {
+static void workload_answer(struct workload *w, const struct machine *machine, uint32_t member) {
     struct item item = {.kind = ITEM_ANSWER};
     if (machine_challenge(machine, member, &item.answer.height, &item.answer.digest) != STATUS_OK) return;
     if (chance(w, 1, 60)) item.answer.digest.bytes[0]++;
@@ -178,7 +178,7 @@ static void answer(struct workload *w, const struct machine *machine, uint32_t m
 
 /* Membership. */
 
-static void key_of(uint32_t number, uint8_t ret_key[KEY_BYTES]) {
+static void workload_key_of(uint32_t number, uint8_t ret_key[KEY_BYTES]) {
     uint8_t seed[ED25519_SEED_BYTES] = {(uint8_t)number, 9}, secret[SECRET_BYTES];
     ed25519_from_seed(seed, secret, ret_key);
 }
@@ -195,13 +195,13 @@ static void choose_change(struct workload *w, const struct roster *roster) {
         return;
     }
     item->reconfigure.member = below(w, w->members);
-    if (item->reconfigure.change != CHANGE_REMOVE) key_of(w->keys++, item->reconfigure.key);
+    if (item->reconfigure.change != CHANGE_REMOVE) workload_key_of(w->keys++, item->reconfigure.key);
     if (item->reconfigure.change != CHANGE_ADD) return;
     snprintf(w->name, sizeof w->name, "newcomer-%u", w->keys);
     item->reconfigure.name = slice_of_text(w->name);
 }
 
-static void propose(struct workload *w, uint32_t member) {
+static void workload_propose(struct workload *w, uint32_t member) {
     (void)member;
     if (w->favourite.kind == ITEM_RECONFIGURE) book_item(w->book, &w->favourite);
 }
@@ -210,13 +210,14 @@ static void one_item(struct workload *w, const struct machine *machine, uint32_t
     static const struct {
         uint32_t share;
         void (*put)(struct workload *w, uint32_t member);
-    } kinds[] = {{56, tell},  {10, ask},      {8, retract},      {4, close_one},
-                 {8, reveal}, {4, say_level}, {4, close_family}, {6, propose}};
+    } kinds[] = {
+        {56, workload_tell},       {10, workload_ask},      {8, workload_retract},           {4, close_one},
+        {8, workload_draw_reveal}, {4, workload_say_level}, {4, workload_draw_close_family}, {6, workload_propose}};
     if (w->questions_count == 0) {
-        ask(w, member);
+        workload_ask(w, member);
         return;
     }
-    if (chance(w, 1, 6)) answer(w, machine, member);
+    if (chance(w, 1, 6)) workload_answer(w, machine, member);
     uint32_t at = below(w, 100);
     for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
         if (at < kinds[i].share) {
@@ -230,13 +231,13 @@ static void one_item(struct workload *w, const struct machine *machine, uint32_t
 /* Blocks. */
 
 /* Nearly everybody tells about a new observation of one question: what detectors live on. */
-static void sweep(struct workload *w) {
+static void workload_sweep(struct workload *w) {
     const struct workload_question *question = some_question(w);
     uint32_t observation = ++w->observations;
     for (uint32_t m = 0; m < w->members; m++) {
         if (w->is_sealed[m] || chance(w, 1, 10)) continue;
         tell_about(w, m, question, observation);
-        seal(w, m);
+        workload_seal(w, m);
     }
 }
 
@@ -287,14 +288,14 @@ void workload_next(struct workload *w, const struct machine *machine, const stru
     w->proofs_count = 0;
     turn(w, machine);
     if (chance(w, 1, 60)) w->now_us += OPENING_WINDOW_US + 1000;
-    if (w->questions_count > 0 && chance(w, 3, 4)) sweep(w);
+    if (w->questions_count > 0 && chance(w, 3, 4)) workload_sweep(w);
     uint32_t batches = below(w, w->members + 2);
     for (uint32_t b = 0; b < batches; b++) {
         uint32_t member = below(w, w->members);
         uint32_t items = below(w, 4);
         if (w->is_sealed[member]) continue;
         for (uint32_t i = 0; i < items; i++) one_item(w, machine, member);
-        seal(w, member);
+        workload_seal(w, member);
     }
     if (!w->is_sealed[w->members - 1] && chance(w, 1, 150)) fork_somebody(w);
     w->to = w->book->count;

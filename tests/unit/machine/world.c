@@ -45,7 +45,7 @@ void book_item(struct book *book, const struct item *item) {
     book_item_of(book, 0, item);
 }
 
-static void fill_header(struct made *made) {
+static void world_fill_header(struct world_made *made) {
     struct writer writer = writer_of(made->header, sizeof made->header);
     struct hash body;
     sha256_of(slice_of(made->body, made->body_bytes), &body);
@@ -72,8 +72,8 @@ void book_seal(struct book *book, uint32_t member, uint64_t wall_us, uint32_t de
         book->made = realloc(book->made, book->capacity * sizeof *book->made);
         assert_non_null(book->made);
     }
-    struct made *made = &book->made[book->count++];
-    *made = (struct made){.batch = {.member = member, .seq = ++book->seq[member], .wall_us = wall_us}};
+    struct world_made *made = &book->made[book->count++];
+    *made = (struct world_made){.batch = {.member = member, .seq = ++book->seq[member], .wall_us = wall_us}};
     made->body = malloc(book->items_bytes + 8);
     assert_non_null(made->body);
     struct writer writer = writer_of(made->body, book->items_bytes + 8);
@@ -85,7 +85,7 @@ void book_seal(struct book *book, uint32_t member, uint64_t wall_us, uint32_t de
     for (uint32_t i = 0; i < deps_count; i++)
         made->deps[i] = (struct tip){deps[i], book->seq[deps[i]], book->tip[deps[i]]};
     made->batch.deps_count = deps_count;
-    fill_header(made);
+    world_fill_header(made);
     book->tip[member] = made->batch.hash;
     book->items_bytes = 0;
     book->items_count = 0;
@@ -142,11 +142,11 @@ void world_free(struct world *world) {
     free(world);
 }
 
-static enum status read_batch(void *context, const struct hash *hash, struct slice *ret_header,
-                              struct slice *ret_body) {
+static enum status world_read_batch(void *context, const struct hash *hash, struct slice *ret_header,
+                                    struct slice *ret_body) {
     const struct world *world = context;
     for (size_t i = world->book->count; i-- > 0;) {
-        const struct made *made = &world->book->made[i];
+        const struct world_made *made = &world->book->made[i];
         if (!hash_equal(&made->batch.hash, hash)) continue;
         *ret_header = slice_of(made->header, made->header_bytes);
         *ret_body = slice_of(made->body, made->body_bytes);
@@ -155,7 +155,7 @@ static enum status read_batch(void *context, const struct hash *hash, struct sli
     return STATUS_NOT_FOUND;
 }
 
-static void keep_bytes(struct world *world, struct slice bytes, const struct hash *hash) {
+static void world_keep_bytes(struct world *world, struct slice bytes, const struct hash *hash) {
     if (world->leaves_count == world->leaves_capacity) {
         world->leaves_capacity = world->leaves_capacity == 0 ? 64 : 2 * world->leaves_capacity;
         world->leaves = realloc(world->leaves, world->leaves_capacity * sizeof *world->leaves);
@@ -169,23 +169,23 @@ static void keep_bytes(struct world *world, struct slice bytes, const struct has
     memcpy(leaf->bytes, bytes.data, bytes.bytes);
 }
 
-static void keep_genesis(struct world *world) {
+static void world_keep_genesis(struct world *world) {
     static uint8_t bytes[GENESIS_BYTES_MAX];
     struct writer writer = writer_of(bytes, sizeof bytes);
     struct hash hash;
     genesis_put(&writer, &world->genesis);
     merkle_leaf(writer_slice(&writer), &hash);
-    keep_bytes(world, writer_slice(&writer), &hash);
+    world_keep_bytes(world, writer_slice(&writer), &hash);
 }
 
-static void keep_leaf(void *context, uint64_t index, struct slice bytes, const struct hash *leaf_hash) {
+static void world_keep_leaf(void *context, uint64_t index, struct slice bytes, const struct hash *leaf_hash) {
     struct world *world = context;
     struct hash hash;
-    if (world->leaves_count == 0 && world->first_leaf == 0) keep_genesis(world);
+    if (world->leaves_count == 0 && world->first_leaf == 0) world_keep_genesis(world);
     merkle_leaf(bytes, &hash);
     assert_memory_equal(hash.bytes, leaf_hash->bytes, HASH_BYTES);
     assert_int_equal(index, world->first_leaf + world->leaves_count);
-    keep_bytes(world, bytes, leaf_hash);
+    world_keep_bytes(world, bytes, leaf_hash);
 }
 
 static void keep_refusal(void *context, uint32_t member, uint64_t seq, uint32_t item, enum status why) {
@@ -195,7 +195,7 @@ static void keep_refusal(void *context, uint32_t member, uint64_t seq, uint32_t 
         world->refusals = realloc(world->refusals, world->refusals_capacity * sizeof *world->refusals);
         assert_non_null(world->refusals);
     }
-    world->refusals[world->refusals_count++] = (struct refused_item){member, seq, item, why};
+    world->refusals[world->refusals_count++] = (struct world_refused_item){member, seq, item, why};
 }
 
 static void count_changed(void *context, const struct record_belief *belief) {
@@ -212,7 +212,7 @@ void world_keep_state(struct world *world) {
     assert_int_equal(machine_state_record(world->machine, &record, &index), STATUS_OK);
     assert_int_equal(index, world->first_leaf + world->leaves_count);
     merkle_leaf(record, &leaf);
-    keep_bytes(world, record, &leaf);
+    world_keep_bytes(world, record, &leaf);
 }
 
 struct world *world_load(const struct world *source, struct slice snapshot, enum status *ret_status) {
@@ -227,7 +227,7 @@ struct world *world_load(const struct world *source, struct slice snapshot, enum
     world->first_leaf = machine_challenge_from(world->machine);
     for (uint64_t i = world->first_leaf; i < machine_log_before(world->machine)->count; i++) {
         const struct leaf *old = &source->leaves[i - source->first_leaf];
-        keep_bytes(world, slice_of(old->bytes, old->bytes_count), &old->hash);
+        world_keep_bytes(world, slice_of(old->bytes, old->bytes_count), &old->hash);
     }
     world_keep_state(world);
     return world;
@@ -250,7 +250,7 @@ struct slice world_save(const struct world *world) {
 }
 
 /* The cut that the batches make: the newest of each lane, members ascending. */
-static void fill_entries(const struct book *book, size_t from, size_t to, struct block *block) {
+static void world_fill_entries(const struct book *book, size_t from, size_t to, struct block *block) {
     for (uint32_t m = 0; m < MEMBERS_MAX; m++) {
         const struct machine_batch *last = NULL;
         for (size_t i = from; i < to; i++) {
@@ -260,7 +260,7 @@ static void fill_entries(const struct book *book, size_t from, size_t to, struct
     }
 }
 
-static enum status read_leaf(void *context, uint64_t index, struct slice *ret_bytes) {
+static enum status world_read_leaf(void *context, uint64_t index, struct slice *ret_bytes) {
     const struct world *world = context;
     if (index < world->first_leaf || index - world->first_leaf >= world->leaves_count) return STATUS_NOT_FOUND;
     const struct leaf *leaf = &world->leaves[index - world->first_leaf];
@@ -268,15 +268,16 @@ static enum status read_leaf(void *context, uint64_t index, struct slice *ret_by
     return STATUS_OK;
 }
 
-static void run(struct world *world, size_t from, size_t to, struct prng *prng, const struct slice *proofs,
-                uint32_t proofs_count) {
+static void world_run(struct world *world, size_t from, size_t to, struct prng *prng, const struct slice *proofs,
+                      uint32_t proofs_count) {
     size_t count = to - from;
     struct machine_batch *batches = calloc(count + 1, sizeof *batches);
     const struct roster *next = machine_next_roster(world->machine);
     struct block block = {
         .view = 1, .height = machine_height(world->machine) + 1, .epoch = world->checkpoint.epoch + (next != NULL)};
     struct hash block_hash = {{(uint8_t)block.height, 0xb1}};
-    struct machine_ports ports = {world, read_batch, keep_leaf, read_leaf, keep_refusal, count_changed, NULL};
+    struct machine_ports ports = {
+        world, world_read_batch, world_keep_leaf, world_read_leaf, keep_refusal, count_changed, NULL};
     assert_non_null(batches);
     for (size_t i = 0; i < count; i++) {
         batches[i] = world->book->made[from + i].batch;
@@ -288,7 +289,7 @@ static void run(struct world *world, size_t from, size_t to, struct prng *prng, 
         batches[i - 1] = batches[other];
         batches[other] = swapped;
     }
-    fill_entries(world->book, from, to, &block);
+    world_fill_entries(world->book, from, to, &block);
     block.proofs_count = proofs_count;
     for (uint32_t i = 0; i < proofs_count; i++) block.proofs[i] = proofs[i];
     world->refusals_count = 0;
@@ -297,12 +298,12 @@ static void run(struct world *world, size_t from, size_t to, struct prng *prng, 
 }
 
 void world_block(struct world *world, size_t from, size_t to, struct prng *prng) {
-    run(world, from, to, prng, NULL, 0);
+    world_run(world, from, to, prng, NULL, 0);
 }
 
 void world_block_with_proofs(struct world *world, size_t from, size_t to, const struct slice *proofs,
                              uint32_t count) {
-    run(world, from, to, NULL, proofs, count);
+    world_run(world, from, to, NULL, proofs, count);
 }
 
 enum status world_last_refusal(const struct world *world) {
@@ -310,19 +311,19 @@ enum status world_last_refusal(const struct world *world) {
 }
 
 /* Root over the leaves [from, to), straight from the definition of RFC 9162: an oracle for the log. */
-static struct hash root_of(const struct world *world, uint64_t from, uint64_t to) {
+static struct hash world_root_of(const struct world *world, uint64_t from, uint64_t to) {
     if (to - from == 1) return world->leaves[from].hash;
     uint64_t split = 1;
     while (2 * split < to - from) split *= 2;
-    struct hash left = root_of(world, from, from + split);
-    struct hash right = root_of(world, from + split, to);
+    struct hash left = world_root_of(world, from, from + split);
+    struct hash right = world_root_of(world, from + split, to);
     merkle_node(&left, &right, &left);
     return left;
 }
 
 static enum status read_node(void *context, uint32_t level, uint64_t index, struct hash *ret_hash) {
     const struct world *world = context;
-    *ret_hash = root_of(world, index << level, (index + 1) << level);
+    *ret_hash = world_root_of(world, index << level, (index + 1) << level);
     return STATUS_OK;
 }
 

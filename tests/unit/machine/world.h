@@ -6,7 +6,7 @@
 #include "machine/machine.h"
 
 /* The script: every batch ever made, in the order of making. Shared by the machines of a test. */
-struct made {
+struct world_made {
     struct machine_batch batch;
     struct tip deps[16];
     uint8_t header[96];
@@ -16,7 +16,7 @@ struct made {
 };
 
 struct book {
-    struct made *made;
+    struct world_made *made;
     size_t count;
     size_t capacity;
     uint64_t seq[MEMBERS_MAX];
@@ -38,7 +38,7 @@ struct question_id book_item_of(struct book *book, uint32_t member, const struct
 /* Ends the batch: the next of the lane of `member`, with deps on the newest batches of the members in `deps`. */
 void book_seal(struct book *book, uint32_t member, uint64_t wall_us, uint32_t deps_count, const uint32_t *deps);
 
-struct refused_item {
+struct world_refused_item {
     uint32_t member;
     uint64_t seq;
     uint32_t item;
@@ -64,7 +64,7 @@ struct world {
     uint64_t first_leaf; /* 0, unless the machine was loaded from a snapshot */
     size_t leaves_count;
     size_t leaves_capacity;
-    struct refused_item *refusals;
+    struct world_refused_item *refusals;
     size_t refusals_count;
     size_t refusals_capacity;
     uint64_t changed; /* reports of changed beliefs */

@@ -10,7 +10,7 @@
 
 static uint8_t secret[SECRET_BYTES];
 static uint8_t other_secret[SECRET_BYTES];
-static const struct slice *hypotheses(void) {
+static const struct slice *commitment_test_hypotheses(void) {
     static struct slice names[3];
     names[0] = slice_of_text("bunting");
     names[1] = slice_of_text("grosbeak");
@@ -18,15 +18,15 @@ static const struct slice *hypotheses(void) {
     return names;
 }
 
-static struct commitment_question sample(void) {
+static struct commitment_question commitment_test_sample(void) {
     return (struct commitment_question){.title = slice_of_text("picture 7"),
                                         .hypotheses_count = 3,
-                                        .hypotheses = hypotheses(),
+                                        .hypotheses = commitment_test_hypotheses(),
                                         .mode = MODE_PANEL,
                                         .family = slice_of_text("birds")};
 }
 
-static int set_up(void **state) {
+static int commitment_test_set_up(void **state) {
     (void)state;
     for (int i = 0; i < SECRET_BYTES; i++) {
         secret[i] = (uint8_t)i;
@@ -43,7 +43,7 @@ static void expect_hex(const void *data, size_t bytes, const char *hex) {
 
 /* The values were computed with hashlib of Python, from the formula in the header. */
 static void known_key_and_question_then_the_bytes_of_the_formula(void **state) {
-    struct commitment_question question = sample();
+    struct commitment_question question = commitment_test_sample();
     struct hash commitment;
     uint8_t salt[COMMITMENT_SALT_BYTES];
     uint32_t hypothesis;
@@ -58,7 +58,7 @@ static void known_key_and_question_then_the_bytes_of_the_formula(void **state) {
 
 static void each_thing_that_can_be_hidden_then_it_is_found_again(void **state) {
     static const uint32_t hidden[] = {OPENING_ORDINARY, 0, 1, 2};
-    struct commitment_question question = sample();
+    struct commitment_question question = commitment_test_sample();
     (void)state;
     for (size_t i = 0; i < sizeof hidden / sizeof hidden[0]; i++) {
         struct hash commitment;
@@ -74,7 +74,7 @@ static void each_thing_that_can_be_hidden_then_it_is_found_again(void **state) {
 }
 
 static void other_key_then_wrong_opening_and_nothing_is_handed_out(void **state) {
-    struct commitment_question question = sample();
+    struct commitment_question question = commitment_test_sample();
     struct hash commitment;
     uint8_t salt[COMMITMENT_SALT_BYTES] = {0xaa};
     uint32_t hypothesis = 77;
@@ -88,7 +88,7 @@ static void other_key_then_wrong_opening_and_nothing_is_handed_out(void **state)
 
 /* An index that the question does not have is not tried, although it could be hashed. */
 static void hypothesis_beyond_the_question_then_wrong_opening(void **state) {
-    struct commitment_question question = sample();
+    struct commitment_question question = commitment_test_sample();
     struct hash commitment;
     uint8_t salt[COMMITMENT_SALT_BYTES];
     uint32_t hypothesis;
@@ -103,7 +103,7 @@ static void question_differs_in_any_field_then_another_commitment(void **state) 
     struct commitment_question questions[7];
     struct hash commitments[7];
     (void)state;
-    for (size_t i = 0; i < 7; i++) questions[i] = sample();
+    for (size_t i = 0; i < 7; i++) questions[i] = commitment_test_sample();
     questions[1].title = slice_of_text("picture 8");
     questions[2].hypotheses_count = 2;
     questions[3].hypotheses = moved;
@@ -118,7 +118,7 @@ static void question_differs_in_any_field_then_another_commitment(void **state) 
 
 /* The second half of a secret is the public key, which everybody knows: nothing depends on it. */
 static void only_the_seed_counts(void **state) {
-    struct commitment_question question = sample();
+    struct commitment_question question = commitment_test_sample();
     struct hash first;
     struct hash second;
     (void)state;
@@ -142,5 +142,5 @@ int main(void) {
         cmocka_unit_test(question_differs_in_any_field_then_another_commitment),
         cmocka_unit_test(only_the_seed_counts),
     };
-    return cmocka_run_group_tests(tests, set_up, NULL);
+    return cmocka_run_group_tests(tests, commitment_test_set_up, NULL);
 }

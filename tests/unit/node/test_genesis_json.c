@@ -12,7 +12,7 @@
 #include "node/config.h"
 
 /* Four keys, from the seeds 1, 2, 3, 4. */
-static struct genesis sample(void) {
+static struct genesis genesis_json_test_sample(void) {
     struct genesis genesis = {
         .name = "indicators", .created_us = 1767323045000006, .threshold = {3, 4}, .members = 4};
     genesis.state_bytes_max = STATE_BYTES_DEFAULT;
@@ -34,7 +34,7 @@ static void written_genesis_reads_back_with_the_same_chain(void **state) {
     struct hash before;
     struct hash after;
     (void)state;
-    made = sample();
+    made = genesis_json_test_sample();
     assert_int_equal(genesis_write(folder_file(&folder, "genesis.json"), &made, &detail), STATUS_OK);
     assert_int_equal(genesis_load(folder.file, &read, &detail), STATUS_OK);
     genesis_chain(&made, &before);
@@ -52,7 +52,7 @@ static void vacant_places_are_read_back_and_are_part_of_the_chain(void **state) 
     struct hash with;
     struct hash without;
     (void)state;
-    made = sample();
+    made = genesis_json_test_sample();
     genesis_chain(&made, &without);
     made.vacant = 3;
     made.members += made.vacant;
@@ -74,7 +74,7 @@ static void genesis_of_rules_1_has_the_file_and_the_chain_that_it_always_had(voi
     char text[4096] = "", chain_text[2 * HASH_BYTES + 1];
     struct hash chain;
     (void)state;
-    made = sample();
+    made = genesis_json_test_sample();
     made.rules = RULES_FIRST;
     assert_int_equal(genesis_write(folder_file(&folder, "genesis.json"), &made, &detail), STATUS_OK);
     FILE *file = fopen(folder.file, "r");
@@ -97,7 +97,7 @@ static enum status load_changed(const char *from, const char *to, struct config_
     static struct genesis genesis;
     char text[4096] = "";
     char changed[8192];
-    genesis = sample();
+    genesis = genesis_json_test_sample();
     assert_int_equal(genesis_write(folder_file(&folder, "genesis.json"), &genesis, &detail), STATUS_OK);
     FILE *file = fopen(folder.file, "r");
     assert_non_null(file);

@@ -11,7 +11,7 @@
 #include "folder.h"
 
 /* Four members, two places; of the last one no address is known. */
-static struct group_file *sample(void) {
+static struct group_file *group_file_test_sample(void) {
     struct group_file *group = calloc(1, sizeof *group);
     assert_non_null(group);
     struct genesis *genesis = &group->genesis;
@@ -34,7 +34,7 @@ static struct group_file *sample(void) {
 static void group_written_then_read_back_and_its_genesis_alone_as_well(void **state) {
     struct folder folder = folder_new();
     struct config_detail detail;
-    struct group_file *group = sample(), *read;
+    struct group_file *group = group_file_test_sample(), *read;
     static struct genesis genesis;
     struct hash chain, other;
     (void)state;
@@ -79,7 +79,7 @@ static void what_makes_no_sense_is_refused_by_name(void **state) {
     };
     struct folder folder = folder_new();
     struct config_detail detail;
-    struct group_file *group = sample(), *read;
+    struct group_file *group = group_file_test_sample(), *read;
     char text[8192] = "", changed[8192];
     (void)state;
     assert_int_equal(group_file_write(folder_file(&folder, "a"), group, &detail), STATUS_OK);

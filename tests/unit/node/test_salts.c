@@ -17,7 +17,7 @@ static struct salt salt_of(uint8_t byte) {
     return salt;
 }
 
-static void expect_found(const struct folder *folder, uint8_t byte) {
+static void salts_test_expect_found(const struct folder *folder, uint8_t byte) {
     struct config_detail detail;
     struct salt wanted = salt_of(byte);
     uint8_t found[COMMITMENT_SALT_BYTES];
@@ -36,7 +36,7 @@ static void salts_are_found_by_their_commitment_and_nobody_else_reads_them(void 
     assert_int_equal(salts_find(folder.path, &salts[0].commitment, found, &detail), STATUS_NOT_FOUND);
     assert_int_equal(salts_add(folder.path, salts, 2, &detail), STATUS_OK);
     assert_int_equal(salts_add(folder.path, salts + 1, 2, &detail), STATUS_OK);
-    for (uint8_t i = 1; i <= 3; i++) expect_found(&folder, i);
+    for (uint8_t i = 1; i <= 3; i++) salts_test_expect_found(&folder, i);
     assert_int_equal(salts_find(folder.path, &none.commitment, found, &detail), STATUS_NOT_FOUND);
     assert_int_equal(stat(folder_file(&folder, SALTS_FILE), &about), 0);
     assert_int_equal(about.st_mode & 07777, 0600);
@@ -56,8 +56,8 @@ static void line_that_a_crash_cut_off_makes_room_for_the_next(void **state) {
     assert_int_equal(truncate(folder.file, about.st_size - 5), 0);
     const struct salt third = salt_of(3);
     assert_int_equal(salts_add(folder.path, &third, 1, &detail), STATUS_OK);
-    expect_found(&folder, 1);
-    expect_found(&folder, 3);
+    salts_test_expect_found(&folder, 1);
+    salts_test_expect_found(&folder, 3);
     folder_delete(&folder);
 }
 

@@ -13,7 +13,7 @@
 #define EPOCH_US  INT64_C(1700000000000000)
 
 /* Seven others, whose clocks are ahead by `ahead_us`; this member's by `own_us`. */
-struct bench {
+struct clocks_test_bench {
     struct clocks clocks;
     struct member_set others;
     uint64_t mono_us;
@@ -21,14 +21,14 @@ struct bench {
     int64_t ahead_us[8];
 };
 
-static struct bench bench_of(uint32_t members) {
-    struct bench bench = {.mono_us = 77};
+static struct clocks_test_bench clocks_test_bench_of(uint32_t members) {
+    struct clocks_test_bench bench = {.mono_us = 77};
     for (uint32_t m = 1; m < members; m++) member_set_add(&bench.others, m);
     return bench;
 }
 
 /* Each writes a batch, which takes `delay_us` to come. */
-static void write_all(struct bench *bench, int64_t delay_us) {
+static void write_all(struct clocks_test_bench *bench, int64_t delay_us) {
     bench->mono_us += (uint64_t)SECOND_US;
     for (uint32_t m = member_set_next(&bench->others, 0); m < MEMBERS_MAX;
          m = member_set_next(&bench->others, m + 1)) {
@@ -37,7 +37,7 @@ static void write_all(struct bench *bench, int64_t delay_us) {
     }
 }
 
-static int64_t ahead_us(const struct bench *bench) {
+static int64_t ahead_us(const struct clocks_test_bench *bench) {
     int64_t ahead_us = INT64_MIN;
     uint64_t wall_us = (uint64_t)(EPOCH_US + (int64_t)bench->mono_us + bench->own_us);
     assert_true(clocks_ahead_us(&bench->clocks, &bench->others, bench->mono_us, wall_us, &ahead_us));
@@ -48,7 +48,7 @@ static void own_clock_is_wrong_then_by_how_much(void **state) {
     (void)state;
     static const int64_t wrong_us[] = {-3600 * SECOND_US, -SECOND_US, 0, SECOND_US, 3600 * SECOND_US};
     for (size_t i = 0; i < sizeof wrong_us / sizeof wrong_us[0]; i++) {
-        struct bench bench = bench_of(4);
+        struct clocks_test_bench bench = clocks_test_bench_of(4);
         bench.own_us = wrong_us[i];
         write_all(&bench, 2000);
         assert_int_equal(ahead_us(&bench), wrong_us[i] + 2000);
@@ -60,7 +60,7 @@ static void own_clock_is_wrong_then_by_how_much(void **state) {
 
 static void fewer_than_half_are_wrong_then_the_own_clock_is_right(void **state) {
     (void)state;
-    struct bench bench = bench_of(8);
+    struct clocks_test_bench bench = clocks_test_bench_of(8);
     for (uint32_t m = 1; m <= 3; m++) bench.ahead_us[m] = m == 2 ? -3600 * SECOND_US : 3600 * SECOND_US;
     write_all(&bench, 2000);
     assert_int_equal(ahead_us(&bench), 2000);
@@ -73,7 +73,7 @@ static void fewer_than_half_are_wrong_then_the_own_clock_is_right(void **state) 
 
 static void one_batch_is_late_then_the_one_before_it_counts_for_a_minute(void **state) {
     (void)state;
-    struct bench bench = bench_of(4);
+    struct clocks_test_bench bench = clocks_test_bench_of(4);
     write_all(&bench, 2000);
     write_all(&bench, 30 * SECOND_US);
     assert_int_equal(ahead_us(&bench), 2000);
@@ -88,7 +88,7 @@ static void fewer_than_half_have_written_then_nothing_is_known(void **state) {
     (void)state;
     int64_t ahead_us = 5;
     for (uint32_t members = 1; members <= 8; members++) {
-        struct bench bench = bench_of(members);
+        struct clocks_test_bench bench = clocks_test_bench_of(members);
         for (uint32_t wrote = 0; wrote < members; wrote++) {
             if (wrote > 0) clocks_heard(&bench.clocks, wrote, (uint64_t)EPOCH_US, 77);
             bool is_known = clocks_ahead_us(&bench.clocks, &bench.others, 77, (uint64_t)EPOCH_US + 1, &ahead_us);
@@ -122,7 +122,7 @@ static void random_clocks_then_the_middle_one(void **state) {
     struct prng prng = prng_seeded(seed);
     print_message("seed %llu\n", (unsigned long long)seed);
     for (int run = 0; run < 1000; run++) {
-        struct bench bench = bench_of(2 + (uint32_t)prng_below(&prng, 7));
+        struct clocks_test_bench bench = clocks_test_bench_of(2 + (uint32_t)prng_below(&prng, 7));
         uint32_t count = member_set_count(&bench.others), further = 0, nearer = 0;
         for (uint32_t m = 1; m <= count; m++) bench.ahead_us[m] = (int64_t)prng_below(&prng, 21) - 10;
         write_all(&bench, 0);

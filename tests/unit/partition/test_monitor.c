@@ -15,26 +15,26 @@
 #define BEAT_US  UINT64_C(250000)
 #define START_US UINT64_C(7000000)
 
-struct bench {
+struct monitor_test_bench {
     struct monitor monitor;
     uint64_t now_us;
     uint32_t changes;
 };
 
-static struct bench bench_of(uint32_t members) {
-    struct bench bench = {.now_us = START_US};
+static struct monitor_test_bench monitor_test_bench_of(uint32_t members) {
+    struct monitor_test_bench bench = {.now_us = START_US};
     monitor_init(&bench.monitor, members, 0, MONITOR_REACH_US, START_US);
     return bench;
 }
 
 /* So many turns as it asks for at this moment. */
-static void tick(struct bench *bench) {
+static void tick(struct monitor_test_bench *bench) {
     do bench->changes += monitor_tick(&bench->monitor, bench->now_us);
     while (monitor_deadline_us(&bench->monitor) <= bench->now_us);
 }
 
 /* Time goes on for `us`, in heartbeats, with the last `missing` members out of reach. */
-static void live(struct bench *bench, uint64_t us, uint32_t missing) {
+static void live(struct monitor_test_bench *bench, uint64_t us, uint32_t missing) {
     uint32_t heard = bench->monitor.members - missing;
     for (uint64_t at = 0; at < us; at += BEAT_US) {
         bench->now_us += BEAT_US;
@@ -43,8 +43,8 @@ static void live(struct bench *bench, uint64_t us, uint32_t missing) {
     }
 }
 
-static struct bench bench_at_work(uint32_t members) {
-    struct bench bench = bench_of(members);
+static struct monitor_test_bench bench_at_work(uint32_t members) {
+    struct monitor_test_bench bench = monitor_test_bench_of(members);
     live(&bench, 2 * MONITOR_GRACE_US, 0);
     assert_int_equal(bench.monitor.level, LEVEL_CONNECTED);
     assert_int_equal(bench.changes, 0);
@@ -62,7 +62,7 @@ static void members_missing_then_the_level_of_the_table(void **state) {
                 {16, 4, LEVEL_MAJOR},   {16, 5, LEVEL_SEVERE},   {100, 12, LEVEL_DEGRADED}, {100, 13, LEVEL_MAJOR},
                 {100, 25, LEVEL_MAJOR}, {100, 26, LEVEL_SEVERE}, {100, 99, LEVEL_SEVERE}};
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-        struct bench bench = bench_at_work(rows[i].n);
+        struct monitor_test_bench bench = bench_at_work(rows[i].n);
         uint64_t cut_us = bench.now_us;
         live(&bench, MONITOR_REACH_US - BEAT_US, rows[i].missing);
         assert_int_equal(bench.monitor.level, LEVEL_CONNECTED);
@@ -78,7 +78,7 @@ static void members_missing_then_the_level_of_the_table(void **state) {
 
 static void heard_again_then_the_level_falls_after_the_whole_window(void **state) {
     (void)state;
-    struct bench bench = bench_at_work(8);
+    struct monitor_test_bench bench = bench_at_work(8);
     live(&bench, 5000000, 3);
     assert_int_equal(bench.monitor.level, LEVEL_SEVERE);
     uint64_t healed_us = bench.now_us + BEAT_US;
@@ -95,7 +95,7 @@ static void heard_again_then_the_level_falls_after_the_whole_window(void **state
 /* A heal in two steps: from severe no lower than to what was still missing in the last half minute. */
 static void half_healed_then_it_falls_step_by_step(void **state) {
     (void)state;
-    struct bench bench = bench_at_work(8);
+    struct monitor_test_bench bench = bench_at_work(8);
     live(&bench, 5000000, 3);
     live(&bench, 20000000, 1);
     live(&bench, 10000000, 0);
@@ -110,7 +110,7 @@ static void half_healed_then_it_falls_step_by_step(void **state) {
 
 static void flapping_every_two_seconds_for_a_minute_then_one_rise_and_one_fall(void **state) {
     (void)state;
-    struct bench bench = bench_at_work(4);
+    struct monitor_test_bench bench = bench_at_work(4);
     for (int i = 0; i < 15; i++) {
         live(&bench, 2000000, 1);
         assert_int_equal(bench.monitor.level, LEVEL_DEGRADED);
@@ -126,7 +126,7 @@ static void flapping_every_two_seconds_for_a_minute_then_one_rise_and_one_fall(v
 /* A rise in the last moment of the window begins it anew. */
 static void rise_within_the_window_then_it_begins_anew(void **state) {
     (void)state;
-    struct bench bench = bench_at_work(4);
+    struct monitor_test_bench bench = bench_at_work(4);
     live(&bench, 2000000, 1);
     live(&bench, MONITOR_HEAL_US - MONITOR_REACH_US, 0);
     live(&bench, MONITOR_REACH_US, 1);
@@ -138,7 +138,7 @@ static void rise_within_the_window_then_it_begins_anew(void **state) {
 
 static void lost_frames_within_the_reach_then_nobody_is_missing(void **state) {
     (void)state;
-    struct bench bench = bench_at_work(4);
+    struct monitor_test_bench bench = bench_at_work(4);
     for (int i = 0; i < 20; i++) {
         live(&bench, 500000, 3);
         live(&bench, BEAT_US, 0);
@@ -148,7 +148,7 @@ static void lost_frames_within_the_reach_then_nobody_is_missing(void **state) {
 
 static void just_started_then_nobody_is_missing_before_the_grace_is_over(void **state) {
     (void)state;
-    struct bench bench = bench_of(4);
+    struct monitor_test_bench bench = monitor_test_bench_of(4);
     live(&bench, MONITOR_GRACE_US - BEAT_US, 3);
     assert_int_equal(bench.monitor.level, LEVEL_CONNECTED);
     live(&bench, BEAT_US, 3);
@@ -159,7 +159,7 @@ static void just_started_then_nobody_is_missing_before_the_grace_is_over(void **
 /* The grace is for links that were never up: who was heard once has none. */
 static void heard_once_after_the_start_then_missing_after_the_reach(void **state) {
     (void)state;
-    struct bench bench = bench_of(4);
+    struct monitor_test_bench bench = monitor_test_bench_of(4);
     live(&bench, BEAT_US, 0);
     live(&bench, MONITOR_REACH_US, 3);
     assert_int_equal(bench.monitor.level, LEVEL_SEVERE);
@@ -167,7 +167,7 @@ static void heard_once_after_the_start_then_missing_after_the_reach(void **state
 
 static void stood_still_itself_then_it_blames_nobody(void **state) {
     (void)state;
-    struct bench bench = bench_at_work(4);
+    struct monitor_test_bench bench = bench_at_work(4);
     bench.now_us += 60000000;
     assert_false(monitor_tick(&bench.monitor, bench.now_us));
     assert_int_equal(bench.monitor.level, LEVEL_CONNECTED);
@@ -186,7 +186,7 @@ static void stood_still_itself_then_it_blames_nobody(void **state) {
 /* Votes of one member keep this one busy for three seconds, while the others' frames wait. */
 static void long_turn_then_who_waits_to_be_read_is_not_missing(void **state) {
     (void)state;
-    struct bench bench = bench_at_work(4);
+    struct monitor_test_bench bench = bench_at_work(4);
     for (int frame = 0; frame < 300; frame++) {
         bench.now_us += 10000;
         monitor_heard(&bench.monitor, 1, bench.now_us);
@@ -206,7 +206,7 @@ static void long_turn_then_who_waits_to_be_read_is_not_missing(void **state) {
 
 static void long_turn_then_the_others_were_not_silent_for_longer_than_a_quarter_of_the_reach(void **state) {
     (void)state;
-    struct bench bench = bench_at_work(4);
+    struct monitor_test_bench bench = bench_at_work(4);
     live(&bench, 3 * BEAT_US, 1);
     assert_int_equal(monitor_silence_us(&bench.monitor, 3, bench.now_us), 3 * BEAT_US);
     assert_int_equal(monitor_silence_us(&bench.monitor, 2, bench.now_us), 0);
@@ -217,7 +217,8 @@ static void long_turn_then_the_others_were_not_silent_for_longer_than_a_quarter_
 }
 
 /* Turns of `turn_us`, in every `every`-th of which the others are heard, but for the last `cut`. */
-static void live_slowly(struct bench *bench, uint64_t us, uint64_t turn_us, uint32_t every, uint32_t cut) {
+static void live_slowly(struct monitor_test_bench *bench, uint64_t us, uint64_t turn_us, uint32_t every,
+                        uint32_t cut) {
     for (uint64_t turn = 1; turn <= us / turn_us; turn++) {
         bench->now_us += turn_us;
         for (uint32_t m = 1; turn % every == 0 && m + cut < bench->monitor.members; m++)
@@ -231,7 +232,7 @@ static void overloaded_machine_then_nobody_is_missing_but_who_is(void **state) {
     (void)state;
     static const uint64_t turns_us[] = {300000, 450000, 499999, 500001, 600000, 900000, 3000000};
     for (size_t i = 0; i < sizeof turns_us / sizeof turns_us[0]; i++) {
-        struct bench bench = bench_at_work(4);
+        struct monitor_test_bench bench = bench_at_work(4);
         live_slowly(&bench, 60000000, turns_us[i], 3, 0);
         assert_int_equal(bench.changes, 0);
         live_slowly(&bench, 9 * turns_us[i], turns_us[i], 1, 1);
@@ -243,7 +244,7 @@ static void overloaded_machine_then_nobody_is_missing_but_who_is(void **state) {
 
 static void own_number_and_strangers_then_nothing_happens(void **state) {
     (void)state;
-    struct bench bench = bench_at_work(4);
+    struct monitor_test_bench bench = bench_at_work(4);
     struct monitor before = bench.monitor;
     monitor_heard(&bench.monitor, 0, bench.now_us);
     monitor_heard(&bench.monitor, 4, bench.now_us);
@@ -261,7 +262,7 @@ static void random_silences_then_the_highest_level_of_the_last_window(void **sta
     static enum level seen[BEATS];
     uint64_t seed = (uint64_t)rand();
     struct prng prng = prng_seeded(seed);
-    struct bench bench = bench_of(MEMBERS);
+    struct monitor_test_bench bench = monitor_test_bench_of(MEMBERS);
     uint64_t heard_us[MEMBERS];
     printf("seed %llu\n", (unsigned long long)seed);
     live(&bench, BEAT_US, 0);
@@ -293,7 +294,7 @@ static void random_silences_then_the_highest_level_of_the_last_window(void **sta
 /* The deadline is early enough: who ticks at deadlines alone, and hears nothing, learns of everything in time. */
 static void ticks_at_deadlines_then_nothing_is_late(void **state) {
     (void)state;
-    struct bench bench = bench_at_work(4);
+    struct monitor_test_bench bench = bench_at_work(4);
     uint64_t cut_us = bench.now_us;
     while (bench.monitor.level == LEVEL_CONNECTED) {
         uint64_t next_us = monitor_deadline_us(&bench.monitor);
@@ -304,7 +305,7 @@ static void ticks_at_deadlines_then_nothing_is_late(void **state) {
     assert_int_equal(bench.monitor.since_us, cut_us + MONITOR_REACH_US);
 }
 
-static struct member_set set_of(uint32_t from, uint32_t to) {
+static struct member_set monitor_test_set_of(uint32_t from, uint32_t to) {
     struct member_set set = {{0}};
     for (uint32_t m = from; m < to; m++) member_set_add(&set, m);
     return set;
@@ -313,8 +314,8 @@ static struct member_set set_of(uint32_t from, uint32_t to) {
 static void places_where_nobody_is_then_neither_missing_nor_counted(void **state) {
     (void)state;
     /* Four of ten places are taken: two of four missing are severe; of ten they would be major. */
-    struct bench bench = bench_of(10);
-    struct member_set absent = set_of(4, 10);
+    struct monitor_test_bench bench = monitor_test_bench_of(10);
+    struct member_set absent = monitor_test_set_of(4, 10);
     monitor_set_group(&bench.monitor, &absent, THRESHOLD_DEFAULT, bench.now_us);
     live(&bench, 3 * MONITOR_GRACE_US, 6);
     assert_int_equal(bench.monitor.level, LEVEL_CONNECTED);
@@ -330,10 +331,10 @@ static void places_where_nobody_is_then_neither_missing_nor_counted(void **state
 
 static void missing_member_removed_then_nobody_is_missing(void **state) {
     (void)state;
-    struct bench bench = bench_at_work(5);
+    struct monitor_test_bench bench = bench_at_work(5);
     live(&bench, 2 * MONITOR_REACH_US, 1);
     assert_int_equal(bench.monitor.level, LEVEL_DEGRADED);
-    struct member_set absent = set_of(4, 5);
+    struct member_set absent = monitor_test_set_of(4, 5);
     monitor_set_group(&bench.monitor, &absent, THRESHOLD_DEFAULT, bench.now_us);
     assert_int_equal(member_set_count(&bench.monitor.missing), 0);
     monitor_tick(&bench.monitor, bench.now_us);
@@ -344,8 +345,8 @@ static void missing_member_removed_then_nobody_is_missing(void **state) {
 
 static void member_that_comes_then_it_has_as_long_as_after_a_start(void **state) {
     (void)state;
-    struct bench bench = bench_of(5);
-    struct member_set absent = set_of(4, 5), none = {{0}};
+    struct monitor_test_bench bench = monitor_test_bench_of(5);
+    struct member_set absent = monitor_test_set_of(4, 5), none = {{0}};
     monitor_set_group(&bench.monitor, &absent, THRESHOLD_DEFAULT, bench.now_us);
     live(&bench, 3 * MONITOR_GRACE_US, 1);
     monitor_set_group(&bench.monitor, &none, THRESHOLD_DEFAULT, bench.now_us);

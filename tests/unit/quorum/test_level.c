@@ -66,7 +66,7 @@ static void one_more_than_may_be_missing_then_raised(void **state) {
     assert_int_equal(quorum_size(100, raised), 90);
 }
 
-static void names_then_stable(void **state) {
+static void level_names_then_stable(void **state) {
     (void)state;
     static const char *const names[LEVELS] = {"connected", "degraded", "major", "severe"};
     for (int level = 0; level < LEVELS; level++) {
@@ -80,7 +80,7 @@ int main(void) {
         cmocka_unit_test(boundaries_then_the_level_of_the_table),
         cmocka_unit_test(every_size_and_threshold_then_as_the_quorum_has_it),
         cmocka_unit_test(one_more_than_may_be_missing_then_raised),
-        cmocka_unit_test(names_then_stable),
+        cmocka_unit_test(level_names_then_stable),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

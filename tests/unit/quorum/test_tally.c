@@ -9,7 +9,7 @@
 
 #include "base/prng.h"
 
-static void check_against(const struct member_set *set, const bool *in) {
+static void tally_test_check_against(const struct member_set *set, const bool *in) {
     uint32_t count = 0, next = member_set_next(set, 0);
     for (uint32_t member = 0; member < MEMBERS_MAX; member++) {
         assert_int_equal(member_set_has(set, member), in[member]);
@@ -30,12 +30,12 @@ static void random_members_added_then_each_counts_once(void **state) {
     struct member_set set;
     bool in[MEMBERS_MAX] = {false};
     member_set_clear(&set);
-    check_against(&set, in);
+    tally_test_check_against(&set, in);
     for (int i = 0; i < 600; i++) {
         uint32_t member = (uint32_t)prng_below(&prng, MEMBERS_MAX);
         assert_int_equal(member_set_add(&set, member), !in[member]);
         in[member] = true;
-        check_against(&set, in);
+        tally_test_check_against(&set, in);
     }
     member_set_clear(&set);
     assert_int_equal(member_set_count(&set), 0);
@@ -50,7 +50,7 @@ static void members_at_the_edges_of_words_then_found(void **state) {
         assert_true(member_set_add(&set, edges[i]));
         assert_false(member_set_add(&set, edges[i]));
         in[edges[i]] = true;
-        check_against(&set, in);
+        tally_test_check_against(&set, in);
     }
     assert_int_equal(member_set_next(&set, 1), 63);
     assert_int_equal(member_set_next(&set, 255), 255);
@@ -69,7 +69,7 @@ static void union_of_two_then_members_of_either(void **state) {
             in[member] = true;
         }
         member_set_union(&a, &b);
-        check_against(&a, in);
+        tally_test_check_against(&a, in);
     }
 }
 

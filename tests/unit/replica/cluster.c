@@ -15,7 +15,7 @@
 
 /* --- what leaves --- */
 
-static void note_vote(struct cluster *cluster, const struct vote *vote) {
+static void note_vote(struct test_cluster *cluster, const struct vote *vote) {
     for (size_t i = 0; i < cluster->votes_count && !cluster->lies; i++) {
         const struct vote *other = &cluster->votes[i];
         if (other->member == vote->member) assert_false(vote_conflicts(other, vote));
@@ -25,7 +25,7 @@ static void note_vote(struct cluster *cluster, const struct vote *vote) {
     cluster->votes[cluster->votes_count++] = *vote;
 }
 
-static void note_batch(struct cluster *cluster, uint32_t from, const struct frame *frame) {
+static void note_batch(struct test_cluster *cluster, uint32_t from, const struct frame *frame) {
     struct header *header = malloc(sizeof *header);
     struct hash hash;
     assert_non_null(header);
@@ -42,7 +42,7 @@ static void note_batch(struct cluster *cluster, uint32_t from, const struct fram
     cluster->batches[cluster->batches_count++] = tip;
 }
 
-static void note(struct cluster *cluster, uint32_t from, const struct frame *frame) {
+static void cluster_note(struct test_cluster *cluster, uint32_t from, const struct frame *frame) {
     cluster->frames[frame->type]++;
     if (frame->type == FRAME_BATCH) note_batch(cluster, from, frame);
     if (frame->type == FRAME_VOTE) note_vote(cluster, &frame->vote);
@@ -57,11 +57,11 @@ static void note(struct cluster *cluster, uint32_t from, const struct frame *fra
     free(block);
 }
 
-static void send_one(struct cluster *cluster, const struct parcel *parcel) {
+static void cluster_send_one(struct test_cluster *cluster, const struct parcel *parcel) {
     struct frame *frame = malloc(sizeof *frame);
     assert_non_null(frame);
     assert_int_equal(frame_read(slice_of(parcel->data, parcel->bytes), frame), STATUS_OK);
-    note(cluster, parcel->from, frame);
+    cluster_note(cluster, parcel->from, frame);
     bool carried = cluster->nodes[parcel->to].replica != NULL &&
                    (cluster->carries == NULL || cluster->carries(cluster->context, parcel->from, parcel->to, frame));
     free(frame);
@@ -77,7 +77,7 @@ static void send_one(struct cluster *cluster, const struct parcel *parcel) {
 
 /* --- ports --- */
 
-static void put_in_outbox(struct node *node, uint32_t to, struct slice frame) {
+static void put_in_outbox(struct cluster_node *node, uint32_t to, struct slice frame) {
     node->outbox = realloc(node->outbox, (node->outbox_count + 1) * sizeof *node->outbox);
     assert_non_null(node->outbox);
     uint8_t *data = malloc(frame.bytes);
@@ -86,15 +86,15 @@ static void put_in_outbox(struct node *node, uint32_t to, struct slice frame) {
     node->outbox[node->outbox_count++] = (struct parcel){0, node->number, to, frame.bytes, data};
 }
 
-static void port_send(void *context, uint32_t to, struct slice frame) {
-    struct node *node = context;
+static void cluster_port_send(void *context, uint32_t to, struct slice frame) {
+    struct cluster_node *node = context;
     for (uint32_t peer = 0; peer < node->cluster->places; peer++) {
         if (peer != node->number && (to == REPLICA_EVERYONE || to == peer)) put_in_outbox(node, peer, frame);
     }
 }
 
-static void port_event(void *context, const struct replica_event *event) {
-    struct node *node = context;
+static void cluster_port_event(void *context, const struct replica_event *event) {
+    struct cluster_node *node = context;
     assert_true((int)event->kind < CLUSTER_EVENTS);
     node->events[event->kind]++;
     node->last[event->kind] = *event;
@@ -104,31 +104,33 @@ static void port_event(void *context, const struct replica_event *event) {
     node->executed_seq = event->seq;
 }
 
-struct replica_ports cluster_ports(struct node *node) {
-    return (struct replica_ports){
-        .storage = memory_ledger_storage(node->ledger), .context = node, .send = port_send, .event = port_event};
+struct replica_ports cluster_ports(struct cluster_node *node) {
+    return (struct replica_ports){.storage = memory_ledger_storage(node->ledger),
+                                  .context = node,
+                                  .send = cluster_port_send,
+                                  .event = cluster_port_event};
 }
 
 /* --- restoring --- */
 
-static void restore(struct node *node) {
+static void cluster_restore(struct cluster_node *node) {
     const struct ledger_visitor visitor = ledger_restorer(node->replica);
     assert_int_equal(memory_ledger_visit(node->ledger, &visitor), STATUS_OK);
 }
 
 /* --- life --- */
 
-struct replica_time cluster_time(const struct node *node) {
+struct replica_time cluster_time(const struct cluster_node *node) {
     uint64_t now = node->cluster->now_us;
     return (struct replica_time){now, (uint64_t)((int64_t)(CLUSTER_EPOCH_US + now) + node->clock_us)};
 }
 
-static void drop_outbox(struct node *node) {
+static void drop_outbox(struct cluster_node *node) {
     for (size_t i = 0; i < node->outbox_count; i++) free(node->outbox[i].data);
     node->outbox_count = 0;
 }
 
-void cluster_turn(struct node *node) {
+void cluster_turn(struct cluster_node *node) {
     replica_flush(node->replica, cluster_time(node));
     node->commits++;
     bool crashes = node->crash_at != 0 && node->commits >= node->crash_at;
@@ -138,21 +140,21 @@ void cluster_turn(struct node *node) {
         cluster_crash(node->cluster, node->number);
         return;
     }
-    for (size_t i = 0; i < node->outbox_count; i++) send_one(node->cluster, &node->outbox[i]);
+    for (size_t i = 0; i < node->outbox_count; i++) cluster_send_one(node->cluster, &node->outbox[i]);
     node->outbox_count = 0;
 }
 
-static void tell_links(struct cluster *cluster, uint32_t number, bool up) {
+static void cluster_tell_links(struct test_cluster *cluster, uint32_t number, bool up) {
     for (uint32_t peer = 0; peer < cluster->places; peer++) {
-        struct node *node = &cluster->nodes[peer];
+        struct cluster_node *node = &cluster->nodes[peer];
         if (peer == number || node->replica == NULL) continue;
         replica_on_link(node->replica, cluster_time(node), number, up);
         cluster_turn(node);
     }
 }
 
-void cluster_crash(struct cluster *cluster, uint32_t number) {
-    struct node *node = &cluster->nodes[number];
+void cluster_crash(struct test_cluster *cluster, uint32_t number) {
+    struct cluster_node *node = &cluster->nodes[number];
     assert_non_null(node->replica);
     node->replica = NULL;
     region_give(node->memory, cluster->replica_bytes);
@@ -169,11 +171,11 @@ void cluster_crash(struct cluster *cluster, uint32_t number) {
         }
     }
     cluster->parcels_count = kept;
-    tell_links(cluster, number, false);
+    cluster_tell_links(cluster, number, false);
 }
 
-void cluster_start(struct cluster *cluster, uint32_t number, enum replica_memory memory) {
-    struct node *node = &cluster->nodes[number];
+void cluster_start(struct test_cluster *cluster, uint32_t number, enum replica_memory memory) {
+    struct cluster_node *node = &cluster->nodes[number];
     assert_null(node->replica);
     node->memory = region_take(cluster->replica_bytes);
     assert_non_null(node->memory);
@@ -186,17 +188,17 @@ void cluster_start(struct cluster *cluster, uint32_t number, enum replica_memory
     node->executed_seq = 0;
     node->replica = replica_init(node->memory, cluster->replica_bytes, &config, &ports);
     if (cluster->before_restoring != NULL) cluster->before_restoring(node);
-    restore(node);
+    cluster_restore(node);
     replica_start(node->replica, cluster_time(node), memory);
     for (uint32_t peer = 0; peer < cluster->places; peer++) {
         if (peer != number && cluster->nodes[peer].replica != NULL)
             replica_on_link(node->replica, cluster_time(node), peer, true);
     }
     cluster_turn(node);
-    if (node->replica != NULL) tell_links(cluster, number, true);
+    if (node->replica != NULL) cluster_tell_links(cluster, number, true);
 }
 
-void cluster_forget(struct cluster *cluster, uint32_t number) {
+void cluster_forget(struct test_cluster *cluster, uint32_t number) {
     memory_ledger_close(cluster->nodes[number].ledger);
     cluster->nodes[number].ledger = memory_ledger_open(&cluster->chain);
 }
@@ -206,9 +208,10 @@ void cluster_key(uint32_t number, uint8_t ret_secret[SECRET_BYTES], uint8_t ret_
     ed25519_from_seed(seed, ret_secret, ret_key);
 }
 
-static struct cluster *make(enum engine engine, struct threshold threshold, uint32_t rules, uint32_t members,
-                            uint32_t vacant, void (*before_restoring)(struct node *node)) {
-    struct cluster *cluster = calloc(1, sizeof *cluster);
+static struct test_cluster *cluster_make(enum engine engine, struct threshold threshold, uint32_t rules,
+                                         uint32_t members, uint32_t vacant,
+                                         void (*before_restoring)(struct cluster_node *node)) {
+    struct test_cluster *cluster = calloc(1, sizeof *cluster);
     assert_non_null(cluster);
     cluster->before_restoring = before_restoring;
     struct genesis *genesis = &cluster->genesis;
@@ -240,27 +243,27 @@ static struct cluster *make(enum engine engine, struct threshold threshold, uint
     return cluster;
 }
 
-struct cluster *cluster_new_with(struct threshold threshold, uint32_t members, uint32_t vacant,
-                                 void (*before_restoring)(struct node *node)) {
-    return make(ENGINE_NATIVE, threshold, RULES_NEWEST, members, vacant, before_restoring);
+struct test_cluster *cluster_new_with(struct threshold threshold, uint32_t members, uint32_t vacant,
+                                      void (*before_restoring)(struct cluster_node *node)) {
+    return cluster_make(ENGINE_NATIVE, threshold, RULES_NEWEST, members, vacant, before_restoring);
 }
 
-struct cluster *cluster_new(struct threshold threshold) {
+struct test_cluster *cluster_new(struct threshold threshold) {
     return cluster_new_with(threshold, CLUSTER_MEMBERS, 0, NULL);
 }
 
-struct cluster *cluster_new_by(uint32_t rules) {
-    return make(ENGINE_NATIVE, THRESHOLD_DEFAULT, rules, CLUSTER_MEMBERS, 0, NULL);
+struct test_cluster *cluster_new_by(uint32_t rules) {
+    return cluster_make(ENGINE_NATIVE, THRESHOLD_DEFAULT, rules, CLUSTER_MEMBERS, 0, NULL);
 }
 
 /* The oldest rules ask the most of an engine: their leaves include signatures. */
-struct cluster *cluster_new_external(uint32_t members, uint32_t vacant) {
-    return make(ENGINE_COMETBFT, THRESHOLD_DEFAULT, ENGINE_RULES_MIN, members, vacant, NULL);
+struct test_cluster *cluster_new_external(uint32_t members, uint32_t vacant) {
+    return cluster_make(ENGINE_COMETBFT, THRESHOLD_DEFAULT, ENGINE_RULES_MIN, members, vacant, NULL);
 }
 
-void cluster_free(struct cluster *cluster) {
+void cluster_free(struct test_cluster *cluster) {
     for (uint32_t i = 0; i < cluster->places; i++) {
-        struct node *node = &cluster->nodes[i];
+        struct cluster_node *node = &cluster->nodes[i];
         if (node->replica != NULL) region_give(node->memory, cluster->replica_bytes);
         drop_outbox(node);
         free(node->outbox);
@@ -275,10 +278,10 @@ void cluster_free(struct cluster *cluster) {
 
 /* --- time --- */
 
-static void deliver_first(struct cluster *cluster) {
+static void deliver_first(struct test_cluster *cluster) {
     struct parcel parcel = cluster->parcels[0];
     memmove(cluster->parcels, cluster->parcels + 1, --cluster->parcels_count * sizeof parcel);
-    struct node *node = &cluster->nodes[parcel.to];
+    struct cluster_node *node = &cluster->nodes[parcel.to];
     if (node->replica != NULL) {
         replica_on_frame(node->replica, cluster_time(node), parcel.from, slice_of(parcel.data, parcel.bytes));
         cluster_turn(node);
@@ -286,7 +289,7 @@ static void deliver_first(struct cluster *cluster) {
     free(parcel.data);
 }
 
-static uint64_t next_deadline(const struct cluster *cluster, uint32_t *ret_number) {
+static uint64_t next_deadline(const struct test_cluster *cluster, uint32_t *ret_number) {
     uint64_t next = UINT64_MAX;
     for (uint32_t i = 0; i < cluster->places; i++) {
         if (cluster->nodes[i].replica == NULL) continue;
@@ -298,7 +301,7 @@ static uint64_t next_deadline(const struct cluster *cluster, uint32_t *ret_numbe
     return next;
 }
 
-void cluster_run(struct cluster *cluster, uint64_t us) {
+void cluster_run(struct test_cluster *cluster, uint64_t us) {
     uint64_t end = cluster->now_us + us;
     uint64_t ticks_at_once = 0;
     for (;;) {
@@ -314,7 +317,7 @@ void cluster_run(struct cluster *cluster, uint64_t us) {
         if (parcel_first) {
             deliver_first(cluster);
         } else {
-            struct node *node = &cluster->nodes[number];
+            struct cluster_node *node = &cluster->nodes[number];
             replica_on_tick(node->replica, cluster_time(node));
             cluster_turn(node);
         }
@@ -323,10 +326,10 @@ void cluster_run(struct cluster *cluster, uint64_t us) {
 }
 
 /* While a partition is agreed on, certificates need more members than may be up (docs/protocol.md 6). */
-static bool is_certifiable(const struct cluster *cluster, const struct checkpoint *newest) {
+static bool cluster_is_certifiable(const struct test_cluster *cluster, const struct checkpoint *newest) {
     uint32_t up = 0, heads = 0;
     for (uint32_t i = 0; i < cluster->places; i++) {
-        const struct node *node = &cluster->nodes[i];
+        const struct cluster_node *node = &cluster->nodes[i];
         if (node->replica == NULL) continue;
         heads = roster_heads(replica_roster(node->replica));
         up += cluster_status(cluster, i).is_member;
@@ -334,14 +337,14 @@ static bool is_certifiable(const struct cluster *cluster, const struct checkpoin
     return up >= quorum_size(heads, newest->threshold);
 }
 
-static bool is_settled(const struct cluster *cluster) {
+static bool is_settled(const struct test_cluster *cluster) {
     uint64_t height = 0;
     for (uint32_t i = 0; i < cluster->places; i++) {
         if (cluster->nodes[i].replica == NULL || cluster->nodes[i].is_removed) continue;
         struct replica_status status = cluster_status(cluster, i);
         if (height == 0) height = status.checkpoint.height;
         if (status.recovering || status.waiting > 0 || status.checkpoint.height != height) return false;
-        if (status.certified_height != height && is_certifiable(cluster, &status.checkpoint)) return false;
+        if (status.certified_height != height && cluster_is_certifiable(cluster, &status.checkpoint)) return false;
         for (uint32_t lane = 0; lane < cluster->places; lane++) {
             struct replica_lane held = cluster_lane(cluster, i, lane);
             if (!held.forked && !held.sealed && held.tip.seq != held.committed_seq) return false;
@@ -350,7 +353,7 @@ static bool is_settled(const struct cluster *cluster) {
     return height != 0;
 }
 
-static void assert_one_root(const struct cluster *cluster) {
+static void assert_one_root(const struct test_cluster *cluster) {
     const struct checkpoint *first = NULL;
     struct replica_status status[CLUSTER_PLACES];
     for (uint32_t i = 0; i < cluster->places; i++) {
@@ -361,7 +364,7 @@ static void assert_one_root(const struct cluster *cluster) {
     }
 }
 
-void cluster_settle(struct cluster *cluster, uint64_t us) {
+void cluster_settle(struct test_cluster *cluster, uint64_t us) {
     uint64_t end = cluster->now_us + us;
     cluster_run(cluster, 10000);
     while (!is_settled(cluster)) {
@@ -381,14 +384,14 @@ void cluster_settle(struct cluster *cluster, uint64_t us) {
     assert_one_root(cluster);
 }
 
-void cluster_inject_bytes(struct cluster *cluster, uint32_t to, uint32_t from, struct slice bytes) {
-    struct node *node = &cluster->nodes[to];
+void cluster_inject_bytes(struct test_cluster *cluster, uint32_t to, uint32_t from, struct slice bytes) {
+    struct cluster_node *node = &cluster->nodes[to];
     replica_on_frame(node->replica, cluster_time(node), from, bytes);
     cluster_turn(node);
 }
 
 /* Not from the heap: meson has all that it hands out filled, and some tests come here ten thousand times. */
-void cluster_inject(struct cluster *cluster, uint32_t to, uint32_t from, const struct frame *frame) {
+void cluster_inject(struct test_cluster *cluster, uint32_t to, uint32_t from, const struct frame *frame) {
     static uint8_t data[FRAME_BYTES_MAX];
     struct writer writer = writer_of(data, sizeof data);
     frame_put(&writer, frame);
@@ -398,8 +401,9 @@ void cluster_inject(struct cluster *cluster, uint32_t to, uint32_t from, const s
 
 /* --- evidence --- */
 
-enum status cluster_submit(struct cluster *cluster, uint32_t member, const struct item *item, struct slice content) {
-    struct node *node = &cluster->nodes[member];
+enum status cluster_submit(struct test_cluster *cluster, uint32_t member, const struct item *item,
+                           struct slice content) {
+    struct cluster_node *node = &cluster->nodes[member];
     uint8_t bytes[ITEM_BYTES_MAX];
     struct writer writer = writer_of(bytes, sizeof bytes);
     uint64_t seq;
@@ -411,7 +415,7 @@ enum status cluster_submit(struct cluster *cluster, uint32_t member, const struc
     return status;
 }
 
-struct question_id cluster_submit_ask(struct cluster *cluster, uint32_t member, enum question_mode mode,
+struct question_id cluster_submit_ask(struct test_cluster *cluster, uint32_t member, enum question_mode mode,
                                       uint64_t window_us) {
     struct item item = {.kind = ITEM_ASK};
     char title[64];
@@ -433,14 +437,14 @@ struct question_id cluster_submit_ask(struct cluster *cluster, uint32_t member, 
     return id;
 }
 
-struct question_id cluster_ask(struct cluster *cluster, uint32_t member, enum question_mode mode,
+struct question_id cluster_ask(struct test_cluster *cluster, uint32_t member, enum question_mode mode,
                                uint64_t window_us) {
     struct question_id id = cluster_submit_ask(cluster, member, mode, window_us);
     cluster_settle(cluster, 5000000);
     return id;
 }
 
-struct item make_tell(struct question_id question, const char *text) {
+struct item cluster_make_tell(struct question_id question, const char *text) {
     struct item item = {.kind = ITEM_TELL};
     item.tell.question = question;
     item.tell.observation = slice_of_text(text);
@@ -449,30 +453,31 @@ struct item make_tell(struct question_id question, const char *text) {
     return item;
 }
 
-enum status cluster_tell(struct cluster *cluster, uint32_t member, struct question_id question, const char *text) {
-    struct item item = make_tell(question, text);
+enum status cluster_tell(struct test_cluster *cluster, uint32_t member, struct question_id question,
+                         const char *text) {
+    struct item item = cluster_make_tell(question, text);
     return cluster_submit(cluster, member, &item, slice_of(NULL, 0));
 }
 
 /* --- what is seen --- */
 
-struct replica_status cluster_status(const struct cluster *cluster, uint32_t member) {
+struct replica_status cluster_status(const struct test_cluster *cluster, uint32_t member) {
     struct replica_status status;
     replica_status(cluster->nodes[member].replica, &status);
     return status;
 }
 
-uint64_t cluster_height(const struct cluster *cluster, uint32_t member) {
+uint64_t cluster_height(const struct test_cluster *cluster, uint32_t member) {
     return cluster_status(cluster, member).checkpoint.height;
 }
 
-struct replica_lane cluster_lane(const struct cluster *cluster, uint32_t member, uint32_t lane) {
+struct replica_lane cluster_lane(const struct test_cluster *cluster, uint32_t member, uint32_t lane) {
     struct replica_lane held;
     replica_lane(cluster->nodes[member].replica, lane, &held);
     return held;
 }
 
-uint64_t cluster_items(const struct cluster *cluster, uint32_t member, struct question_id question) {
+uint64_t cluster_items(const struct test_cluster *cluster, uint32_t member, struct question_id question) {
     struct machine *machine = replica_machine(cluster->nodes[member].replica);
     struct record_belief belief;
     uint64_t index;
@@ -483,7 +488,7 @@ uint64_t cluster_items(const struct cluster *cluster, uint32_t member, struct qu
 
 /* --- by hand --- */
 
-void forge(const struct cluster *cluster, uint32_t member, const struct replica_lane *tip, uint64_t wall_us,
+void forge(const struct test_cluster *cluster, uint32_t member, const struct replica_lane *tip, uint64_t wall_us,
            struct question_id question, const char *text, struct forged *ret_forged) {
     struct forged *f = ret_forged;
     (void)cluster;
@@ -491,7 +496,7 @@ void forge(const struct cluster *cluster, uint32_t member, const struct replica_
     struct writer body = writer_of(f->body, sizeof f->body);
     cbor_put_array(&body, text != NULL);
     if (text != NULL) {
-        struct item item = make_tell(question, text);
+        struct item item = cluster_make_tell(question, text);
         item_put(&body, &item);
     }
     f->body_size = body.bytes;
@@ -504,7 +509,7 @@ void forge(const struct cluster *cluster, uint32_t member, const struct replica_
     assert_int_equal(items_check(writer_slice(&body), f->header.count, &f->header.root), STATUS_OK);
 }
 
-void forge_sign(const struct cluster *cluster, struct forged *f) {
+void forge_sign(const struct test_cluster *cluster, struct forged *f) {
     struct writer writer = writer_of(f->header_bytes, sizeof f->header_bytes);
     header_sign(&f->header, &cluster->chain, cluster->nodes[f->header.member].secret, &writer, &f->hash);
     assert_int_equal(writer_status(&writer), STATUS_OK);

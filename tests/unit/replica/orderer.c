@@ -61,13 +61,13 @@ static enum status orderer_each(const void *context, transaction_visit *visit, s
 }
 
 enum status orderer_judge(struct orderer *orderer, uint32_t member) {
-    struct node *node = &orderer->cluster->nodes[member];
+    struct cluster_node *node = &orderer->cluster->nodes[member];
     const struct transactions block = {&orderer->blocks[orderer->height + 1], orderer_each};
     return replica_judge_block(node->replica, cluster_time(node), block);
 }
 
 enum status orderer_present(struct orderer *orderer, uint32_t member, uint64_t height) {
-    struct node *node = &orderer->cluster->nodes[member];
+    struct cluster_node *node = &orderer->cluster->nodes[member];
     const struct ordered_block *block = &orderer->blocks[height];
     enum status status = replica_decide_block(node->replica, cluster_time(node), height,
                                               (struct transactions){block, orderer_each}, &block->report);
@@ -76,18 +76,18 @@ enum status orderer_present(struct orderer *orderer, uint32_t member, uint64_t h
 }
 
 static void orderer_vote(struct orderer *orderer, uint32_t member) {
-    struct cluster *cluster = orderer->cluster;
+    struct test_cluster *cluster = orderer->cluster;
     assert_int_equal(orderer_judge(orderer, member), STATUS_OK);
     struct slice extension = replica_extend_vote(cluster->nodes[member].replica);
     for (uint32_t m = 0; m < cluster->places; m++) {
-        struct node *node = &cluster->nodes[m];
+        struct cluster_node *node = &cluster->nodes[m];
         if (m == member || node->replica == NULL) continue;
         assert_int_equal(replica_take_extension(node->replica, cluster_time(node), member, extension), STATUS_OK);
     }
 }
 
 void orderer_decide(struct orderer *orderer) {
-    struct cluster *cluster = orderer->cluster;
+    struct test_cluster *cluster = orderer->cluster;
     struct hash root = {0};
     for (uint32_t m = 0; m < cluster->places; m++)
         if (cluster->nodes[m].replica != NULL) orderer_vote(orderer, m);
@@ -103,17 +103,17 @@ void orderer_decide(struct orderer *orderer) {
 }
 
 void orderer_round(struct orderer *orderer, uint32_t member) {
-    struct node *node = &orderer->cluster->nodes[member];
+    struct cluster_node *node = &orderer->cluster->nodes[member];
     orderer_draft(orderer);
     replica_prepare_block(node->replica, cluster_time(node), orderer_put, orderer);
     orderer_decide(orderer);
 }
 
-static void orderer_gossip(struct orderer *orderer, struct node *from) {
+static void orderer_gossip(struct orderer *orderer, struct cluster_node *from) {
     struct slice transaction;
     if (from->replica == NULL || !replica_next_transaction(from->replica, cluster_time(from), &transaction)) return;
     for (uint32_t m = 0; m < orderer->cluster->places; m++) {
-        struct node *node = &orderer->cluster->nodes[m];
+        struct cluster_node *node = &orderer->cluster->nodes[m];
         if (node == from || node->replica == NULL) continue;
         if (replica_check_transaction(node->replica, cluster_time(node), transaction, false) == STATUS_OK)
             orderer->is_awake = true;
@@ -122,7 +122,7 @@ static void orderer_gossip(struct orderer *orderer, struct node *from) {
 }
 
 void orderer_run(struct orderer *orderer, uint64_t us) {
-    struct cluster *cluster = orderer->cluster;
+    struct test_cluster *cluster = orderer->cluster;
     for (uint64_t passed_us = 0; passed_us < us; passed_us += ORDERER_STEP_US) {
         cluster_run(cluster, ORDERER_STEP_US);
         for (uint32_t m = 0; m < cluster->places; m++) orderer_gossip(orderer, &cluster->nodes[m]);

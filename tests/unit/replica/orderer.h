@@ -16,7 +16,7 @@ struct ordered_block {
 };
 
 struct orderer {
-    struct cluster *cluster;
+    struct test_cluster *cluster;
     uint64_t height;
     uint32_t proposer;
     uint32_t count_max; /* transactions in a proposal */

@@ -9,19 +9,19 @@
 #include "cluster.h"
 
 /* Acknowledgements by sender and receiver; proposals are lost. */
-struct heard {
+struct ack_test_heard {
     uint32_t acks[CLUSTER_MEMBERS][CLUSTER_MEMBERS];
     bool no_blocks;
 };
 
 static bool count(void *context, uint32_t from, uint32_t to, const struct frame *frame) {
-    struct heard *heard = context;
+    struct ack_test_heard *heard = context;
     heard->acks[from][to] += frame->type == FRAME_ACK;
     return !heard->no_blocks || frame->type != FRAME_PROPOSAL;
 }
 
-static struct cluster *with_question(struct heard *heard, struct question_id *ret_question) {
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+static struct test_cluster *with_question(struct ack_test_heard *heard, struct question_id *ret_question) {
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     *ret_question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster_settle(cluster, 5000000);
     cluster_run(cluster, 2000000);
@@ -32,9 +32,9 @@ static struct cluster *with_question(struct heard *heard, struct question_id *re
 
 static void batch_is_executed_soon_then_its_owner_alone_is_told(void **state) {
     (void)state;
-    struct heard heard = {0};
+    struct ack_test_heard heard = {0};
     struct question_id question;
-    struct cluster *cluster = with_question(&heard, &question);
+    struct test_cluster *cluster = with_question(&heard, &question);
     assert_int_equal(cluster_tell(cluster, 1, question, "seen"), STATUS_OK);
     cluster_run(cluster, 3000000);
     assert_int_equal(cluster_items(cluster, 2, question), 1);
@@ -47,9 +47,9 @@ static void batch_is_executed_soon_then_its_owner_alone_is_told(void **state) {
 
 static void no_block_takes_a_batch_then_everybody_is_told_after_delta(void **state) {
     (void)state;
-    struct heard heard = {.no_blocks = true};
+    struct ack_test_heard heard = {.no_blocks = true};
     struct question_id question;
-    struct cluster *cluster = with_question(&heard, &question);
+    struct test_cluster *cluster = with_question(&heard, &question);
     assert_int_equal(cluster_tell(cluster, 1, question, "seen"), STATUS_OK);
     cluster_run(cluster, 90000);
     assert_int_equal(heard.acks[2][1], 1);
@@ -68,9 +68,9 @@ static bool lost_on_one_link(void *context, uint32_t from, uint32_t to, const st
 
 static void batch_is_lost_on_its_link_then_had_from_somebody_else(void **state) {
     (void)state;
-    struct heard heard = {0};
+    struct ack_test_heard heard = {0};
     struct question_id question;
-    struct cluster *cluster = with_question(&heard, &question);
+    struct test_cluster *cluster = with_question(&heard, &question);
     cluster->carries = lost_on_one_link;
     assert_int_equal(cluster_tell(cluster, 1, question, "seen"), STATUS_OK);
     uint64_t seq = cluster_lane(cluster, 1, 1).tip.seq;

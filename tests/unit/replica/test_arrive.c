@@ -15,7 +15,7 @@ static const uint64_t SECONDS = 1000000;
 
 static bool has_snapshots = true;
 
-static void snapshots_often(struct node *node) {
+static void arrive_test_snapshots_often(struct cluster_node *node) {
     if (has_snapshots) machine_snapshot_every(replica_machine(node->replica), INTERVAL);
 }
 
@@ -59,7 +59,7 @@ static enum status read_wrong(void *context, uint64_t height, uint64_t index, st
     return STATUS_OK;
 }
 
-static void restart_as_liar(struct cluster *cluster, uint32_t member) {
+static void restart_as_liar(struct test_cluster *cluster, uint32_t member) {
     ports_of[member] = cluster_ports(&cluster->nodes[member]);
     ports_of[member].storage.read_chunk = read_wrong;
     cluster_crash(cluster, member);
@@ -70,8 +70,9 @@ static void restart_as_liar(struct cluster *cluster, uint32_t member) {
 /* --- the story --- */
 
 /* A long history, of which the fourth member has nothing. */
-static struct cluster *cluster_with_history(uint32_t heights) {
-    struct cluster *cluster = cluster_new_with(THRESHOLD_DEFAULT, CLUSTER_MEMBERS, 0, snapshots_often);
+static struct test_cluster *cluster_with_history(uint32_t heights) {
+    struct test_cluster *cluster =
+        cluster_new_with(THRESHOLD_DEFAULT, CLUSTER_MEMBERS, 0, arrive_test_snapshots_often);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster_crash(cluster, NEWCOMER);
     cluster_forget(cluster, NEWCOMER);
@@ -85,7 +86,7 @@ static struct cluster *cluster_with_history(uint32_t heights) {
     return cluster;
 }
 
-static void start_newcomer(struct cluster *cluster) {
+static void start_newcomer(struct test_cluster *cluster) {
     free(arrived.data);
     memset(&arrived, 0, sizeof arrived);
     ports_of[NEWCOMER] = cluster_ports(&cluster->nodes[NEWCOMER]);
@@ -95,15 +96,15 @@ static void start_newcomer(struct cluster *cluster) {
     cluster_start(cluster, NEWCOMER, MEMORY_LOST);
 }
 
-static void finish(struct cluster *cluster) {
+static void arrive_test_finish(struct test_cluster *cluster) {
     cluster_free(cluster);
     free(arrived.data);
     memset(&arrived, 0, sizeof arrived);
 }
 
 /* It is the newest that all have, and a machine can go on from it. */
-static void expect_arrived(struct cluster *cluster) {
-    const struct node *node = &cluster->nodes[NEWCOMER];
+static void expect_arrived(struct test_cluster *cluster) {
+    const struct cluster_node *node = &cluster->nodes[NEWCOMER];
     struct record_snapshot newest, held;
     machine_snapshot(replica_machine(cluster->nodes[0].replica), &newest);
     assert_int_equal(node->events[EVENT_SNAPSHOT], 1);
@@ -122,22 +123,22 @@ static void expect_arrived(struct cluster *cluster) {
 
 static void newcomer_then_the_newest_snapshot_arrives_instead_of_the_history(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_with_history(HEIGHTS);
+    struct test_cluster *cluster = cluster_with_history(HEIGHTS);
     start_newcomer(cluster);
     cluster_run(cluster, 50000);
     expect_arrived(cluster);
     /* An owner that does nothing about it has the history all the same. */
     cluster_settle(cluster, 30 * SECONDS);
-    finish(cluster);
+    arrive_test_finish(cluster);
 }
 
 static void short_history_or_no_snapshot_then_the_history_at_once(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_with_history(HEIGHTS / 2);
+    struct test_cluster *cluster = cluster_with_history(HEIGHTS / 2);
     start_newcomer(cluster);
     cluster_settle(cluster, 5 * SECONDS);
     assert_int_equal(cluster->frames[FRAME_FETCH_SNAPSHOT], 0);
-    finish(cluster);
+    arrive_test_finish(cluster);
     has_snapshots = false;
     cluster = cluster_with_history(HEIGHTS);
     start_newcomer(cluster);
@@ -145,13 +146,13 @@ static void short_history_or_no_snapshot_then_the_history_at_once(void **state) 
     assert_int_equal(cluster->frames[FRAME_FETCH_SNAPSHOT], 3);
     assert_int_equal(arrived.begun, 0);
     has_snapshots = true;
-    finish(cluster);
+    arrive_test_finish(cluster);
 }
 
 static void one_lies_then_another_one_is_believed(void **state) {
     (void)state;
     for (uint32_t liar = 0; liar < NEWCOMER; liar++) {
-        struct cluster *cluster = cluster_with_history(HEIGHTS);
+        struct test_cluster *cluster = cluster_with_history(HEIGHTS);
         restart_as_liar(cluster, liar);
         cluster_run(cluster, 2 * SECONDS);
         start_newcomer(cluster);
@@ -159,7 +160,7 @@ static void one_lies_then_another_one_is_believed(void **state) {
         expect_arrived(cluster);
         assert_in_range(arrived.begun, 1, 2);
         assert_int_equal(cluster->nodes[NEWCOMER].events[EVENT_PEER_REFUSED], arrived.begun - 1);
-        finish(cluster);
+        arrive_test_finish(cluster);
     }
 }
 
@@ -172,25 +173,25 @@ static bool without_bytes_of(void *context, uint32_t from, uint32_t to, const st
 static void one_stops_then_another_one_goes_on(void **state) {
     (void)state;
     for (uint32_t silent = 0; silent < NEWCOMER; silent++) {
-        struct cluster *cluster = cluster_with_history(HEIGHTS);
+        struct test_cluster *cluster = cluster_with_history(HEIGHTS);
         cluster->carries = without_bytes_of;
         cluster->context = &silent;
         start_newcomer(cluster);
         cluster_run(cluster, 8 * SECONDS);
         expect_arrived(cluster);
-        finish(cluster);
+        arrive_test_finish(cluster);
     }
 }
 
 static void no_room_then_the_history(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_with_history(HEIGHTS);
+    struct test_cluster *cluster = cluster_with_history(HEIGHTS);
     start_newcomer(cluster);
     arrived.answer = STATUS_NO_SPACE;
     cluster_settle(cluster, 30 * SECONDS);
     assert_int_equal(arrived.begun, 1);
     assert_int_equal(cluster->nodes[NEWCOMER].events[EVENT_SNAPSHOT], 0);
-    finish(cluster);
+    arrive_test_finish(cluster);
 }
 
 int main(void) {

@@ -7,7 +7,7 @@
 
 #include "cluster.h"
 
-static uint32_t signers(const struct cluster *cluster, uint32_t member, struct checkpoint *ret_checkpoint) {
+static uint32_t signers(const struct test_cluster *cluster, uint32_t member, struct checkpoint *ret_checkpoint) {
     struct checkpoint_signature signatures[MEMBERS_MAX];
     uint32_t count;
     assert_int_equal(replica_certified(cluster->nodes[member].replica, ret_checkpoint, signatures, &count),
@@ -23,7 +23,7 @@ static uint32_t signers(const struct cluster *cluster, uint32_t member, struct c
 
 static void before_anything_is_executed_then_no_certificate(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct checkpoint checkpoint;
     struct checkpoint_signature signatures[MEMBERS_MAX];
     uint32_t count;
@@ -33,7 +33,7 @@ static void before_anything_is_executed_then_no_certificate(void **state) {
 
 static void quorum_signs_then_a_certificate_that_grows_to_all(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster_crash(cluster, 3);
     assert_int_equal(cluster_tell(cluster, 0, question, "seen"), STATUS_OK);
@@ -50,7 +50,7 @@ static void quorum_signs_then_a_certificate_that_grows_to_all(void **state) {
 
 static void threshold_of_all_then_no_certificate_without_everybody(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new((struct threshold){1, 1});
+    struct test_cluster *cluster = cluster_new((struct threshold){1, 1});
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     struct checkpoint checkpoint;
     assert_int_equal(signers(cluster, 0, &checkpoint), 4);
@@ -64,7 +64,8 @@ static void threshold_of_all_then_no_certificate_without_everybody(void **state)
     cluster_free(cluster);
 }
 
-static struct frame attestation_of(const struct cluster *cluster, uint32_t member, struct checkpoint checkpoint) {
+static struct frame attest_test_attestation_of(const struct test_cluster *cluster, uint32_t member,
+                                               struct checkpoint checkpoint) {
     struct frame frame = {.type = FRAME_ATTESTATION};
     frame.attestation.checkpoint = checkpoint;
     checkpoint_sign(&checkpoint, &cluster->chain, cluster->nodes[member].secret, frame.attestation.signature);
@@ -79,8 +80,8 @@ static bool no_attestations(void *context, uint32_t from, uint32_t to, const str
     return frame->type != FRAME_ATTESTATION;
 }
 
-static struct cluster *without_certificates(struct checkpoint *ret_checkpoint) {
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+static struct test_cluster *without_certificates(struct checkpoint *ret_checkpoint) {
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster->carries = no_attestations;
     assert_int_equal(cluster_tell(cluster, 1, question, "seen"), STATUS_OK);
@@ -93,21 +94,21 @@ static struct cluster *without_certificates(struct checkpoint *ret_checkpoint) {
 static void heights_far_ahead_then_only_the_liar_s_own_word_is_lost(void **state) {
     (void)state;
     struct checkpoint checkpoint;
-    struct cluster *cluster = without_certificates(&checkpoint);
+    struct test_cluster *cluster = without_certificates(&checkpoint);
     /* Member 3 claims heights that use up all of its places. */
     for (uint64_t i = 0; i < 100; i++) {
         struct checkpoint far = checkpoint;
         far.height = UINT64_MAX - i;
-        struct frame frame = attestation_of(cluster, 3, far);
+        struct frame frame = attest_test_attestation_of(cluster, 3, far);
         cluster_inject(cluster, 0, 3, &frame);
     }
     for (uint32_t m = 1; m < 3; m++) {
-        struct frame frame = attestation_of(cluster, m, checkpoint);
+        struct frame frame = attest_test_attestation_of(cluster, m, checkpoint);
         cluster_inject(cluster, 0, m, &frame);
     }
     assert_int_equal(cluster_status(cluster, 0).certified_height, checkpoint.height);
     /* Its honest word counts again as soon as it comes. */
-    struct frame frame = attestation_of(cluster, 3, checkpoint);
+    struct frame frame = attest_test_attestation_of(cluster, 3, checkpoint);
     cluster_inject(cluster, 0, 3, &frame);
     struct checkpoint certified;
     assert_int_equal(signers(cluster, 0, &certified), 4);
@@ -117,9 +118,9 @@ static void heights_far_ahead_then_only_the_liar_s_own_word_is_lost(void **state
 static void signature_of_another_or_none_then_refused_and_not_counted(void **state) {
     (void)state;
     struct checkpoint checkpoint;
-    struct cluster *cluster = without_certificates(&checkpoint);
+    struct test_cluster *cluster = without_certificates(&checkpoint);
     for (uint32_t m = 1; m < 4; m++) {
-        struct frame frame = attestation_of(cluster, (m + 1) % 4, checkpoint);
+        struct frame frame = attest_test_attestation_of(cluster, (m + 1) % 4, checkpoint);
         cluster_inject(cluster, 0, m, &frame);
         assert_int_equal(cluster->nodes[0].last[EVENT_PEER_REFUSED].status, STATUS_BAD_SIGNATURE);
         assert_int_equal(cluster->nodes[0].last[EVENT_PEER_REFUSED].member, m);
@@ -132,12 +133,12 @@ static void signature_of_another_or_none_then_refused_and_not_counted(void **sta
 static void two_others_with_another_root_then_still_running_three_then_diverged(void **state) {
     (void)state;
     struct checkpoint checkpoint;
-    struct cluster *cluster = without_certificates(&checkpoint);
+    struct test_cluster *cluster = without_certificates(&checkpoint);
     struct checkpoint other = checkpoint;
     other.root.bytes[5] ^= 1;
     for (uint32_t m = 1; m < 4; m++) {
         assert_false(cluster_status(cluster, 0).diverged);
-        struct frame frame = attestation_of(cluster, m, other);
+        struct frame frame = attest_test_attestation_of(cluster, m, other);
         cluster_inject(cluster, 0, m, &frame);
     }
     assert_true(cluster_status(cluster, 0).diverged);
@@ -155,12 +156,12 @@ static void two_others_with_another_root_then_still_running_three_then_diverged(
 static void other_roots_before_and_after_execution_then_diverged(void **state) {
     (void)state;
     struct checkpoint checkpoint;
-    struct cluster *cluster = without_certificates(&checkpoint);
+    struct test_cluster *cluster = without_certificates(&checkpoint);
     struct checkpoint ahead = checkpoint;
     ahead.height++;
     ahead.size += 2;
     for (uint32_t m = 1; m < 3; m++) {
-        struct frame frame = attestation_of(cluster, m, ahead);
+        struct frame frame = attest_test_attestation_of(cluster, m, ahead);
         cluster_inject(cluster, 0, m, &frame);
     }
     uint64_t index;
@@ -172,7 +173,7 @@ static void other_roots_before_and_after_execution_then_diverged(void **state) {
     cluster_run(cluster, 100000);
     assert_int_equal(cluster_height(cluster, 0), ahead.height);
     assert_false(cluster_status(cluster, 0).diverged);
-    struct frame frame = attestation_of(cluster, 3, ahead);
+    struct frame frame = attest_test_attestation_of(cluster, 3, ahead);
     cluster_inject(cluster, 0, 3, &frame);
     assert_true(cluster_status(cluster, 0).diverged);
     cluster_free(cluster);

@@ -9,28 +9,28 @@
 #include "cluster.h"
 #include "wire/handover.h"
 
-static enum status propose(struct cluster *cluster, uint32_t member, struct reconfigure change) {
+static enum status epoch_test_propose(struct test_cluster *cluster, uint32_t member, struct reconfigure change) {
     change.epoch = cluster_status(cluster, member).epoch;
     struct item item = {.kind = ITEM_RECONFIGURE, .reconfigure = change};
     return cluster_submit(cluster, member, &item, slice_of(NULL, 0));
 }
 
-static struct reconfigure remove_of(uint32_t member) {
+static struct reconfigure epoch_test_remove_of(uint32_t member) {
     return (struct reconfigure){.change = CHANGE_REMOVE, .member = member};
 }
 
-static struct reconfigure threshold_of(uint32_t numerator, uint32_t denominator) {
+static struct reconfigure epoch_test_threshold_of(uint32_t numerator, uint32_t denominator) {
     return (struct reconfigure){.change = CHANGE_THRESHOLD, .threshold = {numerator, denominator}};
 }
 
-static struct reconfigure key_of(uint32_t member, uint32_t key) {
+static struct reconfigure epoch_test_key_of(uint32_t member, uint32_t key) {
     struct reconfigure change = {.change = CHANGE_KEY, .member = member};
     uint8_t secret[SECRET_BYTES];
     cluster_key(key, secret, change.key);
     return change;
 }
 
-static struct reconfigure add_of(uint32_t place, const char *name) {
+static struct reconfigure epoch_test_add_of(uint32_t place, const char *name) {
     struct reconfigure change = {.change = CHANGE_ADD, .member = place, .name = slice_of_text(name)};
     uint8_t secret[SECRET_BYTES];
     cluster_key(place, secret, change.key);
@@ -38,27 +38,27 @@ static struct reconfigure add_of(uint32_t place, const char *name) {
 }
 
 /* Proposed by as many members as it takes; the others are with the next epoch when this returns. */
-static void agree_on(struct cluster *cluster, struct reconfigure change, uint32_t proposers) {
+static void agree_on(struct test_cluster *cluster, struct reconfigure change, uint32_t proposers) {
     uint64_t epoch = cluster_status(cluster, 0).epoch;
-    for (uint32_t m = 0; m < proposers; m++) assert_int_equal(propose(cluster, m, change), STATUS_OK);
+    for (uint32_t m = 0; m < proposers; m++) assert_int_equal(epoch_test_propose(cluster, m, change), STATUS_OK);
     for (int i = 0; i < 1000 && cluster_status(cluster, 0).epoch == epoch; i++) cluster_run(cluster, 10000);
     assert_int_equal(cluster_status(cluster, 0).epoch, epoch + 1);
     cluster_settle(cluster, 30000000);
 }
 
-static void expect_epoch(const struct cluster *cluster, uint64_t epoch) {
+static void expect_epoch(const struct test_cluster *cluster, uint64_t epoch) {
     for (uint32_t m = 0; m < cluster->places; m++) {
-        const struct node *node = &cluster->nodes[m];
+        const struct cluster_node *node = &cluster->nodes[m];
         if (node->replica != NULL && !node->is_removed) assert_int_equal(cluster_status(cluster, m).epoch, epoch);
     }
 }
 
-static void expect_nobody_guilty(const struct cluster *cluster) {
+static void epoch_test_expect_nobody_guilty(const struct test_cluster *cluster) {
     for (uint32_t m = 0; m < cluster->places; m++) assert_int_equal(cluster->nodes[m].events[EVENT_MISBEHAVIOUR], 0);
 }
 
 /* The chain of rosters from the genesis, by what each member keeps. */
-static void expect_handovers(const struct cluster *cluster, uint32_t member, uint64_t epochs) {
+static void expect_handovers(const struct test_cluster *cluster, uint32_t member, uint64_t epochs) {
     struct roster roster;
     struct handover *handover = malloc(sizeof *handover);
     assert_non_null(handover);
@@ -75,13 +75,14 @@ static void expect_handovers(const struct cluster *cluster, uint32_t member, uin
 
 static void quorum_proposes_another_threshold_then_the_next_epoch_has_it(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
-    for (uint32_t m = 0; m < 2; m++) assert_int_equal(propose(cluster, m, threshold_of(4, 5)), STATUS_OK);
+    for (uint32_t m = 0; m < 2; m++)
+        assert_int_equal(epoch_test_propose(cluster, m, epoch_test_threshold_of(4, 5)), STATUS_OK);
     cluster_settle(cluster, 20000000);
     expect_epoch(cluster, 0);
-    assert_int_equal(propose(cluster, 0, threshold_of(4, 5)), STATUS_DUPLICATE);
-    assert_int_equal(propose(cluster, 2, threshold_of(4, 5)), STATUS_OK);
+    assert_int_equal(epoch_test_propose(cluster, 0, epoch_test_threshold_of(4, 5)), STATUS_DUPLICATE);
+    assert_int_equal(epoch_test_propose(cluster, 2, epoch_test_threshold_of(4, 5)), STATUS_OK);
     cluster_settle(cluster, 20000000);
     expect_epoch(cluster, 1);
     for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) {
@@ -94,7 +95,7 @@ static void quorum_proposes_another_threshold_then_the_next_epoch_has_it(void **
     assert_int_equal(cluster_status(cluster, 3).checkpoint.epoch, 1);
     cluster_run(cluster, 5000000);
     for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) expect_handovers(cluster, m, 1);
-    expect_nobody_guilty(cluster);
+    epoch_test_expect_nobody_guilty(cluster);
     cluster_free(cluster);
 }
 
@@ -102,14 +103,15 @@ static void quorum_proposes_another_threshold_then_the_next_epoch_has_it(void **
 static void busy_group_then_nothing_of_either_epoch_is_lost(void **state) {
     (void)state;
     for (uint64_t gap_us = 500; gap_us < 8000; gap_us += 700) {
-        struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+        struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
         struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
         uint64_t told = 0;
         for (int i = 0; i < 40; i++) {
             char text[32];
             snprintf(text, sizeof text, "seen %d", i);
             if (i >= 10 && i < 13)
-                assert_int_equal(propose(cluster, (uint32_t)(i - 10), threshold_of(5, 6)), STATUS_OK);
+                assert_int_equal(epoch_test_propose(cluster, (uint32_t)(i - 10), epoch_test_threshold_of(5, 6)),
+                                 STATUS_OK);
             told += cluster_tell(cluster, (uint32_t)i % CLUSTER_MEMBERS, question, text) == STATUS_OK;
             cluster_run(cluster, gap_us);
         }
@@ -119,7 +121,7 @@ static void busy_group_then_nothing_of_either_epoch_is_lost(void **state) {
         assert_int_equal(cluster_items(cluster, 0, question), told);
         cluster_run(cluster, 3000000);
         for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) expect_handovers(cluster, m, 1);
-        expect_nobody_guilty(cluster);
+        epoch_test_expect_nobody_guilty(cluster);
         cluster_free(cluster);
     }
 }
@@ -128,15 +130,16 @@ static void busy_group_then_nothing_of_either_epoch_is_lost(void **state) {
 static void member_away_at_the_end_then_it_catches_up_over_it(void **state) {
     (void)state;
     for (uint64_t gap_us = 900; gap_us < 6000; gap_us += 1700) {
-        struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+        struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
         struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
         cluster_crash(cluster, 3);
         for (uint32_t epoch = 0; epoch < 3; epoch++) {
             for (uint32_t m = 0; m < 3; m++) {
                 char text[32];
                 snprintf(text, sizeof text, "seen %u", epoch);
-                struct reconfigure change = epoch % 2 == 0 ? threshold_of(7, 10) : threshold_of(3, 4);
-                assert_int_equal(propose(cluster, m, change), STATUS_OK);
+                struct reconfigure change =
+                    epoch % 2 == 0 ? epoch_test_threshold_of(7, 10) : epoch_test_threshold_of(3, 4);
+                assert_int_equal(epoch_test_propose(cluster, m, change), STATUS_OK);
                 assert_int_equal(cluster_tell(cluster, m, question, text), STATUS_OK);
                 cluster_run(cluster, gap_us);
             }
@@ -150,7 +153,7 @@ static void member_away_at_the_end_then_it_catches_up_over_it(void **state) {
         assert_int_equal(cluster_tell(cluster, 3, question, "back"), STATUS_OK);
         cluster_settle(cluster, 60000000);
         assert_int_equal(cluster_items(cluster, 3, question), 10);
-        expect_nobody_guilty(cluster);
+        epoch_test_expect_nobody_guilty(cluster);
         cluster_free(cluster);
     }
 }
@@ -158,13 +161,13 @@ static void member_away_at_the_end_then_it_catches_up_over_it(void **state) {
 /* On its way it signs the heights of epochs that the others have long left. */
 static void member_two_epochs_behind_then_nothing_of_it_is_refused(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     (void)cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster_settle(cluster, 20000000);
     cluster_crash(cluster, 3);
     for (uint64_t epoch = 0; epoch < 3; epoch++) {
-        struct reconfigure change = epoch % 2 == 0 ? threshold_of(7, 10) : threshold_of(3, 4);
-        for (uint32_t m = 0; m < 3; m++) assert_int_equal(propose(cluster, m, change), STATUS_OK);
+        struct reconfigure change = epoch % 2 == 0 ? epoch_test_threshold_of(7, 10) : epoch_test_threshold_of(3, 4);
+        for (uint32_t m = 0; m < 3; m++) assert_int_equal(epoch_test_propose(cluster, m, change), STATUS_OK);
         cluster_run(cluster, 5000000);
     }
     expect_epoch(cluster, 3);
@@ -178,17 +181,17 @@ static void member_two_epochs_behind_then_nothing_of_it_is_refused(void **state)
 /* Its lane began with its key, and nothing stands in it that it could be reminded of. */
 static void newcomer_that_told_nothing_forgets_then_the_others_answer(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new_with(THRESHOLD_DEFAULT, 4, 1, NULL);
+    struct test_cluster *cluster = cluster_new_with(THRESHOLD_DEFAULT, 4, 1, NULL);
     uint8_t key[KEY_BYTES];
     cluster_key(4, cluster->nodes[4].secret, key);
-    agree_on(cluster, add_of(4, "newcomer"), 3);
+    agree_on(cluster, epoch_test_add_of(4, "newcomer"), 3);
     cluster_start(cluster, 4, MEMORY_WHOLE);
     cluster_settle(cluster, 60000000);
     cluster_lose_ledger(cluster, 4);
     cluster_run(cluster, 10000000);
     assert_false(cluster_status(cluster, 4).recovering);
     assert_false(cluster_status(cluster, 4).lane_closed);
-    expect_nobody_guilty(cluster);
+    epoch_test_expect_nobody_guilty(cluster);
     cluster_free(cluster);
 }
 
@@ -202,13 +205,13 @@ static bool carries_no_signatures_to_3(void *context, uint32_t from, uint32_t to
 /* Three epochs end before it has the first handover; each of them is needed for its certificates. */
 static void epochs_end_faster_than_handovers_come_then_all_are_fetched(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     bool is_open = false;
     cluster->carries = carries_no_signatures_to_3;
     cluster->context = &is_open;
     for (uint64_t epoch = 0; epoch < 3; epoch++) {
-        struct reconfigure change = epoch % 2 == 0 ? threshold_of(7, 10) : threshold_of(3, 4);
-        for (uint32_t m = 0; m < 3; m++) assert_int_equal(propose(cluster, m, change), STATUS_OK);
+        struct reconfigure change = epoch % 2 == 0 ? epoch_test_threshold_of(7, 10) : epoch_test_threshold_of(3, 4);
+        for (uint32_t m = 0; m < 3; m++) assert_int_equal(epoch_test_propose(cluster, m, change), STATUS_OK);
         for (int i = 0; i < 1000 && cluster_status(cluster, 3).epoch == epoch; i++) cluster_run(cluster, 10000);
         cluster_run(cluster, 2000000);
     }
@@ -221,7 +224,7 @@ static void epochs_end_faster_than_handovers_come_then_all_are_fetched(void **st
     is_open = true;
     cluster_run(cluster, 6000000);
     expect_handovers(cluster, 3, 3);
-    expect_nobody_guilty(cluster);
+    epoch_test_expect_nobody_guilty(cluster);
     /* Nobody asks when there is nothing to ask for, after a restart neither. */
     for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) {
         cluster_crash(cluster, m);
@@ -236,9 +239,9 @@ static void epochs_end_faster_than_handovers_come_then_all_are_fetched(void **st
 
 static void restart_in_a_later_epoch_then_it_goes_on_there(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
-    agree_on(cluster, threshold_of(4, 5), 3);
+    agree_on(cluster, epoch_test_threshold_of(4, 5), 3);
     for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) cluster_crash(cluster, m);
     for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) cluster_start(cluster, m, MEMORY_WHOLE);
     expect_epoch(cluster, 1);
@@ -254,10 +257,10 @@ static void restart_in_a_later_epoch_then_it_goes_on_there(void **state) {
 /* The new key is kept ready, so the member goes on at once, without a restart. */
 static void key_replaced_then_its_lane_goes_on_under_the_new_one(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     uint8_t key[KEY_BYTES];
-    struct node *node = &cluster->nodes[1];
+    struct cluster_node *node = &cluster->nodes[1];
     cluster_key(40, node->next_secret, key);
     node->has_next_secret = true;
     cluster_crash(cluster, 1);
@@ -265,7 +268,7 @@ static void key_replaced_then_its_lane_goes_on_under_the_new_one(void **state) {
     for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++)
         assert_int_equal(cluster_tell(cluster, m, question, "before"), STATUS_OK);
     cluster_settle(cluster, 20000000);
-    agree_on(cluster, key_of(1, 40), 3);
+    agree_on(cluster, epoch_test_key_of(1, 40), 3);
     assert_true(cluster_status(cluster, 1).is_member);
     for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++)
         assert_int_equal(cluster_tell(cluster, m, question, "after"), STATUS_OK);
@@ -273,10 +276,10 @@ static void key_replaced_then_its_lane_goes_on_under_the_new_one(void **state) {
     assert_int_equal(cluster_lane(cluster, 0, 1).tip.seq, (UINT64_C(1) << 32) + 1);
     assert_int_equal(cluster_items(cluster, 3, question), 2 * CLUSTER_MEMBERS);
     /* A key that was used before never comes back. */
-    assert_int_not_equal(propose(cluster, 0, key_of(1, 1)), STATUS_OK);
+    assert_int_not_equal(epoch_test_propose(cluster, 0, epoch_test_key_of(1, 1)), STATUS_OK);
     cluster_run(cluster, 3000000);
     expect_handovers(cluster, 1, 1);
-    expect_nobody_guilty(cluster);
+    epoch_test_expect_nobody_guilty(cluster);
     for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) {
         cluster_crash(cluster, m);
         cluster_start(cluster, m, MEMORY_WHOLE);
@@ -291,10 +294,10 @@ static void key_replaced_then_its_lane_goes_on_under_the_new_one(void **state) {
 static void evidence_on_its_way_when_the_key_changes_then_none_of_it_is_lost(void **state) {
     (void)state;
     for (uint64_t gap_us = 300; gap_us < 6000; gap_us += 900) {
-        struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+        struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
         struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
         uint8_t key[KEY_BYTES];
-        struct node *node = &cluster->nodes[1];
+        struct cluster_node *node = &cluster->nodes[1];
         cluster_crash(cluster, 1);
         cluster_key(42, node->next_secret, key);
         node->has_next_secret = true;
@@ -304,14 +307,16 @@ static void evidence_on_its_way_when_the_key_changes_then_none_of_it_is_lost(voi
             char text[32];
             snprintf(text, sizeof text, "seen %d", i);
             if (i % 4 == 0 && i < 12)
-                assert_int_equal(propose(cluster, i == 0 ? 0 : (uint32_t)i / 4 + 1, key_of(1, 42)), STATUS_OK);
+                assert_int_equal(
+                    epoch_test_propose(cluster, i == 0 ? 0 : (uint32_t)i / 4 + 1, epoch_test_key_of(1, 42)),
+                    STATUS_OK);
             assert_int_equal(cluster_tell(cluster, 1, question, text), STATUS_OK);
             cluster_run(cluster, gap_us);
         }
         cluster_settle(cluster, 60000000);
         expect_epoch(cluster, 1);
         assert_int_equal(cluster_items(cluster, 3, question), 30);
-        expect_nobody_guilty(cluster);
+        epoch_test_expect_nobody_guilty(cluster);
         cluster_free(cluster);
     }
 }
@@ -319,7 +324,7 @@ static void evidence_on_its_way_when_the_key_changes_then_none_of_it_is_lost(voi
 /* By the first rules a member that forgot itself can't have its lane back under its old key. */
 static void lane_closed_by_amnesia_then_open_under_another_key(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new_by(1);
+    struct test_cluster *cluster = cluster_new_by(1);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     assert_int_equal(cluster_tell(cluster, 1, question, "before"), STATUS_OK);
     cluster_settle(cluster, 20000000);
@@ -332,7 +337,7 @@ static void lane_closed_by_amnesia_then_open_under_another_key(void **state) {
     cluster_settle(cluster, 60000000);
     assert_int_equal(cluster_tell(cluster, 1, question, "too early"), STATUS_LANE_CLOSED);
     for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) {
-        if (m != 1) assert_int_equal(propose(cluster, m, key_of(1, 41)), STATUS_OK);
+        if (m != 1) assert_int_equal(epoch_test_propose(cluster, m, epoch_test_key_of(1, 41)), STATUS_OK);
     }
     cluster_settle(cluster, 60000000);
     expect_epoch(cluster, 1);
@@ -340,7 +345,7 @@ static void lane_closed_by_amnesia_then_open_under_another_key(void **state) {
     assert_int_equal(cluster_tell(cluster, 1, question, "open again"), STATUS_OK);
     cluster_settle(cluster, 60000000);
     assert_int_equal(cluster_items(cluster, 0, question), 2);
-    expect_nobody_guilty(cluster);
+    epoch_test_expect_nobody_guilty(cluster);
     cluster_free(cluster);
 }
 
@@ -354,7 +359,7 @@ static bool carries_no_answers(void *context, uint32_t from, uint32_t to, const 
 /* With its new key it has forgotten nothing, and whoever forgets next needs its answer. */
 static void another_key_while_it_asks_what_it_signed_then_it_answers_others(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     uint8_t key[KEY_BYTES];
     cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster_crash(cluster, 1);
@@ -366,7 +371,7 @@ static void another_key_while_it_asks_what_it_signed_then_it_answers_others(void
     cluster_run(cluster, 5000000);
     assert_true(cluster_status(cluster, 1).recovering);
     for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) {
-        if (m != 1) assert_int_equal(propose(cluster, m, key_of(1, 41)), STATUS_OK);
+        if (m != 1) assert_int_equal(epoch_test_propose(cluster, m, epoch_test_key_of(1, 41)), STATUS_OK);
     }
     cluster_settle(cluster, 20000000);
     expect_epoch(cluster, 1);
@@ -375,16 +380,16 @@ static void another_key_while_it_asks_what_it_signed_then_it_answers_others(void
     assert_true(cluster_status(cluster, 2).recovering);
     cluster_run(cluster, 20000000);
     assert_false(cluster_status(cluster, 2).recovering);
-    expect_nobody_guilty(cluster);
+    epoch_test_expect_nobody_guilty(cluster);
     cluster_free(cluster);
 }
 
 /* Votes of the epoch that runs are among what it forgot, though it gets there anew; once it was told, it remembers in its next life. */
 static void amnesia_in_a_later_epoch_then_it_is_told_of_that_one_and_once(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
-    agree_on(cluster, threshold_of(7, 10), 3);
+    agree_on(cluster, epoch_test_threshold_of(7, 10), 3);
     assert_int_equal(cluster_tell(cluster, 2, question, "in epoch 1"), STATUS_OK);
     cluster_settle(cluster, 20000000);
     cluster_lose_ledger(cluster, 1);
@@ -406,7 +411,7 @@ static void amnesia_in_a_later_epoch_then_it_is_told_of_that_one_and_once(void *
     cluster_free(cluster);
 }
 
-static void tell_and_settle(struct cluster *cluster, uint32_t member, struct question_id question, int times) {
+static void tell_and_settle(struct test_cluster *cluster, uint32_t member, struct question_id question, int times) {
     static int told;
     for (int i = 0; i < times; i++) {
         char text[32];
@@ -419,9 +424,9 @@ static void tell_and_settle(struct cluster *cluster, uint32_t member, struct que
 /* Member 1 was told what it had signed, and its lane is still closed, when it is restarted. Had it to be told again, it and the one that has just
  * forgotten would wait for each other for ever. */
 static void expect_another_may_forget(uint32_t epochs_before, uint32_t epochs_meanwhile) {
-    struct cluster *cluster = cluster_new_by(1);
+    struct test_cluster *cluster = cluster_new_by(1);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
-    for (uint32_t i = 0; i < epochs_before; i++) agree_on(cluster, threshold_of(7 + i % 2, 10 + i % 2), 3);
+    for (uint32_t i = 0; i < epochs_before; i++) agree_on(cluster, epoch_test_threshold_of(7 + i % 2, 10 + i % 2), 3);
     cluster_lose_ledger(cluster, 1);
     cluster_settle(cluster, 60000000);
     tell_and_settle(cluster, 0, question, 4);
@@ -430,7 +435,7 @@ static void expect_another_may_forget(uint32_t epochs_before, uint32_t epochs_me
     cluster_crash(cluster, 1);
     for (uint32_t i = 0; i < epochs_meanwhile; i++) {
         for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++)
-            if (m != 1) assert_int_equal(propose(cluster, m, threshold_of(7, 10)), STATUS_OK);
+            if (m != 1) assert_int_equal(epoch_test_propose(cluster, m, epoch_test_threshold_of(7, 10)), STATUS_OK);
         cluster_settle(cluster, 60000000);
     }
     cluster_lose_ledger(cluster, 2);
@@ -440,7 +445,7 @@ static void expect_another_may_forget(uint32_t epochs_before, uint32_t epochs_me
     tell_and_settle(cluster, 0, question, 4);
     assert_false(cluster_status(cluster, 1).is_asking || cluster_status(cluster, 2).is_asking);
     assert_int_equal(cluster_items(cluster, 2, question), 8);
-    expect_nobody_guilty(cluster);
+    epoch_test_expect_nobody_guilty(cluster);
     cluster_free(cluster);
 }
 
@@ -457,10 +462,10 @@ static void lane_closed_and_away_when_an_epoch_ends_then_another_may_forget(void
 /* What was asked and answered holds for the next epoch: two who asked again at one time would wait for each other for ever. */
 static void lanes_of_two_closed_when_an_epoch_ends_then_the_group_goes_on(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new_by(1);
+    struct test_cluster *cluster = cluster_new_by(1);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     for (uint32_t m = 1; m <= 2; m++) {
-        assert_int_equal(propose(cluster, m, threshold_of(7, 10)), STATUS_OK);
+        assert_int_equal(epoch_test_propose(cluster, m, epoch_test_threshold_of(7, 10)), STATUS_OK);
         cluster_settle(cluster, 20000000);
         cluster_lose_ledger(cluster, m);
         cluster_settle(cluster, 60000000);
@@ -472,25 +477,25 @@ static void lanes_of_two_closed_when_an_epoch_ends_then_the_group_goes_on(void *
         }
         assert_true(cluster_status(cluster, m).lane_closed);
     }
-    agree_on(cluster, threshold_of(7, 10), 1);
+    agree_on(cluster, epoch_test_threshold_of(7, 10), 1);
     expect_epoch(cluster, 1);
     assert_int_equal(cluster_tell(cluster, 3, question, "in the next epoch"), STATUS_OK);
     cluster_settle(cluster, 60000000);
     for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) assert_int_equal(cluster_items(cluster, m, question), 9);
-    expect_nobody_guilty(cluster);
+    epoch_test_expect_nobody_guilty(cluster);
     cluster_free(cluster);
 }
 
 /* The key that the epoch brings has signed before the ledger was lost, though the member gets there anew. */
 static void key_of_a_later_epoch_signed_before_amnesia_then_its_lane_begins_elsewhere(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     uint8_t key[KEY_BYTES];
-    struct node *node = &cluster->nodes[1];
+    struct cluster_node *node = &cluster->nodes[1];
     cluster_key(43, node->next_secret, key);
     replica_set_next_secret(node->replica, node->next_secret);
-    agree_on(cluster, key_of(1, 43), 3);
+    agree_on(cluster, epoch_test_key_of(1, 43), 3);
     assert_int_equal(cluster_tell(cluster, 1, question, "under the new key"), STATUS_OK);
     cluster_settle(cluster, 20000000);
     cluster_crash(cluster, 1);
@@ -505,21 +510,21 @@ static void key_of_a_later_epoch_signed_before_amnesia_then_its_lane_begins_else
     assert_int_equal(cluster_tell(cluster, 0, question, "the rest goes on"), STATUS_OK);
     cluster_settle(cluster, 60000000);
     assert_int_equal(cluster_items(cluster, 1, question), 3);
-    expect_nobody_guilty(cluster);
+    epoch_test_expect_nobody_guilty(cluster);
     cluster_free(cluster);
 }
 
 /* On its way to the epoch of its key it passes epochs of keys that it has no more. */
 static void key_replaced_twice_then_ledger_lost_then_its_lane_begins_elsewhere(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     uint8_t key[KEY_BYTES];
-    struct node *node = &cluster->nodes[1];
+    struct cluster_node *node = &cluster->nodes[1];
     for (uint32_t i = 0; i < 2; i++) {
         cluster_key(43 + i, node->next_secret, key);
         replica_set_next_secret(node->replica, node->next_secret);
-        agree_on(cluster, key_of(1, 43 + i), 3);
+        agree_on(cluster, epoch_test_key_of(1, 43 + i), 3);
     }
     assert_int_equal(cluster_tell(cluster, 1, question, "under the third key"), STATUS_OK);
     cluster_settle(cluster, 20000000);
@@ -534,22 +539,22 @@ static void key_replaced_twice_then_ledger_lost_then_its_lane_begins_elsewhere(v
     assert_int_equal(cluster_tell(cluster, 1, question, "not at a place that is taken"), STATUS_OK);
     cluster_settle(cluster, 60000000);
     assert_int_equal(cluster_items(cluster, 0, question), 2);
-    expect_nobody_guilty(cluster);
+    epoch_test_expect_nobody_guilty(cluster);
     cluster_free(cluster);
 }
 
 /* On its way it passes an epoch in which nobody had its place. */
 static void added_again_then_ledger_lost_then_its_lane_begins_elsewhere(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new_with(THRESHOLD_DEFAULT, 5, 0, NULL);
+    struct test_cluster *cluster = cluster_new_with(THRESHOLD_DEFAULT, 5, 0, NULL);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
-    struct node *node = &cluster->nodes[4];
-    struct reconfigure back = add_of(4, "again");
+    struct cluster_node *node = &cluster->nodes[4];
+    struct reconfigure back = epoch_test_add_of(4, "again");
     cluster_settle(cluster, 20000000);
     cluster_crash(cluster, 4);
     cluster_forget(cluster, 4);
     node->is_removed = true;
-    agree_on(cluster, remove_of(4), 4);
+    agree_on(cluster, epoch_test_remove_of(4), 4);
     cluster_run(cluster, 5000000);
     cluster_key(43, node->secret, back.key);
     agree_on(cluster, back, 3);
@@ -565,14 +570,14 @@ static void added_again_then_ledger_lost_then_its_lane_begins_elsewhere(void **s
     assert_int_equal(cluster_tell(cluster, 4, question, "not at a place that is taken"), STATUS_OK);
     cluster_settle(cluster, 60000000);
     assert_int_equal(cluster_items(cluster, 0, question), 2);
-    expect_nobody_guilty(cluster);
+    epoch_test_expect_nobody_guilty(cluster);
     cluster_free(cluster);
 }
 
 /* Each next key takes the place of the one before the last. */
 static void key_replaced_twice_without_a_restart_then_it_goes_on(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     uint8_t secret[SECRET_BYTES], key[KEY_BYTES];
     for (uint32_t round = 0; round < 3; round++) {
@@ -580,7 +585,7 @@ static void key_replaced_twice_without_a_restart_then_it_goes_on(void **state) {
         snprintf(text, sizeof text, "round %u", round);
         cluster_key(44 + round, secret, key);
         replica_set_next_secret(cluster->nodes[1].replica, secret);
-        agree_on(cluster, key_of(1, 44 + round), 3);
+        agree_on(cluster, epoch_test_key_of(1, 44 + round), 3);
         assert_true(cluster_status(cluster, 1).is_member);
         assert_int_equal(cluster_tell(cluster, 1, question, text), STATUS_OK);
         cluster_settle(cluster, 20000000);
@@ -589,19 +594,19 @@ static void key_replaced_twice_without_a_restart_then_it_goes_on(void **state) {
     assert_int_equal(cluster_tell(cluster, 1, question, "with none kept ready"), STATUS_OK);
     cluster_settle(cluster, 20000000);
     assert_int_equal(cluster_items(cluster, 0, question), 4);
-    agree_on(cluster, key_of(1, 50), 3);
+    agree_on(cluster, epoch_test_key_of(1, 50), 3);
     assert_false(cluster_status(cluster, 1).is_member);
-    expect_nobody_guilty(cluster);
+    epoch_test_expect_nobody_guilty(cluster);
     cluster_free(cluster);
 }
 
 static void member_removed_then_the_others_go_on_without_it(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new_with(THRESHOLD_DEFAULT, 5, 0, NULL);
+    struct test_cluster *cluster = cluster_new_with(THRESHOLD_DEFAULT, 5, 0, NULL);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     for (uint32_t m = 0; m < 5; m++) assert_int_equal(cluster_tell(cluster, m, question, "before"), STATUS_OK);
     cluster_settle(cluster, 20000000);
-    agree_on(cluster, remove_of(4), 4);
+    agree_on(cluster, epoch_test_remove_of(4), 4);
     assert_int_equal(roster_heads(replica_roster(cluster->nodes[0].replica)), 4);
     cluster->nodes[4].is_removed = true;
     cluster_run(cluster, 1000000);
@@ -612,19 +617,19 @@ static void member_removed_then_the_others_go_on_without_it(void **state) {
     /* What it had told leaves an open question with it. */
     assert_int_equal(cluster_items(cluster, 0, question), 8);
     /* Four are the fewest that there may be. */
-    assert_int_equal(propose(cluster, 0, remove_of(3)), STATUS_BAD_VALUE);
-    expect_nobody_guilty(cluster);
+    assert_int_equal(epoch_test_propose(cluster, 0, epoch_test_remove_of(3)), STATUS_BAD_VALUE);
+    epoch_test_expect_nobody_guilty(cluster);
     cluster_free(cluster);
 }
 
 /* A member of five is dead for good: the four others are a quorum, and are all there are afterwards. */
 static void dead_member_removed_then_the_rest_can_bear_a_loss_again(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new_with(THRESHOLD_DEFAULT, 5, 0, NULL);
+    struct test_cluster *cluster = cluster_new_with(THRESHOLD_DEFAULT, 5, 0, NULL);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster_crash(cluster, 4);
     cluster->nodes[4].is_removed = true;
-    agree_on(cluster, remove_of(4), 4);
+    agree_on(cluster, epoch_test_remove_of(4), 4);
     cluster_run(cluster, 40000000);
     cluster_crash(cluster, 3);
     for (uint32_t m = 0; m < 3; m++) assert_int_equal(cluster_tell(cluster, m, question, "three left"), STATUS_OK);
@@ -636,13 +641,13 @@ static void dead_member_removed_then_the_rest_can_bear_a_loss_again(void **state
 
 static void member_added_then_it_catches_up_and_takes_part(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new_with(THRESHOLD_DEFAULT, 4, 2, NULL);
+    struct test_cluster *cluster = cluster_new_with(THRESHOLD_DEFAULT, 4, 2, NULL);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     uint8_t key[KEY_BYTES];
     cluster_key(4, cluster->nodes[4].secret, key);
     for (uint32_t m = 0; m < 4; m++) assert_int_equal(cluster_tell(cluster, m, question, "before"), STATUS_OK);
     cluster_settle(cluster, 20000000);
-    agree_on(cluster, add_of(4, "newcomer"), 3);
+    agree_on(cluster, epoch_test_add_of(4, "newcomer"), 3);
     assert_int_equal(roster_heads(replica_roster(cluster->nodes[0].replica)), 5);
     cluster_start(cluster, 4, MEMORY_WHOLE);
     cluster_settle(cluster, 60000000);
@@ -652,7 +657,7 @@ static void member_added_then_it_catches_up_and_takes_part(void **state) {
     assert_int_equal(cluster_items(cluster, 4, question), 9);
     cluster_run(cluster, 3000000);
     expect_handovers(cluster, 4, 1);
-    expect_nobody_guilty(cluster);
+    epoch_test_expect_nobody_guilty(cluster);
     /* Two of five may not be missing. */
     cluster_crash(cluster, 0);
     assert_int_equal(cluster_tell(cluster, 1, question, "four left"), STATUS_OK);
@@ -663,14 +668,14 @@ static void member_added_then_it_catches_up_and_takes_part(void **state) {
 /* What its predecessor said passes by while it catches up, and none of it is its own. */
 static void newcomer_at_a_place_where_somebody_spoke_then_it_has_forgotten_nothing(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new_with(THRESHOLD_DEFAULT, 5, 0, NULL);
+    struct test_cluster *cluster = cluster_new_with(THRESHOLD_DEFAULT, 5, 0, NULL);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
-    struct node *node = &cluster->nodes[4];
-    struct reconfigure add = add_of(4, "newcomer");
+    struct cluster_node *node = &cluster->nodes[4];
+    struct reconfigure add = epoch_test_add_of(4, "newcomer");
     assert_int_equal(cluster_tell(cluster, 4, question, "from its predecessor"), STATUS_OK);
     cluster_settle(cluster, 20000000);
     node->is_removed = true;
-    agree_on(cluster, remove_of(4), 4);
+    agree_on(cluster, epoch_test_remove_of(4), 4);
     cluster_run(cluster, 5000000);
     cluster_crash(cluster, 4);
     cluster_forget(cluster, 4);
@@ -694,17 +699,18 @@ static bool without_signatures(void *context, uint32_t from, uint32_t to, const 
 static void change_before_the_handover_is_complete_then_it_is_refused_until_it_is(void **state) {
     (void)state;
     bool lost = true;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     (void)cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster->carries = without_signatures;
     cluster->context = &lost;
-    for (uint32_t m = 0; m < 3; m++) assert_int_equal(propose(cluster, m, threshold_of(7, 10)), STATUS_OK);
+    for (uint32_t m = 0; m < 3; m++)
+        assert_int_equal(epoch_test_propose(cluster, m, epoch_test_threshold_of(7, 10)), STATUS_OK);
     cluster_run(cluster, 5000000);
     expect_epoch(cluster, 1);
-    assert_int_equal(propose(cluster, 0, threshold_of(3, 4)), STATUS_HANDING_OVER);
+    assert_int_equal(epoch_test_propose(cluster, 0, epoch_test_threshold_of(3, 4)), STATUS_HANDING_OVER);
     lost = false;
     cluster_run(cluster, 10000000);
-    agree_on(cluster, threshold_of(3, 4), 3);
+    agree_on(cluster, epoch_test_threshold_of(3, 4), 3);
     expect_epoch(cluster, 2);
     cluster_free(cluster);
 }
@@ -713,11 +719,12 @@ static void change_before_the_handover_is_complete_then_it_is_refused_until_it_i
 static void all_restart_before_the_handover_is_signed_then_it_is_signed_again(void **state) {
     (void)state;
     bool lost = true;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     (void)cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster->carries = without_signatures;
     cluster->context = &lost;
-    for (uint32_t m = 0; m < 3; m++) assert_int_equal(propose(cluster, m, threshold_of(7, 10)), STATUS_OK);
+    for (uint32_t m = 0; m < 3; m++)
+        assert_int_equal(epoch_test_propose(cluster, m, epoch_test_threshold_of(7, 10)), STATUS_OK);
     cluster_run(cluster, 5000000);
     expect_epoch(cluster, 1);
     for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) cluster_crash(cluster, m);
@@ -725,7 +732,7 @@ static void all_restart_before_the_handover_is_signed_then_it_is_signed_again(vo
     for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) cluster_start(cluster, m, MEMORY_WHOLE);
     cluster_run(cluster, 10000000);
     for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) expect_handovers(cluster, m, 1);
-    expect_nobody_guilty(cluster);
+    epoch_test_expect_nobody_guilty(cluster);
     cluster_free(cluster);
 }
 
@@ -735,14 +742,15 @@ static void restart_with_another_key_before_the_handover_is_signed_then_it_is_si
     (void)state;
     bool lost = true;
     uint8_t key[KEY_BYTES];
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
-    struct node *node = &cluster->nodes[1];
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct cluster_node *node = &cluster->nodes[1];
     (void)cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster->carries = without_signatures;
     cluster->context = &lost;
     cluster_key(43, node->next_secret, key);
     replica_set_next_secret(node->replica, node->next_secret);
-    for (uint32_t m = 0; m < 3; m++) assert_int_equal(propose(cluster, m, key_of(1, 43)), STATUS_OK);
+    for (uint32_t m = 0; m < 3; m++)
+        assert_int_equal(epoch_test_propose(cluster, m, epoch_test_key_of(1, 43)), STATUS_OK);
     cluster_run(cluster, 5000000);
     expect_epoch(cluster, 1);
     for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) cluster_crash(cluster, m);
@@ -753,16 +761,16 @@ static void restart_with_another_key_before_the_handover_is_signed_then_it_is_si
     for (uint32_t m = 0; m < 3; m++) cluster_start(cluster, m, MEMORY_WHOLE);
     cluster_run(cluster, 10000000);
     for (uint32_t m = 0; m < 3; m++) expect_handovers(cluster, m, 1);
-    expect_nobody_guilty(cluster);
+    epoch_test_expect_nobody_guilty(cluster);
     cluster_free(cluster);
 }
 
 static void waited_for_in_one_epoch_then_waited_for_in_the_next(void **state) {
     (void)state;
     static struct frame wait = {.type = FRAME_WAIT};
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     for (uint64_t epoch = 0; epoch <= 1; epoch++) {
-        if (epoch == 1) agree_on(cluster, threshold_of(7, 10), 3);
+        if (epoch == 1) agree_on(cluster, epoch_test_threshold_of(7, 10), 3);
         expect_epoch(cluster, epoch);
         wait.wait = cluster_status(cluster, 0).view + 4;
         for (uint32_t m = 0; m < 3; m++) cluster_inject(cluster, m, 3, &wait);
@@ -774,9 +782,9 @@ static void waited_for_in_one_epoch_then_waited_for_in_the_next(void **state) {
 
 static void stored_vote_has_a_damaged_epoch_then_it_does_not_pass_for_an_old_one(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct vote vote = {.epoch = 1, .view = 9, .kind = VOTE_NULLIFY};
-    agree_on(cluster, threshold_of(7, 10), 3);
+    agree_on(cluster, epoch_test_threshold_of(7, 10), 3);
     vote_sign(&vote, &cluster->chain, cluster->nodes[0].secret);
     vote.epoch = 0;
     assert_int_equal(replica_restore_vote(cluster->nodes[0].replica, &vote), STATUS_CORRUPT);

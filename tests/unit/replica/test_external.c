@@ -14,7 +14,7 @@
 #define SECOND_US UINT64_C(1000000)
 
 static struct orderer *orderer;
-static struct cluster *group;
+static struct test_cluster *group;
 static struct question_id question;
 static struct forged first, second;
 
@@ -121,7 +121,7 @@ static void signatures_that_the_engine_drops_come_over_the_links(void **state) {
 
 static void extension_of_somebody_else_does_not_count(void **state) {
     (void)state;
-    struct node *node = &group->nodes[0];
+    struct cluster_node *node = &group->nodes[0];
     assert_int_equal(cluster_tell(group, 1, question, "a"), STATUS_OK);
     orderer_round(orderer, 1);
     struct slice extension = replica_extend_vote(group->nodes[1].replica);
@@ -147,7 +147,7 @@ static size_t external_content_bytes(uint32_t member, uint32_t lane) {
 static void batch_travels_as_a_transaction_and_its_content_follows_over_a_link(void **state) {
     (void)state;
     static const uint8_t content[1000];
-    struct item item = make_tell(question, "a");
+    struct item item = cluster_make_tell(question, "a");
     item.tell.has_content = true;
     sha256_of(slice_of(content, sizeof content), &item.tell.content);
     external_drop(FRAME_BATCH);

@@ -9,7 +9,7 @@
 #include "cluster.h"
 #include "replica/state.h"
 
-static void many_heights(struct cluster *cluster, struct question_id question, int heights) {
+static void many_heights(struct test_cluster *cluster, struct question_id question, int heights) {
     for (int i = 0; i < heights; i++) {
         char text[32];
         snprintf(text, sizeof text, "at %llu", (unsigned long long)cluster->now_us);
@@ -20,7 +20,7 @@ static void many_heights(struct cluster *cluster, struct question_id question, i
 
 static void member_away_for_long_then_catches_up_in_ranges(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster_crash(cluster, 3);
     many_heights(cluster, question, 400);
@@ -45,7 +45,7 @@ static void member_away_for_long_then_catches_up_in_ranges(void **state) {
 static void much_told_while_a_member_catches_up_then_each_batch_is_asked_for_once(void **state) {
     (void)state;
     enum { BEFORE = 1000, MEANWHILE = 320 };
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster_crash(cluster, 3);
     many_heights(cluster, question, BEFORE);
@@ -79,7 +79,7 @@ static bool no_finality(void *context, uint32_t from, uint32_t to, const struct 
  * Whoever was away gets them all the same, from the last one down, and what came after in ranges as usual. */
 static void one_finalization_covers_more_heights_than_a_range_then_still_caught_up(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster_settle(cluster, 5000000);
     uint64_t before = cluster_height(cluster, 0);
@@ -111,7 +111,7 @@ static void one_finalization_covers_more_heights_than_a_range_then_still_caught_
 /* A new member starts from nothing, and a second one can catch up from it: what it was told by ranges it can tell. */
 static void caught_up_member_then_others_can_catch_up_from_it(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     many_heights(cluster, question, 100);
     cluster_settle(cluster, 5000000);
@@ -133,7 +133,7 @@ enum { LONG_LANE = LANE_OUTSTANDING_MAX / 2 };
 
 static void long_lane_then_fetched_by_the_window(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster_crash(cluster, 2);
     cluster_crash(cluster, 3);
@@ -161,7 +161,7 @@ static bool silent_3(void *context, uint32_t from, uint32_t to, const struct fra
 
 static void member_that_claims_much_and_answers_nothing_then_another_one_is_asked(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster_crash(cluster, 2);
     many_heights(cluster, question, 60);
@@ -185,7 +185,7 @@ static void member_that_claims_much_and_answers_nothing_then_another_one_is_aske
  * dropped when the peer says something else; and what it costs meanwhile is a question now and then. */
 static void claimed_height_that_nobody_has_then_it_is_asked_for_and_not_believed(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster_settle(cluster, 5000000);
     cluster_crash(cluster, 3); /* its link stays, as far as the others can tell */
@@ -224,7 +224,7 @@ static void claimed_height_that_nobody_has_then_it_is_asked_for_and_not_believed
 /* Names of batches that do not exist: bounded, given up after a while, and no hindrance for real ones. */
 static void hashes_that_never_come_then_given_up(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster_crash(cluster, 3);
     struct frame ack = {.type = FRAME_ACK};
@@ -262,7 +262,7 @@ static bool no_batches(void *context, uint32_t from, uint32_t to, const struct f
 static void forged_answer_then_still_asked_for(void **state) {
     (void)state;
     static struct forged f;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster->carries = no_batches;
     struct replica_lane tip = cluster_lane(cluster, 0, 1);
@@ -292,7 +292,7 @@ static bool no_batches_for_3(void *context, uint32_t from, uint32_t to, const st
 
 static void blocks_without_their_batches_then_the_backlog_is_bounded(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster->carries = no_batches_for_3;
     batches_blocked = true;
@@ -318,7 +318,7 @@ static void blocks_without_their_batches_then_the_backlog_is_bounded(void **stat
 static void first_batch_of_a_life_waits_in_a_forked_lane_then_the_next_is_asked_for_all_the_same(void **state) {
     (void)state;
     static struct forged first;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster_lose_ledger(cluster, 3);
     cluster_run(cluster, 6000000);

@@ -8,14 +8,14 @@
 
 #include "cluster.h"
 
-static struct replica_peer peer_of(const struct cluster *cluster, uint32_t member) {
+static struct replica_peer peer_of(const struct test_cluster *cluster, uint32_t member) {
     struct replica_peer peer;
     replica_peer(cluster->nodes[0].replica, member, &peer);
     return peer;
 }
 
 /* Each another vote, of a view that is kept, with a signature of nobody. Returns how many were looked at. */
-static uint64_t send_garbage(struct cluster *cluster, uint32_t from, uint32_t count) {
+static uint64_t send_garbage(struct test_cluster *cluster, uint32_t from, uint32_t count) {
     uint64_t before = peer_of(cluster, from).forged;
     struct frame frame = {.type = FRAME_VOTE, .vote = {.kind = VOTE_NOTARIZE, .member = from}};
     frame.vote.view = cluster_status(cluster, 0).view;
@@ -26,8 +26,8 @@ static uint64_t send_garbage(struct cluster *cluster, uint32_t from, uint32_t co
     return peer_of(cluster, from).forged - before;
 }
 
-static struct cluster *calm(struct question_id *ret_question) {
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+static struct test_cluster *forged_test_calm(struct question_id *ret_question) {
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     *ret_question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster_settle(cluster, 5000000);
     cluster_run(cluster, 1000000);
@@ -37,7 +37,7 @@ static struct cluster *calm(struct question_id *ret_question) {
 static void garbage_without_end_then_hardly_any_of_it_is_verified(void **state) {
     (void)state;
     struct question_id question;
-    struct cluster *cluster = calm(&question);
+    struct test_cluster *cluster = forged_test_calm(&question);
     assert_int_equal(send_garbage(cluster, 3, 10000), FORGED_BURST + 1);
     assert_true(peer_of(cluster, 3).is_ignored);
     assert_int_equal(cluster->nodes[0].events[EVENT_PEER_IGNORED], 1);
@@ -53,7 +53,7 @@ static void garbage_without_end_then_hardly_any_of_it_is_verified(void **state) 
 static void member_goes_on_with_it_then_each_pause_is_twice_as_long(void **state) {
     (void)state;
     struct question_id question;
-    struct cluster *cluster = calm(&question);
+    struct test_cluster *cluster = forged_test_calm(&question);
     for (uint32_t pause = 0; pause < 4; pause++) {
         assert_int_equal(send_garbage(cluster, 3, 1000), FORGED_BURST + 1);
         cluster_run(cluster, (FORGED_PAUSE_US << pause) - 300000);
@@ -71,7 +71,7 @@ static void member_goes_on_with_it_then_each_pause_is_twice_as_long(void **state
 static void some_now_and_then_then_it_is_listened_to(void **state) {
     (void)state;
     struct question_id question;
-    struct cluster *cluster = calm(&question);
+    struct test_cluster *cluster = forged_test_calm(&question);
     for (int i = 0; i < 20; i++) {
         assert_int_equal(send_garbage(cluster, 3, FORGED_BURST / 2), FORGED_BURST / 2);
         cluster_run(cluster, FORGED_BURST / 2 * FORGED_BACK_US);
@@ -84,7 +84,7 @@ static void some_now_and_then_then_it_is_listened_to(void **state) {
 static void batches_of_a_key_to_come_then_nobody_is_blamed(void **state) {
     (void)state;
     struct question_id question;
-    struct cluster *cluster = calm(&question);
+    struct test_cluster *cluster = forged_test_calm(&question);
     static struct forged f;
     struct replica_lane tip = cluster_lane(cluster, 0, 3);
     for (uint32_t i = 0; i < 3 * FORGED_BURST; i++) {

@@ -17,7 +17,7 @@ static struct damage damages[DAMAGES_MAX];
 static uint32_t damages_count;
 static uint64_t mended;
 
-static bool is_damaged(enum damage_kind kind, uint64_t number, const struct hash *hash) {
+static bool heal_test_is_damaged(enum damage_kind kind, uint64_t number, const struct hash *hash) {
     for (uint32_t k = 0; k < damages_count; k++) {
         const struct damage *damage = &damages[k];
         bool is_it = hash != NULL ? hash_equal(&damage->hash, hash) : damage->number == number;
@@ -26,24 +26,24 @@ static bool is_damaged(enum damage_kind kind, uint64_t number, const struct hash
     return false;
 }
 
-static enum status read_batch(void *context, const struct hash *hash, struct slice *ret_header,
-                              struct slice *ret_body, struct slice *ret_contents) {
-    if (is_damaged(DAMAGE_BATCH, 0, hash)) return STATUS_CORRUPT;
+static enum status heal_test_read_batch(void *context, const struct hash *hash, struct slice *ret_header,
+                                        struct slice *ret_body, struct slice *ret_contents) {
+    if (heal_test_is_damaged(DAMAGE_BATCH, 0, hash)) return STATUS_CORRUPT;
     return memory_ledger_read_batch(context, hash, ret_header, ret_body, ret_contents);
 }
 
-static enum status read_height(void *context, uint64_t height, struct slice *ret_block,
-                               struct slice *ret_finalization) {
-    if (is_damaged(DAMAGE_BLOCK, height, NULL)) return STATUS_CORRUPT;
+static enum status heal_test_read_height(void *context, uint64_t height, struct slice *ret_block,
+                                         struct slice *ret_finalization) {
+    if (heal_test_is_damaged(DAMAGE_BLOCK, height, NULL)) return STATUS_CORRUPT;
     return memory_ledger_read_height(context, height, ret_block, ret_finalization);
 }
 
-static enum status read_leaf(void *context, uint64_t index, struct slice *ret_bytes) {
-    if (is_damaged(DAMAGE_LEAF, index, NULL)) return STATUS_CORRUPT;
+static enum status heal_test_read_leaf(void *context, uint64_t index, struct slice *ret_bytes) {
+    if (heal_test_is_damaged(DAMAGE_LEAF, index, NULL)) return STATUS_CORRUPT;
     return memory_ledger_read_leaf(context, index, ret_bytes);
 }
 
-static enum status read_damage(void *context, uint32_t k, struct damage *ret_damage) {
+static enum status heal_test_read_damage(void *context, uint32_t k, struct damage *ret_damage) {
     (void)context;
     if (k >= damages_count) return STATUS_NOT_FOUND;
     *ret_damage = damages[k];
@@ -68,17 +68,17 @@ static void mend(void *context, const struct damage *damage, const struct slice 
     mended++;
 }
 
-static struct cluster *make(struct replica_ports *ports, uint32_t rules_of_others) {
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
-    struct node *victim = &cluster->nodes[VICTIM];
+static struct test_cluster *heal_test_make(struct replica_ports *ports, uint32_t rules_of_others) {
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct cluster_node *victim = &cluster->nodes[VICTIM];
     damages_count = 0;
     mended = 0;
     cluster_crash(cluster, VICTIM);
     *ports = cluster_ports(victim);
-    ports->storage.read_batch = read_batch;
-    ports->storage.read_height = read_height;
-    ports->storage.read_leaf = read_leaf;
-    ports->storage.read_damage = read_damage;
+    ports->storage.read_batch = heal_test_read_batch;
+    ports->storage.read_height = heal_test_read_height;
+    ports->storage.read_leaf = heal_test_read_leaf;
+    ports->storage.read_damage = heal_test_read_damage;
     ports->storage.mend = mend;
     victim->ports = ports;
     cluster_start(cluster, VICTIM, MEMORY_WHOLE);
@@ -86,7 +86,7 @@ static struct cluster *make(struct replica_ports *ports, uint32_t rules_of_other
     return cluster;
 }
 
-static void damage_leaf(struct cluster *cluster, uint64_t index) {
+static void damage_leaf(struct test_cluster *cluster, uint64_t index) {
     struct slice leaf;
     struct damage *damage = &damages[damages_count++];
     *damage = (struct damage){.kind = DAMAGE_LEAF, .number = index};
@@ -94,7 +94,7 @@ static void damage_leaf(struct cluster *cluster, uint64_t index) {
     merkle_leaf(leaf, &damage->hash);
 }
 
-static void damage_block(struct cluster *cluster, uint64_t height) {
+static void damage_block(struct test_cluster *cluster, uint64_t height) {
     struct slice block, finalization;
     struct damage *damage = &damages[damages_count++];
     *damage = (struct damage){.kind = DAMAGE_BLOCK, .number = height};
@@ -103,13 +103,13 @@ static void damage_block(struct cluster *cluster, uint64_t height) {
     sha256_of(block, &damage->hash);
 }
 
-static void damage_batch(struct cluster *cluster, uint32_t member, uint64_t seq) {
+static void damage_batch(struct test_cluster *cluster, uint32_t member, uint64_t seq) {
     struct damage *damage = &damages[damages_count++];
     *damage = (struct damage){.kind = DAMAGE_BATCH, .member = member, .number = seq};
     assert_int_equal(memory_ledger_read_lane(cluster->nodes[VICTIM].ledger, member, seq, &damage->hash), STATUS_OK);
 }
 
-static void grow(struct cluster *cluster, struct question_id question, uint64_t heights) {
+static void grow(struct test_cluster *cluster, struct question_id question, uint64_t heights) {
     uint64_t goal = cluster_height(cluster, 0) + heights;
     for (int i = 0; cluster_height(cluster, 0) < goal; i++) {
         char text[32];
@@ -122,7 +122,7 @@ static void grow(struct cluster *cluster, struct question_id question, uint64_t 
 static void batches_blocks_and_leaves_damaged_then_the_others_bring_them(void **state) {
     (void)state;
     struct replica_ports ports;
-    struct cluster *cluster = make(&ports, RULES_NEWEST);
+    struct test_cluster *cluster = heal_test_make(&ports, RULES_NEWEST);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     grow(cluster, question, 30);
     cluster_settle(cluster, 5000000);
@@ -141,7 +141,7 @@ static void batches_blocks_and_leaves_damaged_then_the_others_bring_them(void **
 static void all_leaves_damaged_then_no_challenge_is_answered_with_them(void **state) {
     (void)state;
     struct replica_ports ports;
-    struct cluster *cluster = make(&ports, RULES_FIRST);
+    struct test_cluster *cluster = heal_test_make(&ports, RULES_FIRST);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     grow(cluster, question, 20);
     cluster_settle(cluster, 5000000);
@@ -162,7 +162,7 @@ static void all_leaves_damaged_then_no_challenge_is_answered_with_them(void **st
 static void wrong_bytes_sent_then_not_taken(void **state) {
     (void)state;
     struct replica_ports ports;
-    struct cluster *cluster = make(&ports, RULES_FIRST);
+    struct test_cluster *cluster = heal_test_make(&ports, RULES_FIRST);
     struct slice leaf;
     grow(cluster, cluster_ask(cluster, 0, MODE_POOL, 1000), 5);
     cluster_settle(cluster, 5000000);

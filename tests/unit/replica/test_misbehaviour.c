@@ -9,7 +9,7 @@
 #include "cluster.h"
 
 /* Two batches at the next place of member 3's lane. */
-static void fork_of(const struct cluster *cluster, struct question_id question, struct forged *ret_a,
+static void fork_of(const struct test_cluster *cluster, struct question_id question, struct forged *ret_a,
                     struct forged *ret_b) {
     struct replica_lane tip = cluster_lane(cluster, 0, 3);
     forge(cluster, 3, &tip, CLUSTER_EPOCH_US + cluster->now_us, question, "yes", ret_a);
@@ -21,7 +21,7 @@ static void fork_of(const struct cluster *cluster, struct question_id question, 
 static void fork_of_a_lane_then_proof_in_a_block_and_sealed_everywhere(void **state) {
     (void)state;
     static struct forged a, b;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster_crash(cluster, 3);
     cluster->lies = true;
@@ -65,7 +65,7 @@ static void fork_of_a_lane_then_proof_in_a_block_and_sealed_everywhere(void **st
 static void lane_that_refers_to_a_forked_one_then_goes_on_once_that_is_sealed(void **state) {
     (void)state;
     static struct forged a, b;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster_crash(cluster, 3);
     cluster->lies = true;
@@ -79,7 +79,7 @@ static void lane_that_refers_to_a_forked_one_then_goes_on_once_that_is_sealed(vo
     cluster_free(cluster);
 }
 
-static struct frame vote_of(const struct cluster *cluster, uint32_t member, uint64_t view, enum vote_kind kind,
+static struct frame vote_of(const struct test_cluster *cluster, uint32_t member, uint64_t view, enum vote_kind kind,
                             uint8_t block) {
     struct frame frame = {.type = FRAME_VOTE};
     frame.vote = (struct vote){.view = view, .kind = kind, .member = member};
@@ -90,7 +90,7 @@ static struct frame vote_of(const struct cluster *cluster, uint32_t member, uint
 
 static void two_votes_in_a_view_then_a_proof_in_a_block(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     (void)cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster_crash(cluster, 3);
     uint64_t height = cluster_height(cluster, 0);
@@ -115,7 +115,7 @@ static void two_votes_in_a_view_then_a_proof_in_a_block(void **state) {
 static void many_vote_proofs_then_a_fork_still_seals(void **state) {
     (void)state;
     static struct forged a, b;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster_crash(cluster, 3);
     cluster->lies = true;
@@ -142,7 +142,7 @@ static void many_vote_proofs_then_a_fork_still_seals(void **state) {
 static void own_lane_forked_then_submissions_refused_and_nothing_stops(void **state) {
     (void)state;
     static struct forged a;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster->lies = true;
     struct replica_lane tip = cluster_lane(cluster, 0, 1);
@@ -170,7 +170,7 @@ static void own_lane_forked_then_submissions_refused_and_nothing_stops(void **st
 
 static void proof_that_proves_nothing_then_refused(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct frame a = vote_of(cluster, 3, 9, VOTE_NOTARIZE, 1), b = vote_of(cluster, 3, 9, VOTE_FINALIZE, 1);
     uint8_t first[VOTE_BYTES_MAX], second[VOTE_BYTES_MAX], bytes[1024];
     struct writer wa = writer_of(first, sizeof first), wb = writer_of(second, sizeof second);
@@ -192,7 +192,7 @@ static void notarized_version_finds_no_room_then_it_is_taken_all_the_same(void *
     (void)state;
     static struct forged version;
     static struct frame vote = {.type = FRAME_VOTE};
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     const struct replica_lane tip = cluster_lane(cluster, 0, 3);
     cluster_crash(cluster, 3);

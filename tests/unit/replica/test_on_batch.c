@@ -18,21 +18,21 @@ static struct slice contents_of(uint32_t index, struct slice content) {
 }
 
 /* The next batch of member 3, which is down and never says anything itself. */
-static void next_of(const struct cluster *cluster, struct question_id question, const char *text,
-                    struct forged *ret_forged) {
+static void on_batch_test_next_of(const struct test_cluster *cluster, struct question_id question, const char *text,
+                                  struct forged *ret_forged) {
     struct replica_lane tip = cluster_lane(cluster, 0, 3);
     forge(cluster, 3, &tip, CLUSTER_EPOCH_US + cluster->now_us, question, text, ret_forged);
     forge_sign(cluster, ret_forged);
 }
 
-static struct cluster *start(struct question_id *ret_question) {
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+static struct test_cluster *on_batch_test_start(struct question_id *ret_question) {
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     *ret_question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster_crash(cluster, 3);
     return cluster;
 }
 
-static void refused(struct cluster *cluster, const struct frame *frame, enum status why) {
+static void on_batch_test_refused(struct test_cluster *cluster, const struct frame *frame, enum status why) {
     uint64_t before = cluster->nodes[0].events[EVENT_PEER_REFUSED];
     struct replica_lane lane = cluster_lane(cluster, 0, 3);
     cluster_inject(cluster, 0, 2, frame);
@@ -46,9 +46,9 @@ static void refused(struct cluster *cluster, const struct frame *frame, enum sta
 static void good_batch_then_taken_and_executed(void **state) {
     (void)state;
     struct question_id question;
-    struct cluster *cluster = start(&question);
+    struct test_cluster *cluster = on_batch_test_start(&question);
     struct forged good;
-    next_of(cluster, question, "seen", &good);
+    on_batch_test_next_of(cluster, question, "seen", &good);
     cluster_inject(cluster, 0, 2, &good.frame);
     assert_int_equal(cluster_lane(cluster, 0, 3).tip.seq, 1);
     cluster_settle(cluster, 10000000);
@@ -59,38 +59,38 @@ static void good_batch_then_taken_and_executed(void **state) {
 static void signature_of_another_then_refused(void **state) {
     (void)state;
     struct question_id question;
-    struct cluster *cluster = start(&question);
+    struct test_cluster *cluster = on_batch_test_start(&question);
     struct forged forged;
-    next_of(cluster, question, "seen", &forged);
+    on_batch_test_next_of(cluster, question, "seen", &forged);
     forged.header_bytes[forged.header_size - 1] ^= 1;
-    refused(cluster, &forged.frame, STATUS_BAD_SIGNATURE);
+    on_batch_test_refused(cluster, &forged.frame, STATUS_BAD_SIGNATURE);
     cluster_free(cluster);
 }
 
 static void body_that_is_not_the_header_s_then_refused(void **state) {
     (void)state;
     struct question_id question;
-    struct cluster *cluster = start(&question);
+    struct test_cluster *cluster = on_batch_test_start(&question);
     struct forged forged;
-    next_of(cluster, question, "seen", &forged);
+    on_batch_test_next_of(cluster, question, "seen", &forged);
     struct forged other;
-    next_of(cluster, question, "same", &other);
+    on_batch_test_next_of(cluster, question, "same", &other);
     forged.frame.batch.body = slice_of(other.body, other.body_size);
-    refused(cluster, &forged.frame, STATUS_BAD_HASH);
+    on_batch_test_refused(cluster, &forged.frame, STATUS_BAD_HASH);
     forged.frame.batch.body = slice_of(forged.body, forged.body_size - 1);
-    refused(cluster, &forged.frame, STATUS_BAD_HASH);
+    on_batch_test_refused(cluster, &forged.frame, STATUS_BAD_HASH);
     cluster_free(cluster);
 }
 
 static void content_beside_the_batch_then_checked(void **state) {
     (void)state;
     struct question_id question;
-    struct cluster *cluster = start(&question);
+    struct test_cluster *cluster = on_batch_test_start(&question);
     struct replica_lane tip = cluster_lane(cluster, 0, 3);
     struct slice content = slice_of_text("what was seen");
     struct forged f;
     forge(cluster, 3, &tip, CLUSTER_EPOCH_US + cluster->now_us, question, "seen", &f);
-    struct item item = make_tell(question, "seen");
+    struct item item = cluster_make_tell(question, "seen");
     item.tell.has_content = true;
     sha256_of(content, &item.tell.content);
     struct writer body = writer_of(f.body + 1, sizeof f.body - 1);
@@ -100,10 +100,10 @@ static void content_beside_the_batch_then_checked(void **state) {
     assert_int_equal(items_check(slice_of(f.body, f.body_size), 1, &f.header.root), STATUS_OK);
     forge_sign(cluster, &f);
     f.frame.batch.contents = contents_of(0, slice_of_text("what was not seen"));
-    refused(cluster, &f.frame, STATUS_BAD_HASH);
+    on_batch_test_refused(cluster, &f.frame, STATUS_BAD_HASH);
     /* There is no second item. */
     f.frame.batch.contents = contents_of(1, content);
-    refused(cluster, &f.frame, STATUS_BAD_VALUE);
+    on_batch_test_refused(cluster, &f.frame, STATUS_BAD_VALUE);
     f.frame.batch.contents = contents_of(0, content);
     cluster_inject(cluster, 0, 2, &f.frame);
     assert_int_equal(cluster_lane(cluster, 0, 3).tip.seq, 1);
@@ -113,18 +113,18 @@ static void content_beside_the_batch_then_checked(void **state) {
 static void content_of_a_tell_that_names_none_then_refused(void **state) {
     (void)state;
     struct question_id question;
-    struct cluster *cluster = start(&question);
+    struct test_cluster *cluster = on_batch_test_start(&question);
     struct forged forged;
-    next_of(cluster, question, "seen", &forged);
+    on_batch_test_next_of(cluster, question, "seen", &forged);
     forged.frame.batch.contents = contents_of(0, slice_of_text("content"));
-    refused(cluster, &forged.frame, STATUS_BAD_HASH);
+    on_batch_test_refused(cluster, &forged.frame, STATUS_BAD_HASH);
     cluster_free(cluster);
 }
 
 /* A clock that is an hour ahead: nobody takes its batches until then, and nobody else is held up. */
 static void clock_an_hour_ahead_then_its_batches_wait_and_harm_nobody(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster->nodes[3].clock_us = INT64_C(3600) * 1000000;
     assert_int_equal(cluster_tell(cluster, 3, question, "from the future"), STATUS_OK);
@@ -150,7 +150,7 @@ static void clock_an_hour_ahead_then_its_batches_wait_and_harm_nobody(void **sta
 /* One member's clock is an hour behind: what a quorum has made final it executes all the same. */
 static void own_clock_an_hour_behind_then_final_blocks_are_executed(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster->nodes[3].clock_us = -INT64_C(3600) * 1000000;
     for (uint32_t m = 0; m < 3; m++) assert_int_equal(cluster_tell(cluster, m, question, "seen"), STATUS_OK);
@@ -163,7 +163,7 @@ static void own_clock_an_hour_behind_then_final_blocks_are_executed(void **state
 static void dep_on_a_batch_that_nobody_has_then_only_that_lane_stands(void **state) {
     (void)state;
     struct question_id question;
-    struct cluster *cluster = start(&question);
+    struct test_cluster *cluster = on_batch_test_start(&question);
     struct replica_lane tip = cluster_lane(cluster, 0, 3);
     struct forged f;
     forge(cluster, 3, &tip, CLUSTER_EPOCH_US + cluster->now_us, question, "seen", &f);
@@ -185,7 +185,7 @@ static void dep_on_a_batch_that_nobody_has_then_only_that_lane_stands(void **sta
 static void flood_of_batches_that_can_t_follow_then_another_lane_still_waits_for_its_own(void **state) {
     (void)state;
     struct question_id question;
-    struct cluster *cluster = start(&question);
+    struct test_cluster *cluster = on_batch_test_start(&question);
     struct replica_lane tip = cluster_lane(cluster, 0, 3);
     static struct forged f;
     for (uint32_t i = 0; i < 2000; i++) {
@@ -220,7 +220,7 @@ static void flood_of_batches_that_can_t_follow_then_another_lane_still_waits_for
 static void liar_s_lane_is_full_of_what_never_comes_then_what_an_honest_lane_refers_to_is_still_found(void **state) {
     (void)state;
     struct question_id question;
-    struct cluster *cluster = start(&question);
+    struct test_cluster *cluster = on_batch_test_start(&question);
     struct replica_lane tip = cluster_lane(cluster, 0, 3);
     uint64_t wall_us = CLUSTER_EPOCH_US + cluster->now_us;
     static struct forged first, second, rival, stray;

@@ -10,8 +10,8 @@
 #include "cluster.h"
 
 /* A group that has lived a little, member 3 down; frames are handed to member 0 as member 2's. */
-static struct cluster *start(struct question_id *ret_question) {
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+static struct test_cluster *on_frame_test_start(struct question_id *ret_question) {
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     *ret_question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     assert_int_equal(cluster_tell(cluster, 2, *ret_question, "seen"), STATUS_OK);
     cluster_settle(cluster, 5000000);
@@ -19,7 +19,7 @@ static struct cluster *start(struct question_id *ret_question) {
     return cluster;
 }
 
-static void refused(struct cluster *cluster, const struct frame *frame, enum status why) {
+static void on_frame_test_refused(struct test_cluster *cluster, const struct frame *frame, enum status why) {
     uint64_t before = cluster->nodes[0].events[EVENT_PEER_REFUSED];
     uint64_t counted = cluster_status(cluster, 0).counters.frames_refused;
     cluster_inject(cluster, 0, 2, frame);
@@ -30,7 +30,7 @@ static void refused(struct cluster *cluster, const struct frame *frame, enum sta
     assert_int_equal(cluster_status(cluster, 0).counters.frames_refused, counted + 1);
 }
 
-static void not_refused(struct cluster *cluster, const struct frame *frame) {
+static void not_refused(struct test_cluster *cluster, const struct frame *frame) {
     uint64_t before = cluster->nodes[0].events[EVENT_PEER_REFUSED];
     cluster_inject(cluster, 0, 2, frame);
     assert_int_equal(cluster->nodes[0].events[EVENT_PEER_REFUSED], before);
@@ -39,51 +39,52 @@ static void not_refused(struct cluster *cluster, const struct frame *frame) {
 static void hello_of_another_chain_or_member_then_refused(void **state) {
     (void)state;
     struct question_id question;
-    struct cluster *cluster = start(&question);
+    struct test_cluster *cluster = on_frame_test_start(&question);
     struct frame hello = {.type = FRAME_HELLO, .hello = {cluster->chain, 2, 1}};
     not_refused(cluster, &hello);
     hello.hello.member = 1;
-    refused(cluster, &hello, STATUS_UNKNOWN_MEMBER);
+    on_frame_test_refused(cluster, &hello, STATUS_UNKNOWN_MEMBER);
     hello.hello.member = 2;
     hello.hello.chain.bytes[3] ^= 1;
-    refused(cluster, &hello, STATUS_WRONG_CHAIN);
+    on_frame_test_refused(cluster, &hello, STATUS_WRONG_CHAIN);
     cluster_free(cluster);
 }
 
 static void unknown_member_inside_then_refused(void **state) {
     (void)state;
     struct question_id question;
-    struct cluster *cluster = start(&question);
+    struct test_cluster *cluster = on_frame_test_start(&question);
     struct frame ack = {.type = FRAME_ACK};
     ack.ack.count = 1;
     ack.ack.tips[0] = (struct tip){4, 1, {{1}}};
-    refused(cluster, &ack, STATUS_UNKNOWN_MEMBER);
+    on_frame_test_refused(cluster, &ack, STATUS_UNKNOWN_MEMBER);
     struct frame fetch = {.type = FRAME_FETCH_BATCH, .fetch_batch = {200, 1, {{1}}}};
-    refused(cluster, &fetch, STATUS_UNKNOWN_MEMBER);
+    on_frame_test_refused(cluster, &fetch, STATUS_UNKNOWN_MEMBER);
     struct frame vote = {.type = FRAME_VOTE, .vote = {.view = 50, .kind = VOTE_NULLIFY, .member = 4}};
-    refused(cluster, &vote, STATUS_UNKNOWN_MEMBER);
+    on_frame_test_refused(cluster, &vote, STATUS_UNKNOWN_MEMBER);
     cluster_free(cluster);
 }
 
 static void vote_of_another_epoch_or_without_signature_then_refused(void **state) {
     (void)state;
     struct question_id question;
-    struct cluster *cluster = start(&question);
+    struct test_cluster *cluster = on_frame_test_start(&question);
     struct frame vote = {.type = FRAME_VOTE};
     vote.vote = (struct vote){.view = cluster_status(cluster, 0).view + 1, .kind = VOTE_NULLIFY, .member = 2};
-    refused(cluster, &vote, STATUS_BAD_SIGNATURE);
+    on_frame_test_refused(cluster, &vote, STATUS_BAD_SIGNATURE);
     vote.vote.epoch = 1;
     vote_sign(&vote.vote, &cluster->chain, cluster->nodes[2].secret);
     not_refused(cluster, &vote); /* not taken, but no fault: this member may be the one that is behind */
     vote.vote.epoch = 0;
     vote_sign(&vote.vote, &cluster->chain, cluster->nodes[3].secret);
-    refused(cluster, &vote, STATUS_BAD_SIGNATURE);
+    on_frame_test_refused(cluster, &vote, STATUS_BAD_SIGNATURE);
     vote_sign(&vote.vote, &cluster->chain, cluster->nodes[2].secret);
     not_refused(cluster, &vote);
     cluster_free(cluster);
 }
 
-static struct slice certificate_of(const struct cluster *cluster, uint64_t view, uint32_t count, uint8_t *bytes) {
+static struct slice on_frame_test_certificate_of(const struct test_cluster *cluster, uint64_t view, uint32_t count,
+                                                 uint8_t *bytes) {
     static struct vote_certificate certificate;
     certificate = (struct vote_certificate){.view = view, .kind = VOTE_NULLIFY, .count = count};
     for (uint32_t m = 0; m < count; m++) {
@@ -101,20 +102,21 @@ static void certificate_of_too_few_then_refused_of_enough_then_taken(void **stat
     (void)state;
     uint8_t bytes[4096];
     struct question_id question;
-    struct cluster *cluster = start(&question);
+    struct test_cluster *cluster = on_frame_test_start(&question);
     cluster->lies = true;
     uint64_t view = cluster_status(cluster, 0).view;
-    struct frame frame = {.type = FRAME_CERTIFICATE, .certificate = certificate_of(cluster, view, 2, bytes)};
-    refused(cluster, &frame, STATUS_BELOW_THRESHOLD);
+    struct frame frame = {.type = FRAME_CERTIFICATE,
+                          .certificate = on_frame_test_certificate_of(cluster, view, 2, bytes)};
+    on_frame_test_refused(cluster, &frame, STATUS_BELOW_THRESHOLD);
     assert_int_equal(cluster_status(cluster, 0).view, view);
-    frame.certificate = certificate_of(cluster, view, 3, bytes);
+    frame.certificate = on_frame_test_certificate_of(cluster, view, 3, bytes);
     not_refused(cluster, &frame);
     assert_int_equal(cluster_status(cluster, 0).view, view + 1);
     cluster_free(cluster);
 }
 
 /* A block for the next view by member 2, or whoever leads, with entries as given. */
-static void propose_renewing(const struct cluster *cluster, const struct tip *entries, uint32_t count,
+static void propose_renewing(const struct test_cluster *cluster, const struct tip *entries, uint32_t count,
                              const struct renewal *renewal, uint32_t signer, struct frame *ret_frame) {
     static struct block block;
     static uint8_t bytes[4096];
@@ -139,8 +141,8 @@ static void propose_renewing(const struct cluster *cluster, const struct tip *en
     memcpy(ret_frame->proposal.signature, vote.signature, SIGNATURE_BYTES);
 }
 
-static void propose(const struct cluster *cluster, const struct tip *entries, uint32_t count, uint32_t signer,
-                    struct frame *ret_frame) {
+static void on_frame_test_propose(const struct test_cluster *cluster, const struct tip *entries, uint32_t count,
+                                  uint32_t signer, struct frame *ret_frame) {
     propose_renewing(cluster, entries, count, NULL, signer, ret_frame);
 }
 
@@ -156,7 +158,7 @@ static void proposals_of_a_lying_leader_then_no_vote(void **state) {
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         struct question_id question;
-        struct cluster *cluster = start(&question);
+        struct test_cluster *cluster = on_frame_test_start(&question);
         cluster->lies = true;
         /* Views go by until the turn is member 2's. */
         uint64_t told = 0;
@@ -168,10 +170,10 @@ static void proposals_of_a_lying_leader_then_no_vote(void **state) {
         }
         struct frame frame;
         uint32_t count = cases[i][1].seq == 0 ? 1 : 2;
-        propose(cluster, cases[i], count, 1, &frame);
-        refused(cluster, &frame, STATUS_BAD_SIGNATURE);
+        on_frame_test_propose(cluster, cases[i], count, 1, &frame);
+        on_frame_test_refused(cluster, &frame, STATUS_BAD_SIGNATURE);
         size_t votes = cluster->votes_count;
-        propose(cluster, cases[i], count, 2, &frame);
+        on_frame_test_propose(cluster, cases[i], count, 2, &frame);
         cluster_inject(cluster, 0, 2, &frame);
         for (size_t v = votes; v < cluster->votes_count; v++)
             assert_false(cluster->votes[v].member == 0 && cluster->votes[v].kind == VOTE_NOTARIZE);
@@ -186,7 +188,7 @@ static void proposals_of_a_lying_leader_then_no_vote(void **state) {
 
 static bool votes_for_its_renewal(const struct renewal *renewal, uint32_t signer) {
     struct question_id question;
-    struct cluster *cluster = start(&question);
+    struct test_cluster *cluster = on_frame_test_start(&question);
     cluster->lies = true;
     for (uint32_t told = 0; cluster_status(cluster, 0).view % CLUSTER_MEMBERS != 2; told++) {
         char text[32];
@@ -219,7 +221,7 @@ static void range_that_does_not_follow_or_is_not_final_then_refused(void **state
     (void)state;
     uint8_t bytes[4096];
     struct question_id question;
-    struct cluster *cluster = start(&question);
+    struct test_cluster *cluster = on_frame_test_start(&question);
     struct frame range = {.type = FRAME_RANGE};
     struct slice block, finalization;
     assert_int_equal(memory_ledger_read_height(cluster->nodes[0].ledger, 1, &block, &finalization), STATUS_OK);
@@ -228,18 +230,18 @@ static void range_that_does_not_follow_or_is_not_final_then_refused(void **state
     range.range.finalization = finalization;
     not_refused(cluster, &range); /* old is no fault */
     struct frame proposal;
-    propose(cluster, NULL, 0, 2, &proposal);
+    on_frame_test_propose(cluster, NULL, 0, 2, &proposal);
     range.range.blocks[0] = proposal.proposal.block;
-    refused(cluster, &range, STATUS_NOT_LINKED);
-    range.range.finalization = certificate_of(cluster, cluster_status(cluster, 0).view, 3, bytes);
-    refused(cluster, &range, STATUS_NOT_LINKED);
+    on_frame_test_refused(cluster, &range, STATUS_NOT_LINKED);
+    range.range.finalization = on_frame_test_certificate_of(cluster, cluster_status(cluster, 0).view, 3, bytes);
+    on_frame_test_refused(cluster, &range, STATUS_NOT_LINKED);
     cluster_free(cluster);
 }
 
 static void asked_for_what_is_not_there_then_nothing_happens(void **state) {
     (void)state;
     struct question_id question;
-    struct cluster *cluster = start(&question);
+    struct test_cluster *cluster = on_frame_test_start(&question);
     memset(cluster->frames, 0, sizeof cluster->frames);
     struct frame frames[] = {
         {.type = FRAME_FETCH_RANGE, .fetch_range = 0},
@@ -255,7 +257,7 @@ static void asked_for_what_is_not_there_then_nothing_happens(void **state) {
     not_refused(cluster, &block);
     assert_int_equal(cluster->frames[FRAME_RANGE] + cluster->frames[FRAME_BATCH] + cluster->frames[FRAME_BLOCK], 0);
     struct frame views = {.type = FRAME_FETCH_VIEWS, .fetch_views = {1, UINT64_MAX}};
-    refused(cluster, &views, STATUS_BAD_VALUE);
+    on_frame_test_refused(cluster, &views, STATUS_BAD_VALUE);
     cluster_free(cluster);
 }
 
@@ -263,7 +265,7 @@ static void asked_for_what_is_not_there_then_nothing_happens(void **state) {
 static void bytes_of_any_kind_then_refused_and_alive(void **state) {
     (void)state;
     struct question_id question;
-    struct cluster *cluster = start(&question);
+    struct test_cluster *cluster = on_frame_test_start(&question);
     struct prng prng = prng_seeded(5);
     print_message("seed 5\n");
     static uint8_t good[8192], bytes[8192];

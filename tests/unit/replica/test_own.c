@@ -68,8 +68,8 @@ static struct item tell_of(const char *text) {
 }
 
 /* Appends an item whose encoding is `bytes` long; what the bytes are is not looked at here. */
-static enum status append(const struct item *item, size_t bytes, size_t content, uint32_t *ret_batch,
-                          uint32_t *ret_index) {
+static enum status own_test_append_item(const struct item *item, size_t bytes, size_t content, uint32_t *ret_batch,
+                                        uint32_t *ret_index) {
     static uint8_t data[CONTENT_BYTES_MAX];
     return own_test_append(item, slice_of(data, bytes), slice_of(data, content), ret_batch, ret_index);
 }
@@ -77,11 +77,11 @@ static enum status append(const struct item *item, size_t bytes, size_t content,
 static enum status append_tell(const char *text, size_t bytes, size_t content) {
     struct item item = tell_of(text);
     uint32_t batch, index;
-    return append(&item, bytes, content, &batch, &index);
+    return own_test_append_item(&item, bytes, content, &batch, &index);
 }
 
 /* Returns how many items left. */
-static uint32_t take(uint64_t *ret_forget) {
+static uint32_t own_test_take(uint64_t *ret_forget) {
     struct writer body = writer_of(body_bytes, sizeof body_bytes);
     struct writer contents = writer_of(contents_bytes, sizeof contents_bytes);
     uint32_t count = own_take_batch(&own, &body, &contents, ret_forget);
@@ -112,7 +112,7 @@ static void same_item_twice_then_refused_until_executed(void **state) {
         assert_int_equal(own_test_append(cases[i].item, bytes, none, &batch, &index), cases[i].twice);
     }
     uint64_t forget;
-    assert_int_equal(take(&forget), 4);
+    assert_int_equal(own_test_take(&forget), 4);
     for (size_t i = 0; i < 4; i++) {
         uint32_t batch, index;
         struct slice bytes = slice_of(ask_bytes, 3), none = slice_of(NULL, 0);
@@ -129,10 +129,10 @@ static void told_on_its_way_then_may_be_retracted_once(void **state) {
     retract.retract.observation = slice_of_text("seen");
     uint32_t batch, index;
     assert_false(own_has_told(&own, &tell.tell.question, tell.tell.observation));
-    assert_int_equal(append(&tell, 10, 0, &batch, &index), STATUS_OK);
+    assert_int_equal(own_test_append_item(&tell, 10, 0, &batch, &index), STATUS_OK);
     assert_true(own_has_told(&own, &tell.tell.question, tell.tell.observation));
     assert_false(own_has_told(&own, &tell.tell.question, slice_of_text("seen too")));
-    assert_int_equal(append(&retract, 10, 0, &batch, &index), STATUS_OK);
+    assert_int_equal(own_test_append_item(&retract, 10, 0, &batch, &index), STATUS_OK);
     assert_false(own_has_told(&own, &tell.tell.question, tell.tell.observation));
 }
 
@@ -173,12 +173,13 @@ static void items_of_any_sizes_then_batches_as_announced(void **state) {
             snprintf(text, sizeof text, "%u", count);
             struct item item = tell_of(text);
             size_t bytes = 1 + prng_below(&prng, largest), content = prng_below(&prng, content_max);
-            if (append(&item, bytes, content, &said[count].batch, &said[count].index) != STATUS_OK) break;
+            if (own_test_append_item(&item, bytes, content, &said[count].batch, &said[count].index) != STATUS_OK)
+                break;
         }
         uint32_t batches = own.filled.batches, first = 0, batch = 0;
         assert_true(batches > 1 && batches < 16);
         for (uint64_t forget; own.filled.items > 0; batch++) {
-            uint32_t taken = take(&forget);
+            uint32_t taken = own_test_take(&forget);
             assert_in_range(taken, 1, BATCH_ITEMS_MAX);
             assert_int_equal(forget, 0);
             assert_int_equal(own.filled.batches, batches - batch - 1);
@@ -213,16 +214,16 @@ static void left_behind_then_the_ledger_keeps_each_once_until_it_leaves(void **s
     assert_int_equal(kept.content_bytes, 59);
     assert_true(kept.numbers[0] < kept.numbers[1] && kept.numbers[1] < kept.numbers[2]);
     assert_int_equal(append_tell("not kept", 100, 50), STATUS_OK);
-    assert_int_equal(take(&forget), 4);
+    assert_int_equal(own_test_take(&forget), 4);
     assert_true(forget > kept.numbers[2]);
     assert_int_equal(append_tell("sealed at once", 100, 50), STATUS_OK);
-    assert_int_equal(take(&forget), 1);
+    assert_int_equal(own_test_take(&forget), 1);
     assert_int_equal(forget, 0);
     own_keep(&own, &storage);
     assert_int_equal(kept.count, 3);
 }
 
-static void note_place(void *context, uint32_t batch, uint32_t index, struct slice bytes) {
+static void own_test_note_place(void *context, uint32_t batch, uint32_t index, struct slice bytes) {
     uint64_t *sum = context;
     *sum = *sum * 1000 + batch * 100 + index * 10 + bytes.bytes;
 }
@@ -239,14 +240,14 @@ static void put_back_then_as_it_was_and_what_is_in_a_batch_is_passed_over(void *
     assert_int_equal(own_restore(&own, 20, &c, slice_of(bytes, 3), none), STATUS_OK);
     assert_int_equal(own_restore(&own, 20, &c, slice_of(bytes, 3), none), STATUS_CORRUPT);
     assert_int_equal(own_restore(&own, 21, &b, slice_of(bytes, 2), none), STATUS_OK);
-    own_each(&own, note_place, &places);
+    own_each(&own, own_test_note_place, &places);
     assert_int_equal(places, 1013);
     own_keep(&own, &storage);
     assert_int_equal(kept.count, 0);
     assert_int_equal(append_tell("d", 4, 0), STATUS_OK);
     own_keep(&own, &storage);
     assert_int_equal(kept.numbers[0], 22);
-    assert_int_equal(take(&forget), 3);
+    assert_int_equal(own_test_take(&forget), 3);
     assert_int_equal(forget, 23);
 }
 
@@ -278,7 +279,7 @@ static void sifted_then_the_others_follow_each_other(void **state) {
     assert_true(own_knows(&own, &item, slice_of(NULL, 0)));
     item = tell_of("b 1");
     assert_false(own_knows(&own, &item, slice_of(NULL, 0)));
-    assert_int_equal(take(&forget), 2);
+    assert_int_equal(own_test_take(&forget), 2);
     assert_memory_equal(body_bytes, expected, body.bytes);
     assert_non_null(memmem(contents_bytes, 16, "a 1", 3));
     assert_int_equal(forget, kept.numbers[3] + 1);
@@ -289,7 +290,7 @@ static void lane_begins_again_then_only_what_waits_is_known(void **state) {
     struct item sealed = tell_of("sealed"), waits = tell_of("waits");
     uint64_t forget;
     assert_int_equal(append_tell("sealed", 10, 0), STATUS_OK);
-    assert_int_equal(take(&forget), 1);
+    assert_int_equal(own_test_take(&forget), 1);
     assert_int_equal(append_tell("waits", 10, 0), STATUS_OK);
     assert_true(own_knows(&own, &sealed, slice_of(NULL, 0)));
     own_forget_sealed(&own);
@@ -308,8 +309,8 @@ static void full_of_what_clients_say_then_the_member_can_still_speak(void **stat
     }
     assert_in_range(count, 10000, OWN_ITEMS_MAX - 1);
     assert_int_equal(append_tell("one more", 1000, 0), STATUS_BUSY);
-    assert_int_equal(append(&level, 60, 0, &batch, &index), STATUS_OK);
-    assert_int_equal(append(&answer, 60, 0, &batch, &index), STATUS_OK);
+    assert_int_equal(own_test_append_item(&level, 60, 0, &batch, &index), STATUS_OK);
+    assert_int_equal(own_test_append_item(&answer, 60, 0, &batch, &index), STATUS_OK);
 }
 
 /* The table of keys against a plain list: keys come and go, those left are found. */

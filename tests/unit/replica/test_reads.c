@@ -11,7 +11,7 @@
 #include "cluster.h"
 
 /* The header that was read back, whose hash and place are what was asked for. */
-static void expect_batch(struct cluster *cluster, uint32_t member, uint64_t seq, struct header *ret_header) {
+static void expect_batch(struct test_cluster *cluster, uint32_t member, uint64_t seq, struct header *ret_header) {
     struct replica_batch batch;
     struct hash hash, root;
     assert_int_equal(replica_batch(cluster->nodes[1].replica, member, seq, &batch), STATUS_OK);
@@ -25,7 +25,7 @@ static void expect_batch(struct cluster *cluster, uint32_t member, uint64_t seq,
 
 static void batches_before_and_after_execution_then_the_same_chain(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct header *header = calloc(2, sizeof *header);
     struct replica_lane lane;
     struct question_id question = cluster_ask(cluster, 1, MODE_POOL, 1000);
@@ -52,7 +52,7 @@ static void batches_before_and_after_execution_then_the_same_chain(void **state)
 
 static void no_such_batch_then_not_found(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct replica *replica = cluster->nodes[1].replica;
     struct replica_batch batch;
     struct replica_lane lane;
@@ -68,7 +68,7 @@ static void no_such_batch_then_not_found(void **state) {
 
 static void executed_heights_then_their_blocks_and_no_others(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct replica *replica = cluster->nodes[1].replica;
     struct block *block = calloc(1, sizeof *block);
     struct slice bytes;

@@ -9,8 +9,8 @@
 #include "cluster.h"
 
 /* Member 1 said something, and lost its ledger. */
-static struct cluster *forgotten(struct question_id *ret_question) {
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+static struct test_cluster *forgotten(struct question_id *ret_question) {
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     *ret_question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     for (int i = 0; i < 5; i++) {
         char text[32];
@@ -23,7 +23,7 @@ static struct cluster *forgotten(struct question_id *ret_question) {
     return cluster;
 }
 
-static size_t votes_of(const struct cluster *cluster, uint32_t member) {
+static size_t votes_of(const struct test_cluster *cluster, uint32_t member) {
     size_t count = 0;
     for (size_t i = 0; i < cluster->votes_count; i++) count += cluster->votes[i].member == member;
     return count;
@@ -32,7 +32,7 @@ static size_t votes_of(const struct cluster *cluster, uint32_t member) {
 static void too_few_answers_then_nothing_is_signed_then_all_and_it_votes(void **state) {
     (void)state;
     struct question_id question;
-    struct cluster *cluster = forgotten(&question);
+    struct test_cluster *cluster = forgotten(&question);
     cluster_crash(cluster, 3);
     size_t votes = votes_of(cluster, 1);
     cluster_start(cluster, 1, MEMORY_LOST);
@@ -70,7 +70,7 @@ static bool no_batches_to_1(void *context, uint32_t from, uint32_t to, const str
 static void over_once_then_blocks_that_wait_are_no_reason_to_forget_again(void **state) {
     (void)state;
     struct question_id question;
-    struct cluster *cluster = forgotten(&question);
+    struct test_cluster *cluster = forgotten(&question);
     cluster_start(cluster, 1, MEMORY_LOST);
     cluster_settle(cluster, 60000000);
     for (int i = 0; i < 3; i++) {
@@ -91,7 +91,7 @@ static void over_once_then_blocks_that_wait_are_no_reason_to_forget_again(void *
 /* Such a group has no lives of lanes: the lane is closed for good, in the next lives of the member, too. */
 static void group_of_rules_1_then_the_lane_stays_closed(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new_by(1);
+    struct test_cluster *cluster = cluster_new_by(1);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     assert_int_equal(cluster_tell(cluster, 1, question, "before"), STATUS_OK);
     cluster_settle(cluster, 20000000);
@@ -115,7 +115,7 @@ static void group_of_rules_1_then_the_lane_stays_closed(void **state) {
 static void more_members_than_may_fail_forget_then_nothing_moves_and_they_say_so(void **state) {
     (void)state;
     struct question_id question;
-    struct cluster *cluster = forgotten(&question);
+    struct test_cluster *cluster = forgotten(&question);
     cluster_settle(cluster, 5000000);
     cluster_crash(cluster, 3);
     cluster_forget(cluster, 3);
@@ -152,7 +152,7 @@ static void more_members_than_may_fail_forget_then_nothing_moves_and_they_say_so
 /* Many batches that were never executed come back, with their items. */
 static void long_lane_that_is_not_final_then_put_back_together(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster_crash(cluster, 2);
     cluster_crash(cluster, 3);
@@ -178,7 +178,7 @@ static void long_lane_that_is_not_final_then_put_back_together(void **state) {
 /* Its clock was ahead, so that its batches were on hold with everybody: they were signed all the same. */
 static void own_batches_on_hold_elsewhere_then_they_come_back_too(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster->nodes[1].clock_us = 60000000;
     assert_int_equal(cluster_tell(cluster, 1, question, "from the future"), STATUS_OK);
@@ -208,7 +208,7 @@ static bool only_liars_answer(void *context, uint32_t from, uint32_t to, const s
 static void answer_with_a_view_far_ahead_then_it_does_not_count(void **state) {
     (void)state;
     struct question_id question;
-    struct cluster *cluster = forgotten(&question);
+    struct test_cluster *cluster = forgotten(&question);
     cluster->carries = only_liars_answer;
     cluster_start(cluster, 1, MEMORY_LOST);
     struct replica_time now = cluster_time(&cluster->nodes[1]);
@@ -245,7 +245,7 @@ static void answer_with_a_view_far_ahead_then_it_does_not_count(void **state) {
 static void forgetful_until_a_later_view_is_final(void **state) {
     (void)state;
     struct question_id question;
-    struct cluster *cluster = forgotten(&question);
+    struct test_cluster *cluster = forgotten(&question);
     cluster_start(cluster, 1, MEMORY_LOST);
     while (cluster_status(cluster, 1).recovering) cluster_run(cluster, 10000);
     assert_true(cluster_status(cluster, 1).forgetful);
@@ -266,7 +266,7 @@ static void forgetful_until_a_later_view_is_final(void **state) {
 static void ledger_lost_at_any_time_then_no_second_vote_and_no_fork(void **state) {
     (void)state;
     for (uint64_t after_us = 500; after_us < 25000; after_us += 1500) {
-        struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+        struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
         struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
         for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++)
             assert_int_equal(cluster_tell(cluster, m, question, "seen"), STATUS_OK);
@@ -291,7 +291,7 @@ static bool no_blocks_to_1(void *context, uint32_t from, uint32_t to, const stru
     return to != 1 || (frame->type != FRAME_BLOCK && frame->type != FRAME_RANGE && frame->type != FRAME_PROPOSAL);
 }
 
-static const struct vote *last_vote_of(const struct cluster *cluster, uint32_t member) {
+static const struct vote *last_vote_of(const struct test_cluster *cluster, uint32_t member) {
     for (size_t i = cluster->votes_count; i-- > 0;)
         if (cluster->votes[i].member == member) return &cluster->votes[i];
     fail_msg("member %u has not voted", (unsigned)member);
@@ -302,7 +302,7 @@ static const struct vote *last_vote_of(const struct cluster *cluster, uint32_t m
  * there. Somebody who comes back with an old ledger itself does; that must not be amnesia when nobody else may forget. */
 static void old_ledger_lacks_votes_in_final_views_then_it_is_sure_only_when_they_are_final_there(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     struct memory_ledger *copy = memory_ledger_clone(cluster->nodes[1].ledger);
     assert_int_equal(cluster_tell(cluster, 0, question, "it votes for this"), STATUS_OK);
@@ -328,7 +328,7 @@ static void old_ledger_lacks_votes_in_final_views_then_it_is_sure_only_when_they
 /* That its lane is closed since an earlier loss says nothing of a new one. */
 static void lane_closed_and_its_ledger_is_an_old_copy_then_that_is_amnesia_again(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new_by(1);
+    struct test_cluster *cluster = cluster_new_by(1);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster_lose_ledger(cluster, 1);
     for (int i = 0; i < 4; i++) {
@@ -366,7 +366,7 @@ static bool no_batch_of_member_1(void *context, uint32_t from, uint32_t to, cons
 
 static void batch_that_nobody_who_answers_has_then_its_place_is_not_signed_again(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster->carries = no_batch_of_member_1;
     assert_int_equal(cluster_tell(cluster, 1, question, "nobody has this"), STATUS_OK);

@@ -10,14 +10,14 @@
 
 enum { MEMBERS = 7, SPEAKER = 1, DEAF = 6 };
 
-struct watch {
+struct relay_test_watch {
     bool is_cut; /* DEAF hears nothing of SPEAKER */
     uint32_t batches, votes, proposals;
 };
 
 /* What of SPEAKER comes to DEAF over others. */
 static bool watch_words(void *context, uint32_t from, uint32_t to, const struct frame *frame) {
-    struct watch *watch = context;
+    struct relay_test_watch *watch = context;
     if (to != DEAF) return true;
     if (from == SPEAKER) return !watch->is_cut;
     watch->batches += frame->type == FRAME_BATCH;
@@ -26,8 +26,8 @@ static bool watch_words(void *context, uint32_t from, uint32_t to, const struct 
     return true;
 }
 
-static struct cluster *with_watch(struct watch *watch, struct question_id *ret_question) {
-    struct cluster *cluster = cluster_new_with(THRESHOLD_DEFAULT, MEMBERS, 0, NULL);
+static struct test_cluster *with_watch(struct relay_test_watch *watch, struct question_id *ret_question) {
+    struct test_cluster *cluster = cluster_new_with(THRESHOLD_DEFAULT, MEMBERS, 0, NULL);
     *ret_question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster_run(cluster, 2000000);
     cluster->context = watch;
@@ -37,11 +37,11 @@ static struct cluster *with_watch(struct watch *watch, struct question_id *ret_q
 
 static void member_is_not_heard_then_each_of_its_words_comes_once_over_others(void **state) {
     (void)state;
-    struct watch watch = {.is_cut = true};
+    struct relay_test_watch watch = {.is_cut = true};
     struct question_id question;
-    struct cluster *cluster = with_watch(&watch, &question);
+    struct test_cluster *cluster = with_watch(&watch, &question);
     cluster_run(cluster, 2000000); /* it is missed after a second, and says so */
-    watch = (struct watch){.is_cut = true};
+    watch = (struct relay_test_watch){.is_cut = true};
     uint64_t height = cluster_height(cluster, DEAF);
     assert_int_equal(cluster_tell(cluster, SPEAKER, question, "seen"), STATUS_OK);
     cluster_run(cluster, 50000);
@@ -54,9 +54,9 @@ static void member_is_not_heard_then_each_of_its_words_comes_once_over_others(vo
 
 static void everybody_is_heard_then_nothing_is_passed_on(void **state) {
     (void)state;
-    struct watch watch = {0};
+    struct relay_test_watch watch = {0};
     struct question_id question;
-    struct cluster *cluster = with_watch(&watch, &question);
+    struct test_cluster *cluster = with_watch(&watch, &question);
     assert_int_equal(cluster_tell(cluster, SPEAKER, question, "seen"), STATUS_OK);
     cluster_run(cluster, 50000);
     assert_int_equal(cluster_items(cluster, DEAF, question), 1);
@@ -67,11 +67,11 @@ static void everybody_is_heard_then_nothing_is_passed_on(void **state) {
 /* Nothing forged is carried, and nothing that is asked for again and again. */
 static void forged_words_then_not_passed_on(void **state) {
     (void)state;
-    struct watch watch = {.is_cut = true};
+    struct relay_test_watch watch = {.is_cut = true};
     struct question_id question;
-    struct cluster *cluster = with_watch(&watch, &question);
+    struct test_cluster *cluster = with_watch(&watch, &question);
     cluster_run(cluster, 2000000);
-    watch = (struct watch){.is_cut = true};
+    watch = (struct relay_test_watch){.is_cut = true};
     struct frame vote = {.type = FRAME_VOTE,
                          .vote = {.view = cluster_status(cluster, 0).view, .kind = VOTE_NULLIFY, .member = SPEAKER}};
     static struct forged f;

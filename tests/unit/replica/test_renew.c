@@ -13,11 +13,11 @@
 
 static const uint64_t SECONDS = 1000000;
 
-static void expect_nobody_guilty(const struct cluster *cluster) {
+static void renew_test_expect_nobody_guilty(const struct test_cluster *cluster) {
     for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) assert_int_equal(cluster->nodes[m].events[EVENT_MISBEHAVIOUR], 0);
 }
 
-static void tell_and_expect_order(struct cluster *cluster, uint32_t member, struct question_id question,
+static void tell_and_expect_order(struct test_cluster *cluster, uint32_t member, struct question_id question,
                                   const char *text) {
     uint64_t items = cluster_items(cluster, 0, question);
     assert_int_equal(cluster_tell(cluster, member, question, text), STATUS_OK);
@@ -27,7 +27,7 @@ static void tell_and_expect_order(struct cluster *cluster, uint32_t member, stru
 
 static void ledgers_lost_in_turn_in_an_idle_group_then_it_goes_on(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     uint64_t lives[CLUSTER_MEMBERS] = {0};
     for (uint32_t i = 0; i < 3 * CLUSTER_MEMBERS; i++) {
@@ -42,13 +42,13 @@ static void ledgers_lost_in_turn_in_an_idle_group_then_it_goes_on(void **state) 
                          status.checkpoint.height);
     }
     for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) tell_and_expect_order(cluster, m, question, "after it all");
-    expect_nobody_guilty(cluster);
+    renew_test_expect_nobody_guilty(cluster);
     cluster_free(cluster);
 }
 
 static void old_copy_started_as_always_then_it_finds_out_and_goes_on(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     tell_and_expect_order(cluster, 1, question, "last week");
     struct memory_ledger *copy = memory_ledger_clone(cluster->nodes[1].ledger);
@@ -66,12 +66,12 @@ static void old_copy_started_as_always_then_it_finds_out_and_goes_on(void **stat
     assert_int_equal(cluster->nodes[1].events[EVENT_LANE], 2); /* closed, and begun again */
     tell_and_expect_order(cluster, 1, question, "after the copy");
     assert_int_equal(cluster_items(cluster, 1, question), 7);
-    expect_nobody_guilty(cluster);
+    renew_test_expect_nobody_guilty(cluster);
     cluster_free(cluster);
 }
 
 /* Another process with the key of member 1 speaks, and its lane comes back to it. */
-static void speak_as(struct cluster *cluster, struct question_id question, const char *text) {
+static void speak_as(struct test_cluster *cluster, struct question_id question, const char *text) {
     static struct forged f;
     struct replica_lane tip = cluster_lane(cluster, 0, 1);
     forge(cluster, 1, &tip, CLUSTER_EPOCH_US + cluster->now_us, question, text, &f);
@@ -82,7 +82,7 @@ static void speak_as(struct cluster *cluster, struct question_id question, const
 /* For the first time it may have been forgotten. */
 static void something_newer_comes_after_it_made_sure_then_its_key_is_used_elsewhere(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     tell_and_expect_order(cluster, 1, question, "its own");
     speak_as(cluster, question, "forgotten, perhaps");
@@ -100,7 +100,7 @@ static void something_newer_comes_after_it_made_sure_then_its_key_is_used_elsewh
 /* Nobody takes batches from the future, nor what follows them. */
 static void clock_was_an_hour_ahead_then_what_was_told_is_ordered_within_seconds(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster->nodes[1].clock_us = 3600 * (int64_t)SECONDS;
     assert_int_equal(cluster_tell(cluster, 1, question, "from the future"), STATUS_OK);
@@ -110,14 +110,14 @@ static void clock_was_an_hour_ahead_then_what_was_told_is_ordered_within_seconds
     cluster_run(cluster, 5 * SECONDS);
     assert_int_equal(cluster_items(cluster, 0, question), 1);
     tell_and_expect_order(cluster, 1, question, "with the right clock");
-    expect_nobody_guilty(cluster);
+    renew_test_expect_nobody_guilty(cluster);
     cluster_free(cluster);
 }
 
 /* A bit of its place can have flipped, and then it is no leftover at all. */
 static void leftover_in_the_ledger_then_its_signature_has_to_hold(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster_lose_ledger(cluster, 1);
     cluster_run(cluster, 6 * SECONDS);
@@ -154,7 +154,7 @@ static bool only_6_hears_of_1(void *context, uint32_t from, uint32_t to, const s
 /* It was acknowledged, and the only one who has it sleeps while its owner forgets and begins again. */
 static void batch_that_only_a_sleeper_has_then_said_again_when_it_wakes(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new_with((struct threshold){67, 100}, 7, 0, NULL);
+    struct test_cluster *cluster = cluster_new_with((struct threshold){67, 100}, 7, 0, NULL);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster->carries = only_6_hears_of_1;
     assert_int_equal(cluster_tell(cluster, 1, question, "member 6 has this"), STATUS_OK);
@@ -171,13 +171,13 @@ static void batch_that_only_a_sleeper_has_then_said_again_when_it_wakes(void **s
     cluster_start(cluster, 6, MEMORY_WHOLE);
     cluster_run(cluster, 6 * SECONDS);
     assert_int_equal(cluster_items(cluster, 0, question), 1);
-    expect_nobody_guilty(cluster);
+    renew_test_expect_nobody_guilty(cluster);
     cluster_free(cluster);
 }
 
 /* --- requests --- */
 
-static void ask_for(struct cluster *cluster, uint32_t member, uint64_t begun, uint64_t nonce, uint32_t signer,
+static void ask_for(struct test_cluster *cluster, uint32_t member, uint64_t begun, uint64_t nonce, uint32_t signer,
                     struct frame *ret_frame) {
     *ret_frame = (struct frame){.type = FRAME_RENEWAL, .renewal = {.member = member, .begun = begun, .nonce = nonce}};
     renewal_sign(&ret_frame->renewal, &cluster->chain, cluster->nodes[signer].secret);
@@ -185,7 +185,7 @@ static void ask_for(struct cluster *cluster, uint32_t member, uint64_t begun, ui
 
 static void requests_that_are_forged_stale_or_repeated_then_refused_and_nothing_changes(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     struct frame frame;
     uint64_t height = cluster_height(cluster, 0);
@@ -211,14 +211,14 @@ static void requests_that_are_forged_stale_or_repeated_then_refused_and_nothing_
     cluster_run(cluster, 3 * SECONDS);
     assert_int_equal(cluster_height(cluster, 0), height);
     tell_and_expect_order(cluster, 3, question, "in another life");
-    expect_nobody_guilty(cluster);
+    renew_test_expect_nobody_guilty(cluster);
     cluster_free(cluster);
 }
 
 /* A liar that says so all the time keeps nobody busy. */
 static void somebody_waits_for_a_view_again_and_again_then_the_group_turns_once(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     (void)cluster_ask(cluster, 0, MODE_POOL, 1000);
     for (int i = 0; i < 50; i++) {
         struct frame frame = {.type = FRAME_WAIT, .wait = cluster_status(cluster, 0).view + 3};

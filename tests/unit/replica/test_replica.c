@@ -11,13 +11,13 @@
 
 static void evidence_at_each_member_then_executed_everywhere_with_one_root(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 1, MODE_POOL, 1000);
     for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++)
         assert_int_equal(cluster_tell(cluster, m, question, "seen"), STATUS_OK);
     cluster_settle(cluster, 5000000);
     for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) {
-        const struct node *node = &cluster->nodes[m];
+        const struct cluster_node *node = &cluster->nodes[m];
         assert_int_equal(cluster_items(cluster, m, question), CLUSTER_MEMBERS);
         assert_true(node->events[EVENT_BATCH_AVAILABLE] >= 1);
         assert_int_equal(node->events[EVENT_BATCH_EXECUTED], m == 1 ? 2 : 1);
@@ -31,7 +31,7 @@ static void evidence_at_each_member_then_executed_everywhere_with_one_root(void 
 /* http waits for the event of each own batch, also when one block takes many. */
 static void many_batches_in_one_block_then_each_is_told(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     uint64_t height = cluster_height(cluster, 2);
     for (int i = 0; i < 20; i++) {
@@ -49,7 +49,7 @@ static void many_batches_in_one_block_then_each_is_told(void **state) {
 
 static void nothing_to_do_then_heartbeats_alone(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     assert_int_equal(cluster_tell(cluster, 3, question, "seen"), STATUS_OK);
     cluster_settle(cluster, 5000000);
@@ -66,7 +66,7 @@ static void nothing_to_do_then_heartbeats_alone(void **state) {
 
 static void one_member_down_then_the_others_go_on(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster_crash(cluster, 2);
     assert_int_equal(cluster_tell(cluster, 3, question, "seen"), STATUS_OK);
@@ -80,7 +80,7 @@ static void one_member_down_then_the_others_go_on(void **state) {
 
 static void two_members_down_then_nothing_is_final_until_one_is_back(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     uint64_t height = cluster_height(cluster, 0);
     cluster_crash(cluster, 1);
@@ -100,7 +100,7 @@ static void two_members_down_then_nothing_is_final_until_one_is_back(void **stat
 /* In an idle group block time stands still; whoever's clock passes the end of a window writes an empty batch. */
 static void window_ends_in_an_idle_cluster_then_empty_batches_get_there(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_PANEL, 3000000);
     for (uint32_t m = 0; m < 3; m++) assert_int_equal(cluster_tell(cluster, m, question, "seen"), STATUS_OK);
     cluster_settle(cluster, 1000000);

@@ -11,7 +11,7 @@
 #include "replica/state.h"
 
 /* What left for a member. */
-struct watch {
+struct reply_test_watch {
     uint32_t to;
     uint64_t frames;
     uint64_t bytes;
@@ -19,7 +19,7 @@ struct watch {
 
 /* Everything is carried but to and from who asks so much: of it there are only the questions that the test puts. */
 static bool count_and_drop(void *context, uint32_t from, uint32_t to, const struct frame *frame) {
-    struct watch *watch = context;
+    struct reply_test_watch *watch = context;
     if (from == watch->to) return false;
     if (from != 0 || to != watch->to) return true;
     watch->frames++;
@@ -29,7 +29,7 @@ static bool count_and_drop(void *context, uint32_t from, uint32_t to, const stru
 }
 
 /* The first batch of member 0: with `bytes` of content. */
-static struct tip large_batch(struct cluster *cluster, struct question_id question, size_t bytes) {
+static struct tip large_batch(struct test_cluster *cluster, struct question_id question, size_t bytes) {
     uint8_t *content = malloc(CONTENT_BYTES_MAX);
     assert_non_null(content);
     memset(content, 7, CONTENT_BYTES_MAX);
@@ -42,7 +42,7 @@ static struct tip large_batch(struct cluster *cluster, struct question_id questi
         uint32_t index;
         content[0] = (uint8_t)i;
         snprintf(text, sizeof text, "large %zu", i);
-        struct item item = make_tell(question, text);
+        struct item item = cluster_make_tell(question, text);
         struct slice slice = slice_of(content, CONTENT_BYTES_MAX);
         item.tell.has_content = true;
         sha256_of(slice, &item.tell.content);
@@ -59,21 +59,21 @@ static struct tip large_batch(struct cluster *cluster, struct question_id questi
     return lane.tip;
 }
 
-static void ask(struct cluster *cluster, uint32_t from, const struct frame *frame, int times) {
+static void reply_test_ask(struct test_cluster *cluster, uint32_t from, const struct frame *frame, int times) {
     for (int i = 0; i < times; i++) cluster_inject(cluster, 0, from, frame);
 }
 
 static void member_that_asks_for_everything_then_sent_so_many_bytes_and_no_more(void **state) {
     (void)state;
-    struct watch watch = {.to = 3};
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct reply_test_watch watch = {.to = 3};
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     struct tip tip = large_batch(cluster, question, 2 * 1024 * 1024);
     struct frame fetch = {.type = FRAME_FETCH_BATCH, .fetch_batch = tip};
     cluster_run(cluster, 3000000); /* whatever was owed is forgotten */
     cluster->carries = count_and_drop;
     cluster->context = &watch;
-    ask(cluster, 3, &fetch, 100);
+    reply_test_ask(cluster, 3, &fetch, 100);
     const uint64_t one = 3 * 1024 * 1024;
     assert_in_range(watch.bytes, REPLY_BURST_BYTES - one, REPLY_BURST_BYTES + one);
     assert_int_equal(cluster_status(cluster, 0).counters.replies_withheld, 100 - watch.frames);
@@ -81,21 +81,21 @@ static void member_that_asks_for_everything_then_sent_so_many_bytes_and_no_more(
     assert_int_equal(cluster->nodes[0].events[EVENT_PEER_REFUSED], 0);
     for (int round = 0; round < 10; round++) {
         cluster_run(cluster, 100000);
-        ask(cluster, 3, &fetch, 20);
+        reply_test_ask(cluster, 3, &fetch, 20);
     }
     assert_in_range(watch.bytes, REPLY_BURST_BYTES + REPLY_BYTES_PER_S - 2 * one,
                     REPLY_BURST_BYTES + REPLY_BYTES_PER_S + 2 * one);
     /* What one of them asks is not charged to another one. */
-    watch = (struct watch){.to = 2};
-    ask(cluster, 2, &fetch, 3);
+    watch = (struct reply_test_watch){.to = 2};
+    reply_test_ask(cluster, 2, &fetch, 3);
     assert_int_equal(watch.frames, 3);
     cluster_free(cluster);
 }
 
 static void many_small_questions_then_so_many_are_looked_at_and_no_more(void **state) {
     (void)state;
-    struct watch watch = {.to = 3};
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct reply_test_watch watch = {.to = 3};
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster_run(cluster, 3000000);
     cluster->carries = count_and_drop;
@@ -103,10 +103,10 @@ static void many_small_questions_then_so_many_are_looked_at_and_no_more(void **s
     struct frame there = {.type = FRAME_FETCH_BATCH, .fetch_batch = {0, 1, {{0}}}};
     struct frame nowhere = {.type = FRAME_FETCH_BATCH, .fetch_batch = {0, 77, {{9}}}};
     const int most = (int)(REPLY_BURST_BYTES / REPLY_BYTES_MIN);
-    ask(cluster, 3, &nowhere, most / 2);
+    reply_test_ask(cluster, 3, &nowhere, most / 2);
     assert_int_equal(watch.frames, 0);
     assert_int_equal(cluster_status(cluster, 0).counters.replies_withheld, 0);
-    ask(cluster, 3, &there, most);
+    reply_test_ask(cluster, 3, &there, most);
     assert_in_range(watch.frames, most / 4, most / 2);
     assert_in_range(cluster_status(cluster, 0).counters.replies_withheld, most / 2, most);
     cluster_free(cluster);
@@ -114,8 +114,8 @@ static void many_small_questions_then_so_many_are_looked_at_and_no_more(void **s
 
 static void heartbeats_without_end_then_answered_at_their_pace(void **state) {
     (void)state;
-    struct watch watch = {.to = 3};
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct reply_test_watch watch = {.to = 3};
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster_run(cluster, 3000000);
     cluster->carries = count_and_drop;
@@ -124,15 +124,15 @@ static void heartbeats_without_end_then_answered_at_their_pace(void **state) {
     /* Behind in everything: certificates and an attestation are what would help it. */
     struct frame beat = {.type = FRAME_HEARTBEAT};
     watch.frames = 0;
-    ask(cluster, 3, &beat, 1);
+    reply_test_ask(cluster, 3, &beat, 1);
     uint64_t once = watch.frames;
     assert_in_range(once, 1, 4);
-    ask(cluster, 3, &beat, 1000);
+    reply_test_ask(cluster, 3, &beat, 1000);
     assert_int_equal(watch.frames, once);
     /* It is told again when half a heartbeat has passed, and what goes to everyone in the meantime is none of this. */
     cluster_run(cluster, 125000);
     watch.frames = 0;
-    ask(cluster, 3, &beat, 1000);
+    reply_test_ask(cluster, 3, &beat, 1000);
     assert_int_equal(watch.frames, once);
     cluster_free(cluster);
 }
@@ -140,7 +140,7 @@ static void heartbeats_without_end_then_answered_at_their_pace(void **state) {
 /* Two hundred heights in as short a time as frames take, and nothing was withheld: what an honest member asks for stays far below. */
 static void newcomer_with_a_long_history_then_nothing_is_withheld(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster_crash(cluster, 3);
     for (int i = 0; i < 200; i++) {

@@ -13,8 +13,8 @@
 /* Evidence of everybody, with member 1 crashing at its `at`-th commit, before or after it; it comes back at once.
  * What leaves anybody is watched by the cluster: no two votes and no two batches may contradict each other. */
 static void crash_once(uint64_t at, bool sent) {
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
-    struct node *node = &cluster->nodes[1];
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct cluster_node *node = &cluster->nodes[1];
     node->commits = 0;
     node->crash_at = at;
     node->crash_sent = sent;
@@ -62,7 +62,7 @@ static void crash_after_any_commit_before_its_sends_then_the_same(void **state) 
 static void everybody_crashes_then_everything_comes_back(void **state) {
     (void)state;
     for (uint64_t after_us = 500; after_us < 20000; after_us += 1000) {
-        struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+        struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
         struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
         for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++)
             assert_int_equal(cluster_tell(cluster, m, question, "seen"), STATUS_OK);
@@ -78,7 +78,7 @@ static void everybody_crashes_then_everything_comes_back(void **state) {
 
 static void own_item_on_its_way_then_still_refused_a_second_time_after_a_restart(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     cluster_crash(cluster, 2);
     cluster_crash(cluster, 3);
@@ -97,7 +97,7 @@ static void own_item_on_its_way_then_still_refused_a_second_time_after_a_restart
 
 static void certificate_and_final_block_then_restored_with_the_ledger(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     assert_int_equal(cluster_tell(cluster, 1, question, "seen"), STATUS_OK);
     cluster_settle(cluster, 5000000);
@@ -129,7 +129,7 @@ static bool member_0_only_votes(void *context, uint32_t from, uint32_t to, const
 static void own_batch_that_refers_to_the_lost_version_then_taken_back_because_the_fork_is_known(void **state) {
     (void)state;
     static struct forged a, b;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 1, MODE_POOL, 1000);
     struct replica_lane tip = cluster_lane(cluster, 0, 3);
     cluster_crash(cluster, 3);
@@ -166,7 +166,7 @@ static void own_batch_that_refers_to_the_lost_version_then_taken_back_because_th
 /* A certificate in the ledger that too few signed, or of another root, is no certificate. */
 static void certificate_of_the_ledger_is_checked(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     (void)cluster_ask(cluster, 0, MODE_POOL, 1000);
     struct checkpoint certified;
     struct checkpoint_signature signatures[MEMBERS_MAX];
@@ -193,7 +193,7 @@ static void certificate_of_the_ledger_is_checked(void **state) {
 /* A bit in the epoch of a block whose finalization is a later one's: nothing but the number itself says so. */
 static void height_of_another_epoch_then_the_ledger_is_corrupt(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     (void)cluster_ask(cluster, 0, MODE_POOL, 1000);
     struct slice bytes, finalization;
     struct block *block = malloc(sizeof *block);

@@ -14,44 +14,44 @@
 
 enum { UNKNOWN_RULES = RULES_NEWEST + 1 };
 
-static struct item rules_of(const struct cluster *cluster, uint32_t member, uint32_t rules) {
+static struct item rules_test_rules_of(const struct test_cluster *cluster, uint32_t member, uint32_t rules) {
     struct reconfigure change = {
         .epoch = cluster_status(cluster, member).epoch, .change = CHANGE_RULES, .rules = rules};
     return (struct item){.kind = ITEM_RECONFIGURE, .reconfigure = change};
 }
 
-static enum status propose(struct cluster *cluster, uint32_t member, uint32_t rules) {
-    struct item item = rules_of(cluster, member, rules);
+static enum status rules_test_propose(struct test_cluster *cluster, uint32_t member, uint32_t rules) {
+    struct item item = rules_test_rules_of(cluster, member, rules);
     return cluster_submit(cluster, member, &item, slice_of(NULL, 0));
 }
 
 /* What the daemon does with each link. */
-static void tell_rules(struct cluster *cluster, uint32_t about, uint32_t newest) {
+static void tell_rules(struct test_cluster *cluster, uint32_t about, uint32_t newest) {
     for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) replica_on_rules(cluster->nodes[m].replica, about, newest);
 }
 
 static void newer_rules_proposed_then_refused_until_every_member_is_known_to_know_them(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new_by(RULES_FIRST);
+    struct test_cluster *cluster = cluster_new_by(RULES_FIRST);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
-    assert_int_equal(propose(cluster, 0, 2), STATUS_OLDER_RELEASE);
+    assert_int_equal(rules_test_propose(cluster, 0, 2), STATUS_OLDER_RELEASE);
     for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) tell_rules(cluster, m, m == 2 ? 1 : 2);
     struct member_set unready = replica_unready(cluster->nodes[0].replica, 2);
     assert_int_equal(member_set_count(&unready), 1);
     assert_true(member_set_has(&unready, 2));
-    assert_int_equal(propose(cluster, 0, 2), STATUS_OLDER_RELEASE);
+    assert_int_equal(rules_test_propose(cluster, 0, 2), STATUS_OLDER_RELEASE);
     tell_rules(cluster, 2, 7); /* of a release that is newer than this one */
-    assert_int_equal(propose(cluster, 0, UNKNOWN_RULES), STATUS_NEWER_RULES);
-    assert_int_equal(propose(cluster, 0, 2), STATUS_OK);
-    assert_int_equal(propose(cluster, 0, 2), STATUS_DUPLICATE);
+    assert_int_equal(rules_test_propose(cluster, 0, UNKNOWN_RULES), STATUS_NEWER_RULES);
+    assert_int_equal(rules_test_propose(cluster, 0, 2), STATUS_OK);
+    assert_int_equal(rules_test_propose(cluster, 0, 2), STATUS_DUPLICATE);
     cluster_settle(cluster, 20000000);
-    assert_int_equal(propose(cluster, 0, 2), STATUS_DUPLICATE);
-    for (uint32_t m = 1; m < 3; m++) assert_int_equal(propose(cluster, m, 2), STATUS_OK);
+    assert_int_equal(rules_test_propose(cluster, 0, 2), STATUS_DUPLICATE);
+    for (uint32_t m = 1; m < 3; m++) assert_int_equal(rules_test_propose(cluster, m, 2), STATUS_OK);
     cluster_settle(cluster, 20000000);
     for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) {
         assert_int_equal(cluster_status(cluster, m).epoch, 1);
         assert_int_equal(replica_roster(cluster->nodes[m].replica)->rules, 2);
-        assert_int_equal(propose(cluster, m, 2), STATUS_DUPLICATE);
+        assert_int_equal(rules_test_propose(cluster, m, 2), STATUS_DUPLICATE);
         assert_int_equal(cluster_tell(cluster, m, question, "by rules 2"), STATUS_OK);
     }
     cluster_settle(cluster, 20000000);
@@ -60,7 +60,7 @@ static void newer_rules_proposed_then_refused_until_every_member_is_known_to_kno
 }
 
 /* The next batch of the member's lane, with this one item. */
-static void forge_item(const struct cluster *cluster, uint32_t member, const struct item *item,
+static void forge_item(const struct test_cluster *cluster, uint32_t member, const struct item *item,
                        enum cose_algorithm algorithm, struct forged *forged) {
     struct replica_lane tip = cluster_lane(cluster, member, member);
     forge(cluster, member, &tip, tip.wall_us + 1, (struct question_id){{0}}, NULL, forged);
@@ -75,9 +75,9 @@ static void forge_item(const struct cluster *cluster, uint32_t member, const str
 }
 
 /* Put into the member's ledger as a newer release of it has left it there. */
-static void leave_proposal(struct cluster *cluster, uint32_t member, uint32_t rules) {
+static void leave_proposal(struct test_cluster *cluster, uint32_t member, uint32_t rules) {
     struct forged forged;
-    struct item item = rules_of(cluster, member, rules);
+    struct item item = rules_test_rules_of(cluster, member, rules);
     struct replica_ports ports = cluster_ports(&cluster->nodes[member]);
     forge_item(cluster, member, &item, COSE_EDDSA, &forged);
     cluster_crash(cluster, member);
@@ -87,7 +87,7 @@ static void leave_proposal(struct cluster *cluster, uint32_t member, uint32_t ru
     cluster_start(cluster, member, MEMORY_WHOLE);
 }
 
-static void expect_outdated(struct cluster *cluster, uint64_t height) {
+static void expect_outdated(struct test_cluster *cluster, uint64_t height) {
     for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) {
         struct replica_status status = cluster_status(cluster, m);
         assert_true(status.outdated);
@@ -95,14 +95,14 @@ static void expect_outdated(struct cluster *cluster, uint64_t height) {
         assert_int_equal(status.epoch, 0);
         assert_int_equal(status.checkpoint.height, height);
         assert_int_equal(machine_next_roster(replica_machine(cluster->nodes[m].replica))->rules, UNKNOWN_RULES);
-        assert_int_equal(propose(cluster, m, 2), STATUS_NEWER_RULES);
+        assert_int_equal(rules_test_propose(cluster, m, 2), STATUS_NEWER_RULES);
     }
 }
 
 /* Everybody does the same with them, and nobody goes where it can't compute what the others will. */
 static void unknown_rules_decided_then_this_release_stops_before_them_and_keeps_its_ledger(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     (void)cluster_ask(cluster, 0, MODE_POOL, 1000);
     for (uint32_t m = 0; m < 3; m++) {
         assert_false(cluster_status(cluster, m).outdated);
@@ -123,7 +123,7 @@ static void unknown_rules_decided_then_this_release_stops_before_them_and_keeps_
 }
 
 static bool is_taken_under(uint32_t rules, const struct item *item, enum cose_algorithm algorithm) {
-    struct cluster *cluster = cluster_new_by(rules);
+    struct test_cluster *cluster = cluster_new_by(rules);
     struct forged forged;
     forge_item(cluster, 3, item, algorithm, &forged);
     cluster_inject(cluster, 0, 3, &forged.frame);
@@ -136,7 +136,7 @@ static bool is_taken_under(uint32_t rules, const struct item *item, enum cose_al
 
 static void batch_that_older_releases_cannot_read_then_taken_under_its_rules_only(void **state) {
     (void)state;
-    struct item plain = make_tell((struct question_id){{1}}, "seen"), value = plain;
+    struct item plain = cluster_make_tell((struct question_id){{1}}, "seen"), value = plain;
     value.tell.is_value = true;
     value.tell.loglik_count = 1;
     struct item number = {.kind = ITEM_ASK,
@@ -156,9 +156,9 @@ static void batch_that_older_releases_cannot_read_then_taken_under_its_rules_onl
 
 static void proof_that_older_releases_cannot_read_then_taken_under_its_rules_only(void **state) {
     (void)state;
-    struct item item = make_tell((struct question_id){{1}}, "seen");
+    struct item item = cluster_make_tell((struct question_id){{1}}, "seen");
     for (uint32_t rules = 2; rules <= 3; rules++) {
-        struct cluster *cluster = cluster_new_by(rules);
+        struct test_cluster *cluster = cluster_new_by(rules);
         struct forged a, b;
         uint8_t bytes[PROOF_BYTES_MAX];
         struct writer proof = writer_of(bytes, sizeof bytes);
@@ -173,10 +173,10 @@ static void proof_that_older_releases_cannot_read_then_taken_under_its_rules_onl
 
 static void member_away_while_the_rules_rose_then_it_takes_the_newer_batches_later(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new_by(2);
+    struct test_cluster *cluster = cluster_new_by(2);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) tell_rules(cluster, m, 3);
-    for (uint32_t m = 0; m < 3; m++) assert_int_equal(propose(cluster, m, 3), STATUS_OK);
+    for (uint32_t m = 0; m < 3; m++) assert_int_equal(rules_test_propose(cluster, m, 3), STATUS_OK);
     cluster_crash(cluster, 3);
     for (uint32_t round = 0; round < 2; round++) {
         cluster_settle(cluster, 20000000);
@@ -191,8 +191,8 @@ static void member_away_while_the_rules_rose_then_it_takes_the_newer_batches_lat
 }
 
 /* Member 3 gives member 0 one signature of its next batch and the others another, and goes silent. */
-static void sign_twice(struct cluster *cluster, struct question_id question) {
-    struct item item = make_tell(question, "signed twice");
+static void sign_twice(struct test_cluster *cluster, struct question_id question) {
+    struct item item = cluster_make_tell(question, "signed twice");
     struct forged forged;
     forge_item(cluster, 3, &item, COSE_ED25519, &forged);
     cluster_crash(cluster, 3);
@@ -201,7 +201,7 @@ static void sign_twice(struct cluster *cluster, struct question_id question) {
     for (uint32_t m = 1; m < 3; m++) cluster_inject(cluster, m, 3, &forged.frame);
 }
 
-static bool roots_agree(struct cluster *cluster, struct question_id question) {
+static bool roots_agree(struct test_cluster *cluster, struct question_id question) {
     cluster_run(cluster, 10000000);
     for (uint32_t m = 0; m < 3; m++) {
         assert_int_equal(cluster_items(cluster, m, question), 1);
@@ -215,7 +215,7 @@ static bool roots_agree(struct cluster *cluster, struct question_id question) {
 static void header_signed_twice_then_roots_agree_from_rules_4_on(void **state) {
     (void)state;
     for (uint32_t rules = 3; rules <= RULES_NEWEST; rules++) {
-        struct cluster *cluster = cluster_new_by(rules);
+        struct test_cluster *cluster = cluster_new_by(rules);
         struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
         sign_twice(cluster, question);
         assert_int_equal(roots_agree(cluster, question), rules >= 4);
@@ -226,12 +226,12 @@ static void header_signed_twice_then_roots_agree_from_rules_4_on(void **state) {
 /* The batch arrives when the last block of rules 3 is proposed but not final. */
 static void header_signed_twice_while_the_rules_rise_then_roots_agree_and_replay(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new_by(3);
+    struct test_cluster *cluster = cluster_new_by(3);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) tell_rules(cluster, m, 4);
     for (uint32_t m = 0; m < 3; m++) {
         cluster_settle(cluster, 20000000);
-        assert_int_equal(propose(cluster, m, 4), STATUS_OK);
+        assert_int_equal(rules_test_propose(cluster, m, 4), STATUS_OK);
     }
     uint64_t votes = cluster->frames[FRAME_VOTE];
     for (int i = 0; i < 1000 && cluster->frames[FRAME_VOTE] == votes; i++) cluster_run(cluster, CLUSTER_DELAY_US);

@@ -22,7 +22,7 @@ static struct {
     uint64_t height;
 } saved;
 
-static void append(void *context, struct slice chunk) {
+static void joiner_append(void *context, struct slice chunk) {
     (void)context;
     assert_true(saved.count + chunk.bytes <= saved.capacity);
     memcpy(saved.bytes + saved.count, chunk.data, chunk.bytes);
@@ -41,7 +41,7 @@ static enum status read_what_is_kept(void *context, const struct hash *hash, str
 
 /* As soon as a height is executed that commits to one. */
 static void save_snapshots(void *context, const struct replica_event *event) {
-    struct node *node = context;
+    struct cluster_node *node = context;
     struct machine *machine = replica_machine(node->replica);
     struct record_snapshot record;
     machine_snapshot(machine, &record);
@@ -50,14 +50,14 @@ static void save_snapshots(void *context, const struct replica_event *event) {
         saved.bytes = realloc(saved.bytes, saved.capacity);
         saved.count = 0;
         saved.height = event->height;
-        machine_save(machine, append, NULL);
+        machine_save(machine, joiner_append, NULL);
     }
     usual_ports.event(context, event);
 }
 
 /* What the newcomer keeps: nothing but what comes after the snapshot. */
 
-struct piece {
+struct joiner_piece {
     uint8_t *data;
     size_t bytes;
 };
@@ -66,11 +66,11 @@ struct kept_batch {
     uint32_t member;
     uint64_t seq;
     bool executed;
-    struct piece header, body, contents;
+    struct joiner_piece header, body, contents;
 };
 struct kept_height {
     uint64_t height;
-    struct piece block, finalization;
+    struct joiner_piece block, finalization;
 };
 static struct {
     struct kept_batch batches[KEPT_MAX];
@@ -78,61 +78,62 @@ static struct {
     struct kept_height heights[KEPT_MAX];
     size_t heights_count;
     uint64_t first_leaf;
-    struct piece leaves[KEPT_MAX];
+    struct joiner_piece leaves[KEPT_MAX];
     size_t leaves_count;
 } store;
 
-static struct piece copy_of(struct slice bytes) {
-    struct piece piece = {malloc(bytes.bytes + 1), bytes.bytes};
+static struct joiner_piece joiner_copy_of(struct slice bytes) {
+    struct joiner_piece piece = {malloc(bytes.bytes + 1), bytes.bytes};
     assert_non_null(piece.data);
     if (bytes.bytes > 0) memcpy(piece.data, bytes.data, bytes.bytes);
     return piece;
 }
 
-static struct slice slice_of_piece(struct piece piece) { return slice_of(piece.data, piece.bytes); }
+static struct slice slice_of_piece(struct joiner_piece piece) { return slice_of(piece.data, piece.bytes); }
 
-static struct kept_batch *find_batch(const struct hash *hash) {
+static struct kept_batch *joiner_find_batch(const struct hash *hash) {
     for (size_t i = 0; i < store.batches_count; i++)
         if (hash_equal(&store.batches[i].hash, hash)) return &store.batches[i];
     return NULL;
 }
 
-static void keep_batch(void *context, const struct header *header, const struct hash *hash, struct slice bytes,
-                       struct slice body, struct slice contents) {
+static void joiner_keep_batch(void *context, const struct header *header, const struct hash *hash, struct slice bytes,
+                              struct slice body, struct slice contents) {
     (void)context;
-    if (find_batch(hash) != NULL) return;
+    if (joiner_find_batch(hash) != NULL) return;
     assert_true(store.batches_count < KEPT_MAX);
     store.batches[store.batches_count++] = (struct kept_batch){.hash = *hash,
                                                                .member = header->member,
                                                                .seq = header->seq,
-                                                               .header = copy_of(bytes),
-                                                               .body = copy_of(body),
-                                                               .contents = copy_of(contents)};
+                                                               .header = joiner_copy_of(bytes),
+                                                               .body = joiner_copy_of(body),
+                                                               .contents = joiner_copy_of(contents)};
 }
 
-static void keep_executed(void *context, const struct hash *hash, uint64_t height) {
+static void joiner_keep_executed(void *context, const struct hash *hash, uint64_t height) {
     (void)context;
     (void)height;
-    assert_non_null(find_batch(hash));
-    find_batch(hash)->executed = true;
+    assert_non_null(joiner_find_batch(hash));
+    joiner_find_batch(hash)->executed = true;
 }
 
-static void keep_leaf(void *context, uint64_t index, struct slice bytes, const struct hash *hash) {
+static void joiner_keep_leaf(void *context, uint64_t index, struct slice bytes, const struct hash *hash) {
     (void)context;
     (void)hash;
     assert_int_equal(index, store.first_leaf + store.leaves_count);
     assert_true(store.leaves_count < KEPT_MAX);
-    store.leaves[store.leaves_count++] = copy_of(bytes);
+    store.leaves[store.leaves_count++] = joiner_copy_of(bytes);
 }
 
-static void keep_height(void *context, uint64_t height, const struct hash *hash, struct slice block,
-                        struct slice finalization, uint64_t time_us, const struct checkpoint *checkpoint) {
+static void joiner_keep_height(void *context, uint64_t height, const struct hash *hash, struct slice block,
+                               struct slice finalization, uint64_t time_us, const struct checkpoint *checkpoint) {
     (void)context;
     (void)hash;
     (void)time_us;
     (void)checkpoint;
     assert_true(store.heights_count < KEPT_MAX);
-    store.heights[store.heights_count++] = (struct kept_height){height, copy_of(block), copy_of(finalization)};
+    store.heights[store.heights_count++] =
+        (struct kept_height){height, joiner_copy_of(block), joiner_copy_of(finalization)};
 }
 
 static void keep_no_snapshot(void *context, const struct record_snapshot *record) {
@@ -145,10 +146,10 @@ static void keep_no_chunk(void *context, struct slice chunk) {
     (void)chunk;
 }
 
-static enum status show_batch(void *context, const struct hash *hash, struct slice *ret_header,
-                              struct slice *ret_body, struct slice *ret_contents) {
+static enum status joiner_show_batch(void *context, const struct hash *hash, struct slice *ret_header,
+                                     struct slice *ret_body, struct slice *ret_contents) {
     (void)context;
-    const struct kept_batch *batch = find_batch(hash);
+    const struct kept_batch *batch = joiner_find_batch(hash);
     if (batch == NULL) return STATUS_NOT_FOUND;
     *ret_header = slice_of_piece(batch->header);
     *ret_body = slice_of_piece(batch->body);
@@ -167,8 +168,8 @@ static enum status show_lane(void *context, uint32_t member, uint64_t seq, struc
     return STATUS_NOT_FOUND;
 }
 
-static enum status show_height(void *context, uint64_t height, struct slice *ret_block,
-                               struct slice *ret_finalization) {
+static enum status joiner_show_height(void *context, uint64_t height, struct slice *ret_block,
+                                      struct slice *ret_finalization) {
     (void)context;
     for (size_t i = 0; i < store.heights_count; i++) {
         if (store.heights[i].height != height) continue;
@@ -186,17 +187,17 @@ static enum status show_leaf(void *context, uint64_t index, struct slice *ret_by
     return STATUS_OK;
 }
 
-static struct replica_ports newcomers_ports(struct node *node) {
+static struct replica_ports newcomers_ports(struct cluster_node *node) {
     struct replica_ports ports = cluster_ports(node);
-    ports.storage.persist_batch = keep_batch;
-    ports.storage.persist_executed = keep_executed;
-    ports.storage.persist_leaf = keep_leaf;
-    ports.storage.persist_height = keep_height;
+    ports.storage.persist_batch = joiner_keep_batch;
+    ports.storage.persist_executed = joiner_keep_executed;
+    ports.storage.persist_leaf = joiner_keep_leaf;
+    ports.storage.persist_height = joiner_keep_height;
     ports.storage.persist_snapshot = keep_no_snapshot;
     ports.storage.persist_chunk = keep_no_chunk;
-    ports.storage.read_batch = show_batch;
+    ports.storage.read_batch = joiner_show_batch;
     ports.storage.read_lane = show_lane;
-    ports.storage.read_height = show_height;
+    ports.storage.read_height = joiner_show_height;
     ports.storage.read_leaf = show_leaf;
     return ports;
 }
@@ -222,7 +223,7 @@ static void free_store(void) {
 static bool from_snapshot;
 static struct record_snapshot certified;
 
-static void prepare(struct node *node) {
+static void prepare(struct cluster_node *node) {
     struct machine *machine = replica_machine(node->replica);
     machine_snapshot_every(machine, INTERVAL);
     if (!from_snapshot || node->number != NEWCOMER) return;
@@ -231,10 +232,10 @@ static void prepare(struct node *node) {
         replica_restore_snapshot(node->replica, slice_of(saved.bytes, saved.count), &certified, slice_of(NULL, 0));
     assert_int_equal(restored, STATUS_OK);
     assert_int_equal(machine_state_record(machine, &record, &store.first_leaf), STATUS_OK);
-    store.leaves[store.leaves_count++] = copy_of(record);
+    store.leaves[store.leaves_count++] = joiner_copy_of(record);
 }
 
-static void tell_some(struct cluster *cluster, struct question_id question, uint32_t members, uint32_t *told,
+static void tell_some(struct test_cluster *cluster, struct question_id question, uint32_t members, uint32_t *told,
                       uint32_t count) {
     for (uint32_t i = 0; i < count; i++) {
         char text[32];
@@ -244,7 +245,7 @@ static void tell_some(struct cluster *cluster, struct question_id question, uint
     }
 }
 
-static void propose(struct cluster *cluster, struct reconfigure change) {
+static void joiner_propose(struct test_cluster *cluster, struct reconfigure change) {
     uint64_t epoch = cluster_status(cluster, 0).epoch;
     const struct item item = {.kind = ITEM_RECONFIGURE, .reconfigure = change};
     for (uint32_t m = 0; m < 3; m++)
@@ -255,20 +256,20 @@ static void propose(struct cluster *cluster, struct reconfigure change) {
 }
 
 /* Another key for the one that joins later, then another threshold: its lane begins again, and views do twice. */
-static void change_members(struct cluster *cluster) {
-    struct node *node = &cluster->nodes[NEWCOMER];
+static void change_members(struct test_cluster *cluster) {
+    struct cluster_node *node = &cluster->nodes[NEWCOMER];
     struct reconfigure change = {.change = CHANGE_KEY, .member = NEWCOMER};
     cluster_key(41, node->next_secret, change.key);
     node->has_next_secret = true;
     replica_set_next_secret(node->replica, node->next_secret);
-    propose(cluster, change);
-    propose(cluster, (struct reconfigure){.epoch = 1, .change = CHANGE_THRESHOLD, .threshold = {7, 10}});
+    joiner_propose(cluster, change);
+    joiner_propose(cluster, (struct reconfigure){.epoch = 1, .change = CHANGE_THRESHOLD, .threshold = {7, 10}});
 }
 
 /* Four members, of whom the last loses everything while the others go on; the snapshot is of before that or after. */
-static struct cluster *cluster_with_snapshot(struct question_id *ret_question, uint32_t *told, bool has_epochs) {
+static struct test_cluster *cluster_with_snapshot(struct question_id *ret_question, uint32_t *told, bool has_epochs) {
     from_snapshot = false;
-    struct cluster *cluster = cluster_new_with(THRESHOLD_DEFAULT, CLUSTER_MEMBERS, 0, prepare);
+    struct test_cluster *cluster = cluster_new_with(THRESHOLD_DEFAULT, CLUSTER_MEMBERS, 0, prepare);
     pruned = (struct hash){0};
     usual_ports = cluster_ports(&cluster->nodes[0]);
     for (uint32_t m = 0; m < NEWCOMER; m++) {
@@ -290,9 +291,9 @@ static struct cluster *cluster_with_snapshot(struct question_id *ret_question, u
 }
 
 /* What the newcomer was handed beside the snapshot. */
-static void certify(struct cluster *cluster) {
+static void joiner_certify(struct test_cluster *cluster) {
     static uint8_t pieces[CERTIFICATE_BYTES_MAX], file[CERTIFICATE_BYTES_MAX], scratch[CERTIFICATE_BYTES_MAX];
-    struct node *node = &cluster->nodes[0];
+    struct cluster_node *node = &cluster->nodes[0];
     const struct certificate_log log = {node->ledger, memory_ledger_read_leaf, memory_ledger_read_node};
     struct writer to = writer_of(file, sizeof file), room = writer_of(pieces, sizeof pieces);
     const struct verify_policy policy = {.is_snapshot = true};
@@ -312,8 +313,8 @@ static void certify(struct cluster *cluster) {
 static void join(bool has_epochs) {
     struct question_id question;
     uint32_t told = 0;
-    struct cluster *cluster = cluster_with_snapshot(&question, &told, has_epochs);
-    certify(cluster);
+    struct test_cluster *cluster = cluster_with_snapshot(&question, &told, has_epochs);
+    joiner_certify(cluster);
     struct replica_ports ports = newcomers_ports(&cluster->nodes[NEWCOMER]);
     cluster->nodes[NEWCOMER].ports = &ports;
     from_snapshot = true;
@@ -352,9 +353,9 @@ static void newcomer_from_a_snapshot_of_a_later_epoch_then_one_of_the_others(voi
     join(true);
 }
 
-static enum status restore_status(struct cluster *cluster, struct slice bytes, const struct record_snapshot *record,
-                                  struct slice finalization) {
-    struct node *node = &cluster->nodes[NEWCOMER];
+static enum status restore_status(struct test_cluster *cluster, struct slice bytes,
+                                  const struct record_snapshot *record, struct slice finalization) {
+    struct cluster_node *node = &cluster->nodes[NEWCOMER];
     struct replica_config config = cluster->config;
     struct replica_ports ports = cluster_ports(node);
     void *memory = region_take(cluster->replica_bytes);
@@ -372,9 +373,9 @@ static void snapshot_that_is_not_the_certified_one_then_refused(void **state) {
     (void)state;
     struct question_id question;
     uint32_t told = 0;
-    struct cluster *cluster = cluster_with_snapshot(&question, &told, false);
+    struct test_cluster *cluster = cluster_with_snapshot(&question, &told, false);
     struct slice bytes = slice_of(saved.bytes, saved.count), none = slice_of(NULL, 0);
-    certify(cluster);
+    joiner_certify(cluster);
     assert_int_equal(restore_status(cluster, bytes, &certified, none), STATUS_OK);
     struct record_snapshot other = certified;
     other.height += INTERVAL;

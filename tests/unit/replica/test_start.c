@@ -18,19 +18,22 @@
 enum { INTERVAL = 8, QUESTIONS = 3, STEPS = 60 };
 static const uint64_t SECONDS = 1000000;
 
-static void snapshots_often(struct node *node) { machine_snapshot_every(replica_machine(node->replica), INTERVAL); }
+static void start_test_snapshots_often(struct cluster_node *node) {
+    machine_snapshot_every(replica_machine(node->replica), INTERVAL);
+}
 
 /* --- both ways --- */
 
-struct started {
+struct start_test_started {
     struct replica *replica;
     void *memory;
     uint64_t height; /* of the snapshot that it began with; 0: none */
 };
 
-static struct started start(struct cluster *cluster, uint32_t member, struct memory_ledger *ledger, bool is_quick) {
-    const struct node *node = &cluster->nodes[member];
-    struct started started = {.memory = region_take(cluster->replica_bytes)};
+static struct start_test_started start_test_start(struct test_cluster *cluster, uint32_t member,
+                                                  struct memory_ledger *ledger, bool is_quick) {
+    const struct cluster_node *node = &cluster->nodes[member];
+    struct start_test_started started = {.memory = region_take(cluster->replica_bytes)};
     struct replica_config config = cluster->config;
     struct replica_ports ports = {
         .storage = memory_ledger_storage(ledger), .send = silent_send, .event = silent_event};
@@ -83,7 +86,7 @@ static void expect_same_lane(const struct replica *a, const struct replica *b, u
     assert_memory_equal(one->base_frontier, other->base_frontier, a->members * sizeof *one->base_frontier);
 }
 
-static void expect_same(const struct started *full, const struct started *quick) {
+static void start_test_expect_same(const struct start_test_started *full, const struct start_test_started *quick) {
     const struct replica *a = full->replica, *b = quick->replica;
     struct record_snapshot states[2] = {state_of(full->replica), state_of(quick->replica)};
     assert_memory_equal(&states[0], &states[1], sizeof states[0]);
@@ -104,10 +107,11 @@ static void expect_same(const struct started *full, const struct started *quick)
 }
 
 /* Returns whether a snapshot was there to begin with. */
-static bool compare(struct cluster *cluster, uint32_t member) {
+static bool compare(struct test_cluster *cluster, uint32_t member) {
     struct memory_ledger *copy = memory_ledger_clone(cluster->nodes[member].ledger);
-    struct started full = start(cluster, member, copy, false), quick = start(cluster, member, copy, true);
-    expect_same(&full, &quick);
+    struct start_test_started full = start_test_start(cluster, member, copy, false),
+                              quick = start_test_start(cluster, member, copy, true);
+    start_test_expect_same(&full, &quick);
     region_give(full.memory, cluster->replica_bytes);
     region_give(quick.memory, cluster->replica_bytes);
     memory_ledger_close(copy);
@@ -116,8 +120,8 @@ static bool compare(struct cluster *cluster, uint32_t member) {
 
 /* --- what happened before --- */
 
-struct story {
-    struct cluster *cluster;
+struct start_test_story {
+    struct test_cluster *cluster;
     struct prng prng;
     struct question_id questions[QUESTIONS];
     uint32_t told;
@@ -125,15 +129,17 @@ struct story {
     uint32_t key_of[CLUSTER_MEMBERS]; /* kept ready, or the newest */
 };
 
-static uint32_t anybody(struct story *story) { return (uint32_t)prng_below(&story->prng, CLUSTER_MEMBERS); }
+static uint32_t anybody(struct start_test_story *story) {
+    return (uint32_t)prng_below(&story->prng, CLUSTER_MEMBERS);
+}
 
-static void tell(struct story *story) {
+static void start_test_tell(struct start_test_story *story) {
     char text[32];
     snprintf(text, sizeof text, "observation %u", story->told++ / 2);
     (void)cluster_tell(story->cluster, anybody(story), story->questions[prng_below(&story->prng, QUESTIONS)], text);
 }
 
-static void propose(struct story *story, struct reconfigure change) {
+static void start_test_propose(struct start_test_story *story, struct reconfigure change) {
     change.epoch = cluster_status(story->cluster, 0).epoch;
     const struct item item = {.kind = ITEM_RECONFIGURE, .reconfigure = change};
     for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) (void)cluster_submit(story->cluster, m, &item, slice_of(NULL, 0));
@@ -141,9 +147,9 @@ static void propose(struct story *story, struct reconfigure change) {
 }
 
 /* What the daemon does with its files once the key to come is the one. */
-static void take_keys(struct story *story) {
+static void start_test_take_keys(struct start_test_story *story) {
     for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) {
-        struct node *node = &story->cluster->nodes[m];
+        struct cluster_node *node = &story->cluster->nodes[m];
         uint8_t secret[SECRET_BYTES], key[KEY_BYTES];
         if (!node->has_next_secret) continue;
         cluster_key(story->key_of[m], secret, key);
@@ -155,24 +161,24 @@ static void take_keys(struct story *story) {
     }
 }
 
-static void change_key(struct story *story) {
-    struct node *node = &story->cluster->nodes[anybody(story)];
+static void change_key(struct start_test_story *story) {
+    struct cluster_node *node = &story->cluster->nodes[anybody(story)];
     struct reconfigure change = {.change = CHANGE_KEY, .member = node->number};
     if (node->has_next_secret) return;
     story->key_of[node->number] = 40 + story->keys++;
     cluster_key(story->key_of[node->number], node->next_secret, change.key);
     node->has_next_secret = true;
     replica_set_next_secret(node->replica, node->next_secret);
-    propose(story, change);
+    start_test_propose(story, change);
 }
 
-static void change_threshold(struct story *story) {
+static void change_threshold(struct start_test_story *story) {
     uint32_t numerator = (uint32_t)prng_between(&story->prng, 70, 75);
-    propose(story, (struct reconfigure){.change = CHANGE_THRESHOLD, .threshold = {numerator, 100}});
+    start_test_propose(story, (struct reconfigure){.change = CHANGE_THRESHOLD, .threshold = {numerator, 100}});
 }
 
 /* With nothing but its key: its lane begins again. A group of four bears one that has forgotten. */
-static void lose_ledger(struct story *story) {
+static void lose_ledger(struct start_test_story *story) {
     uint32_t member = anybody(story);
     for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++)
         if (cluster_status(story->cluster, m).forgetful) return;
@@ -180,9 +186,9 @@ static void lose_ledger(struct story *story) {
     cluster_run(story->cluster, 4 * SECONDS);
 }
 
-static void step(struct story *story) {
+static void start_test_step(struct start_test_story *story) {
     uint64_t dice = prng_below(&story->prng, 40);
-    take_keys(story);
+    start_test_take_keys(story);
     if (dice == 0) {
         change_key(story);
     } else if (dice == 1) {
@@ -190,20 +196,20 @@ static void step(struct story *story) {
     } else if (dice == 2) {
         lose_ledger(story);
     } else {
-        tell(story);
+        start_test_tell(story);
         cluster_run(story->cluster, prng_below(&story->prng, 30000));
     }
 }
 
-static void tell_story(uint64_t seed) {
-    struct story story = {.prng = prng_seeded(seed)};
-    struct cluster *cluster = story.cluster =
-        cluster_new_with(THRESHOLD_DEFAULT, CLUSTER_MEMBERS, 0, snapshots_often);
+static void start_test_tell_story(uint64_t seed) {
+    struct start_test_story story = {.prng = prng_seeded(seed)};
+    struct test_cluster *cluster = story.cluster =
+        cluster_new_with(THRESHOLD_DEFAULT, CLUSTER_MEMBERS, 0, start_test_snapshots_often);
     uint32_t quick = 0;
     for (uint32_t i = 0; i < QUESTIONS; i++)
         story.questions[i] = cluster_ask(cluster, i, i == 0 ? MODE_POOL : MODE_PANEL, 20000);
     for (uint32_t i = 0; i < STEPS; i++) {
-        step(&story);
+        start_test_step(&story);
         if (i % 10 == 9) quick += compare(cluster, anybody(&story));
     }
     assert_true(quick > 0);
@@ -214,27 +220,27 @@ static void any_history_then_both_ways_to_start_come_to_the_same(void **state) {
     (void)state;
     const char *given = getenv("SEED");
     if (given != NULL) {
-        tell_story(strtoull(given, NULL, 10));
+        start_test_tell_story(strtoull(given, NULL, 10));
         return;
     }
     for (uint64_t seed = 1; seed <= 12; seed++) {
         print_message("seed %llu\n", (unsigned long long)seed);
-        tell_story(seed);
+        start_test_tell_story(seed);
     }
 }
 
-static void tell_until(struct story *story, uint32_t snapshots) {
+static void tell_until(struct start_test_story *story, uint32_t snapshots) {
     struct record_snapshot first, newest;
     machine_snapshot(replica_machine(story->cluster->nodes[0].replica), &first);
     do {
-        tell(story);
+        start_test_tell(story);
         cluster_run(story->cluster, 30000);
         machine_snapshot(replica_machine(story->cluster->nodes[0].replica), &newest);
     } while (newest.height < first.height + (uint64_t)snapshots * INTERVAL);
     cluster_run(story->cluster, 2 * SECONDS);
 }
 
-static void expect_both_ways(struct cluster *cluster) {
+static void expect_both_ways(struct test_cluster *cluster) {
     for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) assert_true(compare(cluster, m));
 }
 
@@ -242,9 +248,10 @@ static void expect_both_ways(struct cluster *cluster) {
 static void fork_removal_and_a_newcomer_then_the_same(void **state) {
     (void)state;
     static struct forged a, b;
-    struct story story = {.prng = prng_seeded(7)};
-    struct cluster *cluster = story.cluster = cluster_new_with(THRESHOLD_DEFAULT, 5, 0, snapshots_often);
-    struct node *fifth = &cluster->nodes[4];
+    struct start_test_story story = {.prng = prng_seeded(7)};
+    struct test_cluster *cluster = story.cluster =
+        cluster_new_with(THRESHOLD_DEFAULT, 5, 0, start_test_snapshots_often);
+    struct cluster_node *fifth = &cluster->nodes[4];
     for (uint32_t i = 0; i < QUESTIONS; i++) story.questions[i] = cluster_ask(cluster, i, MODE_POOL, 1000);
     assert_int_equal(cluster_tell(cluster, 4, story.questions[0], "honest"), STATUS_OK);
     cluster_settle(cluster, 20 * SECONDS);
@@ -260,12 +267,12 @@ static void fork_removal_and_a_newcomer_then_the_same(void **state) {
     assert_true(cluster_lane(cluster, 0, 4).sealed);
     expect_both_ways(cluster);
     fifth->is_removed = true;
-    propose(&story, (struct reconfigure){.change = CHANGE_REMOVE, .member = 4});
+    start_test_propose(&story, (struct reconfigure){.change = CHANGE_REMOVE, .member = 4});
     tell_until(&story, 2);
     expect_both_ways(cluster);
     struct reconfigure back = {.change = CHANGE_ADD, .member = 4, .name = slice_of_text("newcomer")};
     cluster_key(60, fifth->secret, back.key);
-    propose(&story, back);
+    start_test_propose(&story, back);
     assert_int_equal(cluster_status(cluster, 0).epoch, 2);
     cluster_forget(cluster, 4);
     fifth->is_removed = false;

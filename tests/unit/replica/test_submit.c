@@ -11,52 +11,54 @@
 #include "cluster.h"
 #include "crypto/sha256.h"
 
-static enum status submit_bytes(struct cluster *cluster, struct slice bytes, struct slice content, uint64_t *ret_seq,
-                                uint32_t *ret_index) {
-    struct node *node = &cluster->nodes[1];
+static enum status submit_bytes(struct test_cluster *cluster, struct slice bytes, struct slice content,
+                                uint64_t *ret_seq, uint32_t *ret_index) {
+    struct cluster_node *node = &cluster->nodes[1];
     return replica_submit(node->replica, cluster_time(node), bytes, content, ret_seq, ret_index);
 }
 
-static enum status submit(struct cluster *cluster, const struct item *item, struct slice content, uint64_t *ret_seq,
-                          uint32_t *ret_index) {
+static enum status submit_test_submit(struct test_cluster *cluster, const struct item *item, struct slice content,
+                                      uint64_t *ret_seq, uint32_t *ret_index) {
     uint8_t bytes[ITEM_BYTES_MAX];
     struct writer writer = writer_of(bytes, sizeof bytes);
     item_put(&writer, item);
     return submit_bytes(cluster, writer_slice(&writer), content, ret_seq, ret_index);
 }
 
-static enum status tell(struct cluster *cluster, struct question_id question, const char *text) {
-    struct item item = make_tell(question, text);
+static enum status submit_test_tell(struct test_cluster *cluster, struct question_id question, const char *text) {
+    struct item item = cluster_make_tell(question, text);
     uint64_t seq;
     uint32_t index;
-    return submit(cluster, &item, slice_of(NULL, 0), &seq, &index);
+    return submit_test_submit(cluster, &item, slice_of(NULL, 0), &seq, &index);
 }
 
 static void what_execution_would_refuse_then_refused_at_the_door(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 1, MODE_POOL, 1000);
     struct question_id panel = cluster_ask(cluster, 1, MODE_PANEL, 1000000000);
     struct question_id unknown = {{1}};
-    assert_int_equal(tell(cluster, unknown, "seen"), STATUS_UNKNOWN_QUESTION);
+    assert_int_equal(submit_test_tell(cluster, unknown, "seen"), STATUS_UNKNOWN_QUESTION);
     for (uint32_t m = 0; m < CLUSTER_MEMBERS; m++) {
         assert_int_equal(cluster_tell(cluster, m, question, "seen"), STATUS_OK);
         assert_int_equal(cluster_tell(cluster, m, panel, "seen"), STATUS_OK);
     }
     /* On its way, then executed: the answer is the same. */
-    assert_int_equal(tell(cluster, question, "seen"), STATUS_DUPLICATE_OBSERVATION);
+    assert_int_equal(submit_test_tell(cluster, question, "seen"), STATUS_DUPLICATE_OBSERVATION);
     cluster_settle(cluster, 5000000);
-    assert_int_equal(tell(cluster, question, "seen"), STATUS_DUPLICATE_OBSERVATION);
-    assert_int_equal(tell(cluster, panel, "seen"), STATUS_SEALED);
+    assert_int_equal(submit_test_tell(cluster, question, "seen"), STATUS_DUPLICATE_OBSERVATION);
+    assert_int_equal(submit_test_tell(cluster, panel, "seen"), STATUS_SEALED);
     struct item retract = {.kind = ITEM_RETRACT};
     retract.retract.question = question;
     retract.retract.observation = slice_of_text("never seen");
     uint64_t seq;
     uint32_t index;
-    assert_int_equal(submit(cluster, &retract, slice_of(NULL, 0), &seq, &index), STATUS_UNKNOWN_OBSERVATION);
+    assert_int_equal(submit_test_submit(cluster, &retract, slice_of(NULL, 0), &seq, &index),
+                     STATUS_UNKNOWN_OBSERVATION);
     retract.retract.observation = slice_of_text("seen");
-    assert_int_equal(submit(cluster, &retract, slice_of(NULL, 0), &seq, &index), STATUS_OK);
-    assert_int_equal(submit(cluster, &retract, slice_of(NULL, 0), &seq, &index), STATUS_UNKNOWN_OBSERVATION);
+    assert_int_equal(submit_test_submit(cluster, &retract, slice_of(NULL, 0), &seq, &index), STATUS_OK);
+    assert_int_equal(submit_test_submit(cluster, &retract, slice_of(NULL, 0), &seq, &index),
+                     STATUS_UNKNOWN_OBSERVATION);
     cluster_turn(&cluster->nodes[1]);
     cluster_settle(cluster, 5000000);
     assert_int_equal(cluster->nodes[1].events[EVENT_REFUSED], 0);
@@ -65,15 +67,15 @@ static void what_execution_would_refuse_then_refused_at_the_door(void **state) {
 
 static void told_and_retracted_in_one_breath_then_both_executed(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 1, MODE_POOL, 1000);
     struct item retract = {.kind = ITEM_RETRACT};
     uint64_t seq;
     uint32_t index;
     retract.retract.question = question;
     retract.retract.observation = slice_of_text("seen");
-    assert_int_equal(tell(cluster, question, "seen"), STATUS_OK);
-    assert_int_equal(submit(cluster, &retract, slice_of(NULL, 0), &seq, &index), STATUS_OK);
+    assert_int_equal(submit_test_tell(cluster, question, "seen"), STATUS_OK);
+    assert_int_equal(submit_test_submit(cluster, &retract, slice_of(NULL, 0), &seq, &index), STATUS_OK);
     cluster_turn(&cluster->nodes[1]);
     cluster_settle(cluster, 5000000);
     assert_int_equal(cluster_items(cluster, 0, question), 0);
@@ -84,7 +86,7 @@ static void told_and_retracted_in_one_breath_then_both_executed(void **state) {
 /* Two members close the same question at once: only execution can tell which one is late. */
 static void refused_by_execution_then_the_owner_is_told_where(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
     struct item close = {.kind = ITEM_CLOSE};
     close.close.question = question;
@@ -103,10 +105,10 @@ static void refused_by_execution_then_the_owner_is_told_where(void **state) {
 
 static void malformed_or_oversize_then_refused(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 1, MODE_POOL, 1000);
     static uint8_t big[CONTENT_BYTES_MAX + 1];
-    struct item item = make_tell(question, "seen");
+    struct item item = cluster_make_tell(question, "seen");
     uint8_t bytes[ITEM_BYTES_MAX];
     struct writer writer = writer_of(bytes, sizeof bytes);
     uint64_t seq = 99;
@@ -117,15 +119,15 @@ static void malformed_or_oversize_then_refused(void **state) {
     assert_int_equal(submit_bytes(cluster, slice_of(bytes, writer.bytes + 1), none, &seq, &index),
                      STATUS_TRAILING_BYTES);
     assert_int_equal(submit_bytes(cluster, none, none, &seq, &index), STATUS_TRUNCATED);
-    assert_int_equal(submit(cluster, &item, slice_of(big, 5), &seq, &index), STATUS_BAD_HASH);
+    assert_int_equal(submit_test_submit(cluster, &item, slice_of(big, 5), &seq, &index), STATUS_BAD_HASH);
     item.tell.has_content = true;
     sha256_of(slice_of(big, sizeof big), &item.tell.content);
-    assert_int_equal(submit(cluster, &item, slice_of(big, sizeof big), &seq, &index), STATUS_TOO_LARGE);
-    assert_int_equal(submit(cluster, &item, slice_of(big, 5), &seq, &index), STATUS_BAD_HASH);
+    assert_int_equal(submit_test_submit(cluster, &item, slice_of(big, sizeof big), &seq, &index), STATUS_TOO_LARGE);
+    assert_int_equal(submit_test_submit(cluster, &item, slice_of(big, 5), &seq, &index), STATUS_BAD_HASH);
     assert_int_equal(seq, 99);
     assert_int_equal(index, 99);
     sha256_of(slice_of(big, CONTENT_BYTES_MAX), &item.tell.content);
-    assert_int_equal(submit(cluster, &item, slice_of(big, CONTENT_BYTES_MAX), &seq, &index), STATUS_OK);
+    assert_int_equal(submit_test_submit(cluster, &item, slice_of(big, CONTENT_BYTES_MAX), &seq, &index), STATUS_OK);
     assert_int_equal(seq, 2);
     assert_int_equal(index, 0);
     cluster_turn(&cluster->nodes[1]);
@@ -136,19 +138,19 @@ static void malformed_or_oversize_then_refused(void **state) {
 
 static void all_or_nothing_then_a_refusal_takes_the_whole_back(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 1, MODE_POOL, 1000);
     struct replica *replica = cluster->nodes[1].replica;
-    assert_int_equal(tell(cluster, question, "first"), STATUS_OK);
+    assert_int_equal(submit_test_tell(cluster, question, "first"), STATUS_OK);
     struct replica_mark mark = replica_mark(replica);
-    assert_int_equal(tell(cluster, question, "second"), STATUS_OK);
-    assert_int_equal(tell(cluster, question, "third"), STATUS_OK);
-    assert_int_equal(tell(cluster, question, "first"), STATUS_DUPLICATE_OBSERVATION);
+    assert_int_equal(submit_test_tell(cluster, question, "second"), STATUS_OK);
+    assert_int_equal(submit_test_tell(cluster, question, "third"), STATUS_OK);
+    assert_int_equal(submit_test_tell(cluster, question, "first"), STATUS_DUPLICATE_OBSERVATION);
     replica_rewind(replica, mark);
     cluster_turn(&cluster->nodes[1]);
     cluster_settle(cluster, 5000000);
     assert_int_equal(cluster_items(cluster, 0, question), 1);
-    assert_int_equal(tell(cluster, question, "second"), STATUS_OK);
+    assert_int_equal(submit_test_tell(cluster, question, "second"), STATUS_OK);
     replica_rewind(replica, replica_mark(replica));
     cluster_turn(&cluster->nodes[1]);
     cluster_settle(cluster, 5000000);
@@ -163,7 +165,7 @@ struct promise {
     uint32_t index;
 };
 
-static void assert_kept_promises(struct cluster *cluster, const struct promise *promises, uint32_t count) {
+static void assert_kept_promises(struct test_cluster *cluster, const struct promise *promises, uint32_t count) {
     struct replica_batch batch;
     struct item_cursor cursor;
     struct item item;
@@ -190,15 +192,16 @@ static void assert_kept_promises(struct cluster *cluster, const struct promise *
 static void half_of_the_group_away_then_ten_thousand_single_pieces_are_taken(void **state) {
     (void)state;
     static struct promise promises[PIECES];
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 1, MODE_POOL, 1000);
     cluster_crash(cluster, 2);
     cluster_crash(cluster, 3);
     for (uint32_t i = 0; i < PIECES; i++) {
         char text[32];
         (void)snprintf(text, sizeof text, "%u", i);
-        struct item item = make_tell(question, text);
-        assert_int_equal(submit(cluster, &item, slice_of(NULL, 0), &promises[i].seq, &promises[i].index), STATUS_OK);
+        struct item item = cluster_make_tell(question, text);
+        assert_int_equal(submit_test_submit(cluster, &item, slice_of(NULL, 0), &promises[i].seq, &promises[i].index),
+                         STATUS_OK);
         cluster_turn(&cluster->nodes[1]);
     }
     struct replica_status status = cluster_status(cluster, 1);
@@ -228,7 +231,7 @@ static void whatever_happens_meanwhile_then_items_stand_where_it_was_said(void *
     for (uint64_t seed = 1; seed <= 4; seed++) {
         print_message("seed %llu\n", (unsigned long long)seed);
         struct prng prng = prng_seeded(seed);
-        struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+        struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
         struct question_id question = cluster_ask(cluster, 0, MODE_POOL, 1000);
         cluster_crash(cluster, 2);
         cluster_crash(cluster, 3);
@@ -237,12 +240,13 @@ static void whatever_happens_meanwhile_then_items_stand_where_it_was_said(void *
             for (uint64_t left = prng_below(&prng, 8); left > 0 && count < PIECES; left--) {
                 char text[32];
                 (void)snprintf(text, sizeof text, "%u", count);
-                struct item item = make_tell(question, text);
+                struct item item = cluster_make_tell(question, text);
                 item.tell.has_content = prng_chance(&prng, 1, 4);
                 struct slice bytes = slice_of(content, item.tell.has_content ? 1 + prng_below(&prng, 20000) : 0);
                 if (item.tell.has_content) sha256_of(bytes, &item.tell.content);
-                assert_int_equal(submit(cluster, &item, bytes, &promises[count].seq, &promises[count].index),
-                                 STATUS_OK);
+                assert_int_equal(
+                    submit_test_submit(cluster, &item, bytes, &promises[count].seq, &promises[count].index),
+                    STATUS_OK);
                 count++;
             }
             cluster_turn(&cluster->nodes[1]);
@@ -264,7 +268,7 @@ static void whatever_happens_meanwhile_then_items_stand_where_it_was_said(void *
 /* A retract waits behind its tell, across a restart too. */
 static void told_and_retracted_while_both_wait_then_both_executed_in_order(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 1, MODE_POOL, 1000);
     struct item retract = {.kind = ITEM_RETRACT};
     cluster_crash(cluster, 2);
@@ -295,17 +299,17 @@ static void told_and_retracted_while_both_wait_then_both_executed_in_order(void 
 static void more_than_can_wait_then_busy_and_nothing_is_lost(void **state) {
     (void)state;
     static uint8_t content[CONTENT_BYTES_MAX];
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 1, MODE_POOL, 1000);
     uint64_t seq, taken = 0;
     uint32_t index;
     for (enum status status = STATUS_OK; status == STATUS_OK; taken += status == STATUS_OK) {
         char text[32];
         (void)snprintf(text, sizeof text, "seen %u", (unsigned)taken);
-        struct item item = make_tell(question, text);
+        struct item item = cluster_make_tell(question, text);
         item.tell.has_content = true;
         sha256_of(slice_of(content, sizeof content), &item.tell.content);
-        status = submit(cluster, &item, slice_of(content, sizeof content), &seq, &index);
+        status = submit_test_submit(cluster, &item, slice_of(content, sizeof content), &seq, &index);
         assert_true(status == STATUS_OK || status == STATUS_BUSY);
     }
     assert_int_equal(taken, OWN_CONTENT_BYTES_MAX / CONTENT_BYTES_MAX);
@@ -319,7 +323,7 @@ static void more_than_can_wait_then_busy_and_nothing_is_lost(void **state) {
 /* A ledger that lost its end has an item waiting that was in a batch since, which the others executed. */
 static void said_before_the_ledger_lost_its_end_then_not_said_again(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 1, MODE_POOL, 1000);
     const char *const texts[] = {"said before", "never left"};
     assert_int_equal(cluster_tell(cluster, 1, question, texts[0]), STATUS_OK);
@@ -329,7 +333,7 @@ static void said_before_the_ledger_lost_its_end_then_not_said_again(void **state
     for (uint64_t i = 0; i < 2; i++) {
         uint8_t bytes[ITEM_BYTES_MAX];
         struct writer writer = writer_of(bytes, sizeof bytes);
-        struct item item = make_tell(question, texts[i]);
+        struct item item = cluster_make_tell(question, texts[i]);
         item_put(&writer, &item);
         storage.persist_waiting(storage.context, 1000 + i, writer_slice(&writer), slice_of(NULL, 0));
     }
@@ -347,11 +351,11 @@ static void said_before_the_ledger_lost_its_end_then_not_said_again(void **state
 /* A row of the ledger that rotted is told, and no reason to forget the others. */
 static void waiting_item_is_damaged_then_refused_alone(void **state) {
     (void)state;
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     uint8_t bytes[ITEM_BYTES_MAX];
     struct writer writer = writer_of(bytes, sizeof bytes);
     struct question_id question = {{1}};
-    struct item item = make_tell(question, "seen");
+    struct item item = cluster_make_tell(question, "seen");
     struct hash hash;
     struct slice content = slice_of_text("content");
     item.tell.has_content = true;
@@ -382,18 +386,19 @@ static void waiting_item_is_damaged_then_refused_alone(void **state) {
 static void more_than_a_batch_then_several(void **state) {
     (void)state;
     static uint8_t content[CONTENT_BYTES_MAX];
-    struct cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
+    struct test_cluster *cluster = cluster_new(THRESHOLD_DEFAULT);
     struct question_id question = cluster_ask(cluster, 1, MODE_POOL, 1000);
     uint64_t seq = 0, first_seq = 0;
     uint32_t index = 0;
     for (uint32_t i = 0; i < 100; i++) {
         char text[32];
         snprintf(text, sizeof text, "seen %u", i);
-        struct item item = make_tell(question, text);
+        struct item item = cluster_make_tell(question, text);
         item.tell.has_content = true;
         content[0] = (uint8_t)i;
         sha256_of(slice_of(content, sizeof content), &item.tell.content);
-        assert_int_equal(submit(cluster, &item, slice_of(content, sizeof content), &seq, &index), STATUS_OK);
+        assert_int_equal(submit_test_submit(cluster, &item, slice_of(content, sizeof content), &seq, &index),
+                         STATUS_OK);
         if (i == 0) first_seq = seq;
     }
     assert_int_equal(seq, first_seq + 2);

@@ -11,7 +11,7 @@
 #include "cmd/try/memory_disk.h"
 #include "sim/sim.h"
 
-static struct sim_report run(const char *attack, uint32_t members, uint32_t byzantine, uint64_t seed) {
+static struct sim_report attacks_test_run(const char *attack, uint32_t members, uint32_t byzantine, uint64_t seed) {
     struct sim_config config = {.members = members,
                                 .seed = seed,
                                 .submit_every_us = 700000,
@@ -31,7 +31,7 @@ static void one_of_four_lies_then_the_others_go_on(void **state) {
     (void)state;
     const char *name;
     for (uint32_t i = 0; (name = sim_attack_name(i, NULL)) != NULL; i++) {
-        struct sim_report report = run(name, 4, 1, 5 + i);
+        struct sim_report report = attacks_test_run(name, 4, 1, 5 + i);
         if (strcmp(name, "twins") != 0) assert_true(report.lies > 0);
     }
 }
@@ -41,7 +41,7 @@ static void votes_or_lanes_contradict_then_there_are_proofs(void **state) {
     /* Twins are not among them: two correct copies find out about each other, and begin again before they contradict themselves. */
     static const char *const provable[] = {"double-voter", "equivocator", "forked-lane"};
     for (size_t i = 0; i < sizeof provable / sizeof *provable; i++) {
-        struct sim_report report = run(provable[i], 4, 1, 9);
+        struct sim_report report = attacks_test_run(provable[i], 4, 1, 9);
         if (report.proofs == 0) print_message("%s: no proof\n", provable[i]);
         assert_true(report.proofs > 0);
     }
@@ -49,9 +49,9 @@ static void votes_or_lanes_contradict_then_there_are_proofs(void **state) {
 
 static void nobody_contradicts_then_there_is_no_proof(void **state) {
     (void)state;
-    assert_int_equal(run("silent", 4, 1, 2).proofs, 0);
-    assert_int_equal(run("slow-leader", 4, 1, 2).proofs, 0);
-    assert_int_equal(run("withholder-of-votes", 4, 1, 2).proofs, 0);
+    assert_int_equal(attacks_test_run("silent", 4, 1, 2).proofs, 0);
+    assert_int_equal(attacks_test_run("slow-leader", 4, 1, 2).proofs, 0);
+    assert_int_equal(attacks_test_run("withholder-of-votes", 4, 1, 2).proofs, 0);
 }
 
 static void an_unknown_attack_then_it_is_refused(void **state) {

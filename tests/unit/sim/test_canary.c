@@ -27,7 +27,7 @@ static enum status commit_nothing(void *disk) {
     return STATUS_OK;
 }
 
-static const char *find(const struct sim_disk *disk, struct sim_config *config) {
+static const char *checkers_test_find(const struct sim_disk *disk, struct sim_config *config) {
     for (config->seed = 1; config->seed <= SEEDS; config->seed++) {
         struct sim_report report;
         if (!sim_run(config, disk, &report)) {
@@ -38,7 +38,7 @@ static const char *find(const struct sim_disk *disk, struct sim_config *config) 
     return NULL;
 }
 
-static struct sim_config config_of(void) {
+static struct sim_config checkers_test_config_of(void) {
     return (struct sim_config){.members = 4,
                                .submit_every_us = 300000,
                                .run_us = 10000000,
@@ -48,10 +48,10 @@ static struct sim_config config_of(void) {
 static void commits_write_nothing_then_a_checker_fires(void **state) {
     (void)state;
     struct sim_disk disk = *memory_disk();
-    struct sim_config config = config_of();
+    struct sim_config config = checkers_test_config_of();
 
     disk.commit = commit_nothing;
-    assert_non_null(find(&disk, &config));
+    assert_non_null(checkers_test_find(&disk, &config));
 }
 
 static void nothing_is_restored_then_a_checker_fires_and_few_faults_suffice(void **state) {
@@ -59,9 +59,9 @@ static void nothing_is_restored_then_a_checker_fires_and_few_faults_suffice(void
     static struct sim_fault faults[SIM_FAULTS_MAX];
     static uint32_t which[SIM_FAULTS_MAX];
     struct sim_disk disk = *memory_disk();
-    struct sim_config config = config_of();
+    struct sim_config config = checkers_test_config_of();
     disk.restore = restore_nothing;
-    const char *violation = find(&disk, &config);
+    const char *violation = checkers_test_find(&disk, &config);
     assert_non_null(violation);
     struct sim *sim = sim_open(&config, &disk);
     uint32_t count;
@@ -75,7 +75,7 @@ static void nothing_is_restored_then_a_checker_fires_and_few_faults_suffice(void
 
 static void a_disk_that_keeps_its_word_then_no_checker_fires(void **state) {
     (void)state;
-    struct sim_config config = config_of();
+    struct sim_config config = checkers_test_config_of();
     config.seed = 1;
     struct sim_report report;
     assert_true(sim_run(&config, memory_disk(), &report));

@@ -13,12 +13,12 @@
 #include "sim/sim.h"
 #include "wire/record.h"
 
-static struct sim_config config_of(void) {
+static struct sim_config certificates_test_config_of(void) {
     return (struct sim_config){.members = 4, .seed = 5, .submit_every_us = 300000, .run_us = 6000000};
 }
 
-static struct sim_report run(const struct sim_disk *disk) {
-    struct sim_config config = config_of();
+static struct sim_report certificates_test_run(const struct sim_disk *disk) {
+    struct sim_config config = certificates_test_config_of();
     struct sim_report report;
     sim_run(&config, disk, &report);
     if (report.violation != NULL) print_message("%s: %s\n", report.violation, report.detail);
@@ -27,7 +27,7 @@ static struct sim_report run(const struct sim_disk *disk) {
 
 static void questions_close_then_every_member_has_certificates_that_verify(void **state) {
     (void)state;
-    struct sim_report report = run(memory_disk());
+    struct sim_report report = certificates_test_run(memory_disk());
     assert_null(report.violation);
     assert_in_range(report.certificates, 8, 1000);
 }
@@ -89,9 +89,9 @@ static enum status flip_nodes(void *disk, uint32_t level, uint64_t index, struct
     return STATUS_OK;
 }
 
-static void expect_found(const struct sim_disk *disk, const char *violation) {
+static void certificates_test_expect_found(const struct sim_disk *disk, const char *violation) {
     flipped = 0;
-    struct sim_report report = run(disk);
+    struct sim_report report = certificates_test_run(disk);
     assert_true(flipped > 0);
     assert_non_null(report.violation);
     assert_string_equal(report.violation, violation);
@@ -101,21 +101,21 @@ static void verdict_is_tampered_with_then_the_checker_fires(void **state) {
     (void)state;
     struct sim_disk disk = *memory_disk();
     disk.read_leaf = flip_verdicts;
-    expect_found(&disk, "a certificate file does not verify");
+    certificates_test_expect_found(&disk, "a certificate file does not verify");
 }
 
 static void state_record_is_tampered_with_then_the_checker_fires(void **state) {
     (void)state;
     struct sim_disk disk = *memory_disk();
     disk.read_leaf = flip_states;
-    expect_found(&disk, "a certificate file does not verify");
+    certificates_test_expect_found(&disk, "a certificate file does not verify");
 }
 
 static void another_leaf_is_shown_then_the_checker_fires(void **state) {
     (void)state;
     struct sim_disk disk = *memory_disk();
     disk.read_leaf = show_earlier_leaf;
-    expect_found(&disk, "a certificate file does not verify");
+    certificates_test_expect_found(&disk, "a certificate file does not verify");
 }
 
 static void inclusion_proof_is_wrong_then_the_checker_fires(void **state) {
@@ -123,7 +123,7 @@ static void inclusion_proof_is_wrong_then_the_checker_fires(void **state) {
     struct sim_disk disk = *memory_disk();
     disk.read_node = flip_nodes;
     flipped = 0;
-    struct sim_report report = run(&disk);
+    struct sim_report report = certificates_test_run(&disk);
     assert_true(flipped > 0);
     /* Consistency proofs are made of the same nodes. */
     assert_non_null(report.violation);

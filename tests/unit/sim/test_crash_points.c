@@ -12,7 +12,7 @@
 /* Writes of one member in two seconds of four members that all submit: every kind of write is among them. */
 enum { WRITES = 40 };
 
-static void sweep(enum sim_fault_kind kind, uint32_t member) {
+static void crash_points_test_sweep(enum sim_fault_kind kind, uint32_t member) {
     uint64_t crashes = 0;
     for (int64_t write = 1; write <= WRITES; write++) {
         struct sim_fault fault = {.kind = kind, .member = member, .for_us = 300000, .amount = write};
@@ -33,17 +33,17 @@ static void sweep(enum sim_fault_kind kind, uint32_t member) {
 
 static void crash_before_the_commit_then_nothing_is_contradicted(void **state) {
     (void)state;
-    sweep(FAULT_CRASH_WRITE, 1);
+    crash_points_test_sweep(FAULT_CRASH_WRITE, 1);
 }
 
 static void crash_with_a_torn_step_then_nothing_is_contradicted(void **state) {
     (void)state;
-    sweep(FAULT_CRASH_TORN, 2);
+    crash_points_test_sweep(FAULT_CRASH_TORN, 2);
 }
 
 static void crash_after_the_commit_then_nothing_is_lost(void **state) {
     (void)state;
-    sweep(FAULT_CRASH_SENT, 3);
+    crash_points_test_sweep(FAULT_CRASH_SENT, 3);
 }
 
 int main(void) {

@@ -9,7 +9,7 @@
 #include "cmd/try/memory_disk.h"
 #include "sim/sim.h"
 
-static struct sim_report run(uint64_t seed, const struct sim_fault *schedule, uint32_t count) {
+static struct sim_report replay_test_run(uint64_t seed, const struct sim_fault *schedule, uint32_t count) {
     struct sim_config config = {.members = 4,
                                 .seed = seed,
                                 .submit_every_us = 500000,
@@ -27,8 +27,8 @@ static struct sim_report run(uint64_t seed, const struct sim_fault *schedule, ui
 
 static void one_seed_twice_then_the_same_history(void **state) {
     (void)state;
-    struct sim_report first = run(3, NULL, 0);
-    struct sim_report second = run(3, NULL, 0);
+    struct sim_report first = replay_test_run(3, NULL, 0);
+    struct sim_report second = replay_test_run(3, NULL, 0);
     assert_memory_equal(&first.root, &second.root, sizeof first.root);
     assert_int_equal(first.events, second.events);
     assert_int_equal(first.frames, second.frames);
@@ -37,8 +37,8 @@ static void one_seed_twice_then_the_same_history(void **state) {
 
 static void two_seeds_then_two_histories(void **state) {
     (void)state;
-    struct sim_report first = run(3, NULL, 0);
-    struct sim_report second = run(4, NULL, 0);
+    struct sim_report first = replay_test_run(3, NULL, 0);
+    struct sim_report second = replay_test_run(4, NULL, 0);
     assert_memory_not_equal(&first.root, &second.root, sizeof first.root);
 }
 
@@ -58,8 +58,8 @@ static void the_drawn_faults_given_then_the_same_history(void **state) {
     assert_in_range(count, 1, 64);
     for (uint32_t i = 0; i < count; i++) faults[i] = drawn[i];
     sim_close(sim);
-    struct sim_report first = run(3, NULL, 0);
-    struct sim_report second = run(3, faults, count);
+    struct sim_report first = replay_test_run(3, NULL, 0);
+    struct sim_report second = replay_test_run(3, faults, count);
     assert_memory_equal(&first.root, &second.root, sizeof first.root);
     assert_int_equal(first.events, second.events);
 }

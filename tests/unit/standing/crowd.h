@@ -20,7 +20,7 @@
 /* One honest spread, and one cap. */
 #define SPREAD INT64_C(1000000)
 
-struct crowd {
+struct test_crowd {
     uint32_t members;
     uint32_t hypotheses;
     int64_t cap;
@@ -35,18 +35,18 @@ struct crowd {
     struct voice voice;
 };
 
-static inline struct crowd *crowd_new(uint32_t members, uint32_t hypotheses, int64_t cap, uint64_t seed) {
-    struct crowd *crowd = calloc(1, sizeof *crowd);
+static inline struct test_crowd *crowd_new(uint32_t members, uint32_t hypotheses, int64_t cap, uint64_t seed) {
+    struct test_crowd *crowd = calloc(1, sizeof *crowd);
     const char *given = getenv("SEED");
     if (given != NULL) seed = strtoull(given, NULL, 10);
     print_message("seed %llu\n", (unsigned long long)seed);
-    *crowd = (struct crowd){.members = members, .hypotheses = hypotheses, .cap = cap, .prng = prng_seeded(seed)};
+    *crowd = (struct test_crowd){.members = members, .hypotheses = hypotheses, .cap = cap, .prng = prng_seeded(seed)};
     for (uint32_t i = 0; i < MEMBERS_MAX; i++) crowd->copied[i] = VOICE_ORIGINAL;
     return crowd;
 }
 
 /* Nearly normal with the given spread: the sum of twelve uniform values. */
-static inline int64_t crowd_normal(struct crowd *crowd, int64_t spread) {
+static inline int64_t crowd_normal(struct test_crowd *crowd, int64_t spread) {
     int64_t sum = 0;
     for (int i = 0; i < 3; i++) {
         uint64_t bits = prng_next(&crowd->prng);
@@ -60,7 +60,7 @@ static inline int64_t crowd_clamp(int64_t value, int64_t cap) {
 }
 
 /* The Huber location of hypothesis h without member `left_out` (or of all, when there is no such member). */
-static inline int64_t crowd_location(const struct crowd *crowd, uint32_t h, uint32_t left_out, int64_t start) {
+static inline int64_t crowd_location(const struct test_crowd *crowd, uint32_t h, uint32_t left_out, int64_t start) {
     int64_t low = INT64_MIN / 4, high = INT64_MAX / 4, t = start;
     for (int step = 0; step < 100 && low < high; step++) {
         int64_t sum = 0, inside = 0;
@@ -82,7 +82,7 @@ static inline int64_t crowd_location(const struct crowd *crowd, uint32_t h, uint
 }
 
 /* Makes the voice of what y, absent, offset and copied say. */
-static inline const struct voice *crowd_speak(struct crowd *crowd) {
+static inline const struct voice *crowd_speak(struct test_crowd *crowd) {
     int64_t best = INT64_MIN;
     uint32_t reports = 0;
     for (uint32_t h = 0; h < crowd->hypotheses; h++) {
@@ -111,23 +111,23 @@ static inline const struct voice *crowd_speak(struct crowd *crowd) {
 }
 
 /* Sets both values of a member in a question of two hypotheses. */
-static inline void crowd_tell(struct crowd *crowd, uint32_t member, int64_t log_odds) {
+static inline void crowd_tell(struct test_crowd *crowd, uint32_t member, int64_t log_odds) {
     crowd->y[member][0] = log_odds;
     crowd->y[member][1] = -log_odds;
 }
 
 /* A coin of the panel: which hypothesis is true. */
-static inline int64_t crowd_truth(struct crowd *crowd) { return prng_chance(&crowd->prng, 1, 2) ? 1 : -1; }
+static inline int64_t crowd_truth(struct test_crowd *crowd) { return prng_chance(&crowd->prng, 1, 2) ? 1 : -1; }
 
 /* Honest members: the truth weighs one spread, everybody errs by a spread. */
-static inline int64_t crowd_honest(struct crowd *crowd) {
+static inline int64_t crowd_honest(struct test_crowd *crowd) {
     int64_t truth = crowd_truth(crowd);
     for (uint32_t i = 0; i < crowd->members; i++) crowd_tell(crowd, i, truth * SPREAD + crowd_normal(crowd, SPREAD));
     return truth;
 }
 
 /* Labels: 2.197 spreads for or against, right with a chance of permille[i] in 1000. */
-static inline int64_t crowd_label(struct crowd *crowd, const uint32_t *permille) {
+static inline int64_t crowd_label(struct test_crowd *crowd, const uint32_t *permille) {
     int64_t truth = crowd_truth(crowd);
     for (uint32_t i = 0; i < crowd->members; i++) {
         bool right = prng_chance(&crowd->prng, permille[i], 1000);

@@ -16,7 +16,7 @@ static struct hash beacon(void) {
     return hash;
 }
 
-static struct challenge_digest digest_of(uint32_t changed_leaf) {
+static struct challenge_digest challenge_test_digest_of(uint32_t changed_leaf) {
     struct hash hash = beacon();
     struct challenge_digest digest;
     challenge_begin(&digest, &hash);
@@ -29,14 +29,14 @@ static struct challenge_digest digest_of(uint32_t changed_leaf) {
     return digest;
 }
 
-static struct hash answer(int128 numerator, int64_t denominator, uint32_t member) {
-    struct challenge_digest digest = digest_of(UINT32_MAX);
+static struct hash challenge_test_answer(int128 numerator, int64_t denominator, uint32_t member) {
+    struct challenge_digest digest = challenge_test_digest_of(UINT32_MAX);
     struct hash hash;
     challenge_finish(&digest, numerator, denominator, member, &hash);
     return hash;
 }
 
-static void assert_hex(struct hash hash, const char *expected) {
+static void challenge_test_assert_hex(struct hash hash, const char *expected) {
     char text[2 * HASH_BYTES + 1];
     bytes_to_hex(hash.bytes, HASH_BYTES, text);
     assert_string_equal(text, expected);
@@ -106,29 +106,33 @@ static void many_beacons_then_panels_in_range(void **state) {
 
 static void known_leaves_and_location_then_known_answer(void **state) {
     (void)state;
-    assert_hex(answer(-7, 3, 5), "5f6be41c8a21bdb07510858a781772887aec968395dc1f4240c3c7a2555a5b08");
+    challenge_test_assert_hex(challenge_test_answer(-7, 3, 5),
+                              "5f6be41c8a21bdb07510858a781772887aec968395dc1f4240c3c7a2555a5b08");
     const int128 large = (int128)1000000000000 * 1000000000000 + 7;
-    assert_hex(answer(large, 65537, 255), "1e250d2ad5e366ab7f7d475e392dd81a4ce7935900c473f2936e7d939946643a");
-    assert_hex(answer(0, 1, 0), "deb3eafeda13fa50f316d521dd47650139a774cdf83e3eabfd410f4c49d15c76");
+    challenge_test_assert_hex(challenge_test_answer(large, 65537, 255),
+                              "1e250d2ad5e366ab7f7d475e392dd81a4ce7935900c473f2936e7d939946643a");
+    challenge_test_assert_hex(challenge_test_answer(0, 1, 0),
+                              "deb3eafeda13fa50f316d521dd47650139a774cdf83e3eabfd410f4c49d15c76");
 }
 
 static void same_fraction_written_otherwise_then_same_answer(void **state) {
     (void)state;
-    struct hash lowest = answer(-7, 3, 5);
-    struct hash multiple = answer((int128)-7 * 1234567, INT64_C(3) * 1234567, 5);
-    struct hash zero = answer(0, 1, 9);
-    struct hash other_zero = answer(0, 77, 9);
+    struct hash lowest = challenge_test_answer(-7, 3, 5);
+    struct hash multiple = challenge_test_answer((int128)-7 * 1234567, INT64_C(3) * 1234567, 5);
+    struct hash zero = challenge_test_answer(0, 1, 9);
+    struct hash other_zero = challenge_test_answer(0, 77, 9);
     assert_true(hash_equal(&lowest, &multiple));
     assert_true(hash_equal(&zero, &other_zero));
 }
 
 static void anything_different_then_another_answer(void **state) {
     (void)state;
-    struct hash right = answer(-7, 3, 5);
-    struct hash others[] = {answer(-7, 3, 6), answer(7, 3, 5), answer(-7, 4, 5), answer(-8, 3, 5)};
+    struct hash right = challenge_test_answer(-7, 3, 5);
+    struct hash others[] = {challenge_test_answer(-7, 3, 6), challenge_test_answer(7, 3, 5),
+                            challenge_test_answer(-7, 4, 5), challenge_test_answer(-8, 3, 5)};
     for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) assert_false(hash_equal(&right, &others[i]));
     for (uint32_t leaf = 1; leaf < CHALLENGE_LEAVES; leaf++) {
-        struct challenge_digest digest = digest_of(leaf);
+        struct challenge_digest digest = challenge_test_digest_of(leaf);
         struct hash wrong;
         challenge_finish(&digest, -7, 3, 5, &wrong);
         assert_false(hash_equal(&right, &wrong));
@@ -137,9 +141,9 @@ static void anything_different_then_another_answer(void **state) {
 
 static void one_digest_then_answers_of_all_members(void **state) {
     (void)state;
-    struct challenge_digest digest = digest_of(UINT32_MAX);
+    struct challenge_digest digest = challenge_test_digest_of(UINT32_MAX);
     for (uint32_t member = 0; member < MEMBERS_MAX; member++) {
-        struct hash from_one, expected = answer(11, 4, member);
+        struct hash from_one, expected = challenge_test_answer(11, 4, member);
         challenge_finish(&digest, 11, 4, member, &from_one);
         assert_true(hash_equal(&from_one, &expected));
     }

@@ -5,111 +5,114 @@
 
 enum { ONE = 65536 };
 
-struct fixture {
-    struct crowd *crowd;
+struct drift_test_fixture {
+    struct test_crowd *crowd;
     struct drift drift;
     void *memory;
 };
 
-static struct fixture fixture_of(uint32_t members, uint32_t hypotheses, int64_t cap, uint64_t seed) {
-    struct fixture fixture = {.crowd = crowd_new(members, hypotheses, cap, seed)};
+static struct drift_test_fixture drift_test_fixture_of(uint32_t members, uint32_t hypotheses, int64_t cap,
+                                                       uint64_t seed) {
+    struct drift_test_fixture fixture = {.crowd = crowd_new(members, hypotheses, cap, seed)};
     fixture.memory = calloc(1, drift_bytes(members));
     drift_init(&fixture.drift, fixture.memory, members);
     return fixture;
 }
 
-static void fixture_end(struct fixture *fixture) {
+static void drift_test_fixture_end(struct drift_test_fixture *fixture) {
     free(fixture->memory);
     free(fixture->crowd);
 }
 
-static void speak(struct fixture *fixture) { drift_on_panel(&fixture->drift, crowd_speak(fixture->crowd)); }
+static void drift_test_speak(struct drift_test_fixture *fixture) {
+    drift_on_panel(&fixture->drift, crowd_speak(fixture->crowd));
+}
 
-static uint32_t ratio_of(const struct fixture *fixture, uint32_t member) {
+static uint32_t drift_test_ratio_of(const struct drift_test_fixture *fixture, uint32_t member) {
     return drift_ratio(&fixture->drift, member, false);
 }
 
-static uint32_t largest_ratio(const struct fixture *fixture, uint32_t from) {
+static uint32_t largest_ratio(const struct drift_test_fixture *fixture, uint32_t from) {
     uint32_t largest = 0;
     for (uint32_t i = from; i < fixture->crowd->members; i++) {
-        if (ratio_of(fixture, i) > largest) largest = ratio_of(fixture, i);
+        if (drift_test_ratio_of(fixture, i) > largest) largest = drift_test_ratio_of(fixture, i);
     }
     return largest;
 }
 
-static void nothing_told_then_nothing_shown(void **state) {
+static void drift_nothing_told_then_nothing_shown(void **state) {
     (void)state;
-    struct fixture fixture = fixture_of(16, 2, SPREAD, 1);
-    for (uint32_t i = 0; i < 16; i++) assert_int_equal(ratio_of(&fixture, i), 0);
+    struct drift_test_fixture fixture = drift_test_fixture_of(16, 2, SPREAD, 1);
+    for (uint32_t i = 0; i < 16; i++) assert_int_equal(drift_test_ratio_of(&fixture, i), 0);
     assert_int_equal(drift_ratio(&fixture.drift, 0, true), 0);
-    fixture_end(&fixture);
+    drift_test_fixture_end(&fixture);
 }
 
 static void one_report_at_the_cap_then_the_increment_of_the_table(void **state) {
     (void)state;
-    struct fixture fixture = fixture_of(16, 2, SPREAD, 1);
+    struct drift_test_fixture fixture = drift_test_fixture_of(16, 2, SPREAD, 1);
     for (uint32_t i = 0; i < 16; i++) crowd_tell(fixture.crowd, i, 0);
     crowd_tell(fixture.crowd, 3, 5 * SPREAD);
-    speak(&fixture);
+    drift_test_speak(&fixture);
     /* Nothing is known of the variance yet, so theta is that of variance 1: 40498 * (1 - 0.3) over
      * ln 10^6 + ln 16 + ln 7, each with 16 fractional bits. */
     uint32_t sum = (uint32_t)((uint64_t)40498 * (65536 - 19661) / 65536);
     uint32_t threshold = 905414 + 181705 + 127528;
-    assert_int_equal(ratio_of(&fixture, 3), (uint64_t)sum * ONE / threshold);
+    assert_int_equal(drift_test_ratio_of(&fixture, 3), (uint64_t)sum * ONE / threshold);
     assert_int_equal(drift_ratio(&fixture.drift, 3, true), (uint64_t)sum * ONE / (threshold - 905414 + 603609));
     /* The others look away from it by next to nothing. */
-    assert_int_equal(ratio_of(&fixture, 2), 0);
-    fixture_end(&fixture);
+    assert_int_equal(drift_test_ratio_of(&fixture, 2), 0);
+    drift_test_fixture_end(&fixture);
 }
 
 static void steady_bias_then_alarmed_and_nobody_else(void **state) {
     (void)state;
-    struct fixture fixture = fixture_of(16, 2, SPREAD, 2);
+    struct drift_test_fixture fixture = drift_test_fixture_of(16, 2, SPREAD, 2);
     uint32_t panel = 0;
-    while (ratio_of(&fixture, 5) < ONE) {
+    while (drift_test_ratio_of(&fixture, 5) < ONE) {
         assert_true(++panel < 120);
         (void)crowd_honest(fixture.crowd);
         crowd_tell(fixture.crowd, 5, fixture.crowd->y[5][0] + SPREAD);
-        speak(&fixture);
+        drift_test_speak(&fixture);
     }
     for (uint32_t i = 0; i < 16; i++) {
-        if (i != 5) assert_true(ratio_of(&fixture, i) < ONE);
+        if (i != 5) assert_true(drift_test_ratio_of(&fixture, i) < ONE);
     }
-    fixture_end(&fixture);
+    drift_test_fixture_end(&fixture);
 }
 
 static void bias_of_five_in_sixteen_then_the_liars_and_no_honest_member(void **state) {
     (void)state;
-    struct fixture fixture = fixture_of(16, 2, SPREAD, 3);
+    struct drift_test_fixture fixture = drift_test_fixture_of(16, 2, SPREAD, 3);
     for (uint32_t panel = 0; panel < 400; panel++) {
         (void)crowd_honest(fixture.crowd);
         for (uint32_t i = 0; i < 5; i++) crowd_tell(fixture.crowd, i, fixture.crowd->y[i][0] - SPREAD);
-        speak(&fixture);
+        drift_test_speak(&fixture);
         /* The location gives way by a third of a spread and stays there: here nobody is weighed down. */
         assert_true(largest_ratio(&fixture, 5) < ONE);
     }
-    for (uint32_t i = 0; i < 5; i++) assert_true(ratio_of(&fixture, i) >= ONE);
-    fixture_end(&fixture);
+    for (uint32_t i = 0; i < 5; i++) assert_true(drift_test_ratio_of(&fixture, i) >= ONE);
+    drift_test_fixture_end(&fixture);
 }
 
 static void always_against_the_truth_then_the_outcome_frame_sees_it(void **state) {
     (void)state;
-    struct fixture fixture = fixture_of(16, 2, SPREAD, 4);
+    struct drift_test_fixture fixture = drift_test_fixture_of(16, 2, SPREAD, 4);
     for (uint32_t panel = 0; panel < 400; panel++) {
         int64_t truth = crowd_honest(fixture.crowd);
         crowd_tell(fixture.crowd, 7, fixture.crowd->y[7][0] - truth * SPREAD);
-        speak(&fixture);
+        drift_test_speak(&fixture);
     }
-    assert_true(ratio_of(&fixture, 7) >= ONE);
+    assert_true(drift_test_ratio_of(&fixture, 7) >= ONE);
     /* As the truth is a coin, its pushes cancel in the frame of a hypothesis: no sum there is near the threshold. */
     for (uint32_t s = 0; s < 4; s++)
         assert_true(fixture.drift.streams[(7 + s) * 16 + 7] < fixture.drift.threshold / 2);
-    fixture_end(&fixture);
+    drift_test_fixture_end(&fixture);
 }
 
 static void push_for_the_fourth_hypothesis_then_seen(void **state) {
     (void)state;
-    struct fixture fixture = fixture_of(10, 4, 2 * SPREAD, 5);
+    struct drift_test_fixture fixture = drift_test_fixture_of(10, 4, 2 * SPREAD, 5);
     for (uint32_t panel = 0; panel < 300; panel++) {
         for (uint32_t i = 0; i < 10; i++) {
             int64_t told[4], sum = 0;
@@ -119,85 +122,86 @@ static void push_for_the_fourth_hypothesis_then_seen(void **state) {
             }
             for (uint32_t j = 0; j < 4; j++) fixture.crowd->y[i][j] = 4 * told[j] - sum;
         }
-        speak(&fixture);
+        drift_test_speak(&fixture);
     }
-    assert_true(ratio_of(&fixture, 9) >= ONE);
-    for (uint32_t i = 0; i < 9; i++) assert_true(ratio_of(&fixture, i) < ONE);
-    fixture_end(&fixture);
+    assert_true(drift_test_ratio_of(&fixture, 9) >= ONE);
+    for (uint32_t i = 0; i < 9; i++) assert_true(drift_test_ratio_of(&fixture, i) < ONE);
+    drift_test_fixture_end(&fixture);
 }
 
-static void honest_groups_then_no_alarm(void **state) {
+static void drift_honest_groups_then_no_alarm(void **state) {
     (void)state;
     uint32_t permille[16];
     for (uint32_t i = 0; i < 16; i++) permille[i] = 800;
     for (uint32_t labels = 0; labels < 2; labels++) {
-        struct fixture fixture = fixture_of(16, 2, labels ? 2 * SPREAD : SPREAD, 6);
+        struct drift_test_fixture fixture = drift_test_fixture_of(16, 2, labels ? 2 * SPREAD : SPREAD, 6);
         for (uint32_t panel = 0; panel < 3000; panel++) {
             if (labels)
                 (void)crowd_label(fixture.crowd, permille);
             else
                 (void)crowd_honest(fixture.crowd);
-            speak(&fixture);
+            drift_test_speak(&fixture);
             assert_true(largest_ratio(&fixture, 0) < ONE);
         }
-        fixture_end(&fixture);
+        drift_test_fixture_end(&fixture);
     }
 }
 
 static void noisy_member_then_no_alarm(void **state) {
     (void)state;
-    struct fixture fixture = fixture_of(16, 2, SPREAD, 7);
+    struct drift_test_fixture fixture = drift_test_fixture_of(16, 2, SPREAD, 7);
     for (uint32_t panel = 0; panel < 3000; panel++) {
         int64_t truth = crowd_honest(fixture.crowd);
         crowd_tell(fixture.crowd, 0, truth * SPREAD + crowd_normal(fixture.crowd, 3 * SPREAD));
-        speak(&fixture);
+        drift_test_speak(&fixture);
         assert_true(largest_ratio(&fixture, 0) < ONE);
     }
-    fixture_end(&fixture);
+    drift_test_fixture_end(&fixture);
 }
 
 static void lie_ends_then_the_sum_falls_back(void **state) {
     (void)state;
-    struct fixture fixture = fixture_of(16, 2, SPREAD, 8);
+    struct drift_test_fixture fixture = drift_test_fixture_of(16, 2, SPREAD, 8);
     for (uint32_t panel = 0; panel < 1300; panel++) {
         (void)crowd_honest(fixture.crowd);
         if (panel < 300) crowd_tell(fixture.crowd, 4, 9 * SPREAD);
-        speak(&fixture);
-        if (panel == 299) assert_int_equal(ratio_of(&fixture, 4), ONE + ONE / 4 - 1);
+        drift_test_speak(&fixture);
+        if (panel == 299) assert_int_equal(drift_test_ratio_of(&fixture, 4), ONE + ONE / 4 - 1);
     }
     /* The slow scale comes down by k theta a panel, from 5/4 of the threshold in some seven hundred panels. */
-    assert_true(ratio_of(&fixture, 4) < ONE / 2);
-    fixture_end(&fixture);
+    assert_true(drift_test_ratio_of(&fixture, 4) < ONE / 2);
+    drift_test_fixture_end(&fixture);
 }
 
 static void absent_or_alone_then_unmoved(void **state) {
     (void)state;
-    struct fixture fixture = fixture_of(16, 2, SPREAD, 9);
+    struct drift_test_fixture fixture = drift_test_fixture_of(16, 2, SPREAD, 9);
     for (uint32_t panel = 0; panel < 20; panel++) {
         (void)crowd_honest(fixture.crowd);
         crowd_tell(fixture.crowd, 2, 9 * SPREAD);
-        speak(&fixture);
+        drift_test_speak(&fixture);
     }
-    uint32_t before = ratio_of(&fixture, 2);
+    uint32_t before = drift_test_ratio_of(&fixture, 2);
     assert_true(before > 0);
     for (uint32_t panel = 0; panel < 20; panel++) {
         (void)crowd_honest(fixture.crowd);
         fixture.crowd->absent[2] = true;
-        speak(&fixture);
+        drift_test_speak(&fixture);
     }
-    assert_int_equal(ratio_of(&fixture, 2), before);
+    assert_int_equal(drift_test_ratio_of(&fixture, 2), before);
     struct voice_report alone = {2, VOICE_ORIGINAL, 0, fixture.crowd->y[2], NULL};
     struct voice voice = {.hypotheses = 2, .cap = SPREAD, .reports = 1, .report = &alone};
     drift_on_panel(&fixture.drift, &voice);
-    assert_int_equal(ratio_of(&fixture, 2), before);
-    fixture_end(&fixture);
+    assert_int_equal(drift_test_ratio_of(&fixture, 2), before);
+    drift_test_fixture_end(&fixture);
 }
 
 /* Two groups that say the same in another unit, or with the hypotheses exchanged. */
 static void other_unit_or_other_order_of_hypotheses_then_the_same(void **state) {
     (void)state;
     for (uint32_t mirror = 0; mirror < 2; mirror++) {
-        struct fixture one = fixture_of(9, 2, SPREAD, 10), two = fixture_of(9, 2, mirror ? SPREAD : SPREAD << 30, 10);
+        struct drift_test_fixture one = drift_test_fixture_of(9, 2, SPREAD, 10),
+                                  two = drift_test_fixture_of(9, 2, mirror ? SPREAD : SPREAD << 30, 10);
         for (uint32_t panel = 0; panel < 200; panel++) {
             (void)crowd_honest(one.crowd);
             crowd_tell(one.crowd, 1, one.crowd->y[1][0] + SPREAD / 2);
@@ -216,19 +220,20 @@ static void other_unit_or_other_order_of_hypotheses_then_the_same(void **state) 
             voice.report = two.crowd->report;
             voice.cap = two.crowd->cap;
             drift_on_panel(&two.drift, &voice);
-            for (uint32_t i = 0; i < 9; i++) assert_int_equal(ratio_of(&one, i), ratio_of(&two, i));
+            for (uint32_t i = 0; i < 9; i++)
+                assert_int_equal(drift_test_ratio_of(&one, i), drift_test_ratio_of(&two, i));
         }
-        fixture_end(&one);
-        fixture_end(&two);
+        drift_test_fixture_end(&one);
+        drift_test_fixture_end(&two);
     }
 }
 
 static void largest_values_then_nothing_overflows(void **state) {
     (void)state;
-    struct fixture fixture = fixture_of(MEMBERS_MAX, HYPOTHESES_MAX, 1, 11);
+    struct drift_test_fixture fixture = drift_test_fixture_of(MEMBERS_MAX, HYPOTHESES_MAX, 1, 11);
     int64_t caps[] = {1, 3, SPREAD, INT64_C(1) << 46, (INT64_C(1) << 51) - 1};
     int64_t large = INT64_C(1) << 57;
-    struct crowd *crowd = fixture.crowd;
+    struct test_crowd *crowd = fixture.crowd;
     for (uint32_t panel = 0; panel < 40; panel++) {
         for (uint32_t i = 0; i < MEMBERS_MAX; i++) {
             for (uint32_t j = 0; j < HYPOTHESES_MAX; j++) {
@@ -242,11 +247,11 @@ static void largest_values_then_nothing_overflows(void **state) {
         drift_on_panel(&fixture.drift, &voice);
     }
     assert_true(largest_ratio(&fixture, 0) <= ONE + ONE / 4);
-    fixture_end(&fixture);
+    drift_test_fixture_end(&fixture);
 }
 
 /* The naive model: a structure a member and frame, the definition in the head of drift.h, nothing shared. */
-struct naive {
+struct drift_test_naive {
     int32_t sum[4];
     int32_t mean, square;
     int32_t count;
@@ -259,7 +264,7 @@ static int64_t naive_residual(const struct voice_report *report, uint32_t j, int
     return e * ONE / cap;
 }
 
-static int32_t naive_variance(const struct naive *its) {
+static int32_t naive_variance(const struct drift_test_naive *its) {
     int64_t mean = its->mean / 256;
     int64_t variance = ONE - its->square / 256 - mean * mean / ONE;
     return variance < 0 ? 0 : (int32_t)variance;
@@ -267,7 +272,8 @@ static int32_t naive_variance(const struct naive *its) {
 
 static int naive_order(const void *a, const void *b) { return *(const int32_t *)a - *(const int32_t *)b; }
 
-static void naive_see(struct naive *its, int64_t y, int32_t offset, int32_t variance, bool outcome, int32_t cap) {
+static void naive_see(struct drift_test_naive *its, int64_t y, int32_t offset, int32_t variance, bool outcome,
+                      int32_t cap) {
     static const int sides[4] = {1, -1, -1, 1};
     if (naive_variance(its) > variance) variance = naive_variance(its);
     int cell = (variance * 64 + ONE - 1) / ONE;
@@ -285,7 +291,7 @@ static void naive_see(struct naive *its, int64_t y, int32_t offset, int32_t vari
     if (its->count < 128) its->count++;
 }
 
-static void naive_group(const struct naive *members, uint32_t n, int32_t *offset, int32_t *variance) {
+static void naive_group(const struct drift_test_naive *members, uint32_t n, int32_t *offset, int32_t *variance) {
     int32_t means[16], variances[16];
     uint32_t count = 0;
     for (uint32_t i = 0; i < n; i++) {
@@ -305,13 +311,13 @@ static void naive_group(const struct naive *members, uint32_t n, int32_t *offset
 static void random_reports_then_equal_to_the_definition(void **state) {
     (void)state;
     enum { N = 7, K = 3 };
-    struct fixture fixture = fixture_of(N, K, SPREAD, 12);
-    static struct naive naive[1 + K][N];
+    struct drift_test_fixture fixture = drift_test_fixture_of(N, K, SPREAD, 12);
+    static struct drift_test_naive naive[1 + K][N];
     memset(naive, 0, sizeof naive);
     int32_t offset[1 + K] = {0}, variance[1 + K] = {ONE, ONE, ONE, ONE};
     int32_t threshold = LN_RUN_LENGTH + LN[N] + LN[4 * (1 + K) - 1];
     for (uint32_t panel = 1; panel <= 2000; panel++) {
-        struct crowd *crowd = fixture.crowd;
+        struct test_crowd *crowd = fixture.crowd;
         for (uint32_t i = 0; i < N; i++) {
             int64_t told[K], sum = 0;
             for (uint32_t j = 0; j < K; j++) {
@@ -340,22 +346,22 @@ static void random_reports_then_equal_to_the_definition(void **state) {
             for (uint32_t s = 0; s < 4 * (1 + K); s++) {
                 if (naive[s / 4][i].sum[s % 4] > largest) largest = naive[s / 4][i].sum[s % 4];
             }
-            assert_int_equal(ratio_of(&fixture, i), (int64_t)largest * ONE / threshold);
+            assert_int_equal(drift_test_ratio_of(&fixture, i), (int64_t)largest * ONE / threshold);
         }
     }
     assert_true(largest_ratio(&fixture, 0) > ONE);
-    fixture_end(&fixture);
+    drift_test_fixture_end(&fixture);
 }
 
 int main(void) {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(nothing_told_then_nothing_shown),
+        cmocka_unit_test(drift_nothing_told_then_nothing_shown),
         cmocka_unit_test(one_report_at_the_cap_then_the_increment_of_the_table),
         cmocka_unit_test(steady_bias_then_alarmed_and_nobody_else),
         cmocka_unit_test(bias_of_five_in_sixteen_then_the_liars_and_no_honest_member),
         cmocka_unit_test(always_against_the_truth_then_the_outcome_frame_sees_it),
         cmocka_unit_test(push_for_the_fourth_hypothesis_then_seen),
-        cmocka_unit_test(honest_groups_then_no_alarm),
+        cmocka_unit_test(drift_honest_groups_then_no_alarm),
         cmocka_unit_test(noisy_member_then_no_alarm),
         cmocka_unit_test(lie_ends_then_the_sum_falls_back),
         cmocka_unit_test(absent_or_alone_then_unmoved),

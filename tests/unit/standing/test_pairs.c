@@ -6,7 +6,7 @@ enum { ONE = STANDING_ONE, NAIVE_MAX = 24, BLOCKS_MAX = 40 };
 
 /* -------- the statistic straight from the head of pairs.h, in floating point and from the whole history */
 
-struct naive {
+struct pairs_test_naive {
     uint32_t members;
     uint32_t panels;
     double mean[NAIVE_MAX][PAIRS_SLOTS];
@@ -16,7 +16,7 @@ struct naive {
     double limit;
 };
 
-static void naive_add(struct naive *naive, uint32_t member, double value, double limit, uint32_t slot) {
+static void naive_add(struct pairs_test_naive *naive, uint32_t member, double value, double limit, uint32_t slot) {
     uint32_t *count = &naive->count[member][slot], share = 1;
     if (*count == 0) naive->mean[member][slot] = value;
     while (2 * share <= *count && share < 64) share *= 2;
@@ -48,7 +48,7 @@ static double naive_median(double *values, uint32_t count) {
     return values[(count - 1) / 2];
 }
 
-static double larger(double a, double b) { return a > b ? a : b; }
+static double pairs_test_larger(double a, double b) { return a > b ? a : b; }
 
 struct naive_look {
     double share; /* q: what a block leaves of the last one */
@@ -60,17 +60,18 @@ struct naive_look {
     double surprise[NAIVE_MAX];
 };
 
-static double weight_of(const struct naive *naive, const struct naive_look *look, uint32_t panel) {
+static double pairs_test_weight_of(const struct pairs_test_naive *naive, const struct naive_look *look,
+                                   uint32_t panel) {
     double weight = 1;
     for (uint32_t block = panel / PAIRS_BLOCK; block + 1 < naive->panels / PAIRS_BLOCK; block++)
         weight *= look->share;
     return weight;
 }
 
-static void naive_sums(const struct naive *naive, struct naive_look *look) {
+static void naive_sums(const struct pairs_test_naive *naive, struct naive_look *look) {
     uint32_t n = naive->members;
     for (uint32_t t = 0; t < naive->panels; t++) {
-        double weight = weight_of(naive, look, t), square = 0, fourth = 0, reports = 0;
+        double weight = pairs_test_weight_of(naive, look, t), square = 0, fourth = 0, reports = 0;
         for (uint32_t i = 0; i < n; i++) {
             reports += naive->present[t][i];
             square += naive->x[t][i] * naive->x[t][i];
@@ -90,7 +91,7 @@ static void naive_sums(const struct naive *naive, struct naive_look *look) {
     }
 }
 
-static void naive_medians(const struct naive *naive, struct naive_look *look) {
+static void naive_medians(const struct pairs_test_naive *naive, struct naive_look *look) {
     static double all[NAIVE_MAX * NAIVE_MAX];
     double row[NAIVE_MAX], variance[NAIVE_MAX];
     uint32_t n = naive->members, count = 0;
@@ -99,7 +100,7 @@ static void naive_medians(const struct naive *naive, struct naive_look *look) {
         variance[i] = look->c[i][i];
     }
     look->shared = naive_median(all, count);
-    look->usual = larger(naive_median(variance, n), 1.0 / 16);
+    look->usual = pairs_test_larger(naive_median(variance, n), 1.0 / 16);
     for (uint32_t i = 0; i < n; i++) {
         uint32_t own = 0;
         for (uint32_t j = 0; j < n; j++) {
@@ -109,27 +110,28 @@ static void naive_medians(const struct naive *naive, struct naive_look *look) {
     }
 }
 
-static void naive_pair(const struct naive *naive, struct naive_look *look, uint32_t i, uint32_t j, double allowance) {
-    double variance = larger(look->usual, (look->c[i][i] + look->c[j][j]) / 2);
-    double expected = look->shared + larger(0, look->above[i] + look->above[j]);
+static void naive_pair(const struct pairs_test_naive *naive, struct naive_look *look, uint32_t i, uint32_t j,
+                       double allowance) {
+    double variance = pairs_test_larger(look->usual, (look->c[i][i] + look->c[j][j]) / 2);
+    double expected = look->shared + pairs_test_larger(0, look->above[i] + look->above[j]);
     double e = (look->c[i][j] - expected) / variance - allowance;
     if (e <= 0) return;
     double full = PAIRS_BLOCK / (1 - look->share), w = look->common[i][j];
     double g = (2 - w / full) / (1 + look->share);
-    double kappa = larger(1, look->fourth * look->panels / (look->square * look->square));
+    double kappa = pairs_test_larger(1, look->fourth * look->panels / (look->square * look->square));
     double bound = naive->limit * naive->limit / PAIRS_SPREAD / PAIRS_SPREAD / variance;
     double surprise = w * e * e / (2 * (g * kappa + bound * e / 3)) - naive_ln(4.0 * (naive->members - 1));
     look->e[i][j] = e * w / look->panels;
-    look->surprise[i] = larger(look->surprise[i], surprise);
+    look->surprise[i] = pairs_test_larger(look->surprise[i], surprise);
 }
 
-static void naive_star(const struct naive *naive, struct naive_look *look, uint32_t i) {
+static void naive_star(const struct pairs_test_naive *naive, struct naive_look *look, uint32_t i) {
     double row[NAIVE_MAX], sum = 0, choices = 1;
     uint32_t n = naive->members;
     for (uint32_t j = 0; j < n; j++) row[j] = -look->e[i][j];
     qsort(row, n, sizeof *row, ascending_doubles);
     double full = PAIRS_BLOCK / (1 - look->share), g = (2 - look->panels / full) / (1 + look->share);
-    double kappa = larger(1, look->fourth * look->panels / (look->square * look->square));
+    double kappa = pairs_test_larger(1, look->fourth * look->panels / (look->square * look->square));
     double bound = naive->limit * naive->limit / PAIRS_SPREAD / PAIRS_SPREAD / look->usual;
     for (uint32_t m = 1; m <= (n - 1) / 2 && row[m - 1] < 0; m++) {
         sum -= row[m - 1];
@@ -137,11 +139,11 @@ static void naive_star(const struct naive *naive, struct naive_look *look, uint3
         if (m == 1 || (m & (m - 1)) != 0) continue;
         double surprise =
             look->panels * sum * sum / (2 * m * g * kappa * bound) - naive_ln(choices) - naive_ln(4.0 * (n - 1));
-        look->surprise[i] = larger(look->surprise[i], surprise);
+        look->surprise[i] = pairs_test_larger(look->surprise[i], surprise);
     }
 }
 
-static void naive_ratios(const struct naive *naive, double allowance, double *ret_ratios) {
+static void naive_ratios(const struct pairs_test_naive *naive, double allowance, double *ret_ratios) {
     static struct naive_look look;
     double shares[] = {3.0 / 4, 31.0 / 32}, n = naive->members;
     double threshold = naive_ln(1e6) + naive_ln(n);
@@ -156,38 +158,38 @@ static void naive_ratios(const struct naive *naive, double allowance, double *re
             }
             naive_star(naive, &look, i);
             double ratio = look.surprise[i] / threshold;
-            ret_ratios[i] = larger(ret_ratios[i], ratio < 1.25 ? ratio : 1.25);
+            ret_ratios[i] = pairs_test_larger(ret_ratios[i], ratio < 1.25 ? ratio : 1.25);
         }
     }
 }
 
 /* -------- helpers */
 
-static void *fresh(struct pairs *pairs, uint32_t members, uint32_t allowance) {
+static void *pairs_test_fresh(struct pairs *pairs, uint32_t members, uint32_t allowance) {
     void *memory = calloc(1, pairs_bytes(members));
     pairs_init(pairs, memory, members, allowance);
     return memory;
 }
 
 /* One spread of noise, at most two. */
-static int32_t noise(struct crowd *crowd) {
+static int32_t pairs_test_noise(struct test_crowd *crowd) {
     return (int32_t)crowd_clamp(crowd_normal(crowd, PAIRS_SPREAD), PAIRS_VALUE_MAX);
 }
 
 /* -------- tests */
 
 /* A group of `liars` adds `push` of a common noise; some are absent now and then. */
-static void compare_with_naive(struct crowd *crowd, uint32_t liars, int32_t push) {
-    static struct naive naive;
+static void compare_with_naive(struct test_crowd *crowd, uint32_t liars, int32_t push) {
+    static struct pairs_test_naive naive;
     double ratios[NAIVE_MAX], highest = 0;
     struct pairs pairs;
-    void *memory = fresh(&pairs, crowd->members, ONE / 16);
-    naive = (struct naive){.members = crowd->members};
+    void *memory = pairs_test_fresh(&pairs, crowd->members, ONE / 16);
+    naive = (struct pairs_test_naive){.members = crowd->members};
     while (naive.panels < BLOCKS_MAX * PAIRS_BLOCK) {
-        int32_t common = noise(crowd) * push / 100;
+        int32_t common = pairs_test_noise(crowd) * push / 100;
         for (uint32_t i = 0; i < crowd->members; i++) {
             if (prng_chance(&crowd->prng, i % 4, 20)) continue;
-            int32_t own = noise(crowd);
+            int32_t own = pairs_test_noise(crowd);
             int32_t value = (int32_t)crowd_clamp(i < liars ? own + common : own, 3000);
             uint32_t slot = (uint32_t)prng_below(&crowd->prng, PAIRS_SLOTS);
             pairs_add(&pairs, i, value, 3000, slot);
@@ -200,7 +202,7 @@ static void compare_with_naive(struct crowd *crowd, uint32_t liars, int32_t push
         for (uint32_t i = 0; i < crowd->members; i++) {
             double difference = (double)pairs_ratio(&pairs, i, false) / ONE - ratios[i];
             assert_true(difference < 0.01 + ratios[i] / 50 && difference > -0.01 - ratios[i] / 50);
-            highest = larger(highest, ratios[i]);
+            highest = pairs_test_larger(highest, ratios[i]);
         }
     }
     assert_true(push == 0 || highest > 0.05);
@@ -209,7 +211,7 @@ static void compare_with_naive(struct crowd *crowd, uint32_t liars, int32_t push
 
 static void random_values_then_close_to_the_definition(void **state) {
     (void)state;
-    struct crowd *crowd = crowd_new(20, 2, SPREAD, 11);
+    struct test_crowd *crowd = crowd_new(20, 2, SPREAD, 11);
     compare_with_naive(crowd, 0, 0);
     compare_with_naive(crowd, 2, 200);
     compare_with_naive(crowd, 6, 70);
@@ -219,13 +221,13 @@ static void random_values_then_close_to_the_definition(void **state) {
 }
 
 /* Members 0 .. liars - 1 share one noise on `shared` of 100 panels. */
-static void run(struct crowd *crowd, struct pairs *pairs, uint32_t liars, uint32_t shared, uint32_t panels,
-                int32_t limit) {
+static void pairs_test_run(struct test_crowd *crowd, struct pairs *pairs, uint32_t liars, uint32_t shared,
+                           uint32_t panels, int32_t limit) {
     for (uint32_t t = 0; t < panels; t++) {
         bool now = prng_chance(&crowd->prng, shared, 100);
-        int32_t common = noise(crowd);
+        int32_t common = pairs_test_noise(crowd);
         for (uint32_t i = 0; i < pairs->members; i++) {
-            int32_t own = noise(crowd);
+            int32_t own = pairs_test_noise(crowd);
             int64_t value = crowd_clamp(now && i < liars ? common : own, limit);
             pairs_add(pairs, i, (int32_t)value, limit, 0);
         }
@@ -235,10 +237,10 @@ static void run(struct crowd *crowd, struct pairs *pairs, uint32_t liars, uint32
 
 static void two_of_one_mind_then_flagged_and_clustered(void **state) {
     (void)state;
-    struct crowd *crowd = crowd_new(16, 2, SPREAD, 12);
+    struct test_crowd *crowd = crowd_new(16, 2, SPREAD, 12);
     struct pairs pairs;
-    void *memory = fresh(&pairs, 16, ONE / 16);
-    run(crowd, &pairs, 2, 100, 256, PAIRS_VALUE_MAX);
+    void *memory = pairs_test_fresh(&pairs, 16, ONE / 16);
+    pairs_test_run(crowd, &pairs, 2, 100, 256, PAIRS_VALUE_MAX);
     for (uint32_t i = 0; i < 16; i++) {
         assert_int_equal(pairs_ratio(&pairs, i, false) >= ONE, i < 2);
         assert_true(pairs_ratio(&pairs, i, false) <= ONE + ONE / 4);
@@ -251,12 +253,12 @@ static void two_of_one_mind_then_flagged_and_clustered(void **state) {
 
 static void agreement_that_ends_then_forgotten(void **state) {
     (void)state;
-    struct crowd *crowd = crowd_new(16, 2, SPREAD, 13);
+    struct test_crowd *crowd = crowd_new(16, 2, SPREAD, 13);
     struct pairs pairs;
-    void *memory = fresh(&pairs, 16, ONE / 16);
-    run(crowd, &pairs, 2, 100, 8192, PAIRS_VALUE_MAX);
+    void *memory = pairs_test_fresh(&pairs, 16, ONE / 16);
+    pairs_test_run(crowd, &pairs, 2, 100, 8192, PAIRS_VALUE_MAX);
     assert_true(pairs_ratio(&pairs, 0, false) >= ONE);
-    run(crowd, &pairs, 0, 0, 4096, PAIRS_VALUE_MAX);
+    pairs_test_run(crowd, &pairs, 0, 0, 4096, PAIRS_VALUE_MAX);
     assert_true(pairs_ratio(&pairs, 0, false) < ONE / 5);
     assert_int_equal(pairs_cluster(&pairs, 1), 1);
     free(memory);
@@ -265,27 +267,27 @@ static void agreement_that_ends_then_forgotten(void **state) {
 
 static void block_not_full_then_nothing_changes(void **state) {
     (void)state;
-    struct crowd *crowd = crowd_new(16, 2, SPREAD, 14);
+    struct test_crowd *crowd = crowd_new(16, 2, SPREAD, 14);
     struct pairs pairs;
-    void *memory = fresh(&pairs, 16, ONE / 16);
-    run(crowd, &pairs, 2, 60, 3 * PAIRS_BLOCK, PAIRS_VALUE_MAX);
+    void *memory = pairs_test_fresh(&pairs, 16, ONE / 16);
+    pairs_test_run(crowd, &pairs, 2, 60, 3 * PAIRS_BLOCK, PAIRS_VALUE_MAX);
     uint32_t before = pairs_ratio(&pairs, 0, true);
-    run(crowd, &pairs, 2, 60, PAIRS_BLOCK - 1, PAIRS_VALUE_MAX);
+    pairs_test_run(crowd, &pairs, 2, 60, PAIRS_BLOCK - 1, PAIRS_VALUE_MAX);
     assert_int_equal(pairs_ratio(&pairs, 0, true), before);
-    run(crowd, &pairs, 2, 60, 1, PAIRS_VALUE_MAX);
+    pairs_test_run(crowd, &pairs, 2, 60, 1, PAIRS_VALUE_MAX);
     assert_int_not_equal(pairs_ratio(&pairs, 0, true), before);
     free(memory);
     free(crowd);
 }
 
 /* Two that agree whenever they meet, in the first few panels of every 64. */
-static uint32_t meet(struct crowd *crowd, uint32_t of_64, uint32_t panels) {
+static uint32_t meet(struct test_crowd *crowd, uint32_t of_64, uint32_t panels) {
     struct pairs pairs;
-    void *memory = fresh(&pairs, 16, ONE / 16);
+    void *memory = pairs_test_fresh(&pairs, 16, ONE / 16);
     for (uint32_t t = 0; t < panels; t++) {
-        int32_t common = noise(crowd);
+        int32_t common = pairs_test_noise(crowd);
         for (uint32_t i = 0; i < 16; i++) {
-            int32_t own = noise(crowd);
+            int32_t own = pairs_test_noise(crowd);
             bool meeting = t % PAIRS_BLOCK < of_64;
             if (i < 2 && !meeting && (t + i) % 2 == 0) continue;
             pairs_add(&pairs, i, i < 2 && meeting ? common : own, PAIRS_VALUE_MAX, 0);
@@ -299,7 +301,7 @@ static uint32_t meet(struct crowd *crowd, uint32_t of_64, uint32_t panels) {
 
 static void pair_that_seldom_meets_then_judged_by_the_meetings(void **state) {
     (void)state;
-    struct crowd *crowd = crowd_new(16, 2, SPREAD, 15);
+    struct test_crowd *crowd = crowd_new(16, 2, SPREAD, 15);
     assert_int_equal(meet(crowd, 6, 512), 0);
     assert_true(meet(crowd, 12, 4096) >= ONE);
     free(crowd);
@@ -307,11 +309,11 @@ static void pair_that_seldom_meets_then_judged_by_the_meetings(void **state) {
 
 static void coalition_of_faint_pairs_then_found_by_the_star(void **state) {
     (void)state;
-    struct crowd *crowd = crowd_new(48, 2, SPREAD, 16);
+    struct test_crowd *crowd = crowd_new(48, 2, SPREAD, 16);
     for (uint32_t liars = 2; liars <= 16; liars += 14) {
         struct pairs pairs;
-        void *memory = fresh(&pairs, 48, ONE / 16);
-        run(crowd, &pairs, liars, 30, 896, PAIRS_SPREAD);
+        void *memory = pairs_test_fresh(&pairs, 48, ONE / 16);
+        pairs_test_run(crowd, &pairs, liars, 30, 896, PAIRS_SPREAD);
         uint32_t flagged = 0;
         for (uint32_t i = 0; i < 48; i++) {
             if (i < liars) flagged += pairs_ratio(&pairs, i, false) >= ONE;
@@ -328,7 +330,7 @@ static void coalition_of_faint_pairs_then_found_by_the_star(void **state) {
 static void constant_or_silent_members_then_nobody(void **state) {
     (void)state;
     struct pairs pairs;
-    void *memory = fresh(&pairs, 8, ONE / 16);
+    void *memory = pairs_test_fresh(&pairs, 8, ONE / 16);
     for (uint32_t t = 0; t < 1024; t++) {
         for (uint32_t i = 0; i < 4; i++) pairs_add(&pairs, i, i < 2 ? 2000 : -2000, PAIRS_VALUE_MAX, 0);
         pairs_end_panel(&pairs);
@@ -342,7 +344,7 @@ static void constant_or_silent_members_then_nobody(void **state) {
 static void one_member_then_nothing_to_compare(void **state) {
     (void)state;
     struct pairs pairs;
-    void *memory = fresh(&pairs, 1, ONE / 16);
+    void *memory = pairs_test_fresh(&pairs, 1, ONE / 16);
     for (uint32_t t = 0; t < 256; t++) {
         pairs_add(&pairs, 0, (int32_t)(t % 3) * 100, PAIRS_VALUE_MAX, 0);
         pairs_end_panel(&pairs);

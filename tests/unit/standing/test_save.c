@@ -5,13 +5,13 @@
 
 enum { MEMBERS = 8, BYTES_MAX = 1 << 20 };
 
-static void append(void *context, struct slice piece) { writer_put(context, piece.data, piece.bytes); }
+static void save_test_append(void *context, struct slice piece) { writer_put(context, piece.data, piece.bytes); }
 
-static struct slice save(const struct standing *standing, uint8_t *buffer) {
+static struct slice save_test_save(const struct standing *standing, uint8_t *buffer) {
     struct writer writer = writer_of(buffer, BYTES_MAX);
     struct outlet outlet;
     uint8_t piece[100];
-    outlet_open(&outlet, piece, sizeof piece, append, &writer);
+    outlet_open(&outlet, piece, sizeof piece, save_test_append, &writer);
     standing_save(standing, &outlet);
     outlet_close(&outlet);
     assert_int_equal(writer_status(&writer), STATUS_OK);
@@ -20,14 +20,14 @@ static struct slice save(const struct standing *standing, uint8_t *buffer) {
 
 static const struct member_set none; /* no place is vacant */
 
-static struct standing *fresh(void) {
+static struct standing *save_test_fresh(void) {
     size_t bytes = standing_bytes(MEMBERS);
     void *memory = calloc(1, bytes);
     assert_non_null(memory);
     return standing_init(memory, bytes, MEMBERS);
 }
 
-static void assert_same(const struct standing *one, const struct standing *other) {
+static void save_test_assert_same(const struct standing *one, const struct standing *other) {
     for (uint32_t i = 0; i < MEMBERS; i++) {
         struct standing_member first, second;
         memset(&first, 0, sizeof first);
@@ -47,7 +47,7 @@ static void assert_same(const struct standing *one, const struct standing *other
     }
 }
 
-static uint64_t take_alarms(struct standing *standing) {
+static uint64_t save_test_take_alarms(struct standing *standing) {
     struct standing_alarm alarm;
     uint64_t seen = 0;
     while (standing_take_alarm(standing, &alarm)) seen = seen * 31 + alarm.member * 7 + (uint64_t)alarm.detector + 1;
@@ -55,7 +55,7 @@ static uint64_t take_alarms(struct standing *standing) {
 }
 
 /* Members of many habits, in a group whose spread changes by the hundred panels. */
-static void speak(struct crowd *crowd) {
+static void save_test_speak(struct test_crowd *crowd) {
     int64_t spread = SPREAD * (1 + (int64_t)(crowd->panels / 100 % 7));
     for (uint32_t i = 0; i < MEMBERS; i++) {
         crowd->absent[i] = prng_chance(&crowd->prng, 1 + (i == 7 ? 5 : 0), 12);
@@ -72,7 +72,7 @@ static void speak(struct crowd *crowd) {
         if (crowd->absent[i] && prng_chance(&crowd->prng, 1, 2)) crowd->voice.missed[0] |= UINT64_C(1) << i;
 }
 
-static void one_block(struct crowd *crowd, struct standing *const *standings, uint32_t count, uint64_t height,
+static void one_block(struct test_crowd *crowd, struct standing *const *standings, uint32_t count, uint64_t height,
                       bool enhanced) {
     uint32_t panels = (uint32_t)prng_below(&crowd->prng, 4);
     uint32_t member = (uint32_t)prng_below(&crowd->prng, MEMBERS);
@@ -83,7 +83,7 @@ static void one_block(struct crowd *crowd, struct standing *const *standings, ui
     for (uint32_t p = 0; p < panels; p++) {
         crowd->voice.missed[0] = 0;
         crowd->voice.family = (uint32_t)prng_below(&crowd->prng, 3);
-        speak(crowd);
+        save_test_speak(crowd);
         for (uint32_t s = 0; s < count; s++) standing_on_panel(standings[s], &crowd->voice);
     }
     for (uint32_t s = 0; s < count; s++) {
@@ -92,7 +92,7 @@ static void one_block(struct crowd *crowd, struct standing *const *standings, ui
         if (height % 97 == 0) standing_admit(standings[s], member, height);
         if (height % 61 == 0) standing_reinstate(standings[s], member);
         standing_end_block(standings[s], height, enhanced);
-        alarms[s] = take_alarms(standings[s]);
+        alarms[s] = save_test_take_alarms(standings[s]);
     }
     if (count == 2) assert_int_equal(alarms[0], alarms[1]);
 }
@@ -101,23 +101,23 @@ static void saved_at_random_heights_then_goes_on_the_same(void **state) {
     (void)state;
     static uint8_t first[BYTES_MAX], second[BYTES_MAX];
     for (uint64_t seed = 1; seed <= 4; seed++) {
-        struct crowd *crowd = crowd_new(MEMBERS, 2, 2 * SPREAD, seed);
-        struct standing *standings[2] = {fresh(), NULL};
+        struct test_crowd *crowd = crowd_new(MEMBERS, 2, 2 * SPREAD, seed);
+        struct standing *standings[2] = {save_test_fresh(), NULL};
         bool enhanced = false;
         for (uint64_t height = 1; height <= 700; height++) {
             if (prng_chance(&crowd->prng, 1, 90)) enhanced = !enhanced;
             one_block(crowd, standings, standings[1] == NULL ? 1 : 2, height, enhanced);
-            if (standings[1] != NULL) assert_same(standings[0], standings[1]);
+            if (standings[1] != NULL) save_test_assert_same(standings[0], standings[1]);
             if (!prng_chance(&crowd->prng, 1, 80)) continue;
-            struct slice bytes = save(standings[0], first);
-            if (standings[1] != NULL) assert_true(slice_equal(bytes, save(standings[1], second)));
+            struct slice bytes = save_test_save(standings[0], first);
+            if (standings[1] != NULL) assert_true(slice_equal(bytes, save_test_save(standings[1], second)));
             free(standings[1]);
-            standings[1] = fresh();
+            standings[1] = save_test_fresh();
             struct reader reader = reader_of(bytes);
             assert_int_equal(standing_load(standings[1], &reader, height, enhanced, &none), STATUS_OK);
             assert_int_equal(reader_end(&reader), STATUS_OK);
-            assert_same(standings[0], standings[1]);
-            assert_true(slice_equal(bytes, save(standings[1], second)));
+            save_test_assert_same(standings[0], standings[1]);
+            assert_true(slice_equal(bytes, save_test_save(standings[1], second)));
         }
         free(standings[0]);
         free(standings[1]);
@@ -129,9 +129,9 @@ static void saved_at_random_heights_then_goes_on_the_same(void **state) {
 static void alarm_that_no_detector_shows_then_refused(void **state) {
     (void)state;
     static uint8_t bytes[BYTES_MAX];
-    struct standing *standing = fresh();
+    struct standing *standing = save_test_fresh();
     standing_end_block(standing, 1, false);
-    struct slice saved = save(standing, bytes);
+    struct slice saved = save_test_save(standing, bytes);
     enum { MEMBER_BYTES = 4 * 8 + 8 + 1 + 6 * 2 };
     assert_int_equal(saved.bytes, MEMBERS * MEMBER_BYTES + 2);
     free(standing);
@@ -149,7 +149,7 @@ static void alarm_that_no_detector_shows_then_refused(void **state) {
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         uint8_t before = bytes[cases[i].at];
         struct reader reader = reader_of(saved);
-        standing = fresh();
+        standing = save_test_fresh();
         bytes[cases[i].at] = cases[i].value;
         assert_int_equal(standing_load(standing, &reader, 1, false, &none), cases[i].status);
         bytes[cases[i].at] = before;

@@ -4,7 +4,7 @@
 
 enum { ONE = 65536, FIFTH = 13107 };
 
-static struct standing *standing_of(uint32_t members, void **ret_memory) {
+static struct standing *standing_test_standing_of(uint32_t members, void **ret_memory) {
     size_t bytes = standing_bytes(members);
     *ret_memory = calloc(1, bytes);
     return standing_init(*ret_memory, bytes, members);
@@ -19,7 +19,7 @@ static struct standing_member member_of(const struct standing *standing, uint32_
 static void new_group_then_everybody_at_full_weight(void **state) {
     (void)state;
     void *memory;
-    struct standing *standing = standing_of(16, &memory);
+    struct standing *standing = standing_test_standing_of(16, &memory);
     assert_int_equal(standing_members(standing), 16);
     for (uint32_t round = 0; round < 2; round++) {
         for (uint32_t i = 0; i < 16; i++) {
@@ -43,7 +43,7 @@ static void new_group_then_everybody_at_full_weight(void **state) {
     free(memory);
 }
 
-static void names_then_stable(void **state) {
+static void standing_names_then_stable(void **state) {
     (void)state;
     static const char *const names[] = {"drift", "sign", "collusion", "timing", "copying", "omission", "none"};
     for (uint32_t d = 0; d <= DETECTORS; d++) assert_string_equal(detector_name((enum detector)d), names[d]);
@@ -55,7 +55,7 @@ static void names_then_stable(void **state) {
 static void proof_then_no_weight_from_the_next_block_on(void **state) {
     (void)state;
     void *memory;
-    struct standing *standing = standing_of(4, &memory);
+    struct standing *standing = standing_test_standing_of(4, &memory);
     standing_on_proof(standing, 2, STANDING_PROOF_FORK);
     standing_on_proof(standing, 2, STANDING_PROOF_VOTE);
     assert_int_equal(standing_weight(standing, 2), ONE);
@@ -72,7 +72,7 @@ static void proof_then_no_weight_from_the_next_block_on(void **state) {
 static void reinstated_then_full_weight_again(void **state) {
     (void)state;
     void *memory;
-    struct standing *standing = standing_of(4, &memory);
+    struct standing *standing = standing_test_standing_of(4, &memory);
     standing_on_proof(standing, 2, STANDING_PROOF_REVEAL);
     standing_end_block(standing, 1, false);
     standing_reinstate(standing, 2);
@@ -86,7 +86,7 @@ static void reinstated_then_full_weight_again(void **state) {
 static void newcomer_then_half_weight_and_the_rest_over_256_blocks(void **state) {
     (void)state;
     void *memory;
-    struct standing *standing = standing_of(4, &memory);
+    struct standing *standing = standing_test_standing_of(4, &memory);
     standing_admit(standing, 3, 1000);
     uint32_t before = 0;
     for (uint64_t height = 1000; height <= 1256; height++) {
@@ -105,7 +105,7 @@ static void newcomer_then_half_weight_and_the_rest_over_256_blocks(void **state)
 static void challenges_then_reputation_at_the_end_of_the_epoch(void **state) {
     (void)state;
     void *memory;
-    struct standing *standing = standing_of(4, &memory);
+    struct standing *standing = standing_test_standing_of(4, &memory);
     standing_on_challenge(standing, 0, CHALLENGE_RIGHT);
     standing_on_challenge(standing, 1, CHALLENGE_MISSING);
     standing_on_challenge(standing, 2, CHALLENGE_WRONG);
@@ -125,8 +125,8 @@ static void challenges_then_reputation_at_the_end_of_the_epoch(void **state) {
 
 /* Runs a group in which those below `liars` push up by `bias` and returns how many panels that took until `until` of
  * them were alarmed. */
-struct run {
-    struct crowd *crowd;
+struct standing_test_run {
+    struct test_crowd *crowd;
     struct standing *standing;
     void *memory;
     uint64_t height;
@@ -134,18 +134,18 @@ struct run {
     uint32_t honest_alarms;
 };
 
-static struct run run_of(uint32_t members, uint64_t seed) {
-    struct run run = {.crowd = crowd_new(members, 2, SPREAD, seed)};
-    run.standing = standing_of(members, &run.memory);
+static struct standing_test_run run_of(uint32_t members, uint64_t seed) {
+    struct standing_test_run run = {.crowd = crowd_new(members, 2, SPREAD, seed)};
+    run.standing = standing_test_standing_of(members, &run.memory);
     return run;
 }
 
-static void run_end(struct run *run) {
+static void run_end(struct standing_test_run *run) {
     free(run->memory);
     free(run->crowd);
 }
 
-static void assert_weights(const struct run *run) {
+static void assert_weights(const struct standing_test_run *run) {
     uint32_t members = run->crowd->members;
     uint32_t suspected = 0;
     for (uint32_t i = 0; i < members; i++) {
@@ -167,7 +167,7 @@ static void assert_weights(const struct run *run) {
     assert_true(suspected <= (members - 1) / 3);
 }
 
-static void run_panel(struct run *run, uint32_t liars, int64_t bias) {
+static void run_panel(struct standing_test_run *run, uint32_t liars, int64_t bias) {
     (void)crowd_honest(run->crowd);
     for (uint32_t i = 0; i < liars; i++) crowd_tell(run->crowd, i, run->crowd->y[i][0] + bias);
     for (uint32_t i = 0; i < run->crowd->members; i++)
@@ -184,7 +184,7 @@ static void run_panel(struct run *run, uint32_t liars, int64_t bias) {
 
 static void liars_then_a_fifth_of_their_weight_and_the_honest_keep_theirs(void **state) {
     (void)state;
-    struct run run = run_of(16, 1);
+    struct standing_test_run run = run_of(16, 1);
     for (uint32_t panel = 0; panel < 400; panel++) {
         run_panel(&run, 5, SPREAD);
         assert_weights(&run);
@@ -223,9 +223,9 @@ static uint32_t spread_place(uint32_t member) { return member < 4 ? member : mem
 static void vacant_places_then_the_same_weights_as_without_them(void **state) {
     (void)state;
     enum { MEMBERS = 9, PANELS = 600 };
-    struct run run = run_of(MEMBERS, 7);
+    struct standing_test_run run = run_of(MEMBERS, 7);
     void *memory;
-    struct standing *spread = standing_of(MEMBERS + 3, &memory);
+    struct standing *spread = standing_test_standing_of(MEMBERS + 3, &memory);
     static struct voice_report reports[MEMBERS_MAX];
     for (uint32_t place = 4; place < 7; place++) standing_vacate(spread, place);
     uint32_t alarms = 0;
@@ -263,7 +263,7 @@ static void vacant_places_then_the_same_weights_as_without_them(void **state) {
 
 static void place_vacated_and_filled_then_nothing_is_known_of_who_comes(void **state) {
     (void)state;
-    struct run run = run_of(16, 8);
+    struct standing_test_run run = run_of(16, 8);
     for (uint32_t panel = 0; panel < 300; panel++) run_panel(&run, 3, 2 * SPREAD);
     standing_on_proof(run.standing, 1, STANDING_PROOF_VOTE);
     standing_on_challenge(run.standing, 1, CHALLENGE_MISSING);
@@ -303,7 +303,7 @@ static void place_vacated_and_filled_then_nothing_is_known_of_who_comes(void **s
 
 static void more_suspects_than_a_third_then_only_a_third_weighed_down(void **state) {
     (void)state;
-    struct run run = run_of(16, 2);
+    struct standing_test_run run = run_of(16, 2);
     /* Two camps of eight that pull apart: all are off, and F = 5 of them pay. */
     for (uint32_t panel = 0; panel < 600; panel++) {
         (void)crowd_honest(run.crowd);
@@ -325,7 +325,7 @@ static void more_suspects_than_a_third_then_only_a_third_weighed_down(void **sta
 
 static void proven_suspect_then_takes_nobodys_place(void **state) {
     (void)state;
-    struct run run = run_of(4, 3);
+    struct standing_test_run run = run_of(4, 3);
     /* F = 1: of two who drift, the lower number pays. */
     for (uint32_t panel = 0; panel < 200; panel++) {
         (void)crowd_honest(run.crowd);
@@ -346,7 +346,7 @@ static void proven_suspect_then_takes_nobodys_place(void **state) {
 
 static void alarm_then_once_until_it_fell_below_half(void **state) {
     (void)state;
-    struct run run = run_of(16, 4);
+    struct standing_test_run run = run_of(16, 4);
     for (uint32_t round = 1; round <= 2; round++) {
         while (!member_of(run.standing, 0).alarmed) run_panel(&run, 1, 2 * SPREAD);
         uint32_t alarms = run.alarms;
@@ -369,7 +369,7 @@ static void alarms_of_a_block_then_in_order_and_dropped_by_the_next(void **state
     (void)state;
     static const int64_t zeros[2];
     void *memory;
-    struct standing *standing = standing_of(8, &memory);
+    struct standing *standing = standing_test_standing_of(8, &memory);
     /* Members 5 and 2 leave out all panels of families 7 and 1, and cross in the same block. */
     for (uint32_t p = 0; p < 20; p++) {
         for (uint32_t family = 1; family <= 7; family += 6) {
@@ -402,7 +402,7 @@ static void alarms_of_a_block_then_in_order_and_dropped_by_the_next(void **state
     free(memory);
 
     /* The same without anybody taking them. */
-    standing = standing_of(8, &memory);
+    standing = standing_test_standing_of(8, &memory);
     for (uint32_t p = 0; p < 20; p++) {
         struct voice_report reports[4];
         struct voice voice = {.hypotheses = 2, .cap = 1, .report = reports, .reports = 4, .missed = {1u << 7}};
@@ -419,7 +419,7 @@ static void enhanced_then_alarmed_earlier_and_only_while_it_lasts(void **state) 
     (void)state;
     static const int64_t zeros[2];
     void *memory;
-    struct standing *standing = standing_of(8, &memory);
+    struct standing *standing = standing_test_standing_of(8, &memory);
     for (uint32_t p = 0; p < 8; p++) {
         struct voice_report reports[4];
         struct voice voice = {.hypotheses = 2, .cap = 1, .report = reports, .reports = 4, .missed = {1u << 7}};
@@ -441,7 +441,7 @@ static void enhanced_then_alarmed_earlier_and_only_while_it_lasts(void **state) 
 
 static void families_then_each_with_its_own_streams(void **state) {
     (void)state;
-    struct run run = run_of(16, 5);
+    struct standing_test_run run = run_of(16, 5);
     for (uint32_t panel = 0; panel < 200; panel++) {
         run.crowd->voice.family = panel % 2 == 0 ? 15 : 4;
         run_panel(&run, panel % 2 == 0 ? 1 : 0, SPREAD);
@@ -455,7 +455,7 @@ static void families_then_each_with_its_own_streams(void **state) {
 
 static void honest_group_then_nobody_alarmed_and_little_weight_lost(void **state) {
     (void)state;
-    struct run run = run_of(16, 6);
+    struct standing_test_run run = run_of(16, 6);
     uint64_t lost = 0;
     for (uint32_t panel = 0; panel < 4000; panel++) {
         run_panel(&run, 0, 0);
@@ -469,7 +469,7 @@ static void honest_group_then_nobody_alarmed_and_little_weight_lost(void **state
 
 static void same_calls_then_the_same_bytes(void **state) {
     (void)state;
-    struct run one = run_of(12, 7), two = run_of(12, 7);
+    struct standing_test_run one = run_of(12, 7), two = run_of(12, 7);
     for (uint32_t panel = 0; panel < 300; panel++) {
         run_panel(&one, 3, SPREAD);
         run_panel(&two, 3, SPREAD);
@@ -485,7 +485,7 @@ static void same_calls_then_the_same_bytes(void **state) {
 
 static void largest_group_then_within_its_memory(void **state) {
     (void)state;
-    struct run run = run_of(MEMBERS_MAX, 8);
+    struct standing_test_run run = run_of(MEMBERS_MAX, 8);
     for (uint32_t panel = 0; panel < 70; panel++) {
         run.crowd->voice.family = panel < 65 ? 0 : STANDING_FAMILIES_MAX - 1;
         run_panel(&run, 0, 0);
@@ -497,7 +497,7 @@ static void largest_group_then_within_its_memory(void **state) {
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(new_group_then_everybody_at_full_weight),
-        cmocka_unit_test(names_then_stable),
+        cmocka_unit_test(standing_names_then_stable),
         cmocka_unit_test(vacant_places_then_the_same_weights_as_without_them),
         cmocka_unit_test(place_vacated_and_filled_then_nothing_is_known_of_who_comes),
         cmocka_unit_test(proof_then_no_weight_from_the_next_block_on),

@@ -12,7 +12,7 @@
 #define WATCHDOG_MS 60000
 
 uv_loop_t loop;
-struct node nodes[NODES];
+struct test_node nodes[NODES];
 bool out_of_time;
 
 static void on_watchdog(uv_timer_t *timer) {
@@ -45,7 +45,7 @@ uint8_t pattern_byte(uint32_t from, size_t index, size_t at) {
 }
 
 static void node_on_frame(void *context, uint32_t from, struct slice frame) {
-    struct node *node = context;
+    struct test_node *node = context;
     if (node->frames < sizeof node->sizes / sizeof node->sizes[0]) node->sizes[node->frames] = frame.bytes;
     node->frames += 1;
     node->frame_bytes += frame.bytes;
@@ -63,7 +63,7 @@ static void node_on_frame(void *context, uint32_t from, struct slice frame) {
 }
 
 static void node_on_link(void *context, uint32_t member, bool up) {
-    struct node *node = context;
+    struct test_node *node = context;
     assert_true(member < NODES);
     if (up) {
         assert_int_equal(node->ups[member], node->downs[member]);
@@ -76,13 +76,13 @@ static void node_on_link(void *context, uint32_t member, bool up) {
 }
 
 static void node_on_refused(void *context, const char *peer_address, enum status why) {
-    struct node *node = context;
+    struct test_node *node = context;
     node->refused += 1;
     node->refused_why = why;
     (void)snprintf(node->refused_address, sizeof node->refused_address, "%s", peer_address);
 }
 
-struct transport_config node_config(struct node *node) {
+struct transport_config node_config(struct test_node *node) {
     return (struct transport_config){
         .loop = &loop,
         .self = node->number,
@@ -95,7 +95,7 @@ struct transport_config node_config(struct node *node) {
     };
 }
 
-void node_open(struct node *node, uint16_t port) {
+void node_open(struct test_node *node, uint16_t port) {
     char detail[TRANSPORT_DETAIL_BYTES] = "";
     struct transport_config config = node_config(node);
     config.listen_port = port;
@@ -103,11 +103,11 @@ void node_open(struct node *node, uint16_t port) {
     if (status != STATUS_OK) fail_msg("%s: %s", status_name(status), detail);
 }
 
-static void on_closed(void *context) { ((struct node *)context)->closed = true; }
+static void on_closed(void *context) { ((struct test_node *)context)->closed = true; }
 
-static bool node_is_closed(const void *context) { return ((const struct node *)context)->closed; }
+static bool node_is_closed(const void *context) { return ((const struct test_node *)context)->closed; }
 
-void node_close(struct node *node) {
+void node_close(struct test_node *node) {
     if (node->transport == NULL) return;
     node->closed = false;
     transport_close(node->transport, on_closed, node);
@@ -115,21 +115,21 @@ void node_close(struct node *node) {
     run_until(node_is_closed, node);
 }
 
-struct transport_member node_member(const struct node *node) {
+struct transport_member node_member(const struct test_node *node) {
     struct transport_member member = {.number = node->number, .host = "127.0.0.1"};
     memcpy(member.key, node->key, KEY_BYTES);
     if (node->transport != NULL) member.port = transport_port(node->transport);
     return member;
 }
 
-void node_introduce(struct node *node, size_t count) {
+void node_introduce(struct test_node *node, size_t count) {
     struct transport_member members[NODES];
     for (size_t index = 0; index < count; index++) members[index] = node_member(&nodes[index]);
     assert_int_equal(transport_set_members(node->transport, members, count), STATUS_OK);
 }
 
 struct expected_link {
-    const struct node *node;
+    const struct test_node *node;
     uint32_t member;
     bool up;
 };
@@ -139,7 +139,7 @@ static bool link_is_as_expected(const void *context) {
     return transport_link_up(expected->node->transport, expected->member) == expected->up;
 }
 
-void wait_for_link(const struct node *node, uint32_t member, bool up) {
+void wait_for_link(const struct test_node *node, uint32_t member, bool up) {
     run_until(link_is_as_expected, &(struct expected_link){node, member, up});
 }
 
@@ -179,6 +179,6 @@ int teardown(void **state) {
 }
 
 bool has_arrived(const void *context) {
-    const struct arrival *arrival = context;
+    const struct test_arrival *arrival = context;
     return arrival->node->frames >= arrival->frames;
 }

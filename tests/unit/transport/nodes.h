@@ -12,7 +12,7 @@
 enum { NODES = 4 };
 
 /* A member and what its callbacks have seen. */
-struct node {
+struct test_node {
     struct transport *transport;
     uint32_t number;
     uint8_t key[KEY_BYTES];
@@ -32,7 +32,7 @@ struct node {
 };
 
 extern uv_loop_t loop;
-extern struct node nodes[NODES];
+extern struct test_node nodes[NODES];
 extern bool out_of_time;
 
 /* Runs the loop until `done(context)`. */
@@ -43,19 +43,19 @@ void run_turns(int turns);
 size_t pattern_size(size_t index);
 uint8_t pattern_byte(uint32_t from, size_t index, size_t at);
 
-struct transport_config node_config(struct node *node);
-void node_open(struct node *node, uint16_t port);
-void node_close(struct node *node);
-struct transport_member node_member(const struct node *node);
+struct transport_config node_config(struct test_node *node);
+void node_open(struct test_node *node, uint16_t port);
+void node_close(struct test_node *node);
+struct transport_member node_member(const struct test_node *node);
 /* Tells `node` of the nodes 0 .. count-1. */
-void node_introduce(struct node *node, size_t count);
-void wait_for_link(const struct node *node, uint32_t member, bool up);
+void node_introduce(struct test_node *node, size_t count);
+void wait_for_link(const struct test_node *node, uint32_t member, bool up);
 /* `context` is how many of the nodes. */
 bool all_linked(const void *context);
 void open_linked(size_t count);
 
-struct arrival {
-    const struct node *node;
+struct test_arrival {
+    const struct test_node *node;
     size_t frames;
 };
 /* `context` is an arrival: so many frames have come. */

@@ -99,7 +99,7 @@ static struct rogue *rogue_new(void) {
 }
 
 /* One with a TLS client, identified by the key of `as`. */
-static struct rogue *rogue_as(const struct node *as) {
+static struct rogue *rogue_as(const struct test_node *as) {
     struct rogue *rogue = rogue_new();
     assert_int_equal(tls_open(&rogue->tls, as->secret, NULL, believe_anyone), STATUS_OK);
     rogue->session = tls_session(&rogue->tls, TLS_OWN, &rogue->pipe, true, rogue);
@@ -107,7 +107,7 @@ static struct rogue *rogue_as(const struct node *as) {
     return rogue;
 }
 
-static void rogue_dial(struct rogue *rogue, const struct node *node) {
+static void rogue_dial(struct rogue *rogue, const struct test_node *node) {
     struct sockaddr_in address;
     assert_int_equal(uv_ip4_addr("127.0.0.1", transport_port(node->transport), &address), 0);
     assert_int_equal(
@@ -131,9 +131,9 @@ static void rogue_free(struct rogue *rogue) {
     free(rogue);
 }
 
-static bool has_refused(const void *context) { return ((const struct node *)context)->refused > 0; }
+static bool has_refused(const void *context) { return ((const struct test_node *)context)->refused > 0; }
 
-static void send_pattern(struct node *from, uint32_t to, size_t index) {
+static void send_pattern(struct test_node *from, uint32_t to, size_t index) {
     size_t bytes = pattern_size(index);
     uint8_t *data = malloc(bytes);
     for (size_t at = 0; at < bytes; at++) data[at] = pattern_byte(from->number, index, at);
@@ -155,8 +155,8 @@ static void frames_of_all_sizes_both_ways_then_arrive_whole_and_in_order(void **
         send_pattern(&nodes[0], 1, index);
         send_pattern(&nodes[1], 0, index);
     }
-    run_until(has_arrived, &(struct arrival){&nodes[0], ROUNDS});
-    run_until(has_arrived, &(struct arrival){&nodes[1], ROUNDS});
+    run_until(has_arrived, &(struct test_arrival){&nodes[0], ROUNDS});
+    run_until(has_arrived, &(struct test_arrival){&nodes[1], ROUNDS});
     struct transport_stats sent;
     struct transport_stats received;
     assert_int_equal(transport_stats(nodes[0].transport, 1, &sent), STATUS_OK);
@@ -181,7 +181,7 @@ static void many_small_frames_in_one_turn_then_one_flush_takes_them(void **state
     assert_int_equal(link->bulk.bytes, COUNT * (sizeof data + 4));
     transport_flush(nodes[0].transport);
     assert_int_equal(link->bulk.bytes, 0);
-    run_until(has_arrived, &(struct arrival){&nodes[1], COUNT});
+    run_until(has_arrived, &(struct test_arrival){&nodes[1], COUNT});
     assert_int_equal(nodes[1].frame_bytes, COUNT * sizeof data);
 }
 
@@ -196,9 +196,9 @@ static void key_has_sealed_enough_then_renewed_and_frames_go_on(void **state) {
         transport_flush(nodes[0].transport);
         assert_int_equal(link->records, index < 2 ? nearly + index + 1 : index - 2);
     }
-    run_until(has_arrived, &(struct arrival){&nodes[1], 6});
+    run_until(has_arrived, &(struct test_arrival){&nodes[1], 6});
     assert_int_equal(transport_send(nodes[1].transport, 0, TRANSPORT_BULK, slice_of_text("answer")), STATUS_OK);
-    run_until(has_arrived, &(struct arrival){&nodes[0], 1});
+    run_until(has_arrived, &(struct test_arrival){&nodes[0], 1});
 }
 
 static void four_members_then_every_pair_linked_once(void **state) {
@@ -241,9 +241,9 @@ static void full_queue_then_busy_and_what_was_taken_arrives(void **state) {
     assert_int_equal(transport_send(nodes[0].transport, 1, TRANSPORT_BULK, slice_of(data, FRAME_BYTES_MAX)),
                      STATUS_BUSY);
     assert_int_equal(transport_send(nodes[0].transport, 1, TRANSPORT_BULK, slice_of(data, 1)), STATUS_BUSY);
-    run_until(has_arrived, &(struct arrival){&nodes[1], 1});
+    run_until(has_arrived, &(struct test_arrival){&nodes[1], 1});
     assert_int_equal(transport_send(nodes[0].transport, 1, TRANSPORT_BULK, slice_of(data, 7)), STATUS_OK);
-    run_until(has_arrived, &(struct arrival){&nodes[1], 2});
+    run_until(has_arrived, &(struct test_arrival){&nodes[1], 2});
     assert_int_equal(nodes[1].frame_bytes, FRAME_BYTES_MAX + 7);
     struct transport_stats stats;
     assert_int_equal(transport_stats(nodes[0].transport, 1, &stats), STATUS_OK);
@@ -309,7 +309,7 @@ static void frame_with_impossible_length_then_link_ended(void **state) {
     assert_int_equal(nodes[1].frames, 1);
 }
 
-static enum transport_trouble trouble_of(const struct node *node, uint32_t member) {
+static enum transport_trouble trouble_of(const struct test_node *node, uint32_t member) {
     struct transport_acquaintance acquaintance;
     transport_acquaintance(node->transport, member, &acquaintance);
     return acquaintance.trouble;
@@ -439,11 +439,11 @@ static void garbage_on_the_port_then_refused_and_others_go_on(void **state) {
     assert_int_equal(transport_rules(nodes[1].transport, 3), 0); /* of whom nothing was heard */
     assert_int_equal(nodes[1].downs[0], 0);
     assert_int_equal(transport_send(nodes[0].transport, 1, TRANSPORT_BULK, slice_of_text("still here")), STATUS_OK);
-    run_until(has_arrived, &(struct arrival){&nodes[1], 1});
+    run_until(has_arrived, &(struct test_arrival){&nodes[1], 1});
 }
 
 static bool half_open_is_one(const void *context) {
-    return ((const struct node *)context)->transport->half_open == 1;
+    return ((const struct test_node *)context)->transport->half_open == 1;
 }
 
 static void connection_closed_before_proof_then_truncated(void **state) {
@@ -505,7 +505,7 @@ static void too_many_silent_connections_then_oldest_gives_way(void **state) {
 }
 
 /* Restarts `down` on the port it had; the other one must find it again. */
-static void restart_then_linked_again(struct node *down, struct node *stays) {
+static void restart_then_linked_again(struct test_node *down, struct test_node *stays) {
     open_linked(2);
     uint16_t port = transport_port(down->transport);
     node_close(down);
@@ -521,7 +521,7 @@ static void restart_then_linked_again(struct node *down, struct node *stays) {
     assert_int_equal(stays->ups[down->number], 2);
     assert_int_equal(transport_send(stays->transport, down->number, TRANSPORT_BULK, slice_of_text("back")),
                      STATUS_OK);
-    run_until(has_arrived, &(struct arrival){down, 1});
+    run_until(has_arrived, &(struct test_arrival){down, 1});
     struct transport_stats stats;
     assert_int_equal(transport_stats(stays->transport, down->number, &stats), STATUS_OK);
     assert_int_equal(stats.links, 2);
@@ -647,13 +647,13 @@ static void members_change_then_links_follow(void **state) {
     assert_true(transport_link_up(nodes[0].transport, 2));
 }
 
-static void identity_set(struct node *node, const struct node *own, const struct node *spare) {
+static void identity_set(struct test_node *node, const struct test_node *own, const struct test_node *spare) {
     assert_int_equal(transport_set_identity(node->transport, own->secret, spare != NULL ? spare->secret : NULL),
                      STATUS_OK);
 }
 
 /* What `node` believes of the nodes 0 and 1, of which number `changed` has the key of `as`. */
-static void introduce_as(struct node *node, uint32_t changed, const struct node *as) {
+static void introduce_as(struct test_node *node, uint32_t changed, const struct test_node *as) {
     struct transport_member members[2];
     size_t count = 0;
     for (uint32_t number = 0; number < 2; number++) {
@@ -667,8 +667,8 @@ static void introduce_as(struct node *node, uint32_t changed, const struct node 
 
 /* The one whose key changes is `number` of the nodes 0 and 1, the dialler or the acceptor; node 3 lends the new key. */
 static void key_changes_while_linked(uint32_t number) {
-    struct node *changed = &nodes[number];
-    struct node *other = &nodes[1 - number];
+    struct test_node *changed = &nodes[number];
+    struct test_node *other = &nodes[1 - number];
     size_t count = 2;
     open_linked(2);
     /* Its own key first: a link that is up stays. */
@@ -682,7 +682,7 @@ static void key_changes_while_linked(uint32_t number) {
     assert_int_equal(other->ups[number], 2);
     assert_int_equal(transport_send(other->transport, number, TRANSPORT_BULK, slice_of_text("to the new key")),
                      STATUS_OK);
-    run_until(has_arrived, &(struct arrival){changed, 1});
+    run_until(has_arrived, &(struct test_arrival){changed, 1});
 }
 
 static void diallers_key_changes_then_linked_again_under_the_new_one(void **state) {
@@ -704,7 +704,7 @@ static void known_by_the_spare(uint32_t number) {
     introduce_as(&nodes[0], number, &nodes[3]);
     introduce_as(&nodes[1], number, &nodes[3]);
     run_until(all_linked, &count);
-    struct node *refuser = &nodes[1 - number];
+    struct test_node *refuser = &nodes[1 - number];
     assert_true(refuser->refused > 0);
     assert_int_equal(refuser->refused_why, number == 0 ? STATUS_UNKNOWN_MEMBER : STATUS_CONFLICT);
 }
@@ -719,7 +719,7 @@ static void acceptor_known_by_its_spare_key_then_linked(void **state) {
     known_by_the_spare(1);
 }
 
-static bool refused_often(const void *context) { return ((const struct node *)context)->refused >= 6; }
+static bool refused_often(const void *context) { return ((const struct test_node *)context)->refused >= 6; }
 
 /* Neither the own key nor a spare that nobody knows helps, and a spare that is taken back is no longer shown. */
 static void member_that_nobody_knows_then_never_linked(void **state) {

@@ -19,7 +19,7 @@ static void send_of_size(size_t bytes, enum transport_haste haste) {
 }
 
 static void expect_sizes(const size_t *sizes, size_t count) {
-    run_until(has_arrived, &(struct arrival){&nodes[1], count});
+    run_until(has_arrived, &(struct test_arrival){&nodes[1], count});
     for (size_t i = 0; i < count; i++) assert_int_equal(nodes[1].sizes[i], sizes[i]);
 }
 

@@ -10,7 +10,7 @@
 
 enum { LEAVES_MAX = 8 };
 
-static void require(bool condition) {
+static void sample_log_require(bool condition) {
     if (!condition) abort();
 }
 
@@ -22,7 +22,7 @@ struct leaves {
 
 static void add_leaf(struct leaves *leaves, struct slice entry) {
     struct sha256 sha256;
-    require(leaves->count < LEAVES_MAX);
+    sample_log_require(leaves->count < LEAVES_MAX);
     sha256_begin(&sha256);
     sha256_add(&sha256, "\0", 1);
     sha256_add(&sha256, entry.data, entry.bytes);
@@ -36,11 +36,11 @@ static uint32_t split_of(uint32_t count) {
 }
 
 /* Recursion ends after as many steps as LEAVES_MAX has bits. */
-static struct hash root_of(const struct hash *hashes, uint32_t count) {
+static struct hash sample_log_root_of(const struct hash *hashes, uint32_t count) {
     if (count == 1) return hashes[0];
     struct sha256 sha256;
-    struct hash left = root_of(hashes, split_of(count));
-    struct hash right = root_of(hashes + split_of(count), count - split_of(count));
+    struct hash left = sample_log_root_of(hashes, split_of(count));
+    struct hash right = sample_log_root_of(hashes + split_of(count), count - split_of(count));
     sha256_begin(&sha256);
     sha256_add(&sha256, "\1", 1);
     sha256_add(&sha256, left.bytes, HASH_BYTES);
@@ -49,13 +49,13 @@ static struct hash root_of(const struct hash *hashes, uint32_t count) {
     return left;
 }
 
-static uint32_t path_of(const struct hash *hashes, uint32_t count, uint32_t index, struct hash *ret_path) {
+static uint32_t sample_log_path_of(const struct hash *hashes, uint32_t count, uint32_t index, struct hash *ret_path) {
     if (count == 1) return 0;
     uint32_t split = split_of(count);
     bool is_left = index < split;
-    uint32_t used = is_left ? path_of(hashes, split, index, ret_path)
-                            : path_of(hashes + split, count - split, index - split, ret_path);
-    ret_path[used] = is_left ? root_of(hashes + split, count - split) : root_of(hashes, split);
+    uint32_t used = is_left ? sample_log_path_of(hashes, split, index, ret_path)
+                            : sample_log_path_of(hashes + split, count - split, index - split, ret_path);
+    ret_path[used] = is_left ? sample_log_root_of(hashes + split, count - split) : sample_log_root_of(hashes, split);
     return used + 1;
 }
 
@@ -95,7 +95,8 @@ struct built {
     struct certificate certificate;
 };
 
-static struct slice put_belief(const struct sample_log *log, const char *title, uint8_t *buffer, size_t capacity) {
+static struct slice sample_log_put_belief(const struct sample_log *log, const char *title, uint8_t *buffer,
+                                          size_t capacity) {
     struct record_belief belief = {.title = slice_of_text(title),
                                    .hypotheses_count = 2,
                                    .hypotheses = {slice_of_text("yes"), slice_of_text("no")},
@@ -113,12 +114,12 @@ static struct slice put_belief(const struct sample_log *log, const char *title, 
     belief.log_odds[1 - log->top] = -3000000000;
     struct writer writer = writer_of(buffer, capacity);
     record_belief_put(&writer, log->question != log->wrong_kind ? RECORD_QUESTION : RECORD_VERDICT, &belief);
-    require(!writer.overflowed);
+    sample_log_require(!writer.overflowed);
     return writer_slice(&writer);
 }
 
-static struct slice put_calibration(const struct sample_log *log, const char *family, uint8_t *buffer,
-                                    size_t capacity) {
+static struct slice sample_log_put_calibration(const struct sample_log *log, const char *family, uint8_t *buffer,
+                                               size_t capacity) {
     struct record_calibration calibration = {.family = slice_of_text(family),
                                              .labels = 2,
                                              .questions = 108,
@@ -135,16 +136,17 @@ static struct slice put_calibration(const struct sample_log *log, const char *fa
         calibration.skills[m] = (struct record_skill){.reports = 100, .skill = 3000 - 1500 * (int32_t)m, .group = m};
     struct writer writer = writer_of(buffer, capacity);
     record_calibration_put(&writer, &calibration);
-    require(!writer.overflowed);
+    sample_log_require(!writer.overflowed);
     return writer_slice(&writer);
 }
 
 static struct slice put_subject(const struct sample_log *log, const char *text, uint8_t *buffer, size_t capacity) {
-    return log->calibration ? put_calibration(log, text, buffer, capacity) : put_belief(log, text, buffer, capacity);
+    return log->calibration ? sample_log_put_calibration(log, text, buffer, capacity)
+                            : sample_log_put_belief(log, text, buffer, capacity);
 }
 
-static struct slice put_member(const struct sample_log *log, const struct built *built, uint32_t at, uint32_t weight,
-                               enum level level, uint8_t *buffer) {
+static struct slice sample_log_put_member(const struct sample_log *log, const struct built *built, uint32_t at,
+                                          uint32_t weight, enum level level, uint8_t *buffer) {
     enum sample_member wrong = at == 1 ? log->wrong_member : MEMBER_RIGHT;
     uint32_t named = wrong == MEMBER_WRONG_NAME || wrong == MEMBER_OF_2 ? 2 : at;
     uint32_t keyed = wrong == MEMBER_WRONG_KEY || wrong == MEMBER_OF_2 ? 2 : at;
@@ -159,7 +161,7 @@ static struct slice put_member(const struct sample_log *log, const struct built 
     memcpy(member.key, built->genesis.keys[keyed], KEY_BYTES);
     struct writer writer = writer_of(buffer, RECORD_MEMBER_BYTES_MAX);
     record_member_put(&writer, &member);
-    require(!writer.overflowed);
+    sample_log_require(!writer.overflowed);
     return writer_slice(&writer);
 }
 
@@ -168,10 +170,10 @@ static void build_members(const struct sample_log *log, struct built *built) {
     to->members = log->member_missing ? SAMPLE_MEMBERS - 1 : SAMPLE_MEMBERS;
     for (uint32_t i = 0; i < to->members; i++) {
         add_leaf(&built->member_leaves,
-                 put_member(log, built, i, log->weights[i], log->levels[i], built->members[i]));
+                 sample_log_put_member(log, built, i, log->weights[i], log->levels[i], built->members[i]));
         uint32_t weight = log->file_weight_forged && i == 0 ? log->weights[0] / 2 : log->weights[i];
         enum level level = log->file_level_forged && i == 0 ? LEVEL_CONNECTED : log->levels[i];
-        to->member_records[i] = put_member(log, built, i, weight, level, built->members[i]);
+        to->member_records[i] = sample_log_put_member(log, built, i, weight, level, built->members[i]);
     }
 }
 
@@ -189,8 +191,9 @@ static void build_state(const struct sample_log *log, struct built *built) {
     struct record_state state = {.height = log->state_height,
                                  .block = sample_hash_of(0x42),
                                  .time_us = 1700000001000000,
-                                 .questions = root_of(built->questions.hashes, built->questions.count),
-                                 .members = root_of(built->member_leaves.hashes, built->member_leaves.count),
+                                 .questions = sample_log_root_of(built->questions.hashes, built->questions.count),
+                                 .members =
+                                     sample_log_root_of(built->member_leaves.hashes, built->member_leaves.count),
                                  .parameters = parameters.hashes[0]};
     writer = writer_of(built->state, sizeof built->state);
     record_state_put(&writer, &state);
@@ -213,15 +216,16 @@ static void build_log(const struct sample_log *log, struct built *built) {
     to->state_index = built->log.count;
     add_leaf(&built->log, to->state);
     if (log->leaf_after_state) add_leaf(&built->log, slice_of_text("a third header"));
-    to->state_proof_count = path_of(built->log.hashes, built->log.count, (uint32_t)to->state_index, to->state_proof);
+    to->state_proof_count =
+        sample_log_path_of(built->log.hashes, built->log.count, (uint32_t)to->state_index, to->state_proof);
     const struct leaves *tree = log->question ? &built->questions : &built->log;
-    to->proof_count = path_of(tree->hashes, tree->count, (uint32_t)to->index, to->proof);
+    to->proof_count = sample_log_path_of(tree->hashes, tree->count, (uint32_t)to->index, to->proof);
     to->questions = log->question ? tree->count : 0;
 }
 
 static void build_note(const struct sample_log *log, struct built *built) {
     struct checkpoint checkpoint = {.size = built->log.count,
-                                    .root = root_of(built->log.hashes, built->log.count),
+                                    .root = sample_log_root_of(built->log.hashes, built->log.count),
                                     .height = SAMPLE_HEIGHT,
                                     .epoch = log->epoch,
                                     .threshold = log->checkpoint};
@@ -239,13 +243,13 @@ static void build_note(const struct sample_log *log, struct built *built) {
     struct roster roster;
     roster_of(&built->genesis, &roster);
     checkpoint_note_put(&writer, &checkpoint, &built->chain, &roster, signatures, count);
-    require(!writer.overflowed);
+    sample_log_require(!writer.overflowed);
     built->certificate.note = writer_slice(&writer);
 }
 
 void sample_log_certify(const struct sample_log *log, struct writer *ret_file) {
     struct built *built = calloc(1, sizeof *built);
-    require(built != NULL);
+    sample_log_require(built != NULL);
     sample_log_genesis(log, &built->genesis);
     genesis_chain(&built->genesis, &built->chain);
     built->certificate.belief = put_subject(log, "Is it so?", built->belief, sizeof built->belief);

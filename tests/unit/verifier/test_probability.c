@@ -12,7 +12,7 @@
 
 #include "base/prng.h"
 
-static struct record_belief belief_of(const int64_t *log_odds, uint32_t count) {
+static struct record_belief probability_test_belief_of(const int64_t *log_odds, uint32_t count) {
     struct record_belief belief = {.hypotheses_count = count};
     for (uint32_t i = 0; i < count; i++) belief.log_odds[i] = log_odds[i];
     return belief;
@@ -35,7 +35,7 @@ static void known_beliefs_then_the_last_of_eleven_places_decides(void **state) {
         {{0, INT64_MIN}, 2, INT64_C(999999999990000000), PROBABILITY_ONE},
     };
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-        struct record_belief belief = belief_of(rows[i].log_odds, rows[i].count);
+        struct record_belief belief = probability_test_belief_of(rows[i].log_odds, rows[i].count);
         assert_true(probability_reaches(&belief, rows[i].reached));
         assert_false(probability_reaches(&belief, rows[i].missed));
     }
@@ -45,8 +45,8 @@ static void known_beliefs_then_the_last_of_eleven_places_decides(void **state) {
 static void all_as_probable_then_compared_exactly(void **state) {
     (void)state;
     static const int64_t zeros[HYPOTHESES_MAX];
-    struct record_belief two = belief_of(zeros, 2);
-    struct record_belief all = belief_of(zeros, HYPOTHESES_MAX);
+    struct record_belief two = probability_test_belief_of(zeros, 2);
+    struct record_belief all = probability_test_belief_of(zeros, HYPOTHESES_MAX);
     assert_true(probability_reaches(&two, PROBABILITY_ONE / 2));
     assert_false(probability_reaches(&two, PROBABILITY_ONE / 2 + 1));
     assert_true(probability_reaches(&all, PROBABILITY_ONE / HYPOTHESES_MAX));
@@ -56,7 +56,7 @@ static void all_as_probable_then_compared_exactly(void **state) {
 static void nothing_asked_then_reached(void **state) {
     (void)state;
     static const int64_t zeros[HYPOTHESES_MAX];
-    struct record_belief all = belief_of(zeros, HYPOTHESES_MAX);
+    struct record_belief all = probability_test_belief_of(zeros, HYPOTHESES_MAX);
     assert_true(probability_reaches(&all, 0));
 }
 

@@ -13,7 +13,7 @@ enum { FILE_BYTES_MAX = 8192, SNAPSHOT_BYTES_MAX = 4096 };
 
 static const struct verify_policy no_policy, for_snapshot = {.is_snapshot = true};
 
-struct bench {
+struct offline_snapshot_bench {
     struct sample_log log;
     struct genesis genesis;
     uint8_t file[FILE_BYTES_MAX];
@@ -24,30 +24,32 @@ struct bench {
     enum verify_step step;
 };
 
-static void append(void *context, struct slice piece) { writer_put(context, piece.data, piece.bytes); }
+static void offline_snapshot_append(void *context, struct slice piece) {
+    writer_put(context, piece.data, piece.bytes);
+}
 
 /* A head, and something behind it. */
-static void make_snapshot(struct bench *bench, uint64_t height) {
+static void make_snapshot(struct offline_snapshot_bench *bench, uint64_t height) {
     struct writer writer = writer_of(bench->snapshot, sizeof bench->snapshot);
     struct snapshot_head head = {.height = height, .view = 1};
     struct outlet outlet;
     uint8_t piece[64];
     genesis_chain(&bench->genesis, &head.chain);
     merkle_append(&head.log, &(struct hash){{1}});
-    outlet_open(&outlet, piece, sizeof piece, append, &writer);
+    outlet_open(&outlet, piece, sizeof piece, offline_snapshot_append, &writer);
     snapshot_head_put(&outlet, &head);
     outlet_put(&outlet, "and a state", 11);
     outlet_close(&outlet);
     bench->snapshot_bytes = writer.bytes;
 }
 
-static struct slice snapshot_of(const struct bench *bench) {
+static struct slice snapshot_of(const struct offline_snapshot_bench *bench) {
     return slice_of(bench->snapshot, bench->snapshot_bytes);
 }
 
 /* A certified state that names the snapshot of `height`. */
-static struct bench *bench_new(uint64_t height) {
-    struct bench *bench = calloc(1, sizeof *bench);
+static struct offline_snapshot_bench *bench_new(uint64_t height) {
+    struct offline_snapshot_bench *bench = calloc(1, sizeof *bench);
     assert_non_null(bench);
     bench->log = sample_log_good();
     sample_log_genesis(&bench->log, &bench->genesis);
@@ -58,7 +60,8 @@ static struct bench *bench_new(uint64_t height) {
     return bench;
 }
 
-static enum status certify(struct bench *bench, const struct verify_policy *policy) {
+static enum status offline_snapshot_certify(struct offline_snapshot_bench *bench,
+                                            const struct verify_policy *policy) {
     struct writer writer = writer_of(bench->file, sizeof bench->file);
     sample_log_certify(&bench->log, &writer);
     assert_int_equal(writer_status(&writer), STATUS_OK);
@@ -68,11 +71,11 @@ static enum status certify(struct bench *bench, const struct verify_policy *poli
 
 static void state_certified_then_its_snapshot_is_accepted(void **state) {
     (void)state;
-    struct bench *bench = bench_new(4);
+    struct offline_snapshot_bench *bench = bench_new(4);
     struct snapshot_head head;
     bench->log.state_alone = true;
     bench->log.is_enhanced = true;
-    assert_int_equal(certify(bench, &for_snapshot), STATUS_OK);
+    assert_int_equal(offline_snapshot_certify(bench, &for_snapshot), STATUS_OK);
     assert_true(bench->result.parameters.is_enhanced);
     assert_int_equal(verify_snapshot(&bench->result, &bench->genesis, snapshot_of(bench), &head), STATUS_OK);
     assert_int_equal(head.height, 4);
@@ -85,32 +88,32 @@ static void state_certified_then_its_snapshot_is_accepted(void **state) {
 /* Any certificate of a height at which the record stands will do. */
 static void verdict_certified_then_the_snapshot_is_accepted_too(void **state) {
     (void)state;
-    struct bench *bench = bench_new(SAMPLE_HEIGHT);
+    struct offline_snapshot_bench *bench = bench_new(SAMPLE_HEIGHT);
     struct snapshot_head head;
-    assert_int_equal(certify(bench, &no_policy), STATUS_OK);
+    assert_int_equal(offline_snapshot_certify(bench, &no_policy), STATUS_OK);
     assert_int_equal(verify_snapshot(&bench->result, &bench->genesis, snapshot_of(bench), &head), STATUS_OK);
     free(bench);
 }
 
 static void certificate_about_something_else_then_refused(void **state) {
     (void)state;
-    struct bench *bench = bench_new(4);
-    assert_int_equal(certify(bench, &for_snapshot), STATUS_BAD_TYPE);
+    struct offline_snapshot_bench *bench = bench_new(4);
+    assert_int_equal(offline_snapshot_certify(bench, &for_snapshot), STATUS_BAD_TYPE);
     assert_int_equal(bench->step, VERIFY_BELIEF);
     bench->log.state_alone = true;
-    assert_int_not_equal(certify(bench, &no_policy), STATUS_OK);
+    assert_int_not_equal(offline_snapshot_certify(bench, &no_policy), STATUS_OK);
     assert_int_equal(bench->step, VERIFY_BELIEF);
     struct verify_policy with_outcome = {
         .is_snapshot = true, .has_expect = true, .expect = {(const uint8_t *)"yes", 3}};
-    assert_int_equal(certify(bench, &with_outcome), STATUS_WRONG_OUTCOME);
+    assert_int_equal(offline_snapshot_certify(bench, &with_outcome), STATUS_WRONG_OUTCOME);
     free(bench);
 }
 
 static void snapshot_of_the_future_named_then_refused(void **state) {
     (void)state;
-    struct bench *bench = bench_new(SAMPLE_HEIGHT + 1);
+    struct offline_snapshot_bench *bench = bench_new(SAMPLE_HEIGHT + 1);
     bench->log.state_alone = true;
-    assert_int_equal(certify(bench, &for_snapshot), STATUS_CONFLICT);
+    assert_int_equal(offline_snapshot_certify(bench, &for_snapshot), STATUS_CONFLICT);
     assert_int_equal(bench->step, VERIFY_PARAMETERS);
     free(bench);
 }
@@ -118,21 +121,21 @@ static void snapshot_of_the_future_named_then_refused(void **state) {
 /* Whoever hands out the file can't name another snapshot than the state does. */
 static void parameters_forged_then_refused(void **state) {
     (void)state;
-    struct bench *bench = bench_new(4);
+    struct offline_snapshot_bench *bench = bench_new(4);
     bench->log.state_alone = true;
     bench->log.parameters = (struct threshold){9, 10};
     bench->log.file_parameters_forged = true;
-    assert_int_equal(certify(bench, &for_snapshot), STATUS_BAD_PROOF);
+    assert_int_equal(offline_snapshot_certify(bench, &for_snapshot), STATUS_BAD_PROOF);
     assert_int_equal(bench->step, VERIFY_PARAMETERS);
     free(bench);
 }
 
 static void another_snapshot_then_refused(void **state) {
     (void)state;
-    struct bench *bench = bench_new(4);
+    struct offline_snapshot_bench *bench = bench_new(4);
     struct snapshot_head head;
     bench->log.state_alone = true;
-    assert_int_equal(certify(bench, &for_snapshot), STATUS_OK);
+    assert_int_equal(offline_snapshot_certify(bench, &for_snapshot), STATUS_OK);
     for (size_t at = 0; at < bench->snapshot_bytes; at++) {
         bench->snapshot[at] ^= 1;
         assert_int_not_equal(verify_snapshot(&bench->result, &bench->genesis, snapshot_of(bench), &head), STATUS_OK);
@@ -153,11 +156,11 @@ static void another_snapshot_then_refused(void **state) {
 
 static void no_snapshot_named_then_not_found(void **state) {
     (void)state;
-    struct bench *bench = bench_new(4);
+    struct offline_snapshot_bench *bench = bench_new(4);
     struct snapshot_head head;
     bench->log.snapshot = (struct record_snapshot){.height = 0};
     bench->log.state_alone = true;
-    assert_int_equal(certify(bench, &for_snapshot), STATUS_OK);
+    assert_int_equal(offline_snapshot_certify(bench, &for_snapshot), STATUS_OK);
     assert_int_equal(verify_snapshot(&bench->result, &bench->genesis, snapshot_of(bench), &head), STATUS_NOT_FOUND);
     assert_int_equal(verify_snapshot_chunk(&bench->result, 0, snapshot_of(bench), NULL, 0), STATUS_NOT_FOUND);
     free(bench);

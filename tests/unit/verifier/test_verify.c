@@ -22,7 +22,7 @@ struct judged {
 
 static const struct verify_policy no_policy;
 
-static void certify(const struct sample_log *log, struct judged *ret_judged) {
+static void verify_test_certify(const struct sample_log *log, struct judged *ret_judged) {
     struct writer writer = writer_of(ret_judged->file_buffer, FILE_BYTES_MAX);
     sample_log_genesis(log, &ret_judged->genesis);
     sample_log_certify(log, &writer);
@@ -30,7 +30,7 @@ static void certify(const struct sample_log *log, struct judged *ret_judged) {
     ret_judged->file = writer_slice(&writer);
 }
 
-static enum status judge(struct judged *judged, const struct verify_policy *policy) {
+static enum status verify_test_judge(struct judged *judged, const struct verify_policy *policy) {
     return verify_certificate(judged->file, &judged->genesis, policy, judged->scratch, FILE_BYTES_MAX,
                               &judged->result, &judged->step);
 }
@@ -38,8 +38,8 @@ static enum status judge(struct judged *judged, const struct verify_policy *poli
 static void assert_judged(const struct sample_log *log, const struct verify_policy *policy, enum status status,
                           enum verify_step step) {
     static struct judged judged;
-    certify(log, &judged);
-    assert_int_equal(judge(&judged, policy), status);
+    verify_test_certify(log, &judged);
+    assert_int_equal(verify_test_judge(&judged, policy), status);
     assert_int_equal(judged.step, step);
 }
 
@@ -47,8 +47,8 @@ static void verdict_with_a_quorum_then_accepted(void **state) {
     (void)state;
     static struct judged judged;
     struct sample_log log = sample_log_good();
-    certify(&log, &judged);
-    assert_int_equal(judge(&judged, &no_policy), STATUS_OK);
+    verify_test_certify(&log, &judged);
+    assert_int_equal(verify_test_judge(&judged, &no_policy), STATUS_OK);
     assert_int_equal(judged.step, VERIFY_DONE);
     assert_true(judged.result.is_verdict);
     assert_true(slice_equal(judged.result.belief.title, slice_of_text("Is it so?")));
@@ -70,8 +70,8 @@ static void question_with_a_quorum_then_accepted_as_a_standing(void **state) {
     struct sample_log log = sample_log_good();
     log.question = true;
     log.decided = false;
-    certify(&log, &judged);
-    assert_int_equal(judge(&judged, &no_policy), STATUS_OK);
+    verify_test_certify(&log, &judged);
+    assert_int_equal(verify_test_judge(&judged, &no_policy), STATUS_OK);
     assert_false(judged.result.is_verdict);
     assert_int_equal(judged.result.belief.status, QUESTION_OPEN);
 }
@@ -214,8 +214,8 @@ static void weights_are_unequal_then_heads_alone_are_not_enough(void **state) {
     log.weights[3] = 9830;
     log.reputations[3] = 49152;
     log.suspicions[3] = 52429;
-    certify(&log, &judged);
-    assert_int_equal(judge(&judged, &no_policy), STATUS_OK);
+    verify_test_certify(&log, &judged);
+    assert_int_equal(verify_test_judge(&judged, &no_policy), STATUS_OK);
     assert_int_equal(judged.result.weight, 3 * 65536);
     assert_int_equal(judged.result.weight_total, 3 * 65536 + 9830);
     log.signers = 0xe;
@@ -262,8 +262,8 @@ static void calibration_with_a_quorum_then_accepted(void **state) {
     static struct judged judged;
     struct sample_log log = sample_log_good();
     log.calibration = true;
-    certify(&log, &judged);
-    assert_int_equal(judge(&judged, &no_policy), STATUS_OK);
+    verify_test_certify(&log, &judged);
+    assert_int_equal(verify_test_judge(&judged, &no_policy), STATUS_OK);
     assert_true(judged.result.is_calibration && !judged.result.is_verdict);
     const struct record_calibration *calibration = &judged.result.calibration;
     assert_true(slice_equal(calibration->family, slice_of_text("Is it so?")));
@@ -430,9 +430,9 @@ static void genesis_of_another_chain_then_refused(void **state) {
     (void)state;
     static struct judged judged;
     struct sample_log log = sample_log_good();
-    certify(&log, &judged);
+    verify_test_certify(&log, &judged);
     judged.genesis.created_us++;
-    assert_int_equal(judge(&judged, &no_policy), STATUS_WRONG_CHAIN);
+    assert_int_equal(verify_test_judge(&judged, &no_policy), STATUS_WRONG_CHAIN);
     assert_int_equal(judged.step, VERIFY_NOTE);
 }
 
@@ -440,7 +440,7 @@ static void scratch_smaller_than_the_file_then_refused(void **state) {
     (void)state;
     static struct judged judged;
     struct sample_log log = sample_log_good();
-    certify(&log, &judged);
+    verify_test_certify(&log, &judged);
     assert_int_equal(verify_certificate(judged.file, &judged.genesis, &no_policy, judged.scratch,
                                         judged.file.bytes - 1, &judged.result, &judged.step),
                      STATUS_NO_SPACE);
@@ -474,14 +474,14 @@ static void any_byte_changed_then_refused_or_the_same_meaning(void **state) {
         struct sample_log log = sample_log_good();
         log.signers = round < 2 ? 0x7 : 0xf;
         log.question = round % 2 == 1;
-        certify(&log, &judged);
+        verify_test_certify(&log, &judged);
         static uint8_t original_scratch[FILE_BYTES_MAX];
         assert_int_equal(verify_certificate(judged.file, &judged.genesis, &no_policy, original_scratch,
                                             FILE_BYTES_MAX, &original, &judged.step),
                          STATUS_OK);
         for (size_t at = 0; at < judged.file.bytes; at++) {
             judged.file_buffer[at] ^= (uint8_t)(1u << (at % 7));
-            if (judge(&judged, &no_policy) == STATUS_OK) {
+            if (verify_test_judge(&judged, &no_policy) == STATUS_OK) {
                 assert_int_equal(log.signers, 0xf);
                 assert_int_equal(judged.result.signers, 3);
                 assert_true(same_meaning(&original, &judged.result));
@@ -495,15 +495,15 @@ static void file_cut_anywhere_then_refused_or_fewer_signers(void **state) {
     (void)state;
     static struct judged judged;
     struct sample_log log = sample_log_good();
-    certify(&log, &judged);
+    verify_test_certify(&log, &judged);
     struct slice whole = judged.file;
     for (size_t at = 0; at < whole.bytes; at++) {
         judged.file = slice_of(whole.data, at);
-        assert_int_not_equal(judge(&judged, &no_policy), STATUS_OK);
+        assert_int_not_equal(verify_test_judge(&judged, &no_policy), STATUS_OK);
     }
     judged.file_buffer[whole.bytes] = '\n';
     judged.file = slice_of(whole.data, whole.bytes + 1);
-    assert_int_not_equal(judge(&judged, &no_policy), STATUS_OK);
+    assert_int_not_equal(verify_test_judge(&judged, &no_policy), STATUS_OK);
 }
 
 static void every_step_then_a_sentence(void **state) {

@@ -6,7 +6,7 @@
 
 #include "crypto/ed25519.h"
 
-static void require(bool condition, const char *what) {
+static void sample_require(bool condition, const char *what) {
     if (condition) return;
     (void)fprintf(stderr, "%s\n", what);
     abort();
@@ -460,7 +460,7 @@ static enum status rewrite_copy(struct slice bytes, sample_rewrite *rewrite, voi
     uint8_t *copy = malloc(bytes.bytes + 1);
     size_t capacity = bytes.bytes + 1024;
     uint8_t *again = malloc(capacity);
-    require(copy != NULL && again != NULL, "no memory");
+    sample_require(copy != NULL && again != NULL, "no memory");
     if (bytes.bytes > 0) memcpy(copy + 1, bytes.data, bytes.bytes);
     struct writer writer = writer_of(again, capacity);
     enum status status = rewrite(context, slice_of(copy + 1, bytes.bytes), &writer);
@@ -473,21 +473,23 @@ static enum status rewrite_copy(struct slice bytes, sample_rewrite *rewrite, voi
 void sample_require_strict(struct slice bytes, sample_rewrite *rewrite, void *context) {
     bool same;
     enum status status = rewrite_copy(bytes, rewrite, context, &same);
-    require(status != STATUS_OK || same, "accepted, but not written again the same");
+    sample_require(status != STATUS_OK || same, "accepted, but not written again the same");
 }
 
 void sample_check_strict(struct slice bytes, sample_rewrite *rewrite, void *context) {
     bool same;
     enum status status = rewrite_copy(bytes, rewrite, context, &same);
-    require(status == STATUS_OK, status_text(status));
-    require(same, "a valid encoding is not written again the same");
+    sample_require(status == STATUS_OK, status_text(status));
+    sample_require(same, "a valid encoding is not written again the same");
     uint8_t *changed = malloc(bytes.bytes + 1);
-    require(changed != NULL, "no memory");
+    sample_require(changed != NULL, "no memory");
     memcpy(changed, bytes.data, bytes.bytes);
     changed[bytes.bytes] = 0;
-    require(rewrite_copy(slice_of(changed, bytes.bytes + 1), rewrite, context, &same) != STATUS_OK, "a byte more");
+    sample_require(rewrite_copy(slice_of(changed, bytes.bytes + 1), rewrite, context, &same) != STATUS_OK,
+                   "a byte more");
     for (size_t at = 0; at < bytes.bytes; at++) {
-        require(rewrite_copy(slice_of(changed, at), rewrite, context, &same) != STATUS_OK, "cut, but accepted");
+        sample_require(rewrite_copy(slice_of(changed, at), rewrite, context, &same) != STATUS_OK,
+                       "cut, but accepted");
         for (unsigned bit = 0; bit < 8; bit++) {
             changed[at] ^= (uint8_t)(1u << bit);
             sample_require_strict(slice_of(changed, bytes.bytes), rewrite, context);

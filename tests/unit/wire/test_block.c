@@ -35,7 +35,7 @@ static struct hash pinned_hash(const char *hex) {
     return hash;
 }
 
-static enum status rewrite(void *context, struct slice bytes, struct writer *ret_again) {
+static enum status block_round_trip(void *context, struct slice bytes, struct writer *ret_again) {
     const struct hash *chain = context;
     struct block block;
     struct hash hash;
@@ -78,7 +78,7 @@ static void block_of_another_chain_or_version_then_refused(void **state) {
 /* Where things stand in the pinned bytes. */
 enum { AT_VIEW = 37, AT_HEIGHT = 38, AT_FIRST_MEMBER = 75, AT_FIRST_SEQ = 76, AT_SECOND_MEMBER = 112 };
 
-static void fields_beyond_their_limits_then_refused(void **state) {
+static void block_fields_beyond_their_limits_then_refused(void **state) {
     (void)state;
     static const struct {
         size_t at;
@@ -144,7 +144,7 @@ static void largest_block_then_it_fits(void **state) {
     struct writer writer = writer_of(buffer, sizeof buffer);
     block_put(&writer, &block, &chain);
     assert_int_equal(writer_status(&writer), STATUS_OK);
-    sample_require_strict(writer_slice(&writer), rewrite, &chain);
+    sample_require_strict(writer_slice(&writer), block_round_trip, &chain);
 }
 
 static void random_block_then_strict(void **state) {
@@ -157,7 +157,7 @@ static void random_block_then_strict(void **state) {
         struct writer writer = writer_of(buffer, sizeof buffer);
         sample_block(&prng, 5, &block);
         block_put(&writer, &block, &chain);
-        sample_check_strict(writer_slice(&writer), rewrite, &chain);
+        sample_check_strict(writer_slice(&writer), block_round_trip, &chain);
     }
 }
 
@@ -165,7 +165,7 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(block_put_then_the_pinned_bytes_and_hash),
         cmocka_unit_test(block_of_another_chain_or_version_then_refused),
-        cmocka_unit_test(fields_beyond_their_limits_then_refused),
+        cmocka_unit_test(block_fields_beyond_their_limits_then_refused),
         cmocka_unit_test(proofs_at_their_limits_then_accepted_and_beyond_refused),
         cmocka_unit_test(largest_block_then_it_fits),
         cmocka_unit_test(random_block_then_strict),

@@ -110,7 +110,7 @@ static enum status changed(size_t at, uint8_t from, uint8_t to) {
     return record_calibration_read(writer_slice(&writer), &calibration);
 }
 
-static void fields_beyond_their_limits_then_refused(void **state) {
+static void calibrated_fields_beyond_their_limits_then_refused(void **state) {
     (void)state;
     assert_int_equal(changed(1, RECORD_CALIBRATION, RECORD_CALIBRATION), STATUS_OK);
     assert_int_equal(changed(1, RECORD_CALIBRATION, RECORD_CALIBRATED), STATUS_BAD_VALUE);
@@ -134,7 +134,7 @@ int main(void) {
         cmocka_unit_test(calibration_put_then_strict),
         cmocka_unit_test(calibrated_put_then_strict),
         cmocka_unit_test(largest_then_they_fit),
-        cmocka_unit_test(fields_beyond_their_limits_then_refused),
+        cmocka_unit_test(calibrated_fields_beyond_their_limits_then_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

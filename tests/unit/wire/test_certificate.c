@@ -18,7 +18,7 @@ static enum status read(const char *text, struct certificate *ret_certificate) {
     return certificate_read(slice_of_text(text), scratch, sizeof scratch, ret_certificate);
 }
 
-static enum status rewrite(void *context, struct slice bytes, struct writer *ret_again) {
+static enum status certificate_round_trip(void *context, struct slice bytes, struct writer *ret_again) {
     (void)context;
     uint8_t scratch[8192];
     struct certificate certificate;
@@ -150,10 +150,10 @@ static void certificate_then_strict_up_to_the_note(void **state) {
         for (unsigned bit = 0; bit < 8; bit++) {
             memcpy(changed, text, sizeof text);
             changed[at] = (char)(changed[at] ^ (1 << bit));
-            sample_require_strict(slice_of(changed, sizeof text - 1), rewrite, NULL);
+            sample_require_strict(slice_of(changed, sizeof text - 1), certificate_round_trip, NULL);
         }
     }
-    sample_require_strict(slice_of_text(text), rewrite, NULL);
+    sample_require_strict(slice_of_text(text), certificate_round_trip, NULL);
 }
 
 int main(void) {

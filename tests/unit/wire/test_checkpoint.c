@@ -21,14 +21,14 @@
 #define LINE_2                                                                                                       \
     DASH "member-2 XjIKmq59sT7jP1C6y+XiTjwD+faaBSB+POuLN6ZNSwmyegeyy2c9Dlx1nMJJQZLZ2r8Hg/swN+mmYpbbFCLqP/iwPgU=\n"
 
-struct setting {
+struct checkpoint_test_setting {
     struct genesis genesis;
     struct roster roster;
     struct hash chain;
     struct checkpoint checkpoint;
 };
 
-static void set_up(struct setting *ret_setting) {
+static void checkpoint_test_set_up(struct checkpoint_test_setting *ret_setting) {
     sample_genesis(4, &ret_setting->genesis);
     genesis_chain(&ret_setting->genesis, &ret_setting->chain);
     roster_of(&ret_setting->genesis, &ret_setting->roster);
@@ -36,14 +36,14 @@ static void set_up(struct setting *ret_setting) {
     for (size_t i = 0; i < HASH_BYTES; i++) ret_setting->checkpoint.root.bytes[i] = (uint8_t)i;
 }
 
-static enum status read_note(const struct setting *setting, const char *note, uint32_t *ret_count) {
+static enum status read_note(const struct checkpoint_test_setting *setting, const char *note, uint32_t *ret_count) {
     struct checkpoint checkpoint;
     struct checkpoint_signature signatures[MEMBERS_MAX];
     return checkpoint_note_read(slice_of_text(note), &setting->chain, &setting->roster, &checkpoint, signatures,
                                 ret_count);
 }
 
-static enum status rewrite(void *context, struct slice bytes, struct writer *ret_again) {
+static enum status checkpoint_round_trip(void *context, struct slice bytes, struct writer *ret_again) {
     struct checkpoint checkpoint;
     TRY(checkpoint_read(bytes, context, &checkpoint));
     checkpoint_put(ret_again, &checkpoint, context);
@@ -53,9 +53,9 @@ static enum status rewrite(void *context, struct slice bytes, struct writer *ret
 static void checkpoint_put_then_the_pinned_text(void **state) {
     (void)state;
     uint8_t buffer[CHECKPOINT_TEXT_BYTES_MAX];
-    struct setting setting;
+    struct checkpoint_test_setting setting;
     struct checkpoint read;
-    set_up(&setting);
+    checkpoint_test_set_up(&setting);
     struct writer writer = writer_of(buffer, sizeof buffer);
     checkpoint_put(&writer, &setting.checkpoint, &setting.chain);
     assert_true(slice_equal(writer_slice(&writer), slice_of_text(TEXT)));
@@ -74,8 +74,8 @@ static void signatures_put_then_the_pinned_note(void **state) {
     uint8_t key[KEY_BYTES];
     uint8_t secret[SECRET_BYTES];
     struct checkpoint_signature signatures[2] = {{.member = 0}, {.member = 2}};
-    struct setting setting;
-    set_up(&setting);
+    struct checkpoint_test_setting setting;
+    checkpoint_test_set_up(&setting);
     for (size_t i = 0; i < 2; i++) {
         sample_key(signatures[i].member, secret, key);
         checkpoint_sign(&setting.checkpoint, &setting.chain, secret, signatures[i].signature);
@@ -89,11 +89,11 @@ static void signatures_put_then_the_pinned_note(void **state) {
 
 static void note_read_then_its_signers_in_the_order_of_the_lines(void **state) {
     (void)state;
-    struct setting setting;
+    struct checkpoint_test_setting setting;
     struct checkpoint checkpoint;
     struct checkpoint_signature signatures[MEMBERS_MAX];
     uint32_t count;
-    set_up(&setting);
+    checkpoint_test_set_up(&setting);
     assert_int_equal(checkpoint_note_read(slice_of_text(TEXT "\n" LINE_2 LINE_0), &setting.chain, &setting.roster,
                                           &checkpoint, signatures, &count),
                      STATUS_OK);
@@ -113,9 +113,9 @@ static void lines_of_unknown_signers_then_ignored(void **state) {
         "member-3 "
         "7MvMtzLk9ooG9xp4P8fEXYThUjr1HfkHpClpIlPSt9O+9FJ494s8P/+YzmO6+a/MGEYMMuaEtVxaazFMJ0Ks45jbUw8=\n" LINE_2 DASH
         "member-1 7MvMtzLk9ooG9xp4P8fEXYThUjr1HfkHpClpIlPSt9O+9FJ494s8P/+YzmO6+a/MGEYMMuaEtVxaazFMJ0Ks45jbUw8=\n";
-    struct setting setting;
+    struct checkpoint_test_setting setting;
     uint32_t count;
-    set_up(&setting);
+    checkpoint_test_set_up(&setting);
     assert_int_equal(read_note(&setting, note, &count), STATUS_OK);
     assert_int_equal(count, 1);
 }
@@ -125,9 +125,9 @@ static void member_who_signs_twice_or_wrongly_then_refused(void **state) {
     static const char wrong[] = TEXT
         "\n" DASH
         "member-0 7MvMtzLk9ooG9xp4P8fEXYThUjr1HfkHpClpIlPSt9O+9FJ494s8P/+YzmO6+a/MGEYMMuaEtVxaazFMJ0Ks45jbUwA=\n";
-    struct setting setting;
+    struct checkpoint_test_setting setting;
     uint32_t count;
-    set_up(&setting);
+    checkpoint_test_set_up(&setting);
     assert_int_equal(read_note(&setting, TEXT "\n" LINE_0, &count), STATUS_OK);
     assert_int_equal(read_note(&setting, TEXT "\n" LINE_0 LINE_0, &count), STATUS_DUPLICATE);
     assert_int_equal(read_note(&setting, TEXT "\n" LINE_0 LINE_2 LINE_0, &count), STATUS_DUPLICATE);
@@ -143,8 +143,8 @@ static void anything_of_a_checkpoint_changed_then_not_verified(void **state) {
     uint8_t key[KEY_BYTES];
     uint8_t secret[SECRET_BYTES];
     uint8_t signature[SIGNATURE_BYTES];
-    struct setting setting;
-    set_up(&setting);
+    struct checkpoint_test_setting setting;
+    checkpoint_test_set_up(&setting);
     struct hash other_chain = sample_hash_of(1);
     sample_key(0, secret, key);
     checkpoint_sign(&setting.checkpoint, &setting.chain, secret, signature);
@@ -188,9 +188,9 @@ static void texts_of_another_form_then_refused(void **state) {
         {ORIGIN "123\n" ROOT "height 45\nepoch 0\nthreshold 3/4\nmore 1\n", STATUS_TRAILING_BYTES},
         {ORIGIN "123\n" ROOT "height 45\nepoch 0\nthreshold 3/4", STATUS_BAD_FORMAT},
     };
-    struct setting setting;
+    struct checkpoint_test_setting setting;
     struct checkpoint checkpoint;
-    set_up(&setting);
+    checkpoint_test_set_up(&setting);
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++)
         assert_int_equal(checkpoint_read(slice_of_text(texts[i].text), &setting.chain, &checkpoint),
                          texts[i].expected);
@@ -207,7 +207,7 @@ static void random_checkpoint_then_strict(void **state) {
         sample_checkpoint(&prng, &checkpoint);
         checkpoint_put(&writer, &checkpoint, &chain);
         assert_int_equal(writer_status(&writer), STATUS_OK);
-        sample_check_strict(writer_slice(&writer), rewrite, &chain);
+        sample_check_strict(writer_slice(&writer), checkpoint_round_trip, &chain);
     }
 }
 

@@ -10,7 +10,7 @@
 #include "codec/cbor.h"
 #include "sample.h"
 
-static enum status rewrite(void *context, struct slice bytes, struct writer *ret_again) {
+static enum status frame_round_trip(void *context, struct slice bytes, struct writer *ret_again) {
     (void)context;
     struct frame frame;
     TRY(frame_read(bytes, &frame));
@@ -31,7 +31,7 @@ static void random_frame_of_every_type_then_strict(void **state) {
             frame_put(&writer, &frame);
             assert_int_equal(writer_status(&writer), STATUS_OK);
             assert_int_equal(frame_type_of(writer_slice(&writer)), type);
-            sample_check_strict(writer_slice(&writer), rewrite, NULL);
+            sample_check_strict(writer_slice(&writer), frame_round_trip, NULL);
         }
     }
 }

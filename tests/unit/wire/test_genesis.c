@@ -30,7 +30,7 @@
 #define NUMBERED_CHAIN_HEX        "4dc4b582e29e780d155cf88d666b1738c0313ce3adfbba5f5994def6edabb7a2"
 #define NUMBERED_VACANT_CHAIN_HEX "d6553b296566a156a957552fbef105d6cf85c25979ecc169a25e8f115eef1503"
 
-static enum status rewrite(void *context, struct slice bytes, struct writer *ret_again) {
+static enum status genesis_round_trip(void *context, struct slice bytes, struct writer *ret_again) {
     (void)context;
     struct genesis genesis;
     TRY(genesis_read(bytes, &genesis));
@@ -96,7 +96,7 @@ static void genesis_with_newer_rules_put_then_the_pinned_bytes_and_chain(void **
         assert_true(hash_equal(&chain, &expected_chain));
         assert_int_equal(genesis_read(slice_of(buffer, bytes), &read), STATUS_OK);
         assert_memory_equal(&read, &genesis, sizeof read);
-        sample_check_strict(slice_of(buffer, bytes), rewrite, NULL);
+        sample_check_strict(slice_of(buffer, bytes), genesis_round_trip, NULL);
     }
 }
 
@@ -113,7 +113,7 @@ static void another_engine_has_version_4_and_the_native_one_never(void **state) 
     buffer[bytes - 3] = ENGINE_RULES_MIN;
     assert_int_equal(genesis_read(slice_of(buffer, bytes), &read), STATUS_OK);
     assert_int_equal(read.engine, ENGINE_COMETBFT);
-    sample_check_strict(slice_of(buffer, bytes), rewrite, NULL);
+    sample_check_strict(slice_of(buffer, bytes), genesis_round_trip, NULL);
     buffer[bytes - 1] = ENGINE_NATIVE;
     assert_int_equal(genesis_read(slice_of(buffer, bytes), &genesis), STATUS_NOT_CANONICAL);
     buffer[bytes - 1] = ENGINE_COUNT;
@@ -150,7 +150,7 @@ static void rules_in_the_wrong_form_or_unknown_then_refused(void **state) {
 }
 
 /* Four members and three places for others. */
-static void vacant_genesis(struct genesis *ret_genesis) {
+static void genesis_test_vacant_genesis(struct genesis *ret_genesis) {
     sample_genesis(4, ret_genesis);
     ret_genesis->members = 7;
     ret_genesis->vacant = 3;
@@ -163,7 +163,7 @@ static void genesis_with_vacant_places_put_then_the_pinned_bytes_and_chain(void 
     struct hash expected_chain, chain;
     struct genesis genesis, read;
     struct writer writer = writer_of(buffer, sizeof buffer);
-    vacant_genesis(&genesis);
+    genesis_test_vacant_genesis(&genesis);
     genesis_put(&writer, &genesis);
     genesis_chain(&genesis, &chain);
     assert_int_equal(bytes_from_hex(slice_of_text(VACANT_HEX), expected, sizeof expected), STATUS_OK);
@@ -175,14 +175,14 @@ static void genesis_with_vacant_places_put_then_the_pinned_bytes_and_chain(void 
     assert_int_equal(read.vacant, 3);
     assert_int_equal(genesis_heads(&read), 4);
     assert_memory_equal(&read, &genesis, sizeof read);
-    sample_check_strict(writer_slice(&writer), rewrite, NULL);
+    sample_check_strict(writer_slice(&writer), genesis_round_trip, NULL);
 }
 
 static void vacant_places_beyond_what_there_may_be_then_refused(void **state) {
     (void)state;
     uint8_t buffer[1024];
     struct genesis genesis;
-    vacant_genesis(&genesis);
+    genesis_test_vacant_genesis(&genesis);
     assert_int_equal(genesis_valid(&genesis), STATUS_OK);
     genesis.members = MEMBERS_MAX;
     genesis.vacant = MEMBERS_MAX - MEMBERS_MIN;
@@ -190,13 +190,13 @@ static void vacant_places_beyond_what_there_may_be_then_refused(void **state) {
     genesis.members++;
     genesis.vacant++;
     assert_int_equal(genesis_valid(&genesis), STATUS_TOO_MANY);
-    vacant_genesis(&genesis);
+    genesis_test_vacant_genesis(&genesis);
     genesis.vacant = 4;
     assert_int_equal(genesis_valid(&genesis), STATUS_BAD_VALUE);
     genesis.vacant = 8;
     assert_int_equal(genesis_valid(&genesis), STATUS_BAD_VALUE);
     /* The last byte is their number: none is said by leaving it out, and more places than can be are none. */
-    vacant_genesis(&genesis);
+    genesis_test_vacant_genesis(&genesis);
     struct writer writer = writer_of(buffer, sizeof buffer);
     genesis_put(&writer, &genesis);
     buffer[writer.bytes - 1] = 0;
@@ -240,7 +240,7 @@ static void successor_then_read_as_it_was_put_and_strict(void **state) {
     assert_memory_equal(buffer, "\x8a\x00\x03", 3);
     assert_int_equal(genesis_read(writer_slice(&writer), &read), STATUS_OK);
     assert_memory_equal(&read, &genesis, sizeof read);
-    sample_check_strict(writer_slice(&writer), rewrite, NULL);
+    sample_check_strict(writer_slice(&writer), genesis_round_trip, NULL);
     roster_of(&read, &roster);
     assert_int_equal(roster_heads(&roster), 4);
     assert_int_equal(roster.height, 40);
@@ -278,7 +278,7 @@ static void genesis_of_four_then_strict(void **state) {
     struct writer writer = writer_of(buffer, sizeof buffer);
     sample_genesis(4, &genesis);
     genesis_put(&writer, &genesis);
-    sample_check_strict(writer_slice(&writer), rewrite, NULL);
+    sample_check_strict(writer_slice(&writer), genesis_round_trip, NULL);
 }
 
 static void genesis_of_256_with_long_names_then_it_fits(void **state) {
@@ -299,7 +299,7 @@ static void genesis_of_256_with_long_names_then_it_fits(void **state) {
     struct writer writer = writer_of(buffer, sizeof buffer);
     genesis_put(&writer, &genesis);
     assert_int_equal(writer_status(&writer), STATUS_OK);
-    sample_require_strict(writer_slice(&writer), rewrite, NULL);
+    sample_require_strict(writer_slice(&writer), genesis_round_trip, NULL);
 }
 
 #define GENESIS(change, expected)                                                                                    \

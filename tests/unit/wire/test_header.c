@@ -48,7 +48,7 @@ struct signing {
 };
 
 /* A signature is not part of what a header means: it is carried over, the rest is written again. */
-static enum status rewrite(void *context, struct slice bytes, struct writer *ret_again) {
+static enum status header_round_trip(void *context, struct slice bytes, struct writer *ret_again) {
     const struct signing *signing = context;
     struct header header;
     struct hash hash;
@@ -165,7 +165,7 @@ static void fields_at_their_limits_then_valid(void **state) {
         assert_int_equal(header_valid(&header), expected);                                                           \
     } while (0)
 
-static void fields_beyond_their_limits_then_refused(void **state) {
+static void header_fields_beyond_their_limits_then_refused(void **state) {
     (void)state;
     struct header header;
     REFUSED(header.member = MEMBERS_MAX, STATUS_BAD_VALUE);
@@ -228,7 +228,7 @@ static void random_header_then_strict(void **state) {
         struct writer writer = writer_of(buffer, sizeof buffer);
         sample_header(&prng, 4, &header);
         header_sign(&header, &signing->chain, signing->secrets[header.member], &writer, &hash);
-        sample_check_strict(writer_slice(&writer), rewrite, signing);
+        sample_check_strict(writer_slice(&writer), header_round_trip, signing);
     }
     free(signing);
 }
@@ -240,7 +240,7 @@ int main(void) {
         cmocka_unit_test(other_chain_or_other_signature_then_hash_of_content_alone),
         cmocka_unit_test(key_id_of_another_member_then_refused),
         cmocka_unit_test(fields_at_their_limits_then_valid),
-        cmocka_unit_test(fields_beyond_their_limits_then_refused),
+        cmocka_unit_test(header_fields_beyond_their_limits_then_refused),
         cmocka_unit_test(every_other_member_a_dep_then_it_fits),
         cmocka_unit_test(random_header_then_strict),
     };

@@ -62,7 +62,7 @@ static void valid_tell(struct item *ret_item) {
                      STATUS_OK);
 }
 
-static enum status rewrite(void *context, struct slice bytes, struct writer *ret_again) {
+static enum status item_round_trip(void *context, struct slice bytes, struct writer *ret_again) {
     (void)context;
     struct reader reader = reader_of(bytes);
     struct item item;
@@ -378,7 +378,7 @@ static void reconfigures_put_then_the_pinned_bytes_and_strict(void **state) {
         item_put(&writer, &item);
         assert_int_equal(bytes_from_hex(slice_of_text(rows[i].hex), expected, bytes), STATUS_OK);
         assert_true(slice_equal(writer_slice(&writer), slice_of(expected, bytes)));
-        sample_check_strict(writer_slice(&writer), rewrite, NULL);
+        sample_check_strict(writer_slice(&writer), item_round_trip, NULL);
     }
 }
 
@@ -502,8 +502,8 @@ static void random_item_then_strict(void **state) {
         struct writer writer = writer_of(buffer, sizeof buffer);
         sample_item(&prng, &texts, &item);
         item_put(&writer, &item);
-        if (writer.bytes < 600) sample_check_strict(writer_slice(&writer), rewrite, NULL);
-        sample_require_strict(writer_slice(&writer), rewrite, NULL);
+        if (writer.bytes < 600) sample_check_strict(writer_slice(&writer), item_round_trip, NULL);
+        sample_require_strict(writer_slice(&writer), item_round_trip, NULL);
     }
 }
 

@@ -48,7 +48,7 @@ static void signed_by_its_owner_then_verified_and_by_nobody_else(void **state) {
     assert_int_equal(renewal_verify(&s.renewal, &other, &s.keyring), STATUS_BAD_SIGNATURE);
 }
 
-static enum status rewrite(void *context, struct slice bytes, struct writer *ret_again) {
+static enum status renewal_round_trip(void *context, struct slice bytes, struct writer *ret_again) {
     (void)context;
     struct reader reader = reader_of(bytes);
     struct renewal renewal;
@@ -68,7 +68,7 @@ static void any_renewal_then_one_encoding(void **state) {
         struct writer writer = writer_of(buffer, sizeof buffer);
         renewal_put(&writer, &renewal);
         assert_int_equal(writer_status(&writer), STATUS_OK);
-        sample_check_strict(writer_slice(&writer), rewrite, NULL);
+        sample_check_strict(writer_slice(&writer), renewal_round_trip, NULL);
     }
 }
 

@@ -26,18 +26,18 @@ static void first_roster(struct roster *ret_roster) {
     roster_of(&genesis, ret_roster);
 }
 
-static struct reconfigure change_of(enum change change, uint32_t member, const char *name, uint32_t key) {
+static struct reconfigure roster_test_change_of(enum change change, uint32_t member, const char *name, uint32_t key) {
     struct reconfigure made = {.change = change, .member = member, .name = slice_of_text(name)};
     uint8_t secret[SECRET_BYTES];
     if (change == CHANGE_ADD || change == CHANGE_KEY) sample_key(key, secret, made.key);
     return made;
 }
 
-static struct reconfigure threshold_of(uint32_t numerator, uint32_t denominator) {
+static struct reconfigure roster_test_threshold_of(uint32_t numerator, uint32_t denominator) {
     return (struct reconfigure){.change = CHANGE_THRESHOLD, .threshold = {numerator, denominator}};
 }
 
-static enum status rewrite(void *context, struct slice bytes, struct writer *ret_again) {
+static enum status roster_round_trip(void *context, struct slice bytes, struct writer *ret_again) {
     (void)context;
     static struct roster roster;
     TRY(roster_read(bytes, &roster));
@@ -68,7 +68,7 @@ static void member_added_then_the_pinned_record(void **state) {
     static struct roster roster, read;
     static uint8_t buffer[RECORD_EPOCH_BYTES_MAX];
     uint8_t expected[sizeof ROSTER_HEX / 2];
-    struct reconfigure add = change_of(CHANGE_ADD, 5, "newcomer", 5);
+    struct reconfigure add = roster_test_change_of(CHANGE_ADD, 5, "newcomer", 5);
     struct writer writer = writer_of(buffer, sizeof buffer);
     first_roster(&roster);
     assert_int_equal(roster_check(&roster, &add), STATUS_OK);
@@ -78,10 +78,10 @@ static void member_added_then_the_pinned_record(void **state) {
     assert_true(slice_equal(writer_slice(&writer), slice_of(expected, sizeof expected)));
     assert_int_equal(roster_read(writer_slice(&writer), &read), STATUS_OK);
     assert_memory_equal(&read, &roster, sizeof read);
-    sample_check_strict(writer_slice(&writer), rewrite, NULL);
+    sample_check_strict(writer_slice(&writer), roster_round_trip, NULL);
 }
 
-static struct reconfigure rules_of(uint32_t rules) {
+static struct reconfigure roster_test_rules_of(uint32_t rules) {
     return (struct reconfigure){.change = CHANGE_RULES, .rules = rules};
 }
 
@@ -91,7 +91,7 @@ static void record_with_newer_rules_then_one_field_more(void **state) {
     static struct roster roster, read;
     static uint8_t older[RECORD_EPOCH_BYTES_MAX], newer[RECORD_EPOCH_BYTES_MAX];
     struct writer first = writer_of(older, sizeof older), second = writer_of(newer, sizeof newer);
-    struct reconfigure add = change_of(CHANGE_ADD, 5, "newcomer", 5);
+    struct reconfigure add = roster_test_change_of(CHANGE_ADD, 5, "newcomer", 5);
     first_roster(&roster);
     roster_apply(&roster, &add, 77);
     roster_put(&first, &roster);
@@ -103,7 +103,7 @@ static void record_with_newer_rules_then_one_field_more(void **state) {
     assert_int_equal(newer[first.bytes], RULES_NEWEST + 7);
     assert_int_equal(roster_read(writer_slice(&second), &read), STATUS_OK);
     assert_memory_equal(&read, &roster, sizeof read);
-    sample_check_strict(writer_slice(&second), rewrite, NULL);
+    sample_check_strict(writer_slice(&second), roster_round_trip, NULL);
     newer[first.bytes] = RULES_FIRST;
     assert_int_equal(roster_read(writer_slice(&second), &read), STATUS_NOT_CANONICAL);
     newer[first.bytes] = 0;
@@ -113,7 +113,7 @@ static void record_with_newer_rules_then_one_field_more(void **state) {
 static void changes_then_what_they_say_and_nothing_else(void **state) {
     (void)state;
     static struct roster roster, before;
-    struct reconfigure change = change_of(CHANGE_ADD, 6, "newcomer", 9);
+    struct reconfigure change = roster_test_change_of(CHANGE_ADD, 6, "newcomer", 9);
     first_roster(&roster);
     before = roster;
     roster_apply(&roster, &change, 10);
@@ -121,19 +121,19 @@ static void changes_then_what_they_say_and_nothing_else(void **state) {
     assert_true(roster_has(&roster, 6) && !roster_has(&roster, 5));
     assert_string_equal(roster.names[6], "newcomer");
     assert_memory_equal(roster.keys[6], change.key, KEY_BYTES);
-    change = change_of(CHANGE_KEY, 2, "", 12);
+    change = roster_test_change_of(CHANGE_KEY, 2, "", 12);
     change.epoch = 1;
     roster_apply(&roster, &change, 20);
     assert_memory_equal(roster.keys[2], change.key, KEY_BYTES);
     assert_string_equal(roster.names[2], "member-2");
-    change = threshold_of(4, 5);
+    change = roster_test_threshold_of(4, 5);
     change.epoch = 2;
     roster_apply(&roster, &change, 30);
     assert_int_equal(roster.threshold.numerator, 4);
-    change = change_of(CHANGE_REMOVE, 6, "", 0);
+    change = roster_test_change_of(CHANGE_REMOVE, 6, "", 0);
     change.epoch = 3;
     roster_apply(&roster, &change, 40);
-    change = rules_of(7);
+    change = roster_test_rules_of(7);
     change.epoch = 4;
     roster_apply(&roster, &change, 50);
     assert_int_equal(roster.rules, 7);
@@ -156,20 +156,20 @@ static void changes_that_cannot_be_made_then_refused(void **state) {
         struct reconfigure change;
         enum status status;
     } rows[] = {
-        {change_of(CHANGE_ADD, 4, "newcomer", 9), STATUS_OK},
-        {change_of(CHANGE_ADD, 3, "newcomer", 9), STATUS_CONFLICT},
-        {change_of(CHANGE_ADD, 7, "newcomer", 9), STATUS_UNKNOWN_MEMBER},
-        {change_of(CHANGE_ADD, MEMBERS_MAX - 1, "newcomer", 9), STATUS_UNKNOWN_MEMBER},
-        {change_of(CHANGE_ADD, 4, "member-0", 9), STATUS_DUPLICATE},
-        {change_of(CHANGE_ADD, 4, "newcomer", 3), STATUS_DUPLICATE},
-        {change_of(CHANGE_REMOVE, 3, "", 0), STATUS_BAD_VALUE}, /* four are the fewest */
-        {change_of(CHANGE_REMOVE, 4, "", 0), STATUS_UNKNOWN_MEMBER},
-        {change_of(CHANGE_KEY, 0, "", 9), STATUS_OK},
-        {change_of(CHANGE_KEY, 0, "", 0), STATUS_DUPLICATE},
-        {change_of(CHANGE_KEY, 0, "", 1), STATUS_DUPLICATE},
-        {change_of(CHANGE_KEY, 5, "", 9), STATUS_UNKNOWN_MEMBER},
-        {threshold_of(4, 5), STATUS_OK},
-        {threshold_of(6, 8), STATUS_DUPLICATE}, /* three quarters as well */
+        {roster_test_change_of(CHANGE_ADD, 4, "newcomer", 9), STATUS_OK},
+        {roster_test_change_of(CHANGE_ADD, 3, "newcomer", 9), STATUS_CONFLICT},
+        {roster_test_change_of(CHANGE_ADD, 7, "newcomer", 9), STATUS_UNKNOWN_MEMBER},
+        {roster_test_change_of(CHANGE_ADD, MEMBERS_MAX - 1, "newcomer", 9), STATUS_UNKNOWN_MEMBER},
+        {roster_test_change_of(CHANGE_ADD, 4, "member-0", 9), STATUS_DUPLICATE},
+        {roster_test_change_of(CHANGE_ADD, 4, "newcomer", 3), STATUS_DUPLICATE},
+        {roster_test_change_of(CHANGE_REMOVE, 3, "", 0), STATUS_BAD_VALUE}, /* four are the fewest */
+        {roster_test_change_of(CHANGE_REMOVE, 4, "", 0), STATUS_UNKNOWN_MEMBER},
+        {roster_test_change_of(CHANGE_KEY, 0, "", 9), STATUS_OK},
+        {roster_test_change_of(CHANGE_KEY, 0, "", 0), STATUS_DUPLICATE},
+        {roster_test_change_of(CHANGE_KEY, 0, "", 1), STATUS_DUPLICATE},
+        {roster_test_change_of(CHANGE_KEY, 5, "", 9), STATUS_UNKNOWN_MEMBER},
+        {roster_test_threshold_of(4, 5), STATUS_OK},
+        {roster_test_threshold_of(6, 8), STATUS_DUPLICATE}, /* three quarters as well */
     };
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         struct reconfigure change = rows[i].change;
@@ -178,8 +178,8 @@ static void changes_that_cannot_be_made_then_refused(void **state) {
         assert_int_equal(roster_check(&roster, &change), STATUS_WRONG_EPOCH);
     }
     assert_memory_equal(&roster, &before, sizeof roster);
-    struct reconfigure add = change_of(CHANGE_ADD, 4, "newcomer", 9);
-    struct reconfigure remove = change_of(CHANGE_REMOVE, 3, "", 0);
+    struct reconfigure add = roster_test_change_of(CHANGE_ADD, 4, "newcomer", 9);
+    struct reconfigure remove = roster_test_change_of(CHANGE_REMOVE, 3, "", 0);
     roster_apply(&roster, &add, 5);
     remove.epoch = 1;
     assert_int_equal(roster_check(&roster, &remove), STATUS_OK);
@@ -187,7 +187,7 @@ static void changes_that_cannot_be_made_then_refused(void **state) {
 
 static void proposals_that_differ_in_any_field_then_not_equal(void **state) {
     (void)state;
-    struct reconfigure a = change_of(CHANGE_ADD, 4, "newcomer", 9), b = a;
+    struct reconfigure a = roster_test_change_of(CHANGE_ADD, 4, "newcomer", 9), b = a;
     char name[] = "newcomer";
     b.name = slice_of_text(name);
     assert_true(reconfigure_equal(&a, &b));
@@ -202,8 +202,8 @@ static void proposals_that_differ_in_any_field_then_not_equal(void **state) {
     b = a;
     b.key[31] ^= 1;
     assert_false(reconfigure_equal(&a, &b));
-    a = threshold_of(3, 4);
-    b = threshold_of(6, 8);
+    a = roster_test_threshold_of(3, 4);
+    b = roster_test_threshold_of(6, 8);
     assert_false(reconfigure_equal(&a, &b));
     b = a;
     b.change = CHANGE_REMOVE;
@@ -295,7 +295,7 @@ static void largest_roster_then_it_fits_and_is_read(void **state) {
     struct writer writer = writer_of(buffer, RECORD_EPOCH_BYTES_MAX);
     roster_put(&writer, &roster);
     assert_int_equal(writer_status(&writer), STATUS_OK);
-    sample_require_strict(writer_slice(&writer), rewrite, NULL);
+    sample_require_strict(writer_slice(&writer), roster_round_trip, NULL);
     assert_int_equal(roster_read(writer_slice(&writer), &roster), STATUS_OK);
     assert_int_equal(roster_read(slice_of(buffer, sizeof buffer), &roster), STATUS_TOO_LARGE);
 }

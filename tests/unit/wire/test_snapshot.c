@@ -11,7 +11,7 @@
 
 static const struct hash chain = {{7}};
 
-static void append(void *context, struct slice piece) { writer_put(context, piece.data, piece.bytes); }
+static void snapshot_bytes_append(void *context, struct slice piece) { writer_put(context, piece.data, piece.bytes); }
 
 static struct snapshot_head sample_head(void) {
     struct snapshot_head head = {
@@ -24,14 +24,14 @@ static struct slice put_head(const struct snapshot_head *head, uint8_t *buffer, 
     struct writer writer = writer_of(buffer, capacity);
     struct outlet outlet;
     uint8_t piece[32];
-    outlet_open(&outlet, piece, sizeof piece, append, &writer);
+    outlet_open(&outlet, piece, sizeof piece, snapshot_bytes_append, &writer);
     snapshot_head_put(&outlet, head);
     outlet_close(&outlet);
     assert_int_equal(writer_status(&writer), STATUS_OK);
     return writer_slice(&writer);
 }
 
-static enum status take(struct slice bytes, struct snapshot_head *ret_head) {
+static enum status snapshot_bytes_take(struct slice bytes, struct snapshot_head *ret_head) {
     struct reader reader = reader_of(bytes);
     return snapshot_head_take(&reader, &chain, ret_head);
 }
@@ -47,7 +47,7 @@ static void head_put_then_the_bytes_of_its_description(void **state) {
     static const uint8_t numbers[] = {0, 0, 0, 0, 0, 0, 4, 0, 0, 0,    0,    0, 0,
                                       0, 0, 2, 0, 0, 0, 0, 0, 0, 0x0b, 0xb8, 9};
     assert_memory_equal(bytes.data + 52, numbers, sizeof numbers);
-    assert_int_equal(take(bytes, &found), STATUS_OK);
+    assert_int_equal(snapshot_bytes_take(bytes, &found), STATUS_OK);
     assert_int_equal(found.height, 1024);
     assert_int_equal(found.epoch, 2);
     assert_int_equal(found.view, 3000);
@@ -64,21 +64,22 @@ static void head_of_another_form_then_refused(void **state) {
     uint8_t buffer[SNAPSHOT_HEAD_BYTES_MAX];
     struct snapshot_head head = sample_head(), found;
     struct slice bytes = put_head(&head, buffer, sizeof buffer);
-    for (size_t i = 0; i < bytes.bytes; i++) assert_int_equal(take(slice_of(buffer, i), &found), STATUS_TRUNCATED);
+    for (size_t i = 0; i < bytes.bytes; i++)
+        assert_int_equal(snapshot_bytes_take(slice_of(buffer, i), &found), STATUS_TRUNCATED);
     buffer[18] = '2';
-    assert_int_equal(take(bytes, &found), STATUS_VERSION);
+    assert_int_equal(snapshot_bytes_take(bytes, &found), STATUS_VERSION);
     buffer[18] = '1';
     buffer[20] ^= 1;
-    assert_int_equal(take(bytes, &found), STATUS_WRONG_CHAIN);
+    assert_int_equal(snapshot_bytes_take(bytes, &found), STATUS_WRONG_CHAIN);
     head.height = 0;
-    assert_int_equal(take(put_head(&head, buffer, sizeof buffer), &found), STATUS_BAD_VALUE);
+    assert_int_equal(snapshot_bytes_take(put_head(&head, buffer, sizeof buffer), &found), STATUS_BAD_VALUE);
     head.height = 1024;
     head.log.count = 0;
-    assert_int_equal(take(put_head(&head, buffer, sizeof buffer), &found), STATUS_BAD_VALUE);
+    assert_int_equal(snapshot_bytes_take(put_head(&head, buffer, sizeof buffer), &found), STATUS_BAD_VALUE);
 }
 
 /* Leaves and nodes of RFC 9162, straight from the definition. */
-static struct hash leaf_of(struct slice chunk) {
+static struct hash snapshot_bytes_leaf_of(struct slice chunk) {
     struct sha256 sha;
     struct hash hash;
     sha256_begin(&sha);
@@ -107,7 +108,7 @@ static struct slice chunk_at(uint64_t index) {
 static struct record_snapshot sample_record(struct hash ret_leaves[3]) {
     struct record_snapshot record = {.height = 5, .bytes = ALL_BYTES};
     for (size_t i = 0; i < ALL_BYTES; i++) whole[i] = (uint8_t)(i / 251 + i);
-    for (uint64_t i = 0; i < 3; i++) ret_leaves[i] = leaf_of(chunk_at(i));
+    for (uint64_t i = 0; i < 3; i++) ret_leaves[i] = snapshot_bytes_leaf_of(chunk_at(i));
     record.root = node_of(node_of(ret_leaves[0], ret_leaves[1]), ret_leaves[2]);
     return record;
 }

@@ -10,7 +10,7 @@
 
 enum { FILE_BYTES_MAX = 256 };
 
-static enum status read_text(const char *text, struct snapshot_file *ret_file) {
+static enum status snapshot_file_test_read_text(const char *text, struct snapshot_file *ret_file) {
     return snapshot_file_read(slice_of_text(text), strlen(text), ret_file);
 }
 
@@ -23,7 +23,7 @@ static void put_then_the_bytes_of_its_description_and_read_again(void **state) {
     snapshot_file_put(&writer, slice_of_text("cert"), 12);
     writer_put_text(&writer, "snapshot not");
     assert_true(slice_equal(writer_slice(&writer), slice_of_text(expected)));
-    assert_int_equal(read_text(expected, &file), STATUS_OK);
+    assert_int_equal(snapshot_file_test_read_text(expected, &file), STATUS_OK);
     assert_true(slice_equal(file.certificate, slice_of_text("cert")));
     assert_int_equal(file.snapshot_at, strlen(expected) - 12);
     assert_int_equal(file.snapshot_bytes, 12);
@@ -81,7 +81,7 @@ static void another_form_then_refused_and_untouched(void **state) {
     };
     struct snapshot_file file = {.snapshot_at = 77};
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-        enum status status = read_text(cases[i].text, &file);
+        enum status status = snapshot_file_test_read_text(cases[i].text, &file);
         if (status != cases[i].status) fail_msg("%s: %s", cases[i].text, status_name(status));
         assert_int_equal(file.snapshot_at, 77);
     }

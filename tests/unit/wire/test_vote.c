@@ -96,7 +96,7 @@ static void anything_of_a_vote_changed_then_not_verified(void **state) {
 
 static void form_of_votes_then_ranges_hold(void **state) {
     (void)state;
-    static const struct form {
+    static const struct vote_test_form {
         uint8_t view;
         uint8_t kind;
         uint8_t block;

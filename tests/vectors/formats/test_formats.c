@@ -25,7 +25,7 @@ static uint8_t secrets[KEYS][SECRET_BYTES];
 static uint8_t written[BYTES_MAX];
 
 /* The bytes of a field in hex, in memory of its own until the next call with the same `buffer`. */
-static struct slice bytes_of(const json_t *object, const char *field, uint8_t *buffer) {
+static struct slice vector_bytes_of(const json_t *object, const char *field, uint8_t *buffer) {
     const char *hex = json_string_value(json_object_get(object, field));
     assert_non_null(hex);
     size_t bytes = strlen(hex) / 2;
@@ -34,24 +34,24 @@ static struct slice bytes_of(const json_t *object, const char *field, uint8_t *b
     return slice_of(buffer, bytes);
 }
 
-static struct slice text_of(const json_t *object, const char *field) {
+static struct slice vector_text_of(const json_t *object, const char *field) {
     const char *text = json_string_value(json_object_get(object, field));
     assert_non_null(text);
     return slice_of_text(text);
 }
 
-static uint64_t number_of(const json_t *object, const char *field) {
+static uint64_t vector_number_of(const json_t *object, const char *field) {
     return (uint64_t)json_integer_value(json_object_get(object, field));
 }
 
 static void assert_hash(const json_t *object, const char *field, const struct hash *hash) {
     uint8_t expected[BYTES_MAX];
-    struct slice bytes = bytes_of(object, field, expected);
+    struct slice bytes = vector_bytes_of(object, field, expected);
     assert_int_equal(bytes.bytes, HASH_BYTES);
     assert_memory_equal(bytes.data, hash->bytes, HASH_BYTES);
 }
 
-static void assert_written(const struct writer *writer, struct slice expected) {
+static void vector_assert_written(const struct writer *writer, struct slice expected) {
     assert_int_equal(writer_status(writer), STATUS_OK);
     assert_int_equal(writer->bytes, expected.bytes);
     assert_memory_equal(writer->data, expected.data, expected.bytes);
@@ -59,7 +59,7 @@ static void assert_written(const struct writer *writer, struct slice expected) {
 
 static struct writer again(void) { return writer_of(written, sizeof written); }
 
-static const json_t *list_of(const char *name) {
+static const json_t *vector_list_of(const char *name) {
     const json_t *list = json_object_get(vectors, name);
     assert_true(json_array_size(list) > 0);
     return list;
@@ -71,19 +71,19 @@ static void keys_and_genesis_then_the_chain(void **state) {
     uint8_t key[KEY_BYTES];
     const json_t *object = json_object_get(vectors, "genesis");
     struct writer writer = again();
-    struct slice bytes = bytes_of(object, "bytes", buffer);
+    struct slice bytes = vector_bytes_of(object, "bytes", buffer);
     assert_int_equal(genesis_read(bytes, &genesis), STATUS_OK);
     genesis_put(&writer, &genesis);
-    assert_written(&writer, bytes);
+    vector_assert_written(&writer, bytes);
     genesis_chain(&genesis, &chain);
     assert_hash(object, "chain", &chain);
     assert_int_equal(genesis.members, KEYS);
     for (uint32_t i = 0; i < KEYS; i++) {
-        const json_t *member = json_array_get(list_of("keys"), i);
-        ed25519_from_seed(bytes_of(member, "seed", buffer).data, secrets[i], key);
-        assert_memory_equal(key, bytes_of(member, "key", buffer).data, KEY_BYTES);
+        const json_t *member = json_array_get(vector_list_of("keys"), i);
+        ed25519_from_seed(vector_bytes_of(member, "seed", buffer).data, secrets[i], key);
+        assert_memory_equal(key, vector_bytes_of(member, "key", buffer).data, KEY_BYTES);
         assert_memory_equal(key, genesis.keys[i], KEY_BYTES);
-        assert_true(slice_equal(text_of(member, "name"), slice_of_text(genesis.member_names[i])));
+        assert_true(slice_equal(vector_text_of(member, "name"), slice_of_text(genesis.member_names[i])));
     }
 }
 
@@ -94,10 +94,10 @@ static void successor_then_the_chain(void **state) {
     struct hash its_chain;
     const json_t *object = json_object_get(vectors, "successor");
     struct writer writer = again();
-    struct slice bytes = bytes_of(object, "bytes", buffer);
+    struct slice bytes = vector_bytes_of(object, "bytes", buffer);
     assert_int_equal(genesis_read(bytes, &read), STATUS_OK);
     genesis_put(&writer, &read);
-    assert_written(&writer, bytes);
+    vector_assert_written(&writer, bytes);
     genesis_chain(&read, &its_chain);
     assert_hash(object, "chain", &its_chain);
     assert_hash(json_object_get(vectors, "genesis"), "chain", &read.after.chain);
@@ -108,12 +108,12 @@ static void commitments_then_these_hashes(void **state) {
     (void)state;
     size_t i;
     const json_t *object;
-    json_array_foreach(list_of("commitments"), i, object) {
+    json_array_foreach(vector_list_of("commitments"), i, object) {
         uint8_t buffer[BYTES_MAX];
         const json_t *hypothesis = json_object_get(object, "hypothesis");
         struct hash hash;
         uint32_t opening = json_is_null(hypothesis) ? OPENING_ORDINARY : (uint32_t)json_integer_value(hypothesis);
-        commitment_of(bytes_of(object, "salt", buffer).data, opening, &hash);
+        commitment_of(vector_bytes_of(object, "salt", buffer).data, opening, &hash);
         assert_hash(object, "hash", &hash);
     }
 }
@@ -136,26 +136,26 @@ static void items_then_read_and_written_the_same(void **state) {
     size_t i;
     const json_t *object;
     uint32_t kinds = 0;
-    json_array_foreach(list_of("items"), i, object) {
+    json_array_foreach(vector_list_of("items"), i, object) {
         uint8_t buffer[BYTES_MAX];
         uint8_t id[BYTES_MAX];
         struct item item;
         struct hash hash;
         struct question_id question;
         struct writer writer = again();
-        struct slice bytes = bytes_of(object, "bytes", buffer);
+        struct slice bytes = vector_bytes_of(object, "bytes", buffer);
         struct reader reader = reader_of(bytes);
         assert_int_equal(item_take(&reader, &item, NULL), STATUS_OK);
         assert_int_equal(reader.bytes, 0);
-        assert_true(slice_equal(text_of(object, "kind"), slice_of_text(kind_name(item.kind))));
+        assert_true(slice_equal(vector_text_of(object, "kind"), slice_of_text(kind_name(item.kind))));
         item_put(&writer, &item);
-        assert_written(&writer, bytes);
+        vector_assert_written(&writer, bytes);
         merkle_leaf(bytes, &hash);
         assert_hash(object, "leaf", &hash);
         kinds |= 1u << item.kind;
         if (item.kind != ITEM_ASK) continue;
-        item_question_id((uint32_t)number_of(object, "asker"), bytes, &question);
-        assert_memory_equal(bytes_of(object, "question", id).data, question.bytes, QUESTION_ID_BYTES);
+        item_question_id((uint32_t)vector_number_of(object, "asker"), bytes, &question);
+        assert_memory_equal(vector_bytes_of(object, "question", id).data, question.bytes, QUESTION_ID_BYTES);
     }
     assert_int_equal(kinds, 1u << ITEM_ASK | 1u << ITEM_TELL | 1u << ITEM_RETRACT | 1u << ITEM_CLOSE |
                                 1u << ITEM_ANSWER | 1u << ITEM_LEVEL | 1u << ITEM_RECONFIGURE | 1u << ITEM_REVEAL |
@@ -166,15 +166,15 @@ static void headers_then_signed_the_same(void **state) {
     (void)state;
     size_t i;
     const json_t *object;
-    json_array_foreach(list_of("headers"), i, object) {
+    json_array_foreach(vector_list_of("headers"), i, object) {
         uint8_t buffer[BYTES_MAX];
         uint8_t body[BYTES_MAX];
         struct header header;
         struct hash hash;
         struct hash root;
         struct writer writer = again();
-        struct slice bytes = bytes_of(object, "bytes", buffer);
-        struct slice items = bytes_of(object, "body", body);
+        struct slice bytes = vector_bytes_of(object, "bytes", buffer);
+        struct slice items = vector_bytes_of(object, "body", body);
         assert_int_equal(header_read(bytes, &chain, &header, &hash), STATUS_OK);
         assert_hash(object, "hash", &hash);
         assert_int_equal(header_verify(bytes, &chain, genesis.keys[header.member]), STATUS_OK);
@@ -182,7 +182,7 @@ static void headers_then_signed_the_same(void **state) {
         assert_int_equal(items_check(items, header.count, &root), STATUS_OK);
         assert_true(hash_equal(&root, &header.root));
         header_sign(&header, &chain, secrets[header.member], &writer, &hash);
-        assert_written(&writer, bytes);
+        vector_assert_written(&writer, bytes);
     }
 }
 
@@ -193,30 +193,30 @@ static void votes_then_signed_the_same(void **state) {
     const struct keyring keyring = {.keys = (const uint8_t(*)[KEY_BYTES])genesis.keys, .members = genesis.members};
     size_t i;
     const json_t *object;
-    json_array_foreach(list_of("votes"), i, object) {
+    json_array_foreach(vector_list_of("votes"), i, object) {
         uint8_t buffer[BYTES_MAX];
         struct vote vote;
         struct writer writer = again();
-        struct slice bytes = bytes_of(object, "bytes", buffer);
+        struct slice bytes = vector_bytes_of(object, "bytes", buffer);
         struct reader reader = reader_of(bytes);
         assert_int_equal(vote_take(&reader, &vote), STATUS_OK);
         assert_int_equal(vote_verify(&vote, &chain, &keyring), STATUS_OK);
-        assert_true(slice_equal(text_of(object, "kind"), slice_of_text(names[vote.kind])));
+        assert_true(slice_equal(vector_text_of(object, "kind"), slice_of_text(names[vote.kind])));
         memset(vote.signature, 0, sizeof vote.signature);
         vote_sign(&vote, &chain, secrets[vote.member]);
         vote_put(&writer, &vote);
-        assert_written(&writer, bytes);
+        vector_assert_written(&writer, bytes);
     }
-    json_array_foreach(list_of("vote_certificates"), i, object) {
+    json_array_foreach(vector_list_of("vote_certificates"), i, object) {
         static struct vote_certificate certificate;
         uint8_t buffer[BYTES_MAX];
         struct writer writer = again();
-        struct slice bytes = bytes_of(object, "bytes", buffer);
+        struct slice bytes = vector_bytes_of(object, "bytes", buffer);
         struct reader reader = reader_of(bytes);
         assert_int_equal(vote_certificate_take(&reader, &certificate), STATUS_OK);
         assert_int_equal(vote_certificate_verify(&certificate, &chain, &keyring, genesis.threshold), STATUS_OK);
         vote_certificate_put(&writer, &certificate);
-        assert_written(&writer, bytes);
+        vector_assert_written(&writer, bytes);
     }
 }
 
@@ -226,33 +226,34 @@ static void blocks_and_proofs_then_read_and_written_the_same(void **state) {
     static struct block block;
     size_t i;
     const json_t *object;
-    json_array_foreach(list_of("blocks"), i, object) {
+    json_array_foreach(vector_list_of("blocks"), i, object) {
         uint8_t buffer[BYTES_MAX];
         struct hash hash;
         struct writer writer = again();
-        struct slice bytes = bytes_of(object, "bytes", buffer);
+        struct slice bytes = vector_bytes_of(object, "bytes", buffer);
         assert_int_equal(block_read(bytes, &chain, &block, &hash), STATUS_OK);
         for (uint32_t r = 0; r < block.renewals_count; r++)
             assert_int_equal(renewal_verify(&block.renewals[r], &chain, &keyring), STATUS_OK);
         block_put(&writer, &block, &chain);
-        assert_written(&writer, bytes);
+        vector_assert_written(&writer, bytes);
         assert_hash(object, "hash", &hash);
     }
-    json_array_foreach(list_of("proofs"), i, object) {
+    json_array_foreach(vector_list_of("proofs"), i, object) {
         uint8_t buffer[BYTES_MAX];
         struct proof proof;
         struct writer writer = again();
-        struct slice bytes = bytes_of(object, "bytes", buffer);
+        struct slice bytes = vector_bytes_of(object, "bytes", buffer);
         assert_int_equal(proof_verify(bytes, &chain, &keyring, &proof), STATUS_OK);
-        assert_int_equal(proof.member, number_of(object, "member"));
-        assert_int_equal(proof.at, number_of(object, "at"));
-        assert_true(slice_equal(text_of(object, "kind"), slice_of_text(proof.kind == PROOF_FORK ? "fork" : "vote")));
+        assert_int_equal(proof.member, vector_number_of(object, "member"));
+        assert_int_equal(proof.at, vector_number_of(object, "at"));
+        assert_true(
+            slice_equal(vector_text_of(object, "kind"), slice_of_text(proof.kind == PROOF_FORK ? "fork" : "vote")));
         proof_put(&writer, proof.kind, proof.b, proof.a);
-        assert_written(&writer, bytes);
+        vector_assert_written(&writer, bytes);
     }
 }
 
-static void put_belief(struct slice bytes, struct writer *writer) {
+static void vector_put_belief(struct slice bytes, struct writer *writer) {
     struct record_belief belief;
     enum record_kind kind;
     assert_int_equal(record_belief_read(bytes, &kind, &belief), STATUS_OK);
@@ -265,7 +266,7 @@ static void put_state(struct slice bytes, struct writer *writer) {
     record_state_put(writer, &record);
 }
 
-static void put_member(struct slice bytes, struct writer *writer) {
+static void vector_put_member(struct slice bytes, struct writer *writer) {
     struct record_member record;
     assert_int_equal(record_member_read(bytes, &record), STATUS_OK);
     record_member_put(writer, &record);
@@ -283,7 +284,7 @@ static void put_suspicion(struct slice bytes, struct writer *writer) {
     record_suspicion_put(writer, &record);
 }
 
-static void put_calibration(struct slice bytes, struct writer *writer) {
+static void vector_put_calibration(struct slice bytes, struct writer *writer) {
     static struct record_calibration record;
     assert_int_equal(record_calibration_read(bytes, &record), STATUS_OK);
     record_calibration_put(writer, &record);
@@ -295,13 +296,13 @@ static void put_calibrated(struct slice bytes, struct writer *writer) {
     record_calibrated_put(writer, &record);
 }
 
-static void put_genesis(struct slice bytes, struct writer *writer) {
+static void vector_put_genesis(struct slice bytes, struct writer *writer) {
     static struct genesis read;
     assert_int_equal(genesis_read(bytes, &read), STATUS_OK);
     genesis_put(writer, &read);
 }
 
-static void put_roster(struct slice bytes, struct writer *writer) {
+static void vector_put_roster(struct slice bytes, struct writer *writer) {
     static struct roster read;
     assert_int_equal(roster_read(bytes, &read), STATUS_OK);
     roster_put(writer, &read);
@@ -324,10 +325,10 @@ static const struct {
     const char *kind;
     void (*put)(struct slice bytes, struct writer *writer);
 } record_kinds[] = {
-    {"genesis", put_genesis},       {"proof", put_proof},         {"verdict", put_belief},
-    {"question", put_belief},       {"state", put_state},         {"member", put_member},
-    {"parameters", put_parameters}, {"suspicion", put_suspicion}, {"calibration", put_calibration},
-    {"calibrated", put_calibrated}, {"roster", put_roster},       {"renewal", put_renewal},
+    {"genesis", vector_put_genesis}, {"proof", put_proof},          {"verdict", vector_put_belief},
+    {"question", vector_put_belief}, {"state", put_state},          {"member", vector_put_member},
+    {"parameters", put_parameters},  {"suspicion", put_suspicion},  {"calibration", vector_put_calibration},
+    {"calibrated", put_calibrated},  {"roster", vector_put_roster}, {"renewal", put_renewal},
 };
 
 static void records_then_read_and_written_the_same(void **state) {
@@ -335,18 +336,18 @@ static void records_then_read_and_written_the_same(void **state) {
     size_t i;
     const json_t *object;
     uint32_t seen = 0;
-    json_array_foreach(list_of("records"), i, object) {
+    json_array_foreach(vector_list_of("records"), i, object) {
         uint8_t buffer[BYTES_MAX];
         struct hash hash;
-        struct slice bytes = bytes_of(object, "bytes", buffer);
+        struct slice bytes = vector_bytes_of(object, "bytes", buffer);
         merkle_leaf(bytes, &hash);
         assert_hash(object, "leaf", &hash);
         for (uint32_t k = 0; k < sizeof record_kinds / sizeof record_kinds[0]; k++) {
             struct writer writer = again();
-            if (!slice_equal(text_of(object, "kind"), slice_of_text(record_kinds[k].kind))) continue;
+            if (!slice_equal(vector_text_of(object, "kind"), slice_of_text(record_kinds[k].kind))) continue;
             seen |= 1u << k;
             record_kinds[k].put(bytes, &writer);
-            assert_written(&writer, bytes);
+            vector_assert_written(&writer, bytes);
         }
     }
     assert_int_equal(seen, (1u << sizeof record_kinds / sizeof record_kinds[0]) - 1);
@@ -379,9 +380,9 @@ static void checkpoint_then_signed_and_noted_the_same(void **state) {
     struct checkpoint_signature signatures[MEMBERS_MAX];
     uint32_t count;
     struct writer writer = again();
-    assert_int_equal(checkpoint_read(text_of(object, "text"), &chain, &checkpoint), STATUS_OK);
+    assert_int_equal(checkpoint_read(vector_text_of(object, "text"), &chain, &checkpoint), STATUS_OK);
     checkpoint_put(&writer, &checkpoint, &chain);
-    assert_written(&writer, text_of(object, "text"));
+    vector_assert_written(&writer, vector_text_of(object, "text"));
     for (uint32_t m = 0; m < KEYS; m++) {
         uint8_t signature[SIGNATURE_BYTES];
         char hex[2 * SIGNATURE_BYTES + 1];
@@ -391,12 +392,13 @@ static void checkpoint_then_signed_and_noted_the_same(void **state) {
     }
     struct roster roster;
     roster_of(&genesis, &roster);
-    assert_int_equal(checkpoint_note_read(text_of(object, "note"), &chain, &roster, &checkpoint, signatures, &count),
-                     STATUS_OK);
+    assert_int_equal(
+        checkpoint_note_read(vector_text_of(object, "note"), &chain, &roster, &checkpoint, signatures, &count),
+        STATUS_OK);
     assert_int_equal(count, 3);
     writer = again();
     checkpoint_note_put(&writer, &checkpoint, &chain, &roster, signatures, count);
-    assert_written(&writer, text_of(object, "note"));
+    vector_assert_written(&writer, vector_text_of(object, "note"));
 }
 
 static void certificates_then_they_hold(void **state) {
@@ -405,10 +407,10 @@ static void certificates_then_they_hold(void **state) {
     static struct verify_result result;
     size_t i;
     const json_t *object;
-    json_array_foreach(list_of("certificates"), i, object) {
+    json_array_foreach(vector_list_of("certificates"), i, object) {
         uint8_t scratch[BYTES_MAX];
         enum verify_step step;
-        struct slice file = text_of(object, "file");
+        struct slice file = vector_text_of(object, "file");
         assert_int_equal(verify_certificate(file, &genesis, &policy, scratch, sizeof scratch, &result, &step),
                          STATUS_OK);
         assert_int_equal(result.is_verdict, i == 0);
@@ -417,21 +419,21 @@ static void certificates_then_they_hold(void **state) {
         struct writer writer = again();
         assert_int_equal(certificate_read(file, scratch, sizeof scratch, &certificate), STATUS_OK);
         certificate_put(&writer, &certificate);
-        assert_written(&writer, file);
+        vector_assert_written(&writer, file);
     }
 }
 
 /* --- Epochs --- */
 
-static struct genesis vacant_genesis(struct hash *ret_chain) {
+static struct genesis vector_vacant_genesis(struct hash *ret_chain) {
     static struct genesis read;
     uint8_t buffer[BYTES_MAX];
     const json_t *object = json_object_get(json_object_get(vectors, "epochs"), "genesis");
-    struct slice bytes = bytes_of(object, "bytes", buffer);
+    struct slice bytes = vector_bytes_of(object, "bytes", buffer);
     struct writer writer = again();
     assert_int_equal(genesis_read(bytes, &read), STATUS_OK);
     genesis_put(&writer, &read);
-    assert_written(&writer, bytes);
+    vector_assert_written(&writer, bytes);
     genesis_chain(&read, ret_chain);
     assert_hash(object, "chain", ret_chain);
     return read;
@@ -451,31 +453,31 @@ static void assert_epoch_ends(const json_t *object, const struct hash *of_chain,
     uint8_t record_buffer[BYTES_MAX];
     struct item item;
     struct writer writer = again();
-    struct slice bytes = bytes_of(object, "handover", buffer);
+    struct slice bytes = vector_bytes_of(object, "handover", buffer);
     assert_int_equal(handover_read(bytes, &handover), STATUS_OK);
     handover_put(&writer, &handover);
-    assert_written(&writer, bytes);
+    vector_assert_written(&writer, bytes);
     assert_int_equal(handover_verify(&handover, of_chain, roster, &next), STATUS_OK);
 
-    struct slice record = bytes_of(object, "roster", record_buffer);
+    struct slice record = vector_bytes_of(object, "roster", record_buffer);
     writer = again();
     roster_put(&writer, &next);
-    assert_written(&writer, record);
+    vector_assert_written(&writer, record);
 
-    struct reader reader = reader_of(bytes_of(object, "change", buffer));
+    struct reader reader = reader_of(vector_bytes_of(object, "change", buffer));
     assert_int_equal(item_take(&reader, &item, NULL), STATUS_OK);
     assert_int_equal(item.kind, ITEM_RECONFIGURE);
-    roster_apply(roster, &item.reconfigure, number_of(object, "height"));
+    roster_apply(roster, &item.reconfigure, vector_number_of(object, "height"));
     writer = again();
     roster_put(&writer, roster);
-    assert_written(&writer, record);
+    vector_assert_written(&writer, record);
 }
 
 static void epochs_then_each_leads_to_the_next(void **state) {
     (void)state;
     static struct roster roster;
     struct hash of_chain;
-    struct genesis first = vacant_genesis(&of_chain);
+    struct genesis first = vector_vacant_genesis(&of_chain);
     size_t i;
     const json_t *object;
     assert_int_equal(first.vacant, 2);
@@ -491,7 +493,7 @@ static struct slice handover_file(uint8_t ret_text[BYTES_MAX]) {
     const json_t *object;
     json_array_foreach(epochs_list("ended"), i, object) {
         uint8_t buffer[BYTES_MAX];
-        handover_file_put(&writer, bytes_of(object, "handover", buffer));
+        handover_file_put(&writer, vector_bytes_of(object, "handover", buffer));
     }
     assert_int_equal(writer_status(&writer), STATUS_OK);
     return writer_slice(&writer);
@@ -500,7 +502,7 @@ static struct slice handover_file(uint8_t ret_text[BYTES_MAX]) {
 static enum status follow(struct slice text, uint64_t *ret_lines, struct roster *ret_roster) {
     static uint8_t scratch_of_line[HANDOVER_BYTES_MAX];
     struct hash of_chain;
-    struct genesis first = vacant_genesis(&of_chain);
+    struct genesis first = vector_vacant_genesis(&of_chain);
     roster_of(&first, ret_roster);
     return handover_file_follow(text, &of_chain, scratch_of_line, ret_roster, ret_lines);
 }
@@ -554,7 +556,7 @@ static void certificates_over_epochs_then_they_hold(void **state) {
     static const struct verify_policy policy = {0};
     static struct verify_result result;
     struct hash of_chain;
-    struct genesis first = vacant_genesis(&of_chain);
+    struct genesis first = vector_vacant_genesis(&of_chain);
     size_t i;
     const json_t *object;
     json_array_foreach(epochs_list("certificates"), i, object) {
@@ -562,13 +564,13 @@ static void certificates_over_epochs_then_they_hold(void **state) {
         enum verify_step step;
         struct certificate certificate;
         struct writer writer = again();
-        struct slice file = text_of(object, "file");
+        struct slice file = vector_text_of(object, "file");
         assert_int_equal(verify_certificate(file, &first, &policy, scratch, sizeof scratch, &result, &step),
                          STATUS_OK);
-        assert_int_equal(result.roster.epoch, number_of(object, "epoch"));
+        assert_int_equal(result.roster.epoch, vector_number_of(object, "epoch"));
         assert_int_equal(certificate_read(file, scratch, sizeof scratch, &certificate), STATUS_OK);
         certificate_put(&writer, &certificate);
-        assert_written(&writer, file);
+        vector_assert_written(&writer, file);
     }
 }
 
@@ -586,15 +588,15 @@ static void certificates_over_epochs_that_are_wrong_then_refused_at_their_step(v
     static const struct verify_policy policy = {0};
     static struct verify_result result;
     struct hash of_chain;
-    struct genesis first = vacant_genesis(&of_chain);
+    struct genesis first = vector_vacant_genesis(&of_chain);
     size_t i;
     const json_t *object;
     json_array_foreach(epochs_list("refused"), i, object) {
         uint8_t scratch[BYTES_MAX];
         enum verify_step step;
-        enum status status =
-            verify_certificate(text_of(object, "file"), &first, &policy, scratch, sizeof scratch, &result, &step);
-        if (status == STATUS_OK || step != step_named(text_of(object, "step")))
+        enum status status = verify_certificate(vector_text_of(object, "file"), &first, &policy, scratch,
+                                                sizeof scratch, &result, &step);
+        if (status == STATUS_OK || step != step_named(vector_text_of(object, "step")))
             fail_msg("%s: %s, %s", json_string_value(json_object_get(object, "about")), status_text(status),
                      verify_step_text(step));
     }
@@ -610,7 +612,7 @@ static void file_of_a_roster_then_read_and_written_the_same(void **state) {
     (void)state;
     static struct roster roster, before;
     struct hash of_chain;
-    struct genesis first = vacant_genesis(&of_chain);
+    struct genesis first = vector_vacant_genesis(&of_chain);
     uint64_t lines;
     uint8_t text[BYTES_MAX];
     assert_int_equal(follow(handover_file(text), &lines, &before), STATUS_OK);
@@ -619,7 +621,7 @@ static void file_of_a_roster_then_read_and_written_the_same(void **state) {
         assert_int_equal(roster_file_read(roster_text(epoch), &first, &roster), STATUS_OK);
         assert_int_equal(roster.epoch, epoch);
         roster_file_put(&writer, &of_chain, &roster);
-        assert_written(&writer, roster_text(epoch));
+        vector_assert_written(&writer, roster_text(epoch));
     }
     assert_memory_equal(&roster, &before, sizeof roster);
 }
@@ -628,7 +630,7 @@ static void file_of_a_roster_cut_or_of_another_group_then_refused(void **state) 
     (void)state;
     static struct roster roster;
     struct hash of_chain;
-    struct genesis first = vacant_genesis(&of_chain);
+    struct genesis first = vector_vacant_genesis(&of_chain);
     struct slice whole = roster_text(2);
     uint8_t text[BYTES_MAX];
     for (size_t bytes = 0; bytes < whole.bytes; bytes++)
@@ -645,19 +647,20 @@ static void old_keys_then_they_deceive_nobody_who_trusts_later_members(void **st
     static struct verify_result result;
     static struct roster roster;
     struct hash of_chain;
-    struct genesis first = vacant_genesis(&of_chain);
+    struct genesis first = vector_vacant_genesis(&of_chain);
     size_t i;
     const json_t *object;
     json_array_foreach(epochs_list("pinned"), i, object) {
         uint8_t scratch[BYTES_MAX];
         enum verify_step step;
-        uint64_t trusted = number_of(object, "trusted");
+        uint64_t trusted = vector_number_of(object, "trusted");
         struct verify_policy policy = {.pinned = trusted > 0 ? &roster : NULL};
         bool holds = json_is_null(json_object_get(object, "step"));
         if (trusted > 0) assert_int_equal(roster_file_read(roster_text(trusted), &first, &roster), STATUS_OK);
-        enum status status =
-            verify_certificate(text_of(object, "file"), &first, &policy, scratch, sizeof scratch, &result, &step);
-        if ((status == STATUS_OK) != holds || step != (holds ? VERIFY_DONE : step_named(text_of(object, "step"))))
+        enum status status = verify_certificate(vector_text_of(object, "file"), &first, &policy, scratch,
+                                                sizeof scratch, &result, &step);
+        if ((status == STATUS_OK) != holds ||
+            step != (holds ? VERIFY_DONE : step_named(vector_text_of(object, "step"))))
             fail_msg("%s: %s, %s", json_string_value(json_object_get(object, "about")), status_text(status),
                      verify_step_text(step));
     }
@@ -669,21 +672,21 @@ static void receipts_then_signed_the_same(void **state) {
     const json_t *object;
     uint8_t root_buffer[BYTES_MAX];
     struct hash root;
-    memcpy(root.bytes, bytes_of(json_object_get(vectors, "log"), "root", root_buffer).data, HASH_BYTES);
-    json_array_foreach(list_of("receipts"), i, object) {
+    memcpy(root.bytes, vector_bytes_of(json_object_get(vectors, "log"), "root", root_buffer).data, HASH_BYTES);
+    json_array_foreach(vector_list_of("receipts"), i, object) {
         uint8_t buffer[BYTES_MAX];
         uint8_t entry[BYTES_MAX];
         struct receipt receipt;
         struct writer writer = again();
-        struct slice bytes = bytes_of(object, "bytes", buffer);
-        uint32_t member = (uint32_t)number_of(object, "member");
+        struct slice bytes = vector_bytes_of(object, "bytes", buffer);
+        uint32_t member = (uint32_t)vector_number_of(object, "member");
         assert_int_equal(
-            receipt_verify(bytes, bytes_of(object, "entry", entry), &chain, genesis.keys[member], &receipt),
+            receipt_verify(bytes, vector_bytes_of(object, "entry", entry), &chain, genesis.keys[member], &receipt),
             STATUS_OK);
         assert_int_equal(receipt.member, member);
-        assert_int_equal(receipt.index, number_of(object, "index"));
+        assert_int_equal(receipt.index, vector_number_of(object, "index"));
         receipt_sign(&receipt, &root, &chain, secrets[member], &writer);
-        assert_written(&writer, bytes);
+        vector_assert_written(&writer, bytes);
     }
 }
 
