@@ -24,18 +24,18 @@ void epoch_init(struct machine *machine) {
 static void epoch_remove_member(struct machine *machine, uint32_t member) {
     standing_vacate(machine->standing, member);
     watch_depart(&machine->watch, member);
-    trail_seal(&machine->trail, member);
-    trial_excuse(&machine->trial, member);
+    lane_history_seal(&machine->history, member);
+    challenge_round_excuse(&machine->challenge, member);
     machine->levels[member] = LEVEL_CONNECTED;
     machine->asked[member] = (struct machine_asked){0};
-    for (uint32_t i = 0; i < machine->docket.count; i++)
-        matter_depart(&machine->docket.matters[i], machine->genesis.members, member);
+    for (uint32_t i = 0; i < machine->registry.count; i++)
+        entry_depart(&machine->registry.entries[i], machine->genesis.members, member);
 }
 
 /* The challenge that is under way is about a time when it was not there. */
 static void epoch_add_member(struct machine *machine, uint32_t member, uint64_t height) {
     standing_fill(machine->standing, member, height);
-    trial_excuse(&machine->trial, member);
+    challenge_round_excuse(&machine->challenge, member);
 }
 
 static void settle_place(struct machine *machine, const struct roster *before, uint32_t member, uint64_t height) {
@@ -45,14 +45,14 @@ static void settle_place(struct machine *machine, const struct roster *before, u
     if (was_there && !is_there) epoch_remove_member(machine, member);
     if (!was_there && is_there) epoch_add_member(machine, member, height);
     bool has_other_key = memcmp(before->keys[member], after->keys[member], KEY_BYTES) != 0;
-    if (is_there && has_other_key) trail_reopen(&machine->trail, member, after->epoch);
+    if (is_there && has_other_key) lane_history_reopen(&machine->history, member, after->epoch);
     if (was_there && is_there && has_other_key) standing_admit(machine->standing, member, height);
 }
 
 /* Whatever is undecided is judged anew: n and q are others. */
 static void touch_open(struct machine *machine) {
-    for (uint32_t i = 0; i < machine->docket.count; i++)
-        if (machine->docket.matters[i].question != NULL) marks_set(&machine->docket.touched, i);
+    for (uint32_t i = 0; i < machine->registry.count; i++)
+        if (machine->registry.entries[i].question != NULL) bitset_set(&machine->registry.touched, i);
 }
 
 /* Who forgot is not known to have forgotten, so nothing is held against anybody who was silent in a challenge or told again what was lost. */
@@ -70,11 +70,11 @@ void epoch_refound(struct machine *machine, const struct genesis *heir) {
         machine->levels[m] = LEVEL_CONNECTED;
     }
     machine->raised_us = 0;
-    machine->trial.height = 0;
-    trail_forget(&machine->trail);
+    machine->challenge.height = 0;
+    lane_history_forget(&machine->history);
     watch_forget(&machine->watch);
-    for (uint32_t i = 0; i < machine->docket.count; i++)
-        if (machine->docket.matters[i].question != NULL) question_restart(machine->docket.matters[i].question);
+    for (uint32_t i = 0; i < machine->registry.count; i++)
+        if (machine->registry.entries[i].question != NULL) question_restart(machine->registry.entries[i].question);
     epoch_resume(machine);
     levels_settle(machine);
 }

@@ -2,7 +2,7 @@
 
 #include "base/check.h"
 #include "calibration/calibration.h"
-#include "machine/sheet.h"
+#include "machine/opinions.h"
 
 _Static_assert(sizeof(struct families_family) <= FAMILY_CHARGE, "the charge covers the table");
 
@@ -99,18 +99,18 @@ static uint32_t families_create(struct families *families, uint32_t member, cons
     return families->count++;
 }
 
-uint32_t families_add(struct families *families, struct docket *docket, uint32_t index, uint32_t member,
+uint32_t families_add(struct families *families, struct registry *registry, uint32_t index, uint32_t member,
                       const struct item_ask *ask) {
     uint32_t number = families_find(families, ask->family);
     if (number == FAMILIES_NONE) number = families_create(families, member, ask);
     struct families_family *family = &families->families[number];
-    docket->matters[index].family = number;
-    docket->matters[index].next_of_family = FAMILIES_NONE;
-    docket->matters[index].place_in_family = family->questions;
+    registry->entries[index].family = number;
+    registry->entries[index].next_of_family = FAMILIES_NONE;
+    registry->entries[index].place_in_family = family->questions;
     if (family->last == FAMILIES_NONE) {
         family->first = index;
     } else {
-        docket->matters[family->last].next_of_family = index;
+        registry->entries[family->last].next_of_family = index;
     }
     family->last = index;
     family->questions++;
@@ -127,12 +127,12 @@ enum status families_check_close(const struct families *families, uint32_t membe
     return family->is_closing || family->is_closed ? STATUS_FAMILY_CLOSED : STATUS_OK;
 }
 
-enum status families_close(struct families *families, struct docket *docket, uint32_t member, struct slice name) {
+enum status families_close(struct families *families, struct registry *registry, uint32_t member, struct slice name) {
     TRY(families_check_close(families, member, name));
     struct families_family *family = &families->families[families_find(families, name)];
-    for (uint32_t q = family->first; q != FAMILIES_NONE; q = docket->matters[q].next_of_family) {
-        docket->matters[q].is_closing = true;
-        marks_set(&docket->touched, q);
+    for (uint32_t q = family->first; q != FAMILIES_NONE; q = registry->entries[q].next_of_family) {
+        registry->entries[q].is_closing = true;
+        bitset_set(&registry->touched, q);
     }
     family->is_closing = true;
     families->any_closing = true;
@@ -141,12 +141,12 @@ enum status families_close(struct families *families, struct docket *docket, uin
 
 /* Calibration. */
 
-static void add_labels(const struct matter *matter, uint32_t members, uint32_t place,
+static void add_labels(const struct question_entry *entry, uint32_t members, uint32_t place,
                        struct calibration_label *labels, uint32_t *count) {
-    if (matter->sheet == NULL) return;
+    if (entry->opinions == NULL) return;
     for (uint32_t m = 0; m < members; m++) {
-        uint8_t label = sheet_label(matter->sheet, m);
-        if (label == SHEET_SILENT) continue;
+        uint8_t label = opinions_label(entry->opinions, m);
+        if (label == OPINIONS_SILENT) continue;
         labels[(*count)++] = (struct calibration_label){.question = place, .member = (uint16_t)m, .label = label};
     }
 }
@@ -154,7 +154,7 @@ static void add_labels(const struct matter *matter, uint32_t members, uint32_t p
 /* The labels of all questions of the family, and those of its canaries that were opened; in the scratch. */
 static struct calibration_input families_gather_labels(struct families *families,
                                                        const struct families_family *family,
-                                                       const struct docket *docket, uint32_t rules) {
+                                                       const struct registry *registry, uint32_t rules) {
     uint8_t *scratch = families->scratch;
     struct calibration_label *labels = (struct calibration_label *)(void *)scratch;
     struct calibration_canary *canaries =
@@ -168,12 +168,12 @@ static struct calibration_input families_gather_labels(struct families *families
         .version = rules >= 2 ? 2 : 1,
     };
     uint32_t place = 0;
-    for (uint32_t q = family->first; q != FAMILIES_NONE; q = docket->matters[q].next_of_family) {
-        const struct matter *matter = &docket->matters[q];
-        add_labels(matter, families->members, place, labels, &input.entry_count);
-        if (matter->opening < family->hypotheses)
+    for (uint32_t q = family->first; q != FAMILIES_NONE; q = registry->entries[q].next_of_family) {
+        const struct question_entry *entry = &registry->entries[q];
+        add_labels(entry, families->members, place, labels, &input.entry_count);
+        if (entry->opening < family->hypotheses)
             canaries[input.canary_count++] =
-                (struct calibration_canary){.question = place, .label = (uint8_t)matter->opening};
+                (struct calibration_canary){.question = place, .label = (uint8_t)entry->opening};
         place++;
     }
     return input;
@@ -198,12 +198,12 @@ static void keep_results(struct families_family *family, const struct calibratio
     }
 }
 
-void families_result(const struct families_family *family, const struct docket *docket, uint32_t place,
+void families_result(const struct families_family *family, const struct registry *registry, uint32_t place,
                      uint32_t question, struct record_calibrated *ret_result) {
     CHECK(family->is_closed && place < family->questions);
     const uint8_t *row = family->results + place * result_bytes(family->hypotheses);
     *ret_result = (struct record_calibrated){
-        .question = docket->matters[question].id,
+        .question = registry->entries[question].id,
         .labels = family->hypotheses,
         .label = row[0],
         .decided = row[1] == 1,
@@ -215,16 +215,17 @@ void families_result(const struct families_family *family, const struct docket *
     }
 }
 
-static void results_root(const struct families_family *family, const struct docket *docket, struct hash *ret_root) {
+static void results_root(const struct families_family *family, const struct registry *registry,
+                         struct hash *ret_root) {
     struct merkle_frontier frontier;
     uint32_t place = 0;
     merkle_frontier_init(&frontier);
-    for (uint32_t q = family->first; q != FAMILIES_NONE; q = docket->matters[q].next_of_family) {
+    for (uint32_t q = family->first; q != FAMILIES_NONE; q = registry->entries[q].next_of_family) {
         uint8_t bytes[RECORD_CALIBRATED_BYTES_MAX];
         struct writer writer = writer_of(bytes, sizeof bytes);
         struct record_calibrated result;
         struct hash leaf;
-        families_result(family, docket, place++, q, &result);
+        families_result(family, registry, place++, q, &result);
         record_calibrated_put(&writer, &result);
         CHECK(writer_status(&writer) == STATUS_OK);
         merkle_leaf(writer_slice(&writer), &leaf);
@@ -259,22 +260,22 @@ static void fill_record(const struct families_family *family, const struct calib
     }
 }
 
-bool families_calibrate(struct families *families, uint32_t number, struct docket *docket, struct setting *setting,
-                        struct record_calibration *ret_record) {
+bool families_calibrate(struct families *families, uint32_t number, struct registry *registry,
+                        struct setting *setting, struct record_calibration *ret_record) {
     struct families_family *family = &families->families[number];
     struct calibration_result result;
     if (!family->is_closing) return false;
-    struct calibration_input input = families_gather_labels(families, family, docket, setting->rules);
+    struct calibration_input input = families_gather_labels(families, family, registry, setting->rules);
     families_run_calibration(families, &input, &result);
     keep_results(family, &result, setting->pool);
     family->is_closing = false;
     family->is_closed = true;
     family->version = input.version;
     fill_record(family, &input, &result, setting, ret_record);
-    results_root(family, docket, &ret_record->results);
-    for (uint32_t q = family->first; q != FAMILIES_NONE; q = docket->matters[q].next_of_family) {
-        matter_leave_family(&docket->matters[q], setting);
-        docket_update(docket, q);
+    results_root(family, registry, &ret_record->results);
+    for (uint32_t q = family->first; q != FAMILIES_NONE; q = registry->entries[q].next_of_family) {
+        entry_leave_family(&registry->entries[q], setting);
+        registry_update(registry, q);
     }
     return true;
 }
@@ -349,7 +350,7 @@ static enum status load_row(const struct families_family *family, struct reader 
     return STATUS_OK;
 }
 
-static enum status load_closed(struct families_family *family, const struct docket *docket, uint32_t members,
+static enum status load_closed(struct families_family *family, const struct registry *registry, uint32_t members,
                                struct pool *pool, uint64_t leaves, struct reader *reader) {
     struct record_calibration record;
     struct hash root;
@@ -360,16 +361,16 @@ static enum status load_closed(struct families_family *family, const struct dock
     if (family->results == NULL) return STATUS_STATE_FULL;
     for (uint32_t q = 0; q < family->questions; q++) TRY(load_row(family, reader, family->results + q * each));
     family->is_closed = true;
-    results_root(family, docket, &root);
+    results_root(family, registry, &root);
     return hash_equal(&root, &record.results) ? STATUS_OK : STATUS_BAD_HASH;
 }
 
-enum status families_load(struct families *families, const struct docket *docket, struct pool *pool, uint64_t leaves,
-                          struct reader *reader) {
+enum status families_load(struct families *families, const struct registry *registry, struct pool *pool,
+                          uint64_t leaves, struct reader *reader) {
     for (uint32_t i = 0; i < families->count; i++) {
         bool is_closed;
         TRY(reader_flag(reader, &is_closed));
-        if (is_closed) TRY(load_closed(&families->families[i], docket, families->members, pool, leaves, reader));
+        if (is_closed) TRY(load_closed(&families->families[i], registry, families->members, pool, leaves, reader));
     }
     return STATUS_OK;
 }

@@ -3,13 +3,13 @@
  *
  * A family belongs to whoever asked its first question; its questions are panels with one number of hypotheses, which
  * are its labels. When its owner closes it, every question of it closes, each member's label for each question is taken
- * from the sheets, and the calibration is computed: by every member, in the same block, from the same numbers. */
+ * from the opinions, and the calibration is computed: by every member, in the same block, from the same numbers. */
 #ifndef MACHINE_FAMILIES_H
 #define MACHINE_FAMILIES_H
 
 #include "base/arena.h"
 #include "base/outlet.h"
-#include "machine/docket.h"
+#include "machine/registry.h"
 #include "wire/calibrated.h"
 
 /* Families ever opened. */
@@ -31,7 +31,7 @@ struct families_family {
     uint32_t owner;
     uint32_t hypotheses;
     uint32_t questions;
-    uint32_t first; /* question; the next ones are linked in the matters */
+    uint32_t first; /* question; the next ones are linked in the entries */
     uint32_t last;
     bool is_closing; /* in the block that is being executed */
     bool is_closed;
@@ -52,7 +52,7 @@ struct families {
     size_t scratch_bytes;
 };
 
-/* What families_init takes from an arena, bytes, for a docket of this capacity. */
+/* What families_init takes from an arena, bytes, for a registry of this capacity. */
 size_t families_bytes(uint32_t members, uint32_t questions_capacity);
 /* None. The arena must have room (checked) over zeroed memory. */
 void families_init(struct families *families, struct arena *arena, uint32_t members, uint32_t questions_capacity);
@@ -64,23 +64,23 @@ uint64_t families_charge(const struct families *families, const struct item_ask 
 /* Whether `member` may ask this into the family that it names, which may be new: STATUS_WRONG_FAMILY,
  * STATUS_FAMILY_CLOSED, STATUS_NOT_ALLOWED, STATUS_TOO_MANY. */
 enum status families_check_ask(const struct families *families, uint32_t member, const struct item_ask *ask) MUST_USE;
-/* Adds question `index` of the docket, which was asked by `ask`; returns its family. */
-uint32_t families_add(struct families *families, struct docket *docket, uint32_t index, uint32_t member,
+/* Adds question `index` of the registry, which was asked by `ask`; returns its family. */
+uint32_t families_add(struct families *families, struct registry *registry, uint32_t index, uint32_t member,
                       const struct item_ask *ask);
 
 /* STATUS_UNKNOWN_FAMILY, STATUS_NOT_ALLOWED, STATUS_FAMILY_CLOSED. */
 enum status families_check_close(const struct families *families, uint32_t member, struct slice name) MUST_USE;
 /* As the check; marks the family, closes its open questions at the end of the block. */
-enum status families_close(struct families *families, struct docket *docket, uint32_t member,
+enum status families_close(struct families *families, struct registry *registry, uint32_t member,
                            struct slice name) MUST_USE;
 /* The end of the block, after its questions were settled: calibrates family `number` if it is closing, gives back what
  * was kept for that, and fills the record. False when it is not closing. */
-bool families_calibrate(struct families *families, uint32_t number, struct docket *docket, struct setting *setting,
-                        struct record_calibration *ret_record);
+bool families_calibrate(struct families *families, uint32_t number, struct registry *registry,
+                        struct setting *setting, struct record_calibration *ret_record);
 /* Keeps the encoded calibration record of a family that has just been calibrated. */
 void families_keep_record(struct families_family *family, struct pool *pool, struct slice record);
 /* The result of the question at index `place` of a closed family. */
-void families_result(const struct families_family *family, const struct docket *docket, uint32_t place,
+void families_result(const struct families_family *family, const struct registry *registry, uint32_t place,
                      uint32_t question, struct record_calibrated *ret_result);
 
 /* For snapshots (machine/snapshot.c), between blocks. Families follow from their questions, in the order in which these
@@ -88,7 +88,7 @@ void families_result(const struct families_family *family, const struct docket *
  * (families_add), and takes each result from the record that promises it: STATUS_BAD_HASH when it is another. `leaves`
  * is the size of the log. */
 void families_save(const struct families *families, struct outlet *outlet);
-enum status families_load(struct families *families, const struct docket *docket, struct pool *pool, uint64_t leaves,
-                          struct reader *reader) MUST_USE;
+enum status families_load(struct families *families, const struct registry *registry, struct pool *pool,
+                          uint64_t leaves, struct reader *reader) MUST_USE;
 
 #endif

@@ -9,8 +9,8 @@
 
 #include "base/check.h"
 #include "codec/cbor.h"
+#include "machine/opinions.h"
 #include "machine/order.h"
-#include "machine/sheet.h"
 #include "machine/state.h"
 #include "wire/proof.h"
 #include "wire/report.h"
@@ -38,7 +38,7 @@ static void count_proof(struct machine *machine, struct slice bytes) {
     struct proof proof;
     if (proof_read(bytes, &machine->chain, &proof) != STATUS_OK) return;
     if (!membership_convicts(&machine->membership, &proof)) return;
-    if (proof.kind == PROOF_FORK) trail_seal(&machine->trail, proof.member);
+    if (proof.kind == PROOF_FORK) lane_history_seal(&machine->history, proof.member);
     standing_on_proof(machine->standing, proof.member,
                       proof.kind == PROOF_FORK ? STANDING_PROOF_FORK : STANDING_PROOF_VOTE);
 }
@@ -68,9 +68,9 @@ static void append_renewals(struct machine *machine, const struct block *block, 
         uint32_t member = block->renewals[i].member;
         uint8_t bytes[RECORD_RENEWAL_BYTES_MAX];
         struct writer writer = writer_of(bytes, sizeof bytes);
-        uint64_t last = machine->trail.lanes[member].seq;
-        trail_renew(&machine->trail, member);
-        record_renewal_put(&writer, &block->renewals[i], last, machine->trail.lanes[member].seq);
+        uint64_t last = machine->history.lanes[member].seq;
+        lane_history_renew(&machine->history, member);
+        record_renewal_put(&writer, &block->renewals[i], last, machine->history.lanes[member].seq);
         CHECK(writer_status(&writer) == STATUS_OK);
         append_leaf(machine, ports, writer_slice(&writer));
     }
@@ -80,57 +80,57 @@ static void append_renewals(struct machine *machine, const struct block *block, 
 
 enum status machine_check_ask(const struct machine *machine, const struct setting *setting, uint32_t member,
                               const struct item_ask *ask) {
-    if (docket_is_full(&machine->docket)) return STATUS_STATE_FULL;
+    if (registry_is_full(&machine->registry)) return STATUS_STATE_FULL;
     if (ask->family.bytes > 0) TRY(families_check_ask(&machine->families, member, ask));
     struct setting with_family = *setting;
     with_family.charged += families_charge(&machine->families, ask);
-    return matter_check_ask(&with_family, ask);
+    return entry_check_ask(&with_family, ask);
 }
 
 /* Families have detectors of their own as far as there are any; the first is for questions without a family. */
-static uint32_t detectors_of(const struct matter *matter) {
-    return matter->family == MATTER_ALONE ? 0 : 1 + matter->family % (STANDING_FAMILIES_MAX - 1);
+static uint32_t detectors_of(const struct question_entry *entry) {
+    return entry->family == ENTRY_NO_FAMILY ? 0 : 1 + entry->family % (STANDING_FAMILIES_MAX - 1);
 }
 
 static enum status execute_ask(struct machine *machine, uint32_t member, const struct item_ask *ask,
                                struct slice bytes) {
     struct question_id id;
-    struct matter matter;
+    struct question_entry entry;
     uint32_t index;
     item_question_id(member, bytes, &id);
-    if (docket_find(&machine->docket, &id, &index)) return STATUS_QUESTION_EXISTS;
+    if (registry_find(&machine->registry, &id, &index)) return STATUS_QUESTION_EXISTS;
     TRY(machine_check_ask(machine, &machine->setting, member, ask));
     uint64_t charge = families_charge(&machine->families, ask);
-    TRY(matter_ask(&machine->setting, member, &id, ask, &matter));
-    docket_add(&machine->docket, &matter);
+    TRY(entry_ask(&machine->setting, member, &id, ask, &entry));
+    registry_add(&machine->registry, &entry);
     machine->setting.charged += charge;
     if (ask->family.bytes > 0)
-        families_add(&machine->families, &machine->docket, machine->docket.count - 1, member, ask);
+        families_add(&machine->families, &machine->registry, machine->registry.count - 1, member, ask);
     return STATUS_OK;
 }
 
 /* A canary was opened: everybody who had told about it is scored. */
-static void score_canary(struct machine *machine, const struct matter *matter) {
+static void score_canary(struct machine *machine, const struct question_entry *entry) {
     struct record_belief belief;
-    if (matter->sheet == NULL || matter->opening == OPENING_ORDINARY) return;
-    matter_belief(matter, &belief);
+    if (entry->opinions == NULL || entry->opening == OPENING_ORDINARY) return;
+    entry_belief(entry, &belief);
     for (uint32_t m = 0; m < machine->genesis.members; m++) {
         uint32_t probability[HYPOTHESES_MAX];
-        if (m == matter->asker || sheet_label(matter->sheet, m) == SHEET_SILENT) continue;
-        sheet_probabilities(matter->sheet, machine->genesis.members, belief.hypotheses_count, m, probability);
-        standing_on_canary(machine->standing, m, canary_gain(probability, belief.hypotheses_count, matter->opening));
+        if (m == entry->asker || opinions_label(entry->opinions, m) == OPINIONS_SILENT) continue;
+        opinions_probabilities(entry->opinions, machine->genesis.members, belief.hypotheses_count, m, probability);
+        standing_on_canary(machine->standing, m, canary_gain(probability, belief.hypotheses_count, entry->opening));
     }
 }
 
-static enum status execute_reveal(struct machine *machine, const struct machine_origin *origin, struct matter *matter,
-                                  const struct hashed_item *hashed) {
+static enum status execute_reveal(struct machine *machine, const struct machine_origin *origin,
+                                  struct question_entry *entry, const struct hashed_item *hashed) {
     bool is_changed;
-    enum status status = matter_apply(&machine->setting, matter, origin, hashed, &is_changed);
+    enum status status = entry_apply(&machine->setting, entry, origin, hashed, &is_changed);
     /* The ask and the opening are both signed by the asker, and one of them is a lie. */
     if (status == STATUS_WRONG_OPENING) standing_on_proof(machine->standing, origin->member, STANDING_PROOF_REVEAL);
     if (status == STATUS_OK) {
-        machine->asked[matter->asker].opened++;
-        score_canary(machine, matter);
+        machine->asked[entry->asker].opened++;
+        score_canary(machine, entry);
     }
     return status;
 }
@@ -140,13 +140,13 @@ static enum status execute_about_question(struct machine *machine, const struct 
     const struct item *item = hashed->item;
     uint32_t index;
     bool is_changed = true;
-    if (!docket_find(&machine->docket, matter_of_item(item), &index)) return STATUS_UNKNOWN_QUESTION;
-    struct matter *matter = &machine->docket.matters[index];
-    machine->watch.family = detectors_of(matter);
+    if (!registry_find(&machine->registry, entry_of_item(item), &index)) return STATUS_UNKNOWN_QUESTION;
+    struct question_entry *entry = &machine->registry.entries[index];
+    machine->watch.family = detectors_of(entry);
     enum status status = item->kind == ITEM_REVEAL
-                             ? execute_reveal(machine, origin, matter, hashed)
-                             : matter_apply(&machine->setting, matter, origin, hashed, &is_changed);
-    if (is_changed) marks_set(&machine->docket.touched, index);
+                             ? execute_reveal(machine, origin, entry, hashed)
+                             : entry_apply(&machine->setting, entry, origin, hashed, &is_changed);
+    if (is_changed) bitset_set(&machine->registry.touched, index);
     return status;
 }
 
@@ -157,13 +157,13 @@ static enum status execute_item(struct machine *machine, const struct machine_or
     switch (item->kind) {
     case ITEM_ASK: return execute_ask(machine, origin->member, &item->ask, hashed->bytes);
     case ITEM_ANSWER:
-        return trial_answer(&machine->trial, machine->standing, origin->member, item->answer.height,
-                            &item->answer.digest);
+        return challenge_round_answer(&machine->challenge, machine->standing, origin->member, item->answer.height,
+                                      &item->answer.digest);
     case ITEM_LEVEL: return levels_take(machine, origin->member, item->level);
     case ITEM_RECONFIGURE:
         return membership_propose(&machine->membership, origin->member, &item->reconfigure, machine->setting.height);
     case ITEM_CLOSE_FAMILY:
-        return families_close(&machine->families, &machine->docket, origin->member, item->close_family.family);
+        return families_close(&machine->families, &machine->registry, origin->member, item->close_family.family);
     case ITEM_TELL:
     case ITEM_RETRACT:
     case ITEM_CLOSE:
@@ -185,16 +185,16 @@ enum status machine_check_hashed(const struct machine *machine, uint32_t member,
     if (!roster_has(membership_coming(&machine->membership), member)) return STATUS_UNKNOWN_MEMBER;
     if (item->kind == ITEM_ASK) {
         item_question_id(member, hashed->bytes, &id);
-        if (docket_find(&machine->docket, &id, &index)) return STATUS_QUESTION_EXISTS;
+        if (registry_find(&machine->registry, &id, &index)) return STATUS_QUESTION_EXISTS;
         return machine_check_ask(machine, &machine->setting, member, &item->ask);
     }
-    if (item->kind == ITEM_ANSWER) return trial_check(&machine->trial, member, item->answer.height);
+    if (item->kind == ITEM_ANSWER) return challenge_round_check(&machine->challenge, member, item->answer.height);
     if (item->kind == ITEM_LEVEL) return levels_check(machine, member, item->level);
     if (item->kind == ITEM_RECONFIGURE) return membership_check(&machine->membership, member, &item->reconfigure);
     if (item->kind == ITEM_CLOSE_FAMILY)
         return families_check_close(&machine->families, member, item->close_family.family);
-    if (!docket_find(&machine->docket, matter_of_item(item), &index)) return STATUS_UNKNOWN_QUESTION;
-    return matter_check(&machine->setting, &machine->docket.matters[index], member, hashed);
+    if (!registry_find(&machine->registry, entry_of_item(item), &index)) return STATUS_UNKNOWN_QUESTION;
+    return entry_check(&machine->setting, &machine->registry.entries[index], member, hashed);
 }
 
 /* Batches. */
@@ -213,8 +213,8 @@ static struct item_cursor open_body(struct slice body) {
 static void machine_foresee_run(const struct machine *machine, uint32_t member, const struct hashed_run *run) {
     for (uint32_t i = 0, index; i < run->count; i++) {
         const struct item *item = &run->items[i];
-        if (item->kind != ITEM_TELL || !docket_find(&machine->docket, &item->tell.question, &index)) continue;
-        const struct question *question = machine->docket.matters[index].question;
+        if (item->kind != ITEM_TELL || !registry_find(&machine->registry, &item->tell.question, &index)) continue;
+        const struct question *question = machine->registry.entries[index].question;
         if (question != NULL) question_foresee(question, member, &run->hashed[i].observation);
     }
 }
@@ -246,9 +246,9 @@ static void execute_batch(struct machine *machine, const struct machine_batch *b
     memcpy(machine->scratch, body.data, body.bytes);
     if (roster_has(&machine->membership.roster, batch->member)) {
         watch_batch(&machine->watch, batch, machine->setting.now_us);
-        trial_lane_moved(&machine->trial, batch->member);
+        challenge_round_lane_moved(&machine->challenge, batch->member);
     }
-    trail_batch(&machine->trail, batch);
+    lane_history_add(&machine->history, batch);
     append_header(machine, ports, header);
     execute_body(machine, batch, slice_of(machine->scratch, body.bytes), ports);
 }
@@ -273,13 +273,13 @@ static uint64_t block_time_us(const struct machine *machine, const struct block 
 
 /* The end of a block. */
 
-static void append_verdict(struct machine *machine, struct matter *matter, const struct record_belief *belief,
+static void append_verdict(struct machine *machine, struct question_entry *entry, const struct record_belief *belief,
                            const struct machine_ports *ports) {
     struct writer writer = writer_of(machine->scratch, SCRATCH_BYTES);
     record_belief_put(&writer, RECORD_VERDICT, belief);
     CHECK(writer_status(&writer) == STATUS_OK);
-    matter->verdict = append_leaf(machine, ports, writer_slice(&writer));
-    if (!matter->is_orphan && matter->question == NULL) machine->asked[matter->asker].closed++;
+    entry->verdict = append_leaf(machine, ports, writer_slice(&writer));
+    if (!entry->is_orphan && entry->question == NULL) machine->asked[entry->asker].closed++;
 }
 
 /* Each change of a standing question's verdict is a leaf, and so is its end. */
@@ -289,21 +289,21 @@ static bool machine_has_new_verdict(const struct machine *machine, const struct 
 }
 
 static void settle_questions(struct machine *machine, const struct machine_ports *ports) {
-    struct docket *docket = &machine->docket;
+    struct registry *registry = &machine->registry;
     uint32_t index;
-    docket_touch_due(docket, machine->setting.now_us);
-    while (marks_take(&docket->touched, &index)) {
+    registry_touch_due(registry, machine->setting.now_us);
+    while (bitset_take(&registry->touched, &index)) {
         struct record_belief belief;
-        struct matter *matter = &docket->matters[index];
-        machine->watch.family = detectors_of(matter);
-        bool was_open = matter->question != NULL;
+        struct question_entry *entry = &registry->entries[index];
+        machine->watch.family = detectors_of(entry);
+        bool was_open = entry->question != NULL;
         if (was_open) {
-            matter_settle(&machine->setting, matter, &belief);
+            entry_settle(&machine->setting, entry, &belief);
         } else {
-            matter_rest(&machine->setting, matter, &belief);
+            entry_rest(&machine->setting, entry, &belief);
         }
-        docket_update(docket, index);
-        if (was_open && machine_has_new_verdict(machine, &belief)) append_verdict(machine, matter, &belief, ports);
+        registry_update(registry, index);
+        if (was_open && machine_has_new_verdict(machine, &belief)) append_verdict(machine, entry, &belief, ports);
         bool has_changed = belief.height == machine->setting.height;
         if (has_changed && ports->changed != NULL) ports->changed(ports->context, &belief);
     }
@@ -316,7 +316,7 @@ static void close_families(struct machine *machine, const struct machine_ports *
     families->any_closing = false;
     for (uint32_t i = 0; i < families->count; i++) {
         struct record_calibration record;
-        if (!families_calibrate(families, i, &machine->docket, &machine->setting, &record)) continue;
+        if (!families_calibrate(families, i, &machine->registry, &machine->setting, &record)) continue;
         struct writer writer = writer_of(machine->scratch, SCRATCH_BYTES);
         record_calibration_put(&writer, &record);
         CHECK(writer_status(&writer) == STATUS_OK);
@@ -346,14 +346,14 @@ static void append_alarms(struct machine *machine, const struct machine_ports *p
 static void settle_members(struct machine *machine, const struct hash *block_hash, uint64_t size,
                            const struct machine_ports *ports) {
     bool is_enhanced = levels_are_enhanced(machine);
-    const struct trial_block block = {.height = machine->setting.height,
-                                      .now_us = machine->setting.now_us,
-                                      .rules = machine->setting.rules,
-                                      .beacon = block_hash,
-                                      .from = machine->challenge_from,
-                                      .size = size,
-                                      .is_enhanced = is_enhanced};
-    trial_end_block(&machine->trial, machine->standing, &block, ports);
+    const struct challenge_block block = {.height = machine->setting.height,
+                                          .now_us = machine->setting.now_us,
+                                          .rules = machine->setting.rules,
+                                          .beacon = block_hash,
+                                          .from = machine->challenge_from,
+                                          .size = size,
+                                          .is_enhanced = is_enhanced};
+    challenge_round_end_block(&machine->challenge, machine->standing, &block, ports);
     standing_end_block(machine->standing, machine->setting.height, is_enhanced);
     append_alarms(machine, ports);
     members_update(machine);
@@ -379,7 +379,7 @@ static void seal_log(struct machine *machine) {
     };
     struct writer writer = writer_of(machine->state_record, sizeof machine->state_record);
     struct hash leaf;
-    merkle_tree_root(&machine->docket.tree, &state.questions);
+    merkle_tree_root(&machine->registry.tree, &state.questions);
     merkle_tree_root(&machine->members, &state.members);
     record_state_put(&writer, &state);
     CHECK(writer_status(&writer) == STATUS_OK);

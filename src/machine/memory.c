@@ -14,11 +14,11 @@ enum { TRANSIENT_BYTES = 1 << 21 };
 
 struct sizes {
     size_t machine;
-    size_t docket;
+    size_t registry;
     size_t families;
     size_t standing;
     size_t watch;
-    size_t trail;
+    size_t history;
     size_t members;
     size_t order;
     size_t scratch;
@@ -28,7 +28,7 @@ struct sizes {
 };
 
 static uint32_t questions_capacity(const struct genesis *genesis) {
-    return (uint32_t)num_min_u64(QUESTIONS_MAX, genesis->state_bytes_max / MATTER_CHARGE);
+    return (uint32_t)num_min_u64(QUESTIONS_MAX, genesis->state_bytes_max / ENTRY_CHARGE);
 }
 
 static struct sizes sizes_of(const struct genesis *genesis) {
@@ -37,11 +37,11 @@ static struct sizes sizes_of(const struct genesis *genesis) {
     size_t alive = 2 * (size_t)genesis->state_bytes_max + TRANSIENT_BYTES;
     return (struct sizes){
         .machine = arena_rounded(sizeof(struct machine)),
-        .docket = docket_bytes(questions_capacity(genesis)),
+        .registry = registry_bytes(questions_capacity(genesis)),
         .families = families_bytes(genesis->members, questions_capacity(genesis)),
         .standing = arena_rounded(standing_bytes(genesis->members)),
         .watch = watch_bytes(genesis->members),
-        .trail = trail_bytes(genesis->members),
+        .history = lane_history_bytes(genesis->members),
         .members = arena_rounded(merkle_tree_bytes(genesis->members)),
         .order = arena_rounded(order_scratch_count(order_batches_max(genesis->members)) * sizeof(uint32_t)),
         .scratch = arena_rounded(SCRATCH_BYTES),
@@ -54,7 +54,7 @@ static struct sizes sizes_of(const struct genesis *genesis) {
 
 size_t machine_bytes(const struct genesis *genesis) {
     struct sizes sizes = sizes_of(genesis);
-    return sizes.machine + sizes.docket + sizes.families + sizes.standing + sizes.watch + sizes.trail +
+    return sizes.machine + sizes.registry + sizes.families + sizes.standing + sizes.watch + sizes.history +
            sizes.members + sizes.order + sizes.scratch + sizes.pool + sizes.preview + sizes.pages;
 }
 
@@ -106,11 +106,11 @@ struct machine *machine_init(void *memory, size_t bytes, const struct genesis *g
     machine->snapshot_interval = SNAPSHOT_INTERVAL;
     machine->snapshot_work = SNAPSHOT_WORK;
     genesis_chain(genesis, &machine->chain);
-    docket_init(&machine->docket, &arena, questions_capacity(genesis));
+    registry_init(&machine->registry, &arena, questions_capacity(genesis));
     families_init(&machine->families, &arena, genesis->members, questions_capacity(genesis));
     machine->standing = standing_init(arena_need(&arena, sizes.standing), sizes.standing, genesis->members);
     watch_init(&machine->watch, &arena, machine->standing, genesis->members);
-    trail_init(&machine->trail, &arena, genesis->members);
+    lane_history_init(&machine->history, &arena, genesis->members);
     merkle_tree_init(&machine->members, arena_need(&arena, sizes.members), genesis->members);
     machine->order = arena_need(&arena, sizes.order);
     machine->scratch = arena_need(&arena, sizes.scratch);

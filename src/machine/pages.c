@@ -25,10 +25,10 @@ void pages_init(struct pages *pages, struct arena *arena, uint64_t state_bytes) 
                             .scratch = arena_need(arena, QUESTION_PAGE_BYTES)};
 }
 
-uint32_t pages_count(const struct docket *docket) {
+uint32_t pages_count(const struct registry *registry) {
     uint32_t count = 0;
-    for (uint32_t i = 0; i < docket->count; i++)
-        if (docket->matters[i].question != NULL) count += question_pages(docket->matters[i].question);
+    for (uint32_t i = 0; i < registry->count; i++)
+        if (registry->entries[i].question != NULL) count += question_pages(registry->entries[i].question);
     return count;
 }
 
@@ -57,31 +57,32 @@ static struct slice make_page(const struct pages *pages, const struct question *
     return bytes;
 }
 
-static void pages_write_page(struct pages *pages, const struct matter *matter, const struct page_leaf *wanted,
+static void pages_write_page(struct pages *pages, const struct question_entry *entry, const struct page_leaf *wanted,
                              pages_visit *visit, void *context) {
     struct page_leaf *place = pages_place_of(pages, wanted);
     struct slice bytes = slice_of(NULL, 0);
     bool is_known = place->page == wanted->page && place->version == wanted->version &&
                     question_id_equal(&place->question, &wanted->question);
     if (!is_known) {
-        bytes = make_page(pages, matter->question, wanted->page - 1);
+        bytes = make_page(pages, entry->question, wanted->page - 1);
         *place = *wanted;
         merkle_leaf(bytes, &place->leaf);
     }
     if (visit(context, &place->leaf, slice_of(NULL, 0))) return;
-    if (is_known) bytes = make_page(pages, matter->question, wanted->page - 1);
+    if (is_known) bytes = make_page(pages, entry->question, wanted->page - 1);
     (void)visit(context, &place->leaf, bytes);
 }
 
-void pages_each(struct pages *pages, const struct docket *docket, uint64_t epoch, pages_visit *visit, void *context) {
-    for (uint32_t i = 0; i < docket->count; i++) {
-        const struct matter *matter = &docket->matters[i];
-        uint32_t count = matter->question != NULL ? question_pages(matter->question) : 0;
+void pages_each(struct pages *pages, const struct registry *registry, uint64_t epoch, pages_visit *visit,
+                void *context) {
+    for (uint32_t i = 0; i < registry->count; i++) {
+        const struct question_entry *entry = &registry->entries[i];
+        uint32_t count = entry->question != NULL ? question_pages(entry->question) : 0;
         if (count == 0) continue;
         /* What members told changes with an epoch, too. */
-        struct page_leaf wanted = {.question = matter->id,
-                                   .version = question_pages_version(matter->question) ^ epoch << 40};
+        struct page_leaf wanted = {.question = entry->id,
+                                   .version = question_pages_version(entry->question) ^ epoch << 40};
         for (wanted.page = 1; wanted.page <= count; wanted.page++)
-            pages_write_page(pages, matter, &wanted, visit, context);
+            pages_write_page(pages, entry, &wanted, visit, context);
     }
 }

@@ -7,7 +7,7 @@
 
 #include "base/arena.h"
 #include "crypto/merkle.h"
-#include "machine/docket.h"
+#include "machine/registry.h"
 
 struct page_leaf {
     struct question_id question;
@@ -28,10 +28,11 @@ size_t pages_bytes(uint64_t state_bytes);
 void pages_init(struct pages *pages, struct arena *arena, uint64_t state_bytes);
 
 /* How many there are in all. */
-uint32_t pages_count(const struct docket *docket);
+uint32_t pages_count(const struct registry *registry);
 /* Hands out each, question after question in the order in which they were asked. With `bytes` empty it asks first: true, and nothing more is
  * said about this page; false, and it comes once more with its bytes, borrowed for the time of the call. */
 typedef bool pages_visit(void *context, const struct hash *leaf, struct slice bytes);
-void pages_each(struct pages *pages, const struct docket *docket, uint64_t epoch, pages_visit *visit, void *context);
+void pages_each(struct pages *pages, const struct registry *registry, uint64_t epoch, pages_visit *visit,
+                void *context);
 
 #endif

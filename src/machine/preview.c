@@ -8,7 +8,7 @@
 
 /* Most previews find nothing to apply, and need no copy. */
 static void preview_copy_once(struct preview *preview) {
-    if (preview->committed != NULL) matter_clone(preview->committed, &preview->setting, &preview->matter);
+    if (preview->committed != NULL) entry_clone(preview->committed, &preview->setting, &preview->entry);
     preview->committed = NULL;
 }
 
@@ -25,8 +25,8 @@ void machine_preview_begin(struct machine *machine, const struct question_id *id
     /* What may never be agreed on is nothing for the detectors. */
     preview->setting.context.on_seal = NULL;
     preview->setting.context.had_seen = NULL;
-    preview->is_known = docket_find(&machine->docket, id, &index);
-    preview->committed = preview->is_known ? &machine->docket.matters[index] : NULL;
+    preview->is_known = registry_find(&machine->registry, id, &index);
+    preview->committed = preview->is_known ? &machine->registry.entries[index] : NULL;
 }
 
 static void apply_ask(struct machine *machine, uint32_t member, const struct item_ask *ask, struct slice bytes) {
@@ -35,7 +35,7 @@ static void apply_ask(struct machine *machine, uint32_t member, const struct ite
     item_question_id(member, bytes, &id);
     if (preview->is_known || !question_id_equal(&id, &preview->id)) return;
     if (machine_check_ask(machine, &preview->setting, member, ask) != STATUS_OK) return;
-    if (matter_ask(&preview->setting, member, &id, ask, &preview->matter) != STATUS_OK) return;
+    if (entry_ask(&preview->setting, member, &id, ask, &preview->entry) != STATUS_OK) return;
     preview->is_known = true;
     preview->is_changed = true;
 }
@@ -55,19 +55,19 @@ void machine_preview_apply(struct machine *machine, const struct machine_origin 
         return;
     }
     if (!is_about_question(item->kind)) return;
-    if (!preview->is_known || !question_id_equal(matter_of_item(item), &preview->id)) return;
+    if (!preview->is_known || !question_id_equal(entry_of_item(item), &preview->id)) return;
     preview_copy_once(preview);
     const struct hashed_item hashed = hashed_item_of(item, item_bytes);
-    enum status status = matter_apply(&preview->setting, &preview->matter, origin, &hashed, &is_changed);
+    enum status status = entry_apply(&preview->setting, &preview->entry, origin, &hashed, &is_changed);
     if (status == STATUS_OK || is_changed) preview->is_changed = true;
 }
 
 /* A question with its verdict changes only by the opening of its commitment. */
 static void preview_settle(struct preview *preview, struct record_belief *ret_belief) {
-    if (preview->matter.question == NULL) {
-        matter_rest(&preview->setting, &preview->matter, ret_belief);
+    if (preview->entry.question == NULL) {
+        entry_rest(&preview->setting, &preview->entry, ret_belief);
     } else {
-        matter_settle(&preview->setting, &preview->matter, ret_belief);
+        entry_settle(&preview->setting, &preview->entry, ret_belief);
     }
 }
 
@@ -79,7 +79,7 @@ enum status machine_preview_end(struct machine *machine, struct record_belief *r
     if (preview->is_changed) {
         preview_settle(preview, ret_belief);
     } else {
-        matter_belief(preview->committed != NULL ? preview->committed : &preview->matter, ret_belief);
+        entry_belief(preview->committed != NULL ? preview->committed : &preview->entry, ret_belief);
     }
     return STATUS_OK;
 }

@@ -46,7 +46,7 @@ void machine_standing(const struct machine *machine, uint32_t member, struct sta
 enum status machine_challenge(const struct machine *machine, uint32_t member, uint64_t *ret_height,
                               struct hash *ret_digest) {
     if (!roster_has(&machine->membership.roster, member)) return STATUS_UNKNOWN_MEMBER;
-    return trial_owed(&machine->trial, member, ret_height, ret_digest);
+    return challenge_round_owed(&machine->challenge, member, ret_height, ret_digest);
 }
 
 bool machine_asks_for(const struct machine *machine, uint64_t height, const struct hash *block, uint32_t i,
@@ -63,7 +63,7 @@ void machine_asked(const struct machine *machine, uint32_t member, struct machin
 }
 
 void machine_counts(const struct machine *machine, struct machine_counts *ret_counts) {
-    const uint64_t *outcomes = machine->trial.outcomes;
+    const uint64_t *outcomes = machine->challenge.outcomes;
     *ret_counts = (struct machine_counts){
         .alarms = machine->alarms,
         .answers_right = outcomes[CHALLENGE_RIGHT],
@@ -99,21 +99,21 @@ bool machine_family_next(const struct machine *machine, uint32_t family, uint32_
                          struct record_calibrated *ret_result) {
     CHECK(family < machine->families.count);
     const struct families_family *of = &machine->families.families[family];
-    uint32_t next = *question == FAMILIES_NONE ? of->first : machine->docket.matters[*question].next_of_family;
+    uint32_t next = *question == FAMILIES_NONE ? of->first : machine->registry.entries[*question].next_of_family;
     if (next == FAMILIES_NONE) return false;
-    if (of->is_closed) families_result(of, &machine->docket, place, next, ret_result);
+    if (of->is_closed) families_result(of, &machine->registry, place, next, ret_result);
     *question = next;
     return true;
 }
 
 bool machine_calibrated(const struct machine *machine, uint64_t question, struct record_calibrated *ret_result,
                         uint32_t *ret_version) {
-    CHECK(question < machine->docket.count);
-    const struct matter *matter = &machine->docket.matters[question];
-    if (matter->family == MATTER_ALONE) return false;
-    const struct families_family *family = &machine->families.families[matter->family];
+    CHECK(question < machine->registry.count);
+    const struct question_entry *entry = &machine->registry.entries[question];
+    if (entry->family == ENTRY_NO_FAMILY) return false;
+    const struct families_family *family = &machine->families.families[entry->family];
     if (!family->is_closed) return false;
-    families_result(family, &machine->docket, matter->place_in_family, (uint32_t)question, ret_result);
+    families_result(family, &machine->registry, entry->place_in_family, (uint32_t)question, ret_result);
     *ret_version = family->version;
     return true;
 }
@@ -125,42 +125,42 @@ enum status machine_state_record(const struct machine *machine, struct slice *re
     return STATUS_OK;
 }
 
-uint64_t machine_next_due_us(const struct machine *machine) { return due_next_us(&machine->docket.due); }
+uint64_t machine_next_due_us(const struct machine *machine) { return due_next_us(&machine->registry.due); }
 
-uint64_t machine_questions_count(const struct machine *machine) { return machine->docket.count; }
+uint64_t machine_questions_count(const struct machine *machine) { return machine->registry.count; }
 
 enum status machine_find_question(const struct machine *machine, const struct question_id *id, uint64_t *ret_index) {
     uint32_t index;
-    if (!docket_find(&machine->docket, id, &index)) return STATUS_UNKNOWN_QUESTION;
+    if (!registry_find(&machine->registry, id, &index)) return STATUS_UNKNOWN_QUESTION;
     *ret_index = index;
     return STATUS_OK;
 }
 
 enum status machine_belief_at(const struct machine *machine, uint64_t index, struct record_belief *ret_belief) {
-    if (index >= machine->docket.count) return STATUS_UNKNOWN_QUESTION;
-    matter_belief(&machine->docket.matters[index], ret_belief);
+    if (index >= machine->registry.count) return STATUS_UNKNOWN_QUESTION;
+    entry_belief(&machine->registry.entries[index], ret_belief);
     return STATUS_OK;
 }
 
 struct machine_question machine_question(const struct machine *machine, uint64_t index) {
-    CHECK(index < machine->docket.count);
-    const struct matter *matter = &machine->docket.matters[index];
+    CHECK(index < machine->registry.count);
+    const struct question_entry *entry = &machine->registry.entries[index];
     const struct question_context *context = &machine->setting.context;
-    struct machine_question question = {.asker = matter->is_orphan ? MEMBERS_MAX : matter->asker,
-                                        .evidence = matter->question,
-                                        .verdict_leaf = matter->verdict};
-    if (matter->question == NULL) {
-        question.ended_us = matter->opening_until_us - OPENING_WINDOW_US;
+    struct machine_question question = {.asker = entry->is_orphan ? MEMBERS_MAX : entry->asker,
+                                        .evidence = entry->question,
+                                        .verdict_leaf = entry->verdict};
+    if (entry->question == NULL) {
+        question.ended_us = entry->opening_until_us - OPENING_WINDOW_US;
         return question;
     }
     question.contributors_wanted = context->quorum;
-    question.margin_wanted = question_margin_wanted(question_parameters(matter->question), context->heads);
+    question.margin_wanted = question_margin_wanted(question_parameters(entry->question), context->heads);
     return question;
 }
 
 bool machine_reading(const struct machine *machine, uint64_t question, uint32_t member, int64_t *ret_value) {
-    if (question >= machine->docket.count) return false;
-    const struct question *open = machine->docket.matters[question].question;
+    if (question >= machine->registry.count) return false;
+    const struct question *open = machine->registry.entries[question].question;
     if (open == NULL || !question_is_number(question_parameters(open))) return false;
     const int64_t *told = question_told_by(open, member);
     if (told == NULL) return false;
@@ -171,21 +171,21 @@ bool machine_reading(const struct machine *machine, uint64_t question, uint32_t 
 enum status machine_question_proof(const struct machine *machine, uint64_t index, struct writer *ret_record,
                                    struct hash ret_proof[MERKLE_PROOF_MAX], size_t *ret_proof_count,
                                    uint64_t *ret_questions) {
-    if (index >= machine->docket.count) return STATUS_UNKNOWN_QUESTION;
-    const struct matter *matter = &machine->docket.matters[index];
+    if (index >= machine->registry.count) return STATUS_UNKNOWN_QUESTION;
+    const struct question_entry *entry = &machine->registry.entries[index];
     struct writer record = *ret_record;
-    writer_put(&record, matter->record, matter->record_bytes);
+    writer_put(&record, entry->record, entry->record_bytes);
     TRY(writer_status(&record));
-    TRY(merkle_tree_inclusion(&machine->docket.tree, index, ret_proof, ret_proof_count));
+    TRY(merkle_tree_inclusion(&machine->registry.tree, index, ret_proof, ret_proof_count));
     *ret_record = record;
-    *ret_questions = merkle_tree_count(&machine->docket.tree);
+    *ret_questions = merkle_tree_count(&machine->registry.tree);
     return STATUS_OK;
 }
 
 enum status machine_verdict_index(const struct machine *machine, uint64_t question, uint64_t *ret_leaf) {
-    if (question >= machine->docket.count) return STATUS_UNKNOWN_QUESTION;
-    const struct matter *matter = &machine->docket.matters[question];
-    if (matter->question != NULL || matter->verdict == 0) return STATUS_NOT_FOUND;
-    *ret_leaf = machine->docket.matters[question].verdict;
+    if (question >= machine->registry.count) return STATUS_UNKNOWN_QUESTION;
+    const struct question_entry *entry = &machine->registry.entries[question];
+    if (entry->question != NULL || entry->verdict == 0) return STATUS_NOT_FOUND;
+    *ret_leaf = machine->registry.entries[question].verdict;
     return STATUS_OK;
 }

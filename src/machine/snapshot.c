@@ -13,16 +13,16 @@
 #include "machine/state.h"
 
 OUTLET_COVERS(struct setting, sizeof(struct question_context) + 64);
-OUTLET_COVERS(struct docket, 32 + sizeof(struct due) + sizeof(struct marks) + sizeof(struct merkle_tree));
+OUTLET_COVERS(struct registry, 32 + sizeof(struct due) + sizeof(struct bitset) + sizeof(struct merkle_tree));
 OUTLET_COVERS(struct machine_asked, 16);
 OUTLET_COVERS(struct machine, sizeof(struct genesis) + sizeof(struct membership) + sizeof(struct pool) +
-                                  sizeof(struct setting) + sizeof(struct docket) + sizeof(struct families) +
-                                  sizeof(struct watch) + sizeof(struct trial) + MEMBERS_MAX * sizeof(enum level) +
-                                  sizeof(struct trail) + MEMBERS_MAX * sizeof(struct machine_asked) +
-                                  sizeof(struct fixed_tables) + sizeof(struct merkle_tree) +
-                                  MEMBERS_MAX * sizeof(struct machine_member) + sizeof(struct record_snapshot) +
-                                  3 * sizeof(struct merkle_frontier) + sizeof(struct checkpoint) +
-                                  RECORD_STATE_BYTES_MAX + sizeof(struct preview) + 240);
+                                  sizeof(struct setting) + sizeof(struct registry) + sizeof(struct families) +
+                                  sizeof(struct watch) + sizeof(struct challenge_round) +
+                                  MEMBERS_MAX * sizeof(enum level) + sizeof(struct lane_history) +
+                                  MEMBERS_MAX * sizeof(struct machine_asked) + sizeof(struct fixed_tables) +
+                                  sizeof(struct merkle_tree) + MEMBERS_MAX * sizeof(struct machine_member) +
+                                  sizeof(struct record_snapshot) + 3 * sizeof(struct merkle_frontier) +
+                                  sizeof(struct checkpoint) + RECORD_STATE_BYTES_MAX + sizeof(struct preview) + 240);
 
 /* Saving. */
 
@@ -73,7 +73,7 @@ static void save_previous(const struct machine *machine, struct outlet *outlet) 
 
 static void save_pages(const struct machine *machine, struct outlet *outlet) {
     if (!is_paged(machine)) return;
-    outlet_put_u32(outlet, pages_count(&machine->docket));
+    outlet_put_u32(outlet, pages_count(&machine->registry));
     if (snapshot_is_committed_to(machine)) return;
     outlet_put_u32(outlet, machine->snapshot_pages);
     outlet_put_u64(outlet, machine->work);
@@ -85,16 +85,16 @@ static void save_levels(const struct machine *machine, struct outlet *outlet) {
     for (uint32_t m = 0; m < machine->genesis.members; m++) outlet_put_u8(outlet, (uint8_t)machine->levels[m]);
 }
 
-static void save_docket(const struct machine *machine, struct outlet *outlet) {
-    const struct docket *docket = &machine->docket;
-    outlet_put_u32(outlet, docket->count);
-    for (uint32_t i = 0; i < docket->count; i++)
-        matter_save(&docket->matters[i], machine->genesis.members, is_paged(machine), outlet);
+static void save_registry(const struct machine *machine, struct outlet *outlet) {
+    const struct registry *registry = &machine->registry;
+    outlet_put_u32(outlet, registry->count);
+    for (uint32_t i = 0; i < registry->count; i++)
+        entry_save(&registry->entries[i], machine->genesis.members, is_paged(machine), outlet);
 }
 
 /* Pages begin with a chunk. */
 static void fill_chunk(const struct machine *machine, struct outlet *outlet) {
-    if (!is_paged(machine) || pages_count(&machine->docket) == 0) return;
+    if (!is_paged(machine) || pages_count(&machine->registry) == 0) return;
     while (outlet->bytes % SNAPSHOT_CHUNK_BYTES != 0) outlet_put_u8(outlet, 0);
 }
 
@@ -106,19 +106,19 @@ static void save_rest(const struct machine *machine, bool is_sealed, struct outl
     membership_save(&machine->membership, machine->scratch + SNAPSHOT_CHUNK_BYTES, outlet);
     save_pages(machine, outlet);
     save_levels(machine, outlet);
-    trail_save(&machine->trail, &machine->membership.roster, outlet);
+    lane_history_save(&machine->history, &machine->membership.roster, outlet);
     standing_save(machine->standing, outlet);
     watch_save(&machine->watch, outlet);
-    trial_save(&machine->trial, machine->genesis.members, machine->setting.rules, outlet);
-    save_docket(machine, outlet);
+    challenge_round_save(&machine->challenge, machine->genesis.members, machine->setting.rules, outlet);
+    save_registry(machine, outlet);
     families_save(&machine->families, outlet);
     fill_chunk(machine, outlet);
 }
 
 static void snapshot_save_state(const struct machine *machine, bool is_sealed, struct outlet *outlet) {
     save_rest(machine, is_sealed, outlet);
-    for (uint32_t i = 0; is_paged(machine) && i < machine->docket.count; i++) {
-        const struct question *question = machine->docket.matters[i].question;
+    for (uint32_t i = 0; is_paged(machine) && i < machine->registry.count; i++) {
+        const struct question *question = machine->registry.entries[i].question;
         uint32_t count = question != NULL ? question_pages(question) : 0;
         for (uint32_t page = 0; page < count; page++) question_save_page(question, page, outlet);
     }
@@ -140,7 +140,7 @@ void machine_keep(struct machine *machine, outlet_piece *chunk, machine_page *pa
     save_rest(machine, true, &outlet);
     outlet_close(&outlet);
     if (is_paged(machine))
-        pages_each(&machine->pages, &machine->docket, machine->membership.roster.epoch, page, context);
+        pages_each(&machine->pages, &machine->registry, machine->membership.roster.epoch, page, context);
 }
 
 uint64_t machine_snapshot_bytes(const struct machine *machine) {
@@ -152,7 +152,7 @@ uint64_t machine_snapshot_bytes(const struct machine *machine) {
 
 static void commit_to(struct machine *machine, const struct record_snapshot *record) {
     machine->snapshot = *record;
-    machine->snapshot_pages = is_paged(machine) ? pages_count(&machine->docket) : 0;
+    machine->snapshot_pages = is_paged(machine) ? pages_count(&machine->registry) : 0;
     machine->challenge_from = machine->log.count;
     machine->work = 0;
 }
@@ -173,7 +173,7 @@ static void commit_snapshot(struct machine *machine) {
     save_rest(machine, false, &outlet);
     outlet_close(&outlet);
     if (is_paged(machine))
-        pages_each(&machine->pages, &machine->docket, machine->membership.roster.epoch, hash_page, &hasher);
+        pages_each(&machine->pages, &machine->registry, machine->membership.roster.epoch, hash_page, &hasher);
     struct record_snapshot record = snapshot_hasher_record(&hasher, machine->setting.height);
     commit_to(machine, &record);
 }
@@ -236,42 +236,42 @@ static enum status load_levels(struct machine *machine, struct reader *reader) {
 }
 
 /* Adds the question as its ask did, so that its family comes about again with it. */
-static enum status load_matter(struct machine *machine, struct reader *reader, struct reader *pages) {
-    struct docket *docket = &machine->docket;
-    struct matter matter;
+static enum status load_entry(struct machine *machine, struct reader *reader, struct reader *pages) {
+    struct registry *registry = &machine->registry;
+    struct question_entry entry;
     struct item_ask ask;
     uint32_t index;
-    TRY(matter_load(&machine->setting, machine->log.count, reader, pages, &matter, &ask));
-    if (docket_find(docket, &matter.id, &index)) return STATUS_DUPLICATE;
-    if (ask.family.bytes > 0) TRY(families_check_ask(&machine->families, matter.asker, &ask));
+    TRY(entry_load(&machine->setting, machine->log.count, reader, pages, &entry, &ask));
+    if (registry_find(registry, &entry.id, &index)) return STATUS_DUPLICATE;
+    if (ask.family.bytes > 0) TRY(families_check_ask(&machine->families, entry.asker, &ask));
     machine->setting.charged += families_charge(&machine->families, &ask);
-    docket_add(docket, &matter);
-    if (ask.family.bytes > 0) families_add(&machine->families, docket, docket->count - 1, matter.asker, &ask);
-    if (matter.is_orphan) return STATUS_OK;
-    machine->asked[matter.asker].closed += matter.question == NULL;
-    machine->asked[matter.asker].opened += matter.opening != OPENING_NONE;
+    registry_add(registry, &entry);
+    if (ask.family.bytes > 0) families_add(&machine->families, registry, registry->count - 1, entry.asker, &ask);
+    if (entry.is_orphan) return STATUS_OK;
+    machine->asked[entry.asker].closed += entry.question == NULL;
+    machine->asked[entry.asker].opened += entry.opening != OPENING_NONE;
     return STATUS_OK;
 }
 
-static enum status load_docket(struct machine *machine, struct reader *reader, struct reader *pages) {
+static enum status load_registry(struct machine *machine, struct reader *reader, struct reader *pages) {
     uint32_t count;
-    TRY(reader_u32_to(reader, machine->docket.capacity, &count));
-    for (uint32_t i = 0; i < count; i++) TRY(load_matter(machine, reader, pages));
+    TRY(reader_u32_to(reader, machine->registry.capacity, &count));
+    for (uint32_t i = 0; i < count; i++) TRY(load_entry(machine, reader, pages));
     return STATUS_OK;
 }
 
 /* What waits for what depends on which families are closed. */
-static enum status settle_docket(struct machine *machine) {
-    struct docket *docket = &machine->docket;
+static enum status settle_registry(struct machine *machine) {
+    struct registry *registry = &machine->registry;
     uint32_t index;
-    while (marks_take(&docket->touched, &index)) {
-        struct matter *matter = &docket->matters[index];
-        if (matter->family != MATTER_ALONE) {
-            bool is_closed = machine->families.families[matter->family].is_closed;
-            if (is_closed && matter->question != NULL) return STATUS_CONFLICT;
-            matter->is_wanted_by_family = !is_closed;
+    while (bitset_take(&registry->touched, &index)) {
+        struct question_entry *entry = &registry->entries[index];
+        if (entry->family != ENTRY_NO_FAMILY) {
+            bool is_closed = machine->families.families[entry->family].is_closed;
+            if (is_closed && entry->question != NULL) return STATUS_CONFLICT;
+            entry->is_wanted_by_family = !is_closed;
         }
-        docket_update(docket, index);
+        registry_update(registry, index);
     }
     return STATUS_OK;
 }
@@ -296,17 +296,17 @@ static enum status load_parts(struct machine *machine, const struct hash *chain,
     TRY(load_pages(machine, reader, &pages));
     bool had_pages = pages.bytes > 0;
     TRY(load_levels(machine, reader));
-    TRY(trail_load(&machine->trail, reader, &machine->membership.roster));
+    TRY(lane_history_load(&machine->history, reader, &machine->membership.roster));
     TRY(standing_load(machine->standing, reader, machine->setting.height, levels_are_enhanced(machine),
                       &machine->membership.roster.absent));
     TRY(watch_load(&machine->watch, machine->setting.now_us, reader));
-    const struct trial_block now = {
+    const struct challenge_block now = {
         .height = machine->setting.height, .now_us = machine->setting.now_us, .rules = machine->setting.rules};
-    TRY(trial_load(&machine->trial, members, &now, reader));
-    TRY(load_docket(machine, reader, is_paged(machine) ? &pages : NULL));
-    TRY(families_load(&machine->families, &machine->docket, &machine->pool, machine->log.count, reader));
+    TRY(challenge_round_load(&machine->challenge, members, &now, reader));
+    TRY(load_registry(machine, reader, is_paged(machine) ? &pages : NULL));
+    TRY(families_load(&machine->families, &machine->registry, &machine->pool, machine->log.count, reader));
     TRY(load_end(reader, &pages, had_pages));
-    return settle_docket(machine);
+    return settle_registry(machine);
 }
 
 /* What is saved again has to be what was loaded: then nothing was read that means nothing. Hashes it on the way. What a quorum has made
@@ -450,10 +450,10 @@ void machine_block(const struct machine *machine, struct hash *ret_block, uint64
 
 void machine_lane(const struct machine *machine, uint32_t member, struct machine_lane *ret_lane) {
     CHECK(member < machine->genesis.members);
-    const struct trail_lane *lane = &machine->trail.lanes[member];
+    const struct executed_lane *lane = &machine->history.lanes[member];
     struct machine_lane found = {
         .seq = lane->seq, .begun = lane->begun, .wall_us = lane->wall_us, .is_sealed = lane->is_sealed};
-    if (lane->seq > 0) CHECK(trail_hash(&machine->trail, member, lane->seq, &found.hash) == STATUS_OK);
+    if (lane->seq > 0) CHECK(lane_history_hash(&machine->history, member, lane->seq, &found.hash) == STATUS_OK);
     *ret_lane = found;
 }
 
@@ -463,5 +463,5 @@ uint64_t machine_lane_seen(const struct machine *machine, uint32_t member, uint3
 }
 
 enum status machine_lane_hash(const struct machine *machine, uint32_t member, uint64_t seq, struct hash *ret_hash) {
-    return trail_hash(&machine->trail, member, seq, ret_hash);
+    return lane_history_hash(&machine->history, member, seq, ret_hash);
 }

@@ -2,13 +2,13 @@
 #ifndef MACHINE_STATE_H
 #define MACHINE_STATE_H
 
-#include "machine/docket.h"
+#include "machine/challenge_round.h"
 #include "machine/families.h"
+#include "machine/lane_history.h"
 #include "machine/machine.h"
 #include "machine/membership.h"
 #include "machine/pages.h"
-#include "machine/trail.h"
-#include "machine/trial.h"
+#include "machine/registry.h"
 #include "machine/watch.h"
 
 /* One question in memory of its own, with uncommitted items on top. */
@@ -21,8 +21,8 @@ struct preview {
     size_t region_bytes;
     struct pool pool;
     struct setting setting;
-    const struct matter *committed; /* in the state, until `matter` is a copy of it */
-    struct matter matter;
+    const struct question_entry *committed; /* in the state, until `entry` is a copy of it */
+    struct question_entry entry;
 };
 
 struct machine {
@@ -32,13 +32,13 @@ struct machine {
     struct membership membership;
     struct pool pool;
     struct setting setting; /* with the height and the time of the last executed block */
-    struct docket docket;
+    struct registry registry;
     struct families families;
     struct standing *standing;
     struct watch watch;
-    struct trial trial;
+    struct challenge_round challenge;
     enum level levels[MEMBERS_MAX]; /* that each member committed last */
-    struct trail trail;
+    struct lane_history history;
     uint64_t raised_us; /* block time of the newest block at a raised threshold; 0: there was none */
     struct machine_asked asked[MEMBERS_MAX];
     uint64_t alarms;
@@ -80,7 +80,7 @@ _Static_assert(PROOF_BYTES_MAX + RECORD_PROOF_BYTES_EXTRA <= SCRATCH_BYTES, "a p
 _Static_assert(RECORD_EPOCH_BYTES_MAX <= SCRATCH_BYTES, "a roster fits the scratch");
 _Static_assert(RECORD_BELIEF_BYTES_MAX <= SCRATCH_BYTES, "a verdict fits the scratch");
 
-/* Whether `member` may ask one more question, which is not in the docket: as matter_check_ask and
+/* Whether `member` may ask one more question, which is not in the registry: as entry_check_ask and
  * families_check_ask. */
 enum status machine_check_ask(const struct machine *machine, const struct setting *setting, uint32_t member,
                               const struct item_ask *ask) MUST_USE;

@@ -6,7 +6,7 @@
 #include <cmocka.h>
 
 #include "machine/machine.h"
-#include "machine/matter.h"
+#include "machine/question_entry.h"
 #include "world.h"
 
 #define NAT QUANTA_PER_NAT

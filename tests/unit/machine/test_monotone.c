@@ -11,7 +11,7 @@
 
 #include <cmocka.h>
 
-#include "machine/trial.h"
+#include "machine/challenge_round.h"
 #include "stage.h"
 
 enum { GROUPS = 12, TRIALS = 25, BLOCKS_MAX = 4 };

@@ -63,10 +63,10 @@ static struct world *successor_of(const struct refound_test_past *past, const st
 
 /* What it says of each question: its record, which names the evidence that counts. */
 static struct hash *beliefs_of(const struct machine *machine) {
-    struct hash *beliefs = calloc(machine->docket.count + 1, sizeof *beliefs);
+    struct hash *beliefs = calloc(machine->registry.count + 1, sizeof *beliefs);
     assert_non_null(beliefs);
-    for (uint32_t i = 0; i < machine->docket.count; i++)
-        merkle_leaf(slice_of(machine->docket.matters[i].record, machine->docket.matters[i].record_bytes),
+    for (uint32_t i = 0; i < machine->registry.count; i++)
+        merkle_leaf(slice_of(machine->registry.entries[i].record, machine->registry.entries[i].record_bytes),
                     &beliefs[i]);
     return beliefs;
 }
@@ -77,7 +77,7 @@ static void state_taken_over_then_what_was_known_is_known(void **state) {
         struct refound_test_past past = past_of(seed, 90);
         struct merkle_frontier log = past.world->machine->log;
         uint64_t now_us = machine_time_us(past.world->machine);
-        uint32_t questions = past.world->machine->docket.count;
+        uint32_t questions = past.world->machine->registry.count;
         struct hash *before = beliefs_of(past.world->machine);
         uint32_t reputations[7];
         for (uint32_t m = 0; m < 7; m++) reputations[m] = machine_member(past.world->machine, m).reputation;
@@ -85,7 +85,7 @@ static void state_taken_over_then_what_was_known_is_known(void **state) {
         struct world *world = successor_of(&past, past.workload->book);
         const struct machine *machine = world->machine;
         struct hash *after = beliefs_of(machine);
-        assert_true(questions > 10 && machine->docket.count == questions);
+        assert_true(questions > 10 && machine->registry.count == questions);
         assert_memory_equal(before, after, questions * sizeof *before);
         for (uint32_t m = 0; m < 7; m++) assert_int_equal(machine_member(machine, m).reputation, reputations[m]);
         assert_int_equal(machine_height(machine), 91);

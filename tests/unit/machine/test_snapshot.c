@@ -28,23 +28,23 @@ static void look(const struct world *world, struct snapshot_test_seen *seen) {
     const struct machine *machine = world->machine;
     seen->snapshots++;
     seen->bytes += machine_snapshot_bytes(machine);
-    for (uint32_t i = 0; i < machine->docket.count; i++) {
-        const struct matter *matter = &machine->docket.matters[i];
-        bool is_open = matter->question != NULL;
-        bool is_panel = is_open && question_is_panel(question_parameters(matter->question));
-        seen->open_panels += is_panel && question_counts(matter->question).open > 0;
-        seen->open_pools += is_open && !is_panel && question_counts(matter->question).retracted > 0;
+    for (uint32_t i = 0; i < machine->registry.count; i++) {
+        const struct question_entry *entry = &machine->registry.entries[i];
+        bool is_open = entry->question != NULL;
+        bool is_panel = is_open && question_is_panel(question_parameters(entry->question));
+        seen->open_panels += is_panel && question_counts(entry->question).open > 0;
+        seen->open_pools += is_open && !is_panel && question_counts(entry->question).retracted > 0;
         seen->verdicts += !is_open;
-        seen->sheets += matter->sheet != NULL;
-        seen->spoilt += matter->is_spoilt;
-        seen->openings += matter->opening != OPENING_NONE;
+        seen->sheets += entry->opinions != NULL;
+        seen->spoilt += entry->is_spoilt;
+        seen->openings += entry->opening != OPENING_NONE;
     }
     for (uint32_t i = 0; i < machine->families.count; i++) {
         seen->families_open += !machine->families.families[i].is_closed;
         seen->families_closed += machine->families.families[i].is_closed;
     }
-    seen->challenges += machine->trial.height != 0;
-    seen->late_challenges += machine->trial.height > machine->snapshot.height && machine->snapshot.height > 0;
+    seen->challenges += machine->challenge.height != 0;
+    seen->late_challenges += machine->challenge.height > machine->snapshot.height && machine->snapshot.height > 0;
     seen->apart += threshold_compare(machine->setting.threshold, machine->genesis.threshold) > 0;
     seen->enhanced += levels_are_enhanced(machine);
     seen->alarms += machine->alarms > 0;
@@ -53,10 +53,10 @@ static void look(const struct world *world, struct snapshot_test_seen *seen) {
         struct standing_member standing;
         seen->vacant += !roster_has(&machine->membership.roster, m);
         seen->proposals += machine->membership.proposals[m].is_made;
-        seen->reopened += seq_epoch(machine->trail.lanes[m].seq) > 0;
+        seen->reopened += seq_epoch(machine->history.lanes[m].seq) > 0;
         machine_standing(machine, m, &standing);
         seen->proven += standing.proven;
-        seen->sealed += machine->trail.lanes[m].is_sealed;
+        seen->sealed += machine->history.lanes[m].is_sealed;
     }
 }
 
@@ -235,12 +235,12 @@ static void loaded_from_a_committed_height_then_no_earlier_leaf_is_needed(void *
     assert_true(copy->first_leaf > 50);
     uint32_t challenges = 0;
     for (uint32_t b = 0; b < 200; b++) {
-        uint64_t before = sample.world->machine->trial.height;
+        uint64_t before = sample.world->machine->challenge.height;
         workload_next(sample.workload, sample.world->machine, &sample.world->genesis);
         workload_execute(sample.workload, sample.world);
         workload_execute(sample.workload, copy);
         snapshot_test_assert_same(sample.world, copy);
-        challenges += sample.world->machine->trial.height > before;
+        challenges += sample.world->machine->challenge.height > before;
     }
     assert_true(challenges >= 2);
     world_free(copy);

@@ -1,4 +1,4 @@
-#include "machine/marks.h"
+#include "machine/bitset.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -11,11 +11,11 @@
 
 static void empty_set_then_nothing_is_taken(void **state) {
     (void)state;
-    struct marks marks;
+    struct bitset bitset;
     uint32_t number = 99;
-    void *memory = calloc(1, marks_bytes(1));
-    marks_init(&marks, memory, 1);
-    assert_false(marks_take(&marks, &number));
+    void *memory = calloc(1, bitset_bytes(1));
+    bitset_init(&bitset, memory, 1);
+    assert_false(bitset_take(&bitset, &number));
     assert_int_equal(number, 99);
     free(memory);
 }
@@ -28,25 +28,25 @@ static void set_in_any_order_then_taken_once_each_ascending(void **state) {
     struct prng prng = prng_seeded(seed);
     for (size_t c = 0; c < sizeof capacities / sizeof capacities[0]; c++) {
         uint32_t capacity = capacities[c];
-        struct marks marks;
-        void *memory = calloc(1, marks_bytes(capacity));
+        struct bitset bitset;
+        void *memory = calloc(1, bitset_bytes(capacity));
         uint8_t *expected = calloc(capacity, 1);
-        marks_init(&marks, memory, capacity);
+        bitset_init(&bitset, memory, capacity);
         for (int round = 0; round < 3; round++) {
             uint32_t sets = 1 + (uint32_t)prng_below(&prng, 500);
             for (uint32_t i = 0; i < sets; i++) {
                 uint32_t number = (uint32_t)prng_below(&prng, capacity);
-                marks_set(&marks, number);
+                bitset_set(&bitset, number);
                 expected[number] = 1;
             }
             uint32_t taken;
             for (uint32_t number = 0; number < capacity; number++) {
                 if (!expected[number]) continue;
                 expected[number] = 0;
-                assert_true(marks_take(&marks, &taken));
+                assert_true(bitset_take(&bitset, &taken));
                 assert_int_equal(taken, number);
             }
-            assert_false(marks_take(&marks, &taken));
+            assert_false(bitset_take(&bitset, &taken));
         }
         free(expected);
         free(memory);

@@ -1,9 +1,11 @@
 /* Layout: the labels of all members, then each member's probabilities, big-endian. */
-#include "machine/sheet.h"
+#include "machine/opinions.h"
 
 #include "base/check.h"
 
-size_t sheet_bytes(uint32_t members, uint32_t hypotheses) { return (size_t)members * (1 + 2 * (size_t)hypotheses); }
+size_t opinions_bytes(uint32_t members, uint32_t hypotheses) {
+    return (size_t)members * (1 + 2 * (size_t)hypotheses);
+}
 
 /* A score of 2^-12 bits for each hypothesis: log-likelihoods in quanta at scale k, divided by k * ln 2, rounded down.
  */
@@ -34,19 +36,19 @@ static uint8_t label_of(const int64_t *told, uint32_t hypotheses) {
     return (uint8_t)label;
 }
 
-void sheet_fill(uint8_t *sheet, const struct question *question, uint32_t members,
-                const struct fixed_tables *tables) {
+void opinions_fill(uint8_t *opinions, const struct question *question, uint32_t members,
+                   const struct fixed_tables *tables) {
     uint32_t k = question_parameters(question)->hypotheses;
     for (uint32_t m = 0; m < members; m++) {
         const int64_t *told = question_told_by(question, m);
         int64_t scores[HYPOTHESES_MAX];
         uint16_t probability[HYPOTHESES_MAX];
-        sheet[m] = SHEET_SILENT;
+        opinions[m] = OPINIONS_SILENT;
         if (told == NULL || !prefers_any(told, k)) continue;
-        sheet[m] = label_of(told, k);
+        opinions[m] = label_of(told, k);
         opinions_score(question, told, scores);
         fixed_softmax(tables, scores, k, probability);
-        uint8_t *row = sheet + members + (size_t)m * k * 2;
+        uint8_t *row = opinions + members + (size_t)m * k * 2;
         for (uint32_t j = 0; j < k; j++) {
             row[2 * j] = (uint8_t)(probability[j] >> 8);
             row[2 * j + 1] = (uint8_t)probability[j];
@@ -54,17 +56,17 @@ void sheet_fill(uint8_t *sheet, const struct question *question, uint32_t member
     }
 }
 
-void sheet_silence(uint8_t *sheet, uint32_t members, uint32_t hypotheses, uint32_t member) {
-    sheet[member] = SHEET_SILENT;
-    memset(sheet + members + (size_t)member * hypotheses * 2, 0, (size_t)hypotheses * 2);
+void opinions_silence(uint8_t *opinions, uint32_t members, uint32_t hypotheses, uint32_t member) {
+    opinions[member] = OPINIONS_SILENT;
+    memset(opinions + members + (size_t)member * hypotheses * 2, 0, (size_t)hypotheses * 2);
 }
 
-uint8_t sheet_label(const uint8_t *sheet, uint32_t member) { return sheet[member]; }
+uint8_t opinions_label(const uint8_t *opinions, uint32_t member) { return opinions[member]; }
 
-void sheet_probabilities(const uint8_t *sheet, uint32_t members, uint32_t hypotheses, uint32_t member,
-                         uint32_t *ret_probability) {
-    CHECK(sheet[member] != SHEET_SILENT);
-    const uint8_t *row = sheet + members + (size_t)member * hypotheses * 2;
+void opinions_probabilities(const uint8_t *opinions, uint32_t members, uint32_t hypotheses, uint32_t member,
+                            uint32_t *ret_probability) {
+    CHECK(opinions[member] != OPINIONS_SILENT);
+    const uint8_t *row = opinions + members + (size_t)member * hypotheses * 2;
     for (uint32_t j = 0; j < hypotheses; j++) ret_probability[j] = ((uint32_t)row[2 * j] << 8 | row[2 * j + 1]) << 4;
 }
 
@@ -76,11 +78,11 @@ static bool row_is_valid(const uint8_t *row, uint32_t hypotheses, bool is_silent
     return is_silent ? sum == 0 : sum <= FIXED_ONE;
 }
 
-bool sheet_is_valid(const uint8_t *sheet, uint32_t members, uint32_t hypotheses) {
+bool opinions_are_valid(const uint8_t *opinions, uint32_t members, uint32_t hypotheses) {
     for (uint32_t m = 0; m < members; m++) {
-        bool is_silent = sheet[m] == SHEET_SILENT;
-        if (!is_silent && sheet[m] >= hypotheses) return false;
-        if (!row_is_valid(sheet + members + (size_t)m * hypotheses * 2, hypotheses, is_silent)) return false;
+        bool is_silent = opinions[m] == OPINIONS_SILENT;
+        if (!is_silent && opinions[m] >= hypotheses) return false;
+        if (!row_is_valid(opinions + members + (size_t)m * hypotheses * 2, hypotheses, is_silent)) return false;
     }
     return true;
 }

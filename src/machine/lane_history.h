@@ -2,14 +2,14 @@
  * it is part of the certified state so that a member can resume the lanes from a snapshot (docs/protocol.md 3, 9).
  *
  * Invariant: it follows from the executed blocks alone. */
-#ifndef MACHINE_TRAIL_H
-#define MACHINE_TRAIL_H
+#ifndef MACHINE_LANE_HISTORY_H
+#define MACHINE_LANE_HISTORY_H
 
 #include "base/arena.h"
 #include "base/outlet.h"
 #include "machine/machine.h"
 
-struct trail_lane {
+struct executed_lane {
     /* Of the newest executed batch, or the place behind which a life began that has none; 0: none. */
     uint64_t seq;
     uint64_t begun; /* behind which place its life began; 0 for the first one */
@@ -17,32 +17,34 @@ struct trail_lane {
     bool is_sealed;
 };
 
-struct trail {
+struct lane_history {
     uint32_t members;
-    struct trail_lane *lanes;
+    struct executed_lane *lanes;
     struct hash *hashes; /* MACHINE_LANE_HASHES a lane, by seq modulo that */
 };
 
-/* What trail_init takes from an arena, bytes. */
-size_t trail_bytes(uint32_t members);
+/* What lane_history_init takes from an arena, bytes. */
+size_t lane_history_bytes(uint32_t members);
 /* Nothing is executed. The arena must have room (checked) over zeroed memory. */
-void trail_init(struct trail *trail, struct arena *arena, uint32_t members);
+void lane_history_init(struct lane_history *history, struct arena *arena, uint32_t members);
 /* The batch is executed. */
-void trail_batch(struct trail *trail, const struct machine_batch *batch);
+void lane_history_add(struct lane_history *history, const struct machine_batch *batch);
 /* With this epoch the lane begins again, under another key; the first batch links to the newest one before. */
-void trail_reopen(struct trail *trail, uint32_t member, uint64_t epoch);
+void lane_history_reopen(struct lane_history *history, uint32_t member, uint64_t epoch);
 /* The lane lives its next life under the same key, likewise. */
-void trail_renew(struct trail *trail, uint32_t member);
+void lane_history_renew(struct lane_history *history, uint32_t member);
 /* A block carried a fork proof against the member, or it is no member any more. */
-void trail_seal(struct trail *trail, uint32_t member);
+void lane_history_seal(struct lane_history *history, uint32_t member);
 /* Nothing is executed, in any lane. */
-void trail_forget(struct trail *trail);
+void lane_history_forget(struct lane_history *history);
 /* STATUS_NOT_FOUND when it was never executed, too long ago, or in another life. */
-enum status trail_hash(const struct trail *trail, uint32_t member, uint64_t seq, struct hash *ret_hash) MUST_USE;
+enum status lane_history_hash(const struct lane_history *history, uint32_t member, uint64_t seq,
+                              struct hash *ret_hash) MUST_USE;
 
 /* For snapshots (machine/snapshot.c); `roster` is that of the state. Under rules 1 lanes have one life for each key, so
  * where it began is not written. */
-void trail_save(const struct trail *trail, const struct roster *roster, struct outlet *outlet);
-enum status trail_load(struct trail *trail, struct reader *reader, const struct roster *roster) MUST_USE;
+void lane_history_save(const struct lane_history *history, const struct roster *roster, struct outlet *outlet);
+enum status lane_history_load(struct lane_history *history, struct reader *reader,
+                              const struct roster *roster) MUST_USE;
 
 #endif

@@ -1,7 +1,7 @@
-#include "machine/matter.h"
+#include "machine/question_entry.h"
 
 #include "base/check.h"
-#include "machine/sheet.h"
+#include "machine/opinions.h"
 
 /* Budget. */
 
@@ -61,29 +61,30 @@ static struct question_parameters parameters_of(const struct setting *setting, c
     return parameters;
 }
 
-enum status matter_check_ask(const struct setting *setting, const struct item_ask *ask) {
+enum status entry_check_ask(const struct setting *setting, const struct item_ask *ask) {
     struct question_parameters parameters = parameters_of(setting, ask);
     if (setting->rules < 3 && !about_is_plain(&ask->about)) return STATUS_OLDER_RULES;
     TRY(question_parameters_check(&parameters));
-    uint64_t fixed = MATTER_CHARGE + pool_rounded(record_capacity(ask));
+    uint64_t fixed = ENTRY_CHARGE + pool_rounded(record_capacity(ask));
     bool fits = entry_has_room(setting, fixed + growth_bytes(setting->context.members, parameters.hypotheses));
     return fits ? STATUS_OK : STATUS_STATE_FULL;
 }
 
-static void write_record(struct matter *matter, const struct record_belief *belief) {
+static void write_record(struct question_entry *entry, const struct record_belief *belief) {
     /* Texts may be borrowed from the record that is replaced, so the new one is made beside it. */
     uint8_t bytes[RECORD_BELIEF_BYTES_MAX];
     struct writer writer = writer_of(bytes, sizeof bytes);
     record_belief_put(&writer, RECORD_QUESTION, belief);
-    CHECK(writer_status(&writer) == STATUS_OK && writer.bytes <= matter->record_capacity);
-    memcpy(matter->record, bytes, writer.bytes);
-    matter->record_bytes = (uint32_t)writer.bytes;
+    CHECK(writer_status(&writer) == STATUS_OK && writer.bytes <= entry->record_capacity);
+    memcpy(entry->record, bytes, writer.bytes);
+    entry->record_bytes = (uint32_t)writer.bytes;
 }
 
 /* The record before the first evaluation: the texts, and numbers that say nothing. */
-static void write_first_record(const struct setting *setting, struct matter *matter, const struct item_ask *ask) {
+static void write_first_record(const struct setting *setting, struct question_entry *entry,
+                               const struct item_ask *ask) {
     struct record_belief belief = {
-        .question = matter->id,
+        .question = entry->id,
         .title = ask->title,
         .hypotheses_count = ask->hypotheses_count,
         .mode = ask->mode,
@@ -97,35 +98,35 @@ static void write_first_record(const struct setting *setting, struct matter *mat
         .tolerance = ask->about.is_number ? ask->decide_at : 0,
     };
     memcpy(belief.hypotheses, ask->hypotheses, ask->hypotheses_count * sizeof ask->hypotheses[0]);
-    write_record(matter, &belief);
+    write_record(entry, &belief);
 }
 
-enum status matter_ask(struct setting *setting, uint32_t member, const struct question_id *id,
-                       const struct item_ask *ask, struct matter *ret_matter) {
-    TRY(matter_check_ask(setting, ask));
+enum status entry_ask(struct setting *setting, uint32_t member, const struct question_id *id,
+                      const struct item_ask *ask, struct question_entry *ret_entry) {
+    TRY(entry_check_ask(setting, ask));
     struct question_parameters parameters = parameters_of(setting, ask);
-    struct matter matter = {
+    struct question_entry entry = {
         .id = *id,
         .asker = member,
         .record_capacity = record_capacity(ask),
         .commitment = ask->commitment,
         .opening = OPENING_NONE,
-        .family = MATTER_ALONE,
+        .family = ENTRY_NO_FAMILY,
         .is_wanted_by_family = ask->family.bytes > 0,
     };
     /* The budget was kept, and the pool is larger than the budget: it has room. */
-    CHECK(question_create(setting->pool, &parameters, setting->now_us, &matter.question) == STATUS_OK);
-    matter.record = pool_take(setting->pool, matter.record_capacity);
-    CHECK(matter.record != NULL);
-    write_first_record(setting, &matter, ask);
-    setting->charged += MATTER_CHARGE + pool_rounded(matter.record_capacity) + question_charge(matter.question);
-    *ret_matter = matter;
+    CHECK(question_create(setting->pool, &parameters, setting->now_us, &entry.question) == STATUS_OK);
+    entry.record = pool_take(setting->pool, entry.record_capacity);
+    CHECK(entry.record != NULL);
+    write_first_record(setting, &entry, ask);
+    setting->charged += ENTRY_CHARGE + pool_rounded(entry.record_capacity) + question_charge(entry.question);
+    *ret_entry = entry;
     return STATUS_OK;
 }
 
 /* Evidence. */
 
-const struct question_id *matter_of_item(const struct item *item) {
+const struct question_id *entry_of_item(const struct item *item) {
     switch (item->kind) {
     case ITEM_TELL: return &item->tell.question;
     case ITEM_RETRACT: return &item->retract.question;
@@ -156,33 +157,33 @@ static enum status entry_check_tell(const struct setting *setting, const struct 
     return has_room_to_tell(setting, question) ? STATUS_OK : STATUS_STATE_FULL;
 }
 
-static enum status check_close(const struct matter *matter, uint32_t member) {
-    if (member != matter->asker) return STATUS_NOT_ALLOWED;
-    return matter->is_closing ? STATUS_QUESTION_CLOSED : STATUS_OK;
+static enum status check_close(const struct question_entry *entry, uint32_t member) {
+    if (member != entry->asker) return STATUS_NOT_ALLOWED;
+    return entry->is_closing ? STATUS_QUESTION_CLOSED : STATUS_OK;
 }
 
 /* Opening too early shows everybody the truth while they can still use it. */
-static enum status check_reveal(const struct setting *setting, const struct matter *matter, uint32_t member,
+static enum status check_reveal(const struct setting *setting, const struct question_entry *entry, uint32_t member,
                                 const struct item *item) {
     struct hash commitment;
-    if (member != matter->asker || matter->is_orphan) return STATUS_NOT_ALLOWED;
-    if (matter->opening != OPENING_NONE || matter->is_spoilt) return STATUS_OPENED;
+    if (member != entry->asker || entry->is_orphan) return STATUS_NOT_ALLOWED;
+    if (entry->opening != OPENING_NONE || entry->is_spoilt) return STATUS_OPENED;
     commitment_of(item->reveal.salt, item->reveal.hypothesis, &commitment);
-    if (!hash_equal(&commitment, &matter->commitment)) return STATUS_WRONG_OPENING;
-    if (matter->question != NULL) return STATUS_TOO_EARLY;
-    return setting->now_us < matter->opening_until_us ? STATUS_OK : STATUS_EXPIRED;
+    if (!hash_equal(&commitment, &entry->commitment)) return STATUS_WRONG_OPENING;
+    if (entry->question != NULL) return STATUS_TOO_EARLY;
+    return setting->now_us < entry->opening_until_us ? STATUS_OK : STATUS_EXPIRED;
 }
 
 /* The reasons outside the evidence itself. */
-static enum status check_outside(const struct setting *setting, const struct matter *matter, uint32_t member,
+static enum status check_outside(const struct setting *setting, const struct question_entry *entry, uint32_t member,
                                  const struct item *item) {
-    const struct question *question = matter->question;
-    if (item->kind == ITEM_REVEAL) return check_reveal(setting, matter, member, item);
+    const struct question *question = entry->question;
+    if (item->kind == ITEM_REVEAL) return check_reveal(setting, entry, member, item);
     if (question == NULL || question_deadline_us(question) <= setting->now_us) return STATUS_QUESTION_CLOSED;
     switch (item->kind) {
     case ITEM_TELL: return entry_check_tell(setting, question, &item->tell);
     case ITEM_RETRACT: return STATUS_OK;
-    case ITEM_CLOSE: return check_close(matter, member);
+    case ITEM_CLOSE: return check_close(entry, member);
     default: return STATUS_BAD_VALUE;
     }
     return STATUS_BAD_VALUE;
@@ -196,17 +197,17 @@ static const int64_t *logliks_of(const struct question *question, const struct i
     return ratio;
 }
 
-enum status matter_check(const struct setting *setting, const struct matter *matter, uint32_t member,
-                         const struct hashed_item *hashed) {
+enum status entry_check(const struct setting *setting, const struct question_entry *entry, uint32_t member,
+                        const struct hashed_item *hashed) {
     const struct item *item = hashed->item;
     int64_t ratio[2];
-    if (matter->question != NULL) question_foresee(matter->question, member, &hashed->observation);
-    TRY(check_outside(setting, matter, member, item));
+    if (entry->question != NULL) question_foresee(entry->question, member, &hashed->observation);
+    TRY(check_outside(setting, entry, member, item));
     if (item->kind == ITEM_CLOSE || item->kind == ITEM_REVEAL) return STATUS_OK;
     if (item->kind == ITEM_RETRACT)
-        return question_check_retract(matter->question, &setting->context, member, &hashed->observation);
-    return question_check_tell(matter->question, &setting->context, member, &hashed->observation,
-                               logliks_of(matter->question, &item->tell, ratio));
+        return question_check_retract(entry->question, &setting->context, member, &hashed->observation);
+    return question_check_tell(entry->question, &setting->context, member, &hashed->observation,
+                               logliks_of(entry->question, &item->tell, ratio));
 }
 
 /* Enough of a hash to tell contents apart; never 0, which means none. */
@@ -231,48 +232,48 @@ static enum status apply_tell(struct setting *setting, struct question *question
     return question_tell(question, setting->pool, &setting->context, &evidence, setting->now_us);
 }
 
-static enum status apply_item(struct setting *setting, struct matter *matter, const struct machine_origin *origin,
-                              const struct hashed_item *hashed) {
+static enum status apply_item(struct setting *setting, struct question_entry *entry,
+                              const struct machine_origin *origin, const struct hashed_item *hashed) {
     switch (hashed->item->kind) {
-    case ITEM_TELL: return apply_tell(setting, matter->question, origin, &hashed->item->tell, &hashed->observation);
+    case ITEM_TELL: return apply_tell(setting, entry->question, origin, &hashed->item->tell, &hashed->observation);
     case ITEM_RETRACT:
-        return question_retract(matter->question, setting->pool, &setting->context, origin->member,
+        return question_retract(entry->question, setting->pool, &setting->context, origin->member,
                                 &hashed->observation, setting->now_us);
-    case ITEM_CLOSE: matter->is_closing = true; return STATUS_OK;
+    case ITEM_CLOSE: entry->is_closing = true; return STATUS_OK;
     default: return STATUS_BAD_VALUE;
     }
 }
 
-static enum status apply_reveal(struct setting *setting, struct matter *matter, uint32_t member,
+static enum status apply_reveal(struct setting *setting, struct question_entry *entry, uint32_t member,
                                 const struct item *item) {
-    enum status status = check_reveal(setting, matter, member, item);
-    if (status == STATUS_TOO_EARLY) matter->is_spoilt = true;
+    enum status status = check_reveal(setting, entry, member, item);
+    if (status == STATUS_TOO_EARLY) entry->is_spoilt = true;
     if (status != STATUS_OK) return status;
     struct record_belief belief;
-    matter->opening = item->reveal.hypothesis;
-    matter_belief(matter, &belief);
+    entry->opening = item->reveal.hypothesis;
+    entry_belief(entry, &belief);
     /* Beyond the question's own hypotheses it names none: an ordinary question. */
-    if (matter->opening >= belief.hypotheses_count) matter->opening = OPENING_ORDINARY;
-    belief.opening = matter->opening;
+    if (entry->opening >= belief.hypotheses_count) entry->opening = OPENING_ORDINARY;
+    belief.opening = entry->opening;
     belief.height = setting->height;
-    write_record(matter, &belief);
+    write_record(entry, &belief);
     return STATUS_OK;
 }
 
-enum status matter_apply(struct setting *setting, struct matter *matter, const struct machine_origin *origin,
-                         const struct hashed_item *hashed, bool *ret_changed) {
+enum status entry_apply(struct setting *setting, struct question_entry *entry, const struct machine_origin *origin,
+                        const struct hashed_item *hashed, bool *ret_changed) {
     const struct item *item = hashed->item;
     *ret_changed = false;
     if (item->kind == ITEM_REVEAL) {
-        TRY(apply_reveal(setting, matter, origin->member, item));
+        TRY(apply_reveal(setting, entry, origin->member, item));
         *ret_changed = true;
         return STATUS_OK;
     }
-    TRY(check_outside(setting, matter, origin->member, item));
-    bool was_due = question_next_due_us(matter->question) <= setting->now_us;
-    size_t before = question_charge(matter->question);
-    enum status status = apply_item(setting, matter, origin, hashed);
-    setting->charged = setting->charged - before + question_charge(matter->question);
+    TRY(check_outside(setting, entry, origin->member, item));
+    bool was_due = question_next_due_us(entry->question) <= setting->now_us;
+    size_t before = question_charge(entry->question);
+    enum status status = apply_item(setting, entry, origin, hashed);
+    setting->charged = setting->charged - before + question_charge(entry->question);
     *ret_changed = status == STATUS_OK || was_due;
     return status;
 }
@@ -304,23 +305,23 @@ static void fill_numbers(const struct setting *setting, const struct question *q
 }
 
 /* Closed by its asker, or with its family, or past its deadline. */
-static bool entry_is_over(const struct setting *setting, const struct matter *matter) {
-    return matter->is_closing || question_deadline_us(matter->question) <= setting->now_us;
+static bool entry_is_over(const struct setting *setting, const struct question_entry *entry) {
+    return entry->is_closing || question_deadline_us(entry->question) <= setting->now_us;
 }
 
 /* Of a standing question, `before` being what it was: it takes more to reach a verdict than to keep it. */
-static bool entry_verdict_stands(const struct setting *setting, const struct matter *matter,
+static bool entry_verdict_stands(const struct setting *setting, const struct question_entry *entry,
                                  const struct question_result *result, const struct record_belief *before) {
     if (before->about.lifetime_us == 0 || before->status != QUESTION_DECIDED) return false;
-    return question_keeps(matter->question, &setting->context, result, before->top, before->verdict);
+    return question_keeps(entry->question, &setting->context, result, before->top, before->verdict);
 }
 
 /* A number that stands is said as it was, so that readers see no flicker. */
-static void fill_verdict(const struct setting *setting, const struct matter *matter,
+static void fill_verdict(const struct setting *setting, const struct question_entry *entry,
                          const struct question_result *result, struct record_belief *belief) {
     struct record_belief before;
-    matter_belief(matter, &before);
-    bool is_ending = entry_is_over(setting, matter), is_kept = entry_verdict_stands(setting, matter, result, &before);
+    entry_belief(entry, &before);
+    bool is_ending = entry_is_over(setting, entry), is_kept = entry_verdict_stands(setting, entry, result, &before);
     belief->status = is_ending ? QUESTION_UNDECIDED : QUESTION_OPEN;
     if (result->decided || is_kept) belief->status = QUESTION_DECIDED;
     belief->verdict = 0;
@@ -335,121 +336,120 @@ static void fill_verdict(const struct setting *setting, const struct matter *mat
 }
 
 /* What members said takes less than what it is made from, which is given back. */
-static void keep_sheet(struct setting *setting, struct matter *matter) {
+static void keep_opinions(struct setting *setting, struct question_entry *entry) {
     uint32_t members = setting->context.members;
-    struct question_counts counts = question_counts(matter->question);
-    if (!num_add_u64(setting->now_us, OPENING_WINDOW_US, &matter->opening_until_us))
-        matter->opening_until_us = UINT64_MAX;
-    if (counts.told == counts.retracted || question_is_number(question_parameters(matter->question))) return;
-    uint32_t bytes = (uint32_t)sheet_bytes(members, question_parameters(matter->question)->hypotheses);
-    matter->sheet = pool_take(setting->pool, bytes);
-    CHECK(matter->sheet != NULL);
-    matter->sheet_bytes = bytes;
+    struct question_counts counts = question_counts(entry->question);
+    if (!num_add_u64(setting->now_us, OPENING_WINDOW_US, &entry->opening_until_us))
+        entry->opening_until_us = UINT64_MAX;
+    if (counts.told == counts.retracted || question_is_number(question_parameters(entry->question))) return;
+    uint32_t bytes = (uint32_t)opinions_bytes(members, question_parameters(entry->question)->hypotheses);
+    entry->opinions = pool_take(setting->pool, bytes);
+    CHECK(entry->opinions != NULL);
+    entry->opinions_bytes = bytes;
     fixed_tables_need(setting->tables);
-    sheet_fill(matter->sheet, matter->question, members, setting->tables);
+    opinions_fill(entry->opinions, entry->question, members, setting->tables);
     setting->charged += pool_rounded(bytes);
 }
 
-static void forget_sheet(struct setting *setting, struct matter *matter) {
-    bool is_over =
-        matter->opening != OPENING_NONE || matter->is_spoilt || setting->now_us >= matter->opening_until_us;
-    if (matter->sheet == NULL || !is_over || matter->is_wanted_by_family) return;
-    setting->charged -= pool_rounded(matter->sheet_bytes);
-    pool_give(setting->pool, matter->sheet, matter->sheet_bytes);
-    matter->sheet = NULL;
+static void forget_opinions(struct setting *setting, struct question_entry *entry) {
+    bool is_over = entry->opening != OPENING_NONE || entry->is_spoilt || setting->now_us >= entry->opening_until_us;
+    if (entry->opinions == NULL || !is_over || entry->is_wanted_by_family) return;
+    setting->charged -= pool_rounded(entry->opinions_bytes);
+    pool_give(setting->pool, entry->opinions, entry->opinions_bytes);
+    entry->opinions = NULL;
 }
 
-void matter_leave_family(struct matter *matter, struct setting *setting) {
-    matter->is_wanted_by_family = false;
-    forget_sheet(setting, matter);
+void entry_leave_family(struct question_entry *entry, struct setting *setting) {
+    entry->is_wanted_by_family = false;
+    forget_opinions(setting, entry);
 }
 
-uint64_t matter_next_due_us(const struct matter *matter) {
-    if (matter->question != NULL) return question_next_due_us(matter->question);
-    return matter->sheet != NULL && !matter->is_wanted_by_family ? matter->opening_until_us : UINT64_MAX;
+uint64_t entry_next_due_us(const struct question_entry *entry) {
+    if (entry->question != NULL) return question_next_due_us(entry->question);
+    return entry->opinions != NULL && !entry->is_wanted_by_family ? entry->opening_until_us : UINT64_MAX;
 }
 
-static void give_back_evidence(struct setting *setting, struct matter *matter) {
-    keep_sheet(setting, matter);
-    setting->charged -= question_charge(matter->question);
-    question_free(matter->question, setting->pool);
-    matter->question = NULL;
+static void give_back_evidence(struct setting *setting, struct question_entry *entry) {
+    keep_opinions(setting, entry);
+    setting->charged -= question_charge(entry->question);
+    question_free(entry->question, setting->pool);
+    entry->question = NULL;
 }
 
-void matter_settle(struct setting *setting, struct matter *matter, struct record_belief *ret_belief) {
+void entry_settle(struct setting *setting, struct question_entry *entry, struct record_belief *ret_belief) {
     struct question_result result;
-    size_t before = question_charge(matter->question);
-    (void)question_advance(matter->question, setting->pool, &setting->context, setting->now_us);
+    size_t before = question_charge(entry->question);
+    (void)question_advance(entry->question, setting->pool, &setting->context, setting->now_us);
     /* The end of a question is the end of its windows: what a quorum has reported counts. */
-    if (entry_is_over(setting, matter)) question_conclude(matter->question, setting->pool, &setting->context);
-    setting->charged = setting->charged - before + question_charge(matter->question);
-    question_evaluate(matter->question, &setting->context, &result);
-    matter_belief(matter, ret_belief);
-    fill_numbers(setting, matter->question, &result, ret_belief);
-    fill_verdict(setting, matter, &result, ret_belief);
+    if (entry_is_over(setting, entry)) question_conclude(entry->question, setting->pool, &setting->context);
+    setting->charged = setting->charged - before + question_charge(entry->question);
+    question_evaluate(entry->question, &setting->context, &result);
+    entry_belief(entry, ret_belief);
+    fill_numbers(setting, entry->question, &result, ret_belief);
+    fill_verdict(setting, entry, &result, ret_belief);
     ret_belief->threshold = setting->threshold;
     ret_belief->height = setting->height;
-    write_record(matter, ret_belief);
+    write_record(entry, ret_belief);
     /* Numbers may have changed their length, and the texts their place: they are read again from where they are now.
      */
-    matter_belief(matter, ret_belief);
-    if (!record_belief_is_open(ret_belief)) give_back_evidence(setting, matter);
+    entry_belief(entry, ret_belief);
+    if (!record_belief_is_open(ret_belief)) give_back_evidence(setting, entry);
 }
 
-void matter_rest(struct setting *setting, struct matter *matter, struct record_belief *ret_belief) {
-    forget_sheet(setting, matter);
-    matter_belief(matter, ret_belief);
+void entry_rest(struct setting *setting, struct question_entry *entry, struct record_belief *ret_belief) {
+    forget_opinions(setting, entry);
+    entry_belief(entry, ret_belief);
 }
 
-void matter_belief(const struct matter *matter, struct record_belief *ret_belief) {
+void entry_belief(const struct question_entry *entry, struct record_belief *ret_belief) {
     enum record_kind kind;
-    CHECK(record_belief_read(slice_of(matter->record, matter->record_bytes), &kind, ret_belief) == STATUS_OK);
+    CHECK(record_belief_read(slice_of(entry->record, entry->record_bytes), &kind, ret_belief) == STATUS_OK);
 }
 
-void matter_depart(struct matter *matter, uint32_t members, uint32_t member) {
+void entry_depart(struct question_entry *entry, uint32_t members, uint32_t member) {
     struct record_belief belief;
-    if (matter->asker == member) matter->is_orphan = true;
-    if (matter->sheet != NULL) {
-        matter_belief(matter, &belief);
-        sheet_silence(matter->sheet, members, belief.hypotheses_count, member);
+    if (entry->asker == member) entry->is_orphan = true;
+    if (entry->opinions != NULL) {
+        entry_belief(entry, &belief);
+        opinions_silence(entry->opinions, members, belief.hypotheses_count, member);
     }
-    if (matter->question != NULL) question_depart(matter->question, member);
+    if (entry->question != NULL) question_depart(entry->question, member);
 }
 
-void matter_clone(const struct matter *matter, struct setting *setting, struct matter *ret_copy) {
-    struct matter copy = *matter;
-    copy.record = pool_take(setting->pool, matter->record_capacity);
+void entry_clone(const struct question_entry *entry, struct setting *setting, struct question_entry *ret_copy) {
+    struct question_entry copy = *entry;
+    copy.record = pool_take(setting->pool, entry->record_capacity);
     CHECK(copy.record != NULL);
-    memcpy(copy.record, matter->record, matter->record_bytes);
-    copy.sheet = NULL;
-    if (matter->question != NULL) CHECK(question_clone(matter->question, setting->pool, &copy.question) == STATUS_OK);
+    memcpy(copy.record, entry->record, entry->record_bytes);
+    copy.opinions = NULL;
+    if (entry->question != NULL) CHECK(question_clone(entry->question, setting->pool, &copy.question) == STATUS_OK);
     *ret_copy = copy;
 }
 
 /* Snapshots. */
 
-OUTLET_COVERS(struct matter, 136);
+OUTLET_COVERS(struct question_entry, 136);
 
 /* The record says most of it: id, texts, commitment, opening, status. */
-void matter_save(const struct matter *matter, uint32_t members, bool is_paged, struct outlet *outlet) {
+void entry_save(const struct question_entry *entry, uint32_t members, bool is_paged, struct outlet *outlet) {
     struct record_belief belief;
-    outlet_put_u32(outlet, matter->asker);
-    outlet_put_u32(outlet, matter->record_bytes);
-    outlet_put(outlet, matter->record, matter->record_bytes);
-    outlet_put_flag(outlet, matter->is_orphan);
-    outlet_put_flag(outlet, matter->is_spoilt);
-    if (matter->question != NULL) {
-        if (question_parameters(matter->question)->lifetime_us > 0) outlet_put_u64(outlet, matter->verdict);
-        question_save(matter->question, is_paged, outlet);
+    outlet_put_u32(outlet, entry->asker);
+    outlet_put_u32(outlet, entry->record_bytes);
+    outlet_put(outlet, entry->record, entry->record_bytes);
+    outlet_put_flag(outlet, entry->is_orphan);
+    outlet_put_flag(outlet, entry->is_spoilt);
+    if (entry->question != NULL) {
+        if (question_parameters(entry->question)->lifetime_us > 0) outlet_put_u64(outlet, entry->verdict);
+        question_save(entry->question, is_paged, outlet);
         return;
     }
-    outlet_put_u64(outlet, matter->verdict);
-    outlet_put_u64(outlet, matter->opening_until_us);
-    outlet_put_flag(outlet, matter->sheet != NULL);
-    if (matter->sheet == NULL) return;
-    matter_belief(matter, &belief);
-    CHECK(matter->sheet_bytes == sheet_bytes(members, belief.hypotheses_count));
-    outlet_put(outlet, matter->sheet, matter->sheet_bytes);
+    outlet_put_u64(outlet, entry->verdict);
+    outlet_put_u64(outlet, entry->opening_until_us);
+    outlet_put_flag(outlet, entry->opinions != NULL);
+    if (entry->opinions == NULL) return;
+    entry_belief(entry, &belief);
+    CHECK(entry->opinions_bytes == opinions_bytes(members, belief.hypotheses_count));
+    outlet_put(outlet, entry->opinions, entry->opinions_bytes);
 }
 
 /* The part of the ask that the record has. */
@@ -465,7 +465,7 @@ static void entry_ask_of(const struct record_belief *belief, struct item_ask *re
     memcpy(ret_ask->hypotheses, belief->hypotheses, belief->hypotheses_count * sizeof belief->hypotheses[0]);
 }
 
-static enum status entry_load_record(struct setting *setting, struct reader *reader, struct matter *matter,
+static enum status entry_load_record(struct setting *setting, struct reader *reader, struct question_entry *entry,
                                      struct record_belief *ret_belief, struct item_ask *ret_ask) {
     struct slice bytes;
     uint32_t count;
@@ -475,16 +475,16 @@ static enum status entry_load_record(struct setting *setting, struct reader *rea
     TRY(record_belief_read(bytes, &kind, ret_belief));
     if (kind != RECORD_QUESTION || ret_belief->height > setting->height) return STATUS_BAD_VALUE;
     entry_ask_of(ret_belief, ret_ask);
-    matter->record_capacity = record_capacity(ret_ask);
-    if (count > matter->record_capacity) return STATUS_TOO_LARGE;
-    matter->record = pool_take(setting->pool, matter->record_capacity);
-    if (matter->record == NULL) return STATUS_STATE_FULL;
-    memcpy(matter->record, bytes.data, count);
-    matter->record_bytes = count;
+    entry->record_capacity = record_capacity(ret_ask);
+    if (count > entry->record_capacity) return STATUS_TOO_LARGE;
+    entry->record = pool_take(setting->pool, entry->record_capacity);
+    if (entry->record == NULL) return STATUS_STATE_FULL;
+    memcpy(entry->record, bytes.data, count);
+    entry->record_bytes = count;
     /* The texts are those of the copy from now on. */
-    matter_belief(matter, ret_belief);
+    entry_belief(entry, ret_belief);
     entry_ask_of(ret_belief, ret_ask);
-    setting->charged += MATTER_CHARGE + pool_rounded(matter->record_capacity);
+    setting->charged += ENTRY_CHARGE + pool_rounded(entry->record_capacity);
     return STATUS_OK;
 }
 
@@ -507,51 +507,52 @@ static bool question_fits(const struct setting *setting, const struct question_p
 }
 
 static enum status load_evidence(struct setting *setting, uint64_t leaves, struct reader *reader,
-                                 struct reader *pages, const struct record_belief *belief, struct matter *matter) {
+                                 struct reader *pages, const struct record_belief *belief,
+                                 struct question_entry *entry) {
     struct question *question;
-    if (belief->about.lifetime_us > 0) TRY(reader_u64_to(reader, leaves - 1, &matter->verdict));
+    if (belief->about.lifetime_us > 0) TRY(reader_u64_to(reader, leaves - 1, &entry->verdict));
     TRY(question_load(setting->pool, setting->context.members, reader, pages, &question));
-    matter->question = question;
+    entry->question = question;
     setting->charged += question_charge(question);
-    return question_fits(setting, question_parameters(question), belief) && matter->opening == OPENING_NONE
+    return question_fits(setting, question_parameters(question), belief) && entry->opening == OPENING_NONE
                ? STATUS_OK
                : STATUS_CONFLICT;
 }
 
 static enum status load_verdict(struct setting *setting, uint64_t leaves, struct reader *reader, uint32_t hypotheses,
-                                struct matter *matter) {
+                                struct question_entry *entry) {
     struct slice bytes;
-    bool has_sheet;
-    TRY(reader_u64_to(reader, leaves - 1, &matter->verdict));
-    TRY(reader_u64(reader, &matter->opening_until_us));
-    TRY(reader_flag(reader, &has_sheet));
-    if (matter->verdict == 0) return STATUS_BAD_VALUE;
-    if (!has_sheet) return STATUS_OK;
-    matter->sheet_bytes = (uint32_t)sheet_bytes(setting->context.members, hypotheses);
-    TRY(reader_take(reader, matter->sheet_bytes, &bytes));
-    if (!sheet_is_valid(bytes.data, setting->context.members, hypotheses)) return STATUS_BAD_VALUE;
-    matter->sheet = pool_take(setting->pool, matter->sheet_bytes);
-    if (matter->sheet == NULL) return STATUS_STATE_FULL;
-    memcpy(matter->sheet, bytes.data, bytes.bytes);
-    setting->charged += pool_rounded(matter->sheet_bytes);
+    bool has_opinions;
+    TRY(reader_u64_to(reader, leaves - 1, &entry->verdict));
+    TRY(reader_u64(reader, &entry->opening_until_us));
+    TRY(reader_flag(reader, &has_opinions));
+    if (entry->verdict == 0) return STATUS_BAD_VALUE;
+    if (!has_opinions) return STATUS_OK;
+    entry->opinions_bytes = (uint32_t)opinions_bytes(setting->context.members, hypotheses);
+    TRY(reader_take(reader, entry->opinions_bytes, &bytes));
+    if (!opinions_are_valid(bytes.data, setting->context.members, hypotheses)) return STATUS_BAD_VALUE;
+    entry->opinions = pool_take(setting->pool, entry->opinions_bytes);
+    if (entry->opinions == NULL) return STATUS_STATE_FULL;
+    memcpy(entry->opinions, bytes.data, bytes.bytes);
+    setting->charged += pool_rounded(entry->opinions_bytes);
     return STATUS_OK;
 }
 
-enum status matter_load(struct setting *setting, uint64_t leaves, struct reader *reader, struct reader *pages,
-                        struct matter *ret_matter, struct item_ask *ret_ask) {
-    struct matter matter = {.family = MATTER_ALONE};
+enum status entry_load(struct setting *setting, uint64_t leaves, struct reader *reader, struct reader *pages,
+                       struct question_entry *ret_entry, struct item_ask *ret_ask) {
+    struct question_entry entry = {.family = ENTRY_NO_FAMILY};
     struct record_belief belief;
-    TRY(reader_u32_to(reader, setting->context.members - 1, &matter.asker));
-    TRY(entry_load_record(setting, reader, &matter, &belief, ret_ask));
-    matter.id = belief.question;
-    matter.commitment = belief.commitment;
-    matter.opening = belief.opening;
-    TRY(reader_flag(reader, &matter.is_orphan));
-    TRY(reader_flag(reader, &matter.is_spoilt));
+    TRY(reader_u32_to(reader, setting->context.members - 1, &entry.asker));
+    TRY(entry_load_record(setting, reader, &entry, &belief, ret_ask));
+    entry.id = belief.question;
+    entry.commitment = belief.commitment;
+    entry.opening = belief.opening;
+    TRY(reader_flag(reader, &entry.is_orphan));
+    TRY(reader_flag(reader, &entry.is_spoilt));
     if (record_belief_is_open(&belief))
-        TRY(load_evidence(setting, leaves, reader, pages, &belief, &matter));
+        TRY(load_evidence(setting, leaves, reader, pages, &belief, &entry));
     else
-        TRY(load_verdict(setting, leaves, reader, belief.hypotheses_count, &matter));
-    *ret_matter = matter;
+        TRY(load_verdict(setting, leaves, reader, belief.hypotheses_count, &entry));
+    *ret_entry = entry;
     return STATUS_OK;
 }

@@ -1,5 +1,5 @@
 /* The budget, from the inside: what is charged is what is alive, and never more than the budget. */
-#include "machine/matter.h"
+#include "machine/question_entry.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -13,13 +13,13 @@
 
 static uint32_t weights[MEMBERS_MAX];
 
-enum { MATTERS_MAX = 6, REGION_BYTES = 64 << 20 };
+enum { ENTRIES_MAX = 6, REGION_BYTES = 64 << 20 };
 
 struct entry_test_stage {
     struct pool pool;
     void *region;
     struct setting setting;
-    struct matter matters[MATTERS_MAX];
+    struct question_entry entries[ENTRIES_MAX];
     uint32_t count;
     uint32_t asked; /* those that have a verdict included */
 };
@@ -57,46 +57,46 @@ static void entry_test_ask(struct entry_test_stage *stage, struct prng *prng) {
     };
     struct question_id id = {{(uint8_t)stage->asked}};
     for (uint32_t i = 0; i < item.hypotheses_count; i++) item.hypotheses[i] = slice_of_text(names[i]);
-    if (matter_ask(&stage->setting, 0, &id, &item, &stage->matters[stage->count]) != STATUS_OK) return;
+    if (entry_ask(&stage->setting, 0, &id, &item, &stage->entries[stage->count]) != STATUS_OK) return;
     stage->count++;
     stage->asked++;
 }
 
 static void entry_test_tell(struct entry_test_stage *stage, struct prng *prng) {
-    struct matter *matter = &stage->matters[prng_below(prng, stage->count)];
+    struct question_entry *entry = &stage->entries[prng_below(prng, stage->count)];
     struct item item = {.kind = ITEM_TELL};
     char text[32];
     bool is_changed;
     snprintf(text, sizeof text, "%u", (unsigned)prng_below(prng, 400));
     item.tell.observation = slice_of_text(text);
-    item.tell.loglik_count = question_parameters(matter->question)->hypotheses;
+    item.tell.loglik_count = question_parameters(entry->question)->hypotheses;
     for (uint32_t j = 0; j < item.tell.loglik_count; j++) item.tell.loglik[j] = prng_between(prng, -5000, 5000);
     struct machine_origin origin = {.member = (uint32_t)prng_below(prng, stage->setting.context.members)};
     const struct hashed_item hashed = hashed_item_of(&item, slice_of(NULL, 0));
-    enum status status = matter_apply(&stage->setting, matter, &origin, &hashed, &is_changed);
+    enum status status = entry_apply(&stage->setting, entry, &origin, &hashed, &is_changed);
     assert_true(status != STATUS_OK || is_changed);
 }
 
-/* Settles one matter; a closed one makes room for the next. */
+/* Settles one entry; a closed one makes room for the next. */
 static void settle(struct entry_test_stage *stage, struct prng *prng) {
     uint32_t which = (uint32_t)prng_below(prng, stage->count);
-    struct matter *matter = &stage->matters[which];
+    struct question_entry *entry = &stage->entries[which];
     struct record_belief belief;
-    matter->is_closing = prng_chance(prng, 1, 4);
-    bool closes = matter->is_closing;
-    matter_settle(&stage->setting, matter, &belief);
+    entry->is_closing = prng_chance(prng, 1, 4);
+    bool closes = entry->is_closing;
+    entry_settle(&stage->setting, entry, &belief);
     assert_int_equal(belief.status, closes ? QUESTION_UNDECIDED : QUESTION_OPEN);
-    assert_int_equal(matter->question == NULL, closes);
+    assert_int_equal(entry->question == NULL, closes);
     if (!closes) return;
-    /* Its sheet is given back once its commitment can't be opened any more. */
+    /* Its opinions are given back once its commitment can't be opened any more. */
     uint64_t now_us = stage->setting.now_us;
-    stage->setting.now_us = matter->opening_until_us;
+    stage->setting.now_us = entry->opening_until_us;
     if (prng_chance(prng, 1, 2)) {
-        matter_rest(&stage->setting, matter, &belief);
-        assert_null(matter->sheet);
+        entry_rest(&stage->setting, entry, &belief);
+        assert_null(entry->opinions);
     }
     stage->setting.now_us = now_us;
-    *matter = stage->matters[--stage->count];
+    *entry = stage->entries[--stage->count];
 }
 
 static void any_evidence_then_the_charge_is_what_is_alive_and_within_budget(void **state) {
@@ -110,12 +110,12 @@ static void any_evidence_then_the_charge_is_what_is_alive_and_within_budget(void
             struct entry_test_stage stage;
             stage_init(&stage, sizes[s], UINT64_C(20000) << prng_below(&prng, 6));
             for (int step = 0; step < 1500; step++) {
-                if (stage.count < MATTERS_MAX && prng_chance(&prng, 1, 100)) entry_test_ask(&stage, &prng);
+                if (stage.count < ENTRIES_MAX && prng_chance(&prng, 1, 100)) entry_test_ask(&stage, &prng);
                 if (stage.count > 0) entry_test_tell(&stage, &prng);
                 if (stage.count > 0 && prng_chance(&prng, 1, 50)) settle(&stage, &prng);
                 stage.setting.now_us += prng_below(&prng, 2);
                 assert_true(stage.setting.charged <= stage.setting.budget);
-                assert_int_equal(stage.pool.live + stage.asked * MATTER_CHARGE, stage.setting.charged);
+                assert_int_equal(stage.pool.live + stage.asked * ENTRY_CHARGE, stage.setting.charged);
             }
             region_give(stage.region, REGION_BYTES);
         }

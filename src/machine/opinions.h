@@ -1,0 +1,33 @@
+/* Each member's opinion of a question at the time of its verdict, compact enough to keep until the question is
+ * revealed as a canary or its family closes (docs/belief.md, "Canaries", "Calibration").
+ *
+ * A member's evidence about the question, all of it together with the prior, is a posterior of its own: its
+ * probabilities for the hypotheses, of which the likeliest is its label. */
+#ifndef MACHINE_OPINIONS_H
+#define MACHINE_OPINIONS_H
+
+#include <stddef.h>
+#include <stdint.h>
+
+#include "belief/question.h"
+#include "calibration/fixed.h"
+
+/* Said nothing, or nothing that prefers any hypothesis. */
+#define OPINIONS_SILENT UINT8_MAX
+
+/* One member's probabilities are k times 2 bytes with 12 fractional bits, and its label is a byte. */
+size_t opinions_bytes(uint32_t members, uint32_t hypotheses);
+/* Fills in the opinions of `members` from the evidence of the question. */
+void opinions_fill(uint8_t *opinions, const struct question *question, uint32_t members,
+                   const struct fixed_tables *tables);
+/* Erases this member's opinion. */
+void opinions_silence(uint8_t *opinions, uint32_t members, uint32_t hypotheses, uint32_t member);
+/* The hypothesis that a member held likeliest, the lowest among equals; OPINIONS_SILENT. */
+uint8_t opinions_label(const uint8_t *opinions, uint32_t member);
+/* Its k probabilities with 16 fractional bits. The member must not be silent. */
+void opinions_probabilities(const uint8_t *opinions, uint32_t members, uint32_t hypotheses, uint32_t member,
+                            uint32_t *ret_probability);
+/* Whether these bytes, opinions_bytes of them, have the form that opinions_fill gives them: for what comes from outside. */
+bool opinions_are_valid(const uint8_t *opinions, uint32_t members, uint32_t hypotheses);
+
+#endif

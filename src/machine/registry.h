@@ -1,0 +1,46 @@
+/* The registry of all questions ever asked, in creation order. It finds them by id, by due time, by whether the
+ * current block touched them, and by their leaf in the questions tree.
+ *
+ * Invariant: leaf i of the tree is the hash of the record of entry i, except for entries that are marked as touched.
+ */
+#ifndef MACHINE_REGISTRY_H
+#define MACHINE_REGISTRY_H
+
+#include "base/arena.h"
+#include "crypto/merkle_tree.h"
+#include "machine/bitset.h"
+#include "machine/due.h"
+#include "machine/question_entry.h"
+
+/* Questions ever asked: a million verdicts are years of work, and the index stays within 32 bits and the trees within
+ * memory. */
+#define QUESTIONS_MAX (1u << 20)
+
+struct registry {
+    struct question_entry *entries;
+    uint32_t count;
+    uint32_t capacity;
+    uint32_t *slots; /* open addressing by id: index plus 1; 0 is empty */
+    uint32_t slot_mask;
+    struct due due;
+    struct bitset touched;
+    struct merkle_tree tree;
+};
+
+/* What registry_init takes from an arena, bytes. `capacity` is 1 .. QUESTIONS_MAX. */
+size_t registry_bytes(uint32_t capacity);
+/* Empty. The arena must have room (checked) over zeroed memory. */
+void registry_init(struct registry *registry, struct arena *arena, uint32_t capacity);
+
+/* False when there is no such question. */
+bool registry_find(const struct registry *registry, const struct question_id *id, uint32_t *ret_index);
+/* Adds an entry whose id is not there, marked as touched. There must be room (checked): see registry_is_full. */
+void registry_add(struct registry *registry, const struct question_entry *entry);
+static inline bool registry_is_full(const struct registry *registry) { return registry->count == registry->capacity; }
+
+/* Marks every entry whose time has come by `now_us`. */
+void registry_touch_due(struct registry *registry, uint64_t now_us);
+/* After a touched entry was settled: its leaf and the time it waits for. */
+void registry_update(struct registry *registry, uint32_t index);
+
+#endif
