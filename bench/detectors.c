@@ -43,8 +43,8 @@ struct detectors_world {
     uint64_t height;
     int64_t *values; /* k of each member, one member after another */
     int64_t *without;
-    struct voice_report reports[MEMBERS_MAX];
-    struct voice voice;
+    struct sealed_report reports[MEMBERS_MAX];
+    struct sealed_panel sealed;
 };
 
 static double uniform(struct prng *prng) { return ((double)(prng_next(prng) >> 11) + 0.5) / 9007199254740992.0; }
@@ -108,11 +108,11 @@ static void detectors_locate(struct detectors_world *world, uint32_t j) {
         x[i] = world->values[i * k + j];
         w[i] = standing_weight(world->standing, i);
     }
-    int64_t all = located(x, w, n, world->voice.cap);
+    int64_t all = located(x, w, n, world->sealed.cap);
     for (uint32_t i = 0; i < n; i++) {
         uint32_t weight = w[i];
         w[i] = 0;
-        world->without[i * k + j] = weight == 0 ? all : located(x, w, n, world->voice.cap);
+        world->without[i * k + j] = weight == 0 ? all : located(x, w, n, world->sealed.cap);
         w[i] = weight;
     }
 }
@@ -125,9 +125,9 @@ static void report_all(struct detectors_world *world, uint32_t truth) {
         detectors_tell(world, i, truth, told);
         for (uint32_t j = 0; j < s->k; j++) sum += told[j];
         for (uint32_t j = 0; j < s->k; j++) world->values[i * s->k + j] = (int64_t)((s->k * told[j] - sum) * NAT);
-        world->reports[i] = (struct voice_report){
+        world->reports[i] = (struct sealed_report){
             .member = (uint16_t)i,
-            .copied = VOICE_ORIGINAL,
+            .copied = SEALED_REPORT_ORIGINAL,
             .offset = (int32_t)prng_below(&world->prng, STANDING_ONE + 1),
             .y = world->values + i * s->k,
             .without = world->without + i * s->k,
@@ -135,12 +135,12 @@ static void report_all(struct detectors_world *world, uint32_t truth) {
     }
 }
 
-/* The next observation, up to its voice. A question has a hundred of them; the cap is one spread. */
+/* The next observation, up to its sealed panel. A question has a hundred of them; the cap is one spread. */
 static void observe(struct detectors_world *world) {
     const struct scenario *s = &world->scenario;
     double cap = s->kind == LABELS ? 2 : 1;
     report_all(world, (uint32_t)(world->height / 100 * 7919 % s->k));
-    world->voice = (struct voice){
+    world->sealed = (struct sealed_panel){
         .hypotheses = s->k,
         .cap = (int64_t)(cap * NAT) * s->k / 2,
         .reports = s->n,
@@ -152,7 +152,7 @@ static void observe(struct detectors_world *world) {
 
 static void detectors_panel(struct detectors_world *world) {
     observe(world);
-    standing_on_panel(world->standing, &world->voice);
+    standing_on_panel(world->standing, &world->sealed);
     standing_end_block(world->standing, world->height++, false);
 }
 
@@ -375,7 +375,7 @@ static void cost_of(struct scenario scenario, uint32_t rounds) {
     double start = cpu_seconds();
     for (uint32_t r = 0; r < rounds; r++) {
         for (uint32_t p = 0; p < KEPT; p++) {
-            standing_on_panel(world->standing, &kept[p]->voice);
+            standing_on_panel(world->standing, &kept[p]->sealed);
             standing_end_block(world->standing, world->height++, false);
         }
     }

@@ -102,7 +102,7 @@ struct calibration_candidate {
     int32_t heads_plain;    /* Q12: mean of the skill, a fifth of the full one counting as 1, over heads */
     int32_t heads_by_voice; /* Q12: the same, each head weighed by its voice */
     int32_t common_error;   /* rho, Q12: how much the errors of good members have in common, 0 .. 1024 */
-    int32_t warmth;         /* Q12: how much surer than usual the canaries let it be; always 4096 in version 1 */
+    int32_t sharpness;      /* Q12: how much surer than usual the canaries let it be; always 4096 in version 1 */
     int64_t mass;           /* Q12: the sum of |skill| over heads, in the same measure as heads_plain */
     uint32_t differs;       /* questions that it labels otherwise than the winner */
 };

@@ -7,8 +7,8 @@
 #include "calibration/copies.h"
 #include "calibration/pieces.h"
 #include "calibration/report.h"
+#include "calibration/sharpness.h"
 #include "calibration/temper.h"
-#include "calibration/warmth.h"
 
 /* When global and local discount tell different stories on more than one question in 32, the global one goes first. */
 enum { STORIES_APART = 32 };
@@ -170,9 +170,9 @@ static void set_belief(struct workspace *work, const struct calibration_candidat
 }
 
 /* What canaries say for the candidate whose posteriors are in the workspace, in bits, Q12. */
-static int64_t ask_canaries(const struct workspace *work, int32_t *ret_warmth) {
-    *ret_warmth = FIXED_ONE;
-    if (work->input->version > 1) return warmth_learn(&work->temper, work->canaries, ret_warmth);
+static int64_t ask_canaries(const struct workspace *work, int32_t *ret_sharpness) {
+    *ret_sharpness = FIXED_ONE;
+    if (work->input->version > 1) return sharpness_learn(&work->temper, work->canaries, ret_sharpness);
     return choice_canary_bits(work->tables, work->input->rule, work->above, work->answers.labels, work->canaries);
 }
 
@@ -188,7 +188,7 @@ static void infer_assess_candidate(struct workspace *work, struct calibration_ca
     candidate->heads = (int32_t)fixed_divide((int64_t)heads.plain + heads.by_voice, 2);
     candidate->common_error = work->temper.rho;
     candidate->mass = heads.mass;
-    candidate->score = choice_score(candidate->heads, ask_canaries(work, &candidate->warmth));
+    candidate->score = choice_score(candidate->heads, ask_canaries(work, &candidate->sharpness));
 }
 
 static void write_labels(const struct workspace *work, uint8_t *ret_label) {
@@ -218,7 +218,7 @@ static void report_1(struct workspace *work, struct calibration_result *result) 
 
 static void report_2(struct workspace *work, const struct calibration_result *result) {
     struct posterior_report report = {.label = work->label[result->winner],
-                                      .warmth = result->candidates[result->winner].warmth};
+                                      .sharpness = result->candidates[result->winner].sharpness};
     uint32_t rivals[CALIBRATION_CANDIDATES_MAX];
     report.rivals = choice_rivals(result->candidates, result->candidate_count, result->winner, rivals);
     for (uint32_t i = 0; i < report.rivals; i++) report.rival[i] = work->label[rivals[i]];

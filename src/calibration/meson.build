@@ -1,6 +1,6 @@
 calibration_lib = static_library('calibration',
   'answers.c', 'canaries.c', 'choice.c', 'copies.c', 'em.c', 'fixed.c', 'infer.c', 'report.c', 'skill.c',
-  'temper.c', 'warmth.c',
+  'temper.c', 'sharpness.c',
   include_directories: source_root,
   dependencies: [base_dep])
 calibration_dep = declare_dependency(link_with: calibration_lib, include_directories: source_root,

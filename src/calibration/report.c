@@ -1,6 +1,6 @@
 #include "calibration/report.h"
 
-#include "calibration/warmth.h"
+#include "calibration/sharpness.h"
 
 enum {
     REPORT_SURE = 3891,     /* Q12: 0.95, from which on a question is decided */
@@ -36,7 +36,7 @@ void report_write(const struct posterior_report *report, const struct temper *te
         int64_t score[HYPOTHESES_MAX];
         int64_t above[HYPOTHESES_MAX];
         temper_score(temper, question, score, above);
-        warmth_apply(temper, report->warmth, question, score);
+        sharpness_apply(temper, report->sharpness, question, score);
         fixed_softmax(temper->em->tables, score, labels, ret_belief);
         share_with_rival(report, question, ret_belief);
         report_doubt(ret_belief, labels);

@@ -6,7 +6,7 @@
 
 struct posterior_report {
     const uint8_t *label; /* [question]: the winner's */
-    int32_t warmth;       /* Q12: the winner's */
+    int32_t sharpness;    /* Q12: the winner's */
     uint32_t rivals;
     const uint8_t *rival[CALIBRATION_CANDIDATES_MAX]; /* [question]: their labels, the best rival first */
 };

@@ -6,7 +6,7 @@ size_t watch_bytes(uint32_t members) {
     size_t n = members;
     return arena_rounded(n * n * sizeof(uint64_t)) + arena_rounded(n * sizeof(uint64_t)) +
            arena_rounded(sizeof(struct huber_steps)) + arena_rounded(n * sizeof(struct huber_point)) +
-           arena_rounded(without_bytes(members)) + arena_rounded(n * sizeof(struct voice_report));
+           arena_rounded(without_bytes(members)) + arena_rounded(n * sizeof(struct sealed_report));
 }
 
 void watch_init(struct watch *watch, struct arena *arena, struct standing *standing, uint32_t members) {
@@ -19,7 +19,7 @@ void watch_init(struct watch *watch, struct arena *arena, struct standing *stand
         .steps = arena_need(arena, sizeof(struct huber_steps)),
         .points = arena_need(arena, n * sizeof(struct huber_point)),
         .without = arena_need(arena, without_bytes(members)),
-        .reports = arena_need(arena, n * sizeof(struct voice_report)),
+        .reports = arena_need(arena, n * sizeof(struct sealed_report)),
     };
 }
 
@@ -85,9 +85,9 @@ static void fill_reports(struct watch *watch, const struct question_seal *seal, 
     for (uint32_t i = 0; i < seal->reports; i++) {
         const struct question_report *report = &seal->report[i];
         bool is_alone = voices == 1 && weights[report->member] > 0;
-        watch->reports[i] = (struct voice_report){
+        watch->reports[i] = (struct sealed_report){
             .member = (uint16_t)report->member,
-            .copied = report->copied == QUESTION_ORIGINAL ? VOICE_ORIGINAL : (uint16_t)report->copied,
+            .copied = report->copied == QUESTION_ORIGINAL ? SEALED_REPORT_ORIGINAL : (uint16_t)report->copied,
             .offset = offset_of(report->clock_us, first_us, parameters->window_us),
             .y = report->y,
             .without = is_alone ? NULL : watch->without + (size_t)i * parameters->hypotheses,
@@ -96,14 +96,14 @@ static void fill_reports(struct watch *watch, const struct question_seal *seal, 
 }
 
 /* Members of weight that told nothing although their lane moved since the observation was opened. */
-static void fill_missed(const struct watch *watch, const struct question_seal *seal, struct voice *voice) {
+static void fill_missed(const struct watch *watch, const struct question_seal *seal, struct sealed_panel *sealed) {
     const uint32_t *weights = standing_weights(watch->standing);
     uint32_t next = 0;
     for (uint32_t m = 0; m < watch->members; m++) {
         bool told = next < seal->reports && seal->report[next].member == m;
         if (told) next++;
         if (!told && weights[m] > 0 && watch->moved_us[m] > seal->opened_us)
-            voice->missed[m / 64] |= UINT64_C(1) << (m % 64);
+            sealed->missed[m / 64] |= UINT64_C(1) << (m % 64);
     }
 }
 
@@ -126,7 +126,7 @@ void watch_on_seal(void *user, const struct question_seal *seal) {
         voices += weight[i] > 0;
     }
     uint32_t hypotheses = question_parameters(seal->question)->hypotheses;
-    struct voice voice = {
+    struct sealed_panel sealed = {
         .family = watch->family,
         .hypotheses = hypotheses,
         .cap = question_scaled_cap(seal->question),
@@ -136,8 +136,8 @@ void watch_on_seal(void *user, const struct question_seal *seal) {
     };
     locate_without(watch, seal, weight);
     fill_reports(watch, seal, voices);
-    fill_missed(watch, seal, &voice);
-    standing_on_panel(watch->standing, &voice);
+    fill_missed(watch, seal, &sealed);
+    standing_on_panel(watch->standing, &sealed);
 }
 
 OUTLET_COVERS(struct watch, sizeof(void *) + 8 + 6 * sizeof(void *));

@@ -22,7 +22,7 @@ struct watch {
     struct huber_steps *steps;
     struct huber_point *points;
     int64_t *without; /* without[report * k + j] */
-    struct voice_report *reports;
+    struct sealed_report *reports;
 };
 
 /* What watch_init takes from an arena, bytes. */

@@ -50,12 +50,12 @@ struct aspect {
     uint32_t slot;
 };
 
-static struct aspect next_aspect(struct collusion *collusion, const struct voice *voice) {
-    uint32_t rivals = voice->hypotheses - 1;
+static struct aspect next_aspect(struct collusion *collusion, const struct sealed_panel *sealed) {
+    uint32_t rivals = sealed->hypotheses - 1;
     uint32_t turn = collusion->turn % (2 * rivals);
     collusion->turn = (turn + 1) % (2 * rivals);
     bool rival = rivals > 1 && turn % 2 == 1;
-    uint32_t hypothesis = rival ? (voice->top + 1 + turn / 2) % voice->hypotheses : voice->top;
+    uint32_t hypothesis = rival ? (sealed->top + 1 + turn / 2) % sealed->hypotheses : sealed->top;
     return (struct aspect){hypothesis, (rival ? 2 : 0) + hypothesis % 2};
 }
 
@@ -68,16 +68,16 @@ static void collusion_follow(struct collusion *collusion, uint32_t above, uint32
     if (collusion->typical > STANDING_ONE) collusion->typical = STANDING_ONE;
 }
 
-void collusion_on_panel(struct collusion *collusion, const struct voice *voice) {
-    CHECK(voice->cap > 0 && voice->hypotheses >= HYPOTHESES_MIN && voice->top < voice->hypotheses);
-    struct reciprocal reciprocal = reciprocal_of(voice->cap);
-    struct aspect aspect = next_aspect(collusion, voice);
+void collusion_on_panel(struct collusion *collusion, const struct sealed_panel *sealed) {
+    CHECK(sealed->cap > 0 && sealed->hypotheses >= HYPOTHESES_MIN && sealed->top < sealed->hypotheses);
+    struct reciprocal reciprocal = reciprocal_of(sealed->cap);
+    struct aspect aspect = next_aspect(collusion, sealed);
     /* One cap in a value's units. */
     int32_t scale = (int32_t)((int64_t)PAIRS_SPREAD * MEDIAN_SPREADS / collusion->typical);
     int32_t limit = scale < PAIRS_VALUE_MAX ? scale : PAIRS_VALUE_MAX;
     uint32_t above = 0, reports = 0;
-    for (uint32_t r = 0; r < voice->reports; r++) {
-        const struct voice_report *report = &voice->report[r];
+    for (uint32_t r = 0; r < sealed->reports; r++) {
+        const struct sealed_report *report = &sealed->report[r];
         if (report->without == NULL) continue;
         int32_t share = share_of_cap(&reciprocal, report->y[aspect.hypothesis] - report->without[aspect.hypothesis]);
         int32_t value = (int32_t)((int64_t)share * scale / STANDING_ONE);

@@ -23,7 +23,7 @@
 
 #include "base/outlet.h"
 #include "standing/pairs.h"
-#include "standing/voice.h"
+#include "standing/sealed_panel.h"
 
 struct collusion {
     struct pairs pairs;
@@ -39,7 +39,7 @@ void collusion_forget(struct collusion *collusion, uint32_t member);
 /* Places that are taken, from now on; all of them after the start. */
 void collusion_resize(struct collusion *collusion, uint32_t heads);
 /* O(1) a report, and every 64 panels a look at all pairs (standing/pairs.h). */
-void collusion_on_panel(struct collusion *collusion, const struct voice *voice);
+void collusion_on_panel(struct collusion *collusion, const struct sealed_panel *sealed);
 /* S/h with 16 fractional bits, at most 5/4. O(1). */
 uint32_t collusion_ratio(const struct collusion *collusion, uint32_t member, bool enhanced);
 /* The smallest member of the cluster of flagged pairs that this one is in; itself when alone. For people only. */

@@ -49,14 +49,14 @@ struct equality {
     uint32_t pairs;  /* equal pairs */
 };
 
-static void copying_compare_reports(const struct voice *voice, struct equality *equality) {
+static void copying_compare_reports(const struct sealed_panel *sealed, struct equality *equality) {
     uint32_t hash[MEMBERS_MAX];
-    for (uint32_t r = 0; r < voice->reports; r++) hash[r] = copying_hash_of(voice->report[r].y, voice->hypotheses);
+    for (uint32_t r = 0; r < sealed->reports; r++) hash[r] = copying_hash_of(sealed->report[r].y, sealed->hypotheses);
     uint32_t ordered = 0;
     equality->shared = 0;
-    for (uint32_t r = 0; r < voice->reports; r++) {
+    for (uint32_t r = 0; r < sealed->reports; r++) {
         uint32_t size = 0;
-        for (uint32_t other = 0; other < voice->reports; other++) size += hash[other] == hash[r];
+        for (uint32_t other = 0; other < sealed->reports; other++) size += hash[other] == hash[r];
         equality->class_size[r] = size;
         equality->shared += size > 1;
         ordered += size - 1;
@@ -72,23 +72,23 @@ static bool same_vector(const int64_t *a, const int64_t *b, uint32_t hypotheses)
 }
 
 /* The report of a member, by bisection; NULL when it gave none. */
-static const struct voice_report *report_of(const struct voice *voice, uint32_t member) {
-    uint32_t low = 0, high = voice->reports;
+static const struct sealed_report *report_of(const struct sealed_panel *sealed, uint32_t member) {
+    uint32_t low = 0, high = sealed->reports;
     while (low < high) {
         uint32_t middle = (low + high) / 2;
-        if (voice->report[middle].member < member) {
+        if (sealed->report[middle].member < member) {
             low = middle + 1;
         } else {
             high = middle;
         }
     }
-    return low < voice->reports && voice->report[low].member == member ? &voice->report[low] : NULL;
+    return low < sealed->reports && sealed->report[low].member == member ? &sealed->report[low] : NULL;
 }
 
-static bool is_repeat(const struct voice *voice, const struct voice_report *report) {
-    if (report->copied == VOICE_ORIGINAL || report->copied == report->member) return false;
-    const struct voice_report *model = report_of(voice, report->copied);
-    return model != NULL && same_vector(model->y, report->y, voice->hypotheses);
+static bool is_repeat(const struct sealed_panel *sealed, const struct sealed_report *report) {
+    if (report->copied == SEALED_REPORT_ORIGINAL || report->copied == report->member) return false;
+    const struct sealed_report *model = report_of(sealed, report->copied);
+    return model != NULL && same_vector(model->y, report->y, sealed->hypotheses);
 }
 
 /* 1 over the counts that the shares of a panel are made with, 16 fractional bits, rounded up. */
@@ -113,21 +113,21 @@ static int32_t base_of(const struct copying_detector *copying, const struct equa
     return base > copying->usual ? base : copying->usual;
 }
 
-void copying_on_panel(struct copying_detector *copying, const struct voice *voice) {
-    if (voice->reports < REPORTS_MIN) return;
-    CHECK(voice->reports <= MEMBERS_MAX);
+void copying_on_panel(struct copying_detector *copying, const struct sealed_panel *sealed) {
+    if (sealed->reports < REPORTS_MIN) return;
+    CHECK(sealed->reports <= MEMBERS_MAX);
     struct equality equality;
-    copying_compare_reports(voice, &equality);
-    struct shares shares = copying_shares_of(voice->reports);
+    copying_compare_reports(sealed, &equality);
+    struct shares shares = copying_shares_of(sealed->reports);
     int32_t cap = cusum_cap(cusum_threshold(copying->heads, 1, false));
-    for (uint32_t r = 0; r < voice->reports; r++) {
-        const struct voice_report *report = &voice->report[r];
+    for (uint32_t r = 0; r < sealed->reports; r++) {
+        const struct sealed_report *report = &sealed->report[r];
         CHECK(report->member < copying->members);
-        int32_t step = is_repeat(voice, report) ? STANDING_ONE : 0;
+        int32_t step = is_repeat(sealed, report) ? STANDING_ONE : 0;
         step -= base_of(copying, &equality, &shares, equality.class_size[r]) + REFERENCE;
         copying->sum[report->member] = cusum_add(copying->sum[report->member], step, cap);
     }
-    int32_t share = (int32_t)(equality.shared * (uint32_t)STANDING_ONE / voice->reports);
+    int32_t share = (int32_t)(equality.shared * (uint32_t)STANDING_ONE / sealed->reports);
     copying->usual = running_mean(copying->usual, share, copying->panels, USUAL_PRIOR, USUAL_WINDOW);
     if (copying->panels < USUAL_WINDOW) copying->panels++;
 }

@@ -1,7 +1,7 @@
 /* Detects members who repeat reports they have seen (docs/belief.md, "Detectors").
  *
  * A report is a repeat when the very vector that it tells had been told before by a member whose report its reporter
- * had provably seen (voice_report.copied, from the lane's deps; here it is checked that the vectors are equal, for
+ * had provably seen (sealed_report.copied, from the lane's deps; here it is checked that the vectors are equal, for
  * equal contents alone are no equal judgement). With evidence of few values everybody repeats somebody, and whoever
  * reports late has seen it all; so each repeat is held against how usual it is to be equal to somebody, whatever the
  * order:
@@ -28,7 +28,7 @@
 #include <stdint.h>
 
 #include "base/outlet.h"
-#include "standing/voice.h"
+#include "standing/sealed_panel.h"
 
 struct copying_detector {
     uint32_t members; /* places */
@@ -46,7 +46,7 @@ void copying_forget(struct copying_detector *copying, uint32_t member);
 /* Places that are taken, from now on; all of them after the start. */
 void copying_resize(struct copying_detector *copying, uint32_t heads);
 /* A panel of fewer than 4 reports has too few others to say what is usual and is left out. O(k + reports) a report. */
-void copying_on_panel(struct copying_detector *copying, const struct voice *voice);
+void copying_on_panel(struct copying_detector *copying, const struct sealed_panel *sealed);
 /* S/h with 16 fractional bits, at most 5/4. O(1). */
 uint32_t copying_ratio(const struct copying_detector *copying, uint32_t member, bool enhanced);
 

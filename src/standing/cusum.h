@@ -13,7 +13,7 @@
 
 #include "base/check.h"
 #include "standing/constants.h"
-#include "standing/voice.h"
+#include "standing/sealed_panel.h"
 
 /* The running means forget with windows of powers of two; group medians are renewed every so many panels of the
  * family, and need this many members with that many reports. */

@@ -110,12 +110,12 @@ static void drift_renew_group(struct drift *drift, uint32_t frame) {
 }
 
 /* One report in the frames of the hypotheses that count, then in that of the outcome. */
-static void drift_add_report(const struct drift *drift, const struct voice *voice, const struct voice_report *report,
-                             uint32_t hypotheses) {
-    uint32_t outcome = outcome_without(report, voice->hypotheses);
+static void drift_add_report(const struct drift *drift, const struct sealed_panel *sealed,
+                             const struct sealed_report *report, uint32_t hypotheses) {
+    uint32_t outcome = outcome_without(report, sealed->hypotheses);
     int32_t towards = 0;
     for (uint32_t j = 0; j < hypotheses; j++) {
-        int32_t y = residual_of_report(report, j, voice->cap);
+        int32_t y = residual_of_report(report, j, sealed->cap);
         drift_step(drift, 1 + j, report->member, y);
         /* The outcome may be the second of two hypotheses, the mirror image of the one that counts. */
         if (j == outcome)
@@ -126,16 +126,16 @@ static void drift_add_report(const struct drift *drift, const struct voice *voic
     drift_step(drift, 0, report->member, towards);
 }
 
-void drift_on_panel(struct drift *drift, const struct voice *voice) {
-    uint32_t k = voice->hypotheses;
+void drift_on_panel(struct drift *drift, const struct sealed_panel *sealed) {
+    uint32_t k = sealed->hypotheses;
     /* The second of two hypotheses is the first one's mirror image. */
     uint32_t frames = 1 + (k == 2 ? 1 : k);
     if (frames > drift->frames) {
         drift->frames = frames;
         drift->threshold = cusum_threshold(drift->heads, drift_streams_of(drift), false);
     }
-    for (uint32_t r = 0; r < voice->reports; r++) {
-        if (voice->report[r].without != NULL) drift_add_report(drift, voice, &voice->report[r], frames - 1);
+    for (uint32_t r = 0; r < sealed->reports; r++) {
+        if (sealed->report[r].without != NULL) drift_add_report(drift, sealed, &sealed->report[r], frames - 1);
     }
     if (++drift->panels % GROUP_INTERVAL != 0) return;
     for (uint32_t f = 0; f < drift->frames; f++) drift_renew_group(drift, f);

@@ -28,7 +28,7 @@
 #include <stdint.h>
 
 #include "base/outlet.h"
-#include "standing/voice.h"
+#include "standing/sealed_panel.h"
 
 /* The outcome, then the hypotheses. */
 #define DRIFT_FRAMES (1 + HYPOTHESES_MAX)
@@ -53,7 +53,7 @@ void drift_forget(struct drift *drift, uint32_t member);
 /* Places that are taken, from now on; all of them after the start. */
 void drift_resize(struct drift *drift, uint32_t heads);
 /* O(k) a report, about 20 ns a frame, plus every GROUP_INTERVAL panels two medians a frame. */
-void drift_on_panel(struct drift *drift, const struct voice *voice);
+void drift_on_panel(struct drift *drift, const struct sealed_panel *sealed);
 /* The largest S/h of the member, 16 fractional bits, at most 5/4. O(k). */
 uint32_t drift_ratio(const struct drift *drift, uint32_t member, bool enhanced);
 

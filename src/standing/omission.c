@@ -54,19 +54,20 @@ static void omission_renew_group(struct omission *omission) {
     omission->usual = shares[count / 2];
 }
 
-static bool has_missed(const struct voice *voice, uint32_t member) {
-    return (voice->missed[member / 64] >> (member % 64) & 1) != 0;
+static bool has_missed(const struct sealed_panel *sealed, uint32_t member) {
+    return (sealed->missed[member / 64] >> (member % 64) & 1) != 0;
 }
 
-void omission_on_panel(struct omission *omission, const struct voice *voice) {
+void omission_on_panel(struct omission *omission, const struct sealed_panel *sealed) {
     uint32_t missed = 0;
-    for (uint32_t i = 0; i < omission->members; i++) missed += has_missed(voice, i) ? 1 : 0;
-    if (missed >= voice->reports) return;
+    for (uint32_t i = 0; i < omission->members; i++) missed += has_missed(sealed, i) ? 1 : 0;
+    if (missed >= sealed->reports) return;
     uint32_t cell = usual_cell(omission);
     int32_t cap = cusum_cap(cusum_threshold(omission->heads, 1, false));
-    for (uint32_t r = 0; r < voice->reports; r++) omission_step(omission, voice->report[r].member, false, cell, cap);
+    for (uint32_t r = 0; r < sealed->reports; r++)
+        omission_step(omission, sealed->report[r].member, false, cell, cap);
     for (uint32_t i = 0; missed > 0 && i < omission->members; i++) {
-        if (has_missed(voice, i)) omission_step(omission, i, true, cell, cap);
+        if (has_missed(sealed, i)) omission_step(omission, i, true, cell, cap);
     }
     if (++omission->panels % GROUP_INTERVAL == 0) omission_renew_group(omission);
 }

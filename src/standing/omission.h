@@ -18,7 +18,7 @@
 #include <stdint.h>
 
 #include "base/outlet.h"
-#include "standing/voice.h"
+#include "standing/sealed_panel.h"
 
 struct omission {
     uint32_t members; /* places */
@@ -39,7 +39,7 @@ void omission_forget(struct omission *omission, uint32_t member);
 /* Places that are taken, from now on; all of them after the start. */
 void omission_resize(struct omission *omission, uint32_t heads);
 /* O(n), plus every GROUP_INTERVAL panels a median. */
-void omission_on_panel(struct omission *omission, const struct voice *voice);
+void omission_on_panel(struct omission *omission, const struct sealed_panel *sealed);
 /* S/h of the member, 16 fractional bits, at most 5/4. O(1). */
 uint32_t omission_ratio(const struct omission *omission, uint32_t member, bool enhanced);
 

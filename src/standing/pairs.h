@@ -40,7 +40,7 @@
 #include <stdint.h>
 
 #include "base/outlet.h"
-#include "standing/voice.h"
+#include "standing/sealed_panel.h"
 
 /* Panels in a block: as many as a word has bits. */
 #define PAIRS_BLOCK 64

@@ -20,7 +20,7 @@
 #include <stdint.h>
 
 #include "base/outlet.h"
-#include "standing/voice.h"
+#include "standing/sealed_panel.h"
 
 /* Blocks in an epoch of reputation; a challenge comes as often. */
 #define STANDING_REPUTATION_INTERVAL 64

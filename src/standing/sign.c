@@ -44,7 +44,8 @@ void sign_resize(struct sign *sign, uint32_t heads) {
     if (sign->frames > 0) sign->threshold = cusum_threshold(heads, sign_streams_of(sign), false);
 }
 
-static void sign_add_report(struct signs *signs, const struct voice_report *report, uint32_t r, uint32_t hypothesis) {
+static void sign_add_report(struct signs *signs, const struct sealed_report *report, uint32_t r,
+                            uint32_t hypothesis) {
     int64_t told = report->y[hypothesis];
     int64_t without = report->without[hypothesis];
     signs->of[r] = (int8_t)((told > without) - (told < without));
@@ -58,8 +59,8 @@ static uint32_t cell_of(uint32_t hits, uint32_t signs) {
     return cell > CELL_MIN ? cell : CELL_MIN;
 }
 
-static void count_side(const struct sign *sign, const struct voice *voice, const struct signs *signs, uint32_t frame,
-                       enum side side) {
+static void count_side(const struct sign *sign, const struct sealed_panel *sealed, const struct signs *signs,
+                       uint32_t frame, enum side side) {
     uint32_t all = signs->count[UP] + signs->count[DOWN];
     uint32_t hits = signs->count[side];
     /* When all have the same sign it says nothing of anyone. */
@@ -68,40 +69,40 @@ static void count_side(const struct sign *sign, const struct voice *voice, const
     int32_t cap = cusum_cap(sign->threshold);
     int8_t watched = side == UP ? 1 : -1;
     int32_t *sums = sum_of(sign, frame, side);
-    for (uint32_t r = 0; r < voice->reports; r++) {
+    for (uint32_t r = 0; r < sealed->reports; r++) {
         if (signs->of[r] == 0) continue;
-        int32_t *sum = &sums[voice->report[r].member];
+        int32_t *sum = &sums[sealed->report[r].member];
         *sum = cusum_add(*sum, signs->of[r] == watched ? SIGN_GAIN[cell] : -SIGN_LOSS[cell], cap);
     }
 }
 
-static void see_hypothesis(const struct sign *sign, const struct voice *voice, uint32_t hypothesis) {
+static void see_hypothesis(const struct sign *sign, const struct sealed_panel *sealed, uint32_t hypothesis) {
     struct signs signs = {.count = {0}};
-    for (uint32_t r = 0; r < voice->reports; r++) {
-        if (voice->report[r].without != NULL) sign_add_report(&signs, &voice->report[r], r, hypothesis);
+    for (uint32_t r = 0; r < sealed->reports; r++) {
+        if (sealed->report[r].without != NULL) sign_add_report(&signs, &sealed->report[r], r, hypothesis);
     }
-    count_side(sign, voice, &signs, 1 + hypothesis, UP);
-    count_side(sign, voice, &signs, 1 + hypothesis, DOWN);
+    count_side(sign, sealed, &signs, 1 + hypothesis, UP);
+    count_side(sign, sealed, &signs, 1 + hypothesis, DOWN);
 }
 
-static void see_outcome(const struct sign *sign, const struct voice *voice) {
+static void see_outcome(const struct sign *sign, const struct sealed_panel *sealed) {
     struct signs signs = {.count = {0}};
-    for (uint32_t r = 0; r < voice->reports; r++) {
-        const struct voice_report *report = &voice->report[r];
-        if (report->without != NULL) sign_add_report(&signs, report, r, outcome_without(report, voice->hypotheses));
+    for (uint32_t r = 0; r < sealed->reports; r++) {
+        const struct sealed_report *report = &sealed->report[r];
+        if (report->without != NULL) sign_add_report(&signs, report, r, outcome_without(report, sealed->hypotheses));
     }
-    count_side(sign, voice, &signs, 0, DOWN);
+    count_side(sign, sealed, &signs, 0, DOWN);
 }
 
-void sign_on_panel(struct sign *sign, const struct voice *voice) {
+void sign_on_panel(struct sign *sign, const struct sealed_panel *sealed) {
     /* The second of two hypotheses is the first one's mirror image. */
-    uint32_t hypotheses = voice->hypotheses == 2 ? 1 : voice->hypotheses;
+    uint32_t hypotheses = sealed->hypotheses == 2 ? 1 : sealed->hypotheses;
     if (1 + hypotheses > sign->frames) {
         sign->frames = 1 + hypotheses;
         sign->threshold = cusum_threshold(sign->heads, sign_streams_of(sign), false);
     }
-    for (uint32_t j = 0; j < hypotheses; j++) see_hypothesis(sign, voice, j);
-    see_outcome(sign, voice);
+    for (uint32_t j = 0; j < hypotheses; j++) see_hypothesis(sign, sealed, j);
+    see_outcome(sign, sealed);
 }
 
 uint32_t sign_ratio(const struct sign *sign, uint32_t member, bool enhanced) {

@@ -25,7 +25,7 @@
 #include <stdint.h>
 
 #include "base/outlet.h"
-#include "standing/voice.h"
+#include "standing/sealed_panel.h"
 
 /* The outcome, then the hypotheses. */
 #define SIGN_FRAMES (1 + HYPOTHESES_MAX)
@@ -47,7 +47,7 @@ void sign_forget(struct sign *sign, uint32_t member);
 /* Places that are taken, from now on; all of them after the start. */
 void sign_resize(struct sign *sign, uint32_t heads);
 /* O(k) a report. */
-void sign_on_panel(struct sign *sign, const struct voice *voice);
+void sign_on_panel(struct sign *sign, const struct sealed_panel *sealed);
 /* The largest S/h of the member, 16 fractional bits, at most 5/4. O(k). */
 uint32_t sign_ratio(const struct sign *sign, uint32_t member, bool enhanced);
 

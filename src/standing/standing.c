@@ -59,7 +59,7 @@ struct detector_row {
     const char *name;
     size_t (*bytes)(uint32_t members);
     void (*init)(struct family_detectors *family, void *memory, uint32_t members);
-    void (*on_panel)(struct family_detectors *family, const struct voice *voice);
+    void (*on_panel)(struct family_detectors *family, const struct sealed_panel *sealed);
     uint32_t (*ratio)(const struct family_detectors *family, uint32_t member, bool enhanced);
     void (*forget)(struct family_detectors *family, uint32_t member);
     void (*resize)(struct family_detectors *family, uint32_t heads);
@@ -71,8 +71,8 @@ struct detector_row {
     static void init_##x(struct family_detectors *family, void *memory, uint32_t members) {                          \
         x##_init(&family->x, memory, members);                                                                       \
     }                                                                                                                \
-    static void on_panel_##x(struct family_detectors *family, const struct voice *voice) {                           \
-        x##_on_panel(&family->x, voice);                                                                             \
+    static void on_panel_##x(struct family_detectors *family, const struct sealed_panel *sealed) {                   \
+        x##_on_panel(&family->x, sealed);                                                                            \
     }                                                                                                                \
     static uint32_t ratio_##x(const struct family_detectors *family, uint32_t member, bool enhanced) {               \
         return x##_ratio(&family->x, member, enhanced);                                                              \
@@ -155,21 +155,21 @@ static struct family_detectors *family_open(struct standing *standing, uint32_t 
     return family;
 }
 
-static void check_voice(const struct standing *standing, const struct voice *voice) {
-    CHECK(voice->family < STANDING_FAMILIES_MAX);
-    CHECK(voice->hypotheses >= HYPOTHESES_MIN && voice->hypotheses <= HYPOTHESES_MAX && voice->cap > 0);
-    CHECK(voice->reports >= 1 && voice->reports <= standing->members);
-    for (uint32_t r = 0; r < voice->reports; r++) {
-        CHECK(voice->report[r].member < standing->members);
-        CHECK(r == 0 || voice->report[r].member > voice->report[r - 1].member);
+static void standing_check_panel(const struct standing *standing, const struct sealed_panel *sealed) {
+    CHECK(sealed->family < STANDING_FAMILIES_MAX);
+    CHECK(sealed->hypotheses >= HYPOTHESES_MIN && sealed->hypotheses <= HYPOTHESES_MAX && sealed->cap > 0);
+    CHECK(sealed->reports >= 1 && sealed->reports <= standing->members);
+    for (uint32_t r = 0; r < sealed->reports; r++) {
+        CHECK(sealed->report[r].member < standing->members);
+        CHECK(r == 0 || sealed->report[r].member > sealed->report[r - 1].member);
     }
 }
 
-void standing_on_panel(struct standing *standing, const struct voice *voice) {
-    check_voice(standing, voice);
-    struct family_detectors *family = family_open(standing, voice->family);
+void standing_on_panel(struct standing *standing, const struct sealed_panel *sealed) {
+    standing_check_panel(standing, sealed);
+    struct family_detectors *family = family_open(standing, sealed->family);
     family->dirty = true;
-    for (uint32_t d = 0; d < DETECTORS; d++) detectors[d].on_panel(family, voice);
+    for (uint32_t d = 0; d < DETECTORS; d++) detectors[d].on_panel(family, sealed);
 }
 
 static struct member *member_at(struct standing *standing, uint32_t member) {

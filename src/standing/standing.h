@@ -34,7 +34,7 @@
 #include "base/outlet.h"
 #include "quorum/tally.h"
 #include "standing/reputation.h"
-#include "standing/voice.h"
+#include "standing/sealed_panel.h"
 
 /* Blocks over which a newcomer earns its second half of weight. */
 #define STANDING_PROBATION_BLOCKS 256
@@ -83,10 +83,10 @@ struct standing *standing_init(void *zeroed_memory, size_t bytes, uint32_t membe
 /* Places. */
 uint32_t standing_members(const struct standing *standing);
 
-/* A panel observation has sealed. `voice` is borrowed for the call. Reports must be in ascending order of members,
+/* A panel observation has sealed. `sealed` is borrowed for the call. Reports must be in ascending order of members,
  * numbers and family in range (checked). O(k) a report for drift, O(1) for sign, copying and omission, and O(reports)
  * a report for the detectors of pairs; nothing grows with history. */
-void standing_on_panel(struct standing *standing, const struct voice *voice);
+void standing_on_panel(struct standing *standing, const struct sealed_panel *sealed);
 void standing_on_challenge(struct standing *standing, uint32_t member, enum challenge_outcome outcome);
 /* A canary was revealed: `gain` in [-STANDING_ONE, STANDING_ONE] is what canary_gain (standing/reputation.h) says of
  * the member's report. */

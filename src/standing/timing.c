@@ -24,15 +24,15 @@ static int32_t rank_of(const int32_t *offset, uint32_t count, int32_t mine) {
     return rank;
 }
 
-void timing_on_panel(struct timing *timing, const struct voice *voice) {
-    if (voice->reports < REPORTS_MIN) return;
-    CHECK(voice->reports <= MEMBERS_MAX);
+void timing_on_panel(struct timing *timing, const struct sealed_panel *sealed) {
+    if (sealed->reports < REPORTS_MIN) return;
+    CHECK(sealed->reports <= MEMBERS_MAX);
     int32_t offset[MEMBERS_MAX];
-    for (uint32_t r = 0; r < voice->reports; r++) offset[r] = within_window(voice->report[r].offset);
-    int32_t unit = (PAIRS_VALUE_MAX << 8) / (int32_t)(voice->reports - 1);
-    for (uint32_t r = 0; r < voice->reports; r++) {
-        int32_t value = rank_of(offset, voice->reports, offset[r]) * unit / (1 << 8);
-        pairs_add(&timing->pairs, voice->report[r].member, value, PAIRS_VALUE_MAX, 0);
+    for (uint32_t r = 0; r < sealed->reports; r++) offset[r] = within_window(sealed->report[r].offset);
+    int32_t unit = (PAIRS_VALUE_MAX << 8) / (int32_t)(sealed->reports - 1);
+    for (uint32_t r = 0; r < sealed->reports; r++) {
+        int32_t value = rank_of(offset, sealed->reports, offset[r]) * unit / (1 << 8);
+        pairs_add(&timing->pairs, sealed->report[r].member, value, PAIRS_VALUE_MAX, 0);
     }
     pairs_end_panel(&timing->pairs);
 }

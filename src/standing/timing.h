@@ -18,7 +18,7 @@
 
 #include "base/outlet.h"
 #include "standing/pairs.h"
-#include "standing/voice.h"
+#include "standing/sealed_panel.h"
 
 struct timing {
     struct pairs pairs;
@@ -33,7 +33,7 @@ void timing_forget(struct timing *timing, uint32_t member);
 void timing_resize(struct timing *timing, uint32_t heads);
 /* A panel of fewer than 3 reports has no order to speak of and is left out. O(reports) comparisons a report, and every
  * 64 panels a look at all pairs (standing/pairs.h). */
-void timing_on_panel(struct timing *timing, const struct voice *voice);
+void timing_on_panel(struct timing *timing, const struct sealed_panel *sealed);
 /* S/h with 16 fractional bits, at most 5/4. O(1). */
 uint32_t timing_ratio(const struct timing *timing, uint32_t member, bool enhanced);
 

@@ -29,7 +29,7 @@ END = [(2, 1, 6)]
 COLD = [(2, 1, 30)]
 LOW = [(7, 3, 6), (2, 1, 14)]
 STARTS = ["global", "local", "cold", "low"]
-WARMTHS = [512, 768, 1024, 1536, 2048, 3072, 4096, 6144, 8192, 12288]
+SHARPNESS_STEPS = [512, 768, 1024, 1536, 2048, 3072, 4096, 6144, 8192, 12288]
 SURE = 3891
 
 
@@ -325,24 +325,24 @@ class Candidate:
         self.mass = sum(abs(value) for value in head.values())
         self.head_score = clamp(self.heads, -ONE // 2, ONE // 2) * 2
 
-    def warmed(self, family, question, warmth):
+    def sharpened(self, family, question, sharpness):
         """The posterior of a question at the temperature at which version 2 reads it."""
         others, rho = len(family.log[question]) - 1, self.tempered.rho
         scores = self.tempered.scores[question]
         if others >= 0:
             common = min(ONE // 3, ONE // 16 + 3 * rho)
-            factor = (ONE + rho * others) * warmth // (2 * ONE + common * others)
+            factor = (ONE + rho * others) * sharpness // (2 * ONE + common * others)
             scores = [score * factor // ONE for score in scores]
         return softmax(scores)
 
     def learn(self, family, canaries):
-        """The warmth under which canaries are likeliest; each step from the usual one costs a bit."""
+        """The sharpness under which canaries are likeliest; each step from the usual one costs a bit."""
         bits = []
-        for place, warmth in enumerate(WARMTHS):
-            shares = [self.warmed(family, q, warmth)[right] for q, right in canaries.items() if family.log[q]]
+        for place, sharpness in enumerate(SHARPNESS_STEPS):
+            shares = [self.sharpened(family, q, sharpness)[right] for q, right in canaries.items() if family.log[q]]
             bits.append(sum(max(-8 * ONE, log2(max(1, share)) - log2(ONE)) for share in shares)
-                        - abs(place - WARMTHS.index(ONE)) * ONE)
-        self.warmth = WARMTHS[first_largest(bits)]
+                        - abs(place - SHARPNESS_STEPS.index(ONE)) * ONE)
+        self.sharpness = SHARPNESS_STEPS[first_largest(bits)]
         return max(bits)
 
     def set_score(self, family, canaries):
@@ -452,7 +452,7 @@ class Inference:
 
     def honest(self, family, question):
         """Version 2: as likely as the best rival that says otherwise, and one question in 128 is unlike the others."""
-        shares, label = self.winner.warmed(family, question, self.winner.warmth), self.winner.tempered.label[question]
+        shares, label = self.winner.sharpened(family, question, self.winner.sharpness), self.winner.tempered.label[question]
         for other in [rival.tempered.label[question] for rival in self.rivals]:
             if other != label:
                 both = shares[label] + shares[other]
@@ -503,7 +503,7 @@ def print_result(family):
     print("result", family.name, found.best, int(found.alarm), int(found.leak))
     for c in found.candidates:
         print("candidate", c.start, int(c.mirrored), int(c in found.kept), c.score, c.heads, c.plain, c.by_voice,
-              c.tempered.rho, c.mass, *([c.warmth] if family.kind == NEWER else []))
+              c.tempered.rho, c.mass, *([c.sharpness] if family.kind == NEWER else []))
     print("skill", *winner.tempered.skill)
     print("first", *found.first_skill)
     print("voice", *found.copies.mean_voice)

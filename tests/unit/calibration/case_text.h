@@ -76,7 +76,7 @@ static inline void case_print_shares(FILE *file, const uint16_t *share, uint32_t
 static inline void case_print_candidate(FILE *file, uint32_t version, const struct calibration_candidate *c) {
     fprintf(file, "candidate %s %d %d %lld %d %d %d %d %lld", calibration_start_name(c->start), c->mirrored, c->kept,
             (long long)c->score, c->heads, c->heads_plain, c->heads_by_voice, c->common_error, (long long)c->mass);
-    if (version > 1) fprintf(file, " %d", c->warmth);
+    if (version > 1) fprintf(file, " %d", c->sharpness);
     fputc('\n', file);
 }
 

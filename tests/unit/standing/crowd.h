@@ -15,7 +15,7 @@
 
 #include "base/limits.h"
 #include "base/prng.h"
-#include "standing/voice.h"
+#include "standing/sealed_panel.h"
 
 /* One honest spread, and one cap. */
 #define SPREAD INT64_C(1000000)
@@ -31,8 +31,8 @@ struct test_crowd {
     bool absent[MEMBERS_MAX];
     int32_t offset[MEMBERS_MAX];
     uint16_t copied[MEMBERS_MAX];
-    struct voice_report report[MEMBERS_MAX];
-    struct voice voice;
+    struct sealed_report report[MEMBERS_MAX];
+    struct sealed_panel sealed;
 };
 
 static inline struct test_crowd *crowd_new(uint32_t members, uint32_t hypotheses, int64_t cap, uint64_t seed) {
@@ -41,7 +41,7 @@ static inline struct test_crowd *crowd_new(uint32_t members, uint32_t hypotheses
     if (given != NULL) seed = strtoull(given, NULL, 10);
     print_message("seed %llu\n", (unsigned long long)seed);
     *crowd = (struct test_crowd){.members = members, .hypotheses = hypotheses, .cap = cap, .prng = prng_seeded(seed)};
-    for (uint32_t i = 0; i < MEMBERS_MAX; i++) crowd->copied[i] = VOICE_ORIGINAL;
+    for (uint32_t i = 0; i < MEMBERS_MAX; i++) crowd->copied[i] = SEALED_REPORT_ORIGINAL;
     return crowd;
 }
 
@@ -81,15 +81,15 @@ static inline int64_t crowd_location(const struct test_crowd *crowd, uint32_t h,
     return t;
 }
 
-/* Makes the voice of what y, absent, offset and copied say. */
-static inline const struct voice *crowd_speak(struct test_crowd *crowd) {
+/* Makes the sealed panel of what y, absent, offset and copied say. */
+static inline const struct sealed_panel *crowd_speak(struct test_crowd *crowd) {
     int64_t best = INT64_MIN;
     uint32_t reports = 0;
     for (uint32_t h = 0; h < crowd->hypotheses; h++) {
         int64_t all = crowd_location(crowd, h, MEMBERS_MAX, 0);
         if (all > best) {
             best = all;
-            crowd->voice.top = h;
+            crowd->sealed.top = h;
         }
         for (uint32_t i = 0; i < crowd->members; i++) {
             if (crowd->absent[i]) continue;
@@ -100,14 +100,14 @@ static inline const struct voice *crowd_speak(struct test_crowd *crowd) {
     for (uint32_t i = 0; i < crowd->members; i++) {
         if (crowd->absent[i]) continue;
         crowd->report[reports++] =
-            (struct voice_report){(uint16_t)i, crowd->copied[i], crowd->offset[i], crowd->y[i], crowd->without[i]};
+            (struct sealed_report){(uint16_t)i, crowd->copied[i], crowd->offset[i], crowd->y[i], crowd->without[i]};
     }
-    crowd->voice.hypotheses = crowd->hypotheses;
-    crowd->voice.cap = crowd->cap;
-    crowd->voice.reports = reports;
-    crowd->voice.report = crowd->report;
+    crowd->sealed.hypotheses = crowd->hypotheses;
+    crowd->sealed.cap = crowd->cap;
+    crowd->sealed.reports = reports;
+    crowd->sealed.report = crowd->report;
     crowd->panels++;
-    return &crowd->voice;
+    return &crowd->sealed;
 }
 
 /* Sets both values of a member in a question of two hypotheses. */

@@ -290,7 +290,7 @@ static void larger_units_then_the_same(void **state) {
     void *memory[] = {collusion_test_fresh(&small, 16), collusion_test_fresh(&large, 16)};
     for (uint32_t t = 0; t < 512; t++) {
         panel_with(crowd, &small, one_error, 3);
-        struct voice_report report[16];
+        struct sealed_report report[16];
         int64_t y[16][2], without[16][2];
         for (uint32_t i = 0; i < 16; i++) {
             report[i] = crowd->report[i];
@@ -301,10 +301,10 @@ static void larger_units_then_the_same(void **state) {
             report[i].y = y[i];
             report[i].without = without[i];
         }
-        struct voice voice = crowd->voice;
-        voice.cap <<= 25;
-        voice.report = report;
-        collusion_on_panel(&large, &voice);
+        struct sealed_panel sealed = crowd->sealed;
+        sealed.cap <<= 25;
+        sealed.report = report;
+        collusion_on_panel(&large, &sealed);
     }
     for (uint32_t i = 0; i < 16; i++) {
         int64_t difference = (int64_t)collusion_ratio(&small, i, false) - collusion_ratio(&large, i, false);
@@ -327,7 +327,7 @@ static void report_without_a_location_then_left_out(void **state) {
         for (uint32_t i = 0; i < 3; i++) crowd_tell(crowd, i, truth * SPREAD + common);
         crowd_speak(crowd);
         crowd->report[0].without = NULL;
-        collusion_on_panel(&collusion, &crowd->voice);
+        collusion_on_panel(&collusion, &crowd->sealed);
     }
     assert_int_equal(collusion_ratio(&collusion, 0, false), 0);
     assert_true(collusion_ratio(&collusion, 1, false) >= ONE);

@@ -24,22 +24,22 @@ static bool equal(const struct test_crowd *crowd, uint32_t i, uint32_t j) {
 }
 
 /* Told one after another in the order of `rank`, everybody having seen all before: the first equal one is named. */
-static const struct voice *speak_in_order(struct test_crowd *crowd, const uint32_t *rank) {
+static const struct sealed_panel *speak_in_order(struct test_crowd *crowd, const uint32_t *rank) {
     uint32_t reports = 0;
     for (uint32_t i = 0; i < crowd->members; i++) {
-        uint16_t copied = VOICE_ORIGINAL;
+        uint16_t copied = SEALED_REPORT_ORIGINAL;
         for (uint32_t j = 0; j < crowd->members; j++) {
             if (!crowd->absent[j] && rank[j] < rank[i] && equal(crowd, i, j)) copied = (uint16_t)j;
         }
         if (crowd->absent[i]) continue;
-        crowd->report[reports++] = (struct voice_report){(uint16_t)i, copied, 0, crowd->y[i], NULL};
+        crowd->report[reports++] = (struct sealed_report){(uint16_t)i, copied, 0, crowd->y[i], NULL};
     }
-    crowd->voice =
-        (struct voice){.hypotheses = crowd->hypotheses, .cap = SPREAD, .reports = reports, .report = crowd->report};
-    return &crowd->voice;
+    crowd->sealed = (struct sealed_panel){
+        .hypotheses = crowd->hypotheses, .cap = SPREAD, .reports = reports, .report = crowd->report};
+    return &crowd->sealed;
 }
 
-static const struct voice *copying_test_speak(struct test_crowd *crowd) {
+static const struct sealed_panel *copying_test_speak(struct test_crowd *crowd) {
     uint32_t rank[MEMBERS_MAX];
     for (uint32_t i = 0; i < crowd->members; i++) rank[i] = i;
     return speak_in_order(crowd, rank);
@@ -81,14 +81,14 @@ static double share_of_pairs(const struct test_crowd *crowd, uint32_t left_out) 
 
 static double copying_test_larger(double a, double b) { return a > b ? a : b; }
 
-static void naive_panel(struct copying_test_naive *naive, const struct test_crowd *crowd, const struct voice *voice,
-                        double cap) {
-    if (voice->reports < 4) return;
-    for (uint32_t r = 0; r < voice->reports; r++) {
-        uint32_t i = voice->report[r].member;
+static void naive_panel(struct copying_test_naive *naive, const struct test_crowd *crowd,
+                        const struct sealed_panel *sealed, double cap) {
+    if (sealed->reports < 4) return;
+    for (uint32_t r = 0; r < sealed->reports; r++) {
+        uint32_t i = sealed->report[r].member;
         double base = copying_test_larger(naive->usual,
                                           copying_test_larger(share_alike(crowd, i), 3 * share_of_pairs(crowd, i)));
-        double sum = naive->sum[i] + (voice->report[r].copied != VOICE_ORIGINAL) - base - 0.25;
+        double sum = naive->sum[i] + (sealed->report[r].copied != SEALED_REPORT_ORIGINAL) - base - 0.25;
         naive->sum[i] = sum < 0 ? 0 : sum < cap ? sum : cap;
     }
     naive->panels = naive->panels < 64 ? naive->panels + 1 : 64;
@@ -114,9 +114,9 @@ static void random_panels_then_as_the_definition(void **state) {
             bool copies = i >= 7 && prng_chance(&crowd->prng, i, 9);
             if (copies) memcpy(crowd->y[i], crowd->y[i - 7], sizeof crowd->y[i]);
         }
-        const struct voice *voice = copying_test_speak(crowd);
-        copying_on_panel(&copying, voice);
-        naive_panel(&naive, crowd, voice, 1.25 * threshold);
+        const struct sealed_panel *sealed = copying_test_speak(crowd);
+        copying_on_panel(&copying, sealed);
+        naive_panel(&naive, crowd, sealed, 1.25 * threshold);
         for (uint32_t i = 0; i < 9; i++) {
             double difference = (double)copying_ratio(&copying, i, false) / ONE - naive.sum[i] / threshold;
             assert_true(difference < 0.01 && difference > -0.01);
@@ -209,12 +209,12 @@ static void claim_of_a_copy_that_is_not_equal_then_no_repeat(void **state) {
         crowd_tell(crowd, 15, crowd->y[14][0]);
         crowd->absent[14] = t % 2 == 0;
         copying_test_speak(crowd);
-        uint32_t reports = crowd->voice.reports;
+        uint32_t reports = crowd->sealed.reports;
         crowd->report[1].copied = 2;            /* not equal */
         crowd->report[3].copied = 3;            /* itself */
         crowd->report[4].copied = 16;           /* nobody */
         crowd->report[reports - 1].copied = 14; /* equal, but silent every second time */
-        copying_on_panel(&copying, &crowd->voice);
+        copying_on_panel(&copying, &crowd->sealed);
         if (t % 16 == 0) assert_true(copying_test_highest(&copying, 0, 15) < ONE / 5);
     }
     assert_true(copying_ratio(&copying, 15, false) > 0);

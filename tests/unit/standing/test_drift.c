@@ -189,9 +189,9 @@ static void absent_or_alone_then_unmoved(void **state) {
         drift_test_speak(&fixture);
     }
     assert_int_equal(drift_test_ratio_of(&fixture, 2), before);
-    struct voice_report alone = {2, VOICE_ORIGINAL, 0, fixture.crowd->y[2], NULL};
-    struct voice voice = {.hypotheses = 2, .cap = SPREAD, .reports = 1, .report = &alone};
-    drift_on_panel(&fixture.drift, &voice);
+    struct sealed_report alone = {2, SEALED_REPORT_ORIGINAL, 0, fixture.crowd->y[2], NULL};
+    struct sealed_panel sealed = {.hypotheses = 2, .cap = SPREAD, .reports = 1, .report = &alone};
+    drift_on_panel(&fixture.drift, &sealed);
     assert_int_equal(drift_test_ratio_of(&fixture, 2), before);
     drift_test_fixture_end(&fixture);
 }
@@ -216,10 +216,10 @@ static void other_unit_or_other_order_of_hypotheses_then_the_same(void **state) 
                     two.crowd->report[i].without = two.crowd->without[i];
                 }
             }
-            struct voice voice = one.crowd->voice;
-            voice.report = two.crowd->report;
-            voice.cap = two.crowd->cap;
-            drift_on_panel(&two.drift, &voice);
+            struct sealed_panel sealed = one.crowd->sealed;
+            sealed.report = two.crowd->report;
+            sealed.cap = two.crowd->cap;
+            drift_on_panel(&two.drift, &sealed);
             for (uint32_t i = 0; i < 9; i++)
                 assert_int_equal(drift_test_ratio_of(&one, i), drift_test_ratio_of(&two, i));
         }
@@ -240,11 +240,12 @@ static void largest_values_then_nothing_overflows(void **state) {
                 crowd->y[i][j] = prng_between(&crowd->prng, -large, large);
                 crowd->without[i][j] = prng_between(&crowd->prng, -large, large);
             }
-            crowd->report[i] = (struct voice_report){(uint16_t)i, VOICE_ORIGINAL, 0, crowd->y[i], crowd->without[i]};
+            crowd->report[i] =
+                (struct sealed_report){(uint16_t)i, SEALED_REPORT_ORIGINAL, 0, crowd->y[i], crowd->without[i]};
         }
-        struct voice voice = {.hypotheses = HYPOTHESES_MAX, .reports = MEMBERS_MAX, .report = crowd->report};
-        voice.cap = caps[panel % 5];
-        drift_on_panel(&fixture.drift, &voice);
+        struct sealed_panel sealed = {.hypotheses = HYPOTHESES_MAX, .reports = MEMBERS_MAX, .report = crowd->report};
+        sealed.cap = caps[panel % 5];
+        drift_on_panel(&fixture.drift, &sealed);
     }
     assert_true(largest_ratio(&fixture, 0) <= ONE + ONE / 4);
     drift_test_fixture_end(&fixture);
@@ -257,7 +258,7 @@ struct drift_test_naive {
     int32_t count;
 };
 
-static int64_t naive_residual(const struct voice_report *report, uint32_t j, int64_t cap) {
+static int64_t naive_residual(const struct sealed_report *report, uint32_t j, int64_t cap) {
     int64_t e = report->y[j] - report->without[j];
     if (e > cap) e = cap;
     if (e < -cap) e = -cap;
@@ -327,9 +328,9 @@ static void random_reports_then_equal_to_the_definition(void **state) {
             for (uint32_t j = 0; j < K; j++) crowd->y[i][j] = K * told[j] - sum;
             crowd->absent[i] = prng_chance(&crowd->prng, i, 20);
         }
-        const struct voice *voice = crowd_speak(crowd);
-        for (uint32_t r = 0; r < voice->reports; r++) {
-            const struct voice_report *report = &voice->report[r];
+        const struct sealed_panel *sealed = crowd_speak(crowd);
+        for (uint32_t r = 0; r < sealed->reports; r++) {
+            const struct sealed_report *report = &sealed->report[r];
             uint32_t top = 0;
             for (uint32_t j = 0; j < K; j++) {
                 naive_see(&naive[1 + j][report->member], naive_residual(report, j, SPREAD), offset[1 + j],
@@ -340,7 +341,7 @@ static void random_reports_then_equal_to_the_definition(void **state) {
                       threshold + threshold / 4);
         }
         for (uint32_t f = 0; panel % 16 == 0 && f <= K; f++) naive_group(naive[f], N, &offset[f], &variance[f]);
-        drift_on_panel(&fixture.drift, voice);
+        drift_on_panel(&fixture.drift, sealed);
         for (uint32_t i = 0; i < N; i++) {
             int32_t largest = 0;
             for (uint32_t s = 0; s < 4 * (1 + K); s++) {

@@ -23,14 +23,14 @@ enum presence { REPORTED, MISSED, ABSENT };
 
 static void omission_test_panel(struct omission_test_fixture *fixture, const enum presence *presence) {
     static const int64_t zeros[2];
-    struct voice_report reports[MEMBERS_MAX];
-    struct voice voice = {.hypotheses = 2, .cap = 1, .report = reports};
+    struct sealed_report reports[MEMBERS_MAX];
+    struct sealed_panel sealed = {.hypotheses = 2, .cap = 1, .report = reports};
     for (uint32_t i = 0; i < fixture->members; i++) {
-        if (presence[i] == MISSED) voice.missed[i / 64] |= UINT64_C(1) << (i % 64);
+        if (presence[i] == MISSED) sealed.missed[i / 64] |= UINT64_C(1) << (i % 64);
         if (presence[i] == REPORTED)
-            reports[voice.reports++] = (struct voice_report){(uint16_t)i, VOICE_ORIGINAL, 0, zeros, zeros};
+            reports[sealed.reports++] = (struct sealed_report){(uint16_t)i, SEALED_REPORT_ORIGINAL, 0, zeros, zeros};
     }
-    omission_on_panel(&fixture->omission, &voice);
+    omission_on_panel(&fixture->omission, &sealed);
 }
 
 static uint32_t omission_test_ratio_of(const struct omission_test_fixture *fixture, uint32_t member) {

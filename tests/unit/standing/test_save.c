@@ -60,8 +60,8 @@ static void save_test_speak(struct test_crowd *crowd) {
     for (uint32_t i = 0; i < MEMBERS; i++) {
         crowd->absent[i] = prng_chance(&crowd->prng, 1 + (i == 7 ? 5 : 0), 12);
         crowd->offset[i] = (int32_t)prng_below(&crowd->prng, (uint64_t)STANDING_ONE);
-        crowd->copied[i] = i > 0 && prng_chance(&crowd->prng, 1, 3) ? (uint16_t)(i - 1) : VOICE_ORIGINAL;
-        bool repeats = crowd->copied[i] != VOICE_ORIGINAL && !crowd->absent[i - 1];
+        crowd->copied[i] = i > 0 && prng_chance(&crowd->prng, 1, 3) ? (uint16_t)(i - 1) : SEALED_REPORT_ORIGINAL;
+        bool repeats = crowd->copied[i] != SEALED_REPORT_ORIGINAL && !crowd->absent[i - 1];
         int64_t own = crowd_normal(crowd, spread) + (i == 1 ? 2 * spread : 0);
         crowd_tell(crowd, i, repeats ? crowd->y[i - 1][0] : own);
     }
@@ -69,7 +69,7 @@ static void save_test_speak(struct test_crowd *crowd) {
     crowd->absent[3] = false;
     crowd_speak(crowd);
     for (uint32_t i = 0; i < MEMBERS; i++)
-        if (crowd->absent[i] && prng_chance(&crowd->prng, 1, 2)) crowd->voice.missed[0] |= UINT64_C(1) << i;
+        if (crowd->absent[i] && prng_chance(&crowd->prng, 1, 2)) crowd->sealed.missed[0] |= UINT64_C(1) << i;
 }
 
 static void one_block(struct test_crowd *crowd, struct standing *const *standings, uint32_t count, uint64_t height,
@@ -81,10 +81,10 @@ static void one_block(struct test_crowd *crowd, struct standing *const *standing
                                      : prng_chance(&crowd->prng, 1, 3) ? CHALLENGE_MISSING
                                                                        : CHALLENGE_RIGHT;
     for (uint32_t p = 0; p < panels; p++) {
-        crowd->voice.missed[0] = 0;
-        crowd->voice.family = (uint32_t)prng_below(&crowd->prng, 3);
+        crowd->sealed.missed[0] = 0;
+        crowd->sealed.family = (uint32_t)prng_below(&crowd->prng, 3);
         save_test_speak(crowd);
-        for (uint32_t s = 0; s < count; s++) standing_on_panel(standings[s], &crowd->voice);
+        for (uint32_t s = 0; s < count; s++) standing_on_panel(standings[s], &crowd->sealed);
     }
     for (uint32_t s = 0; s < count; s++) {
         standing_on_challenge(standings[s], member, outcome);

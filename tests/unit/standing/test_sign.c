@@ -79,10 +79,11 @@ static void all_on_one_side_or_exactly_there_then_nothing(void **state) {
             crowd->y[i][0] = told;
             crowd->y[i][1] = -told;
             crowd->without[i][0] = crowd->without[i][1] = 0;
-            crowd->report[i] = (struct voice_report){(uint16_t)i, VOICE_ORIGINAL, 0, crowd->y[i], crowd->without[i]};
+            crowd->report[i] =
+                (struct sealed_report){(uint16_t)i, SEALED_REPORT_ORIGINAL, 0, crowd->y[i], crowd->without[i]};
         }
-        struct voice voice = {.hypotheses = 2, .cap = SPREAD, .reports = 8, .report = crowd->report};
-        sign_on_panel(&fixture.sign, &voice);
+        struct sealed_panel sealed = {.hypotheses = 2, .cap = SPREAD, .reports = 8, .report = crowd->report};
+        sign_on_panel(&fixture.sign, &sealed);
         for (uint32_t i = 0; i < 8; i++) assert_int_equal(sign_test_ratio_of(&fixture, i), 0);
     }
     sign_test_fixture_end(&fixture);

@@ -206,16 +206,16 @@ static void liars_then_a_fifth_of_their_weight_and_the_honest_keep_theirs(void *
 }
 
 /* The members of the crowd at places of a larger group: three are vacant in the middle. */
-static const struct voice *spread_out(const struct voice *voice, struct voice *ret_voice,
-                                      struct voice_report *ret_reports) {
+static const struct sealed_panel *spread_out(const struct sealed_panel *sealed, struct sealed_panel *ret_sealed,
+                                             struct sealed_report *ret_reports) {
     enum { BEFORE = 4, VACANT = 3 };
-    *ret_voice = *voice;
-    for (uint32_t r = 0; r < voice->reports; r++) {
-        ret_reports[r] = voice->report[r];
+    *ret_sealed = *sealed;
+    for (uint32_t r = 0; r < sealed->reports; r++) {
+        ret_reports[r] = sealed->report[r];
         if (ret_reports[r].member >= BEFORE) ret_reports[r].member += VACANT;
     }
-    ret_voice->report = ret_reports;
-    return ret_voice;
+    ret_sealed->report = ret_reports;
+    return ret_sealed;
 }
 
 static uint32_t spread_place(uint32_t member) { return member < 4 ? member : member + 3; }
@@ -226,18 +226,18 @@ static void vacant_places_then_the_same_weights_as_without_them(void **state) {
     struct standing_test_run run = run_of(MEMBERS, 7);
     void *memory;
     struct standing *spread = standing_test_standing_of(MEMBERS + 3, &memory);
-    static struct voice_report reports[MEMBERS_MAX];
+    static struct sealed_report reports[MEMBERS_MAX];
     for (uint32_t place = 4; place < 7; place++) standing_vacate(spread, place);
     uint32_t alarms = 0;
     for (uint64_t panel = 1; panel <= PANELS; panel++) {
-        struct voice voice;
+        struct sealed_panel sealed;
         struct standing_alarm alarm;
         (void)crowd_honest(run.crowd);
         for (uint32_t i = 0; i < 2; i++) crowd_tell(run.crowd, i, run.crowd->y[i][0] + 2 * SPREAD);
         for (uint32_t i = 2; i < MEMBERS; i++) run.crowd->absent[i] = prng_chance(&run.crowd->prng, 1, 8);
-        const struct voice *spoken = crowd_speak(run.crowd);
+        const struct sealed_panel *spoken = crowd_speak(run.crowd);
         standing_on_panel(run.standing, spoken);
-        standing_on_panel(spread, spread_out(spoken, &voice, reports));
+        standing_on_panel(spread, spread_out(spoken, &sealed, reports));
         standing_end_block(run.standing, panel, panel > PANELS / 2);
         standing_end_block(spread, panel, panel > PANELS / 2);
         while (standing_take_alarm(run.standing, &alarm)) {
@@ -373,14 +373,14 @@ static void alarms_of_a_block_then_in_order_and_dropped_by_the_next(void **state
     /* Members 5 and 2 leave out all panels of families 7 and 1, and cross in the same block. */
     for (uint32_t p = 0; p < 20; p++) {
         for (uint32_t family = 1; family <= 7; family += 6) {
-            struct voice_report reports[8];
-            struct voice voice = {.family = family, .hypotheses = 2, .cap = 1, .report = reports};
-            voice.missed[0] = 1u << 5 | 1u << 2;
+            struct sealed_report reports[8];
+            struct sealed_panel sealed = {.family = family, .hypotheses = 2, .cap = 1, .report = reports};
+            sealed.missed[0] = 1u << 5 | 1u << 2;
             for (uint16_t i = 0; i < 8; i++) {
                 if (i == 2 || i == 5) continue;
-                reports[voice.reports++] = (struct voice_report){i, VOICE_ORIGINAL, 0, zeros, zeros};
+                reports[sealed.reports++] = (struct sealed_report){i, SEALED_REPORT_ORIGINAL, 0, zeros, zeros};
             }
-            standing_on_panel(standing, &voice);
+            standing_on_panel(standing, &sealed);
         }
     }
     standing_end_block(standing, 1, false);
@@ -404,10 +404,12 @@ static void alarms_of_a_block_then_in_order_and_dropped_by_the_next(void **state
     /* The same without anybody taking them. */
     standing = standing_test_standing_of(8, &memory);
     for (uint32_t p = 0; p < 20; p++) {
-        struct voice_report reports[4];
-        struct voice voice = {.hypotheses = 2, .cap = 1, .report = reports, .reports = 4, .missed = {1u << 7}};
-        for (uint16_t i = 0; i < 4; i++) reports[i] = (struct voice_report){i, VOICE_ORIGINAL, 0, zeros, zeros};
-        standing_on_panel(standing, &voice);
+        struct sealed_report reports[4];
+        struct sealed_panel sealed = {
+            .hypotheses = 2, .cap = 1, .report = reports, .reports = 4, .missed = {1u << 7}};
+        for (uint16_t i = 0; i < 4; i++)
+            reports[i] = (struct sealed_report){i, SEALED_REPORT_ORIGINAL, 0, zeros, zeros};
+        standing_on_panel(standing, &sealed);
     }
     standing_end_block(standing, 1, false);
     standing_end_block(standing, 2, false);
@@ -421,10 +423,12 @@ static void enhanced_then_alarmed_earlier_and_only_while_it_lasts(void **state) 
     void *memory;
     struct standing *standing = standing_test_standing_of(8, &memory);
     for (uint32_t p = 0; p < 8; p++) {
-        struct voice_report reports[4];
-        struct voice voice = {.hypotheses = 2, .cap = 1, .report = reports, .reports = 4, .missed = {1u << 7}};
-        for (uint16_t i = 0; i < 4; i++) reports[i] = (struct voice_report){i, VOICE_ORIGINAL, 0, zeros, zeros};
-        standing_on_panel(standing, &voice);
+        struct sealed_report reports[4];
+        struct sealed_panel sealed = {
+            .hypotheses = 2, .cap = 1, .report = reports, .reports = 4, .missed = {1u << 7}};
+        for (uint16_t i = 0; i < 4; i++)
+            reports[i] = (struct sealed_report){i, SEALED_REPORT_ORIGINAL, 0, zeros, zeros};
+        standing_on_panel(standing, &sealed);
     }
     struct standing_alarm alarm;
     standing_end_block(standing, 1, false);
@@ -443,7 +447,7 @@ static void families_then_each_with_its_own_streams(void **state) {
     (void)state;
     struct standing_test_run run = run_of(16, 5);
     for (uint32_t panel = 0; panel < 200; panel++) {
-        run.crowd->voice.family = panel % 2 == 0 ? 15 : 4;
+        run.crowd->sealed.family = panel % 2 == 0 ? 15 : 4;
         run_panel(&run, panel % 2 == 0 ? 1 : 0, SPREAD);
     }
     struct standing_member its = member_of(run.standing, 0);
@@ -487,7 +491,7 @@ static void largest_group_then_within_its_memory(void **state) {
     (void)state;
     struct standing_test_run run = run_of(MEMBERS_MAX, 8);
     for (uint32_t panel = 0; panel < 70; panel++) {
-        run.crowd->voice.family = panel < 65 ? 0 : STANDING_FAMILIES_MAX - 1;
+        run.crowd->sealed.family = panel < 65 ? 0 : STANDING_FAMILIES_MAX - 1;
         run_panel(&run, 0, 0);
     }
     assert_int_equal(run.alarms, 0);

@@ -29,15 +29,16 @@ static uint32_t timing_test_lowest(const struct timing *timing, uint32_t from, u
 }
 
 /* Only the times matter here, so nobody is asked for an opinion. */
-static const struct voice *timing_test_speak(struct test_crowd *crowd) {
+static const struct sealed_panel *timing_test_speak(struct test_crowd *crowd) {
     uint32_t reports = 0;
     for (uint32_t i = 0; i < crowd->members; i++) {
         if (crowd->absent[i]) continue;
         crowd->report[reports++] =
-            (struct voice_report){(uint16_t)i, VOICE_ORIGINAL, crowd->offset[i], crowd->y[i], NULL};
+            (struct sealed_report){(uint16_t)i, SEALED_REPORT_ORIGINAL, crowd->offset[i], crowd->y[i], NULL};
     }
-    crowd->voice = (struct voice){.hypotheses = 2, .cap = SPREAD, .reports = reports, .report = crowd->report};
-    return &crowd->voice;
+    crowd->sealed =
+        (struct sealed_panel){.hypotheses = 2, .cap = SPREAD, .reports = reports, .report = crowd->report};
+    return &crowd->sealed;
 }
 
 typedef void set_times(struct test_crowd *crowd);
