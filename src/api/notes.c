@@ -82,9 +82,9 @@ static void put_waiting(struct note_list *list, const struct machine *machine, c
     put_note(list, "waiting", observation, NULL, sentence.detail);
 }
 
-static bool is_in_vain(const struct vain_question *vain, struct slice observation) {
-    for (uint32_t i = 0; vain != NULL && i < vain->named; i++) {
-        const struct vain_item *item = &vain->newest[i];
+static bool is_ignored(const struct ignored_question *ignored, struct slice observation) {
+    for (uint32_t i = 0; ignored != NULL && i < ignored->named; i++) {
+        const struct ignored_item *item = &ignored->newest[i];
         if (!item->is_retract && slice_equal(slice_of(item->observation, item->observation_bytes), observation))
             return true;
     }
@@ -93,7 +93,7 @@ static bool is_in_vain(const struct vain_question *vain, struct slice observatio
 
 /* Lists this member's latest observations, while the question is open and none of them counts. */
 static void put_own(struct note_list *list, const struct notes *notes, const struct record_belief *belief,
-                    const struct vain_question *vain) {
+                    const struct ignored_question *ignored) {
     const struct machine *machine = notes->machine;
     struct slice observation;
     struct refusal why;
@@ -107,7 +107,7 @@ static void put_own(struct note_list *list, const struct notes *notes, const str
             put_note(list, "weightless", observation, status_name(why.status), why.detail);
         } else if (standing == STATUS_OK) {
             put_waiting(list, machine, belief, observation);
-        } else if (standing == STATUS_SEALED && !is_weightless && !is_in_vain(vain, observation)) {
+        } else if (standing == STATUS_SEALED && !is_weightless && !is_ignored(ignored, observation)) {
             (void)refusal_say(&why, standing,
                               "void, because fewer than %" PRIu32 " members had reported when its window ended",
                               late_quorum(machine));
@@ -118,18 +118,18 @@ static void put_own(struct note_list *list, const struct notes *notes, const str
 
 /* A refused item may have been resubmitted since, for example after a lack of space. */
 static bool is_told_again(const struct notes *notes, const struct record_belief *belief,
-                          const struct vain_item *item) {
+                          const struct ignored_item *item) {
     struct slice observation = slice_of(item->observation, item->observation_bytes);
     return !item->is_retract && record_belief_is_open(belief) &&
            notes_standing_of(notes->machine, &belief->question, notes->self, observation) == STATUS_OK;
 }
 
 /* Returns how many there are in all. */
-static uint64_t put_vain(struct note_list *list, const struct notes *notes, const struct record_belief *belief,
-                         const struct vain_question *vain) {
-    uint64_t count = vain->count;
-    for (uint32_t i = 0; i < vain->named; i++) {
-        const struct vain_item *item = &vain->newest[i];
+static uint64_t put_ignored(struct note_list *list, const struct notes *notes, const struct record_belief *belief,
+                            const struct ignored_question *ignored) {
+    uint64_t count = ignored->count;
+    for (uint32_t i = 0; i < ignored->named; i++) {
+        const struct ignored_item *item = &ignored->newest[i];
         struct refusal why, sentence;
         if (is_told_again(notes, belief, item)) {
             count--;
@@ -145,11 +145,11 @@ static uint64_t put_vain(struct note_list *list, const struct notes *notes, cons
 }
 
 void notes_put(struct text *text, const struct notes *notes, const struct record_belief *belief) {
-    const struct vain_question *vain = vain_find(notes->vain, &belief->question);
+    const struct ignored_question *ignored = ignored_find(notes->ignored, &belief->question);
     struct note_list list = {text, 0};
     text_put_text(text, ", \"notes\": [");
     put_uncounted(&list, notes->machine, belief);
-    put_own(&list, notes, belief, vain);
-    uint64_t in_vain = vain != NULL ? put_vain(&list, notes, belief, vain) : 0;
-    text_format(text, "], \"in_vain\": %" PRIu64, in_vain);
+    put_own(&list, notes, belief, ignored);
+    uint64_t ignored_count = ignored != NULL ? put_ignored(&list, notes, belief, ignored) : 0;
+    text_format(text, "], \"ignored_count\": %" PRIu64, ignored_count);
 }

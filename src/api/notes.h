@@ -3,19 +3,19 @@
 #ifndef API_NOTES_H
 #define API_NOTES_H
 
+#include "api/ignored.h"
 #include "api/recent.h"
 #include "api/text.h"
-#include "api/vain.h"
 #include "machine/machine.h"
 
 struct notes {
     const struct machine *machine;
     uint32_t self;
     const struct recent *recent;
-    const struct vain *vain;
+    const struct ignored *ignored;
 };
 
-/* , "notes": [{"kind", "observation", "error", "text"} ...], "in_vain": how many of this member's items execution refused.
+/* , "notes": [{"kind", "observation", "error", "text"} ...], "ignored_count": how many of this member's items execution refused.
  *
  * | kind | observation | |
  * |---|---|---|

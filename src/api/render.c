@@ -5,8 +5,8 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "api/lacks.h"
 #include "api/purpose.h"
+#include "api/shortfall.h"
 #include "base/check.h"
 #include "base/num.h"
 #include "codec/base64.h"
@@ -124,8 +124,8 @@ static void render_put_calibrated(struct text *text, const struct machine *machi
 }
 
 /* Neither is known of a question that is not committed yet. */
-static void render_asker_and_lacks(struct text *text, const struct machine *machine,
-                                   const struct record_belief *belief) {
+static void render_asker_and_shortfall(struct text *text, const struct machine *machine,
+                                       const struct record_belief *belief) {
     struct machine_question question = {.asker = MEMBERS_MAX};
     uint64_t index;
     if (machine_find_question(machine, &belief->question, &index) == STATUS_OK)
@@ -135,7 +135,7 @@ static void render_asker_and_lacks(struct text *text, const struct machine *mach
         render_name(text, render_roster(machine), question.asker);
     else
         text_put_text(text, "null");
-    lacks_put(text, &question, machine_heads(machine), belief);
+    shortfall_put(text, &question, machine_heads(machine), belief);
 }
 
 void render_belief(struct text *text, const struct notes *notes, const struct record_belief *belief,
@@ -162,7 +162,7 @@ void render_belief(struct text *text, const struct notes *notes, const struct re
                 belief->threshold.numerator, belief->threshold.denominator);
     purpose_put(text, belief);
     if (notes != NULL) {
-        render_asker_and_lacks(text, notes->machine, belief);
+        render_asker_and_shortfall(text, notes->machine, belief);
         purpose_put_readings(text, notes->machine, belief, finality == FINALITY_LOCAL);
         notes_put(text, notes, belief);
     }

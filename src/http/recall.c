@@ -1,5 +1,5 @@
 /* Reads this member's lane back in the background after a start, oldest first, so that retries are recognised across
- * a restart (api/told.h). */
+ * a restart (api/dedup.h). */
 #include <stdlib.h>
 
 #include "base/check.h"
@@ -22,7 +22,7 @@ static void recall_waiting(void *context, struct replica_place place, struct sli
     struct http *http = context;
     recent_add(&http->recent, &item);
     const struct hashed_item hashed = hashed_item_of(&item, bytes);
-    told_add(&http->told, &hashed, (struct told_place){place.seq, place.index});
+    dedup_add(&http->dedup, &hashed, (struct dedup_place){place.seq, place.index});
 }
 
 void recall_start(struct http *http) {
@@ -67,7 +67,7 @@ bool recall_step(struct http *http) {
     struct item item;
     struct slice bytes;
     unsigned batches = 0;
-    told_mark(&http->told);
+    dedup_mark(&http->dedup);
     for (unsigned i = 0; i < ITEMS_A_STEP && !recall_is_whole(http); i++) {
         if (recall->body == NULL) {
             if (batches++ == BATCHES_A_STEP) break;
@@ -75,7 +75,7 @@ bool recall_step(struct http *http) {
         } else if (items_next(&recall->cursor, &item, &bytes) == STATUS_OK) {
             recent_add(&http->recent, &item);
             const struct hashed_item hashed = hashed_item_of(&item, bytes);
-            told_add(&http->told, &hashed, (struct told_place){recall->seq, recall->index++});
+            dedup_add(&http->dedup, &hashed, (struct dedup_place){recall->seq, recall->index++});
         } else {
             end_batch(http);
         }

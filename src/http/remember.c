@@ -1,4 +1,4 @@
-/* Records this member's items that execution refused (api/vain.h). They are noted during a block and looked up
+/* Records this member's items that execution refused (api/ignored.h). They are noted during a block and looked up
  * afterwards, reading each batch once.
  *
  * Invariant: the record is stored in the step that executes the block, so both become durable together. */
@@ -28,14 +28,14 @@ static void remember_item(struct http *http, const struct item *item, const stru
     bool is_retract = item->kind == ITEM_RETRACT;
     if (item->kind != ITEM_TELL && !is_retract) return;
     struct slice observation = is_retract ? item->retract.observation : item->tell.observation;
-    struct vain_item vain = {.seq = refused->seq,
-                             .index = refused->index,
-                             .height = height,
-                             .why = refused->why,
-                             .is_retract = is_retract,
-                             .observation_bytes = (uint32_t)observation.bytes};
-    memcpy(vain.observation, observation.data, observation.bytes);
-    vain_add(&http->vain, is_retract ? &item->retract.question : &item->tell.question, &vain);
+    struct ignored_item ignored = {.seq = refused->seq,
+                                   .index = refused->index,
+                                   .height = height,
+                                   .why = refused->why,
+                                   .is_retract = is_retract,
+                                   .observation_bytes = (uint32_t)observation.bytes};
+    memcpy(ignored.observation, observation.data, observation.bytes);
+    ignored_add(&http->ignored, is_retract ? &item->retract.question : &item->tell.question, &ignored);
 }
 
 /* Looks up the refusals of one batch, which are in item order. */
@@ -64,10 +64,11 @@ void remember_executed(struct http *http, uint64_t height) {
     }
     if (list->capacity > 0) remember_free(http);
     if (http->backend.keep_note == NULL) return;
-    for (uint32_t number = vain_changed(&http->vain); number < VAIN_QUESTIONS; number = vain_changed(&http->vain)) {
-        uint8_t bytes[VAIN_BYTES];
+    for (uint32_t number = ignored_changed(&http->ignored); number < IGNORED_QUESTIONS;
+         number = ignored_changed(&http->ignored)) {
+        uint8_t bytes[IGNORED_BYTES];
         struct writer writer = writer_of(bytes, sizeof bytes);
-        vain_put(&http->vain, number, &writer);
+        ignored_put(&http->ignored, number, &writer);
         CHECK(writer_status(&writer) == STATUS_OK);
         http->backend.keep_note(http->backend.context, number, writer_slice(&writer));
     }
@@ -76,10 +77,10 @@ void remember_executed(struct http *http, uint64_t height) {
 /* A retry of a refused item must not be answered as accepted. */
 static void recall_note(void *context, uint32_t number, struct slice bytes) {
     struct http *http = context;
-    if (vain_take(&http->vain, number, bytes) != STATUS_OK) return;
-    const struct vain_question *question = &http->vain.questions[number];
+    if (ignored_take(&http->ignored, number, bytes) != STATUS_OK) return;
+    const struct ignored_question *question = &http->ignored.questions[number];
     for (uint32_t i = 0; i < question->named; i++)
-        told_refused(&http->told, (struct told_place){question->newest[i].seq, question->newest[i].index});
+        dedup_refused(&http->dedup, (struct dedup_place){question->newest[i].seq, question->newest[i].index});
 }
 
 void remember_recall(struct http *http) {

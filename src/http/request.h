@@ -48,7 +48,7 @@ struct submission {
     struct text asked;           /* of a list of asks: the questions, as JSON */
     bool is_cut_short;           /* an item was refused; those before it were kept */
     struct refusal refusal;      /* why, at `line` and `position` */
-    struct refusal vain;         /* why an accepted item does not count, or STATUS_OK */
+    struct refusal ignored;      /* why an accepted item does not count, or STATUS_OK */
     uint64_t line;
     uint64_t position;
 };

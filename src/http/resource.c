@@ -44,7 +44,7 @@ struct http_kept http_kept(const struct http *http) {
 }
 
 struct notes http_notes(const struct http *http) {
-    return (struct notes){http_machine(http), http->self, &http->recent, &http->vain};
+    return (struct notes){http_machine(http), http->self, &http->recent, &http->ignored};
 }
 
 enum status http_read_batch(const struct http *http, uint32_t member, uint64_t seq, struct replica_batch *ret_batch,

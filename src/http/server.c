@@ -221,7 +221,7 @@ static void server_on_handle_closed(uv_handle_t *handle) {
     catalog_free(&http->catalog);
     sidecar_free(&http->timeline);
     sidecar_free(&http->publisher.collection);
-    told_free(&http->told);
+    dedup_free(&http->dedup);
     recall_free(http);
     remember_free(http);
     cache_free(http);

@@ -2,8 +2,8 @@
 #ifndef HTTP_STATE_H
 #define HTTP_STATE_H
 
+#include "api/dedup.h"
 #include "api/events.h"
-#include "api/told.h"
 #include "http/guard.h"
 #include "http/metrics.h"
 #include "http/publisher.h"
@@ -75,9 +75,9 @@ struct http {
     struct catalog catalog;
     struct sidecar timeline;
     struct publisher publisher;
-    struct told told;
+    struct dedup dedup;
     struct recent recent;
-    struct vain vain;
+    struct ignored ignored;
     struct refused_list {
         struct refused_item {
             uint64_t seq;

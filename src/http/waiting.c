@@ -127,7 +127,7 @@ void http_on_event(struct http *http, const struct replica_event *event) {
     case EVENT_BATCH_EXECUTED: note_executed(http, event); break;
     case EVENT_REFUSED:
         if (event->member != http->self) break;
-        told_refused(&http->told, (struct told_place){event->seq, event->item});
+        dedup_refused(&http->dedup, (struct dedup_place){event->seq, event->item});
         remember_refused(http, event);
         note_refused(http, event);
         break;

@@ -70,7 +70,7 @@ static struct draft new_draft(const struct request *request, uint8_t *scratch) {
         .scratch = scratch, .rules = replica_roster(http_replica(request->http))->rules, .spell = writes_spell};
 }
 
-static void note_place(struct submission *s, struct told_place place) {
+static void note_place(struct submission *s, struct dedup_place place) {
     bool is_first =
         !s->is_placed || place.seq < s->first_seq || (place.seq == s->first_seq && place.index < s->first_index);
     bool is_last = !s->is_placed || place.seq > s->seq || (place.seq == s->seq && place.index > s->index);
@@ -92,7 +92,7 @@ static void note_evidence(struct request *request, const struct item *item) {
     const struct machine *machine = http_machine(http);
     if (item->kind != ITEM_TELL) return;
     recent_add(&http->recent, item);
-    if (s->vain.status == STATUS_OK) (void)late_is_weightless(machine, http->self, &s->vain);
+    if (s->ignored.status == STATUS_OK) (void)late_is_weightless(machine, http->self, &s->ignored);
 }
 
 /* Encodes the item into `writer`, unless it arrived encoded. */
@@ -110,7 +110,7 @@ static enum status submit_item(struct request *request, struct replica_time now,
     uint32_t index;
     const struct hashed_item hashed = writes_hash(draft, &writer);
     TRY(writer_status(&writer));
-    told_foresee(&request->http->told, &hashed);
+    dedup_foresee(&request->http->dedup, &hashed);
     enum status status =
         replica_submit_hashed(http_replica(request->http), now, &hashed, draft->content, &seq, &index);
     if (status != STATUS_OK) {
@@ -119,8 +119,8 @@ static enum status submit_item(struct request *request, struct replica_time now,
         return status;
     }
     s->accepted++;
-    note_place(s, (struct told_place){seq, index});
-    told_add(&request->http->told, &hashed, (struct told_place){seq, index});
+    note_place(s, (struct dedup_place){seq, index});
+    dedup_add(&request->http->dedup, &hashed, (struct dedup_place){seq, index});
     note_evidence(request, &draft->item);
     return STATUS_OK;
 }
@@ -156,13 +156,13 @@ static void note_void(struct request *request, const struct draft *draft, enum s
     const struct machine *machine = http_machine(request->http);
     struct record_belief belief;
     uint64_t index;
-    if (draft->item.kind != ITEM_TELL || request->submission.vain.status != STATUS_OK) return;
+    if (draft->item.kind != ITEM_TELL || request->submission.ignored.status != STATUS_OK) return;
     if (why != STATUS_SEALED && why != STATUS_QUESTION_CLOSED) return;
     if (machine_find_question(machine, &draft->item.tell.question, &index) != STATUS_OK ||
         machine_belief_at(machine, index, &belief) != STATUS_OK || belief.contributors > 0 ||
         belief.mode == MODE_POOL)
         return;
-    (void)refusal_say(&request->submission.vain, STATUS_SEALED,
+    (void)refusal_say(&request->submission.ignored, STATUS_SEALED,
                       "it did not count: too few members had reported on the observation in time");
 }
 
@@ -190,10 +190,10 @@ static enum status judge_repeated(struct request *request, const struct draft *d
     struct submission *s = &request->submission;
     uint8_t bytes[ITEM_BYTES_MAX];
     struct writer writer = writer_of(bytes, sizeof bytes);
-    struct told_place place;
+    struct dedup_place place;
     const struct hashed_item hashed = writes_hash(draft, &writer);
-    switch (told_find(&request->http->told, &hashed, &place)) {
-    case TOLD_SAME:
+    switch (dedup_find(&request->http->dedup, &hashed, &place)) {
+    case DEDUP_SAME:
         if (is_said_again(request->http, place.seq))
             return refusal_say(
                 ret_refusal, STATUS_BUSY,
@@ -202,7 +202,7 @@ static enum status judge_repeated(struct request *request, const struct draft *d
         note_place(s, place);
         note_void(request, draft, why);
         return STATUS_OK;
-    case TOLD_OTHERWISE:
+    case DEDUP_DIFFERENT:
         if (why != STATUS_DUPLICATE_OBSERVATION) break;
         if (can_be_replaced(request, &draft->item))
             return refusal_say(
@@ -212,11 +212,11 @@ static enum status judge_repeated(struct request *request, const struct draft *d
                            "this member has already reported something else about this observation, in batch %" PRIu64
                            " of its lane, item %" PRIu32,
                            place.seq, place.index);
-    case TOLD_RETRACTED:
+    case DEDUP_RETRACTED:
         if (why != STATUS_DUPLICATE_OBSERVATION) break;
         return refusal_say(ret_refusal, why,
                            "this observation was retracted and can't be reported again; give it a new name");
-    case TOLD_UNKNOWN: break;
+    case DEDUP_UNKNOWN: break;
     }
     if (recall_is_whole(request->http)) return refuse_draft(request, draft, why, ret_refusal);
     return refusal_say(ret_refusal, STATUS_BUSY,
@@ -274,7 +274,7 @@ static enum status submit_listed_ask(struct request *request, struct draft *draf
     struct submission *s = &request->submission;
     TRY(submit_ask(request, draft));
     if (s->existed && !s->is_executed)
-        note_place(s, (struct told_place){replica_kept(http_replica(request->http)).seq, 0});
+        note_place(s, (struct dedup_place){replica_kept(http_replica(request->http)).seq, 0});
     s->duplicates += s->existed;
     text_put_text(&s->asked, s->asked.bytes > 0 ? ", {\"question\": " : "{\"question\": ");
     text_put_hex(&s->asked, s->question.bytes, QUESTION_ID_BYTES);
@@ -373,7 +373,7 @@ static void submit_list(struct request *request, struct form_list list) {
     struct submission *s = &request->submission;
     struct replica *replica = http_replica(request->http);
     struct replica_mark mark = replica_mark(replica);
-    told_mark(&request->http->told);
+    dedup_mark(&request->http->dedup);
     enum status ended = submit_all(request, &list, &s->refusal);
     if (ended != STATUS_NOT_FOUND || (!s->is_placed && s->asked.bytes == 0)) {
         if (ended == STATUS_NOT_FOUND)
@@ -386,7 +386,7 @@ static void submit_list(struct request *request, struct form_list list) {
     bool is_kept = !request->is_dry && (!s->is_cut_short || request->may_be_partial);
     if (!is_kept && s->accepted > 0) {
         replica_rewind(replica, mark);
-        told_rewind(&request->http->told);
+        dedup_rewind(&request->http->dedup);
         if (s->is_cut_short) s->accepted = 0;
     }
     if (request->is_dry && !s->is_cut_short) {
@@ -575,7 +575,7 @@ static void explain_refused(const struct request *request, uint64_t i, struct re
     const struct http *http = request->http;
     const struct submission *s = &request->submission;
     struct question_id id;
-    const struct vain_item *item = vain_at(&http->vain, s->refused[i].seq, s->refused[i].index, &id);
+    const struct ignored_item *item = ignored_at(&http->ignored, s->refused[i].seq, s->refused[i].index, &id);
     if (item == NULL) {
         (void)refusal_of(ret_refusal, s->refused[i].why, NULL);
     } else {
@@ -599,9 +599,9 @@ static void put_refused(struct text *text, const struct request *request) {
 
 /* Taken, and of no use. */
 static void put_warning(struct text *text, const struct submission *s) {
-    if (s->vain.status == STATUS_OK) return;
+    if (s->ignored.status == STATUS_OK) return;
     text_put_text(text, ", \"warning\": ");
-    text_put_string(text, slice_of_text(s->vain.detail));
+    text_put_string(text, slice_of_text(s->ignored.detail));
 }
 
 /* Reports the acknowledgement reached, with 202 if it is below the requested one. */

@@ -138,13 +138,13 @@ static const char *with_letters(const char *before, size_t count, const char *af
 
 static void text_beyond_its_limit_then_too_large(void **state) {
     (void)state;
-    const char *told = "{\"question\":\"" ID "\",\"observation\":\"";
-    assert_int_equal(form_test_take(form_take_tell, with_letters(told, OBSERVATION_BYTES_MAX, "\",\"llr\":1}")),
+    const char *dedup = "{\"question\":\"" ID "\",\"observation\":\"";
+    assert_int_equal(form_test_take(form_take_tell, with_letters(dedup, OBSERVATION_BYTES_MAX, "\",\"llr\":1}")),
                      STATUS_OK);
-    form_test_refuse(form_take_tell, with_letters(told, OBSERVATION_BYTES_MAX + 1, "\",\"llr\":1}"), STATUS_TOO_LARGE,
-                     "observation");
-    assert_int_equal(form_test_take(form_take_retract, with_letters(told, OBSERVATION_BYTES_MAX, "\"}")), STATUS_OK);
-    form_test_refuse(form_take_retract, with_letters(told, OBSERVATION_BYTES_MAX + 1, "\"}"), STATUS_TOO_LARGE,
+    form_test_refuse(form_take_tell, with_letters(dedup, OBSERVATION_BYTES_MAX + 1, "\",\"llr\":1}"),
+                     STATUS_TOO_LARGE, "observation");
+    assert_int_equal(form_test_take(form_take_retract, with_letters(dedup, OBSERVATION_BYTES_MAX, "\"}")), STATUS_OK);
+    form_test_refuse(form_take_retract, with_letters(dedup, OBSERVATION_BYTES_MAX + 1, "\"}"), STATUS_TOO_LARGE,
                      "observation");
     const char *titled = "\",\"hypotheses\":[\"a\",\"b\"],\"mode\":\"pool\"}";
     assert_int_equal(form_test_take(form_take_ask, with_letters("{\"title\":\"", TITLE_BYTES_MAX, titled)),

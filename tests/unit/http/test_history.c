@@ -70,18 +70,18 @@ static void evidence_then_what_was_said_to_the_last_digit(void **state) {
     struct client_answer answer = get(target);
     const json_t *evidence = json_object_get(answer.json, "evidence");
     assert_int_equal(json_array_size(evidence), 2);
-    const json_t *told = json_array_get(evidence, 0);
-    assert_string_equal(text_field(told, "kind"), "tell");
-    assert_string_equal(text_field(told, "name"), "member-0");
-    assert_true(json_is_true(json_object_get(told, "executed")));
-    assert_true(number_field(told, "seq") > 0 && number_field(told, "wall_us") > 1700000000000000);
-    assert_int_equal(number_field(told, "observed_us"), 1772366400500000);
+    const json_t *dedup = json_array_get(evidence, 0);
+    assert_string_equal(text_field(dedup, "kind"), "tell");
+    assert_string_equal(text_field(dedup, "name"), "member-0");
+    assert_true(json_is_true(json_object_get(dedup, "executed")));
+    assert_true(number_field(dedup, "seq") > 0 && number_field(dedup, "wall_us") > 1700000000000000);
+    assert_int_equal(number_field(dedup, "observed_us"), 1772366400500000);
     assert_non_null(strstr(answer.text, "\"loglik\": [-0.5, 1.000000001, -3]"));
     /* SHA-256 of "abc" (FIPS 180-2, B.1). */
-    assert_string_equal(text_field(told, "content"),
+    assert_string_equal(text_field(dedup, "content"),
                         "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad");
     assert_string_equal(text_field(json_array_get(evidence, 1), "kind"), "retract");
-    assert_true(number_field(json_array_get(evidence, 1), "seq") > number_field(told, "seq"));
+    assert_true(number_field(json_array_get(evidence, 1), "seq") > number_field(dedup, "seq"));
     client_free(&answer);
 }
 
@@ -96,8 +96,8 @@ static void evidence_not_executed_yet_then_it_says_so(void **state) {
     expect_done(fixture_post("/v1/evidence", body));
     (void)snprintf(target, sizeof target, "/v1/questions/%s/evidence", id);
     struct client_answer answer = get(target);
-    const json_t *told = json_array_get(json_object_get(answer.json, "evidence"), 0);
-    assert_true(json_is_false(json_object_get(told, "executed")));
+    const json_t *dedup = json_array_get(json_object_get(answer.json, "evidence"), 0);
+    assert_true(json_is_false(json_object_get(dedup, "executed")));
     client_free(&answer);
     world_cut(world, false);
     history_test_tell(id, 1, "");

@@ -66,14 +66,14 @@ static void open_stream(struct reader_of_events *reader, const char *arguments, 
     assert_non_null(strstr(head, "Content-Type: text/event-stream"));
 }
 
-struct told_event {
+struct dedup_event {
     char id[64];
     char type[32];
     json_t *data;
 };
 
 /* The next one; comments and what is none are stepped over. */
-static void stream_test_next_event(struct reader_of_events *reader, struct told_event *ret_event) {
+static void stream_test_next_event(struct reader_of_events *reader, struct dedup_event *ret_event) {
     for (;;) {
         char *end = reader->bytes > 0 ? strstr(reader->text, "\n\n") : NULL;
         if (end == NULL) {
@@ -81,7 +81,7 @@ static void stream_test_next_event(struct reader_of_events *reader, struct told_
             continue;
         }
         char *data = strstr(reader->text, "data: ");
-        *ret_event = (struct told_event){0};
+        *ret_event = (struct dedup_event){0};
         bool is_event = data != NULL && data < end;
         if (is_event) {
             const char *id = strstr(reader->text, "id: ");
@@ -99,10 +99,10 @@ static void stream_test_next_event(struct reader_of_events *reader, struct told_
     }
 }
 
-static void forget(struct told_event *event) { json_decref(event->data); }
+static void forget(struct dedup_event *event) { json_decref(event->data); }
 
 /* Until one of this type came. */
-static void stream_test_wait_for(struct reader_of_events *reader, const char *type, struct told_event *ret_event) {
+static void stream_test_wait_for(struct reader_of_events *reader, const char *type, struct dedup_event *ret_event) {
     for (;;) {
         stream_test_next_event(reader, ret_event);
         if (strcmp(ret_event->type, type) == 0) return;
@@ -137,7 +137,7 @@ static void stream_test_tell(const char *id, unsigned number) {
 static void question_told_and_closed_then_events_as_reads_have_it(void **state) {
     (void)state;
     static struct reader_of_events reader;
-    struct told_event event;
+    struct dedup_event event;
     char id[40];
     char target[128];
     stream_test_ask("told", id);
@@ -163,7 +163,7 @@ static void question_told_and_closed_then_events_as_reads_have_it(void **state) 
 static void height_executed_then_lanes_and_its_certificate(void **state) {
     (void)state;
     static struct reader_of_events reader;
-    struct told_event event;
+    struct dedup_event event;
     char id[40];
     open_stream(&reader, "?types=lane,certificate", "");
     stream_test_ask("executed", id);
@@ -182,7 +182,7 @@ static void height_executed_then_lanes_and_its_certificate(void **state) {
 static void stream_of_one_question_then_nothing_of_another(void **state) {
     (void)state;
     static struct reader_of_events reader;
-    struct told_event event;
+    struct dedup_event event;
     char id[40];
     char other[40];
     char arguments[128];
@@ -202,7 +202,7 @@ static void stream_of_one_question_then_nothing_of_another(void **state) {
 static void stream_resumed_then_what_was_missed_and_in_order(void **state) {
     (void)state;
     static struct reader_of_events reader;
-    struct told_event event;
+    struct dedup_event event;
     char id[40];
     char header[128];
     stream_test_ask("resumed", id);
@@ -233,7 +233,7 @@ static void stream_resumed_where_nothing_is_known_then_a_gap(void **state) {
     static const char *const ids[] = {"1-5", "nonsense", "-", "ffffffffffffffff-1", "\"\\", ""};
     for (size_t i = 0; i < sizeof ids / sizeof ids[0]; i++) {
         static struct reader_of_events reader;
-        struct told_event event;
+        struct dedup_event event;
         char header[128];
         char id[40];
         char title[32];
@@ -307,7 +307,7 @@ static void stream_not_read_then_it_is_ended_and_others_go_on(void **state) {
     static struct reader_of_events reader;
     static struct reader_of_events deaf;
     static char ids[WIDE_QUESTIONS][40];
-    struct told_event event;
+    struct dedup_event event;
     unsigned round = 0;
     for (unsigned i = 0; i < WIDE_QUESTIONS; i++) ask_wide(i, ids[i]);
     open_stream(&deaf, "", "");
@@ -338,7 +338,7 @@ static void server_closes_then_streams_end(void **state) {
 static void epoch_ended_then_told_what_the_next_is(void **state) {
     (void)state;
     static struct reader_of_events reader;
-    struct told_event event;
+    struct dedup_event event;
     open_stream(&reader, "?types=epoch", "");
     world_second(world, 2);
     struct client_answer answer = fixture_post("/v1/proposals", "{\"change\":\"threshold\",\"threshold\":\"4/5\"}");

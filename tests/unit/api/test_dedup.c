@@ -1,5 +1,5 @@
 /* What was said before, against a naive list. */
-#include "api/told.h"
+#include "api/dedup.h"
 
 #include <inttypes.h>
 #include <setjmp.h>
@@ -33,52 +33,52 @@ static void dedup_test_say(enum item_kind kind, const char *observation, int64_t
     ret_said->hashed = hashed_item_of(&ret_said->item, writer_slice(&writer));
 }
 
-static enum told_answer dedup_test_find(const struct told *told, enum item_kind kind, const char *observation,
-                                        int64_t llr, struct told_place *ret_place) {
+static enum dedup_answer dedup_test_find(const struct dedup *dedup, enum item_kind kind, const char *observation,
+                                         int64_t llr, struct dedup_place *ret_place) {
     static struct dedup_test_said said;
     dedup_test_say(kind, observation, llr, &said);
-    return told_find(told, &said.hashed, ret_place);
+    return dedup_find(dedup, &said.hashed, ret_place);
 }
 
-static void dedup_test_add(struct told *told, enum item_kind kind, const char *observation, int64_t llr, uint64_t seq,
-                           uint32_t index) {
+static void dedup_test_add(struct dedup *dedup, enum item_kind kind, const char *observation, int64_t llr,
+                           uint64_t seq, uint32_t index) {
     static struct dedup_test_said said;
     dedup_test_say(kind, observation, llr, &said);
-    told_add(told, &said.hashed, (struct told_place){seq, index});
+    dedup_add(dedup, &said.hashed, (struct dedup_place){seq, index});
 }
 
 static void said_once_then_known_by_its_words(void **state) {
     (void)state;
-    struct told *told = calloc(1, sizeof *told);
-    struct told_place place = {0, 0};
-    assert_int_equal(dedup_test_find(told, ITEM_TELL, "o", 1, &place), TOLD_UNKNOWN);
-    dedup_test_add(told, ITEM_TELL, "o", 1, 7, 65535);
-    assert_int_equal(dedup_test_find(told, ITEM_TELL, "o", 1, &place), TOLD_SAME);
+    struct dedup *dedup = calloc(1, sizeof *dedup);
+    struct dedup_place place = {0, 0};
+    assert_int_equal(dedup_test_find(dedup, ITEM_TELL, "o", 1, &place), DEDUP_UNKNOWN);
+    dedup_test_add(dedup, ITEM_TELL, "o", 1, 7, 65535);
+    assert_int_equal(dedup_test_find(dedup, ITEM_TELL, "o", 1, &place), DEDUP_SAME);
     assert_true(place.seq == 7 && place.index == 65535);
-    assert_int_equal(dedup_test_find(told, ITEM_TELL, "o", 2, &place), TOLD_OTHERWISE);
-    assert_int_equal(dedup_test_find(told, ITEM_TELL, "p", 1, &place), TOLD_UNKNOWN);
-    assert_int_equal(dedup_test_find(told, ITEM_RETRACT, "o", 0, &place), TOLD_UNKNOWN);
-    dedup_test_add(told, ITEM_RETRACT, "o", 0, 8, 0);
-    assert_int_equal(dedup_test_find(told, ITEM_TELL, "o", 1, &place), TOLD_RETRACTED);
-    assert_int_equal(dedup_test_find(told, ITEM_RETRACT, "o", 0, &place), TOLD_SAME);
-    told_free(told);
-    free(told);
+    assert_int_equal(dedup_test_find(dedup, ITEM_TELL, "o", 2, &place), DEDUP_DIFFERENT);
+    assert_int_equal(dedup_test_find(dedup, ITEM_TELL, "p", 1, &place), DEDUP_UNKNOWN);
+    assert_int_equal(dedup_test_find(dedup, ITEM_RETRACT, "o", 0, &place), DEDUP_UNKNOWN);
+    dedup_test_add(dedup, ITEM_RETRACT, "o", 0, 8, 0);
+    assert_int_equal(dedup_test_find(dedup, ITEM_TELL, "o", 1, &place), DEDUP_RETRACTED);
+    assert_int_equal(dedup_test_find(dedup, ITEM_RETRACT, "o", 0, &place), DEDUP_SAME);
+    dedup_free(dedup);
+    free(dedup);
 }
 
 static void refused_when_executed_then_as_if_not_said(void **state) {
     (void)state;
-    struct told *told = calloc(1, sizeof *told);
-    struct told_place place;
-    dedup_test_add(told, ITEM_TELL, "o", 1, 7, 3);
-    told_refused(told, (struct told_place){7, 3});
-    assert_int_equal(dedup_test_find(told, ITEM_TELL, "o", 1, &place), TOLD_UNKNOWN);
-    dedup_test_add(told, ITEM_TELL, "o", 2, 9, 0);
-    assert_int_equal(dedup_test_find(told, ITEM_TELL, "o", 2, &place), TOLD_SAME);
-    dedup_test_add(told, ITEM_TELL, "o", 1, 7, 3); /* read back late, it does not hide what came after it */
-    assert_int_equal(dedup_test_find(told, ITEM_TELL, "o", 2, &place), TOLD_SAME);
+    struct dedup *dedup = calloc(1, sizeof *dedup);
+    struct dedup_place place;
+    dedup_test_add(dedup, ITEM_TELL, "o", 1, 7, 3);
+    dedup_refused(dedup, (struct dedup_place){7, 3});
+    assert_int_equal(dedup_test_find(dedup, ITEM_TELL, "o", 1, &place), DEDUP_UNKNOWN);
+    dedup_test_add(dedup, ITEM_TELL, "o", 2, 9, 0);
+    assert_int_equal(dedup_test_find(dedup, ITEM_TELL, "o", 2, &place), DEDUP_SAME);
+    dedup_test_add(dedup, ITEM_TELL, "o", 1, 7, 3); /* read back late, it does not hide what came after it */
+    assert_int_equal(dedup_test_find(dedup, ITEM_TELL, "o", 2, &place), DEDUP_SAME);
     assert_true(place.seq == 9);
-    told_free(told);
-    free(told);
+    dedup_free(dedup);
+    free(dedup);
 }
 
 /* Random additions and rewinds beside a list that is searched from its end. */
@@ -90,12 +90,12 @@ static void random_additions_and_rewinds_then_as_a_list_has_it(void **state) {
     const char *text = getenv("SEED");
     uint64_t seed = text != NULL ? strtoull(text, NULL, 10) : 20261122;
     struct prng prng = prng_seeded(seed);
-    struct told *told = calloc(1, sizeof *told);
+    struct dedup *dedup = calloc(1, sizeof *dedup);
     uint64_t seq = 0;
     print_message("SEED=%" PRIu64 "\n", seed);
     for (int round = 0; round < ROUNDS; round++) {
         memcpy(before, expected, sizeof before);
-        told_mark(told);
+        dedup_mark(dedup);
         uint64_t count = prng_below(&prng, 20);
         for (uint64_t i = 0; i < count; i++) {
             char name[16];
@@ -103,22 +103,24 @@ static void random_additions_and_rewinds_then_as_a_list_has_it(void **state) {
             if (expected[n] != 0) continue; /* the replica would have refused a second one */
             (void)snprintf(name, sizeof name, "n%" PRIu64, n);
             expected[n] = (int64_t)prng_below(&prng, 3) + 1;
-            dedup_test_add(told, ITEM_TELL, name, expected[n], ++seq, 0);
+            dedup_test_add(dedup, ITEM_TELL, name, expected[n], ++seq, 0);
         }
         if (prng_below(&prng, 3) == 0) {
-            told_rewind(told);
+            dedup_rewind(dedup);
             memcpy(expected, before, sizeof expected);
         }
         for (unsigned n = 0; n < NAMES; n++) {
             char name[16];
-            struct told_place place;
+            struct dedup_place place;
             (void)snprintf(name, sizeof name, "n%u", n);
-            enum told_answer answer = dedup_test_find(told, ITEM_TELL, name, 2, &place);
-            assert_int_equal(answer, expected[n] == 0 ? TOLD_UNKNOWN : expected[n] == 2 ? TOLD_SAME : TOLD_OTHERWISE);
+            enum dedup_answer answer = dedup_test_find(dedup, ITEM_TELL, name, 2, &place);
+            assert_int_equal(answer, expected[n] == 0   ? DEDUP_UNKNOWN
+                                     : expected[n] == 2 ? DEDUP_SAME
+                                                        : DEDUP_DIFFERENT);
         }
     }
-    told_free(told);
-    free(told);
+    dedup_free(dedup);
+    free(dedup);
 }
 
 int main(void) {

@@ -6,7 +6,7 @@
 #include "machine/machine.h"
 
 /* , "lacks": [{"what", "has", "needs", "detail"} ...]; empty unless the question is open. */
-void lacks_put(struct text *text, const struct machine_question *question, uint32_t heads,
-               const struct record_belief *belief);
+void shortfall_put(struct text *text, const struct machine_question *question, uint32_t heads,
+                   const struct record_belief *belief);
 
 #endif

@@ -1,0 +1,138 @@
+/* An item is represented by two 64-bit hashes, of its key and of its content. A client that finds a collision
+ * confuses only its own member. */
+#include "api/dedup.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/check.h"
+#include "base/limits.h"
+#include "base/probe.h"
+
+_Static_assert(BATCH_ITEMS_MAX <= 1 << 16, "an index fits the low bits of a place");
+
+enum { SLOTS_FIRST = 1024 };
+
+/* 0 for a kind that is not remembered. A member proposes one thing at a time in an epoch. */
+static uint64_t dedup_key_of(const struct hashed_item *hashed) {
+    enum item_kind kind = hashed->item->kind;
+    if (kind == ITEM_RECONFIGURE) return hashed_key_of_number(kind, hashed->item->reconfigure.epoch);
+    return kind == ITEM_TELL || kind == ITEM_RETRACT || kind == ITEM_CLOSE ? hashed_item_key(hashed) : 0;
+}
+
+static uint64_t dedup_pack_place(struct dedup_place place) { return place.seq << 16 | place.index; }
+
+/* Tables. */
+
+static struct probe_table dedup_slots(const struct dedup_table *table) {
+    return (struct probe_table){(uint64_t *)table->entries, table->slots, sizeof *table->entries / sizeof(uint64_t)};
+}
+
+static struct dedup_entry *entry_of(const struct dedup_table *table, uint64_t key) {
+    return (struct dedup_entry *)probe_find(dedup_slots(table), key);
+}
+
+static const struct dedup_entry *dedup_find_entry(const struct dedup_table *table, uint64_t key) {
+    if (table->slots == 0) return NULL;
+    const struct dedup_entry *entry = entry_of(table, key);
+    return entry->key == key ? entry : NULL;
+}
+
+/* False when memory runs out: then nothing more is remembered. */
+static bool dedup_make_room(struct dedup_table *table) {
+    if (table->count < table->slots / 2) return true;
+    struct dedup_table wider = {.slots = table->slots == 0 ? SLOTS_FIRST : 2 * table->slots};
+    wider.entries = calloc(wider.slots, sizeof *wider.entries);
+    if (wider.entries == NULL) return false;
+    probe_copy_all(dedup_slots(table), dedup_slots(&wider));
+    wider.count = table->count;
+    free(table->entries);
+    *table = wider;
+    return true;
+}
+
+static void dedup_erase_key(struct dedup_table *table, uint64_t key) {
+    if (dedup_find_entry(table, key) == NULL) return;
+    probe_remove(dedup_slots(table), key);
+    table->count--;
+}
+
+static void grow_old(struct dedup *dedup) {
+    free(dedup->old.entries);
+    dedup->old = dedup->young;
+    dedup->young = (struct dedup_table){0};
+}
+
+static void dedup_journal_key(struct dedup *dedup, uint64_t key) {
+    if (dedup->journal_count == dedup->journal_capacity) {
+        size_t capacity = dedup->journal_capacity == 0 ? 64 : 2 * dedup->journal_capacity;
+        uint64_t *journal = realloc(dedup->journal, capacity * sizeof *journal);
+        CHECK(journal != NULL);
+        dedup->journal = journal;
+        dedup->journal_capacity = capacity;
+    }
+    dedup->journal[dedup->journal_count++] = key;
+}
+
+void dedup_foresee(const struct dedup *dedup, const struct hashed_item *hashed) {
+    if (dedup->young.slots > 0) PROBE_FORESEE(dedup_slots(&dedup->young), dedup_key_of(hashed));
+}
+
+void dedup_add(struct dedup *dedup, const struct hashed_item *hashed, struct dedup_place place) {
+    uint64_t key = dedup_key_of(hashed);
+    if (key == 0 || !dedup_make_room(&dedup->young)) return;
+    struct dedup_entry *entry = entry_of(&dedup->young, key);
+    /* A later item was accepted because the earlier one was refused. */
+    if (entry->key == key && entry->place >= dedup_pack_place(place)) return;
+    dedup->young.count += entry->key == 0;
+    *entry = (struct dedup_entry){key, hashed_item_digest(hashed), dedup_pack_place(place)};
+    dedup_journal_key(dedup, key);
+}
+
+void dedup_mark(struct dedup *dedup) {
+    dedup->journal_count = 0;
+    if (dedup->young.count >= DEDUP_GENERATION) grow_old(dedup);
+}
+
+void dedup_rewind(struct dedup *dedup) {
+    for (size_t i = 0; i < dedup->journal_count; i++) dedup_erase_key(&dedup->young, dedup->journal[i]);
+    dedup->journal_count = 0;
+}
+
+static size_t refused_slot(uint64_t place) {
+    return (size_t)(place * UINT64_C(0x9e3779b97f4a7c15) >> 40) % DEDUP_REFUSED_SLOTS;
+}
+
+void dedup_refused(struct dedup *dedup, struct dedup_place place) {
+    dedup->refused[refused_slot(dedup_pack_place(place))] = dedup_pack_place(place);
+}
+
+static const struct dedup_entry *dedup_look_up(const struct dedup *dedup, uint64_t key) {
+    const struct dedup_entry *young = key != 0 ? dedup_find_entry(&dedup->young, key) : NULL;
+    const struct dedup_entry *old = key != 0 ? dedup_find_entry(&dedup->old, key) : NULL;
+    const struct dedup_entry *entry = young != NULL && (old == NULL || young->place > old->place) ? young : old;
+    if (entry == NULL || dedup->refused[refused_slot(entry->place)] == entry->place) return NULL;
+    return entry;
+}
+
+static bool is_retracted(const struct dedup *dedup, const struct hashed_item *hashed) {
+    return hashed->item->kind == ITEM_TELL &&
+           dedup_look_up(dedup, hashed_key_of(ITEM_RETRACT, &hashed->item->tell.question, &hashed->observation)) !=
+               NULL;
+}
+
+enum dedup_answer dedup_find(const struct dedup *dedup, const struct hashed_item *hashed,
+                             struct dedup_place *ret_place) {
+    const struct dedup_entry *entry = dedup_look_up(dedup, dedup_key_of(hashed));
+    if (entry == NULL) return DEDUP_UNKNOWN;
+    *ret_place = (struct dedup_place){entry->place >> 16, (uint32_t)(entry->place & 0xffff)};
+    if (entry->digest != hashed_item_digest(hashed)) return DEDUP_DIFFERENT;
+    return is_retracted(dedup, hashed) ? DEDUP_RETRACTED : DEDUP_SAME;
+}
+
+void dedup_free(struct dedup *dedup) {
+    free(dedup->young.entries);
+    free(dedup->old.entries);
+    free(dedup->journal);
+    *dedup = (struct dedup){0};
+}

@@ -1,0 +1,69 @@
+/* Remembers this member's submissions, so that a client's retry gets the original answer instead of a refusal. Items
+ * are keyed by kind, question and observation (a proposal by its epoch) and compared by their encoded bytes.
+ *
+ * Only a help: what was said is in the lane, and who may say what is the replica's to judge. What is not remembered
+ * is merely refused as a second one. The newest DEDUP_GENERATION items are remembered, and up to as many before them. */
+#ifndef API_TOLD_H
+#define API_TOLD_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/bytes.h"
+#include "wire/hashed_item.h"
+
+/* 24 bytes each, in two half-full tables: at most 100 MB, allocated as they fill. */
+#define DEDUP_GENERATION (UINT32_C(1) << 20)
+enum { DEDUP_REFUSED_SLOTS = 8192 };
+
+/* An item's position in this member's lane; above 0. */
+struct dedup_place {
+    uint64_t seq;
+    uint32_t index;
+};
+
+enum dedup_answer {
+    DEDUP_UNKNOWN,   /* not said, or too long ago */
+    DEDUP_SAME,      /* word for word */
+    DEDUP_DIFFERENT, /* in other words */
+    DEDUP_RETRACTED, /* word for word, and taken back since */
+};
+
+struct dedup_entry {
+    uint64_t key; /* 0: free */
+    uint64_t digest;
+    uint64_t place;
+};
+
+struct dedup_table {
+    struct dedup_entry *entries; /* open addressing */
+    size_t slots;                /* a power of two, or 0 */
+    uint32_t count;
+};
+
+struct dedup {
+    struct dedup_table young;
+    struct dedup_table old;
+    uint64_t *journal; /* keys added since dedup_mark */
+    size_t journal_count;
+    size_t journal_capacity;
+    uint64_t
+        refused[DEDUP_REFUSED_SLOTS]; /* places whose items execution refused; a newer one may displace another */
+};
+
+/* Records an item's position. Ignores kinds other than tell, retract, close and reconfigure. */
+void dedup_add(struct dedup *dedup, const struct hashed_item *hashed, struct dedup_place place);
+/* Sets the point to rewind to. */
+void dedup_mark(struct dedup *dedup);
+void dedup_rewind(struct dedup *dedup);
+/* Execution refused the item at this position, so it counts as never submitted. */
+void dedup_refused(struct dedup *dedup, struct dedup_place place);
+/* `ret_place` is set unless the answer is DEDUP_UNKNOWN. */
+enum dedup_answer dedup_find(const struct dedup *dedup, const struct hashed_item *hashed,
+                             struct dedup_place *ret_place);
+/* A hint for the processor's cache: this item is about to be added. */
+void dedup_foresee(const struct dedup *dedup, const struct hashed_item *hashed);
+void dedup_free(struct dedup *dedup);
+
+#endif
