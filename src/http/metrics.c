@@ -156,9 +156,9 @@ static void metrics_put_ledger(struct text *text, const struct http_kept *kept) 
         {"ledger_damaged_rows", "gauge", "Damaged ledger rows waiting for a copy from other members.", kept->damaged},
         {"ledger_mended_rows_total", "counter", "Damaged ledger rows that were repaired.", kept->mended},
         {"ledger_patrolled_leaves", "gauge", "Leaves of the log that the current scan for damage has checked.",
-         kept->patrolled},
+         kept->scrubbed},
         {"ledger_patrol_ended_seconds", "gauge", "When the last full scan for damage finished, since 1970; 0: never.",
-         kept->patrol_ended_us / 1000000},
+         kept->scrub_ended_us / 1000000},
     };
     metrics_put_all(text, metrics, sizeof metrics / sizeof metrics[0]);
 }

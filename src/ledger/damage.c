@@ -38,8 +38,8 @@ void ledger_health(const struct ledger *ledger, struct ledger_health *ret_health
     *ret_health = (struct ledger_health){.damaged = damages->count,
                                          .mended = damages->mended,
                                          .last = damages->last,
-                                         .patrolled = ledger->patrol.next,
-                                         .patrol_ended_us = ledger->patrol.ended_us};
+                                         .scrubbed = ledger->scrub.next,
+                                         .scrub_ended_us = ledger->scrub.ended_us};
 }
 
 enum status damage_read(void *context, uint32_t k, struct damage *ret_damage) {

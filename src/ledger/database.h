@@ -10,9 +10,9 @@
 #include "ledger/cache.h"
 #include "ledger/damage.h"
 #include "ledger/ledger.h"
-#include "ledger/patrol.h"
 #include "ledger/pending.h"
 #include "ledger/schema.h"
+#include "ledger/scrub.h"
 #include "ledger/segment.h"
 #include "wire/checkpoint.h"
 
@@ -54,7 +54,7 @@ struct ledger {
     uint64_t announced;  /* height of the snapshot whose chunks come */
     uint32_t next_chunk; /* of it */
     struct damages damages;
-    struct patrol patrol;
+    struct scrub scrub;
     struct pending pending;
     struct cache cache;
     struct segment segment;

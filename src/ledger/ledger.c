@@ -222,7 +222,7 @@ static enum status load_position(struct ledger *ledger, const struct detail *det
     if (status == STATUS_OK) status = load_frontier(ledger, leaves);
     if (status == STATUS_OK) status = ledger_check_position(ledger);
     if (status == STATUS_OK) status = reach_load(ledger);
-    if (status == STATUS_OK) status = patrol_load(ledger);
+    if (status == STATUS_OK) status = scrub_load(ledger);
     ledger->committed = ledger->now;
     return detail_explain(detail, status, "loading the log", "the leaves do not give the root of the newest height");
 }

@@ -68,11 +68,11 @@ void ledger_settle_doubt(struct ledger *ledger);
 
 /* Rows that did not match their hashes. */
 struct ledger_health {
-    uint32_t damaged;         /* waiting for bytes from elsewhere (replica/ports.h) */
-    uint64_t mended;          /* since the ledger was opened */
-    struct damage last;       /* that was found or mended, when there was any */
-    uint64_t patrolled;       /* leaves of the log that the search under way is through with (ledger/patrol.h) */
-    uint64_t patrol_ended_us; /* when the last one was, by the wall clock; 0: none */
+    uint32_t damaged;        /* waiting for bytes from elsewhere (replica/ports.h) */
+    uint64_t mended;         /* since the ledger was opened */
+    struct damage last;      /* that was found or mended, when there was any */
+    uint64_t scrubbed;       /* leaves of the log that the search under way is through with (ledger/scrub.h) */
+    uint64_t scrub_ended_us; /* when the last one was, by the wall clock; 0: none */
 };
 void ledger_health(const struct ledger *ledger, struct ledger_health *ret_health);
 

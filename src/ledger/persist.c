@@ -55,7 +55,7 @@ void ledger_persist(struct ledger *ledger, const struct write *write) {
         [WRITE_DROP] = "dropping a damaged batch",
         [WRITE_COVERED] = "dropping a damaged finalization",
         [WRITE_MEND] = "mending a damaged row",
-        [WRITE_PATROL] = "noting how far the search for damage is",
+        [WRITE_SCRUB] = "noting how far the search for damage is",
         [WRITE_NOTE] = "keeping a note",
     };
     if (ledger->failure != STATUS_OK) return;

@@ -7,7 +7,7 @@
  *
  * The statements stay as they are, to the letter: a backup is held against them. So this stands here: `meta` has a row 'doubt' while
  * something is wrong with what the last life left (ledger/mend.h), 'patrol' and 'patrolled' say how far the search for damage has come
- * (ledger/patrol.h), and 'note 0', 'note 1' and so on are what this member wants to remember for itself (ledger_keep_note).
+ * (ledger/scrub.h), and 'note 0', 'note 1' and so on are what this member wants to remember for itself (ledger_keep_note).
  * `body.items` of a large batch is an integer, its place in a segment (ledger/segment.h). */
 #include "ledger/schema.h"
 
@@ -250,7 +250,7 @@ const char *const STATEMENT_TEXTS[STATEMENT_COUNT] = {
     [STATEMENT_MEND_LEAF] = "UPDATE leaf SET hash = ?2, bytes = ?3 WHERE idx = ?1",
     [STATEMENT_MEND_LEAF_HASH] = "UPDATE leaf SET hash = ?2 WHERE idx = ?1",
     [STATEMENT_MEND_NODE] = "UPDATE node SET hash = ?2 WHERE level = ?3 AND idx = ?1",
-    [STATEMENT_SET_PATROL] = "INSERT OR REPLACE INTO meta (key, value) VALUES ('patrol', ?1), ('patrolled', ?2)",
+    [STATEMENT_SET_SCRUB] = "INSERT OR REPLACE INTO meta (key, value) VALUES ('patrol', ?1), ('patrolled', ?2)",
     [STATEMENT_SET_NOTE] = "INSERT OR REPLACE INTO meta (key, value) VALUES ('note ' || ?1, ?2)",
     [STATEMENT_PRUNE_CHUNKS] = ("DELETE FROM chunk WHERE height > 0 AND height >= ?1 AND height < ?2 "
                                 "AND height <> (SELECT min(height) FROM height)"),

@@ -476,10 +476,10 @@ static enum status write_seed_log(struct ledger *ledger, const struct write *wri
     return STATUS_OK;
 }
 
-static enum status keep_patrol(struct ledger *ledger, const struct write *write) {
-    sqlite3_stmt *set = ledger->statements[STATEMENT_SET_PATROL];
-    database_bind_number(set, 1, write->patrol.next);
-    database_bind_number(set, 2, write->patrol.ended_us);
+static enum status keep_scrub(struct ledger *ledger, const struct write *write) {
+    sqlite3_stmt *set = ledger->statements[STATEMENT_SET_SCRUB];
+    database_bind_number(set, 1, write->scrub.next);
+    database_bind_number(set, 2, write->scrub.ended_us);
     return database_run(set);
 }
 
@@ -516,7 +516,7 @@ enum status write_apply(struct ledger *ledger, const struct write *write) {
         [WRITE_COVERED] = repair_finalization,
         [WRITE_NODE] = repair_node,
         [WRITE_MEND] = repair_row,
-        [WRITE_PATROL] = keep_patrol,
+        [WRITE_SCRUB] = keep_scrub,
         [WRITE_NOTE] = keep_note,
     };
     CHECK(write->kind < WRITE_KINDS);

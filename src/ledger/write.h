@@ -36,7 +36,7 @@ enum write_kind {
     WRITE_DROP,
     WRITE_COVERED,
     WRITE_MEND,
-    WRITE_PATROL,
+    WRITE_SCRUB,
     WRITE_NOTE,
     WRITE_KINDS,
 };
@@ -119,7 +119,7 @@ struct write_node {
     struct hash hash;
 };
 
-struct write_patrol {
+struct write_scrub {
     uint64_t next;
     uint64_t ended_us;
 };
@@ -153,7 +153,7 @@ struct write {
         } forget;
         struct write_node node;
         struct damage damage; /* WRITE_MEND; pieces: as of the port */
-        struct write_patrol patrol;
+        struct write_scrub scrub;
         struct write_note note;
         uint64_t below;   /* WRITE_PRUNE: what is of lower heights */
         uint64_t dropped; /* WRITE_DROP: batch.id */

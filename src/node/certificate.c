@@ -154,8 +154,8 @@ void node_kept(void *context, struct http_kept *ret_kept) {
     *ret_kept = (struct http_kept){.from = ledger_base(node->ledger),
                                    .damaged = health.damaged,
                                    .mended = health.mended,
-                                   .patrolled = health.patrolled,
-                                   .patrol_ended_us = health.patrol_ended_us};
+                                   .scrubbed = health.scrubbed,
+                                   .scrub_ended_us = health.scrub_ended_us};
     if (ledger_find_snapshot(node->ledger, INT64_MAX, &newest) == STATUS_OK) ret_kept->snapshot = newest.height;
 }
 

@@ -9,8 +9,8 @@
 #include <string.h>
 
 #include "crypto/secret.h"
-#include "node/acquaintance.h"
 #include "node/keys.h"
+#include "node/peer_info.h"
 #include "node/state.h"
 
 const char *node_member_name(const struct node *node, uint32_t member) {
@@ -100,7 +100,7 @@ void node_transport_config(const struct node *node, struct transport_config *ret
 
 void node_transport_follow(struct node *node) {
     char words[TRANSPORT_WORDS_BYTES];
-    acquaintance_words(node->config, words);
+    peer_info_words(node->config, words);
     transport_set_words(node->transport, words);
     enum status status = transport_set_identity(node->transport, node->config->secret, spare_secret(node->config));
     if (status != STATUS_OK) node_log(LOG_ERROR, "can't use this member's key for TLS: %s", status_text(status));
@@ -128,27 +128,27 @@ void node_follow_roster(struct node *node) {
 /* --- what people are told --- */
 
 void node_peer(void *context, uint32_t member, struct http_peer *ret_peer) {
-    static struct transport_acquaintance acquaintance;
+    static struct transport_peer_info info;
     const struct node *node = context;
-    transport_acquaintance(node->transport, member, &acquaintance);
-    *ret_peer = (struct http_peer){.trouble = acquaintance_trouble(&acquaintance, &node->config->chain),
-                                   .knows_clock = acquaintance.has_words,
-                                   .clock_ahead_us = acquaintance.ahead_us,
-                                   .address = acquaintance_address(&acquaintance)};
+    transport_peer_info(node->transport, member, &info);
+    *ret_peer = (struct http_peer){.trouble = peer_info_trouble(&info, &node->config->chain),
+                                   .knows_clock = info.has_words,
+                                   .clock_ahead_us = info.ahead_us,
+                                   .address = peer_info_address(&info)};
 }
 
-void node_note_acquaintance(const struct node *node, uint32_t member) {
-    struct transport_acquaintance acquaintance;
-    transport_acquaintance(node->transport, member, &acquaintance);
-    if (!acquaintance.has_words) return;
-    int64_t ahead_us = acquaintance.ahead_us;
-    const char *trouble = acquaintance_trouble(&acquaintance, &node->config->chain);
+void node_note_peer_info(const struct node *node, uint32_t member) {
+    struct transport_peer_info info;
+    transport_peer_info(node->transport, member, &info);
+    if (!info.has_words) return;
+    int64_t ahead_us = info.ahead_us;
+    const char *trouble = peer_info_trouble(&info, &node->config->chain);
     if (trouble != NULL && strcmp(trouble, "other_group") == 0)
         node_log(LOG_ERROR,
                  "%s is in another group: its genesis differs from this one's. "
                  "Compare the fingerprints: credimus group show DIR",
                  node_member_name(node, member));
-    if (ahead_us > ACQUAINTANCE_APART_US || ahead_us < -ACQUAINTANCE_APART_US)
+    if (ahead_us > PEER_INFO_APART_US || ahead_us < -PEER_INFO_APART_US)
         node_log(LOG_WARNING, "the clock of %s is %" PRId64 " s %s this one's: synchronise both with NTP",
                  node_member_name(node, member), ((ahead_us < 0 ? -ahead_us : ahead_us) + 500000) / 1000000,
                  ahead_us < 0 ? "behind" : "ahead of");

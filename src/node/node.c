@@ -16,10 +16,10 @@
 #include "base/check.h"
 #include "base/region.h"
 #include "crypto/ed25519.h"
-#include "node/acquaintance.h"
 #include "node/commitment.h"
 #include "node/directory.h"
 #include "node/keys.h"
+#include "node/peer_info.h"
 #include "node/state.h"
 
 /* Evidence is refused below this much room on the disk: votes and blocks must still fit. */
@@ -150,7 +150,7 @@ static void node_on_transport_link(void *context, uint32_t member, bool up) {
     struct node *node = context;
     if (node->closing) return;
     node_log(LOG_INFO, "link to %s is %s", node_member_name(node, member), up ? "up" : "down");
-    if (up) node_note_acquaintance(node, member);
+    if (up) node_note_peer_info(node, member);
     if (up) replica_on_rules(node->replica, member, transport_rules(node->transport, member));
     if (up) replica_on_early_votes(node->replica, member, transport_early_votes(node->transport, member));
     turn_on_link(&node->turn, node_now(node), member, up);
@@ -269,7 +269,7 @@ static void node_stop(struct node *node, int exit_status) {
     node->http = NULL;
     node->transport = NULL;
     node_close_handle((uv_handle_t *)&node->timer);
-    node_close_handle((uv_handle_t *)&node->patrol);
+    node_close_handle((uv_handle_t *)&node->scrub);
     node_close_handle((uv_handle_t *)&node->prepare);
     node_close_handle((uv_handle_t *)&node->interrupted);
     node_close_handle((uv_handle_t *)&node->terminated);
@@ -326,7 +326,7 @@ static enum status node_open_transport(struct node *node) {
         .callbacks = {node, node_on_transport_frame, node_on_transport_link, node_on_transport_refused}};
     char words[TRANSPORT_WORDS_BYTES];
     node_transport_config(node, &config);
-    acquaintance_words(node->config, words);
+    peer_info_words(node->config, words);
     config.words = words;
     enum status status = transport_open(&config, &node->transport, detail, sizeof detail);
     if (status != STATUS_OK) node_log(LOG_ERROR, "can't listen for the other members: %s", detail);
@@ -377,7 +377,7 @@ static void node_open_handles(struct node *node) {
     CHECK(uv_signal_init(node->loop, &node->interrupted) == 0);
     CHECK(uv_signal_init(node->loop, &node->terminated) == 0);
     node->timer.data = node->prepare.data = node->interrupted.data = node->terminated.data = node;
-    node_patrol_open(node);
+    node_scrub_open(node);
     node_service_open(node);
 }
 
@@ -407,7 +407,7 @@ static enum status node_start(struct node *node, bool recover) {
              node_member_name(node, node->config->member), node->config->member,
              roster_heads(replica_roster(node->replica)), node->config->listen, node->config->api);
     node_tell_membership(node);
-    node_patrol_begin(node);
+    node_scrub_begin(node);
     node_service_ready(node);
     return STATUS_OK;
 }

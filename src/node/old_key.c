@@ -79,7 +79,7 @@ static bool is_all_executed(struct node *node) {
     replica_lane(node->replica, node->config->member, &own);
     if (!old->has_begun) {
         replica_status(node->replica, &status);
-        if (replica_mark(node->replica).items > 0 || status.unsaid > 0) return false;
+        if (replica_mark(node->replica).items > 0 || status.abandoned > 0) return false;
         old->has_begun = true;
         old->until_seq = own.tip.seq;
     }

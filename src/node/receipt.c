@@ -5,7 +5,7 @@
 #include "verifier/receipt.h"
 
 #include "base/check.h"
-#include "ledger/patrol.h"
+#include "ledger/scrub.h"
 #include "node/state.h"
 
 /* The leaves of a height begin where those of the one before end; leaf 0 is the genesis, of no height. */

@@ -63,7 +63,7 @@ struct node {
     uv_signal_t terminated;
     uv_signal_t hangup; /* service.c */
     uv_timer_t tell;    /* service.c */
-    uv_timer_t patrol;  /* patrol.c */
+    uv_timer_t scrub;   /* scrub.c */
     int hold;           /* of its directory: node/directory.h */
     struct ledger *ledger;
     /* A start that fails leaves none where there was none: the next one would take it for this member's memory. */
@@ -131,7 +131,7 @@ enum status node_open_commitment(const struct node *node, const uint8_t secret[S
 /* What is known of the way to another member. */
 void node_peer(void *context, uint32_t member, struct http_peer *ret_peer);
 /* A link is up: what people should know of the other end goes to the log. */
-void node_note_acquaintance(const struct node *node, uint32_t member);
+void node_note_peer_info(const struct node *node, uint32_t member);
 /* Who may link with this member: those of its epoch, or of a later one that it has learned of. */
 const struct roster *node_link_roster(const struct node *node);
 /* Fills in who this member is and who the others are. */
@@ -167,9 +167,9 @@ void node_service_open(struct node *node);
 void node_service_ready(struct node *node);
 void node_service_close(struct node *node);
 
-/* patrol.c: before anything can fail; when everything is open. */
-void node_patrol_open(struct node *node);
-void node_patrol_begin(struct node *node);
+/* scrub.c: before anything can fail; when everything is open. */
+void node_scrub_open(struct node *node);
+void node_scrub_begin(struct node *node);
 
 /* reload.c: reads the member's directory again. */
 void node_reload(struct node *node);

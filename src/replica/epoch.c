@@ -177,7 +177,7 @@ void replica_end_epoch(struct replica *r, const struct queued_block *last, bool 
     uint64_t height = last->height, last_view = last->view;
     struct hash hash = last->hash;
     /* What is not executed by the last block of the epoch stays behind with the key that signed it. */
-    if (memcmp(r->roster.keys[r->self], next->keys[r->self], KEY_BYTES) != 0) replica_resay_collect(r);
+    if (memcmp(r->roster.keys[r->self], next->keys[r->self], KEY_BYTES) != 0) replica_resubmit_collect(r);
     if (!is_proven) keep_tail(r);
     if (!rules_known(next->rules)) {
         stop_outdated(r, height);
@@ -200,6 +200,6 @@ void replica_end_epoch(struct replica *r, const struct queued_block *last, bool 
     take_signatures(r, height);
     r->lanes_moved = true;
     r->retry = true;
-    replica_resay(r);
+    replica_resubmit(r);
     replica_event(r, &(struct replica_event){.kind = EVENT_EPOCH, .height = height});
 }

@@ -124,12 +124,12 @@ static enum status take_leftover(struct replica *r, uint32_t from, const struct 
     r->ports.storage.persist_batch(r->ports.storage.context, r->header, &tip->hash, frame->batch.header,
                                    frame->batch.body, frame->batch.contents);
     replica_defer_write(r);
-    replica_resay_note(r, &tip->hash);
+    replica_resubmit_note(r, &tip->hash);
     r->out->type = FRAME_ACK;
     r->out->ack.count = 1;
     r->out->ack.tips[0] = *tip;
     replica_send_frame(r, from, r->out);
-    replica_resay(r);
+    replica_resubmit(r);
     return STATUS_OK;
 }
 
@@ -209,7 +209,7 @@ static bool is_of_key(const struct replica *r, uint32_t member, uint64_t seq) {
 /* Its owner may not have said again what is in it, as far as it is still the owner's key that signed it. */
 static enum status restore_leftover(struct replica *r, const struct tip *tip) {
     if (tip->member == r->self)
-        replica_resay_note(r, &tip->hash);
+        replica_resubmit_note(r, &tip->hash);
     else if (is_of_key(r, tip->member, tip->seq))
         replica_left_over(r, tip);
     return STATUS_OK;

@@ -28,7 +28,7 @@ void replica_status(const struct replica *r, struct replica_status *ret_status) 
                                           .diverged = r->diverged && !r->outdated,
                                           .outdated = r->outdated,
                                           .outstanding = lanes_outstanding(&r->lanes, r->self),
-                                          .unsaid = r->unsaid.count,
+                                          .abandoned = r->abandoned.count,
                                           .waiting = r->own.filled.items,
                                           .counters = r->counters};
     ret_status->counters.views_nullified = agreement_nullified(r->agreement);

@@ -77,7 +77,7 @@ static void finish_when_ready(struct replica *r) {
     uint64_t votes_from = signed_view(r) + !CANARY(VOTES_TOO_EARLY_AFTER_AMNESIA);
     agreement_unmute(r->agreement, r->now.mono_us, r->forgot ? votes_from : 0);
     r->forgot = false;
-    replica_resay(r);
+    replica_resubmit(r);
 }
 
 void replica_forget(struct replica *r) {

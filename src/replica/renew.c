@@ -131,7 +131,7 @@ void replica_renew_tick(struct replica *r) {
 }
 
 static void begin_own_life(struct replica *r, const struct renewal *renewal) {
-    replica_resay_collect(r);
+    replica_resubmit_collect(r);
     lanes_reopen(&r->lanes, r->self, r->executed_cut.lives[r->self].begun);
     replica_lane_began(r);
     r->available_seq = r->lanes.lanes[r->self].base.seq;
@@ -142,7 +142,7 @@ static void begin_own_life(struct replica *r, const struct renewal *renewal) {
     }
     r->renewing = (struct renewing){0};
     replica_event(r, &(struct replica_event){.kind = EVENT_LANE, .member = r->self});
-    replica_resay(r);
+    replica_resubmit(r);
 }
 
 /* --- lanes that begin again --- */
@@ -199,7 +199,7 @@ static void keep_held(struct replica *r) {
         if (held->header == NULL) continue;
         storage->persist_batch(storage->context, held->header, &held->hash, held->header_bytes, held->body,
                                held->contents);
-        replica_resay_note(r, &held->hash);
+        replica_resubmit_note(r, &held->hash);
     }
 }
 

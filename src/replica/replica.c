@@ -229,7 +229,7 @@ void replica_on_tick(struct replica *r, struct replica_time now) {
         replica_wait_tick(r);
         replica_renew_tick(r);
         replica_leftovers_tick(r);
-        replica_resay(r);
+        replica_resubmit(r);
         r->lanes_moved = true; /* batches that few had may be held by many now */
     }
     replica_watch_tick(r);

@@ -199,7 +199,7 @@ struct replica_status {
     /* The next epoch goes by rules that this release does not know: it has stopped before it. */
     bool outdated;
     uint32_t outstanding; /* own batches not executed yet */
-    uint32_t unsaid;      /* and those that a lane left behind, which are yet to be said again */
+    uint32_t abandoned;   /* and those that a lane left behind, which are yet to be said again */
     uint32_t waiting;     /* own items that are in no batch yet */
     struct checkpoint checkpoint;
     struct replica_counters counters;

@@ -155,7 +155,7 @@ struct lag {
 };
 
 /* Batches that this member's lane abandoned when it restarted; their items are resubmitted. */
-struct unsaid {
+struct abandoned {
     uint32_t first;
     uint32_t count;
     struct hash hashes[LANE_OUTSTANDING_MAX];
@@ -294,7 +294,7 @@ struct replica {
     struct renewing renewing;
     struct leftover_search leftovers;
     struct arriving arriving;
-    struct unsaid unsaid;
+    struct abandoned abandoned;
     struct lag lags[MEMBERS_MAX];
     struct replica_counters counters;
     uint64_t heal_us;   /* when damaged rows are asked for next */
@@ -369,13 +369,13 @@ void replica_end_epoch(struct replica *r, const struct queued_block *last, bool 
 /* The roster of this epoch, which is the one that runs or the one before; else NULL. */
 const struct roster *replica_roster_of(const struct replica *r, uint64_t epoch);
 
-/* resay.c */
+/* resubmit.c */
 /* Records this member's unexecuted batches, oldest first, before its lane restarts. */
-void replica_resay_collect(struct replica *r);
+void replica_resubmit_collect(struct replica *r);
 /* Records one abandoned batch. */
-void replica_resay_note(struct replica *r, const struct hash *batch);
+void replica_resubmit_note(struct replica *r, const struct hash *batch);
 /* Says again what is noted, once the lane may be signed in. */
-void replica_resay(struct replica *r);
+void replica_resubmit(struct replica *r);
 
 /* renew.c */
 /* Whether the requests of a block are good: each by its signature, and against the cut that the block extends. */

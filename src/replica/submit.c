@@ -234,7 +234,7 @@ static bool submit_is_due(const struct replica *r) {
 
 /* What was said before stands before. */
 void replica_seal(struct replica *r) {
-    if (r->unsaid.count > 0) return;
+    if (r->abandoned.count > 0) return;
     while (r->own.filled.batches > 0 && replica_may_write(r) && submit_is_due(r)) submit_emit_first(r);
 }
 
@@ -250,7 +250,7 @@ void replica_say(struct replica *r, const struct item *item) {
     struct writer writer = writer_of(bytes, sizeof bytes);
     uint64_t seq;
     uint32_t index;
-    if (r->queue_count > 0 || r->unsaid.count > 0 || !replica_may_write(r)) return;
+    if (r->queue_count > 0 || r->abandoned.count > 0 || !replica_may_write(r)) return;
     item_put(&writer, item);
     CHECK(writer_status(&writer) == STATUS_OK);
     /* Refused when it is on its way already. */

@@ -187,7 +187,7 @@ void sim_body_close(struct sim_member *body) {
     for (size_t k = 0; k < body->outgoing_count; k++) sim_frame_drop(body->outgoing[k].frame);
     free(body->outgoing);
     sim_attacker_close(body);
-    sim_witness_crash(body);
+    sim_audit_crash(body);
     sim_certificates_forget(body);
     free(body->heard_since);
     free(body->heard_votes);
@@ -216,7 +216,7 @@ void sim_body_crash(struct sim_member *body) {
     for (size_t i = 0; i < body->outgoing_count; i++) sim_frame_drop(body->outgoing[i].frame);
     body->outgoing_count = 0;
     sim->disk->crash(body->disk);
-    sim_witness_crash(body);
+    sim_audit_crash(body);
     sim_tell_body(body, false);
 }
 

@@ -84,7 +84,7 @@ static bool network_loses_frame(struct sim *sim, const struct sim_member *body, 
 void sim_fly(struct sim_member *body, uint32_t to, struct flying *frame, uint64_t extra_us) {
     struct sim *sim = body->sim;
     sim_watch_sent(body, to, frame);
-    if (sim_honest(body)) sim_witness_sent(body, slice_of(frame->data, frame->bytes));
+    if (sim_honest(body)) sim_audit_sent(body, slice_of(frame->data, frame->bytes));
     for (uint32_t b = to; b < sim->bodies; b = b < sim->config.members ? sim->config.members : b + 1) {
         struct sim_member *receiver = &sim->members[b];
         if (receiver->number != to || receiver == body) continue;
@@ -129,8 +129,8 @@ void sim_deliver(struct sim *sim, const struct sim_event *event) {
         body->replica != NULL && body->life == event->life && sim_carries(sim, sender->number, body->number);
     if (arrives) {
         struct slice bytes = slice_of(event->frame->data, event->frame->bytes);
-        if (sim_honest(sender)) sim_witness_said(sender, body, bytes);
-        if (sim_honest(body)) sim_witness_heard(body, bytes);
+        if (sim_honest(sender)) sim_audit_said(sender, body, bytes);
+        if (sim_honest(body)) sim_audit_heard(body, bytes);
         sim->hearing = bytes.bytes >= 2 ? bytes.data[1] : 0;
         replica_on_frame(body->replica, sim_time(body), sender->number, bytes);
         sim_after_input(body);

@@ -35,7 +35,7 @@ static void port_batch(void *context, const struct header *header, const struct 
                        struct slice body_bytes, struct slice contents) {
     struct sim_member *body = context;
     body->storage.persist_batch(body->disk, header, hash, bytes, body_bytes, contents);
-    sim_witness_kept(body, header, hash);
+    sim_audit_kept(body, header, hash);
     sim_evidence_kept(body, header->member, hash);
     after_write(body);
 }
@@ -132,7 +132,7 @@ READ(chunk, (void *context, uint64_t height, uint64_t index, struct slice *chunk
 static void port_event(void *context, const struct replica_event *event) {
     struct sim_member *body = context;
     struct sim *sim = body->sim;
-    if (event->kind == EVENT_MISBEHAVIOUR) sim_witness_proof(body, event->member);
+    if (event->kind == EVENT_MISBEHAVIOUR) sim_audit_proof(body, event->member);
     if (event->kind == EVENT_DIVERGED && sim_honest(body))
         sim_violation(sim, "an honest member diverged", "member %u at height %llu", body->number,
                       (unsigned long long)event->height);

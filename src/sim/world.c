@@ -199,7 +199,7 @@ void sim_close(struct sim *sim) {
     if (sim == NULL) return;
     for (uint32_t i = 0; i < sim->bodies; i++) sim_body_close(&sim->members[i]);
     for (size_t i = 0; i < sim->events_count; i++) sim_frame_drop(sim->events[i].frame);
-    sim_witness_close(sim);
+    sim_audit_close(sim);
     sim_evidence_close(sim);
     sim_epochs_close(sim);
     sim_lose_nothing(sim);

@@ -323,14 +323,14 @@ void sim_certificates_close(struct sim *sim);
 bool sim_handed_over(struct replica *replica);
 uint64_t sim_newest_view(const struct sim *sim);
 
-/* witness.c */
-void sim_witness_sent(struct sim_member *body, struct slice frame);
-void sim_witness_said(struct sim_member *body, struct sim_member *receiver, struct slice frame);
-void sim_witness_heard(struct sim_member *body, struct slice frame);
-void sim_witness_kept(struct sim_member *body, const struct header *header, const struct hash *hash);
-void sim_witness_proof(struct sim_member *body, uint32_t guilty);
-void sim_witness_crash(struct sim_member *body);
-void sim_witness_close(struct sim *sim);
+/* audit.c */
+void sim_audit_sent(struct sim_member *body, struct slice frame);
+void sim_audit_said(struct sim_member *body, struct sim_member *receiver, struct slice frame);
+void sim_audit_heard(struct sim_member *body, struct slice frame);
+void sim_audit_kept(struct sim_member *body, const struct header *header, const struct hash *hash);
+void sim_audit_proof(struct sim_member *body, uint32_t guilty);
+void sim_audit_crash(struct sim_member *body);
+void sim_audit_close(struct sim *sim);
 const struct hash *sim_said_batch(const struct sim *sim, uint32_t member, uint64_t seq);
 
 /* epochs.c */

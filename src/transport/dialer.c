@@ -14,7 +14,7 @@ static void dialer_on_connected(uv_connect_t *request, int result) {
     struct link *link = request->data;
     if (link->state == LINK_ENDED) return;
     if (result != 0) {
-        link->peer->acquaintance.trouble = result == UV_ECONNREFUSED ? TROUBLE_CLOSED : TROUBLE_SILENT;
+        link->peer->info.trouble = result == UV_ECONNREFUSED ? TROUBLE_CLOSED : TROUBLE_SILENT;
         link_end(link, STATUS_OK);
         return;
     }
@@ -39,7 +39,7 @@ static void dialer_on_resolved(uv_getaddrinfo_t *request, int result, struct add
     struct link *link = request->data;
     if (link->state != LINK_ENDED && result == 0) dialer_connect(link, dialer_choose(addresses, link->peer->dials));
     if (link->state != LINK_ENDED && result != 0) {
-        link->peer->acquaintance.trouble = TROUBLE_NO_HOST;
+        link->peer->info.trouble = TROUBLE_NO_HOST;
         link_end(link, STATUS_OK);
     }
     uv_freeaddrinfo(addresses);

@@ -26,7 +26,7 @@ static const uint8_t greeting[GREETING_BYTES];
 
 static void link_on_deadline(uv_timer_t *timer) {
     struct link *link = timer->data;
-    if (link->state == LINK_CONNECTING && link->dialled) link->peer->acquaintance.trouble = TROUBLE_SILENT;
+    if (link->state == LINK_CONNECTING && link->dialled) link->peer->info.trouble = TROUBLE_SILENT;
     link_end(link, link->state == LINK_CONNECTING ? STATUS_OK : STATUS_UNAVAILABLE);
 }
 
@@ -98,9 +98,9 @@ static void link_note_trouble(const struct link *link, enum link_state before, e
     if (!link->dialled || !proving || why == STATUS_OK) return;
     /* A key that is not taken shows after the own end is through with the handshake. */
     bool is_refused = why == STATUS_NOT_ALLOWED || before == LINK_GREETING;
-    link->peer->acquaintance.trouble = why == STATUS_CONFLICT ? TROUBLE_OTHER_KEY
-                                       : is_refused           ? TROUBLE_REFUSED
-                                                              : TROUBLE_STRANGER;
+    link->peer->info.trouble = why == STATUS_CONFLICT ? TROUBLE_OTHER_KEY
+                               : is_refused           ? TROUBLE_REFUSED
+                                                      : TROUBLE_STRANGER;
 }
 
 void link_end(struct link *link, enum status why) {

@@ -161,10 +161,10 @@ enum status peers_judge_key(struct link *link, const uint8_t *key) {
     return memcmp(link->peer->key, key, KEY_BYTES) == 0 ? STATUS_OK : STATUS_CONFLICT;
 }
 
-static void get_acquainted(struct transport_peer *peer, const struct link *link) {
-    struct transport_acquaintance *acquaintance = &peer->acquaintance;
-    acquaintance->trouble = TROUBLE_NONE;
-    acquaintance->has_words = tls_peer_words(link->session, &acquaintance->ahead_us, acquaintance->words);
+static void peers_read_info(struct transport_peer *peer, const struct link *link) {
+    struct transport_peer_info *info = &peer->info;
+    info->trouble = TROUBLE_NONE;
+    info->has_words = tls_peer_words(link->session, &info->ahead_us, info->words);
 }
 
 void peers_on_link_up(struct link *link) {
@@ -180,7 +180,7 @@ void peers_on_link_up(struct link *link) {
     peer->up_at_ms = uv_now(link->transport->loop);
     peer->rules = tls_peer_rules(link->session);
     peer->early_votes = tls_peer_early_votes(link->session);
-    get_acquainted(peer, link);
+    peers_read_info(peer, link);
     peer->stats.links += 1;
     transport_tell_link(link->transport, peer->number, true);
 }

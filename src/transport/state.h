@@ -22,7 +22,7 @@ struct transport_peer {
     uint16_t port;
     struct link *link;    /* up, or NULL */
     struct link *attempt; /* being dialled, or NULL */
-    struct transport_acquaintance acquaintance;
+    struct transport_peer_info info;
     uint32_t rules;             /* the newest that it knows, as it said with its last link; 0: it had none */
     bool early_votes;           /* are understood, as it said then */
     uint64_t up_at_ms;          /* when the link came up, by the loop's clock */

@@ -158,14 +158,13 @@ void transport_set_words(struct transport *transport, const char *words) {
     (void)snprintf(transport->tls.words, sizeof transport->tls.words, "%s", words);
 }
 
-void transport_acquaintance(const struct transport *transport, uint32_t member,
-                            struct transport_acquaintance *ret_acquaintance) {
-    *ret_acquaintance = (struct transport_acquaintance){0};
+void transport_peer_info(const struct transport *transport, uint32_t member, struct transport_peer_info *ret_info) {
+    *ret_info = (struct transport_peer_info){0};
     if (member >= MEMBERS_MAX || !transport->peers[member].known) return;
     const struct transport_peer *peer = &transport->peers[member];
-    *ret_acquaintance = peer->acquaintance;
+    *ret_info = peer->info;
     bool is_reachable = peer->host != NULL && peer->port != 0;
-    if (peer->link == NULL && !is_reachable) ret_acquaintance->trouble = TROUBLE_NO_ADDRESS;
+    if (peer->link == NULL && !is_reachable) ret_info->trouble = TROUBLE_NO_ADDRESS;
 }
 
 static enum status transport_queue(struct transport *transport, struct transport_peer *peer,

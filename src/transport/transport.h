@@ -142,15 +142,14 @@ enum transport_trouble {
     TROUBLE_OTHER_KEY,  /* who listens there has another key */
     TROUBLE_REFUSED,    /* it does not take this member's key */
 };
-struct transport_acquaintance {
+struct transport_peer_info {
     enum transport_trouble trouble;
     bool has_words;                    /* the next two are those of the last link */
     int64_t ahead_us;                  /* how far its clock was ahead of this one's, less the time of the handshake */
     char words[TRANSPORT_WORDS_BYTES]; /* what it said of itself */
 };
 /* All zeros for who is no member. */
-void transport_acquaintance(const struct transport *transport, uint32_t member,
-                            struct transport_acquaintance *ret_acquaintance);
+void transport_peer_info(const struct transport *transport, uint32_t member, struct transport_peer_info *ret_info);
 
 /* What a frame waits for. Each has a queue of its own with a bound of its own, a peer. */
 enum transport_haste {

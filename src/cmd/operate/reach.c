@@ -11,8 +11,8 @@
 #include "base/check.h"
 #include "cmd/client/client.h"
 #include "cmd/terminal/screen.h"
-#include "node/acquaintance.h"
 #include "node/directory.h"
+#include "node/peer_info.h"
 
 /* A handshake may take 5 s, and a peer that should dial us is dialled after 30 minimum back-offs. */
 enum { PATIENCE_MS = 7000, LOOK_EVERY_MS = 50, RECONNECT_MIN_MS = 10, RECONNECT_MAX_MS = 1000 };
@@ -20,7 +20,7 @@ enum { PATIENCE_MS = 7000, LOOK_EVERY_MS = 50, RECONNECT_MIN_MS = 10, RECONNECT_
 static void reach_put_clock(int64_t ahead_us, char ret_text[TROUBLE_TEXT_BYTES]) {
     int64_t apart_us = ahead_us < 0 ? -ahead_us : ahead_us;
     ret_text[0] = '\0';
-    if (apart_us <= ACQUAINTANCE_APART_US) return;
+    if (apart_us <= PEER_INFO_APART_US) return;
     (void)snprintf(ret_text, TROUBLE_TEXT_BYTES,
                    "its clock is %" PRId64 " s %s this one's: synchronise both with NTP, or evidence will be delayed",
                    (apart_us + 500000) / 1000000, ahead_us < 0 ? "behind" : "ahead of");
@@ -75,81 +75,81 @@ struct reach_probe {
     uint32_t looks;
 };
 
-static void list_members(struct reach_probe *trial) {
-    const struct node_config *config = &trial->config;
+static void list_members(struct reach_probe *probe) {
+    const struct node_config *config = &probe->config;
     const struct roster *roster = &config->learned;
     for (uint32_t i = 0; i < roster->members; i++) {
         if (i == config->member || !roster_has(roster, i)) continue;
-        struct transport_member *member = &trial->members[trial->count++];
-        bool has_address = config_address_split(config->peers[i], trial->hosts[i], &member->port) == STATUS_OK;
+        struct transport_member *member = &probe->members[probe->count++];
+        bool has_address = config_address_split(config->peers[i], probe->hosts[i], &member->port) == STATUS_OK;
         member->number = i;
-        member->host = has_address ? trial->hosts[i] : NULL;
+        member->host = has_address ? probe->hosts[i] : NULL;
         memcpy(member->key, roster->keys[i], KEY_BYTES);
     }
 }
 
-static bool reach_is_settled(const struct reach_probe *trial) {
-    for (size_t i = 0; i < trial->count; i++) {
-        struct transport_acquaintance acquaintance;
-        uint32_t number = trial->members[i].number;
-        transport_acquaintance(trial->transport, number, &acquaintance);
-        if (!transport_link_up(trial->transport, number) && acquaintance.trouble == TROUBLE_NONE) return false;
+static bool reach_is_settled(const struct reach_probe *probe) {
+    for (size_t i = 0; i < probe->count; i++) {
+        struct transport_peer_info info;
+        uint32_t number = probe->members[i].number;
+        transport_peer_info(probe->transport, number, &info);
+        if (!transport_link_up(probe->transport, number) && info.trouble == TROUBLE_NONE) return false;
     }
     return true;
 }
 
 static void on_look(uv_timer_t *timer) {
-    struct reach_probe *trial = timer->data;
-    trial->looks++;
-    if (reach_is_settled(trial) || trial->looks * LOOK_EVERY_MS >= PATIENCE_MS) uv_stop(&trial->loop);
+    struct reach_probe *probe = timer->data;
+    probe->looks++;
+    if (reach_is_settled(probe) || probe->looks * LOOK_EVERY_MS >= PATIENCE_MS) uv_stop(&probe->loop);
 }
 
-static void reach_take_rows(const struct reach_probe *trial, struct reach_row *rows) {
-    for (size_t i = 0; i < trial->count; i++) {
-        struct transport_acquaintance acquaintance;
-        uint32_t number = trial->members[i].number;
-        const char *address = trial->config.peers[number];
-        transport_acquaintance(trial->transport, number, &acquaintance);
-        const char *word = acquaintance_trouble(&acquaintance, &trial->config.chain);
-        if (word == NULL && !transport_link_up(trial->transport, number)) word = "silent";
-        (void)screen_cleaned(trial->config.learned.names[number], rows[i].name, sizeof rows[i].name);
+static void reach_take_rows(const struct reach_probe *probe, struct reach_row *rows) {
+    for (size_t i = 0; i < probe->count; i++) {
+        struct transport_peer_info info;
+        uint32_t number = probe->members[i].number;
+        const char *address = probe->config.peers[number];
+        transport_peer_info(probe->transport, number, &info);
+        const char *word = peer_info_trouble(&info, &probe->config.chain);
+        if (word == NULL && !transport_link_up(probe->transport, number)) word = "silent";
+        (void)screen_cleaned(probe->config.learned.names[number], rows[i].name, sizeof rows[i].name);
         rows[i].problem[0] = '\0';
         if (word != NULL)
             trouble_put(word, address, rows[i].problem);
-        else if (acquaintance.has_words)
-            reach_put_clock(acquaintance.ahead_us, rows[i].problem);
+        else if (info.has_words)
+            reach_put_clock(info.ahead_us, rows[i].problem);
     }
 }
 
-static enum status reach_open_transport(struct reach_probe *trial, char detail[TRANSPORT_DETAIL_BYTES]) {
+static enum status reach_open_transport(struct reach_probe *probe, char detail[TRANSPORT_DETAIL_BYTES]) {
     char words[TRANSPORT_WORDS_BYTES];
-    acquaintance_words(&trial->config, words);
-    const struct transport_config config = {.loop = &trial->loop,
-                                            .self = trial->config.member,
-                                            .secret = trial->config.secret,
-                                            .members = trial->members,
-                                            .members_count = trial->count,
+    peer_info_words(&probe->config, words);
+    const struct transport_config config = {.loop = &probe->loop,
+                                            .self = probe->config.member,
+                                            .secret = probe->config.secret,
+                                            .members = probe->members,
+                                            .members_count = probe->count,
                                             .listen_host = "127.0.0.1",
                                             .words = words,
                                             .reconnect_min_ms = RECONNECT_MIN_MS,
                                             .reconnect_max_ms = RECONNECT_MAX_MS};
-    return transport_open(&config, &trial->transport, detail, TRANSPORT_DETAIL_BYTES);
+    return transport_open(&config, &probe->transport, detail, TRANSPORT_DETAIL_BYTES);
 }
 
-static int run_trial(const struct invocation *invocation, struct reach_probe *trial, struct reach_row *rows) {
+static int run_probe(const struct invocation *invocation, struct reach_probe *probe, struct reach_row *rows) {
     char detail[TRANSPORT_DETAIL_BYTES];
-    CHECK(uv_loop_init(&trial->loop) == 0 && uv_timer_init(&trial->loop, &trial->timer) == 0);
-    trial->timer.data = trial;
-    enum status status = reach_open_transport(trial, detail);
+    CHECK(uv_loop_init(&probe->loop) == 0 && uv_timer_init(&probe->loop, &probe->timer) == 0);
+    probe->timer.data = probe;
+    enum status status = reach_open_transport(probe, detail);
     if (status == STATUS_OK) {
-        CHECK(uv_timer_start(&trial->timer, on_look, LOOK_EVERY_MS, LOOK_EVERY_MS) == 0);
-        (void)uv_run(&trial->loop, UV_RUN_DEFAULT);
-        reach_take_rows(trial, rows);
-        transport_close(trial->transport, NULL, NULL);
+        CHECK(uv_timer_start(&probe->timer, on_look, LOOK_EVERY_MS, LOOK_EVERY_MS) == 0);
+        (void)uv_run(&probe->loop, UV_RUN_DEFAULT);
+        reach_take_rows(probe, rows);
+        transport_close(probe->transport, NULL, NULL);
     }
-    uv_close((uv_handle_t *)&trial->timer, NULL);
-    (void)uv_run(&trial->loop, UV_RUN_DEFAULT);
-    CHECK(uv_loop_close(&trial->loop) == 0);
+    uv_close((uv_handle_t *)&probe->timer, NULL);
+    (void)uv_run(&probe->loop, UV_RUN_DEFAULT);
+    CHECK(uv_loop_close(&probe->loop) == 0);
     if (status == STATUS_OK) return COMMAND_DONE;
     return command_refuse(invocation, status_name(status), "can't test the connections: %s", detail);
 }
@@ -157,19 +157,19 @@ static int run_trial(const struct invocation *invocation, struct reach_probe *tr
 static int try_others(const struct invocation *invocation, const char *directory, struct reach_row *rows,
                       uint32_t *ret_count) {
     struct config_detail detail;
-    struct reach_probe *trial = calloc(1, sizeof *trial);
-    CHECK(trial != NULL);
-    enum status status = node_config_load(directory, &trial->config, &detail);
+    struct reach_probe *probe = calloc(1, sizeof *probe);
+    CHECK(probe != NULL);
+    enum status status = node_config_load(directory, &probe->config, &detail);
     int code = COMMAND_DONE;
     if (status == STATUS_OK) {
-        list_members(trial);
-        code = run_trial(invocation, trial, rows);
-        *ret_count = (uint32_t)trial->count;
+        list_members(probe);
+        code = run_probe(invocation, probe, rows);
+        *ret_count = (uint32_t)probe->count;
     } else {
         code = command_refuse(invocation, status_name(status), "%s", detail.text);
     }
-    node_config_wipe(&trial->config);
-    free(trial);
+    node_config_wipe(&probe->config);
+    free(probe);
     return code;
 }
 

@@ -11,7 +11,7 @@
 #include "files.h"
 #include "ledger/check.h"
 #include "ledger/database.h"
-#include "ledger/patrol.h"
+#include "ledger/scrub.h"
 
 enum { SNAPSHOT_HEIGHT = 4, BYTES = SNAPSHOT_CHUNK_BYTES + 100 };
 
@@ -143,7 +143,7 @@ static enum status stored_test_count_height(void *context, uint64_t at, struct s
 static void expect_nothing_to_mend(struct ledger *ledger) {
     struct ledger_health health;
     int looks = 0;
-    while (!ledger_patrol(ledger, 1)) assert_true(looks++ < 1000);
+    while (!ledger_scrub(ledger, 1)) assert_true(looks++ < 1000);
     ledger_health(ledger, &health);
     assert_true(health.mended == 0 && health.damaged == 0);
 }

@@ -95,7 +95,7 @@ static void start_test_expect_same(const struct start_test_started *full, const 
     assert_int_equal(agreement_final_height(a->agreement), agreement_final_height(b->agreement));
     assert_int_equal(a->certified.height, b->certified.height);
     assert_int_equal(a->pending.is_open, b->pending.is_open);
-    assert_int_equal(a->unsaid.count, b->unsaid.count);
+    assert_int_equal(a->abandoned.count, b->abandoned.count);
     assert_memory_equal(a->leftovers.of, b->leftovers.of, sizeof a->leftovers.of);
     assert_memory_equal(&a->executed_cut.sealed, &b->executed_cut.sealed, sizeof a->executed_cut.sealed);
     for (uint32_t m = 0; m < a->members; m++) {

@@ -310,9 +310,9 @@ static void frame_with_impossible_length_then_link_ended(void **state) {
 }
 
 static enum transport_trouble trouble_of(const struct test_node *node, uint32_t member) {
-    struct transport_acquaintance acquaintance;
-    transport_acquaintance(node->transport, member, &acquaintance);
-    return acquaintance.trouble;
+    struct transport_peer_info info;
+    transport_peer_info(node->transport, member, &info);
+    return info.trouble;
 }
 
 /* Node 0's key is not the one that node 1 has been told of. */
@@ -376,11 +376,11 @@ static void lower_number_can_not_dial_then_the_higher_does(void **state) {
             run_until(has_trouble, &nodes[0]);
         node_introduce(&nodes[1], 2);
         run_until(all_linked, &(size_t){2});
-        struct transport_acquaintance acquaintance;
-        transport_acquaintance(nodes[0].transport, 1, &acquaintance);
-        assert_int_equal(acquaintance.trouble, TROUBLE_NONE);
-        assert_true(acquaintance.has_words && acquaintance.ahead_us <= 0);
-        assert_string_equal(acquaintance.words, "here I am");
+        struct transport_peer_info info;
+        transport_peer_info(nodes[0].transport, 1, &info);
+        assert_int_equal(info.trouble, TROUBLE_NONE);
+        assert_true(info.has_words && info.ahead_us <= 0);
+        assert_string_equal(info.words, "here I am");
         node_close(&nodes[0]);
         node_close(&nodes[1]);
         /* Who closes is told of nothing more. */

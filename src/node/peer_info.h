@@ -2,20 +2,20 @@
  * only to help operators diagnose connection problems.
  *
  *     <64 hex digits of the chain id> <address>            the address as config.json has it among the peers; it may be missing */
-#ifndef NODE_ACQUAINTANCE_H
-#define NODE_ACQUAINTANCE_H
+#ifndef NODE_PEER_INFO_H
+#define NODE_PEER_INFO_H
 
 #include "node/config.h"
 #include "transport/transport.h"
 
 /* Two clocks that differ by more are worth a word: what a handshake takes doesn't count, and a little does no harm. */
-#define ACQUAINTANCE_APART_US INT64_C(2000000)
+#define PEER_INFO_APART_US INT64_C(2000000)
 
 /* This member's words. */
-void acquaintance_words(const struct node_config *config, char ret_words[TRANSPORT_WORDS_BYTES]);
+void peer_info_words(const struct node_config *config, char ret_words[TRANSPORT_WORDS_BYTES]);
 /* Why there is no link, or none that is worth anything, as the API says it (web/openapi.yaml); NULL: there is one. */
-const char *acquaintance_trouble(const struct transport_acquaintance *acquaintance, const struct hash *chain);
+const char *peer_info_trouble(const struct transport_peer_info *info, const struct hash *chain);
 /* Where the other one says it listens; NULL when it doesn't. Borrowed. */
-const char *acquaintance_address(const struct transport_acquaintance *acquaintance);
+const char *peer_info_address(const struct transport_peer_info *info);
 
 #endif

@@ -7,19 +7,19 @@
 #include "codec/cbor.h"
 #include "replica/state.h"
 
-void replica_resay_note(struct replica *r, const struct hash *batch) {
-    struct unsaid *unsaid = &r->unsaid;
-    if (unsaid->count == LANE_OUTSTANDING_MAX) {
-        unsaid->first = (unsaid->first + 1) % LANE_OUTSTANDING_MAX;
-        unsaid->count--;
+void replica_resubmit_note(struct replica *r, const struct hash *batch) {
+    struct abandoned *abandoned = &r->abandoned;
+    if (abandoned->count == LANE_OUTSTANDING_MAX) {
+        abandoned->first = (abandoned->first + 1) % LANE_OUTSTANDING_MAX;
+        abandoned->count--;
     }
-    unsaid->hashes[(unsaid->first + unsaid->count++) % LANE_OUTSTANDING_MAX] = *batch;
+    abandoned->hashes[(abandoned->first + abandoned->count++) % LANE_OUTSTANDING_MAX] = *batch;
 }
 
-void replica_resay_collect(struct replica *r) {
+void replica_resubmit_collect(struct replica *r) {
     const struct lane *lane = &r->lanes.lanes[r->self];
     for (uint64_t seq = lane->base.seq + 1; lane->tip != NULL && seq <= lane->tip->seq; seq++)
-        replica_resay_note(r, &lane_ancestor(lane->tip, seq)->hash);
+        replica_resubmit_note(r, &lane_ancestor(lane->tip, seq)->hash);
 }
 
 /* A busy group makes some heights while a heartbeat is under way. */
@@ -99,17 +99,17 @@ static bool is_up_to_date(const struct replica *r) {
     return r->queue_count == 0 && ahead <= r->heads - r->quorum;
 }
 
-void replica_resay(struct replica *r) {
-    struct unsaid *unsaid = &r->unsaid;
-    if (unsaid->count == 0 || !is_up_to_date(r)) return;
-    while (unsaid->count > 0 && replica_may_write(r) &&
+void replica_resubmit(struct replica *r) {
+    struct abandoned *abandoned = &r->abandoned;
+    if (abandoned->count == 0 || !is_up_to_date(r)) return;
+    while (abandoned->count > 0 && replica_may_write(r) &&
            lanes_outstanding(&r->lanes, r->self) < LANE_OUTSTANDING_MAX / 2) {
         struct slice header, body, contents;
-        const struct hash *hash = &unsaid->hashes[unsaid->first];
+        const struct hash *hash = &abandoned->hashes[abandoned->first];
         enum status read = r->ports.storage.read_batch(r->ports.storage.context, hash, &header, &body, &contents);
         if (read == STATUS_CORRUPT) return; /* until it is mended (heal.c) */
-        unsaid->first = (unsaid->first + 1) % LANE_OUTSTANDING_MAX;
-        unsaid->count--;
+        abandoned->first = (abandoned->first + 1) % LANE_OUTSTANDING_MAX;
+        abandoned->count--;
         if (read == STATUS_OK) say_again(r, header, body, contents);
     }
 }

@@ -1,5 +1,5 @@
-/* What peers report about themselves (node/acquaintance.h). */
-#include "node/acquaintance.h"
+/* What peers report about themselves (node/peer_info.h). */
+#include "node/peer_info.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -12,18 +12,18 @@ static bool peer_info_is_plain(const char *text) {
     return true;
 }
 
-void acquaintance_words(const struct node_config *config, char ret_words[TRANSPORT_WORDS_BYTES]) {
+void peer_info_words(const struct node_config *config, char ret_words[TRANSPORT_WORDS_BYTES]) {
     char chain[CHAIN_DIGITS + 1];
     const char *address = config->peers[config->member];
     bytes_to_hex(config->chain.bytes, HASH_BYTES, chain);
     (void)snprintf(ret_words, TRANSPORT_WORDS_BYTES, "%s %s", chain, peer_info_is_plain(address) ? address : "");
 }
 
-const char *acquaintance_address(const struct transport_acquaintance *acquaintance) {
-    const char *words = acquaintance->words;
+const char *peer_info_address(const struct transport_peer_info *info) {
+    const char *words = info->words;
     char host[CONFIG_ADDRESS_BYTES];
     uint16_t port;
-    if (!acquaintance->has_words || strlen(words) <= CHAIN_DIGITS + 1 || words[CHAIN_DIGITS] != ' ') return NULL;
+    if (!info->has_words || strlen(words) <= CHAIN_DIGITS + 1 || words[CHAIN_DIGITS] != ' ') return NULL;
     const char *address = words + CHAIN_DIGITS + 1;
     return peer_info_is_plain(address) && config_address_split(address, host, &port) == STATUS_OK ? address : NULL;
 }
@@ -35,7 +35,7 @@ static bool is_of_another_group(const struct hash *chain, const char *words) {
            !hash_equal(&theirs, chain);
 }
 
-const char *acquaintance_trouble(const struct transport_acquaintance *acquaintance, const struct hash *chain) {
+const char *peer_info_trouble(const struct transport_peer_info *info, const struct hash *chain) {
     static const char *const words[] = {
         [TROUBLE_NONE] = NULL,
         [TROUBLE_NO_ADDRESS] = "no_address",
@@ -46,6 +46,6 @@ const char *acquaintance_trouble(const struct transport_acquaintance *acquaintan
         [TROUBLE_OTHER_KEY] = "other_key",
         [TROUBLE_REFUSED] = "refused",
     };
-    if (acquaintance->trouble != TROUBLE_NONE) return words[acquaintance->trouble];
-    return acquaintance->has_words && is_of_another_group(chain, acquaintance->words) ? "other_group" : NULL;
+    if (info->trouble != TROUBLE_NONE) return words[info->trouble];
+    return info->has_words && is_of_another_group(chain, info->words) ? "other_group" : NULL;
 }

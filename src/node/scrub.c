@@ -1,6 +1,6 @@
-/* Schedules the ledger scrub (ledger/patrol.h). After each step it sleeps 100 times as long as the step took, so it
+/* Schedules the ledger scrub (ledger/scrub.h). After each step it sleeps 100 times as long as the step took, so it
  * uses about 1 % of a core and of the disk on any hardware. Repairs are committed with the next turn. */
-#include "ledger/patrol.h"
+#include "ledger/scrub.h"
 #include "base/check.h"
 #include "base/num.h"
 #include "node/state.h"
@@ -11,13 +11,13 @@ enum {
     REST_BETWEEN_MS = 60 * 60 * 1000, /* from the end of the log to a new beginning */
 };
 
-static void on_patrol(uv_timer_t *timer);
+static void on_scrub(uv_timer_t *timer);
 
 static void scrub_schedule(struct node *node, uint64_t rest_ms) {
-    CHECK(uv_timer_start(&node->patrol, on_patrol, rest_ms, 0) == 0);
+    CHECK(uv_timer_start(&node->scrub, on_scrub, rest_ms, 0) == 0);
 }
 
-static void on_patrol(uv_timer_t *timer) {
+static void on_scrub(uv_timer_t *timer) {
     struct node *node = timer->data;
     uv_timeval64_t wall;
     if (node->closing) return;
@@ -26,14 +26,14 @@ static void on_patrol(uv_timer_t *timer) {
         return;
     }
     uint64_t begun_ns = uv_hrtime();
-    bool has_ended = ledger_patrol(node->ledger, (uint64_t)wall.tv_sec * 1000000 + (uint64_t)wall.tv_usec);
+    bool has_ended = ledger_scrub(node->ledger, (uint64_t)wall.tv_sec * 1000000 + (uint64_t)wall.tv_usec);
     uint64_t rest_ms = (uv_hrtime() - begun_ns) * RESTS_PER_LOOK / 1000000;
     scrub_schedule(node, has_ended ? REST_BETWEEN_MS : num_max_u64(rest_ms, REST_LEAST_MS));
 }
 
-void node_patrol_open(struct node *node) {
-    CHECK(uv_timer_init(node->loop, &node->patrol) == 0);
-    node->patrol.data = node;
+void node_scrub_open(struct node *node) {
+    CHECK(uv_timer_init(node->loop, &node->scrub) == 0);
+    node->scrub.data = node;
 }
 
-void node_patrol_begin(struct node *node) { scrub_schedule(node, REST_LEAST_MS); }
+void node_scrub_begin(struct node *node) { scrub_schedule(node, REST_LEAST_MS); }

@@ -1,4 +1,4 @@
-#include "ledger/patrol.h"
+#include "ledger/scrub.h"
 
 #include "crypto/sha256.h"
 #include "ledger/database.h"
@@ -42,26 +42,26 @@ static enum status read_roster(struct ledger *ledger, uint64_t epoch, struct ros
 }
 
 static const struct roster *scrub_find_roster(struct ledger *ledger, uint64_t epoch) {
-    struct patrol *patrol = &ledger->patrol;
-    if (!patrol->has_roster || patrol->roster.epoch != epoch)
-        patrol->has_roster = read_roster(ledger, epoch, &patrol->roster) == STATUS_OK;
-    return patrol->has_roster ? &patrol->roster : NULL;
+    struct scrub *scrub = &ledger->scrub;
+    if (!scrub->has_roster || scrub->roster.epoch != epoch)
+        scrub->has_roster = read_roster(ledger, epoch, &scrub->roster) == STATUS_OK;
+    return scrub->has_roster ? &scrub->roster : NULL;
 }
 
 /* --- batches --- */
 
-static bool patrol_is_signed(const struct ledger *ledger, const struct roster *roster, uint32_t member,
-                             struct slice header) {
+static bool scrub_is_signed(const struct ledger *ledger, const struct roster *roster, uint32_t member,
+                            struct slice header) {
     return roster_has(roster, member) && header_verify(header, &ledger->chain, roster->keys[member]) == STATUS_OK;
 }
 
 /* Keys seldom change, so the roster at hand is tried before the one of the key's first epoch is read. */
 enum status ledger_check_signature(struct ledger *ledger, const struct tip *batch, struct slice header) {
-    const struct patrol *patrol = &ledger->patrol;
-    if (patrol->has_roster && patrol_is_signed(ledger, &patrol->roster, batch->member, header)) return STATUS_OK;
+    const struct scrub *scrub = &ledger->scrub;
+    if (scrub->has_roster && scrub_is_signed(ledger, &scrub->roster, batch->member, header)) return STATUS_OK;
     const struct roster *roster = scrub_find_roster(ledger, seq_epoch(batch->seq));
     if (roster == NULL) return STATUS_UNAVAILABLE;
-    if (patrol_is_signed(ledger, roster, batch->member, header)) return STATUS_OK;
+    if (scrub_is_signed(ledger, roster, batch->member, header)) return STATUS_OK;
     damage_found(ledger, &(struct damage){DAMAGE_BATCH, batch->member, batch->seq, batch->hash});
     return STATUS_CORRUPT;
 }
@@ -166,7 +166,7 @@ static void look_at_leaf(struct scrub_step *look, uint64_t leaf) {
 /* A ledger that began with a snapshot has a gap in its leaves. */
 static bool find_leaf(struct ledger *ledger, uint64_t *ret_leaf) {
     ledger_release(ledger);
-    database_bind_number(ledger->statements[STATEMENT_NEXT_LEAF], 1, ledger->patrol.next);
+    database_bind_number(ledger->statements[STATEMENT_NEXT_LEAF], 1, ledger->scrub.next);
     if (ledger_row(ledger, STATEMENT_NEXT_LEAF) != STATUS_OK) return false;
     *ret_leaf = column_number(ledger->statements[STATEMENT_NEXT_LEAF], 0);
     ledger_release(ledger);
@@ -174,34 +174,34 @@ static bool find_leaf(struct ledger *ledger, uint64_t *ret_leaf) {
 }
 
 static void scrub_save_position(struct ledger *ledger) {
-    const struct patrol *patrol = &ledger->patrol;
-    ledger_persist(ledger, &(struct write){.kind = WRITE_PATROL, .patrol = {patrol->next, patrol->ended_us}});
+    const struct scrub *scrub = &ledger->scrub;
+    ledger_persist(ledger, &(struct write){.kind = WRITE_SCRUB, .scrub = {scrub->next, scrub->ended_us}});
 }
 
-bool ledger_patrol(struct ledger *ledger, uint64_t wall_us) {
-    struct patrol *patrol = &ledger->patrol;
+bool ledger_scrub(struct ledger *ledger, uint64_t wall_us) {
+    struct scrub *scrub = &ledger->scrub;
     struct scrub_step look = {.ledger = ledger};
     uint64_t leaf;
-    while (look.rows < PATROL_ROWS && look.bytes < PATROL_BYTES) {
+    while (look.rows < SCRUB_ROWS && look.bytes < SCRUB_BYTES) {
         if (ledger->damages.count == DAMAGES_MAX) return false;
         if (!find_leaf(ledger, &leaf)) {
-            patrol->next = 0;
-            patrol->ended_us = wall_us;
+            scrub->next = 0;
+            scrub->ended_us = wall_us;
             scrub_save_position(ledger);
             return true;
         }
         look_at_leaf(&look, leaf);
-        patrol->next = leaf + 1;
-        if (patrol->next % PATROL_KEPT_EVERY == 0) scrub_save_position(ledger);
+        scrub->next = leaf + 1;
+        if (scrub->next % SCRUB_KEPT_EVERY == 0) scrub_save_position(ledger);
     }
     return false;
 }
 
 /* --- where it was --- */
 
-enum status patrol_load(struct ledger *ledger) {
+enum status scrub_load(struct ledger *ledger) {
     TRY(database_number(ledger->database, "SELECT coalesce((SELECT value FROM meta WHERE key = 'patrol'), 0)",
-                        &ledger->patrol.next));
+                        &ledger->scrub.next));
     return database_number(ledger->database, "SELECT coalesce((SELECT value FROM meta WHERE key = 'patrolled'), 0)",
-                           &ledger->patrol.ended_us);
+                           &ledger->scrub.ended_us);
 }

@@ -1,5 +1,5 @@
 /* The slow look at the whole ledger: damage is found that nobody has read, a bounded piece at a time. */
-#include "ledger/patrol.h"
+#include "ledger/scrub.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -17,14 +17,14 @@ static struct ledger_health health_of(const struct twins *twins) {
 }
 
 /* To the end of the log, with the help of the others; returns how often they had to. */
-static unsigned patrol_and_mend(const struct twins *twins, uint64_t wall_us) {
+static unsigned scrub_and_mend(const struct twins *twins, uint64_t wall_us) {
     const struct replica_storage storage = ledger_storage(twins->ledger);
     struct damage damage;
     unsigned helped = 0;
     bool has_ended = false;
     for (int looks = 0; !has_ended; looks++) {
         assert_true(looks < 1000);
-        has_ended = ledger_patrol(twins->ledger, wall_us);
+        has_ended = ledger_scrub(twins->ledger, wall_us);
         while (storage.read_damage(storage.context, 0, &damage) == STATUS_OK) {
             twins_mend(twins, &damage);
             helped++;
@@ -58,7 +58,7 @@ static void any_bit_flipped_that_nobody_reads_then_found_and_mended(void **state
             int64_t bit = (int64_t)prng_below(&twins->prng, 1 << 16);
             file_flip(twins->path, BLOBS[i].table, BLOBS[i].column, BLOBS[i].where, bit);
             twins->ledger = files_open_ledger(twins->path, &twins->sample.chain);
-            assert_true(patrol_and_mend(twins, 1) <= 1);
+            assert_true(scrub_and_mend(twins, 1) <= 1);
             if (health_of(twins).mended != 1) print_error("%s.%s\n", BLOBS[i].table, BLOBS[i].column);
             assert_int_equal(health_of(twins).mended, 1);
             twins_expect_whole(twins);
@@ -91,7 +91,7 @@ static void rows_of_all_tables_damaged_at_once_then_opened_and_mended(void **sta
         }
         twins->ledger = files_open_ledger(twins->path, &twins->sample.chain);
         ledger_settle_doubt(twins->ledger);
-        for (int pass = 0; pass < 2; pass++) (void)patrol_and_mend(twins, 1);
+        for (int pass = 0; pass < 2; pass++) (void)scrub_and_mend(twins, 1);
         twins_expect_whole(twins);
     }
 }
@@ -105,7 +105,7 @@ static void finalization_damaged_then_dropped_unless_it_is_the_newest(void **sta
         (void)snprintf(where, sizeof where, "height = %d", (int)height);
         file_flip(twins->path, "height", "finalization", where, (int64_t)prng_below(&twins->prng, 1 << 16));
         twins->ledger = files_open_ledger(twins->path, &twins->sample.chain);
-        assert_int_equal(patrol_and_mend(twins, 1), 0);
+        assert_int_equal(scrub_and_mend(twins, 1), 0);
         assert_int_equal(health_of(twins).mended, !is_newest);
         if (!is_newest) twins_expect_whole(twins);
     }
@@ -118,7 +118,7 @@ static void signature_damaged_then_mended_from_the_leaf_or_by_the_others(void **
              "UPDATE body SET header = CAST(substr(header, 1, length(header) - 8) || 'rotrotro' AS BLOB) "
              "WHERE batch IN (1, 5)");
     twins->ledger = files_open_ledger(twins->path, &twins->sample.chain);
-    assert_int_equal(patrol_and_mend(twins, 1), 1);
+    assert_int_equal(scrub_and_mend(twins, 1), 1);
     assert_int_equal(health_of(twins).mended, 2);
     twins_expect_whole(twins);
 }
@@ -128,14 +128,14 @@ static void signature_zeroed_then_mended_by_the_others(void **state) {
     struct twins *twins = *state;
     file_sql(twins->path, "UPDATE body SET header = (SELECT bytes FROM leaf WHERE idx = 3) WHERE batch = 5");
     twins->ledger = files_open_ledger(twins->path, &twins->sample.chain);
-    assert_int_equal(patrol_and_mend(twins, 1), 1);
+    assert_int_equal(scrub_and_mend(twins, 1), 1);
     twins_expect_whole(twins);
 }
 
 static void whole_ledger_then_nothing_is_mended(void **state) {
     struct twins *twins = *state;
     twins->ledger = files_open_ledger(twins->path, &twins->sample.chain);
-    assert_int_equal(patrol_and_mend(twins, 1), 0);
+    assert_int_equal(scrub_and_mend(twins, 1), 0);
     assert_int_equal(health_of(twins).mended, 0);
     twins_expect_whole(twins);
 }
@@ -143,11 +143,11 @@ static void whole_ledger_then_nothing_is_mended(void **state) {
 static void one_call_then_one_bounded_piece(void **state) {
     struct twins *twins = *state;
     twins->ledger = files_open_ledger(twins->path, &twins->sample.chain);
-    for (uint64_t before = 0; !ledger_patrol(twins->ledger, 1); before = health_of(twins).patrolled) {
-        assert_true(health_of(twins).patrolled > before);
-        assert_true(health_of(twins).patrolled <= before + PATROL_ROWS);
+    for (uint64_t before = 0; !ledger_scrub(twins->ledger, 1); before = health_of(twins).scrubbed) {
+        assert_true(health_of(twins).scrubbed > before);
+        assert_true(health_of(twins).scrubbed <= before + SCRUB_ROWS);
     }
-    assert_int_equal(health_of(twins).patrolled, 0);
+    assert_int_equal(health_of(twins).scrubbed, 0);
 }
 
 static void opened_again_then_it_goes_on_where_it_was(void **state) {
@@ -155,15 +155,15 @@ static void opened_again_then_it_goes_on_where_it_was(void **state) {
     file_sql(twins->path, "INSERT INTO meta (key, value) VALUES ('patrol', 20)");
     file_flip(twins->path, "leaf", "bytes", "idx = 19", 9);
     twins->ledger = files_open_ledger(twins->path, &twins->sample.chain);
-    assert_int_equal(health_of(twins).patrolled, 20);
-    assert_int_equal(health_of(twins).patrol_ended_us, 0);
-    assert_int_equal(patrol_and_mend(twins, 77), 0);
+    assert_int_equal(health_of(twins).scrubbed, 20);
+    assert_int_equal(health_of(twins).scrub_ended_us, 0);
+    assert_int_equal(scrub_and_mend(twins, 77), 0);
     assert_int_equal(ledger_commit(twins->ledger), STATUS_OK);
     ledger_close(twins->ledger);
     twins->ledger = files_open_ledger(twins->path, &twins->sample.chain);
-    assert_int_equal(health_of(twins).patrolled, 0);
-    assert_int_equal(health_of(twins).patrol_ended_us, 77);
-    assert_int_equal(patrol_and_mend(twins, 78), 1);
+    assert_int_equal(health_of(twins).scrubbed, 0);
+    assert_int_equal(health_of(twins).scrub_ended_us, 77);
+    assert_int_equal(scrub_and_mend(twins, 78), 1);
     twins_expect_whole(twins);
 }
 

@@ -126,14 +126,14 @@ static bool read_own_vote(const struct sim_member *body, struct slice bytes, str
     return is_vote && ret_vote->member == body->number;
 }
 
-void sim_witness_sent(struct sim_member *body, struct slice bytes) {
+void sim_audit_sent(struct sim_member *body, struct slice bytes) {
     struct vote vote;
     if (read_own_vote(body, bytes, &vote) && vote_contradicts(&body->sim->said[body->number], &vote))
         sim_violation(body->sim, "an honest member contradicts itself", "member %u in view %llu", body->number,
                       (unsigned long long)vote.view);
 }
 
-void sim_witness_said(struct sim_member *body, struct sim_member *receiver, struct slice bytes) {
+void sim_audit_said(struct sim_member *body, struct sim_member *receiver, struct slice bytes) {
     struct sim *sim = body->sim;
     struct frame frame;
     struct header header;
@@ -181,7 +181,7 @@ static void heard_vote(struct sim_member *body, const struct vote *vote) {
 }
 
 /* A place that its lane left behind unexecuted: no version of it counts, and members no longer compare them. */
-static bool witness_is_void(const struct sim_member *body, const struct header *header) {
+static bool audit_is_void(const struct sim_member *body, const struct header *header) {
     struct replica_lane lane;
     struct replica_batch batch;
     replica_lane(body->replica, header->member, &lane);
@@ -197,7 +197,7 @@ static void heard_batch(struct sim_member *body, const struct header *header, co
     struct said *heard = &body->heard_since[header->member];
     if (is_set(&heard->batches, 0)) expect_proof(body, header->member, "batches");
     const struct hash *known = known_at(&heard->batches, header->seq);
-    if (known == NULL || hash_equal(known, hash) || witness_is_void(body, header)) return;
+    if (known == NULL || hash_equal(known, hash) || audit_is_void(body, header)) return;
     bool whole = header_verify(frame->batch.header, &sim->chain, sim->genesis.keys[header->member]) == STATUS_OK &&
                  frame->batch.body.bytes == header->bytes &&
                  items_expect(frame->batch.body, header->count, &header->root) == STATUS_OK &&
@@ -206,7 +206,7 @@ static void heard_batch(struct sim_member *body, const struct header *header, co
     if (whole && frame->batch.contents.bytes <= 1) audit_contradicts(&heard->batches, 0, &due);
 }
 
-void sim_witness_heard(struct sim_member *body, struct slice bytes) {
+void sim_audit_heard(struct sim_member *body, struct slice bytes) {
     struct sim *sim = body->sim;
     struct frame frame;
     struct header header;
@@ -220,14 +220,14 @@ void sim_witness_heard(struct sim_member *body, struct slice bytes) {
     }
 }
 
-void sim_witness_kept(struct sim_member *body, const struct header *header, const struct hash *hash) {
+void sim_audit_kept(struct sim_member *body, const struct header *header, const struct hash *hash) {
     struct sim *sim = body->sim;
     if (!sim_honest(body) || !sim->liar[header->member] || !is_followed(header->seq)) return;
     struct places *batches = &body->heard_since[header->member].batches;
     if (!is_set(batches, header->seq)) audit_record(batches, header->seq, hash);
 }
 
-void sim_witness_proof(struct sim_member *body, uint32_t guilty) {
+void sim_audit_proof(struct sim_member *body, uint32_t guilty) {
     struct sim *sim = body->sim;
     if (!sim->liar[guilty])
         sim_violation(sim, "an honest member looks guilty", "member %u, told by %u", guilty, body->number);
@@ -239,11 +239,11 @@ void sim_witness_proof(struct sim_member *body, uint32_t guilty) {
 }
 
 /* What was heard in a life that ended may not have been written down. */
-void sim_witness_crash(struct sim_member *body) {
+void sim_audit_crash(struct sim_member *body) {
     for (uint32_t m = 0; m < body->sim->config.members; m++) audit_forget(&body->heard_since[m]);
     memset(body->proven, 0, body->sim->config.members * sizeof *body->proven);
 }
 
-void sim_witness_close(struct sim *sim) {
+void sim_audit_close(struct sim *sim) {
     for (uint32_t m = 0; m < sim->config.members; m++) audit_forget(&sim->said[m]);
 }
