@@ -64,7 +64,7 @@ static struct question_id bench_machine_ask(struct group *group, const struct be
 
 static void bench_machine_ask_all(struct group *group, const struct bench_machine_load *load) {
     for (uint32_t q = 0; q < load->questions; q++) load->ids[q] = bench_machine_ask(group, load, q);
-    group_seal(group, 0, 1, false);
+    group_emit_batch(group, 0, 1, false);
     group_block(group);
 }
 
@@ -83,7 +83,7 @@ static void fill_block(struct group *group, const struct bench_machine_load *loa
             item.tell.loglik[0] = told[0] - told[1];
             (void)group_say(group, m, &item);
         }
-        group_seal(group, m, 2 + block * BLOCK_US + m, true);
+        group_emit_batch(group, m, 2 + block * BLOCK_US + m, true);
     }
 }
 

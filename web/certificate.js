@@ -14,7 +14,7 @@ const RUNNING_MAX = 3;
 const RETRY_MS_FIRST = 1000;
 const RETRY_MS_MAX = 20000;
 
-const SEALS = {
+const BADGES = {
   good: ['✓', 'Verified in your browser'], unpinned: ['✓', 'Signatures are valid'], bad: ['✗', 'Verification failed'],
   wait: ['…', 'Not verified yet'], none: ['–', 'Cannot be verified here'],
 };
@@ -47,10 +47,10 @@ function checkOf(question) {
 }
 
 /** @param {Question} question */
-export function seal(question) {
+export function badge(question) {
   const { state } = checkOf(question);
-  const [sign, label] = SEALS[state];
-  return html('span', { class: `seal ${state}`, role: 'img', 'aria-label': label, title: label }, sign);
+  const [sign, label] = BADGES[state];
+  return html('span', { class: `badge ${state}`, role: 'img', 'aria-label': label, title: label }, sign);
 }
 
 /** @param {Question} question */
@@ -61,7 +61,7 @@ export const forgeryWarning = (question) => checkOf(question).state === 'bad'
 export function certificateCard(question) {
   const { state, says, steps, bytes } = checkOf(question);
   return card('certificate', 'Certificate',
-    html('p', { class: `check ${state}` }, seal(question), html('strong', {}, SEALS[state][1])),
+    html('p', { class: `check ${state}` }, badge(question), html('strong', {}, BADGES[state][1])),
     hint(says),
     html('p', { class: 'actions' }, button(state === 'unpinned' ? 'Pin this group' : 'Trust settings', openPinning),
       bytes && button('Download', () => download(`${question.question}.cert`, bytes))),

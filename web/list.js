@@ -1,6 +1,6 @@
 // The list of questions. The member searches, filters and sorts, so the page holds one screenful however many there are.
 import { amount, answerOf, bar, calibratedLabel, hasLeader, statusChip } from './belief.js';
-import { seal } from './certificate.js';
+import { badge } from './certificate.js';
 import { button, hint, html, render, theirs } from './dom.js';
 import { choice, input, select } from './form.js';
 import { figure, plural, probability, sentence } from './format.js';
@@ -72,7 +72,7 @@ function listRow(question) {
     html('span', { class: 'answer' }, answerOf(question)),
     html('span', { class: 'meter' }, certaintyOf(question)),
     html('span', { class: 'liars' }, margin > 0 && [`${margin} of ${group.members.length}`, html('span', { class: 'narrow-only' }, ' would have to lie')]),
-    html('span', { class: 'state' }, statusChip(question), status !== 'open' && seal(question)));
+    html('span', { class: 'state' }, statusChip(question), status !== 'open' && badge(question)));
 }
 
 /** @param {Listing} listing */

@@ -29,11 +29,11 @@ struct lab_family {
 static const uint8_t salt[COMMITMENT_SALT_BYTES] = "the lab has no secrets";
 
 static void lab_family_emit_batch(struct lab_family *family, uint32_t member) {
-    group_seal(family->group, member, family->time_us, false);
+    group_emit_batch(family->group, member, family->time_us, false);
     family->items = 0;
 }
 
-/* Another item of `member`; a full batch is sealed. */
+/* Another item of `member`; a full batch is emitted. */
 static struct question_id lab_family_add_item(struct lab_family *family, uint32_t member, const struct item *item) {
     struct question_id id = group_say(family->group, member, item);
     if (++family->items == BATCH_ITEMS) lab_family_emit_batch(family, member);

@@ -15,7 +15,7 @@
 enum { HEADER_BYTES = 128, BATCH_HEAD_BYTES = 8 };
 
 /* A batch of the block that is being made. */
-struct sealed {
+struct emitted_batch {
     struct machine_batch batch;
     size_t deps;   /* place of its first dep */
     size_t header; /* places in the block's bytes */
@@ -51,7 +51,7 @@ struct group {
 
     /* The block that is being made. */
     struct heap bytes;
-    struct heap batches; /* struct sealed */
+    struct heap batches; /* struct emitted_batch */
     struct heap deps;    /* struct tip */
     struct heap order;   /* struct machine_batch */
     uint32_t last_read;  /* the batch that was read last: the next is usually near */
@@ -72,11 +72,11 @@ static void *heap_add(struct heap *heap, size_t bytes) {
     return heap->data + heap->bytes - bytes;
 }
 
-static struct sealed *sealed_at(const struct group *group, size_t index) {
-    return (struct sealed *)(void *)group->batches.data + index;
+static struct emitted_batch *emitted_at(const struct group *group, size_t index) {
+    return (struct emitted_batch *)(void *)group->batches.data + index;
 }
 
-static size_t sealed_count(const struct group *group) { return group->batches.bytes / sizeof(struct sealed); }
+static size_t emitted_count(const struct group *group) { return group->batches.bytes / sizeof(struct emitted_batch); }
 
 /* Beginning and end. */
 
@@ -147,20 +147,20 @@ struct question_id group_say(struct group *group, uint32_t member, const struct 
 }
 
 /* What stands in the log for the batch: a header without its signature. */
-static void fill_header(struct group *group, struct sealed *sealed) {
+static void fill_header(struct group *group, struct emitted_batch *emitted) {
     struct hash hash;
-    sha256_of(slice_of(group->bytes.data + sealed->body, sealed->body_bytes), &hash);
+    sha256_of(slice_of(group->bytes.data + emitted->body, emitted->body_bytes), &hash);
     struct writer writer = writer_of(heap_add(&group->bytes, HEADER_BYTES), HEADER_BYTES);
     writer_put_text(&writer, "header");
-    writer_put_u32(&writer, sealed->batch.member);
-    writer_put_u64(&writer, sealed->batch.seq);
-    writer_put_u64(&writer, sealed->batch.wall_us);
+    writer_put_u32(&writer, emitted->batch.member);
+    writer_put_u64(&writer, emitted->batch.seq);
+    writer_put_u64(&writer, emitted->batch.wall_us);
     writer_put(&writer, hash.bytes, HASH_BYTES);
     CHECK(writer_status(&writer) == STATUS_OK);
-    sha256_of(writer_slice(&writer), &sealed->batch.hash);
+    sha256_of(writer_slice(&writer), &emitted->batch.hash);
     group->bytes.bytes -= HEADER_BYTES - writer.bytes;
-    sealed->header_bytes = writer.bytes;
-    sealed->header = group->bytes.bytes - writer.bytes;
+    emitted->header_bytes = writer.bytes;
+    emitted->header = group->bytes.bytes - writer.bytes;
 }
 
 static uint32_t add_deps(struct group *group, uint32_t member) {
@@ -174,23 +174,23 @@ static uint32_t add_deps(struct group *group, uint32_t member) {
     return count;
 }
 
-void group_seal(struct group *group, uint32_t member, uint64_t wall_us, bool sees_others) {
+void group_emit_batch(struct group *group, uint32_t member, uint64_t wall_us, bool sees_others) {
     struct group_lane *lane = &group->lanes[member];
-    struct sealed sealed = {.batch = {.member = member, .seq = ++lane->seq, .wall_us = wall_us},
-                            .body = group->bytes.bytes,
-                            .deps = group->deps.bytes / sizeof(struct tip)};
+    struct emitted_batch emitted = {.batch = {.member = member, .seq = ++lane->seq, .wall_us = wall_us},
+                                    .body = group->bytes.bytes,
+                                    .deps = group->deps.bytes / sizeof(struct tip)};
     uint8_t head[BATCH_HEAD_BYTES];
     struct writer writer = writer_of(head, sizeof head);
     cbor_put_array(&writer, group->items_count);
-    sealed.body_bytes = writer.bytes + group->items.bytes;
-    CHECK(sealed.body_bytes <= BATCH_BYTES_MAX && group->items_count <= BATCH_ITEMS_MAX);
-    uint8_t *body = heap_add(&group->bytes, sealed.body_bytes);
+    emitted.body_bytes = writer.bytes + group->items.bytes;
+    CHECK(emitted.body_bytes <= BATCH_BYTES_MAX && group->items_count <= BATCH_ITEMS_MAX);
+    uint8_t *body = heap_add(&group->bytes, emitted.body_bytes);
     memcpy(body, head, writer.bytes);
     if (group->items.bytes > 0) memcpy(body + writer.bytes, group->items.data, group->items.bytes);
-    fill_header(group, &sealed);
-    if (sees_others) sealed.batch.deps_count = add_deps(group, member);
-    lane->tip = sealed.batch.hash;
-    memcpy(heap_add(&group->batches, sizeof sealed), &sealed, sizeof sealed);
+    fill_header(group, &emitted);
+    if (sees_others) emitted.batch.deps_count = add_deps(group, member);
+    lane->tip = emitted.batch.hash;
+    memcpy(heap_add(&group->batches, sizeof emitted), &emitted, sizeof emitted);
     group->items.bytes = 0;
     group->items_count = 0;
 }
@@ -200,14 +200,14 @@ void group_seal(struct group *group, uint32_t member, uint64_t wall_us, bool see
 static enum status group_read_batch(void *context, const struct hash *hash, struct slice *ret_header,
                                     struct slice *ret_body) {
     struct group *group = context;
-    size_t count = sealed_count(group);
+    size_t count = emitted_count(group);
     for (size_t i = 0; i < count; i++) {
         uint32_t at = (uint32_t)((group->last_read + i) % count);
-        const struct sealed *sealed = sealed_at(group, at);
-        if (!hash_equal(&sealed->batch.hash, hash)) continue;
+        const struct emitted_batch *emitted = emitted_at(group, at);
+        if (!hash_equal(&emitted->batch.hash, hash)) continue;
         group->last_read = at;
-        *ret_header = slice_of(group->bytes.data + sealed->header, sealed->header_bytes);
-        *ret_body = slice_of(group->bytes.data + sealed->body, sealed->body_bytes);
+        *ret_header = slice_of(group->bytes.data + emitted->header, emitted->header_bytes);
+        *ret_body = slice_of(group->bytes.data + emitted->body, emitted->body_bytes);
         return STATUS_OK;
     }
     return STATUS_NOT_FOUND;
@@ -237,12 +237,12 @@ static enum status group_read_leaf(void *context, uint64_t index, struct slice *
 static void group_on_refused(void *context, uint32_t member, uint64_t seq, uint32_t place, enum status why) {
     struct group *group = context;
     if (group->ears.refused == NULL) return;
-    for (size_t i = 0; i < sealed_count(group); i++) {
-        const struct sealed *sealed = sealed_at(group, i);
-        struct reader reader = reader_of(slice_of(group->bytes.data + sealed->body, sealed->body_bytes));
+    for (size_t i = 0; i < emitted_count(group); i++) {
+        const struct emitted_batch *emitted = emitted_at(group, i);
+        struct reader reader = reader_of(slice_of(group->bytes.data + emitted->body, emitted->body_bytes));
         uint64_t count;
         struct item item;
-        if (sealed->batch.member != member || sealed->batch.seq != seq) continue;
+        if (emitted->batch.member != member || emitted->batch.seq != seq) continue;
         CHECK(cbor_take_array(&reader, &count) == STATUS_OK && place < count);
         for (uint32_t n = 0; n <= place; n++) CHECK(item_take(&reader, &item, NULL) == STATUS_OK);
         group->ears.refused(group->ears.context, member, &item, why);
@@ -253,7 +253,7 @@ static void group_on_refused(void *context, uint32_t member, uint64_t seq, uint3
 /* The cut that the batches make: the newest of each lane that moved, members ascending. */
 static void fill_entries(const struct group *group, struct block *block) {
     bool moved[MEMBERS_MAX] = {false};
-    for (size_t i = 0; i < sealed_count(group); i++) moved[sealed_at(group, i)->batch.member] = true;
+    for (size_t i = 0; i < emitted_count(group); i++) moved[emitted_at(group, i)->batch.member] = true;
     for (uint32_t m = 0; m < group->members; m++) {
         if (moved[m])
             block->entries[block->entries_count++] = (struct tip){m, group->lanes[m].seq, group->lanes[m].tip};
@@ -262,7 +262,7 @@ static void fill_entries(const struct group *group, struct block *block) {
 
 void group_block(struct group *group) {
     static struct block block;
-    size_t count = sealed_count(group);
+    size_t count = emitted_count(group);
     uint64_t height = machine_height(group->machine) + 1;
     struct hash block_hash;
     struct machine_ports ports = {group, group_read_batch, group_on_leaf, group_read_leaf, group_on_refused, NULL,
@@ -275,8 +275,8 @@ void group_block(struct group *group) {
     group->order.bytes = 0;
     struct machine_batch *batches = heap_add(&group->order, (count + 1) * sizeof *batches);
     for (size_t i = 0; i < count; i++) {
-        batches[i] = sealed_at(group, i)->batch;
-        batches[i].deps = (const struct tip *)(void *)group->deps.data + sealed_at(group, i)->deps;
+        batches[i] = emitted_at(group, i)->batch;
+        batches[i].deps = (const struct tip *)(void *)group->deps.data + emitted_at(group, i)->deps;
     }
     group->last_read = 0;
     machine_execute(group->machine, &block, &block_hash, batches, count, &ports, &group->checkpoint);

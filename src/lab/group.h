@@ -27,7 +27,7 @@ const struct machine *group_machine(const struct group *group);
 struct question_id group_say(struct group *group, uint32_t member, const struct item *item);
 /* Ends the batch, which may be empty: the next one of the lane of `member`. With `sees_others` it refers to the newest
  * batch of every other lane. */
-void group_seal(struct group *group, uint32_t member, uint64_t wall_us, bool sees_others);
+void group_emit_batch(struct group *group, uint32_t member, uint64_t wall_us, bool sees_others);
 /* Executes the batches since the last call as one block. */
 void group_block(struct group *group);
 

@@ -28,7 +28,7 @@ static struct question_id precision_ask(struct group *group) {
     item.ask.decide_at = QUESTION_DECIDE_AT_DEFAULT;
     item.ask.window_us = QUESTION_WINDOW_DEFAULT_US;
     struct question_id id = group_say(group, PRECISION_MEMBERS - 1, &item);
-    group_seal(group, PRECISION_MEMBERS - 1, 1, false);
+    group_emit_batch(group, PRECISION_MEMBERS - 1, 1, false);
     group_block(group);
     return id;
 }
@@ -58,14 +58,14 @@ static void tell_pieces(struct group *group, const struct question_id *question,
         for (uint32_t m = 0; m < PRECISION_LIARS; m++) {
             for (uint32_t i = from; i < pieces && i < from + PIECES_A_BLOCK; i++)
                 precision_tell(group, m, question, i, honest_piece(i, pieces) - amount);
-            group_seal(group, m, time_us, false);
+            group_emit_batch(group, m, time_us, false);
         }
         group_block(group);
         time_us++;
     }
     for (uint32_t m = PRECISION_LIARS; m < PRECISION_MEMBERS; m++) {
         precision_tell(group, m, question, 0, QUANTA_PER_NAT);
-        group_seal(group, m, time_us, false);
+        group_emit_batch(group, m, time_us, false);
     }
     group_block(group);
 }

@@ -169,7 +169,7 @@ static void lab_run_emit_first(struct run *run, uint32_t member, bool sees_other
     if (report->sees_others != sees_others) return;
     say_answer(run, member);
     if (!report->is_silent && !report->is_late) say_report(run, member);
-    group_seal(run->group, member, run->time_us + report->offset_us, sees_others && !report->is_late);
+    group_emit_batch(run->group, member, run->time_us + report->offset_us, sees_others && !report->is_late);
 }
 
 /* Every lane moves: whoever says nothing writes an empty batch. */
@@ -178,7 +178,7 @@ static void lab_run_emit_later(struct run *run, uint64_t wall_us, bool with_late
         const struct lab_report *report = &run->reports[m];
         bool speaks = with_late && report->is_late;
         if (speaks) say_report(run, m);
-        group_seal(run->group, m, wall_us, speaks && report->sees_others);
+        group_emit_batch(run->group, m, wall_us, speaks && report->sees_others);
     }
     group_block(run->group);
 }

@@ -370,7 +370,7 @@ static void append_roster(struct machine *machine, const struct machine_ports *p
 }
 
 /* The state record is the last leaf that the block adds. */
-static void seal_log(struct machine *machine) {
+static void machine_finish_log(struct machine *machine) {
     struct record_state state = {
         .height = machine->setting.height,
         .block = machine->block,
@@ -400,9 +400,9 @@ static void take_checkpoint(struct machine *machine) {
     merkle_frontier_root(&machine->log, &machine->checkpoint.root);
 }
 
-void machine_seal_block(struct machine *machine) {
+void machine_finish_block(struct machine *machine) {
     levels_update_parameters(machine);
-    seal_log(machine);
+    machine_finish_log(machine);
     take_checkpoint(machine);
 }
 
@@ -436,7 +436,7 @@ void machine_execute(struct machine *machine, const struct block *block, const s
     settle_members(machine, block_hash, size, ports);
     append_roster(machine, ports);
     machine_commit_snapshot(machine);
-    machine_seal_block(machine);
+    machine_finish_block(machine);
     hand_out_state(machine, ports);
     *ret_checkpoint = machine->checkpoint;
 }

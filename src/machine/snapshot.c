@@ -1,7 +1,7 @@
 /* Snapshots: the state as bytes, and back (docs/protocol.md 9; docs/formats.md has the layout).
  *
  * A snapshot is of the state of a height before its state record, for that one names the snapshot: it can't be in it.
- * Everything that the record needs is there, so loading ends by making it (machine_seal_block), as execution does.
+ * Everything that the record needs is there, so loading ends by making it (machine_finish_block), as execution does.
  *
  * Invariant: two machines with equal snapshots give equal roots for ever after. So everything is in it that any later
  * execution looks at; and nothing else, for what is made again from the rest can't contradict it. Nothing in it depends
@@ -49,7 +49,7 @@ static bool snapshot_is_due(const struct machine *machine) {
     return machine->setting.height / interval > machine->snapshot.height / interval || is_worth_it(machine);
 }
 
-static void save_head(const struct machine *machine, bool is_sealed, struct outlet *outlet) {
+static void save_head(const struct machine *machine, bool is_finished, struct outlet *outlet) {
     const struct snapshot_head head = {
         .chain = machine->chain,
         .height = machine->setting.height,
@@ -57,7 +57,7 @@ static void save_head(const struct machine *machine, bool is_sealed, struct outl
         .view = machine->view,
         .block = machine->block,
         .time_us = machine->setting.now_us,
-        .log = *(is_sealed ? &machine->before_log : &machine->log),
+        .log = *(is_finished ? &machine->before_log : &machine->log),
     };
     snapshot_head_put(outlet, &head);
 }
@@ -98,10 +98,10 @@ static void fill_chunk(const struct machine *machine, struct outlet *outlet) {
     while (outlet->bytes % SNAPSHOT_CHUNK_BYTES != 0) outlet_put_u8(outlet, 0);
 }
 
-/* Without the pages. `is_sealed`: the state record is in the log already. */
-static void save_rest(const struct machine *machine, bool is_sealed, struct outlet *outlet) {
+/* Without the pages. `is_finished`: the state record is in the log already. */
+static void save_rest(const struct machine *machine, bool is_finished, struct outlet *outlet) {
     CHECK(machine->setting.height > 0 && !machine->is_unusable);
-    save_head(machine, is_sealed, outlet);
+    save_head(machine, is_finished, outlet);
     save_previous(machine, outlet);
     membership_save(&machine->membership, machine->scratch + SNAPSHOT_CHUNK_BYTES, outlet);
     save_pages(machine, outlet);
@@ -115,8 +115,8 @@ static void save_rest(const struct machine *machine, bool is_sealed, struct outl
     fill_chunk(machine, outlet);
 }
 
-static void snapshot_save_state(const struct machine *machine, bool is_sealed, struct outlet *outlet) {
-    save_rest(machine, is_sealed, outlet);
+static void snapshot_save_state(const struct machine *machine, bool is_finished, struct outlet *outlet) {
+    save_rest(machine, is_finished, outlet);
     for (uint32_t i = 0; is_paged(machine) && i < machine->registry.count; i++) {
         const struct question *question = machine->registry.entries[i].question;
         uint32_t count = question != NULL ? question_pages(question) : 0;
@@ -349,7 +349,7 @@ static enum status snapshot_load_state(struct machine *machine, struct slice byt
     if (proven == NULL) TRY(save_again(machine, bytes, &record));
     if (proven != NULL && !snapshot_is_committed_to(machine)) return STATUS_CONFLICT;
     if (snapshot_is_committed_to(machine)) commit_to(machine, proven != NULL ? proven : &record);
-    machine_seal_block(machine);
+    machine_finish_block(machine);
     return STATUS_OK;
 }
 
@@ -409,7 +409,7 @@ static enum status snapshot_found_successor(struct machine *machine, struct slic
     machine->is_relisted = true;
     members_update(machine);
     commit_snapshot(machine);
-    machine_seal_block(machine);
+    machine_finish_block(machine);
     return STATUS_OK;
 }
 

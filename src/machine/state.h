@@ -113,9 +113,9 @@ void machine_append_genesis(struct machine *machine);
 
 /* machine.c: the end of a block once everything else is settled: the state record is the last leaf, and the checkpoint
  * follows. */
-void machine_seal_block(struct machine *machine);
+void machine_finish_block(struct machine *machine);
 
-/* snapshot.c: when one is due: the state as it is before machine_seal_block, which the record of the parameters names
+/* snapshot.c: when one is due: the state as it is before machine_finish_block, which the record of the parameters names
  * from now on. */
 void machine_commit_snapshot(struct machine *machine);
 

@@ -41,7 +41,7 @@ static enum status execute_check_entries(const struct replica *r, const struct b
 enum status replica_queue_block(struct replica *r, const struct hash *hash, const struct block *block,
                                 struct slice bytes, struct slice finalization) {
     struct member_set seals;
-    TRY(replica_seals(r, block, &seals));
+    TRY(replica_lanes_sealed_by(r, block, &seals));
     TRY(execute_check_entries(r, block, &seals));
     CHECK(r->queue_count < EXECUTION_QUEUE_MAX); /* the backlog is bounded where messages come in (on_frame.c) */
     cut_apply(&r->final_cut, block, &seals);
@@ -218,7 +218,7 @@ static void execute_finish_height(struct replica *r, const struct queued_block *
                                         slice_of_kept(queued->bytes), slice_of_kept(queued->finalization),
                                         machine_time_us(r->machine), checkpoint);
     if (!r->restoring) execute_keep_snapshot(r);
-    enum status sealed = replica_seals(r, block, &seals);
+    enum status sealed = replica_lanes_sealed_by(r, block, &seals);
     CHECK(sealed == STATUS_OK);
     lanes_execute(&r->lanes, block);
     cut_apply(&r->executed_cut, block, &seals);

@@ -276,7 +276,7 @@ uint64_t own_sift(struct own *own, own_judge *is_new, const void *context) {
     return kept.items > 0 ? own->items[0].number : own->number;
 }
 
-void own_forget_sealed(struct own *own) {
+void own_forget_emitted(struct own *own) {
     memset(own_table(own).words, 0, own->keys_width * sizeof *own->keys);
     own->keys_count = 0;
     own->keys_width = WIDTH_FIRST;

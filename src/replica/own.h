@@ -41,7 +41,7 @@ struct own {
 size_t own_bytes(void);
 void own_init(struct own *own, void *memory, size_t bytes);
 /* The lane begins again: what is in batches is no longer on its way, what waits stays. */
-void own_forget_sealed(struct own *own);
+void own_forget_emitted(struct own *own);
 /* Appends an item whose form was checked, under its hashed_item_key. `ret_batch` (from 0) and `ret_index`: where it will be among those that wait. When
  * the same one is on its way, what execution would say to the second: STATUS_DUPLICATE_OBSERVATION, STATUS_UNKNOWN_OBSERVATION (a
  * retract), STATUS_QUESTION_EXISTS, STATUS_QUESTION_CLOSED. STATUS_BUSY when one of the limits above is reached. */

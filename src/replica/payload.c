@@ -3,7 +3,7 @@
 #include "replica/state.h"
 
 /* The members whose fork proofs a block carries; every proof must hold. */
-enum status replica_seals(struct replica *r, const struct block *block, struct member_set *ret_seals) {
+enum status replica_lanes_sealed_by(struct replica *r, const struct block *block, struct member_set *ret_seals) {
     struct member_set seals = {0};
     for (uint32_t i = 0; i < block->proofs_count; i++) {
         struct proof proof;
@@ -35,7 +35,7 @@ static enum status cut_at(struct replica *r, const struct hash *hash, struct cut
         struct block *block = r->block;
         enum status read = block_read(chain[--length]->bytes, &r->chain, block, &ignored);
         CHECK(read == STATUS_OK);
-        TRY(replica_seals(r, block, &seals));
+        TRY(replica_lanes_sealed_by(r, block, &seals));
         /* A notarized block was judged by a quorum; one that was only proposed may move a lane backwards. */
         for (uint32_t i = 0; i < block->entries_count; i++) {
             const struct tip *entry = &block->entries[i];
@@ -116,7 +116,7 @@ void replica_build(void *context, const struct hash *parent, struct block *block
     replica_add_proofs(r, block);
     drop_carried(r, parent, block);
     struct member_set seals;
-    enum status sealed = replica_seals(r, block, &seals);
+    enum status sealed = replica_lanes_sealed_by(r, block, &seals);
     CHECK(sealed == STATUS_OK);
     replica_add_renewals(r, &r->scratch_cut, &seals, block);
     struct member_set stay = not_moved(block, &seals);
@@ -130,7 +130,7 @@ enum status replica_check(void *context, const struct block *block) {
     struct member_set seals;
     for (uint32_t i = 0; i < block->proofs_count; i++)
         if (!proof_fits(block->proofs[i], r->roster.rules)) return STATUS_BAD_VALUE;
-    TRY(replica_seals(r, block, &seals));
+    TRY(replica_lanes_sealed_by(r, block, &seals));
     TRY(cut_at(r, &block->parent, &r->scratch_cut));
     TRY(replica_check_renewals(r, &r->scratch_cut, block, &seals));
     struct tip missing;

@@ -131,7 +131,7 @@ struct replica_mark {
 };
 struct replica_mark replica_mark(const struct replica *replica);
 void replica_rewind(struct replica *replica, struct replica_mark mark);
-/* Seals what was taken, if there is anything: signs, persists, sends. What can't be sealed now is persisted as it is. */
+/* Emits what was taken, if there is anything: signs, persists, sends. What can't be emitted now is persisted as it is. */
 void replica_flush(struct replica *replica, struct replica_time now);
 /* Whether all that was sent since the last flush and commit may leave without either (docs/protocol.md 11). Clients are
  * told nothing meanwhile; replica_deadline_us says when to ask again. An owner that never asks is just as correct. */

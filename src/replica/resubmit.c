@@ -87,7 +87,7 @@ static void say_again(struct replica *r, struct slice header_bytes, struct slice
         writer_put(&items.items, bytes.data, bytes.bytes);
         items.count++;
     }
-    if (items.count > 0) replica_seal_batch(r, list_end(&items), items.count, list_end(&kept));
+    if (items.count > 0) replica_emit_batch(r, list_end(&items), items.count, list_end(&kept));
 }
 
 /* Only who is up to date can tell what is known already. Some may claim any height; an honest one among the others tells the truth. */

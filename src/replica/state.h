@@ -339,7 +339,7 @@ void replica_greet(struct replica *r, uint32_t member);
 
 /* submit.c: the own lane */
 /* Signs a batch of `count` items, keeps it durably and sends it to everyone. */
-void replica_seal_batch(struct replica *r, struct slice body, uint32_t count, struct slice contents);
+void replica_emit_batch(struct replica *r, struct slice body, uint32_t count, struct slice contents);
 /* Whether execution would take it, and nothing like it is on its way. */
 enum status replica_check_own(const struct replica *r, const struct item *item, struct slice bytes);
 /* The lane has restarted past everything signed in it. Queued items stay, at new positions. Items resubmitted from
@@ -350,8 +350,8 @@ void replica_lane_began(struct replica *r);
 bool replica_may_write(const struct replica *r);
 /* Whether it may be signed now, or will be without anybody's doing: until then items wait. */
 bool replica_will_write(const struct replica *r);
-/* Seals what waits, as far as there are places for it. */
-void replica_seal(struct replica *r);
+/* Emits what waits, as far as there are places for it. */
+void replica_emit_due(struct replica *r);
 /* Puts an item of this member's own accord into its lane and seals it, when it is up to date and may write. */
 void replica_say(struct replica *r, const struct item *item);
 void replica_answer_challenge(struct replica *r);
@@ -523,7 +523,7 @@ bool replica_awaits_snapshot(const struct replica *r);
 /* payload.c: what the agreement asks about the payload of blocks */
 void replica_build(void *context, const struct hash *parent, struct block *block);
 enum status replica_check(void *context, const struct block *block);
-enum status replica_seals(struct replica *r, const struct block *block, struct member_set *ret_seals);
+enum status replica_lanes_sealed_by(struct replica *r, const struct block *block, struct member_set *ret_seals);
 bool replica_holds_payload(void *context, const struct hash *block);
 void replica_fetch_payload(void *context, const struct hash *block);
 /* Those that no final block carries. */

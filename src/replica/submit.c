@@ -83,7 +83,7 @@ static void sift_waiting(struct replica *r) {
 }
 
 void replica_lane_began(struct replica *r) {
-    own_forget_sealed(&r->own);
+    own_forget_emitted(&r->own);
     if (r->lane_closed) sift_waiting(r);
 }
 
@@ -175,7 +175,7 @@ void replica_each_waiting(const struct replica *r, replica_visit_waiting *visit,
 
 /* Signs a batch of `count` items, keeps it durably and sends it to everyone: in this order, by the contract of the
  * ports. */
-void replica_seal_batch(struct replica *r, struct slice body, uint32_t count, struct slice contents) {
+void replica_emit_batch(struct replica *r, struct slice body, uint32_t count, struct slice contents) {
     struct header *header = r->header;
     lanes_next_header(&r->lanes, r->self, r->now.wall_us, header);
     header->algorithm = cose_algorithm_of(r->roster.rules);
@@ -204,14 +204,14 @@ void replica_seal_batch(struct replica *r, struct slice body, uint32_t count, st
     replica_send_frame(r, REPLICA_EVERYONE, r->out);
 }
 
-/* Seals the first batch of what waits. Body and contents are encoded behind each other in the scratch. */
+/* Emits the first batch of what waits. Body and contents are encoded behind each other in the scratch. */
 static void submit_emit_first(struct replica *r) {
     struct writer body = writer_of(r->scratch, BATCH_BYTES_MAX);
     struct writer contents = writer_of(r->scratch + BATCH_BYTES_MAX, BATCH_CONTENT_BYTES_MAX);
     uint64_t forget;
     uint32_t count = own_take_batch(&r->own, &body, &contents, &forget);
     CHECK(count > 0 && writer_status(&body) == STATUS_OK && writer_status(&contents) == STATUS_OK);
-    replica_seal_batch(r, writer_slice(&body), count, writer_slice(&contents));
+    replica_emit_batch(r, writer_slice(&body), count, writer_slice(&contents));
     if (forget > 0) r->ports.storage.forget_waiting(r->ports.storage.context, forget);
 }
 
@@ -233,7 +233,7 @@ static bool submit_is_due(const struct replica *r) {
 }
 
 /* What was said before stands before. */
-void replica_seal(struct replica *r) {
+void replica_emit_due(struct replica *r) {
     if (r->abandoned.count > 0) return;
     while (r->own.filled.batches > 0 && replica_may_write(r) && submit_is_due(r)) submit_emit_first(r);
 }
@@ -274,5 +274,5 @@ void replica_tell_time(struct replica *r) {
     if (r->tick_batch_us != 0 && r->now.mono_us < r->tick_batch_us + TICK_BATCH_US) return;
     r->tick_batch_us = r->now.mono_us;
     static const uint8_t empty_array[] = {0x80};
-    replica_seal_batch(r, slice_of(empty_array, 1), 0, slice_of(empty_array, 1));
+    replica_emit_batch(r, slice_of(empty_array, 1), 0, slice_of(empty_array, 1));
 }

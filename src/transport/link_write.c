@@ -23,7 +23,7 @@ size_t link_waiting_bytes(const struct link *link) {
     return link_queued_bytes(link) + link->pipe.output_bytes + link->writing_bytes;
 }
 
-/* Changes the sending key before it has sealed too much. False when TLS fails. */
+/* Changes the sending key before it has encrypted too much. False when TLS fails. */
 static bool link_renew_key(struct link *link) {
     link->records += 1;
     if (link->records < RECORDS_PER_KEY_MAX) return true;

@@ -5,7 +5,7 @@ import { DESKTOP, go, linkTo, load, pageTest, require, see, shot, signIn, world 
 
 const axe = readFileSync(require.resolve('axe-core/axe.min.js'), 'utf8');
 const VIEWS = {
-  list: ['#/', '.seal.unpinned'], open: [linkTo('open'), '#reports table'], hostile: [linkTo('hostile'), '#reports table'],
+  list: ['#/', '.badge.unpinned'], open: [linkTo('open'), '#reports table'], hostile: [linkTo('hostile'), '#reports table'],
   ask: ['#/ask', '#field-title'], members: ['#/members', '#members'], activity: ['#/activity', '#picked'],
 };
 

@@ -72,7 +72,7 @@ pageTest('forged certificate then red, with the reason', async (page) => {
   }
   await see(page, '.head', 'Do not rely on this answer');
   await go(page, '#/');
-  await see(page, '.row:has(.seal.bad)', 'botnet');
+  await see(page, '.row:has(.badge.bad)', 'botnet');
 });
 
 const LIES = [

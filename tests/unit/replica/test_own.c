@@ -194,7 +194,7 @@ static void items_of_any_sizes_then_batches_as_announced(void **state) {
         assert_int_equal(own.filled.bytes, 0);
         assert_int_equal(own.filled.content_bytes, 0);
         assert_int_equal(own.keys_count, count);
-        own_forget_sealed(&own);
+        own_forget_emitted(&own);
         assert_int_equal(own.keys_count, 0);
     }
 }
@@ -293,7 +293,7 @@ static void lane_begins_again_then_only_what_waits_is_known(void **state) {
     assert_int_equal(own_test_take(&forget), 1);
     assert_int_equal(append_tell("waits", 10, 0), STATUS_OK);
     assert_true(own_knows(&own, &sealed, slice_of(NULL, 0)));
-    own_forget_sealed(&own);
+    own_forget_emitted(&own);
     assert_false(own_knows(&own, &sealed, slice_of(NULL, 0)));
     assert_true(own_knows(&own, &waits, slice_of(NULL, 0)));
     assert_int_equal(own.filled.items, 1);

@@ -382,7 +382,7 @@ static void waiting_item_is_damaged_then_refused_alone(void **state) {
     cluster_free(cluster);
 }
 
-/* More than one batch can hold is sealed as several, in one turn. */
+/* More than one batch can hold is emitted as several, in one turn. */
 static void more_than_a_batch_then_several(void **state) {
     (void)state;
     static uint8_t content[CONTENT_BYTES_MAX];

@@ -185,7 +185,7 @@ static void many_small_frames_in_one_turn_then_one_flush_takes_them(void **state
     assert_int_equal(nodes[1].frame_bytes, COUNT * sizeof data);
 }
 
-static void key_has_sealed_enough_then_renewed_and_frames_go_on(void **state) {
+static void key_has_encrypted_enough_then_renewed_and_frames_go_on(void **state) {
     (void)state;
     open_linked(2);
     struct link *link = nodes[0].transport->peers[1].link;
@@ -845,7 +845,7 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         TRANSPORT_TEST(frames_of_all_sizes_both_ways_then_arrive_whole_and_in_order),
         TRANSPORT_TEST(many_small_frames_in_one_turn_then_one_flush_takes_them),
-        TRANSPORT_TEST(key_has_sealed_enough_then_renewed_and_frames_go_on),
+        TRANSPORT_TEST(key_has_encrypted_enough_then_renewed_and_frames_go_on),
         TRANSPORT_TEST(four_members_then_every_pair_linked_once),
         TRANSPORT_TEST(frame_that_cannot_be_sent_then_status_names_why),
         TRANSPORT_TEST(full_queue_then_busy_and_what_was_taken_arrives),
