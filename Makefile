@@ -34,7 +34,7 @@ ifeq ($(MESON_TESTTHREADS),)
 unexport MESON_TESTTHREADS
 endif
 
-.PHONY: all check browser cometbft conformance cluster-long soak demo bench lint gcc clang asan tsan valgrind fuzz model sim canaries lab format deb install clean help
+.PHONY: all check browser cometbft conformance cluster-long soak demo bench lint gcc clang asan tsan valgrind fuzz model sim planted-bugs canaries lab format deb install clean help
 .DEFAULT_GOAL := all
 
 all: ## build the binary (build/credimus), installing missing packages first
@@ -48,7 +48,7 @@ check: ## build and run all tests but the browser's; the last line counts them
 	@# The folder may have been configured without tests, by a plain `make`.
 	@! grep -q '^tests = false' $(BUILD)/meson-private/cmd_line.txt || meson configure $(BUILD) -Dtests=true
 	@$(NINJA) $(BUILD)
-	@$(MAKE) --no-print-directory DEPS=no CANARIES=--short canaries
+	@$(MAKE) --no-print-directory DEPS=no PLANTED=--short planted-bugs
 	@scripts/run-tests $(BUILD) --no-suite browser
 
 cluster-long: ## run the long network, clock, disk and crash tests (about ten minutes; needs root)
@@ -156,11 +156,15 @@ sim: ## sweep SEEDS seeds of the simulator over groups of 4 to 25 members, with 
 	@$(NINJA) $(BUILD) tests/scenario/sweep
 	@scripts/sim $(BUILD)/tests/scenario/sweep --seeds $(SEEDS) $(if $(JOBS),--jobs $(JOBS))
 
-canaries: ## plant known bugs, one at a time; the simulator has to find each (half a minute with the build)
+# The released spellings of the next target and its options.
+canaries: planted-bugs
+PLANTED ?= $(CANARIES)
+
+planted-bugs: ## plant known bugs, one at a time; the simulator has to find each (half a minute with the build)
 	$(ENSURE) check
-	@test -f $(BUILD)-canaries/build.ninja || $(CONFIGURE) $(BUILD)-canaries --buildtype=release -Dcanaries=true
-	@$(NINJA) $(BUILD)-canaries tests/scenario/simulate
-	@scripts/canaries $(BUILD)-canaries/tests/scenario/simulate $(CANARIES) $(if $(JOBS),--jobs $(JOBS))
+	@test -f $(BUILD)-planted-bugs/build.ninja || $(CONFIGURE) $(BUILD)-planted-bugs --buildtype=release -Dplanted_bugs=true
+	@$(NINJA) $(BUILD)-planted-bugs tests/scenario/simulate
+	@scripts/planted-bugs $(BUILD)-planted-bugs/tests/scenario/simulate $(PLANTED) $(if $(JOBS),--jobs $(JOBS))
 
 lab: ## run every attack on the belief and check its bounds (minutes; LABELS=FOLDER adds crowd labels)
 	$(ENSURE) build
@@ -180,7 +184,7 @@ install: all ## install under PREFIX and DESTDIR (make install PREFIX=$HOME/.loc
 
 clean: ## remove every build folder
 	@rm -rf $(BUILD) $(BUILD)-gcc $(BUILD)-clang $(BUILD)-asan $(BUILD)-tsan $(BUILD)-valgrind $(BUILD)-fuzz \
-	    $(BUILD)-canaries $(BUILD)-deb $(BUILD)-lint
+	    $(BUILD)-planted-bugs $(BUILD)-deb $(BUILD)-lint
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)

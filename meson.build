@@ -21,9 +21,10 @@ if get_option('fuzz')
   add_project_arguments('-fsanitize=fuzzer-no-link', language: 'c')
 endif
 
-if get_option('canaries')
-  # Known bugs for the simulator to find (src/base/canary.h); one at a time, and only when asked for.
-  add_project_arguments('-DCREDIMUS_CANARIES', language: 'c')
+planted_bugs = get_option('planted_bugs') or get_option('canaries')
+if planted_bugs
+  # Known bugs for the simulator to find (src/base/planted_bug.h); one at a time, and only when asked for.
+  add_project_arguments('-DCREDIMUS_PLANTED_BUGS', language: 'c')
 endif
 
 source_root = include_directories('src', 'include')

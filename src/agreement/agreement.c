@@ -5,9 +5,9 @@
 
 #include "agreement/state.h"
 #include "base/arena.h"
-#include "base/canary.h"
 #include "base/check.h"
 #include "base/num.h"
+#include "base/planted_bug.h"
 
 static size_t buffer_bytes(uint32_t members) {
     return BLOCK_BYTES_ENCODED_MAX + (PROPOSAL_NULLIFICATIONS_MAX + 2) * ((size_t)members * 72 + 96) + 1024;
@@ -29,7 +29,7 @@ struct agreement *agreement_init(void *memory, size_t bytes, const struct agreem
     struct agreement *a = arena_take(&arena, sizeof *a);
     a->config = *config;
     a->host = *host;
-    a->quorum = quorum_size(keyring_heads(&config->keyring), config->threshold) - CANARY(QUORUM_ONE_TOO_LOW);
+    a->quorum = quorum_size(keyring_heads(&config->keyring), config->threshold) - PLANTED_BUG(QUORUM_ONE_TOO_LOW);
     a->views = arena_take(&arena, VIEWS_UNFINALIZED_MAX * sizeof(struct view));
     a->scratch = arena_take(&arena, sizeof *a->scratch);
     a->block = arena_take(&arena, sizeof *a->block);
@@ -79,7 +79,7 @@ void agreement_vote(struct agreement *a, uint64_t now_us, uint64_t number, enum 
     struct view *view = agreement_view_open(a, number);
     if (view == NULL || view->voted[kind] || !agreement_may_sign(a, number)) return;
     CHECK(!(kind == VOTE_FINALIZE && view->voted[VOTE_NULLIFY]));
-    if (!CANARY(NULLIFY_AFTER_FINALIZE)) CHECK(!(kind == VOTE_NULLIFY && view->voted[VOTE_FINALIZE]));
+    if (!PLANTED_BUG(NULLIFY_AFTER_FINALIZE)) CHECK(!(kind == VOTE_NULLIFY && view->voted[VOTE_FINALIZE]));
     struct vote vote = {.epoch = a->config.epoch, .view = number, .kind = kind, .member = a->config.self};
     if (kind != VOTE_NULLIFY) vote.block = *block;
     vote_sign(&vote, &a->config.chain, a->config.secret);
@@ -176,8 +176,8 @@ void agreement_payload_changed(struct agreement *a, uint64_t now_us) {
 void agreement_begin_epoch(struct agreement *a, uint64_t now_us, const struct agreement_epoch *epoch, bool muted) {
     CHECK(epoch->epoch > a->config.epoch && epoch->keyring.members == a->config.members);
     agreement_keep_final(a, a->final_view + VIEWS_UNFINALIZED_MAX, slice_of(NULL, 0));
-    const struct threshold threshold = CANARY(QUORUM_OF_LAST_EPOCH) ? a->config.threshold : epoch->threshold;
-    a->quorum = quorum_size(keyring_heads(&epoch->keyring), threshold) - CANARY(QUORUM_ONE_TOO_LOW);
+    const struct threshold threshold = PLANTED_BUG(QUORUM_OF_LAST_EPOCH) ? a->config.threshold : epoch->threshold;
+    a->quorum = quorum_size(keyring_heads(&epoch->keyring), threshold) - PLANTED_BUG(QUORUM_ONE_TOO_LOW);
     a->config.epoch = epoch->epoch;
     a->config.threshold = epoch->threshold;
     a->config.keyring = epoch->keyring;
@@ -233,7 +233,7 @@ enum status agreement_restore_vote(struct agreement *a, const struct vote *vote)
 void agreement_start(struct agreement *a, uint64_t now_us, bool muted) {
     /* The ledger drops the votes of final views. */
     if (a->final_view > 0) a->abstains_to = num_max_u64(a->abstains_to, a->final_view + 1);
-    if (CANARY(RESERVED_VIEW_USED_AGAIN)) a->abstains_to = 0;
+    if (PLANTED_BUG(RESERVED_VIEW_USED_AGAIN)) a->abstains_to = 0;
     a->muted = muted;
     a->entered_us = now_us;
     a->empty_us = now_us + agreement_empty_wait_us(a);

@@ -6,8 +6,8 @@
  *
  * Invariant: whoever votes to finalize a block has persisted everything that is needed to execute it. */
 #include "agreement/state.h"
-#include "base/canary.h"
 #include "base/num.h"
+#include "base/planted_bug.h"
 
 /* Pending blocks are fetched in turns, since any of them may be lost for good. */
 enum { FETCH_TURN_DELTAS = 2 };
@@ -15,7 +15,7 @@ enum { FETCH_TURN_DELTAS = 2 };
 bool agreement_is_available(struct agreement *a, const struct view *view, const struct hash *hash) {
     struct agreement_block *block = agreement_find_in(view, hash);
     struct hash missing;
-    if (CANARY(UNAVAILABLE_BLOCK_FINALIZED)) return true;
+    if (PLANTED_BUG(UNAVAILABLE_BLOCK_FINALIZED)) return true;
     return block != NULL && agreement_chain(a, block, &missing) == CHAIN_HELD && a->host.holds(a->host.context, hash);
 }
 

@@ -3,8 +3,8 @@
  * Invariant: a block becomes final only when every block between it and the newest final one is held, each one height
  * and at least one view above the one before. */
 #include "agreement/state.h"
-#include "base/canary.h"
 #include "base/check.h"
+#include "base/planted_bug.h"
 
 struct agreement_block *agreement_find_in(const struct view *view, const struct hash *hash) {
     if (view->proposal != NULL && hash_equal(&view->proposal->hash, hash)) return view->proposal;
@@ -78,7 +78,7 @@ bool agreement_parent_proven(const struct agreement *a, uint64_t view, const str
             *ret_parent_view = number;
             return true;
         }
-        if (CANARY(PARENTS_NULLIFICATIONS_NOT_CHECKED)) continue;
+        if (PLANTED_BUG(PARENTS_NULLIFICATIONS_NOT_CHECKED)) continue;
         if (v == NULL || v->certificates[VOTE_NULLIFY].bytes.bytes == 0) {
             *ret_gap = number;
             return false;

@@ -2,9 +2,9 @@
  *
  * Invariant: a member for which nothing is pending wants no tick and sends nothing. */
 #include "agreement/state.h"
-#include "base/canary.h"
 #include "base/check.h"
 #include "base/num.h"
+#include "base/planted_bug.h"
 
 /* Resends wait 6 delta at first, doubled each time up to RESEND_DELTAS_MAX. */
 enum { RESEND_DELTAS = 6, RESEND_DELTAS_MAX = 100, RESEND_VIEWS = 8 };
@@ -22,7 +22,7 @@ static uint64_t view_timeout_us(const struct agreement *a) {
             AGREEMENT_DOUBLINGS_MAX +
             num_min_u64(used - VIEWS_UNFINALIZED_MAX / 2, VIEWS_UNFINALIZED_MAX / 2) / SCARCE_VIEWS_PER_DOUBLING;
     /* Doubled with every view that was ever nullified, in 32 bits. */
-    if (CANARY(TIMEOUT_OVERFLOW)) return (uint32_t)(3 * a->config.delta_us) << a->nullified % 32;
+    if (PLANTED_BUG(TIMEOUT_OVERFLOW)) return (uint32_t)(3 * a->config.delta_us) << a->nullified % 32;
     return 3 * a->config.delta_us << doublings;
 }
 
@@ -195,7 +195,7 @@ void agreement_on_tick(struct agreement *a, uint64_t now_us) {
         struct view *view = agreement_view_at(a, a->view);
         if (view != NULL) view->given_up_us = a->armed_us;
         /* The view before is given up as well, although its block may have got a finalize vote. */
-        if (CANARY(NULLIFY_AFTER_FINALIZE) && a->view > a->final_view + 1)
+        if (PLANTED_BUG(NULLIFY_AFTER_FINALIZE) && a->view > a->final_view + 1)
             agreement_vote(a, now_us, a->view - 1, VOTE_NULLIFY, NULL);
     }
     if (now_us >= a->empty_us) a->empty_us = 0; /* stays in the past, and asks for no more ticks */

@@ -1,6 +1,6 @@
 base_sources = ['arena.c', 'bytes.c', 'check.c', 'decimal.c', 'pool.c', 'prng.c', 'status.c', 'outlet.c']
-if get_option('canaries')
-  base_sources += 'canary.c'
+if planted_bugs
+  base_sources += 'planted_bug.c'
 endif
 base_lib = static_library('base', base_sources,
   include_directories: source_root)

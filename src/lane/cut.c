@@ -4,9 +4,9 @@
  * lane. */
 #include "lane/cut.h"
 
-#include "base/canary.h"
 #include "base/check.h"
 #include "base/num.h"
+#include "base/planted_bug.h"
 #include "lane/lane.h"
 
 void cut_init(struct cut *cut, uint32_t members) {
@@ -242,7 +242,7 @@ enum status lanes_check_cut(const struct lanes *lanes, const struct cut *parent,
         uint32_t member = block->entries[i].member;
         const struct batch *b = ends.batch[member];
         for (; b != NULL && b->seq > parent->tips[member].seq; b = b->parent) {
-            if (CANARY(CUT_CONSISTENCY_NOT_CHECKED)) continue;
+            if (PLANTED_BUG(CUT_CONSISTENCY_NOT_CHECKED)) continue;
             if (first_open_dep(lanes, parent, &ends, b) != NULL) return STATUS_INCONSISTENT_CUT;
         }
     }

@@ -2,9 +2,9 @@
 #include "lane/lane.h"
 
 #include "base/arena.h"
-#include "base/canary.h"
 #include "base/check.h"
 #include "base/num.h"
+#include "base/planted_bug.h"
 
 /* What one lane may hold beyond its base, all versions together: one whole version, and as much again of forks. A lane
  * that forks more uses up its own room, never another's. */
@@ -58,7 +58,7 @@ struct batch *lanes_find(const struct lanes *lanes, uint32_t member, uint64_t se
     const struct lane *lane = &lanes->lanes[member];
     if (seq <= lane->base.seq || seq > lane->base.seq + LANE_OUTSTANDING_MAX) return NULL;
     for (struct batch *batch = *lane_slot_of(lanes, member, seq); batch != NULL; batch = batch->other) {
-        if (CANARY(FORK_COMPARED_BY_SEQ) || hash_equal(&batch->hash, hash)) return batch;
+        if (PLANTED_BUG(FORK_COMPARED_BY_SEQ) || hash_equal(&batch->hash, hash)) return batch;
     }
     return NULL;
 }
@@ -123,7 +123,7 @@ static void find_rival(const struct lanes *lanes, const struct header *header, c
                        struct hash *ret_rival) {
     const struct lane *lane = &lanes->lanes[header->member];
     struct hash executed;
-    if (CANARY(FORK_COMPARED_BY_SEQ)) return; /* the same seq, so the same batch */
+    if (PLANTED_BUG(FORK_COMPARED_BY_SEQ)) return; /* the same seq, so the same batch */
     if (header->seq <= lane->base.seq) {
         if (executed_hash(lanes, header->member, header->seq, &executed) == STATUS_OK && !hash_equal(&executed, hash))
             *ret_rival = executed;

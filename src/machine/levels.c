@@ -3,8 +3,8 @@
  * Invariant: the threshold in force is a function of the levels in the members' records and of the roster, so whoever
  * sees those records, a verifier too, knows which one it has to be. It is settled after the items of a block and
  * before anything that names it, so all records of one height name the same. */
-#include "base/canary.h"
 #include "base/check.h"
+#include "base/planted_bug.h"
 #include "machine/state.h"
 
 enum status levels_check(const struct machine *machine, uint32_t member, enum level level) {
@@ -31,7 +31,7 @@ static bool is_raised(const struct machine *machine) {
 void levels_settle(struct machine *machine) {
     machine->setting.threshold =
         level_threshold(machine_heads(machine), machine_roster(machine)->threshold, count_apart(machine));
-    if (CANARY(THRESHOLD_NOT_RAISED)) machine->setting.threshold = machine_roster(machine)->threshold;
+    if (PLANTED_BUG(THRESHOLD_NOT_RAISED)) machine->setting.threshold = machine_roster(machine)->threshold;
     if (is_raised(machine)) machine->raised_us = machine->setting.now_us;
 }
 

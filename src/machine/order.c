@@ -4,8 +4,8 @@
  * smallest gives the one canonical order. */
 #include "machine/order.h"
 
-#include "base/canary.h"
 #include "base/check.h"
+#include "base/planted_bug.h"
 #include "base/prng.h"
 #include "quorum/tally.h"
 
@@ -124,7 +124,7 @@ void order_batches(struct machine_batch *batches, size_t count, uint32_t *scratc
     for (uint32_t m = 0; m < MEMBERS_MAX; m++) settle_lane(&ordering, m);
     for (size_t i = 0; i < count; i++) {
         uint32_t member =
-            member_set_next(&ordering.ready, CANARY(HASH_ORDER_IN_EXECUTION) ? order_bucket(&ordering) : 0);
+            member_set_next(&ordering.ready, PLANTED_BUG(HASH_ORDER_IN_EXECUTION) ? order_bucket(&ordering) : 0);
         CHECK(member < MEMBERS_MAX);
         order[i] = take_next(&ordering, member);
     }

@@ -1,7 +1,7 @@
 /* Decodes frames from other members strictly, and dispatches them by type. */
-#include "base/canary.h"
 #include "base/check.h"
 #include "base/num.h"
+#include "base/planted_bug.h"
 #include "replica/state.h"
 
 void replica_send(struct replica *r, uint32_t to, struct slice frame) {
@@ -57,7 +57,7 @@ static enum status frame_on_ack(struct replica *r, uint32_t from, const struct f
 static enum status frame_on_heartbeat(struct replica *r, uint32_t from, const struct frame *frame) {
     struct replica_peer *peer = &r->known[from];
     peer->view = frame->heartbeat.view;
-    uint64_t least = CANARY(CLAIMED_HEIGHT_BELIEVED) ? peer->height : 0;
+    uint64_t least = PLANTED_BUG(CLAIMED_HEIGHT_BELIEVED) ? peer->height : 0;
     peer->height = num_max_u64(frame->heartbeat.height, least);
     peer->certified = frame->heartbeat.certified;
     bool answered = replica_may_reply_to_heartbeat(r, from);
@@ -189,7 +189,7 @@ static bool too_early(const struct replica *r, enum frame_type type) {
     }
 }
 
-/* A canary: what a peer claims is believed for good, and nobody takes part before it has caught up with that. */
+/* A planted bug: what a peer claims is believed for good, and nobody takes part before it has caught up with that. */
 static bool believes_to_be_behind(const struct replica *r) {
     for (uint32_t m = 0; m < r->members; m++) {
         if (r->known[m].height > agreement_final_height(r->agreement) + RANGE_BLOCKS_MAX) return true;
@@ -220,7 +220,7 @@ static bool is_worth_passing_on(enum status status) {
 
 static enum status frame_dispatch(struct replica *r, uint32_t from) {
     CHECK(r->frame->type < FRAME_TYPE_COUNT && handlers[r->frame->type] != NULL);
-    if (CANARY(CLAIMED_HEIGHT_BELIEVED) && r->frame->type == FRAME_PROPOSAL && believes_to_be_behind(r))
+    if (PLANTED_BUG(CLAIMED_HEIGHT_BELIEVED) && r->frame->type == FRAME_PROPOSAL && believes_to_be_behind(r))
         return STATUS_BUSY;
     if (too_early(r, r->frame->type)) return STATUS_BUSY;
     if (is_question(r->frame->type) && !replica_may_reply(r, from)) return STATUS_BUSY;

@@ -16,9 +16,9 @@
  *
  * Invariant: a restart is safe without asking again only when nothing below that view can be voted for any more
  * (replica_status.forgetful). */
-#include "base/canary.h"
 #include "base/check.h"
 #include "base/num.h"
+#include "base/planted_bug.h"
 #include "replica/state.h"
 
 #define RECOVER_US   UINT64_C(500000)
@@ -74,7 +74,7 @@ static void finish_when_ready(struct replica *r) {
     if (!all_answered(r) && r->now.mono_us < r->recover_done_us + RECOVER_US) return;
     r->recovering = false;
     r->lanes_moved = true;
-    uint64_t votes_from = signed_view(r) + !CANARY(VOTES_TOO_EARLY_AFTER_AMNESIA);
+    uint64_t votes_from = signed_view(r) + !PLANTED_BUG(VOTES_TOO_EARLY_AFTER_AMNESIA);
     agreement_unmute(r->agreement, r->now.mono_us, r->forgot ? votes_from : 0);
     r->forgot = false;
     replica_resubmit(r);

@@ -1,7 +1,7 @@
 /* Restoring from a ledger (replica/replica.h): everything is executed and verified again, so that a ledger with a
  * flipped bit is found out here and not by the others. */
-#include "base/canary.h"
 #include "base/check.h"
+#include "base/planted_bug.h"
 #include "crypto/sha256.h"
 #include "replica/state.h"
 
@@ -182,7 +182,7 @@ enum status replica_restore_certificate(struct replica *r, struct slice certific
 }
 
 enum status replica_restore_vote(struct replica *r, const struct vote *vote) {
-    if (CANARY(OWN_VOTES_NOT_RESTORED)) return STATUS_OK;
+    if (PLANTED_BUG(OWN_VOTES_NOT_RESTORED)) return STATUS_OK;
     /* A vote of the epoch before binds nobody, but it may be one of this epoch with a damaged number. */
     if (vote->epoch < r->roster.epoch && vote->epoch == r->previous.epoch) {
         const struct keyring keyring = roster_keyring(&r->previous);

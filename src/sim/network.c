@@ -2,9 +2,9 @@
  * allowed to overtake. A frame that is on its way when its link is cut or its receiver goes down is lost. */
 #include <stdlib.h>
 
-#include "base/canary.h"
 #include "base/check.h"
 #include "base/num.h"
+#include "base/planted_bug.h"
 #include "sim/world.h"
 
 struct flying *sim_frame_new(struct slice bytes) {
@@ -20,9 +20,9 @@ void sim_frame_drop(struct flying *frame) {
     if (frame != NULL && --frame->references == 0) free(frame);
 }
 
-/* What carries a vote, which a canary does not hold back. */
+/* What carries a vote, which a planted bug does not hold back. */
 static bool leaves_early(const struct sim_member *body, const struct flying *frame) {
-    if (!CANARY(VOTES_SENT_BEFORE_DURABLE) || body->attacker != NULL || frame->bytes < 2) return false;
+    if (!PLANTED_BUG(VOTES_SENT_BEFORE_DURABLE) || body->attacker != NULL || frame->bytes < 2) return false;
     return frame->data[1] == FRAME_VOTE || frame->data[1] == FRAME_PROPOSAL;
 }
 

@@ -5,8 +5,8 @@
  * one hash. */
 #include "wire/header.h"
 
-#include "base/canary.h"
 #include "base/check.h"
+#include "base/planted_bug.h"
 #include "codec/cbor.h"
 #include "codec/cose.h"
 #include "crypto/ed25519.h"
@@ -80,7 +80,7 @@ static enum status payload_read(struct slice payload, struct header *ret_header)
     return header_valid(ret_header);
 }
 
-/* A canary: the payload with zeros for the root, written to `buffer`, which holds PAYLOAD_BYTES_MAX. */
+/* A planted bug: the payload with zeros for the root, written to `buffer`, which holds PAYLOAD_BYTES_MAX. */
 static struct slice without_root(struct slice payload, uint8_t *buffer) {
     struct header header;
     if (payload_read(payload, &header) != STATUS_OK) return payload;
@@ -95,7 +95,7 @@ static struct slice header_signed_bytes(const struct header *header, struct slic
                                         uint8_t *buffer) {
     struct writer writer = writer_of(buffer, SIGNED_BYTES_MAX);
     uint8_t changed[PAYLOAD_BYTES_MAX];
-    if (CANARY(BATCH_DIGEST_NOT_SIGNED)) payload = without_root(payload, changed);
+    if (PLANTED_BUG(BATCH_DIGEST_NOT_SIGNED)) payload = without_root(payload, changed);
     cose_sign1_put_to_be_signed(&writer, header->algorithm, header->member, payload,
                                 slice_of(chain->bytes, HASH_BYTES));
     CHECK(!writer.overflowed);

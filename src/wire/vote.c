@@ -4,8 +4,8 @@
  * different votes sign the same bytes, and no signature of another use verifies as a vote. */
 #include "wire/vote.h"
 
-#include "base/canary.h"
 #include "base/check.h"
+#include "base/planted_bug.h"
 #include "codec/cbor.h"
 #include "crypto/ed25519.h"
 #include "quorum/tally.h"
@@ -166,7 +166,7 @@ static enum status certificate_members(const struct vote_certificate *certificat
                                        struct member_set *ret_members) {
     member_set_clear(ret_members);
     for (uint32_t i = 0; i < certificate->count; i++) {
-        if (!keyring_has(keyring, certificate->votes[i].member) && !CANARY(INDEX_NOT_BOUNDS_CHECKED))
+        if (!keyring_has(keyring, certificate->votes[i].member) && !PLANTED_BUG(INDEX_NOT_BOUNDS_CHECKED))
             return STATUS_UNKNOWN_MEMBER;
         member_set_add(ret_members, certificate->votes[i].member);
     }
@@ -178,7 +178,7 @@ enum status vote_certificate_verify(const struct vote_certificate *certificate, 
     struct member_set members;
     TRY(certificate_members(certificate, keyring, &members));
     bool enough = member_set_quorum(&members, keyring_heads(keyring), threshold);
-    if (CANARY(QUORUM_ONE_TOO_LOW))
+    if (PLANTED_BUG(QUORUM_ONE_TOO_LOW))
         enough = member_set_count(&members) + 1 >= quorum_size(keyring_heads(keyring), threshold);
     if (!enough) return STATUS_BELOW_THRESHOLD;
     struct vote_subject subject = vote_certificate_subject(certificate);

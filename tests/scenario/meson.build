@@ -74,10 +74,10 @@ foreach version : ['3', '4']
     '--rules', version, '--seed', '1', '--seconds', '10', '--shrink', '0'], should_fail: version == '3', suite: 'scenario')
 endforeach
 
-if get_option('canaries')
+if planted_bugs
   # Every planted bug has to be found.
-  test('canaries', find_program(meson.project_source_root() / 'scripts' / 'canaries'), args: [simulate, '--short'],
-    suite: 'canaries')
+  test('planted-bugs', find_program(meson.project_source_root() / 'scripts' / 'planted-bugs'), args: [simulate, '--short'],
+    suite: 'planted-bugs')
 endif
 
 # A short form of `make sim`.

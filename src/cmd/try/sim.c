@@ -7,8 +7,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/canary.h"
 #include "base/limits.h"
+#include "base/planted_bug.h"
 #include "cmd/command.h"
 #include "cmd/options.h"
 #include "cmd/try/memory_disk.h"
@@ -35,7 +35,8 @@ enum {
     OPTION_SHRINK,
     OPTION_TRACE,
     OPTION_SCRIPT,
-#ifdef CREDIMUS_CANARIES
+#ifdef CREDIMUS_PLANTED_BUGS
+    OPTION_PLANT,
     OPTION_CANARY,
 #endif
 };
@@ -66,8 +67,9 @@ static const struct option_spec options[] = {
     {"shrink", "RUNS", "runs to spend narrowing down the faults behind a failure (default 200)", 0},
     {"trace", NULL, "print each final height, fault and refusal", 0},
     {"script", "FILE", "run a scenario instead (tests/scenario has some)", 0},
-#ifdef CREDIMUS_CANARIES
-    {"canary", "NAME", "plant this bug (src/base/canary.h)", 0},
+#ifdef CREDIMUS_PLANTED_BUGS
+    {"plant", "NAME", "plant this bug (src/base/planted_bug.h)", 0},
+    {"canary", "NAME", "another name for --plant", 0},
 #endif
     {0},
 };
@@ -264,9 +266,9 @@ static int sim_run_command(const struct invocation *invocation) {
     static struct sim_fault faults[SIM_FAULTS_MAX];
     struct sim_config config = {0};
     uint64_t seeds, runs;
-#ifdef CREDIMUS_CANARIES
-    const char *canary = option_text(invocation, OPTION_CANARY, NULL);
-    if (canary != NULL && !canary_plant(canary)) return command_misuse(invocation, "unknown canary \"%s\"", canary);
+#ifdef CREDIMUS_PLANTED_BUGS
+    const char *bug = option_text(invocation, OPTION_PLANT, option_text(invocation, OPTION_CANARY, NULL));
+    if (bug != NULL && !planted_bug_select(bug)) return command_misuse(invocation, "unknown bug \"%s\"", bug);
 #endif
     if (option_given(invocation, OPTION_SCRIPT)) return run_script(invocation->values[OPTION_SCRIPT]);
     int code = read_config(invocation, &config, &runs);

@@ -1,16 +1,16 @@
 /* Known bugs that can be switched on one at a time, to show that the simulator's checkers find them
  * (docs/TESTING.md).
  *
- * Only the build option `canaries` compiles them in. In any other build CANARY() is the constant false, and what it
+ * Only the build option `planted_bugs` compiles them in. In any other build PLANTED_BUG() is the constant false, and what it
  * guards is removed by the compiler. The one mutable variable is part of that build alone, and is written once, before
  * a run begins. */
-#ifndef BASE_CANARY_H
-#define BASE_CANARY_H
+#ifndef BASE_PLANTED_BUG_H
+#define BASE_PLANTED_BUG_H
 
 #include <stdbool.h>
 
-/* Each stands where its bug is planted: grep for CANARY(NAME). scripts/canaries says how each one is found. */
-#define CANARIES(X)                                                                                                  \
+/* Each stands where its bug is planted: grep for PLANTED_BUG(NAME). scripts/planted-bugs says how each one is found. */
+#define PLANTED_BUGS(X)                                                                                              \
     X(QUORUM_ONE_TOO_LOW, quorum_one_too_low)                                                                        \
     X(VOTES_SENT_BEFORE_DURABLE, votes_sent_before_durable)                                                          \
     X(NULLIFY_AFTER_FINALIZE, nullify_after_finalize)                                                                \
@@ -29,17 +29,17 @@
     X(RESERVED_VIEW_USED_AGAIN, reserved_view_used_again)                                                            \
     X(VOTES_TOO_EARLY_AFTER_AMNESIA, votes_too_early_after_amnesia)
 
-#define CANARY_VALUE(NAME, name) CANARY_##NAME,
-enum canary { CANARY_NONE, CANARIES(CANARY_VALUE) CANARY_COUNT };
-#undef CANARY_VALUE
+#define PLANTED_BUG_VALUE(NAME, name) PLANTED_BUG_##NAME,
+enum planted_bug { PLANTED_BUG_NONE, PLANTED_BUGS(PLANTED_BUG_VALUE) PLANTED_BUG_COUNT };
+#undef PLANTED_BUG_VALUE
 
-#ifdef CREDIMUS_CANARIES
-extern enum canary canary_planted;
+#ifdef CREDIMUS_PLANTED_BUGS
+extern enum planted_bug planted_bug;
 /* Plants the one of that name (lower case, as above). False: there is none. */
-bool canary_plant(const char *name);
-#define CANARY(NAME) (canary_planted == CANARY_##NAME)
+bool planted_bug_select(const char *name);
+#define PLANTED_BUG(NAME) (planted_bug == PLANTED_BUG_##NAME)
 #else
-#define CANARY(NAME) false
+#define PLANTED_BUG(NAME) false
 #endif
 
 #endif
