@@ -109,7 +109,7 @@ static void run_snapshot(const struct machine *machine) {
     CHECK(memory != NULL);
     struct machine *copy = machine_init(memory, bytes, genesis);
     double ready = cpu_seconds();
-    CHECK(machine_load(copy, writer_slice(&writer)) == STATUS_OK);
+    MUST(machine_load(copy, writer_slice(&writer)));
     double loaded = cpu_seconds();
     printf("snapshot of %.1f MB          hashed in %.0f ms, saved in %.0f ms, loaded in %.0f ms\n",
            (double)size / 1e6, (hashed - start) * 1e3, (saved - hashed) * 1e3, (loaded - ready) * 1e3);
@@ -122,7 +122,7 @@ static void bench_machine_check_items(const struct machine *machine, uint64_t re
     uint64_t items = 0;
     for (uint64_t q = 0; q < machine_questions_count(machine); q++) {
         struct record_belief belief;
-        CHECK(machine_belief_at(machine, q, &belief) == STATUS_OK);
+        MUST(machine_belief_at(machine, q, &belief));
         items += belief.items;
     }
     CHECK(items == reports);
@@ -168,7 +168,7 @@ static void run_question(uint32_t members, uint32_t blocks, int64_t *loglik) {
     pool_init(&pool, memory, POOL_BYTES);
     for (uint32_t m = 0; m < members; m++) weights[m] = HUBER_WEIGHT_ONE;
     parameters.cap = evidence_spread(EVIDENCE_GAUSSIAN);
-    CHECK(question_create(&pool, &parameters, 1, &question) == STATUS_OK);
+    MUST(question_create(&pool, &parameters, 1, &question));
     struct question_context context = {
         .members = members, .heads = members, .quorum = quorum_size(members, THRESHOLD_DEFAULT), .weights = weights};
     double total = 0;
@@ -185,7 +185,7 @@ static void run_question(uint32_t members, uint32_t blocks, int64_t *loglik) {
                                                      .observation = &observation,
                                                      .loglik = loglik + ((size_t)i * members + m) * 2,
                                                      .seq = b + 1};
-                CHECK(question_tell(question, &pool, &context, &evidence, b + 1) == STATUS_OK);
+                MUST(question_tell(question, &pool, &context, &evidence, b + 1));
             }
         }
         total += cpu_seconds() - start;

@@ -122,7 +122,7 @@ static void bench_start_say(struct history *h, uint32_t member, uint32_t items, 
     header.wall_us = h->wall_us;
     header.count = items;
     header.bytes = (uint32_t)body.bytes;
-    CHECK(items_check(body, items, &header.root) == STATUS_OK);
+    MUST(items_check(body, items, &header.root));
     struct tip *tip = &h->tips[member];
     *tip = (struct tip){.member = member, .seq = header.seq};
     header_sign(&header, &h->configs[0]->chain, h->configs[member]->secret, &writer, &tip->hash);
@@ -227,11 +227,13 @@ static void bench_start_run(char *const arguments[]) {
     int status;
     CHECK(child >= 0);
     if (child == 0) {
-        CHECK(freopen("/dev/null", "w", stdout) != NULL);
+        FILE *reopened = freopen("/dev/null", "w", stdout);
+        CHECK(reopened != NULL);
         (void)execv(arguments[0], arguments);
         _exit(127);
     }
-    CHECK(waitpid(child, &status, 0) == child && status == 0);
+    pid_t ended = waitpid(child, &status, 0);
+    CHECK(ended == child && status == 0);
 }
 
 static struct node_config *bench_start_config_of(const char *directory, uint32_t member) {
@@ -254,7 +256,7 @@ static void bench_start_make_member(char *credimus, char *directory, uint64_t pi
     bench_start_run((char *[]){credimus, testnet, new, directory, NULL});
     for (uint32_t m = 0; m < MEMBERS; m++) h->configs[m] = bench_start_config_of(directory, m);
     const struct node_config *own = h->configs[0];
-    CHECK(ledger_open(own->ledger_path, &own->chain, 0, &h->ledger, detail, sizeof detail) == STATUS_OK);
+    MUST(ledger_open(own->ledger_path, &own->chain, 0, &h->ledger, detail, sizeof detail));
     const struct replica_config config = {.genesis = &own->genesis, .secret = own->secret};
     const struct replica_ports ports = {
         .storage = ledger_storage(h->ledger), .send = silent_send, .event = bench_start_on_event};
@@ -293,12 +295,13 @@ static struct bench_start_started bench_start_start(char *credimus, char *member
     char line[1024], word[] = "start";
     bool is_up = false;
     struct rusage usage;
-    CHECK(pipe(ends) == 0);
+    MUST(pipe(ends));
     double begin = now_s();
     pid_t child = fork();
     CHECK(child >= 0);
     if (child == 0) {
-        CHECK(dup2(ends[1], STDERR_FILENO) >= 0);
+        int duplicate = dup2(ends[1], STDERR_FILENO);
+        CHECK(duplicate >= 0);
         (void)execv(credimus, (char *[]){credimus, word, member, NULL});
         _exit(127);
     }
@@ -311,7 +314,8 @@ static struct bench_start_started bench_start_start(char *credimus, char *member
     }
     double end = now_s();
     (void)kill(child, SIGKILL);
-    CHECK(wait4(child, &status, 0, &usage) == child);
+    pid_t ended = wait4(child, &status, 0, &usage);
+    CHECK(ended == child);
     (void)fclose(log);
     CHECK(is_up);
     return (struct bench_start_started){.wall_s = end - begin,

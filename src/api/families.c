@@ -13,7 +13,7 @@ static void put_q12(struct text *text, int64_t value) { text_put_double(text, (d
 /* An open family has no record, and gets height 0. */
 static void families_read_record(const struct machine_family *family, struct record_calibration *ret_record) {
     *ret_record = (struct record_calibration){.height = 0};
-    if (family->record.bytes > 0) CHECK(record_calibration_read(family->record, ret_record) == STATUS_OK);
+    if (family->record.bytes > 0) MUST(record_calibration_read(family->record, ret_record));
 }
 
 static const char *finality_of(const struct record_calibration *record, uint64_t certified_height) {
@@ -61,7 +61,7 @@ void render_families(struct text *text, const struct machine *machine, uint64_t 
     for (; at < count && at - from < limit; at++) {
         struct machine_family family;
         struct record_calibration record;
-        CHECK(machine_family_at(machine, (uint32_t)at, &family) == STATUS_OK);
+        MUST(machine_family_at(machine, (uint32_t)at, &family));
         families_read_record(&family, &record);
         if (at > from) text_put_text(text, ", ");
         families_put_head(text, machine, &family, &record, certified_height);
@@ -115,7 +115,7 @@ static void put_result(struct text *text, const struct record_belief *belief,
 static void families_put_question(struct text *text, const struct machine *machine, uint32_t question,
                                   const struct record_calibrated *result) {
     struct record_belief belief;
-    CHECK(machine_belief_at(machine, question, &belief) == STATUS_OK);
+    MUST(machine_belief_at(machine, question, &belief));
     text_put_text(text, "{\"question\": ");
     text_put_hex(text, belief.question.bytes, QUESTION_ID_BYTES);
     text_put_text(text, ", \"title\": ");
@@ -133,7 +133,7 @@ void render_family(struct text *text, const struct machine *machine, uint32_t in
     struct record_calibrated result;
     uint32_t question = UINT32_MAX;
     uint32_t place = 0;
-    CHECK(machine_family_at(machine, index, &family) == STATUS_OK);
+    MUST(machine_family_at(machine, index, &family));
     families_read_record(&family, &record);
     families_put_head(text, machine, &family, &record, certified_height);
     if (family.record.bytes > 0) put_skills(text, machine, &record);

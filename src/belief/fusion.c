@@ -35,7 +35,8 @@ static void find_ends(struct huber_sample *sample, uint32_t levels, struct fusio
     for (uint32_t i = 0; i < ret_ends->bounded; i++) ret_ends->low[i] = (int64_t)ratio_round(lows[i], 1, 1);
     huber_sample_mirror(sample);
     /* Which coalitions are bounded depends on the weights alone. */
-    CHECK(margin_lows(sample, levels, lows) == ret_ends->bounded);
+    uint32_t bounded = margin_lows(sample, levels, lows);
+    CHECK(bounded == ret_ends->bounded);
     for (uint32_t i = 0; i < ret_ends->bounded; i++) ret_ends->high[i] = -(int64_t)ratio_round(lows[i], 1, 1);
     huber_sample_mirror(sample);
 }
@@ -84,7 +85,8 @@ static void fusion_fuse_hypotheses(struct question *question, const struct voice
         struct huber_sample sample =
             huber_sample_of(x, voices->weight, voices->count, question_scaled_cap(question), points);
         struct huber_zeros zeros;
-        CHECK(huber_zeros(&sample, NULL, &zeros));
+        bool has_zeros = huber_zeros(&sample, NULL, &zeros);
+        CHECK(has_zeros);
         ret_location[j] = (int64_t)ratio_round(huber_midpoint(&zeros), 1, 1);
         find_ends(&sample, question->panel.levels, &ends);
         if (panel_lets_go(question))

@@ -14,8 +14,10 @@ int128 ratio_round(struct ratio value, int64_t multiplier, int64_t divisor) {
     int128 numerator = 0;
     int128 denominator = 0;
     CHECK(value.denominator > 0 && divisor > 0);
-    CHECK(num_mul_i128(value.numerator, multiplier, &numerator) && numerator < room && numerator > -room);
-    CHECK(num_mul_i128(value.denominator, divisor, &denominator) && denominator < room);
+    bool fits = num_mul_i128(value.numerator, multiplier, &numerator);
+    CHECK(fits && numerator < room && numerator > -room);
+    fits = num_mul_i128(value.denominator, divisor, &denominator);
+    CHECK(fits && denominator < room);
     int128 quotient = numerator / denominator;
     int128 rest = numerator % denominator;
     int128 twice = 2 * (rest < 0 ? -rest : rest);
@@ -217,6 +219,7 @@ void huber_location(const int64_t *x, const uint32_t *w, size_t n, int64_t cap, 
     struct huber_sample sample = huber_sample_of(x, w, n, cap, scratch);
     struct huber_zeros zeros;
     CHECK(sample.count > 0);
-    CHECK(huber_zeros(&sample, NULL, &zeros));
+    bool has_zeros = huber_zeros(&sample, NULL, &zeros);
+    CHECK(has_zeros);
     *ret_location = huber_midpoint(&zeros);
 }

@@ -142,7 +142,8 @@ static struct ratio margin_descend(const struct huber_sample *sample, uint32_t t
     for (;;) {
         struct huber_zeros zeros;
         turn_worst(sample, turned, t, coalition);
-        CHECK(huber_zeros(sample, coalition, &zeros));
+        bool has_zeros = huber_zeros(sample, coalition, &zeros);
+        CHECK(has_zeros);
         if (ratio_compare(zeros.left, t) >= 0) return t;
         t = zeros.left;
     }
@@ -176,11 +177,15 @@ uint32_t margin_lows(const struct huber_sample *sample, uint32_t most, struct ra
     if (sample->equal_weights) {
         uint32_t bounded = (sample->count - 1) / 2;
         if (most < bounded) bounded = most;
-        for (uint32_t size = 1; size <= bounded; size++) CHECK(low_of_equals(sample, size, &ret_lows[size - 1]));
+        for (uint32_t size = 1; size <= bounded; size++) {
+            bool is_bounded = low_of_equals(sample, size, &ret_lows[size - 1]);
+            CHECK(is_bounded);
+        }
         return bounded;
     }
     struct huber_zeros zeros;
-    CHECK(huber_zeros(sample, NULL, &zeros));
+    bool has_zeros = huber_zeros(sample, NULL, &zeros);
+    CHECK(has_zeros);
     uint32_t bounded = bounded_sizes(sample);
     if (most < bounded) bounded = most;
     struct ratio low = zeros.left;
@@ -196,7 +201,8 @@ bool margin_low(const struct huber_sample *sample, uint32_t turned, struct ratio
     CHECK(turned <= sample->count);
     if (sample->equal_weights) return low_of_equals(sample, turned, ret_low);
     if (turned > bounded_sizes(sample)) return false;
-    CHECK(huber_zeros(sample, NULL, &zeros));
+    bool has_zeros = huber_zeros(sample, NULL, &zeros);
+    CHECK(has_zeros);
     *ret_low = turned == 0 ? huber_midpoint(&zeros) : margin_descend(sample, turned, zeros.left);
     return true;
 }

@@ -55,6 +55,6 @@ int command_misuse(const struct invocation *invocation, const char *format, ...)
 
 uint64_t command_wall_us(void) {
     struct timespec now;
-    CHECK(clock_gettime(CLOCK_REALTIME, &now) == 0);
+    MUST(clock_gettime(CLOCK_REALTIME, &now));
     return (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
 }

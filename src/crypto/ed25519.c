@@ -23,12 +23,12 @@ enum status ed25519_verify(const uint8_t key[KEY_BYTES], struct slice message,
 }
 
 void ed25519_sign(const uint8_t secret[SECRET_BYTES], struct slice message, uint8_t ret_signature[SIGNATURE_BYTES]) {
-    CHECK(crypto_sign_ed25519_detached(ret_signature, NULL, data_of(message), message.bytes, secret) == 0);
+    MUST(crypto_sign_ed25519_detached(ret_signature, NULL, data_of(message), message.bytes, secret));
 }
 
 void ed25519_from_seed(const uint8_t seed[ED25519_SEED_BYTES], uint8_t ret_secret[SECRET_BYTES],
                        uint8_t ret_key[KEY_BYTES]) {
-    CHECK(crypto_sign_ed25519_seed_keypair(ret_key, ret_secret, seed) == 0);
+    MUST(crypto_sign_ed25519_seed_keypair(ret_key, ret_secret, seed));
 }
 
 /* Our own rules for keys. The library's check takes every point of prime order for valid, and its older versions take its sum

@@ -82,7 +82,7 @@ static const struct key_case keys[] = {
 };
 
 static void ed25519_case_from_hex(const char *hex, uint8_t *ret_bytes, size_t bytes) {
-    CHECK(bytes_from_hex(slice_of_text(hex), ret_bytes, bytes) == STATUS_OK);
+    MUST(bytes_from_hex(slice_of_text(hex), ret_bytes, bytes));
 }
 
 static bool ed25519_case_passes(const struct signature_case *known) {

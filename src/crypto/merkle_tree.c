@@ -61,7 +61,7 @@ static enum status merkle_tree_read_node(void *context, uint32_t level, uint64_t
 
 void merkle_tree_root(const struct merkle_tree *tree, struct hash *ret_root) {
     struct merkle_tree view = *tree;
-    CHECK(merkle_root_of_size(view.count, merkle_tree_read_node, &view, ret_root) == STATUS_OK);
+    MUST(merkle_root_of_size(view.count, merkle_tree_read_node, &view, ret_root));
 }
 
 enum status merkle_tree_inclusion(const struct merkle_tree *tree, uint64_t index,

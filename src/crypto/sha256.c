@@ -14,15 +14,20 @@ _Static_assert(SHA256_DIGEST_LENGTH == HASH_BYTES, "a hash is one digest");
 
 static SHA256_CTX *context_of(struct sha256 *sha256) { return (SHA256_CTX *)(void *)sha256->opaque; }
 
-void sha256_begin(struct sha256 *sha256) { CHECK(SHA256_Init(context_of(sha256)) == 1); }
+void sha256_begin(struct sha256 *sha256) {
+    int ok = SHA256_Init(context_of(sha256));
+    CHECK(ok == 1);
+}
 
 void sha256_add(struct sha256 *sha256, const void *data, size_t bytes) {
     if (bytes == 0) return;
-    CHECK(SHA256_Update(context_of(sha256), data, bytes) == 1);
+    int ok = SHA256_Update(context_of(sha256), data, bytes);
+    CHECK(ok == 1);
 }
 
 void sha256_end(struct sha256 *sha256, struct hash *ret_hash) {
-    CHECK(SHA256_Final(ret_hash->bytes, context_of(sha256)) == 1);
+    int ok = SHA256_Final(ret_hash->bytes, context_of(sha256));
+    CHECK(ok == 1);
 }
 
 void sha256_of(struct slice slice, struct hash *ret_hash) {

@@ -86,7 +86,7 @@ enum indicator_objection indicator_judge(const struct indicator_verdict *verdict
 }
 
 static void indicator_set(json_t *object, const char *key, json_t *value) {
-    CHECK(json_object_set_new(object, key, value) == 0);
+    MUST(json_object_set_new(object, key, value));
 }
 
 static json_t *indicator_time(uint64_t time_us) {
@@ -105,7 +105,7 @@ static json_t *indicator_references(const struct indicator_verdict *verdict) {
                              "url", verdict->certificate_url);
     if (word.bytes >= strlen(imported) && memcmp(word.data, imported, strlen(imported)) == 0) {
         json_t *original = json_pack("{s:s, s:s%}", "source_name", "stix", "external_id", word.data, word.bytes);
-        CHECK(json_array_append_new(list, original) == 0);
+        MUST(json_array_append_new(list, original));
     }
     return list;
 }

@@ -99,7 +99,7 @@ static enum MHD_Result head_on_argument(void *context, enum MHD_ValueKind kind, 
 static enum status head_read_query(struct request *request, struct refusal *ret_refusal) {
     struct head_query query = {.request = request, .refusal = ret_refusal};
     for (const struct route_argument *argument = request->route->arguments; argument->name != NULL; argument++)
-        if (argument->fallback != NULL) CHECK(argument->kind->read(request, argument->fallback) == STATUS_OK);
+        if (argument->fallback != NULL) MUST(argument->kind->read(request, argument->fallback));
     (void)MHD_get_connection_values(request->connection, MHD_GET_ARGUMENT_KIND, head_on_argument, &query);
     return query.status;
 }

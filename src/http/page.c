@@ -86,7 +86,7 @@ static void answer_page_file(struct request *request, const struct page_file *fi
 
 void page_handle(struct request *request) {
     const struct page_file *file;
-    CHECK(page_find(slice_of_text("index.html"), &file) == STATUS_OK);
+    MUST(page_find(slice_of_text("index.html"), &file));
     answer_page_file(request, file);
 }
 

@@ -20,7 +20,7 @@ static void put_base64(struct text *text, struct slice bytes) {
 static void proofs_put_proof(struct text *text, const struct machine *machine, uint32_t index, struct slice bytes) {
     struct proof proof;
     /* Whatever the replica keeps was verified before. */
-    CHECK(proof_read(bytes, machine_chain(machine), &proof) == STATUS_OK);
+    MUST(proof_read(bytes, machine_chain(machine), &proof));
     text_format(text, "{\"id\": \"%" PRIu32 "-%" PRIu32 "\", \"member\": %" PRIu32 ", \"name\": ", proof.member,
                 index, proof.member);
     render_name(text, render_roster(machine), proof.member);

@@ -27,7 +27,7 @@ static void publisher_read_verdict(struct http *http, uint32_t index, struct rec
     struct slice leaf;
     if (backend->leaf == NULL || backend->leaf(backend->context, question.verdict_leaf, &leaf) != STATUS_OK ||
         record_belief_read(leaf, &kind, ret_belief) != STATUS_OK)
-        CHECK(machine_belief_at(machine, index, ret_belief) == STATUS_OK);
+        MUST(machine_belief_at(machine, index, ret_belief));
     if (ret_belief->about.lifetime_us == 0) ret_belief->verdict_time_us = question.ended_us;
 }
 
@@ -63,7 +63,7 @@ static json_t *publisher_revocation(json_t *indicator, const struct record_belie
     json_t *changes =
         json_pack("{s:s, s:s, s:b, s:i, s:o}", "modified", time, "valid_until", time, "revoked", true, "confidence",
                   0, "description", json_sprintf("Revoked at height %" PRIu64 ": %s.", belief->verdict_height, why));
-    CHECK(json_object_update_new(indicator, changes) == 0);
+    MUST(json_object_update_new(indicator, changes));
     return json_incref(indicator);
 }
 

@@ -23,7 +23,7 @@ void questions_load(struct http *http) {
 void questions_note(struct http *http, const struct record_belief *belief) {
     const struct machine *machine = http_machine(http);
     uint64_t index;
-    CHECK(machine_find_question(machine, &belief->question, &index) == STATUS_OK);
+    MUST(machine_find_question(machine, &belief->question, &index));
     questions_catalog(http, index, belief);
     /* Leave the remaining disk space to the ledger. */
     if (http_disk(http) != HTTP_DISK_ROOM) return;
@@ -47,7 +47,7 @@ void questions_handle_list(struct request *request) {
     text_put_text(&text, "{\"questions\": [");
     for (uint32_t i = 0; i < page.count; i++) {
         struct record_belief belief;
-        CHECK(machine_belief_at(notes.machine, page.questions[i], &belief) == STATUS_OK);
+        MUST(machine_belief_at(notes.machine, page.questions[i], &belief));
         if (i > 0) text_put_text(&text, ", ");
         render_belief(&text, &notes, &belief, render_finality(&belief, false, http_certified_height(http)));
     }

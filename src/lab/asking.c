@@ -50,7 +50,7 @@ void asking_open(struct run *run) {
     asking->id = group_say(run->group, run->asker, &item);
     group_emit_batch(run->group, run->asker, run->time_us, false);
     group_block(run->group);
-    CHECK(machine_find_question(group_machine(run->group), &asking->id, &asking->index) == STATUS_OK);
+    MUST(machine_find_question(group_machine(run->group), &asking->id, &asking->index));
 }
 
 static void close_question(struct run *run) {
@@ -71,11 +71,11 @@ void asking_settle(struct run *run) {
     struct asking *asking = &run->asking;
     struct record_belief belief;
     bool is_last = asking->rounds >= run->config.rounds || run->scene.panel >= run->config.panels;
-    CHECK(machine_belief_at(group_machine(run->group), asking->index, &belief) == STATUS_OK);
+    MUST(machine_belief_at(group_machine(run->group), asking->index, &belief));
     if (belief.status == QUESTION_OPEN && !is_last) return;
     if (belief.status == QUESTION_OPEN) {
         close_question(run);
-        CHECK(machine_belief_at(group_machine(run->group), asking->index, &belief) == STATUS_OK);
+        MUST(machine_belief_at(group_machine(run->group), asking->index, &belief));
     }
     tally_verdict(run, &belief);
     if (asking->is_canary) asking_reveal(run);

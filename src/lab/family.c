@@ -123,8 +123,8 @@ static void read_panel(const struct lab_family *family, struct verdict_of_task *
     for (uint32_t t = 0; t < family->crowd->tasks; t++) {
         uint64_t index;
         struct record_belief belief;
-        CHECK(machine_find_question(machine, &family->questions[t], &index) == STATUS_OK);
-        CHECK(machine_belief_at(machine, index, &belief) == STATUS_OK);
+        MUST(machine_find_question(machine, &family->questions[t], &index));
+        MUST(machine_belief_at(machine, index, &belief));
         ret_panel[t] = (struct verdict_of_task){(uint8_t)belief.top, belief.status == QUESTION_DECIDED};
     }
 }
@@ -136,7 +136,7 @@ static void read_calibrated(const struct lab_family *family, struct verdict_of_t
     uint32_t question = UINT32_MAX;
     uint32_t place = 0;
     struct record_calibrated result;
-    CHECK(machine_find_family(machine, slice_of_text("crowd"), &number) == STATUS_OK);
+    MUST(machine_find_family(machine, slice_of_text("crowd"), &number));
     while (machine_family_next(machine, number, place, &question, &result)) {
         CHECK(question_id_equal(&result.question, &family->questions[place]));
         ret_calibrated[place++] = (struct verdict_of_task){(uint8_t)result.label, result.decided};

@@ -243,8 +243,9 @@ static void group_on_refused(void *context, uint32_t member, uint64_t seq, uint3
         uint64_t count;
         struct item item;
         if (emitted->batch.member != member || emitted->batch.seq != seq) continue;
-        CHECK(cbor_take_array(&reader, &count) == STATUS_OK && place < count);
-        for (uint32_t n = 0; n <= place; n++) CHECK(item_take(&reader, &item, NULL) == STATUS_OK);
+        MUST(cbor_take_array(&reader, &count));
+        CHECK(place < count);
+        for (uint32_t n = 0; n <= place; n++) MUST(item_take(&reader, &item, NULL));
         group->ears.refused(group->ears.context, member, &item, why);
         return;
     }

@@ -79,8 +79,8 @@ void precision_pool(int64_t amount, uint32_t pieces, struct precision_pool *ret_
     struct question_id question = precision_ask(group);
     tell_pieces(group, &question, amount, pieces);
     const struct machine *machine = group_machine(group);
-    CHECK(machine_find_question(machine, &question, &index) == STATUS_OK);
-    CHECK(machine_belief_at(machine, index, &belief) == STATUS_OK);
+    MUST(machine_find_question(machine, &question, &index));
+    MUST(machine_belief_at(machine, index, &belief));
     row.lead = belief.log_odds[0] - belief.log_odds[1];
     row.status = belief.status;
     row.margin = belief.flip_margin;

@@ -104,7 +104,7 @@ static void add_machine(struct run *run) {
     double *sums = run->asking.sums[ESTIMATOR_MACHINE];
     double before = ratio_of(run, sums);
     double members = run->config.is_pool ? run->config.members : 1;
-    CHECK(machine_belief_at(group_machine(run->group), run->asking.index, &belief) == STATUS_OK);
+    MUST(machine_belief_at(group_machine(run->group), run->asking.index, &belief));
     for (uint32_t j = 0; j < run->config.hypotheses; j++)
         sums[j] = (double)belief.log_odds[j] * run->config.hypotheses / members;
     run->asking.lead = belief.log_odds[run->scene.truth] - belief.log_odds[run->scene.rival];

@@ -47,7 +47,7 @@ void database_bind_hash(sqlite3_stmt *statement, int parameter, const struct has
 uint64_t database_prefix(const struct hash *hash) {
     struct reader reader = reader_of(slice_of(hash->bytes, HASH_BYTES));
     uint64_t prefix = 0;
-    CHECK(reader_u64(&reader, &prefix) == STATUS_OK);
+    MUST(reader_u64(&reader, &prefix));
     return prefix;
 }
 

@@ -71,7 +71,7 @@ static void begin_challenge_round(struct challenge_round *round, uint32_t member
     for (uint32_t i = 0; i < CHALLENGE_LEAVES; i++) {
         struct slice leaf;
         uint64_t index = block->from + challenge_leaf_index(beacon, block->size - block->from, i);
-        CHECK(ports->read_leaf(ports->context, index, &leaf) == STATUS_OK);
+        MUST(ports->read_leaf(ports->context, index, &leaf));
         challenge_add_leaf(&digest, leaf);
     }
     challenge_panel(beacon, values, weights);

@@ -183,7 +183,7 @@ static void families_run_calibration(struct families *families, const struct cal
                                      struct calibration_result *ret) {
     size_t before = labels_bytes(families->answers_max) + canaries_bytes(families->members, families->answers_max);
     uint8_t *memory = (uint8_t *)families->scratch + before;
-    CHECK(calibration_run(memory, families->scratch_bytes - before, input, ret) == STATUS_OK);
+    MUST(calibration_run(memory, families->scratch_bytes - before, input, ret));
 }
 
 static void keep_results(struct families_family *family, const struct calibration_result *result, struct pool *pool) {

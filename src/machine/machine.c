@@ -204,8 +204,9 @@ static struct item_cursor open_body(struct slice body) {
     struct reader reader = reader_of(body);
     struct item_cursor cursor;
     uint64_t count;
-    CHECK(cbor_take_array(&reader, &count) == STATUS_OK && count <= BATCH_ITEMS_MAX);
-    CHECK(items_open(body, (uint32_t)count, &cursor) == STATUS_OK);
+    MUST(cbor_take_array(&reader, &count));
+    CHECK(count <= BATCH_ITEMS_MAX);
+    MUST(items_open(body, (uint32_t)count, &cursor));
     return cursor;
 }
 
@@ -240,7 +241,7 @@ static void execute_batch(struct machine *machine, const struct machine_batch *b
                           const struct machine_ports *ports) {
     struct slice header, body;
     CHECK(batch->member < machine->genesis.members);
-    CHECK(ports->read_batch(ports->context, &batch->hash, &header, &body) == STATUS_OK);
+    MUST(ports->read_batch(ports->context, &batch->hash, &header, &body));
     CHECK(body.bytes <= SCRATCH_BYTES);
     /* What was read may be gone once another port is called. */
     memcpy(machine->scratch, body.data, body.bytes);

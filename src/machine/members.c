@@ -58,7 +58,7 @@ void members_list(struct machine *machine) {
         struct hash leaf;
         machine->shown[m] = members_standing_of(machine, m);
         leaf_of(machine, m, &leaf);
-        CHECK(merkle_tree_append(&machine->members, &leaf) == STATUS_OK);
+        MUST(merkle_tree_append(&machine->members, &leaf));
     }
 }
 

@@ -115,7 +115,7 @@ enum status entry_ask(struct setting *setting, uint32_t member, const struct que
         .is_wanted_by_family = ask->family.bytes > 0,
     };
     /* The budget was kept, and the pool is larger than the budget: it has room. */
-    CHECK(question_create(setting->pool, &parameters, setting->now_us, &entry.question) == STATUS_OK);
+    MUST(question_create(setting->pool, &parameters, setting->now_us, &entry.question));
     entry.record = pool_take(setting->pool, entry.record_capacity);
     CHECK(entry.record != NULL);
     write_first_record(setting, &entry, ask);
@@ -403,7 +403,7 @@ void entry_rest(struct setting *setting, struct question_entry *entry, struct re
 
 void entry_belief(const struct question_entry *entry, struct record_belief *ret_belief) {
     enum record_kind kind;
-    CHECK(record_belief_read(slice_of(entry->record, entry->record_bytes), &kind, ret_belief) == STATUS_OK);
+    MUST(record_belief_read(slice_of(entry->record, entry->record_bytes), &kind, ret_belief));
 }
 
 void entry_depart(struct question_entry *entry, uint32_t members, uint32_t member) {
@@ -422,7 +422,7 @@ void entry_clone(const struct question_entry *entry, struct setting *setting, st
     CHECK(copy.record != NULL);
     memcpy(copy.record, entry->record, entry->record_bytes);
     copy.opinions = NULL;
-    if (entry->question != NULL) CHECK(question_clone(entry->question, setting->pool, &copy.question) == STATUS_OK);
+    if (entry->question != NULL) MUST(question_clone(entry->question, setting->pool, &copy.question));
     *ret_copy = copy;
 }
 

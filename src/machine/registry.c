@@ -66,7 +66,7 @@ void registry_add(struct registry *registry, const struct question_entry *entry)
     registry->entries[index] = *entry;
     registry->slots[slot] = index + 1;
     record_leaf(entry, &leaf);
-    CHECK(merkle_tree_append(&registry->tree, &leaf) == STATUS_OK);
+    MUST(merkle_tree_append(&registry->tree, &leaf));
     bitset_set(&registry->touched, index);
 }
 

@@ -453,7 +453,7 @@ void machine_lane(const struct machine *machine, uint32_t member, struct machine
     const struct executed_lane *lane = &machine->history.lanes[member];
     struct machine_lane found = {
         .seq = lane->seq, .begun = lane->begun, .wall_us = lane->wall_us, .is_sealed = lane->is_sealed};
-    if (lane->seq > 0) CHECK(lane_history_hash(&machine->history, member, lane->seq, &found.hash) == STATUS_OK);
+    if (lane->seq > 0) MUST(lane_history_hash(&machine->history, member, lane->seq, &found.hash));
     *ret_lane = found;
 }
 

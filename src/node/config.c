@@ -567,22 +567,20 @@ enum status node_config_write(const struct node_config *config, struct config_de
     json_t *peers = json_array();
     for (uint32_t i = 0; i < config->genesis.members; i++) {
         const char *peer = config->peers[i];
-        CHECK(json_array_append_new(peers, peer[0] != '\0' ? json_string(peer) : json_null()) == 0);
+        MUST(json_array_append_new(peers, peer[0] != '\0' ? json_string(peer) : json_null()));
     }
     json_t *json = json_pack("{s:I, s:s, s:s, s:o}", "member", (json_int_t)config->member, "listen", config->listen,
                              "api", config->api, "peers", peers);
     CHECK(json != NULL);
     if (config->lines[CONFIG_LOG_LEVEL] != 0)
-        CHECK(json_object_set_new(json, "log_level", json_string(log_level_name(config->log_level))) == 0);
+        MUST(json_object_set_new(json, "log_level", json_string(log_level_name(config->log_level))));
     if (config->lines[CONFIG_LOG_FORMAT] != 0)
-        CHECK(json_object_set_new(json, "log_format", json_string(log_format_name(config->log_format))) == 0);
+        MUST(json_object_set_new(json, "log_format", json_string(log_format_name(config->log_format))));
     if (config->lines[CONFIG_REQUESTS] != 0)
-        CHECK(json_object_set_new(json, "requests_per_second", json_integer(config->requests_per_second)) == 0);
-    if (config->lines[CONFIG_RETAIN] != 0)
-        CHECK(json_object_set_new(json, "retain", json_integer(config->retain)) == 0);
+        MUST(json_object_set_new(json, "requests_per_second", json_integer(config->requests_per_second)));
+    if (config->lines[CONFIG_RETAIN] != 0) MUST(json_object_set_new(json, "retain", json_integer(config->retain)));
     if (config->lines[CONFIG_READERS] != 0)
-        CHECK(json_object_set_new(json, "reads_without_token", json_string(config_readers_name(config->readers))) ==
-              0);
+        MUST(json_object_set_new(json, "reads_without_token", json_string(config_readers_name(config->readers))));
     if (config->cometbft.abci[0] != '\0') {
         json_t *cometbft = json_pack("{s:s, s:s}", "abci", config->cometbft.abci, "rpc", config->cometbft.rpc);
         int failed = json_object_set_new(json, "cometbft", cometbft);

@@ -216,12 +216,12 @@ static json_t *members_to_json(const struct genesis *genesis) {
     for (uint32_t i = 0; i < genesis_heads(genesis); i++) {
         char key[2 * KEY_BYTES + 1];
         if (!genesis_has(genesis, i)) {
-            CHECK(json_array_append_new(members, json_null()) == 0);
+            MUST(json_array_append_new(members, json_null()));
             continue;
         }
         bytes_to_hex(genesis->keys[i], KEY_BYTES, key);
         json_t *member = json_pack("{s:s, s:s}", "name", genesis->member_names[i], "key", key);
-        CHECK(json_array_append_new(members, member) == 0);
+        MUST(json_array_append_new(members, member));
     }
     return members;
 }
@@ -247,13 +247,13 @@ json_t *genesis_json(const struct genesis *genesis) {
                              genesis->name, "created", created, "threshold", threshold, "state_bytes_max",
                              (json_int_t)genesis->state_bytes_max, "members", members_to_json(genesis));
     CHECK(json != NULL);
-    if (genesis->vacant > 0) CHECK(json_object_set_new(json, "vacant", json_integer(genesis->vacant)) == 0);
-    if (genesis->rules > RULES_FIRST) CHECK(json_object_set_new(json, "rules", json_integer(genesis->rules)) == 0);
+    if (genesis->vacant > 0) MUST(json_object_set_new(json, "vacant", json_integer(genesis->vacant)));
+    if (genesis->rules > RULES_FIRST) MUST(json_object_set_new(json, "rules", json_integer(genesis->rules)));
     if (genesis->engine != ENGINE_NATIVE) {
         int failed = json_object_set_new(json, "engine", json_string(engine_name(genesis->engine)));
         CHECK(failed == 0);
     }
-    if (genesis_succeeds(genesis)) CHECK(json_object_set_new(json, "after", after_to_json(&genesis->after)) == 0);
+    if (genesis_succeeds(genesis)) MUST(json_object_set_new(json, "after", after_to_json(&genesis->after)));
     return json;
 }
 

@@ -135,13 +135,13 @@ enum status group_file_write(const char *path, const struct group_file *group, s
     json_t *addresses = json_array();
     for (uint32_t i = 0; i < group->genesis.members; i++) {
         const char *address = group->addresses[i];
-        CHECK(json_array_append_new(addresses, address[0] != '\0' ? json_string(address) : json_null()) == 0);
+        MUST(json_array_append_new(addresses, address[0] != '\0' ? json_string(address) : json_null()));
     }
     json_t *json = json_pack("{s:i, s:o, s:o}", GROUP_MARK, GROUP_VERSION, "genesis", genesis_json(&group->genesis),
                              "addresses", addresses);
     CHECK(json != NULL);
     if (group->handovers != NULL && group->handovers[0] != '\0')
-        CHECK(json_object_set_new(json, "handovers", json_string(group->handovers)) == 0);
+        MUST(json_object_set_new(json, "handovers", json_string(group->handovers)));
     return json_file_create(path, 0644, json, ret_detail);
 }
 

@@ -151,7 +151,8 @@ enum status file_read_text(const char *path, char *ret_text, size_t capacity, si
 }
 
 static void random_fill(void *ret_data, size_t bytes) {
-    CHECK(sodium_init() >= 0);
+    int initialised = sodium_init();
+    CHECK(initialised >= 0);
     randombytes_buf(ret_data, bytes);
 }
 

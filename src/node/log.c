@@ -122,7 +122,7 @@ void node_log(enum log_level level, const char *format, ...) {
     char line[LOG_LINE_BYTES];
     struct timespec now;
     if (!log_enabled(level)) return;
-    CHECK(clock_gettime(CLOCK_REALTIME, &now) == 0);
+    MUST(clock_gettime(CLOCK_REALTIME, &now));
     va_list arguments;
     va_start(arguments, format);
     (void)vsnprintf(message, sizeof message, format, arguments);

@@ -372,10 +372,10 @@ static enum status open_http(struct node *node) {
 }
 
 static void node_open_handles(struct node *node) {
-    CHECK(uv_timer_init(node->loop, &node->timer) == 0);
-    CHECK(uv_prepare_init(node->loop, &node->prepare) == 0);
-    CHECK(uv_signal_init(node->loop, &node->interrupted) == 0);
-    CHECK(uv_signal_init(node->loop, &node->terminated) == 0);
+    MUST(uv_timer_init(node->loop, &node->timer));
+    MUST(uv_prepare_init(node->loop, &node->prepare));
+    MUST(uv_signal_init(node->loop, &node->interrupted));
+    MUST(uv_signal_init(node->loop, &node->terminated));
     node->timer.data = node->prepare.data = node->interrupted.data = node->terminated.data = node;
     node_scrub_open(node);
     node_service_open(node);

@@ -74,7 +74,7 @@ void notify_ready(void) { notify_owe(NOTIFY_READY, "READY=1"); }
 void notify_reloading(void) {
     struct timespec now;
     char lines[NOTIFY_OWED_BYTES];
-    CHECK(clock_gettime(CLOCK_MONOTONIC, &now) == 0);
+    MUST(clock_gettime(CLOCK_MONOTONIC, &now));
     (void)snprintf(lines, sizeof lines, "RELOADING=1\nMONOTONIC_USEC=%" PRIu64,
                    (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000);
     notify_owed[NOTIFY_READY][0] = '\0'; /* an older one would end this reload early */

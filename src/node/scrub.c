@@ -14,7 +14,7 @@ enum {
 static void on_scrub(uv_timer_t *timer);
 
 static void scrub_schedule(struct node *node, uint64_t rest_ms) {
-    CHECK(uv_timer_start(&node->scrub, on_scrub, rest_ms, 0) == 0);
+    MUST(uv_timer_start(&node->scrub, on_scrub, rest_ms, 0));
 }
 
 static void on_scrub(uv_timer_t *timer) {
@@ -32,7 +32,7 @@ static void on_scrub(uv_timer_t *timer) {
 }
 
 void node_scrub_open(struct node *node) {
-    CHECK(uv_timer_init(node->loop, &node->scrub) == 0);
+    MUST(uv_timer_init(node->loop, &node->scrub));
     node->scrub.data = node;
 }
 

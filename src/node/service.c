@@ -36,7 +36,7 @@ static void service_report(struct node *node) {
     uint64_t every_ms = uv_timer_get_repeat(&node->tell);
     tell_status(node);
     if (!notify_flush() && every_ms > SERVICE_RETRY_MS)
-        CHECK(uv_timer_start(&node->tell, on_tell, SERVICE_RETRY_MS, every_ms) == 0);
+        MUST(uv_timer_start(&node->tell, on_tell, SERVICE_RETRY_MS, every_ms));
 }
 
 static void on_tell(uv_timer_t *timer) {
@@ -57,11 +57,11 @@ static void on_hangup(uv_signal_t *handle, int number) {
 }
 
 void node_service_open(struct node *node) {
-    CHECK(uv_signal_init(node->loop, &node->hangup) == 0);
-    CHECK(uv_timer_init(node->loop, &node->tell) == 0);
+    MUST(uv_signal_init(node->loop, &node->hangup));
+    MUST(uv_timer_init(node->loop, &node->tell));
     node->hangup.data = node->tell.data = node;
     /* One that comes while the ledger is read waits for the loop. */
-    CHECK(uv_signal_start(&node->hangup, on_hangup, SIGHUP) == 0);
+    MUST(uv_signal_start(&node->hangup, on_hangup, SIGHUP));
     log_configure(node->config->log_level, node->config->log_format);
 }
 
@@ -72,7 +72,7 @@ void node_service_ready(struct node *node) {
     /* Twice as often as it must be, as sd_watchdog_enabled(3) advises. */
     if (watchdog_us != 0 && watchdog_us / 2000 < every_ms) every_ms = watchdog_us / 2000;
     if (every_ms == 0) every_ms = 1;
-    CHECK(uv_timer_start(&node->tell, on_tell, every_ms, every_ms) == 0);
+    MUST(uv_timer_start(&node->tell, on_tell, every_ms, every_ms));
     notify_ready();
     service_report(node);
 }

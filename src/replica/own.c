@@ -260,7 +260,7 @@ uint64_t own_sift(struct own *own, own_judge *is_new, const void *context) {
         struct slice bytes = slice_of(own->body + byte, entry.bytes);
         struct reader reader = reader_of(bytes);
         struct item item;
-        CHECK(item_take(&reader, &item, NULL) == STATUS_OK);
+        MUST(item_take(&reader, &item, NULL));
         if (is_new(context, &item, bytes)) {
             memmove(own->body + kept.bytes, own->body + byte, entry.bytes);
             memmove(own->contents + kept.content_bytes, own->contents + content, entry.content_bytes);

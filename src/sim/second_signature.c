@@ -26,9 +26,9 @@ static void second_signature_make(const uint8_t secret[SECRET_BYTES], struct sli
                                   uint8_t ret_signature[SIGNATURE_BYTES]) {
     const uint8_t *key = secret + ED25519_SEED_BYTES;
     uint8_t scalar[SCALAR_BYTES], nonce[SCALAR_BYTES], challenge[SCALAR_BYTES], product[SCALAR_BYTES];
-    CHECK(crypto_sign_ed25519_sk_to_curve25519(scalar, secret) == 0);
+    MUST(crypto_sign_ed25519_sk_to_curve25519(scalar, secret));
     second_signature_scalar(secret, key, message, nonce);
-    CHECK(crypto_scalarmult_ed25519_base_noclamp(ret_signature, nonce) == 0);
+    MUST(crypto_scalarmult_ed25519_base_noclamp(ret_signature, nonce));
     second_signature_scalar(ret_signature, key, message, challenge);
     crypto_core_ed25519_scalar_mul(product, challenge, scalar);
     crypto_core_ed25519_scalar_add(ret_signature + KEY_BYTES, nonce, product);
@@ -39,7 +39,7 @@ void second_signature_put(uint8_t *header, size_t bytes, const struct hash *chai
     struct cose_sign1 object;
     uint8_t message[HEADER_BYTES_MAX];
     struct writer writer = writer_of(message, sizeof message);
-    CHECK(cose_sign1_read(slice_of(header, bytes), &object) == STATUS_OK);
+    MUST(cose_sign1_read(slice_of(header, bytes), &object));
     cose_sign1_put_to_be_signed(&writer, object.algorithm, object.member, object.payload,
                                 slice_of(chain->bytes, HASH_BYTES));
     CHECK(writer_status(&writer) == STATUS_OK);

@@ -105,12 +105,12 @@ void dialer_schedule(struct transport_peer *peer, bool was_up) {
     bool stable = was_up && uv_now(transport->loop) - peer->up_at_ms >= LINK_STABLE_MS;
     if (stable) peer->backoff_ms = transport->reconnect_min_ms;
     if (!peer->redial_ready) {
-        CHECK(uv_timer_init(transport->loop, &peer->redial) == 0);
+        MUST(uv_timer_init(transport->loop, &peer->redial));
         peer->redial.data = peer;
         peer->redial_ready = true;
         transport->parts += 1;
     }
-    CHECK(uv_timer_start(&peer->redial, dialer_on_redial, dialer_next_wait_ms(peer), 0) == 0);
+    MUST(uv_timer_start(&peer->redial, dialer_on_redial, dialer_next_wait_ms(peer), 0));
 }
 
 void dialer_stop(struct transport_peer *peer) {

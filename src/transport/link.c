@@ -37,9 +37,9 @@ struct link *link_new(struct transport *transport, struct transport_peer *peer) 
     link->peer = peer;
     link->dialled = peer != NULL;
     link->tcp.data = link->deadline.data = link->connect.data = link->resolve.data = link->write.data = link;
-    CHECK(uv_tcp_init(transport->loop, &link->tcp) == 0);
-    CHECK(uv_timer_init(transport->loop, &link->deadline) == 0);
-    CHECK(uv_timer_start(&link->deadline, link_on_deadline, HANDSHAKE_TIMEOUT_MS, 0) == 0);
+    MUST(uv_tcp_init(transport->loop, &link->tcp));
+    MUST(uv_timer_init(transport->loop, &link->deadline));
+    MUST(uv_timer_start(&link->deadline, link_on_deadline, HANDSHAKE_TIMEOUT_MS, 0));
     link->parts = 2;
     transport->parts += 1;
     return link;

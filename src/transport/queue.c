@@ -59,7 +59,7 @@ struct slice queue_front(const struct send_queue *queue, size_t bytes_max) {
 static size_t frame_bytes_at(const struct queue_chunk *chunk) {
     struct reader reader = reader_of(slice_of(chunk->data + chunk->start, chunk->end - chunk->start));
     uint32_t length = 0;
-    CHECK(reader_u32(&reader, &length) == STATUS_OK);
+    MUST(reader_u32(&reader, &length));
     return FRAME_PREFIX_BYTES + (size_t)length;
 }
 

@@ -115,7 +115,7 @@ void tls_close(struct tls *tls) {
 
 static uint64_t tls_wall_us(void) {
     struct timespec now;
-    CHECK(clock_gettime(CLOCK_REALTIME, &now) == 0);
+    MUST(clock_gettime(CLOCK_REALTIME, &now));
     return (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
 }
 

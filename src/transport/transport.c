@@ -80,9 +80,9 @@ static void transport_configure(struct transport *transport, const struct transp
 
 static void transport_open_handles(struct transport *transport) {
     transport->listener.data = transport->flusher.data = transport;
-    CHECK(uv_tcp_init(transport->loop, &transport->listener) == 0);
-    CHECK(uv_prepare_init(transport->loop, &transport->flusher) == 0);
-    CHECK(uv_prepare_start(&transport->flusher, transport_on_turn_end) == 0);
+    MUST(uv_tcp_init(transport->loop, &transport->listener));
+    MUST(uv_prepare_init(transport->loop, &transport->flusher));
+    MUST(uv_prepare_start(&transport->flusher, transport_on_turn_end));
     /* It serves the others: alone it is no reason for the loop to go on. */
     uv_unref((uv_handle_t *)&transport->flusher);
     transport->parts = 2;

@@ -488,7 +488,8 @@ const char *frame_name(enum frame_type type) {
 enum frame_type frame_type_of(struct slice frame) {
     struct reader reader = reader_of(frame);
     uint64_t fields = 0, type = 0;
-    CHECK(cbor_take_array(&reader, &fields) == STATUS_OK && cbor_take_uint(&reader, &type) == STATUS_OK);
+    MUST(cbor_take_array(&reader, &fields));
+    MUST(cbor_take_uint(&reader, &type));
     CHECK(type >= FRAME_HELLO && type < FRAME_TYPE_COUNT);
     return (enum frame_type)type;
 }

@@ -449,7 +449,8 @@ static bool item_put_shared_ask(struct writer *writer, struct slice ask_bytes) {
     struct reader reader = reader_of(ask_bytes);
     struct item item;
     if (!has_about(ask_bytes)) return false;
-    CHECK(item_take(&reader, &item, NULL) == STATUS_OK && item.kind == ITEM_ASK);
+    MUST(item_take(&reader, &item, NULL));
+    CHECK(item.kind == ITEM_ASK);
     if (item.ask.about.subject.bytes == 0) return false;
     item.ask.title = slice_of(NULL, 0);
     item.ask.commitment = (struct hash){{0}};

@@ -73,7 +73,7 @@ static void set_decimals(const struct invocation *invocation, json_t *question) 
     const char *point = tolerance != NULL ? strchr(tolerance, '.') : NULL;
     evidence_set_text(question, "decimals", decimals);
     if (decimals == NULL && point != NULL)
-        CHECK(json_object_set_new(question, "decimals", json_integer((json_int_t)strlen(point + 1))) == 0);
+        MUST(json_object_set_new(question, "decimals", json_integer((json_int_t)strlen(point + 1))));
 }
 
 static json_t *question_of(const struct invocation *invocation) {
@@ -100,12 +100,12 @@ static json_t *question_of(const struct invocation *invocation) {
     evidence_set_duration(question, "window", option_text(invocation, OPTION_WINDOW, NULL));
     evidence_set_duration(question, "deadline", option_text(invocation, OPTION_DEADLINE, NULL));
     evidence_set_duration(question, "lifetime", option_text(invocation, OPTION_LIFETIME, NULL));
-    if (option_given(invocation, OPTION_STANDING)) CHECK(json_object_set_new(question, "standing", json_true()) == 0);
+    if (option_given(invocation, OPTION_STANDING)) MUST(json_object_set_new(question, "standing", json_true()));
     set_decimals(invocation, question);
     json_t *hypotheses = evidence_list(option_text(invocation, OPTION_HYPOTHESES, NULL), ',');
     json_t *prior = evidence_list(option_text(invocation, OPTION_PRIOR, NULL), ',');
-    if (hypotheses != NULL) CHECK(json_object_set_new(question, "hypotheses", hypotheses) == 0);
-    if (prior != NULL) CHECK(json_object_set_new(question, "prior", prior) == 0);
+    if (hypotheses != NULL) MUST(json_object_set_new(question, "hypotheses", hypotheses));
+    if (prior != NULL) MUST(json_object_set_new(question, "prior", prior));
     return question;
 }
 

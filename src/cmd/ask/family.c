@@ -153,7 +153,7 @@ static int family_collect_pages(struct client *client, const char *path, const c
         if (whole == NULL) {
             whole = json_incref(reply.json);
         } else {
-            CHECK(count == 0 || json_array_extend(json_object_get(whole, list), page) == 0);
+            if (count != 0) MUST(json_array_extend(json_object_get(whole, list), page));
         }
         reply_free(&reply);
         if (count < PAGE) break;

@@ -145,7 +145,7 @@ static bool questions_take_rows(struct listing *listing, json_t *questions, json
 static bool questions_take_list(struct listing *listing, json_t *questions, json_t *list) {
     uint64_t limit = listing->filter->limit;
     for (size_t i = 0; i < json_array_size(questions) && (limit == 0 || json_array_size(list) < limit); i++)
-        CHECK(json_array_append(list, json_array_get(questions, i)) == 0);
+        MUST(json_array_append(list, json_array_get(questions, i)));
     return limit == 0 || json_array_size(list) < limit;
 }
 
@@ -154,7 +154,8 @@ static void questions_reverse(json_t *list) {
     size_t count = json_array_size(list);
     for (size_t i = 0; i < count; i++) {
         json_t *last = json_incref(json_array_get(list, count - 1));
-        CHECK(json_array_remove(list, count - 1) == 0 && json_array_insert_new(list, i, last) == 0);
+        MUST(json_array_remove(list, count - 1));
+        MUST(json_array_insert_new(list, i, last));
     }
 }
 

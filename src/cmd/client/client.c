@@ -66,7 +66,7 @@ static struct client *client_new(const struct invocation *invocation) {
 }
 
 static void connect_client(struct client *client) {
-    CHECK(curl_global_init(CURL_GLOBAL_DEFAULT) == CURLE_OK);
+    MUST(curl_global_init(CURL_GLOBAL_DEFAULT));
     client->curl = curl_easy_init();
     CHECK(client->curl != NULL);
 }

@@ -43,7 +43,7 @@ json_t *evidence_list(const char *text, char separator) {
         const char *end = strchrnul(text, separator);
         json_t *part = json_stringn(text, (size_t)(end - text));
         /* JSON can't hold invalid UTF-8, so send an empty string, which the member refuses. */
-        CHECK(json_array_append_new(list, part != NULL ? part : json_string("")) == 0);
+        MUST(json_array_append_new(list, part != NULL ? part : json_string("")));
         if (*end == '\0') return list;
         text = end + 1;
     }
@@ -52,7 +52,7 @@ json_t *evidence_list(const char *text, char separator) {
 void evidence_set_text(json_t *object, const char *name, const char *text) {
     if (text == NULL) return;
     json_t *value = json_string(text);
-    CHECK(json_object_set_new(object, name, value != NULL ? value : json_string("")) == 0);
+    MUST(json_object_set_new(object, name, value != NULL ? value : json_string("")));
 }
 
 /* An unparsable duration is passed on unchanged, for the member to explain. */
@@ -73,7 +73,7 @@ enum status evidence_set_content(json_t *object, const char *path, struct config
     char *text = malloc(characters + 1);
     CHECK(text != NULL);
     base64_encode(slice_of(content, bytes), text);
-    CHECK(json_object_set_new(object, "content_base64", json_stringn(text, characters)) == 0);
+    MUST(json_object_set_new(object, "content_base64", json_stringn(text, characters)));
     free(text);
     return STATUS_OK;
 }

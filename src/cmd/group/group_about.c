@@ -48,7 +48,8 @@ json_t *group_about_json(const struct group_file *group) {
         bytes_to_hex(roster->keys[i], KEY_BYTES, key);
         json_t *member = json_pack("{s:i, s:s, s:s, s:s?}", "member", (int)i, "name", roster->names[i], "key", key,
                                    "address", address[0] != '\0' ? address : NULL);
-        CHECK(member != NULL && json_array_append_new(members, member) == 0);
+        CHECK(member != NULL);
+        MUST(json_array_append_new(members, member));
     }
     fingerprint_of(&group->chain, fingerprint);
     bytes_to_hex(group->chain.bytes, HASH_BYTES, chain);

@@ -307,7 +307,7 @@ static int joining_print(const struct joining *joining) {
     const struct invocation *invocation = joining->invocation;
     if (invocation->json) {
         json_t *json = group_about_json(joining->group);
-        CHECK(json_object_set_new(json, "member", json_integer(joining->config.member)) == 0);
+        MUST(json_object_set_new(json, "member", json_integer(joining->config.member)));
         command_print_json(json, 0);
         return COMMAND_DONE;
     }

@@ -154,7 +154,7 @@ static int draft_rules(const struct invocation *invocation, json_t *ret_request)
     if (options_number(invocation->arguments[2], RULES_FIRST + 1, UINT32_MAX, &rules) != STATUS_OK)
         return command_misuse(invocation, "rules takes a number, %d or higher, not \"%.40s\"", RULES_FIRST + 1,
                               invocation->arguments[2]);
-    CHECK(json_object_set_new(ret_request, "rules", json_integer((json_int_t)rules)) == 0);
+    MUST(json_object_set_new(ret_request, "rules", json_integer((json_int_t)rules)));
     return COMMAND_DONE;
 }
 
@@ -196,7 +196,7 @@ static int member_draft_proposal(const struct invocation *invocation, json_t *re
     for (uint32_t i = 0; !is_card && i < wanted; i++)
         evidence_set_text(ret_request, verb->fields[i], invocation->arguments[2 + i]);
     if (option_given(invocation, OPTION_PLACE))
-        CHECK(json_object_set_new(ret_request, "place", json_integer((json_int_t)place)) == 0);
+        MUST(json_object_set_new(ret_request, "place", json_integer((json_int_t)place)));
     return COMMAND_DONE;
 }
 
@@ -261,7 +261,7 @@ static int member_propose(const struct invocation *invocation, struct client *cl
     if (code != COMMAND_DONE) return code;
     long long epoch = reply_whole(reply.json, "epoch");
     reply_free(&reply);
-    CHECK(json_object_set_new(request, "epoch", json_integer(epoch)) == 0);
+    MUST(json_object_set_new(request, "epoch", json_integer(epoch)));
     (void)snprintf(path, sizeof path, "%s?ack=%s", proposals_path, ack);
     code = evidence_post(client, path, request, &reply);
     if (code != COMMAND_DONE) return code;

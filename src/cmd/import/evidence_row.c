@@ -54,7 +54,7 @@ static void set_plain(json_t *json, const char *name, struct slice text) {
     size_t bytes;
     char *plain = plain_text(text, &bytes);
     json_t *value = json_stringn(plain, bytes);
-    CHECK(json_object_set_new(json, name, value != NULL ? value : json_string("")) == 0);
+    MUST(json_object_set_new(json, name, value != NULL ? value : json_string("")));
     free(plain);
 }
 
@@ -78,14 +78,14 @@ static enum status set_number(const struct evidence_row *row, enum row_field fie
 static enum status evidence_row_set_loglik(const struct evidence_row *row, json_t *json, struct blame *ret_blame) {
     struct slice rest = row->fields[ROW_LOGLIK];
     json_t *list = json_array();
-    CHECK(json_object_set_new(json, "loglik", list) == 0);
+    MUST(json_object_set_new(json, "loglik", list));
     for (bool more = true; more;) {
         char number[AMOUNT_BYTES_MAX + 1];
         size_t bytes = 0;
         while (bytes < rest.bytes && rest.data[bytes] != ';' && rest.data[bytes] != '|') bytes++;
         TRY(evidence_row_spell(row, ROW_LOGLIK, slice_of(rest.data, bytes), number, ret_blame));
         json_t *value = json_string(number);
-        CHECK(json_array_append_new(list, value != NULL ? value : json_string("")) == 0);
+        MUST(json_array_append_new(list, value != NULL ? value : json_string("")));
         more = bytes < rest.bytes;
         if (more) rest = slice_of(rest.data + bytes + 1, rest.bytes - bytes - 1);
     }
@@ -102,7 +102,7 @@ static enum status set_time(const struct evidence_row *row, json_t *json, struct
     if (status != STATUS_OK)
         return blame_field(row, ROW_OBSERVED_AT, ret_blame, status,
                            "is not a time: write it as 2026-03-01T12:00:00Z");
-    CHECK(json_object_set_new(json, "observed_at", json_integer((json_int_t)us)) == 0);
+    MUST(json_object_set_new(json, "observed_at", json_integer((json_int_t)us)));
     return STATUS_OK;
 }
 
@@ -113,7 +113,7 @@ static enum status set_time(const struct evidence_row *row, json_t *json, struct
 static void share_rest(const char *certain, uint32_t others, char ret_text[OTHER_BYTES]) {
     int64_t value = 0;
     struct writer writer = writer_of(ret_text, OTHER_BYTES - 1);
-    CHECK(decimal_parse(slice_of_text(certain), PROBABILITY_SCALE, &value) == STATUS_OK);
+    MUST(decimal_parse(slice_of_text(certain), PROBABILITY_SCALE, &value));
     decimal_put(&writer, (INT64_C(1000000000000000000) - value) / others, PROBABILITY_SCALE);
     ret_text[writer.bytes] = '\0';
 }
@@ -216,7 +216,7 @@ enum status row_put(const struct evidence_row *row, struct upload_reading *readi
     for (unsigned field = ROW_CONTENT; field <= ROW_CONTENT_BASE64; field++) {
         if (fields[field].bytes == 0) continue;
         json_t *text = json_stringn((const char *)fields[field].data, fields[field].bytes);
-        CHECK(json_object_set_new(json, row_columns[field].names[0], text) == 0);
+        MUST(json_object_set_new(json, row_columns[field].names[0], text));
     }
     if (status == STATUS_OK) upload_add(upload, json, row->line);
     json_decref(json);

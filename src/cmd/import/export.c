@@ -73,7 +73,7 @@ static int collect_one(struct export *export, const char *text) {
     (void)snprintf(path, sizeof path, "/v1/questions/%s", question);
     code = export_get(export, path, &reply);
     if (code != COMMAND_DONE) return code;
-    CHECK(json_array_append(export->beliefs, reply.json) == 0);
+    MUST(json_array_append(export->beliefs, reply.json));
     reply_free(&reply);
     return COMMAND_DONE;
 }
@@ -140,12 +140,12 @@ static int try_certificate(struct export *export, json_t *belief, bool *ret_agai
     int code = export_get(export, path, &now);
     if (code == COMMAND_DONE) {
         *ret_again = reply_whole(now.json, "height") != height;
-        CHECK(json_object_update(belief, now.json) == 0);
+        MUST(json_object_update(belief, now.json));
         reply_free(&now);
     }
     if (code == COMMAND_DONE && !*ret_again && certificate.status == 200) {
         hex_of(slice_of(certificate.text, certificate.bytes), hex);
-        CHECK(json_object_set_new(belief, "certificate_sha256", json_string(hex)) == 0);
+        MUST(json_object_set_new(belief, "certificate_sha256", json_string(hex)));
         code = export_keep_certificate(export, reply_text(belief, "question", ""), &certificate);
     }
     reply_free(&certificate);
@@ -155,7 +155,7 @@ static int try_certificate(struct export *export, json_t *belief, bool *ret_agai
 static int add_certificate(struct export *export, json_t *belief) {
     bool again = true;
     int code = COMMAND_DONE;
-    CHECK(json_object_set_new(belief, "certificate_sha256", json_null()) == 0);
+    MUST(json_object_set_new(belief, "certificate_sha256", json_null()));
     for (int i = 0; i < TRIES && again && code == COMMAND_DONE; i++) {
         if (strcmp(reply_text(belief, "finality", ""), "final") != 0) break;
         code = try_certificate(export, belief, &again);
@@ -274,7 +274,7 @@ static const char *export_indicator(const struct export *export, const json_t *b
     json_t *url = prefix != NULL ? json_sprintf("%s/%s.cert", prefix, verdict.question) : NULL;
     verdict.certificate_url = json_string_value(url);
     indicator_id("indicator", export->chain, verdict.question, export->time, id);
-    CHECK(json_array_append_new(objects, indicator_of(&verdict, &chosen, &version)) == 0);
+    MUST(json_array_append_new(objects, indicator_of(&verdict, &chosen, &version)));
     json_decref(url);
     return NULL;
 }
@@ -317,7 +317,7 @@ static int export_deliver(struct export *export, int (*write)(struct export *exp
     export->out = open_memstream(&text, &bytes);
     CHECK(export->out != NULL);
     int code = write(export);
-    CHECK(fclose(export->out) == 0);
+    MUST(fclose(export->out));
     if (code == COMMAND_DONE && output != NULL)
         code = output_write(export->invocation, output, slice_of(text, bytes));
     if (code == COMMAND_DONE && output == NULL) (void)fwrite(text, 1, bytes, stdout);

@@ -18,7 +18,7 @@ enum { MISP_OVERLAP_S = 300 };
 
 /* Steals the reference to `search`. */
 static bool misp_search(struct feed_run *run, const char *path, json_t *search, struct feed_page *ret_page) {
-    CHECK(json_object_set_new(search, "returnFormat", json_string("json")) == 0);
+    MUST(json_object_set_new(search, "returnFormat", json_string("json")));
     char *body = json_dumps(search, JSON_COMPACT);
     CHECK(body != NULL);
     bool is_there = feed_fetch(run, feed_url(run, path), (struct feed_request){.body = body}, ret_page);
@@ -33,7 +33,8 @@ static bool misp_search_attributes(struct feed_run *run, json_t *search, json_in
     json_t *fixed = json_pack("{s:I, s:I, s:s, s:i, s:[i, i], s:i, s:i, s:i}", "page", number, "limit",
                               (json_int_t)run->feed->page_size, "order", "Attribute.id", "published", 1, "deleted", 0,
                               1, "includeContext", 1, "includeEventTags", 1, "includeSightings", 1);
-    CHECK(json_object_update_new(search, fixed) == 0 && json_object_update_missing(search, run->feed->filter) == 0);
+    MUST(json_object_update_new(search, fixed));
+    MUST(json_object_update_missing(search, run->feed->filter));
     return misp_search(run, "/attributes/restSearch", search, ret_page);
 }
 

@@ -14,13 +14,15 @@ CURLU *feed_url(const struct feed_run *run, const char *ending) {
     char *path;
     char *whole;
     CURLU *url = curl_url_dup(run->feed->url);
-    CHECK(url != NULL && curl_url_get(url, CURLUPART_PATH, &path, 0) == CURLUE_OK);
+    CHECK(url != NULL);
+    MUST(curl_url_get(url, CURLUPART_PATH, &path, 0));
     size_t bytes = strlen(path);
     size_t given = strlen(ending) - (ending[strlen(ending) - 1] == '/');
     while (bytes > 0 && path[bytes - 1] == '/') bytes--;
     if (bytes >= given && memcmp(path + bytes - given, ending, given) == 0) bytes -= given;
-    CHECK(asprintf(&whole, "%.*s%s", (int)bytes, path, ending) > 0);
-    CHECK(curl_url_set(url, CURLUPART_PATH, whole, 0) == CURLUE_OK);
+    int printed = asprintf(&whole, "%.*s%s", (int)bytes, path, ending);
+    CHECK(printed > 0);
+    MUST(curl_url_set(url, CURLUPART_PATH, whole, 0));
     free(whole);
     curl_free(path);
     return url;
@@ -28,7 +30,7 @@ CURLU *feed_url(const struct feed_run *run, const char *ending) {
 
 bool feed_fetch(struct feed_run *run, CURLU *url, struct feed_request request, struct feed_page *ret_page) {
     char *text;
-    CHECK(curl_url_get(url, CURLUPART_URL, &text, 0) == CURLUE_OK);
+    MUST(curl_url_get(url, CURLUPART_URL, &text, 0));
     request.url = text;
     bool is_there = !interrupt_seen() && feed_server_fetch(run->server, &request, ret_page, &run->failure);
     curl_free(text);
@@ -50,7 +52,7 @@ bool feed_admit(struct feed_run *run, const struct feed_page *page) {
         return feed_fail(&run->failure, STATUS_TOO_MANY,
                          "the feed has not ended after %" PRIu64 " page%s (--max-pages)", run->pages,
                          tally_plural(run->pages));
-    CHECK(json_object_set_new(run->seen, name, json_null()) == 0);
+    MUST(json_object_set_new(run->seen, name, json_null()));
     run->pages++;
     run->objects += envelope->count;
     return true;
@@ -69,7 +71,7 @@ bool feed_look_up(struct feed_run *run, json_t *ids, size_t most,
     for (void *at = json_object_iter(ids); at != NULL && is_done;) {
         json_t *batch = json_array();
         for (; at != NULL && json_array_size(batch) < most; at = json_object_iter_next(ids, at))
-            CHECK(json_array_append_new(batch, json_string(json_object_iter_key(at))) == 0);
+            MUST(json_array_append_new(batch, json_string(json_object_iter_key(at))));
         is_done = look_up(run, batch);
         json_decref(batch);
     }
@@ -80,7 +82,7 @@ bool feed_look_up(struct feed_run *run, json_t *ids, size_t most,
 
 bool feed_save(struct feed_run *run, json_t *fields) {
     struct past *past;
-    CHECK(json_object_update_new(run->bookmark, fields) == 0);
+    MUST(json_object_update_new(run->bookmark, fields));
     if (run->feed->convert.is_dry) return true;
     if (convert_open_past(&run->feed->convert, &past) != COMMAND_DONE) return false;
     char *text = json_dumps(run->bookmark, JSON_COMPACT);

@@ -23,8 +23,9 @@ struct taxii_position {
 static void taxii_add_argument(CURLU *url, const char *name, const char *value) {
     char *argument;
     if (value[0] == '\0') return;
-    CHECK(asprintf(&argument, "%s=%s", name, value) > 0);
-    CHECK(curl_url_set(url, CURLUPART_QUERY, argument, CURLU_APPENDQUERY | CURLU_URLENCODE) == CURLUE_OK);
+    int printed = asprintf(&argument, "%s=%s", name, value);
+    CHECK(printed > 0);
+    MUST(curl_url_set(url, CURLUPART_QUERY, argument, CURLU_APPENDQUERY | CURLU_URLENCODE));
     free(argument);
 }
 

@@ -123,12 +123,11 @@ static sqlite3_stmt *past_begin_query(struct past *past, enum query query) {
 }
 
 static void bind_text(sqlite3_stmt *statement, int place, struct slice text) {
-    CHECK(sqlite3_bind_text(statement, place, (const char *)text.data, (int)text.bytes, SQLITE_TRANSIENT) ==
-          SQLITE_OK);
+    MUST(sqlite3_bind_text(statement, place, (const char *)text.data, (int)text.bytes, SQLITE_TRANSIENT));
 }
 
 static void bind_number(sqlite3_stmt *statement, int place, uint64_t number) {
-    CHECK(sqlite3_bind_int64(statement, place, (sqlite3_int64)number) == SQLITE_OK);
+    MUST(sqlite3_bind_int64(statement, place, (sqlite3_int64)number));
 }
 
 static bool past_step(const struct past *past, sqlite3_stmt *statement) {
@@ -227,7 +226,7 @@ struct past *past_open(const char *path, const struct hash *chain, bool *ret_is_
     *ret_is_kept = code == SQLITE_OK;
     if (code != SQLITE_OK) {
         (void)sqlite3_close(past->database);
-        CHECK(sqlite3_open(":memory:", &past->database) == SQLITE_OK);
+        MUST(sqlite3_open(":memory:", &past->database));
         past_execute_sql(past, "BEGIN");
     }
     begin_chain(past, chain);

@@ -291,10 +291,10 @@ static void telling_set_loglik(json_t *line, const int64_t *quanta, uint32_t cou
     json_t *list = json_array();
     for (uint32_t i = 0; i < count; i++) {
         nats_put(is_reversed ? -quanta[i] : quanta[i], text);
-        CHECK(json_array_append_new(list, json_string(text)) == 0);
+        MUST(json_array_append_new(list, json_string(text)));
     }
     if (count > 1) {
-        CHECK(json_object_set_new(line, "loglik", list) == 0);
+        MUST(json_object_set_new(line, "loglik", list));
         return;
     }
     json_decref(list);
@@ -329,7 +329,7 @@ static void add_line(const struct telling *telling, const struct telling_item *i
     set_content(telling, line, report);
     /* The member refuses a time in the future, such as that of an expiration or of a source whose clock is wrong. */
     if (report->at_us > 0 && report->at_us / 1000000 <= (uint64_t)telling->now_s)
-        CHECK(json_object_set_new(line, "observed_at", json_integer((json_int_t)report->at_us)) == 0);
+        MUST(json_object_set_new(line, "observed_at", json_integer((json_int_t)report->at_us)));
     upload_add(upload, line, report->line);
     json_decref(line);
 }

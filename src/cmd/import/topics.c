@@ -233,18 +233,18 @@ json_t *topics_question(const struct topics *topics, const struct topic *topic, 
     json_t *question = json_object();
     json_t *hypotheses = json_array();
     for (uint32_t i = 0; i < topics->model->hypotheses_count; i++) {
-        CHECK(json_array_append_new(hypotheses, json_string(topics->model->hypotheses[i])) == 0);
+        MUST(json_array_append_new(hypotheses, json_string(topics->model->hypotheses[i])));
     }
     json_t *subject = json_stringn((const char *)topic->subject.data, topic->subject.bytes);
-    CHECK(json_object_set(question, "title", subject) == 0);
-    CHECK(json_object_set_new(question, "hypotheses", hypotheses) == 0);
+    MUST(json_object_set(question, "title", subject));
+    MUST(json_object_set_new(question, "hypotheses", hypotheses));
     evidence_set_text(question, "mode", wish->mode);
     if (strcmp(wish->mode, "pool") == 0) evidence_set_text(question, "rho", wish->rho);
     if (topics->knows_subjects) {
-        CHECK(json_object_set(question, "subject", subject) == 0);
-        CHECK(json_object_set_new(question, "standing", json_true()) == 0);
+        MUST(json_object_set(question, "subject", subject));
+        MUST(json_object_set_new(question, "standing", json_true()));
         if (wish->lifetime_s > 0)
-            CHECK(json_object_set_new(question, "lifetime", json_integer((json_int_t)wish->lifetime_s)) == 0);
+            MUST(json_object_set_new(question, "lifetime", json_integer((json_int_t)wish->lifetime_s)));
     }
     json_decref(subject);
     return question;

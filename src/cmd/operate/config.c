@@ -51,7 +51,8 @@ static void add_finding(struct check *check, const char *name, enum status statu
     if (check->invocation->json) {
         json_t *finding = json_pack("{s:s, s:b, s:s, s:s}", "file", name, "ok", status == STATUS_OK, "error",
                                     status_name(status), "detail", text);
-        CHECK(finding != NULL && json_array_append_new(check->findings, finding) == 0);
+        CHECK(finding != NULL);
+        MUST(json_array_append_new(check->findings, finding));
     } else {
         (void)printf("%-13s %s\n", name, status == STATUS_OK ? "ok" : text);
     }
@@ -156,7 +157,8 @@ static int check_peers(struct check *check) {
         }
         json_t *peer = json_pack("{s:s, s:b, s:s}", "name", rows[i].name, "ok", rows[i].problem[0] == '\0', "detail",
                                  rows[i].problem);
-        CHECK(peer != NULL && json_array_append_new(check->peers, peer) == 0);
+        CHECK(peer != NULL);
+        MUST(json_array_append_new(check->peers, peer));
     }
     free(rows);
     return code;
@@ -231,7 +233,8 @@ static void show_row(struct shown *shown, const char *name, const char *origin, 
     if (shown->rows != NULL) {
         json_t *row = json_pack("{s:s, s:s, s:s, s:b}", "name", name, "value", value, "origin", origin,
                                 "needs_restart", needs_restart);
-        CHECK(row != NULL && json_array_append_new(shown->rows, row) == 0);
+        CHECK(row != NULL);
+        MUST(json_array_append_new(shown->rows, row));
     } else {
         (void)printf("%-19s %-34s %-20s %s\n", name, value, origin, needs_restart ? "restart" : "SIGHUP");
     }

@@ -77,7 +77,7 @@ static void page_begin(struct debug_page *page) {
 }
 
 static void page_add(struct bundle *bundle, const char *name, struct debug_page *page) {
-    CHECK(fclose(page->out) == 0);
+    MUST(fclose(page->out));
     debug_add_file(bundle, name, slice_of(page->text, page->bytes));
     free(page->text);
 }
@@ -313,8 +313,10 @@ static int write_bundle(struct bundle *bundle) {
 static void name_folder(struct bundle *bundle) {
     char when[32];
     struct tm utc;
-    CHECK(gmtime_r(&bundle->now_s, &utc) != NULL);
-    CHECK(strftime(when, sizeof when, "%Y%m%dT%H%M%SZ", &utc) > 0);
+    const struct tm *converted = gmtime_r(&bundle->now_s, &utc);
+    CHECK(converted != NULL);
+    size_t written = strftime(when, sizeof when, "%Y%m%dT%H%M%SZ", &utc);
+    CHECK(written > 0);
     (void)snprintf(bundle->folder, sizeof bundle->folder, "credimus-debug-%s", when);
 }
 

@@ -138,18 +138,19 @@ static enum status reach_open_transport(struct reach_probe *probe, char detail[T
 
 static int run_probe(const struct invocation *invocation, struct reach_probe *probe, struct reach_row *rows) {
     char detail[TRANSPORT_DETAIL_BYTES];
-    CHECK(uv_loop_init(&probe->loop) == 0 && uv_timer_init(&probe->loop, &probe->timer) == 0);
+    MUST(uv_loop_init(&probe->loop));
+    MUST(uv_timer_init(&probe->loop, &probe->timer));
     probe->timer.data = probe;
     enum status status = reach_open_transport(probe, detail);
     if (status == STATUS_OK) {
-        CHECK(uv_timer_start(&probe->timer, on_look, LOOK_EVERY_MS, LOOK_EVERY_MS) == 0);
+        MUST(uv_timer_start(&probe->timer, on_look, LOOK_EVERY_MS, LOOK_EVERY_MS));
         (void)uv_run(&probe->loop, UV_RUN_DEFAULT);
         reach_take_rows(probe, rows);
         transport_close(probe->transport, NULL, NULL);
     }
     uv_close((uv_handle_t *)&probe->timer, NULL);
     (void)uv_run(&probe->loop, UV_RUN_DEFAULT);
-    CHECK(uv_loop_close(&probe->loop) == 0);
+    MUST(uv_loop_close(&probe->loop));
     if (status == STATUS_OK) return COMMAND_DONE;
     return command_refuse(invocation, status_name(status), "can't test the connections: %s", detail);
 }

@@ -219,7 +219,8 @@ static void print_rules(const struct cluster *cluster) {
         if (status == NULL) continue;
         if (newest == NULL || reply_whole(status, "epoch") > reply_whole(newest, "epoch")) newest = status;
         json_t *known = json_pack("{s:s, s:I}", "name", cluster->rows[i].name, "rules_known", rules_known_of(status));
-        CHECK(known != NULL && json_array_append_new(members, known) == 0);
+        CHECK(known != NULL);
+        MUST(json_array_append_new(members, known));
     }
     if (newest != NULL) rules_print(newest, members);
     json_decref(members);
@@ -232,7 +233,7 @@ static void status_print_json(const struct cluster *cluster) {
         json_t *json = row->reply.json != NULL ? json_incref(row->reply.json)
                                                : json_pack("{s:s, s:s, s:s}", "name", row->name, "error",
                                                            "UNAVAILABLE", "detail", row->problem.text);
-        CHECK(json_array_append_new(rows, json) == 0);
+        MUST(json_array_append_new(rows, json));
     }
     command_print_json(rows, 0);
 }

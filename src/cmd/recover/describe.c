@@ -147,7 +147,7 @@ static json_t *ask_json(uint32_t member, const struct item_ask *ask, struct slic
     item_question_id(member, bytes, &id);
     id_text(&id, hex);
     for (uint32_t i = 0; i < ask->hypotheses_count; i++) {
-        CHECK(json_array_append_new(hypotheses, text_json(ask->hypotheses[i])) == 0);
+        MUST(json_array_append_new(hypotheses, text_json(ask->hypotheses[i])));
     }
     bytes_to_hex(ask->commitment.bytes, HASH_BYTES, commitment);
     return json_pack("{s:s, s:s, s:o, s:s, s:o, s:s, s:o}", "kind", "ask", "question", hex, "title",
@@ -162,7 +162,7 @@ static json_t *tell_json(const struct item_tell *tell) {
     json_t *content = json_null();
     id_text(&tell->question, hex);
     for (uint32_t i = 0; i < tell->loglik_count; i++) {
-        CHECK(json_array_append_new(quanta, json_integer(tell->loglik[i])) == 0);
+        MUST(json_array_append_new(quanta, json_integer(tell->loglik[i])));
     }
     if (tell->has_content) {
         char hash[2 * HASH_BYTES + 1];
@@ -182,7 +182,7 @@ static json_t *about_json(const char *kind, const struct question_id *question) 
 
 static json_t *retract_json(const struct item *item) {
     json_t *json = about_json("retract", &item->retract.question);
-    CHECK(json_object_set_new(json, "observation", text_json(item->retract.observation)) == 0);
+    MUST(json_object_set_new(json, "observation", text_json(item->retract.observation)));
     return json;
 }
 
@@ -192,9 +192,8 @@ static json_t *reveal_json(const struct item *item) {
     bool is_canary = item->reveal.hypothesis != OPENING_ORDINARY;
     json_t *json = about_json("reveal", &item->reveal.question);
     bytes_to_hex(item->reveal.salt, COMMITMENT_SALT_BYTES, salt);
-    CHECK(json_object_set_new(json, "salt", json_string(salt)) == 0);
-    CHECK(json_object_set_new(json, "hypothesis", is_canary ? json_integer(item->reveal.hypothesis) : json_null()) ==
-          0);
+    MUST(json_object_set_new(json, "salt", json_string(salt)));
+    MUST(json_object_set_new(json, "hypothesis", is_canary ? json_integer(item->reveal.hypothesis) : json_null()));
     return json;
 }
 
@@ -214,16 +213,16 @@ static json_t *reconfigure_json(const struct reconfigure *change) {
         char threshold[32];
         (void)snprintf(threshold, sizeof threshold, "%u/%u", change->threshold.numerator,
                        change->threshold.denominator);
-        CHECK(json_object_set_new(json, "threshold", json_string(threshold)) == 0);
+        MUST(json_object_set_new(json, "threshold", json_string(threshold)));
         return json;
     }
     if (change->change == CHANGE_RULES) {
-        CHECK(json_object_set_new(json, "rules", json_integer(change->rules)) == 0);
+        MUST(json_object_set_new(json, "rules", json_integer(change->rules)));
         return json;
     }
-    CHECK(json_object_set_new(json, "place", json_integer(change->member)) == 0);
-    if (change->name.bytes > 0) CHECK(json_object_set_new(json, "name", text_json(change->name)) == 0);
-    if (has_key) CHECK(json_object_set_new(json, "key", json_string(key)) == 0);
+    MUST(json_object_set_new(json, "place", json_integer(change->member)));
+    if (change->name.bytes > 0) MUST(json_object_set_new(json, "name", text_json(change->name)));
+    if (has_key) MUST(json_object_set_new(json, "key", json_string(key)));
     return json;
 }
 
@@ -268,10 +267,10 @@ static json_t *verdict_json(struct slice leaf) {
     enum record_kind kind;
     if (record_belief_read(leaf, &kind, &belief) != STATUS_OK) return NULL;
     json_t *json = about_json("verdict", &belief.question);
-    CHECK(json_object_set_new(json, "title", text_json(belief.title)) == 0);
-    CHECK(json_object_set_new(json, "status", json_string(render_status_name(belief.status))) == 0);
-    CHECK(json_object_set_new(json, "top", text_json(record_outcome(&belief, value))) == 0);
-    CHECK(json_object_set_new(json, "flip_margin", json_integer(belief.flip_margin)) == 0);
+    MUST(json_object_set_new(json, "title", text_json(belief.title)));
+    MUST(json_object_set_new(json, "status", json_string(render_status_name(belief.status))));
+    MUST(json_object_set_new(json, "top", text_json(record_outcome(&belief, value))));
+    MUST(json_object_set_new(json, "flip_margin", json_integer(belief.flip_margin)));
     return json;
 }
 
@@ -314,8 +313,8 @@ static json_t *epoch_json(struct slice leaf) {
         char key[2 * KEY_BYTES + 1];
         if (!roster_has(&roster, m)) continue;
         bytes_to_hex(roster.keys[m], KEY_BYTES, key);
-        CHECK(json_array_append_new(
-                  members, json_pack("{s:i, s:s, s:s}", "place", (int)m, "name", roster.names[m], "key", key)) == 0);
+        MUST(json_array_append_new(
+            members, json_pack("{s:i, s:s, s:s}", "place", (int)m, "name", roster.names[m], "key", key)));
     }
     (void)snprintf(threshold, sizeof threshold, "%u/%u", roster.threshold.numerator, roster.threshold.denominator);
     return json_pack("{s:s, s:I, s:I, s:s, s:I, s:i, s:o}", "kind", "epoch", "epoch", (json_int_t)roster.epoch,

@@ -46,17 +46,16 @@ static json_t *leftovers_evidence_of(const struct item_tell *tell, struct slice 
                              tell->observation.bytes);
     CHECK(json != NULL);
     if (tell->loglik_count == 1) {
-        CHECK(json_object_set_new(json, "llr", nats_of(tell->loglik[0])) == 0);
+        MUST(json_object_set_new(json, "llr", nats_of(tell->loglik[0])));
     } else {
         json_t *list = json_array();
-        for (uint32_t i = 0; i < tell->loglik_count; i++)
-            CHECK(json_array_append_new(list, nats_of(tell->loglik[i])) == 0);
-        CHECK(json_object_set_new(json, "loglik", list) == 0);
+        for (uint32_t i = 0; i < tell->loglik_count; i++) MUST(json_array_append_new(list, nats_of(tell->loglik[i])));
+        MUST(json_object_set_new(json, "loglik", list));
     }
-    if (content.bytes > 0) CHECK(json_object_set_new(json, "content_base64", leftovers_content_of(content)) == 0);
+    if (content.bytes > 0) MUST(json_object_set_new(json, "content_base64", leftovers_content_of(content)));
     if (tell->observed_us > 0) {
         rfc3339_put(tell->observed_us, RFC3339_MICROS, time);
-        CHECK(json_object_set_new(json, "observed_at", json_string(time)) == 0);
+        MUST(json_object_set_new(json, "observed_at", json_string(time)));
     }
     return json;
 }

@@ -59,7 +59,7 @@ static enum status show_items(struct log_walk *walk, struct slice body, json_t *
         if (status == STATUS_NOT_FOUND) return STATUS_OK;
         TRY(status);
         if (list != NULL) {
-            CHECK(json_array_append_new(list, describe_item(walk->header.member, &item, bytes)) == 0);
+            MUST(json_array_append_new(list, describe_item(walk->header.member, &item, bytes)));
         } else {
             (void)printf("      ");
             describe_print_item(stdout, walk->header.member, &item, bytes);
@@ -95,7 +95,8 @@ static enum status show_batch(struct log_walk *walk, uint32_t member, uint64_t s
     json_t *batch =
         json_pack("{s:i, s:I, s:s, s:I, s:i, s:o}", "member", (int)member, "seq", (json_int_t)seq, "hash", hex,
                   "wall_us", (json_int_t)walk->header.wall_us, "count", (int)walk->header.count, "items", items);
-    CHECK(batch != NULL && json_array_append_new(walk->batches, batch) == 0);
+    CHECK(batch != NULL);
+    MUST(json_array_append_new(walk->batches, batch));
     return walk->items ? show_items(walk, body, items) : STATUS_OK;
 }
 
@@ -130,7 +131,7 @@ static enum status show_records(struct log_walk *walk, uint64_t height) {
         TRY(ledger_read_leaf(walk->ledger, i, &leaf));
         if (walk->invocation->json) {
             json_t *record = describe_record(leaf);
-            CHECK(record == NULL || json_array_append_new(walk->records, record) == 0);
+            if (record != NULL) MUST(json_array_append_new(walk->records, record));
         } else {
             (void)describe_print_record(stdout, "    ", &walk->roster, leaf);
         }

@@ -48,8 +48,7 @@ struct refounding {
 };
 
 static void refound_path_of(const struct refounding *refounding, const char *name, char ret_path[CONFIG_PATH_BYTES]) {
-    CHECK(config_path(refounding->directory, name, ret_path, CONFIG_PATH_BYTES) ==
-          STATUS_OK); /* as long as the longest */
+    MUST(config_path(refounding->directory, name, ret_path, CONFIG_PATH_BYTES)); /* as long as the longest */
 }
 
 /* --- ledgers --- */
@@ -339,7 +338,8 @@ static json_t *lost_json(const struct refounding *refounding) {
         json_t *lost =
             json_pack("{s:i, s:s, s:I, s:I}", "member", (int)m, "name", refound_name_of(refounding, m), "evidence",
                       (json_int_t)leftovers->evidence[m], "questions", (json_int_t)leftovers->questions[m]);
-        CHECK(lost != NULL && json_array_append_new(list, lost) == 0);
+        CHECK(lost != NULL);
+        MUST(json_array_append_new(list, lost));
     }
     return list;
 }

@@ -191,7 +191,7 @@ static int demo_report_end(const struct demo *demo, uint32_t place, int how) {
 
 static time_t now_seconds(void) {
     struct timespec now;
-    CHECK(clock_gettime(CLOCK_MONOTONIC, &now) == 0);
+    MUST(clock_gettime(CLOCK_MONOTONIC, &now));
     return now.tv_sec;
 }
 

@@ -39,7 +39,8 @@ static const char *const read_by_all[DEMO_MEMBERS] = {NULL, "9000", "21.4", "21.
 /* Asks the question in the body, with the margin that its answer must have. */
 static int ask_whole(struct demo *demo, json_t *body) {
     struct reply reply;
-    CHECK(body != NULL && json_object_set_new(body, "min_margin", json_integer(BORNE)) == 0);
+    CHECK(body != NULL);
+    MUST(json_object_set_new(body, "min_margin", json_integer(BORNE)));
     int code = demo_call(demo, ASKER, "/v1/questions?ack=committed", body, &reply);
     if (code != COMMAND_DONE) return code;
     (void)snprintf(demo->question, sizeof demo->question, "%s", reply_text(reply.json, "question", ""));
@@ -386,7 +387,7 @@ static int quarter_is_cut_off(struct demo *demo) {
 
 static double story_seconds(void) {
     struct timespec now;
-    CHECK(clock_gettime(CLOCK_MONOTONIC, &now) == 0);
+    MUST(clock_gettime(CLOCK_MONOTONIC, &now));
     return (double)now.tv_sec + (double)now.tv_nsec / 1e9;
 }
 
@@ -415,7 +416,7 @@ static int cut_heals(struct demo *demo) {
 
 static int story_write_file(struct demo *demo, const char *name, struct slice bytes) {
     char path[CONFIG_PATH_BYTES];
-    CHECK(config_path(demo->directory, name, path, sizeof path) == STATUS_OK);
+    MUST(config_path(demo->directory, name, path, sizeof path));
     return output_write(demo->invocation, path, bytes);
 }
 

@@ -168,7 +168,7 @@ static int lab_write_file(const struct invocation *invocation, uint32_t option, 
     FILE *out = open_memstream(&text, &bytes);
     CHECK(out != NULL);
     print(out, sweep);
-    CHECK(fclose(out) == 0);
+    MUST(fclose(out));
     int code = output_write(invocation, invocation->values[option], slice_of(text, bytes));
     free(text);
     return code;

@@ -330,7 +330,8 @@ static int name_labels(struct reading *reading) {
 static uint8_t labels_number_of(const struct reading *reading, struct slice label) {
     uint64_t number = 0;
     if (!reading->is_text) {
-        CHECK(labels_read_number(label, &number));
+        bool is_number = labels_read_number(label, &number);
+        CHECK(is_number);
         return (uint8_t)(number - reading->lowest);
     }
     while (!is_same_label(reading->names[number], label)) number++;

@@ -20,11 +20,11 @@ void processes_begin(struct processes *processes, int parent_signal) {
     *processes = (struct processes){.parent_signal = parent_signal};
     (void)sigemptyset(&processes->signals);
     for (size_t i = 0; i < sizeof taken / sizeof taken[0]; i++) (void)sigaddset(&processes->signals, taken[i]);
-    CHECK(sigprocmask(SIG_BLOCK, &processes->signals, &processes->signals_then) == 0);
+    MUST(sigprocmask(SIG_BLOCK, &processes->signals, &processes->signals_then));
 }
 
 void processes_restore_signals(const struct processes *processes) {
-    CHECK(sigprocmask(SIG_SETMASK, &processes->signals_then, NULL) == 0);
+    MUST(sigprocmask(SIG_SETMASK, &processes->signals_then, NULL));
 }
 
 int processes_next_signal(const struct processes *processes, int wait_ms) {
@@ -36,7 +36,7 @@ int processes_next_signal(const struct processes *processes, int wait_ms) {
 /* Lets users send it a signal: `kill -STOP $(cat DIR/m3/pid)`. */
 static bool write_number(const char *directory) {
     char path[CONFIG_PATH_BYTES];
-    CHECK(config_path(directory, "pid", path, sizeof path) == STATUS_OK);
+    MUST(config_path(directory, "pid", path, sizeof path));
     FILE *file = fopen(path, "we");
     if (file == NULL) return false;
     bool is_written = fprintf(file, "%ld\n", (long)getpid()) > 0;

@@ -87,7 +87,7 @@ static bool testnet_up_reap(struct testnet *net, bool report) {
 
 static bool testnet_up_is_ready(const struct testnet *net, uint32_t member) {
     char directory[CONFIG_PATH_BYTES];
-    CHECK(testnet_member_directory(net->directory, member, directory, sizeof directory) == STATUS_OK);
+    MUST(testnet_member_directory(net->directory, member, directory, sizeof directory));
     if (net->genesis.engine == ENGINE_COMETBFT && !cometbft_program_serves(net->rpcs[member], &net->chain))
         return false;
     return processes_is_ready(net->invocation, directory, &net->chain, member);
@@ -158,7 +158,7 @@ static int testnet_up_load_members(struct testnet *net) {
     genesis_chain(&net->genesis, &net->chain);
     for (uint32_t i = 0; i < net->members && status == STATUS_OK; i++) {
         char directory[CONFIG_PATH_BYTES];
-        CHECK(testnet_member_directory(net->directory, i, directory, sizeof directory) == STATUS_OK);
+        MUST(testnet_member_directory(net->directory, i, directory, sizeof directory));
         status = node_config_load_public(directory, config, &detail);
         if (status == STATUS_OK) (void)snprintf(net->apis[i], sizeof net->apis[i], "%s", config->api);
         if (status == STATUS_OK) config_socket_resolve(config, config->cometbft.rpc, net->rpcs[i]);

@@ -31,7 +31,8 @@ static json_t *members_json(const struct roster *roster) {
         if (!roster_has(roster, m)) continue;
         bytes_to_hex(roster->keys[m], KEY_BYTES, key);
         json_t *member = json_pack("{s:i, s:s, s:s}", "member", (int)m, "name", roster->names[m], "key", key);
-        CHECK(member != NULL && json_array_append_new(members, member) == 0);
+        CHECK(member != NULL);
+        MUST(json_array_append_new(members, member));
     }
     return members;
 }

@@ -11,7 +11,7 @@ static json_t *signers_json(const struct verify_result *result) {
     json_t *signers = json_array();
     const struct member_set *who = &result->who;
     for (uint32_t m = member_set_next(who, 0); m < MEMBERS_MAX; m = member_set_next(who, m + 1)) {
-        CHECK(json_array_append_new(signers, json_string(result->roster.names[m])) == 0);
+        MUST(json_array_append_new(signers, json_string(result->roster.names[m])));
     }
     return signers;
 }
@@ -23,13 +23,14 @@ void signers_add(json_t *json, const struct verify_result *result) {
                              (int)result->needed, "members", (int)roster_heads(&result->roster), "weight",
                              (json_int_t)result->weight, "weight_total", (json_int_t)result->weight_total, "height",
                              (json_int_t)result->checkpoint.height, "root", root);
-    CHECK(json != NULL && more != NULL && json_object_update(json, more) == 0);
+    CHECK(json != NULL && more != NULL);
+    MUST(json_object_update(json, more));
     json_decref(more);
     char threshold[32];
     (void)snprintf(threshold, sizeof threshold, "%u/%u", result->checkpoint.threshold.numerator,
                    result->checkpoint.threshold.denominator);
-    CHECK(json_object_set_new(json, "threshold", json_string(threshold)) == 0);
-    CHECK(json_object_set_new(json, "apart", json_integer(result->apart)) == 0);
+    MUST(json_object_set_new(json, "threshold", json_string(threshold)));
+    MUST(json_object_set_new(json, "apart", json_integer(result->apart)));
 }
 
 void signers_print(const struct verify_result *result) {

@@ -89,7 +89,8 @@ static json_t *skills_json(const struct verify_case *file) {
         json_t *json = json_pack("{s:s, s:i, s:f, s:i, s:b}", "name", file->result.roster.names[m], "reports",
                                  (int)skill->reports, "skill", (double)skill->skill / Q12_ONE, "group",
                                  (int)skill->group, "discounted", skill->discounted);
-        CHECK(json != NULL && json_array_append_new(skills, json) == 0);
+        CHECK(json != NULL);
+        MUST(json_array_append_new(skills, json));
     }
     return skills;
 }
@@ -114,8 +115,8 @@ static int print_calibration_json(const struct verify_case *file) {
 static void verify_add_number(json_t *json, const struct record_belief *belief) {
     char unit[UNIT_BYTES_MAX + 1];
     if (!belief->about.is_number) return;
-    CHECK(json_object_del(json, "probability") == 0);
-    CHECK(json_object_set_new(json, "unit", json_string(verify_text_of(belief->about.unit, unit, sizeof unit))) == 0);
+    MUST(json_object_del(json, "probability"));
+    MUST(json_object_set_new(json, "unit", json_string(verify_text_of(belief->about.unit, unit, sizeof unit))));
 }
 
 static int verify_print_json(const struct verify_case *file) {
@@ -259,8 +260,8 @@ static int verify_refuse(const struct invocation *invocation, struct verify_case
     char shortfall[2 * HYPOTHESIS_BYTES_MAX + 128];
     enum verify_step last;
     if (!verify_step_is_policy(step)) return verify_refuse_invalid(invocation, file, certificate, step, status);
-    CHECK(verify_certificate(certificate, &file->genesis, &lenient, file->scratch, sizeof file->scratch,
-                             &file->result, &last) == STATUS_OK);
+    MUST(verify_certificate(certificate, &file->genesis, &lenient, file->scratch, sizeof file->scratch, &file->result,
+                            &last));
     verify_put_shortfall(invocation, &file->result, step, shortfall, sizeof shortfall);
     (void)command_refuse(invocation, status_name(status), "NOT AS ASKED %s: valid, but %s", invocation->arguments[0],
                          shortfall);

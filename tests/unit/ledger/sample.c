@@ -86,7 +86,7 @@ void sample_batch(struct ledger_sample *sample, uint32_t member, struct sample_b
     header->prev = sample->tips[member];
     header->count = 2;
     header->bytes = (uint32_t)body.bytes;
-    CHECK(items_check(sample_slice(&ret_batch->body), 2, &header->root) == STATUS_OK);
+    MUST(items_check(sample_slice(&ret_batch->body), 2, &header->root));
     struct writer bytes = writer_of(ret_batch->header_bytes.data, SAMPLE_BYTES);
     header_sign(header, &sample->chain, sample->secrets[member], &bytes, &ret_batch->hash);
     sample_finish(&ret_batch->header_bytes, &bytes);
