@@ -97,6 +97,7 @@ bench: all ## run the benchmarks of docs/PERFORMANCE.md
 lint: ## run all static checks: both compilers, formatting, clang-tidy, floors, text, docs, scripts
 	$(ENSURE) lint
 	@scripts/lint-text
+	@scripts/lint-c
 	@scripts/lint-docs
 	@scripts/lint-scripts
 	@scripts/lint-web $(BUILD)/browser

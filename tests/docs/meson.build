@@ -5,3 +5,4 @@ test('docs cometbft', find_program('python3'), args: [files('test_quickstarts.py
   env: {'CREDIMUS': credimus.full_path()}, suite: ['docs', 'cluster'], depends: credimus)
 
 test('docs lint', find_program('python3'), args: files('test_lint_docs.py'), suite: 'docs')
+test('C lint', find_program('python3'), args: files('test_lint_c.py'), suite: 'docs')
