@@ -57,7 +57,7 @@ static void save_head(const struct machine *machine, bool is_finished, struct ou
         .view = machine->view,
         .block = machine->block,
         .time_us = machine->setting.now_us,
-        .log = *(is_finished ? &machine->before_log : &machine->log),
+        .log = is_finished ? machine->before_log : machine->log,
     };
     snapshot_head_put(outlet, &head);
 }

@@ -13,12 +13,14 @@
 
 #include <cmocka.h>
 
+static int count_down(int *counter) { return --*counter; }
+
 static void condition_holds_then_evaluated_once(void **state) {
     (void)state;
     int evaluations = 0;
     CHECK(++evaluations == 1);
     assert_int_equal(evaluations, 1);
-    MUST(--evaluations);
+    MUST(count_down(&evaluations));
     assert_int_equal(evaluations, 0);
 }
 
