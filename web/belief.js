@@ -133,7 +133,7 @@ export function basisOf({ contributors, items, standing, status }) {
 }
 
 /** Evidence that does not count, and why. @param {Question} question */
-export function uncounted({ notes, items, ignored_count: inVain }) {
+export function uncounted({ notes, items, in_vain: inVain }) {
   const self = () => theirs(nameOf(group.status));
   const more = inVain - notes.filter(({ kind }) => kind === 'refused').length;
   const lines = notes.map(({ observation, text }) => (observation === null ? [`${plural(items, 'report')} received. ${sentence(text)}`]

@@ -63,7 +63,7 @@ function certaintyOf(question) {
 
 /** @param {Question} question */
 function listRow(question) {
-  const { question: id, title, subject, lacks, status, flip_margin: margin, ignored_count: inVain } = question;
+  const { question: id, title, subject, lacks, status, flip_margin: margin, in_vain: inVain } = question;
   const notes = [subject && !title.includes(subject) && theirs(subject), lacks[0] && sentence(lacks[0].detail),
     calibratedLabel(question), inVain > 0 && `${plural(inVain, 'report')} did not count.`].filter(Boolean);
   return html('li', { class: 'row' },

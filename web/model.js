@@ -62,7 +62,7 @@ const belief = object({
   hypotheses: listOf(text, HYPOTHESES_MAX), posterior, log_odds_quanta: logs, flip_margin: count,
   intervals: object({ live: interval, safe: interval }), contributors: count, items: count, height: count, threshold: text,
   lacks: listOf(object({ detail: text }), NOTES_MAX),
-  notes: listOf(object({ kind: text, observation: maybe(text), text }), NOTES_MAX), ignored_count: count,
+  notes: listOf(object({ kind: text, observation: maybe(text), text }), NOTES_MAX), in_vain: count,
 });
 
 /** `top` indexes the leading hypothesis; `isOpen` means that it still takes evidence. @param {unknown} value */

@@ -150,6 +150,6 @@ void notes_put(struct text *text, const struct notes *notes, const struct record
     text_put_text(text, ", \"notes\": [");
     put_uncounted(&list, notes->machine, belief);
     put_own(&list, notes, belief, ignored);
-    uint64_t ignored_count = ignored != NULL ? put_ignored(&list, notes, belief, ignored) : 0;
-    text_format(text, "], \"ignored_count\": %" PRIu64, ignored_count);
+    uint64_t in_vain = ignored != NULL ? put_ignored(&list, notes, belief, ignored) : 0;
+    text_format(text, "], \"in_vain\": %" PRIu64, in_vain);
 }

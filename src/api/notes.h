@@ -15,7 +15,7 @@ struct notes {
     const struct ignored *ignored;
 };
 
-/* , "notes": [{"kind", "observation", "error", "text"} ...], "ignored_count": how many of this member's items execution refused.
+/* , "notes": [{"kind", "observation", "error", "text"} ...], "in_vain": how many of this member's items execution refused.
  *
  * | kind | observation | |
  * |---|---|---|

@@ -48,7 +48,7 @@ def told_alone(cluster: Cluster, question: str) -> None:
 
 def check_notes(cluster: Cluster, member: Member, question: str) -> None:
     shown = member.show(question)
-    assert shown["ignored_count"] == 6, shown
+    assert shown["in_vain"] == 6, shown
     assert [note["observation"] for note in shown["notes"]] == [f"alone {number}" for number in (5, 4, 3, 2)], shown
     assert all(note["kind"] == "refused" and note["error"] == "QUESTION_CLOSED" for note in shown["notes"]), shown
     said = cluster.run("show", member.directory, question)
@@ -93,7 +93,7 @@ def main() -> None:
         alone = cluster.members[-1]
         told_alone(cluster, question)
         check_notes(cluster, alone, question)
-        assert cluster.members[0].show(question)["ignored_count"] == 0
+        assert cluster.members[0].show(question)["in_vain"] == 0
         alone.kill()
         start(cluster, [alone])
         check_notes(cluster, alone, question)

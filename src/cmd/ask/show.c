@@ -173,7 +173,7 @@ static void show_print_evidence(const json_t *belief, uint32_t members) {
 static void show_print_notes(const json_t *belief) {
     char name[1024], text[512];
     const json_t *notes = json_object_get(belief, "notes");
-    long long more = reply_whole(belief, "ignored_count");
+    long long more = reply_whole(belief, "in_vain");
     for (size_t i = 0; i < json_array_size(notes); i++) {
         const json_t *note = json_array_get(notes, i);
         const char *observation = reply_text(note, "observation", NULL);

@@ -20,7 +20,7 @@ pageTest('link to a verdict then bars, margin, who said what and its history', a
 
 pageTest('open question then what is missing, who is silent and what does not count', async (page) => {
   const note = { kind: 'refused', observation: 'scan 7', text: 'too late' };
-  await edit(page, `questions/${world.asked.second}`, (json) => Object.assign(json, { notes: [note], ignored_count: 5 }));
+  await edit(page, `questions/${world.asked.second}`, (json) => Object.assign(json, { notes: [note], in_vain: 5 }));
   await load(page, `#q-${world.asked.open}`);
   await see(page, '#lacks', /5 of 8 members.*99 to 1/);
   await see(page, '#reports', 'No report from m0, m6, m7.');

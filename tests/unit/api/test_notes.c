@@ -65,22 +65,22 @@ static void notes_test_expect(const struct teller *teller, const char *expected)
 static void panel_waits_for_reports_then_how_many_it_takes(void **state) {
     (void)state;
     struct teller *teller = notes_test_begin(MODE_PANEL);
-    notes_test_expect(teller, ", \"notes\": [], \"ignored_count\": 0");
+    notes_test_expect(teller, ", \"notes\": [], \"in_vain\": 0");
     notes_test_tell(teller, 0, "a");
-    notes_test_expect(teller, ", \"notes\": [" NONE_SO_FAR "], \"ignored_count\": 0");
+    notes_test_expect(teller, ", \"notes\": [" NONE_SO_FAR "], \"in_vain\": 0");
     notes_test_tell(teller, SELF, "a");
     notes_test_tell(teller, 2, "a");
-    notes_test_expect(teller, ", \"notes\": [" NONE_SO_FAR ", " NOTE(
-                                  "waiting", "\"a\"", "null",
-                                  "3 of 5 members have reported, and the quorum is 4") "], \"ignored_count\": 0");
+    notes_test_expect(teller, ", \"notes\": [" NONE_SO_FAR
+                              ", " NOTE("waiting", "\"a\"", "null",
+                                        "3 of 5 members have reported, and the quorum is 4") "], \"in_vain\": 0");
     notes_test_tell(teller, 3, "a");
     notes_test_expect(
         teller,
         ", \"notes\": [" NONE_SO_FAR ", " NOTE(
             "waiting", "\"a\"", "null",
-            "4 of 5 members have reported: it counts once the rest have, or when its window ends") "], \"ignored_count\": 0");
+            "4 of 5 members have reported: it counts once the rest have, or when its window ends") "], \"in_vain\": 0");
     notes_test_tell(teller, 4, "a");
-    notes_test_expect(teller, ", \"notes\": [], \"ignored_count\": 0");
+    notes_test_expect(teller, ", \"notes\": [], \"in_vain\": 0");
     notes_test_end(teller);
 }
 
@@ -93,10 +93,9 @@ static void too_few_report_in_time_then_void(void **state) {
     teller->stage.now_us += WINDOW_US;
     empty_block(&teller->stage, 0);
     notes_test_expect(
-        teller,
-        ", \"notes\": [" NONE_SO_FAR
-        ", " NOTE("void", "\"a\"", "\"SEALED\"",
-                  "void, because fewer than 4 members had reported when its window ended") "], \"ignored_count\": 0");
+        teller, ", \"notes\": [" NONE_SO_FAR ", " NOTE(
+                    "void", "\"a\"", "\"SEALED\"",
+                    "void, because fewer than 4 members had reported when its window ended") "], \"in_vain\": 0");
     const struct machine *machine = machine_of(&teller->stage);
     assert_int_equal(late_explain(machine, &teller->question, false, STATUS_SEALED, &refusal), STATUS_SEALED);
     assert_non_null(strstr(refusal.detail, "too late: the observation is void, because fewer than 4 members"));
@@ -105,7 +104,7 @@ static void too_few_report_in_time_then_void(void **state) {
         teller,
         ", \"notes\": [" NOTE(
             "uncounted", "null", "null",
-            "none of it counted: there was no observation on which 4 of 5 members had reported") "], \"ignored_count\": 0");
+            "none of it counted: there was no observation on which 4 of 5 members had reported") "], \"in_vain\": 0");
     assert_int_equal(late_explain(machine, &teller->question, true, STATUS_QUESTION_CLOSED, &refusal),
                      STATUS_QUESTION_CLOSED);
     assert_string_equal(refusal.detail, "too late: the question is already closed, undecided");
@@ -117,9 +116,9 @@ static void retracted_then_nothing_waits(void **state) {
     struct teller *teller = notes_test_begin(MODE_PANEL);
     notes_test_tell(teller, SELF, "a");
     assert_int_equal(stage_say(&teller->stage, SELF, make_retract(teller->question, "a"), NULL), STATUS_OK);
-    notes_test_expect(teller, ", \"notes\": [], \"ignored_count\": 0");
+    notes_test_expect(teller, ", \"notes\": [], \"in_vain\": 0");
     notes_test_tell(teller, 2, "a");
-    notes_test_expect(teller, ", \"notes\": [" NONE_SO_FAR "], \"ignored_count\": 0");
+    notes_test_expect(teller, ", \"notes\": [" NONE_SO_FAR "], \"in_vain\": 0");
     notes_test_end(teller);
 }
 
@@ -130,7 +129,7 @@ static void told_after_the_verdict_then_named_with_its_reason(void **state) {
         .seq = 9, .why = STATUS_QUESTION_CLOSED, .observation_bytes = 4, .observation = "late"};
     for (uint32_t m = 0; m < 4; m++) notes_test_tell(teller, m, "a");
     assert_int_equal(stage_say(&teller->stage, 4, make_tell(teller->question, "a", 1), NULL), STATUS_QUESTION_CLOSED);
-    notes_test_expect(teller, ", \"notes\": [], \"ignored_count\": 0");
+    notes_test_expect(teller, ", \"notes\": [], \"in_vain\": 0");
     ignored_add(&teller->ignored, &teller->question, &item);
     item.is_retract = true;
     item.index = 1;
@@ -141,7 +140,7 @@ static void told_after_the_verdict_then_named_with_its_reason(void **state) {
             "refused", "\"late\"", "\"QUESTION_CLOSED\"",
             "was not retracted; too late: the question is already closed, it was decided; "
             "the verdict can't change") ", " NOTE("refused", "\"late\"", "\"QUESTION_CLOSED\"",
-                                                  "did not count; too late: the question is already closed, it was decided") "], \"ignored_count\": 2");
+                                                  "did not count; too late: the question is already closed, it was decided") "], \"in_vain\": 2");
     notes_test_end(teller);
 }
 
@@ -150,12 +149,11 @@ static void refused_and_told_again_then_no_note_is_left(void **state) {
     struct teller *teller = notes_test_begin(MODE_POOL);
     struct ignored_item item = {.seq = 9, .why = STATUS_STATE_FULL, .observation_bytes = 1, .observation = "a"};
     ignored_add(&teller->ignored, &teller->question, &item);
-    notes_test_expect(teller,
-                      ", \"notes\": [" NOTE(
-                          "refused", "\"a\"", "\"STATE_FULL\"",
-                          "did not count; the group's state has reached its size limit") "], \"ignored_count\": 1");
+    notes_test_expect(teller, ", \"notes\": [" NOTE(
+                                  "refused", "\"a\"", "\"STATE_FULL\"",
+                                  "did not count; the group's state has reached its size limit") "], \"in_vain\": 1");
     notes_test_tell(teller, SELF, "a");
-    notes_test_expect(teller, ", \"notes\": [], \"ignored_count\": 0");
+    notes_test_expect(teller, ", \"notes\": [], \"in_vain\": 0");
     notes_test_end(teller);
 }
 
@@ -175,7 +173,7 @@ static void question_that_stands_then_late_only_when_it_was_ended(void **state) 
     for (uint32_t m = 0; m < MEMBERS; m++) notes_test_tell(teller, m, "a");
     assert_int_equal(machine_belief_at(machine, 0, &belief), STATUS_OK);
     assert_int_equal(belief.status, QUESTION_DECIDED);
-    notes_test_expect(teller, ", \"notes\": [], \"ignored_count\": 0");
+    notes_test_expect(teller, ", \"notes\": [], \"in_vain\": 0");
     assert_int_equal(stage_say(&teller->stage, 0, make_close(teller->question), NULL), STATUS_OK);
     assert_int_equal(stage_say(&teller->stage, 4, make_tell(teller->question, "b", 1), NULL), STATUS_QUESTION_CLOSED);
     (void)late_explain(machine, &teller->question, false, STATUS_QUESTION_CLOSED, &refusal);
@@ -204,7 +202,7 @@ static void word_without_weight_then_said_of_what_it_told(void **state) {
         ", \"notes\": [" NOTE("uncounted", "null", "null", "none of it counts: the members who reported it have no weight") ", " NOTE(
             "weightless", "\"a\"", "\"NOT_ALLOWED\"",
             "this member's evidence has no weight: "
-            "there is proof that it revealed something other than what it had committed to") "], \"ignored_count\": "
+            "there is proof that it revealed something other than what it had committed to") "], \"in_vain\": "
                                                                                              "0");
     notes_test_end(teller);
 }
