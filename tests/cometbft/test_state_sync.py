@@ -1,5 +1,6 @@
 """A newcomer starts from a snapshot through CometBFT's state sync, with the settings of docs/cometbft.md. Its node then
-has no early blocks, so a member that has lost its ledger is too far behind it."""
+has no early blocks, so a member that has lost its ledger is too far behind it, and is rebuilt as that page says."""
+import shutil
 import time
 
 from cluster import Cluster, Member
@@ -16,6 +17,16 @@ def enable_state_sync(cluster: Cluster, member: Member) -> None:
                        f'trust_height = {commit["height"]}\ntrust_hash = "{commit["block_id"]["hash"]}"\n')
 
 
+def rebuild_both_halves(cluster: Cluster, member: Member) -> None:
+    member.kill()
+    lose_ledger(member)
+    for path in (member.node.home / "data").iterdir():
+        if path.is_dir():
+            shutil.rmtree(path)
+    for each in cluster.members:
+        each.start()
+
+
 def main() -> None:
     with Cluster(4, vacant=1, engine="cometbft") as cluster:
         cluster.damages = True
@@ -24,7 +35,7 @@ def main() -> None:
             tell(first, question, "local")
             time.sleep(0.03)
         fifth = admit(cluster)
-        cluster.wait_until(lambda: all("members have changed" in m.node.said() for m in cluster.members[:4]), "restarts")
+        cluster.wait_until(lambda: all("have changed" in m.node.said() for m in cluster.members[:4]), "restarts")
         tell(first, question)
         enable_state_sync(cluster, fifth)
         fifth.start()
@@ -44,6 +55,9 @@ def main() -> None:
         fifth.start()
         assert fifth.node.supervisor.wait(120) == 1 and "too far below" in fifth.node.said()
         assert fifth.status()["height"] == 0
+        rebuild_both_halves(cluster, fifth)
+        cluster.wait_until(lambda: tell(fifth, question, "final") is None, "it takes evidence again")
+        one_root(cluster)
 
 
 main()
