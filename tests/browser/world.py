@@ -4,6 +4,7 @@ import json
 import os
 import shutil
 import signal
+import signal
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "cluster"))
@@ -119,35 +120,34 @@ def copy_liar(cluster):
     """Runs a member twice, on two copies of its directory, until the others have a proof."""
     original, others = cluster.members[LIAR], cluster.members[LIAR + 1:]
     question = original.ask(title="Who is who?", hypotheses=["one", "two"], mode="pool", decide_at=10000)
-    original.kill()
+    cluster.settle()
+    if original.node is not None:
+        original.node.stop()
+    original.process.send_signal(signal.SIGSTOP)
     copied = os.path.join(cluster.directory, f"m{MEMBERS}")
     shutil.copytree(original.directory, copied, ignore=shutil.ignore_patterns("cometbft", "abci.sock"))
-    port = free_base_port(MEMBERS)
-    original.config["listen"], original.config["api"] = f"127.0.0.1:{port}", f"127.0.0.1:{port + 1000}"
-    with open(os.path.join(copied, "config.json"), "w") as file:
-        json.dump(original.config, file)
-    copy = Member(cluster, MEMBERS)
+    copy, port = Member(cluster, MEMBERS), free_base_port(1)
+    copy.configure(listen=f"127.0.0.1:{port}", api=f"127.0.0.1:{port + 1000}")
     copy.node = None  # it needs none to fork its lane
-    cluster.members[LIAR] = original = Member(cluster, LIAR)
     cluster.members.append(copy)
-    for member in (original, copy):
-        member.start()
-    cluster.wait_until(lambda: cluster.answers(original) and cluster.answers(copy), "both copies answer")
-    count = [0]
-
-    def both_speak():
-        count[0] += 1
-        for member, word in ((original, "original"), (copy, "copy")):
-            try:
-                member.post("/v1/evidence", {"question": question, "observation": f"{word} {count[0]}", "llr": "0.1"})
-            except Refused:
-                pass
-        # The copies may contradict each other in a view as well.
-        return all(any(proof["kind"] == "fork" for proof in m.get("/v1/proofs")["proofs"]) for m in others)
-
-    cluster.wait_until(both_speak, "the others have a proof against the copied member")
-    for member in (original, copy):
-        member.kill()
+    copy.start()
+    cluster.wait_until(lambda: all(p["link"] for p in copy.status()["peers"]), "the copy has taken over all links")
+    word = {"question": question, "observation": "who", "llr": "0.1"}
+    cluster.wait_until(lambda: copy.post("/v1/evidence?ack=available", word), "the others hold the copy's batch")
+    copy.kill()
+    # The original signs before anybody can tell it of its copy; it would hold back then.
+    for member in others:
+        member.process.send_signal(signal.SIGSTOP)
+    original.process.send_signal(signal.SIGCONT)
+    original.post("/v1/evidence?ack=local", {**word, "llr": "-0.1"})
+    for member in others:
+        member.process.send_signal(signal.SIGCONT)
+    if original.node is not None:
+        original.node.start()
+    # The copies may contradict each other in a view as well.
+    cluster.wait_until(lambda: all(any(proof["kind"] == "fork" for proof in m.get("/v1/proofs")["proofs"]) for m in others),
+                       "the others have a proof against the copied member")
+    original.kill()
 
 
 def certified(cluster, question):

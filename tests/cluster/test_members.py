@@ -11,7 +11,7 @@ import threading
 import time
 
 from cluster import Cluster, Member, Refused
-from roster import in_epoch, key_of, log_of, next_key, old_key_ends, propose, settled, wait_for_log
+from roster import in_epoch, key_of, next_key, old_key_ends, propose, settled, wait_for_log
 
 PLACE = 4  # vacant at first
 QUESTION = {"title": "Is it raining?", "hypotheses": ["yes", "no"], "mode": "pool", "cap": 1000, "decide_at": 10000}
@@ -88,10 +88,10 @@ def add(cluster, question):
     fifth = newcomer(cluster)
     fifth.start()
     wait_for_log(fifth, "this key is not in the roster of epoch 0: following the log without signing")
+    assert not any(peer["link"] for peer in fifth.status()["peers"])
     propose(cluster, old[:3], 0, change="add", place=PLACE, name="newcomer", key=key_of(cluster, fifth))
     in_epoch(cluster, old, 1)
     for member in old:
-        assert "link to newcomer is up" not in log_of(member)
         member.configure(peers=member.config["peers"][:PLACE] + [fifth.config["listen"]])
         member.process.send_signal(signal.SIGHUP)
     in_epoch(cluster, [fifth], 1)
