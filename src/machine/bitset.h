@@ -1,8 +1,7 @@
 /* A hierarchical bitset: a set of small numbers, removed in ascending order.
  *
- * The questions that a block touches are marked as they are met and evaluated in the order of their creation; so the
- * order in which items met them leaves no trace. A tree of bits, 64 to a word: setting and taking are a few words
- * each, whatever the size. */
+ * The questions that a block touches are marked here and evaluated in creation order, so the order of the items has
+ * no effect. It is a 64-ary tree of bits: each operation touches a few words, whatever the size. */
 #ifndef MACHINE_BITSET_H
 #define MACHINE_BITSET_H
 
@@ -18,7 +17,7 @@ struct bitset {
     uint32_t capacity;
 };
 
-/* What bitset_init needs for the numbers 0 .. capacity - 1, bytes; capacity is at most 2^24. */
+/* Bytes that bitset_init needs for the numbers 0 .. capacity - 1; capacity is at most 2^24. */
 size_t bitset_bytes(uint32_t capacity);
 /* The empty set. `memory` must be zeroed, aligned to 8, and outlive it. */
 void bitset_init(struct bitset *bitset, void *memory, uint32_t capacity);

@@ -39,7 +39,7 @@ static void challenge_round_record_outcome(struct challenge_round *round, struct
     standing_on_challenge(standing, member, outcome);
 }
 
-/* A wrong answer is no accident of the network: whoever holds the log and computes as everyone does can't give one. */
+/* No network fault can cause a wrong answer from a member that holds the log and computes correctly. */
 enum status challenge_round_answer(struct challenge_round *round, struct standing *standing, uint32_t member,
                                    uint64_t challenge, const struct hash *digest) {
     TRY(challenge_round_check(round, member, challenge));
@@ -49,8 +49,8 @@ enum status challenge_round_answer(struct challenge_round *round, struct standin
     return STATUS_OK;
 }
 
-/* Whoever had something to say in the meantime could have answered. A member that was cut off is not dishonest: if its
- * silence cost reputation, cutting links would silence it for long after the heal. */
+/* Only members whose lanes advanced could have answered. Penalising the others would let an attacker who cuts links
+ * silence a member long after the partition heals. */
 static void end_challenge_round(struct challenge_round *round, struct standing *standing) {
     uint32_t members = standing_members(standing);
     for (uint32_t m = 0; m < members; m++)
@@ -118,7 +118,7 @@ static enum status load_set(struct reader *reader, uint32_t members, uint64_t *r
     return STATUS_OK;
 }
 
-/* What is under way began at a height that has been, and ends at one that is to come. */
+/* A running challenge must have started already and not have expired. */
 enum status challenge_round_load(struct challenge_round *round, uint32_t members, const struct challenge_block *now,
                                  struct reader *reader) {
     TRY(reader_u64s(reader, UINT64_MAX, round->outcomes, CHALLENGE_MISSING + 1));

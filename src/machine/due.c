@@ -1,4 +1,4 @@
-/* Due: invariant, heap[place[q] - 1] == q for every question that waits, and no parent is later than its children. */
+/* Invariant: heap[place[q] - 1] == q for every scheduled question, and no parent is later than its children. */
 #include "machine/due.h"
 
 #include "base/check.h"

@@ -7,27 +7,25 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Waits for nothing. */
 #define DUE_NEVER UINT64_MAX
 
 struct due {
     uint64_t *time_us; /* by question, while it waits */
-    uint32_t *heap;    /* questions; none is later than the two below it */
-    uint32_t *place;   /* by question: its place in the heap plus 1, 0 when it does not wait */
+    uint32_t *heap;    /* question numbers, as a min-heap by time */
+    uint32_t *place;   /* by question: heap index plus 1, or 0 if not scheduled */
     uint32_t count;
     uint32_t capacity;
 };
 
-/* What due_init needs for the questions 0 .. capacity - 1, bytes. */
+/* Bytes that due_init needs for the questions 0 .. capacity - 1. */
 size_t due_bytes(uint32_t capacity);
-/* Nobody waits. `memory` must be zeroed, aligned to 8, and outlive it. */
+/* Starts empty. `memory` must be zeroed, aligned to 8, and outlive it. */
 void due_init(struct due *due, void *memory, uint32_t capacity);
-/* Question `number` waits for `time_us` from now on; DUE_NEVER: for nothing. */
+/* Schedules question `number` for `time_us`; DUE_NEVER cancels. */
 void due_set(struct due *due, uint32_t number, uint64_t time_us);
-/* The earliest time that anybody waits for, or DUE_NEVER. */
+/* The earliest scheduled time, or DUE_NEVER. */
 uint64_t due_next_us(const struct due *due);
-/* Takes out one question whose time is `now_us` or earlier; false when there is none. Of equal times any one comes
- * first. */
+/* Removes one question that is due by `now_us`; false if there is none. Ties come in any order. */
 bool due_take(struct due *due, uint64_t now_us, uint32_t *ret_number);
 
 #endif

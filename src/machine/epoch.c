@@ -1,12 +1,11 @@
 /* Applies a new roster to the state (docs/protocol.md 8).
  *
- * Invariants: n, quorum and base threshold are those of the roster wherever heads are counted. A place that is vacant has
- * no weight and no level, and nothing that was told from there is left where it could be taken for the word of who comes
- * there next. */
+ * Invariants: n, the quorum and the base threshold always come from the roster. A vacant place has no weight, no
+ * level, and no evidence that could be attributed to its next holder. */
 #include "base/check.h"
 #include "machine/state.h"
 
-/* Heads are counted by the roster; places stay. */
+/* The member count changes; the places do not. */
 void epoch_resume(struct machine *machine) {
     const struct roster *roster = &machine->membership.roster;
     machine->setting.rules = roster->rules;
@@ -32,7 +31,7 @@ static void epoch_remove_member(struct machine *machine, uint32_t member) {
         entry_depart(&machine->registry.entries[i], machine->genesis.members, member);
 }
 
-/* The challenge that is under way is about a time when it was not there. */
+/* A running challenge predates the new member. */
 static void epoch_add_member(struct machine *machine, uint32_t member, uint64_t height) {
     standing_fill(machine->standing, member, height);
     challenge_round_excuse(&machine->challenge, member);
@@ -49,13 +48,13 @@ static void settle_place(struct machine *machine, const struct roster *before, u
     if (was_there && is_there && has_other_key) standing_admit(machine->standing, member, height);
 }
 
-/* Whatever is undecided is judged anew: n and q are others. */
+/* Open questions are re-evaluated with the new n and q. */
 static void touch_open(struct machine *machine) {
     for (uint32_t i = 0; i < machine->registry.count; i++)
         if (machine->registry.entries[i].question != NULL) bitset_set(&machine->registry.touched, i);
 }
 
-/* Who forgot is not known to have forgotten, so nothing is held against anybody who was silent in a challenge or told again what was lost. */
+/* We can't tell who had amnesia, so nobody is penalised for missing a challenge or resubmitting lost evidence. */
 void epoch_refound(struct machine *machine, const struct genesis *heir) {
     struct roster before = machine->membership.roster;
     uint64_t height = machine->setting.height;
@@ -79,7 +78,7 @@ void epoch_refound(struct machine *machine, const struct genesis *heir) {
     levels_settle(machine);
 }
 
-/* The first block that a successor executes: its roster is another one than that by which its questions were judged last. */
+/* At a successor's first block, its questions were last evaluated under a different roster. */
 static bool is_first_of_successor(const struct machine *machine) {
     const struct genesis *genesis = &machine->genesis;
     return genesis_succeeds(genesis) && machine->setting.height == genesis->after.height + 1;

@@ -63,7 +63,7 @@ uint32_t families_find(const struct families *families, struct slice name) {
 
 static size_t result_bytes(uint32_t hypotheses) { return 2 + 2 * (size_t)hypotheses; }
 
-/* All results of a family are one piece, which the pool may round up by a half. */
+/* A family's results are one allocation, which the pool may round up by half. */
 uint64_t families_charge(const struct families *families, const struct item_ask *ask) {
     if (ask->family.bytes == 0) return 0;
     uint64_t each = result_bytes(ask->hypotheses_count);
@@ -151,7 +151,7 @@ static void add_labels(const struct question_entry *entry, uint32_t members, uin
     }
 }
 
-/* The labels of all questions of the family, and those of its canaries that were opened; in the scratch. */
+/* Collects the family's labels and revealed canaries in the scratch. */
 static struct calibration_input families_gather_labels(struct families *families,
                                                        const struct families_family *family,
                                                        const struct registry *registry, uint32_t rules) {
@@ -335,7 +335,7 @@ static enum status families_load_record(struct families_family *family, uint32_t
     return STATUS_OK;
 }
 
-/* Posteriors are kept as the calibration leaves them, in the machine's own order of bytes. */
+/* In memory, posteriors are in host byte order, as calibration returns them. */
 static enum status load_row(const struct families_family *family, struct reader *reader, uint8_t *row) {
     enum { POSTERIOR_MAX = 4096 };
     TRY(reader_u8(reader, &row[0]));

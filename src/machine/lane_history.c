@@ -61,7 +61,7 @@ void lane_history_forget(struct lane_history *history) {
     memset(history->lanes, 0, history->members * sizeof *history->lanes);
 }
 
-/* How many hashes there are of a lane: those of the life that it lives, behind the one that this goes on from; a limited number. */
+/* The number of hashes kept, up to the limit: those of the current life, plus the one it links to. */
 static uint64_t lane_history_length(const struct executed_lane *lane) {
     return num_min_u64(lane->seq - lane->begun + (lane->begun > 0), MACHINE_LANE_HASHES);
 }

@@ -10,9 +10,9 @@
 #include "machine/machine.h"
 
 struct executed_lane {
-    /* Of the newest executed batch, or the place behind which a life began that has none; 0: none. */
+    /* The newest executed batch, or `begun` if this life has none yet; 0: none. */
     uint64_t seq;
-    uint64_t begun; /* behind which place its life began; 0 for the first one */
+    uint64_t begun; /* the seq after which this life began; 0 for the first */
     uint64_t wall_us;
     bool is_sealed;
 };
@@ -23,26 +23,26 @@ struct lane_history {
     struct hash *hashes; /* MACHINE_LANE_HASHES a lane, by seq modulo that */
 };
 
-/* What lane_history_init takes from an arena, bytes. */
+/* Arena bytes that lane_history_init needs. */
 size_t lane_history_bytes(uint32_t members);
-/* Nothing is executed. The arena must have room (checked) over zeroed memory. */
+/* The arena must be zeroed and large enough (checked). */
 void lane_history_init(struct lane_history *history, struct arena *arena, uint32_t members);
-/* The batch is executed. */
+/* Records an executed batch. */
 void lane_history_add(struct lane_history *history, const struct machine_batch *batch);
-/* With this epoch the lane begins again, under another key; the first batch links to the newest one before. */
+/* Restarts the lane under a new key in this epoch; its first batch links to the last executed one. */
 void lane_history_reopen(struct lane_history *history, uint32_t member, uint64_t epoch);
-/* The lane lives its next life under the same key, likewise. */
+/* Likewise, for a new life under the same key. */
 void lane_history_renew(struct lane_history *history, uint32_t member);
-/* A block carried a fork proof against the member, or it is no member any more. */
+/* Call when a block proves a fork by the member, or it is removed. */
 void lane_history_seal(struct lane_history *history, uint32_t member);
-/* Nothing is executed, in any lane. */
+/* Resets all lanes. */
 void lane_history_forget(struct lane_history *history);
 /* STATUS_NOT_FOUND when it was never executed, too long ago, or in another life. */
 enum status lane_history_hash(const struct lane_history *history, uint32_t member, uint64_t seq,
                               struct hash *ret_hash) MUST_USE;
 
-/* For snapshots (machine/snapshot.c); `roster` is that of the state. Under rules 1 lanes have one life for each key, so
- * where it began is not written. */
+/* For snapshots (machine/snapshot.c), with the state's roster. Rules 1 have one life per key, so they omit
+ * `begun`. */
 void lane_history_save(const struct lane_history *history, const struct roster *roster, struct outlet *outlet);
 enum status lane_history_load(struct lane_history *history, struct reader *reader,
                               const struct roster *roster) MUST_USE;

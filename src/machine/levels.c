@@ -1,8 +1,7 @@
 /* The partition levels that members report, and the resulting threshold (docs/protocol.md 6).
  *
- * Invariant: the threshold in force is a function of the levels in the members' records and of the roster, so whoever
- * sees those records, a verifier too, knows which one it has to be. It is settled after the items of a block and
- * before anything that names it, so all records of one height name the same. */
+ * Invariant: the threshold in force depends only on the roster and the levels in the member records, so verifiers can
+ * recompute it. It is set after a block's items and before it is used, so all records of a height agree on it. */
 #include "base/check.h"
 #include "base/planted_bug.h"
 #include "machine/state.h"
@@ -17,7 +16,7 @@ enum status levels_take(struct machine *machine, uint32_t member, enum level lev
     return STATUS_OK;
 }
 
-/* A vacant place is at no level but the lowest. */
+/* Vacant places are at the lowest level. */
 static uint32_t count_apart(const struct machine *machine) {
     uint32_t apart = 0;
     for (uint32_t m = 0; m < machine->genesis.members; m++) apart += level_is_apart(machine->levels[m]);

@@ -1,10 +1,9 @@
-/* Execution of a block (docs/protocol.md 5). The order of leaves is the format of the log: the headers of the batches
- * in the order of execution, the proofs and the renewals of the block, the verdicts in the order in which their questions were asked,
- * the calibrations of the families that closed, the alarms of the detectors, one state record.
+/* Executes a block (docs/protocol.md 5). The order of leaves is part of the log format: batch headers in execution
+ * order, proofs, renewals, verdicts in the questions' creation order, calibrations of closed families, detector
+ * alarms, and one state record.
  *
- * Invariants: whatever depends on the belief happens once a block, at its end, question after question in the order
- * of creation; so how evidence is spread over the batches of a block has no influence on it. The log grows by at
- * least one leaf a block. */
+ * Invariants: questions are evaluated once, at the end of the block and in creation order, so it does not matter how
+ * evidence is split among its batches. Every block adds at least one leaf. */
 #include "machine/machine.h"
 
 #include "base/check.h"
@@ -33,7 +32,7 @@ static void append_header(struct machine *machine, const struct machine_ports *p
     append_leaf(machine, ports, header);
 }
 
-/* Whoever is proven to have lied weighs nothing from the next block on. A quorum judged the proof with the block. */
+/* The offender has weight 0 from the next block on. A quorum verified the proof with the block. */
 static void count_proof(struct machine *machine, struct slice bytes) {
     struct proof proof;
     if (proof_read(bytes, &machine->chain, &proof) != STATUS_OK) return;
@@ -87,7 +86,7 @@ enum status machine_check_ask(const struct machine *machine, const struct settin
     return entry_check_ask(&with_family, ask);
 }
 
-/* Families have detectors of their own as far as there are any; the first is for questions without a family. */
+/* Set 0 is for questions without a family. Families get their own set of detectors until those run out. */
 static uint32_t detectors_of(const struct question_entry *entry) {
     return entry->family == ENTRY_NO_FAMILY ? 0 : 1 + entry->family % (STANDING_FAMILIES_MAX - 1);
 }
@@ -109,7 +108,7 @@ static enum status execute_ask(struct machine *machine, uint32_t member, const s
     return STATUS_OK;
 }
 
-/* A canary was opened: everybody who had told about it is scored. */
+/* Scores the members that reported on a revealed canary. */
 static void score_canary(struct machine *machine, const struct question_entry *entry) {
     struct record_belief belief;
     if (entry->opinions == NULL || entry->opening == OPENING_ORDINARY) return;
@@ -199,7 +198,7 @@ enum status machine_check_hashed(const struct machine *machine, uint32_t member,
 
 /* Batches. */
 
-/* The body is one of a batch that was checked when it came in: its array says how many items there are. */
+/* The batch was validated on arrival, so its array length can be trusted. */
 static struct item_cursor open_body(struct slice body) {
     struct reader reader = reader_of(body);
     struct item_cursor cursor;
@@ -210,7 +209,7 @@ static struct item_cursor open_body(struct slice body) {
     return cursor;
 }
 
-/* In a large question each tell misses the cache. Asked for together, the slots of a run arrive in the time of one. */
+/* In a large question each tell misses the cache. Prefetching a run's slots overlaps those misses. */
 static void machine_foresee_run(const struct machine *machine, uint32_t member, const struct hashed_run *run) {
     for (uint32_t i = 0, index; i < run->count; i++) {
         const struct item *item = &run->items[i];
@@ -243,7 +242,7 @@ static void execute_batch(struct machine *machine, const struct machine_batch *b
     CHECK(batch->member < machine->genesis.members);
     MUST(ports->read_batch(ports->context, &batch->hash, &header, &body));
     CHECK(body.bytes <= SCRATCH_BYTES);
-    /* What was read may be gone once another port is called. */
+    /* Calling another port may invalidate the bytes. */
     memcpy(machine->scratch, body.data, body.bytes);
     if (roster_has(&machine->membership.roster, batch->member)) {
         watch_batch(&machine->watch, batch, machine->setting.now_us);
@@ -254,8 +253,8 @@ static void execute_batch(struct machine *machine, const struct machine_batch *b
     execute_body(machine, batch, slice_of(machine->scratch, body.bytes), ports);
 }
 
-/* The time of the block, from batches in the order of execution: the last one of a lane is the block's entry. A block
- * that moves no lane has no clock of its own. */
+/* `batches` are in execution order, so a lane's last one is its entry in the cut. Time stands still if no lane
+ * advances. */
 static uint64_t block_time_us(const struct machine *machine, const struct block *block,
                               const struct machine_batch *batches, size_t count) {
     const struct machine_batch *last[MEMBERS_MAX] = {NULL};
@@ -310,7 +309,7 @@ static void settle_questions(struct machine *machine, const struct machine_ports
     }
 }
 
-/* What a family taught is in the log as soon as it is known. */
+/* Calibrates the closing families and logs the results. */
 static void close_families(struct machine *machine, const struct machine_ports *ports) {
     struct families *families = &machine->families;
     if (!families->any_closing) return;
@@ -360,7 +359,7 @@ static void settle_members(struct machine *machine, const struct hash *block_has
     members_update(machine);
 }
 
-/* Who the members of the next epoch are. */
+/* Logs the next epoch's roster. */
 static void append_roster(struct machine *machine, const struct machine_ports *ports) {
     if (!machine->membership.is_decided) return;
     machine->handover_log = machine->log;

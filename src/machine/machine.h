@@ -1,9 +1,9 @@
 /* The machine: executes finalized cuts. A pure function of the genesis and of the blocks and batches executed so far
  * (docs/protocol.md 5): no clock, no randomness, no floating point, no order that depends on memory. Two machines fed
- * the same blocks have the same log root, bit for bit; that is the invariant that everything above rests on.
+ * the same blocks have the same log root, bit for bit; all higher floors rely on this.
  *
  * It owns the state (questions, members, parameters), the three state trees and the frontier of the log. Leaves are
- * handed out through a sink as they are made; keeping them is the ledger's work. */
+ * passed to a callback as they are made; the ledger stores them. */
 #ifndef MACHINE_MACHINE_H
 #define MACHINE_MACHINE_H
 
@@ -41,7 +41,7 @@ struct machine_batch {
     uint32_t deps_count;
 };
 
-/* A batch as its items see it. */
+/* The batch that an item came from. */
 struct machine_origin {
     uint32_t member;
     uint64_t seq;
@@ -52,15 +52,15 @@ struct machine_origin {
  */
 struct machine_ports {
     void *context;
-    /* The batch's COSE_Sign1 bytes and its encoded items; valid until the next call. Held by contract: the replica
-     * executes only what it holds (a failure is a CHECK). */
+    /* The batch's COSE_Sign1 bytes and encoded items; valid until the next call. Must succeed (checked): the replica
+     * executes only what it holds. */
     enum status (*read_batch)(void *context, const struct hash *hash, struct slice *ret_header,
                               struct slice *ret_body);
     /* Leaf `index` of the log. */
     void (*leaf)(void *context, uint64_t index, struct slice bytes, const struct hash *leaf_hash);
-    /* The bytes of a leaf of an earlier block; valid until the next call. Held by contract, as batches are. */
+    /* A leaf of an earlier block; valid until the next call. Must succeed too. */
     enum status (*read_leaf)(void *context, uint64_t index, struct slice *ret_bytes);
-    /* An executed item that changed nothing, and why: for the lane owner's eyes. May be NULL. */
+    /* Reports a refused item and the reason, for the lane's owner. May be NULL. */
     void (*refused)(void *context, uint32_t member, uint64_t seq, uint32_t item, enum status why);
     /* A question's belief after the block, for those that the block touched, in the order of creation. May be NULL.
      */
@@ -79,24 +79,23 @@ void machine_execute(struct machine *machine, const struct block *block, const s
 
 uint64_t machine_height(const struct machine *machine);
 uint64_t machine_time_us(const struct machine *machine);
-/* Places: members are numbered below this. */
+/* The number of places, including vacant ones. */
 uint32_t machine_members(const struct machine *machine);
 const struct hash *machine_chain(const struct machine *machine);
 const struct genesis *machine_genesis(const struct machine *machine);
-/* The roster of the epoch of the last executed height, and of the one that follows it: NULL unless the last executed
- * block ended the epoch. Blocks of the ended epoch are executed no more: the next one must say the next epoch (checked).
- * Both belong to the machine, until the next execution. */
+/* The roster at the last executed height, and the next roster, which is NULL unless that block ended the epoch. If it
+ * did, the next block must belong to the new epoch (checked). Both are valid until the next execution. */
 const struct roster *machine_roster(const struct machine *machine);
 const struct roster *machine_next_roster(const struct machine *machine);
-/* The log before the two last leaves of an epoch, which are the record of the next roster and the state record; while
- * machine_next_roster is not NULL. */
+/* The log before an epoch's last two leaves, the next roster and the state record. Valid while machine_next_roster is
+ * not NULL. */
 const struct merkle_frontier *machine_handover_log(const struct machine *machine);
-/* Members that there are, as against machine_members, which counts places. */
+/* The number of current members, excluding vacant places. */
 uint32_t machine_heads(const struct machine *machine);
-/* What the member at this place proposes to make of the roster (docs/protocol.md 8): STATUS_UNKNOWN_MEMBER,
- * STATUS_NOT_FOUND. The name belongs to the machine, until the next execution. */
+/* The member's proposed roster change (docs/protocol.md 8): STATUS_UNKNOWN_MEMBER, STATUS_NOT_FOUND. The name is
+ * valid until the next execution. */
 enum status machine_proposal(const struct machine *machine, uint32_t member, struct reconfigure *ret_change) MUST_USE;
-/* What the members' levels make of the group (docs/protocol.md 6), in the state of the last executed height. */
+/* The effect of the members' partition levels (docs/protocol.md 6) at the last executed height. */
 struct machine_partition {
     struct threshold threshold; /* in force: raised, or the roster's own */
     bool is_raised;
@@ -106,16 +105,15 @@ struct machine_partition {
 };
 #define RECOVERY_WINDOW_US UINT64_C(120000000)
 void machine_partition(const struct machine *machine, struct machine_partition *ret_partition);
-/* What the parameters record of the last executed height says. */
+/* The parameters record of the last executed height. */
 void machine_parameters(const struct machine *machine, struct record_parameters *ret_parameters);
 /* The checkpoint of the last executed height (height 0: the log with the genesis alone). */
 void machine_checkpoint(const struct machine *machine, struct checkpoint *ret_checkpoint);
-/* 65536 is one full member; the weights that the state of the last executed height gives. */
+/* The weight at the last executed height; 65536 is one full member. */
 uint32_t machine_weight(const struct machine *machine, uint32_t member);
 /* Reputation, suspicion with its reasons, proofs, probation. */
 void machine_standing(const struct machine *machine, uint32_t member, struct standing_member *ret_standing);
-/* What `member` owes to the challenge that is under way: an answer item [5, height, digest]. STATUS_NOT_FOUND when
- * nothing. */
+/* The answer item [5, height, digest] that `member` owes for the running challenge, or STATUS_NOT_FOUND. */
 enum status machine_challenge(const struct machine *machine, uint32_t member, uint64_t *ret_height,
                               struct hash *ret_digest) MUST_USE;
 /* The i-th leaf that executing the next block, with this height and hash, may read; false past the last. A member
@@ -127,31 +125,30 @@ bool machine_asks_for(const struct machine *machine, uint64_t height, const stru
 enum status machine_state_record(const struct machine *machine, struct slice *ret_bytes,
                                  uint64_t *ret_index) MUST_USE;
 
-/* What of a member's record changes from height to height. */
+/* The fields of a member's record that vary by height. */
 struct machine_member {
     uint32_t weight;
     uint32_t reputation;
     uint32_t suspicion;
     uint32_t reason;
     uint32_t proof;
-    enum level level; /* that it committed last */
+    enum level level; /* the last committed one */
 };
-/* As the state of the last executed height has it. */
+/* As of the last executed height. */
 struct machine_member machine_member(const struct machine *machine, uint32_t member);
-/* The record of the place `member` in a state of an epoch with this roster that has this of it. */
+/* Encodes the record of place `member` from the roster and the fields in `of`. */
 void machine_record_member(const struct roster *roster, uint32_t member, const struct machine_member *of,
                            struct writer *ret_bytes);
 /* The same with the roster of the last executed height. */
 void machine_member_record(const struct machine *machine, uint32_t member, const struct machine_member *of,
                            struct writer *ret_bytes);
 
-/* The earliest block time at which something happens by itself (a window or a deadline ends); UINT64_MAX when nothing
- * waits. A member whose wall clock passed it writes an empty batch, so that block time gets there in an idle cluster.
- */
+/* The earliest block time at which a window or deadline ends, or UINT64_MAX. A member whose wall clock has passed it
+ * writes an empty batch, so that block time advances in an idle group. */
 uint64_t machine_next_due_us(const struct machine *machine);
 
-/* Would this item of this member be taken now? The rules of execution in the state and at the time of the last block,
- * without changing anything: what a member asks before it accepts a submission into its lane. */
+/* Checks whether execution would accept the item, given the state and time of the last block. Changes nothing. A
+ * member calls this before it accepts a submission into its lane. */
 enum status machine_check_item(const struct machine *machine, uint32_t member, const struct item *item,
                                struct slice item_bytes) MUST_USE;
 enum status machine_check_hashed(const struct machine *machine, uint32_t member,
@@ -163,19 +160,19 @@ enum status machine_belief_at(const struct machine *machine, uint64_t index,
                               struct record_belief *ret_belief) MUST_USE;
 enum status machine_find_question(const struct machine *machine, const struct question_id *id,
                                   uint64_t *ret_index) MUST_USE;
-/* What the state knows about a question beside its record. */
+/* A question's state that is not in its record. */
 struct machine_question {
     uint32_t asker;                  /* MEMBERS_MAX: no longer a member */
-    const struct question *evidence; /* NULL once it has ended; the machine's, until the next execution */
+    const struct question *evidence; /* NULL once it has ended; valid until the next execution */
     uint32_t contributors_wanted;    /* for a verdict; these two are 0 once it has ended */
     uint32_t margin_wanted;
     uint64_t verdict_leaf; /* its newest verdict in the log; 0: none */
     uint64_t ended_us;     /* block time; 0 while it takes evidence */
 };
-/* `index` is that of a question (checked). */
+/* `index` must be valid (checked). */
 struct machine_question machine_question(const struct machine *machine, uint64_t index);
-/* What the member told of what makes up the number of a question now, in its last decimal. False when none of it counts, and for questions that have
- * ended, or have another kind of answer. */
+/* The member's report in the question's current reading, in units of the last decimal. False if it has none that
+ * counts, or if the question has ended or is not numeric. */
 bool machine_reading(const struct machine *machine, uint64_t question, uint32_t member, int64_t *ret_value);
 /* The question record and its inclusion in the questions tree of the last executed height. */
 enum status machine_question_proof(const struct machine *machine, uint64_t index, struct writer *ret_record,
@@ -194,7 +191,7 @@ struct machine_family {
     struct slice record; /* the calibration record; empty while it is open */
 };
 uint32_t machine_families_count(const struct machine *machine);
-/* By order of foundation; STATUS_UNKNOWN_FAMILY. */
+/* In creation order; STATUS_UNKNOWN_FAMILY. */
 enum status machine_family_at(const struct machine *machine, uint32_t index,
                               struct machine_family *ret_family) MUST_USE;
 enum status machine_find_family(const struct machine *machine, struct slice name, uint32_t *ret_index) MUST_USE;
@@ -203,8 +200,8 @@ enum status machine_find_family(const struct machine *machine, struct slice name
  * closed; `place` counts the calls from 0. */
 bool machine_family_next(const struct machine *machine, uint32_t family, uint32_t place, uint32_t *question,
                          struct record_calibrated *ret_result);
-/* What the family of a question, an index as in machine_belief_at, made of it, and by which version of the calibration.
- * False while that is open, or when it is of none. */
+/* The calibration result and version for a question, indexed as in machine_belief_at. False if it has no family or
+ * the family is still open. */
 bool machine_calibrated(const struct machine *machine, uint64_t question, struct record_calibrated *ret_result,
                         uint32_t *ret_version);
 
@@ -227,69 +224,68 @@ void machine_counts(const struct machine *machine, struct machine_counts *ret_co
 
 /* --- Snapshots (docs/protocol.md 9, docs/formats.md) ---
  *
- * Every SNAPSHOT_INTERVAL blocks, and sooner when much was executed, the state commits to a snapshot of itself: the record of the parameters names it from
- * that height on, until the next one. A machine that loads it stands where the one that saved it stood, with the same
- * checkpoint, and executes on with the same roots, bit for bit.
+ * Every SNAPSHOT_INTERVAL blocks, and sooner after heavy work, the state commits to a snapshot of itself, which the
+ * parameters record names until the next one. A machine that loads it has the same checkpoint as the one that saved
+ * it, and computes the same roots from then on, bit for bit.
  *
- * The state of every height can be saved, but only that of such a height can be proven in full: the checkpoint of another
- * one says nothing of the detectors or of evidence that is still open.
+ * Any height can be saved, but only those heights can be fully proven: other checkpoints do not cover the detectors
+ * or open evidence.
  *
- * For whoever keeps ledgers and replicas:
+ * Usage:
  * - Save when the execution of such a height returns (machine_parameters names it), before the next block.
  * - A member that starts from a snapshot: machine_init, machine_load, compare, then blocks from height + 1 on.
  * - Compare the record that a certificate proves with machine_snapshot, or, when there is a certificate of this very
  *   height, its checkpoint with machine_checkpoint.
- * - The log goes on behind machine_log_before, whose peaks are the nodes that proofs of later leaves need, and whose next
+ * - The log continues from machine_log_before, whose peaks are the nodes that proofs of later leaves need, and whose next
  *   leaf is the state record (machine_state_record). Challenges never ask for a leaf before that one, so earlier
- *   leaves may be gone. (A state that does not commit to its own snapshot needs those from machine_challenge_from on.)
- * - The lanes go on behind machine_lane; batches up to there may be gone. Their newest hashes are there still. */
+ *   leaves may be gone. (Other heights need those from machine_challenge_from on.)
+ * - The lanes continue from machine_lane; batches up to there may be gone. Their newest hashes are kept. */
 
 /* For tests and simulations: sets the snapshot interval in blocks. Call it on all members, before the first block
  * (checked). */
 void machine_snapshot_every(struct machine *machine, uint64_t blocks);
-/* The same for the work after which there is one sooner (SNAPSHOT_WORK). */
+/* Likewise for the work that triggers an early snapshot (SNAPSHOT_WORK). */
 void machine_snapshot_after(struct machine *machine, uint64_t work);
 /* The newest snapshot that the state commits to; height 0: none. */
 void machine_snapshot(const struct machine *machine, struct record_snapshot *ret_snapshot);
 /* Length of the snapshot of the last executed height, which is at least 1 and ends no epoch (checked). O(state). */
 uint64_t machine_snapshot_bytes(const struct machine *machine);
-/* Hands it out in chunks of SNAPSHOT_CHUNK_BYTES, the last one shorter. `chunk` must not call the machine. O(state). */
+/* Writes it in chunks of SNAPSHOT_CHUNK_BYTES, the last one shorter. `chunk` must not call the machine. O(state). */
 void machine_save(const struct machine *machine, outlet_piece *chunk, void *context);
-/* The same for whoever keeps several: what is in earlier ones already is not handed out again. `chunk` takes the first chunks; then `page` is
- * asked for each other one whether it has it, by its leaf (crypto/merkle.h), with no bytes: when it says no it gets them, in a second
- * call. O(what is new). */
+/* An incremental machine_save, for callers that keep earlier snapshots. `chunk` receives the leading chunks. For each
+ * remaining one, `page` is called with only its leaf hash (crypto/merkle.h), and again with the bytes if it returns
+ * false. O(new data). */
 typedef bool machine_page(void *context, const struct hash *leaf, struct slice bytes);
 void machine_keep(struct machine *machine, outlet_piece *chunk, machine_page *page, void *context);
-/* Loads it into a machine that was just initialised with the genesis of the chain (checked). Strict: what machine_save
- * would not have written is refused, and sizes are bounded by the genesis before anything is believed: STATUS_VERSION,
+/* Loads a snapshot into a machine that was just initialised with the genesis of the chain (checked). Strict: what
+ * machine_save would not have written is refused, and sizes are bounded by the genesis before use: STATUS_VERSION,
  * STATUS_WRONG_CHAIN, STATUS_TRUNCATED, STATUS_TRAILING_BYTES, STATUS_BAD_VALUE, STATUS_BAD_HASH, STATUS_DUPLICATE,
- * STATUS_CONFLICT, STATUS_TOO_LARGE, STATUS_OVER_TOTAL_LIMIT, STATUS_STATE_FULL, STATUS_NOT_CANONICAL, what
- * families_check_ask says, statuses of decoding a record. It does not judge whether the state is the agreed one: see
- * above.
+ * STATUS_CONFLICT, STATUS_TOO_LARGE, STATUS_OVER_TOTAL_LIMIT, STATUS_STATE_FULL, STATUS_NOT_CANONICAL, or an error
+ * from families_check_ask or from decoding a record. It does not check that the state is the agreed one: see above.
  *
- * After a refusal the machine is half filled: reads are safe but mean nothing, everything else stops the process. Only
- * machine_init over zeroed memory makes a usable one. `bytes` is borrowed for the call. O(state). */
+ * After a refusal the machine is partly loaded: reads are safe but meaningless, and other calls abort. Only
+ * machine_init over zeroed memory makes it usable. `bytes` is borrowed for the call. O(state). */
 enum status machine_load(struct machine *machine, struct slice bytes) MUST_USE;
-/* The same for the snapshot that a certificate proves: what snapshot_check says, STATUS_CONFLICT when it does not say that it is of that
- * height. It takes half the time, because a quorum has made these very bytes. */
+/* Loads a certified snapshot. Also returns snapshot_check's errors, or STATUS_CONFLICT if its height differs from the
+ * record's. Takes half the time, because bytes that a quorum made need fewer checks. */
 enum status machine_load_proven(struct machine *machine, const struct record_snapshot *record,
                                 struct slice bytes) MUST_USE;
 
 /* --- Successors (docs/protocol.md 9) ---
  *
- * When more members than may be forgot what they signed, their chain can't go on, and a new one takes over its state.
+ * If too many members have amnesia at once, their chain cannot continue and a new one takes over its state.
  *
- * The genesis of a successor whose members are those that there are by now, under the newest rules, as of the last executed height. The founding
- * state is not named yet. */
+ * Builds a successor's genesis as of the last executed height, with the current members and the newest rules. The
+ * founding state is left unset. */
 void machine_heir(const struct machine *machine, struct genesis *ret_heir);
-/* Makes the founding state of what is there after the last executed height: machine_save puts it, and the machine is good for nothing else
- * any more. `heir` is the genesis of the successor, whose field `after` is not looked at; it has as many places (checked).
- * Questions, evidence, reputations, heights, block time and the log go on. Lanes, epochs, proposals, levels and the challenge that is under way
- * do not: they are about what was signed under the old chain id. Who is not in the heir is gone as after a removal. */
+/* Turns the current state into a founding state, after which the machine is only good for machine_save. `heir` is the
+ * successor's genesis, with the same number of places (checked); its `after` is ignored. Questions, evidence,
+ * reputations, heights, block time and the log are kept. Lanes, epochs, proposals, levels and any running challenge
+ * are dropped, being tied to the old chain id. Omitted members are treated as removed. */
 void machine_refound(struct machine *machine, const struct genesis *heir);
-/* Loads it into a machine that was just initialised with the genesis of the successor (checked), which then stands at the height behind that of the
- * predecessor. STATUS_NOT_FOUND: the genesis has none. Statuses of snapshot_check, when this is not the state that the genesis names, and of
- * machine_load; after those the same holds. */
+/* Loads a founding state into a machine just initialised with the successor's genesis (checked), leaving it one
+ * height past the predecessor. Returns STATUS_NOT_FOUND if the genesis has no predecessor, or an error from
+ * snapshot_check if it names a different state. Otherwise it fails like machine_load, with the same effects. */
 enum status machine_found(struct machine *machine, struct slice bytes) MUST_USE;
 
 /* The log before the state record of the last executed height. */
@@ -299,13 +295,13 @@ uint64_t machine_challenge_from(const struct machine *machine);
 /* The last executed block, and its view. */
 void machine_block(const struct machine *machine, struct hash *ret_block, uint64_t *ret_view);
 
-/* Hashes of executed batches of each lane that the state remembers. A later batch may name an older one only if its
- * member has been away for so long. */
+/* How many executed batch hashes the state keeps per lane. A batch can name an older one only if its author was away
+ * that long. */
 #define MACHINE_LANE_HASHES 512
 struct machine_lane {
-    /* Of the newest executed batch, or the place behind which a life began that has none; 0: none. */
+    /* The newest executed batch, or `begun` if this life has none yet; 0: none. */
     uint64_t seq;
-    uint64_t begun; /* behind which place its life began; 0 for the first one */
+    uint64_t begun; /* the seq after which this life began; 0 for the first */
     struct hash hash;
     uint64_t wall_us;
     bool is_sealed;
@@ -317,10 +313,9 @@ uint64_t machine_lane_seen(const struct machine *machine, uint32_t member, uint3
 enum status machine_lane_hash(const struct machine *machine, uint32_t member, uint64_t seq,
                               struct hash *ret_hash) MUST_USE;
 
-/* A preview: one question with uncommitted evidence on top (reads that say `local`). begin copies the question into
- * memory of the preview's own (the machine is not changed and must not execute until the end); apply skips items of
- * other questions and those that execution would refuse. A question that is only asked in uncommitted batches is
- * created by its ask. One at a time. */
+/* Previews one question with uncommitted evidence applied, for `local` reads. It works on a private copy; the machine
+ * is unchanged and must not execute until the preview ends. apply skips refused items and those of other questions.
+ * An uncommitted ask creates the question. Only one preview can be open. */
 void machine_preview_begin(struct machine *machine, const struct question_id *id);
 void machine_preview_apply(struct machine *machine, const struct machine_origin *origin, const struct item *item,
                            struct slice item_bytes);

@@ -1,7 +1,7 @@
-/* Members: their records, and the tree over them (docs/formats.md). A record says what a member's word is worth and
- * why; the root of the tree is in the state record, so a certificate vouches for the weights that it was counted with.
+/* Member records and their tree (docs/formats.md). A record gives a member's weight and the reasons for it. The root
+ * is in the state record, so a certificate also proves the weights.
  *
- * Invariant: leaf m of the tree is the hash of the record of member m with what the machine shows of it. */
+ * Invariant: leaf m is the hash of member m's record, built from shown[m]. */
 #include "base/check.h"
 #include "machine/state.h"
 

@@ -97,7 +97,7 @@ void membership_begin(struct membership *membership) {
     membership->is_decided = false;
 }
 
-/* A vote says its epoch; a batch is of the epoch whose lane its seq is in (docs/protocol.md 8). */
+/* A vote names its epoch; a batch's epoch follows from its seq (docs/protocol.md 8). */
 static bool is_of_former(const struct membership *membership, const struct proof *proof) {
     uint64_t since = membership->filled[proof->member];
     if (proof->kind == PROOF_FORK) return proof->at <= seq_base(since);
@@ -128,7 +128,7 @@ static enum status membership_take_record(struct reader *reader, struct slice *r
     return reader_take(reader, bytes, ret_record);
 }
 
-/* That of the first epoch follows from the genesis. */
+/* The first roster follows from the genesis. */
 static void save_roster(const struct membership *membership, uint8_t *scratch, struct outlet *outlet) {
     if (membership->roster.epoch == 0) return;
     struct writer writer = writer_of(scratch, MEMBERSHIP_SCRATCH_BYTES);

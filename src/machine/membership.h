@@ -13,8 +13,8 @@
 /* What a member proposed last in this epoch. */
 struct proposal {
     bool is_made;
-    struct reconfigure change;            /* its name is not used: it would point into what is gone */
-    char name[MEMBER_NAME_BYTES_MAX + 1]; /* of who is to be added; empty for the others */
+    struct reconfigure change;            /* its name is unused, since the slice would dangle */
+    char name[MEMBER_NAME_BYTES_MAX + 1]; /* of the member to add; otherwise empty */
 };
 
 struct membership {
@@ -22,40 +22,39 @@ struct membership {
     struct roster next; /* of the next epoch, once the change is decided */
     bool is_decided;
     struct proposal proposals[MEMBERS_MAX];
-    uint64_t filled[MEMBERS_MAX]; /* epoch in which who is at the place now came there */
+    uint64_t filled[MEMBERS_MAX]; /* the epoch in which each place's current member joined */
     uint32_t keys_count;
     uint8_t keys[KEYS_USED_MAX][KEY_BYTES]; /* every key that any member ever had */
 };
 
-/* The first epoch. `membership` is scratch before. */
+/* Initialises the first epoch. */
 void membership_init(struct membership *membership, const struct genesis *genesis);
 /* The roster that the next block has. */
 const struct roster *membership_coming(const struct membership *membership);
 
-/* Between blocks: whether `member` could propose this in the next one. What roster_check says of the roster that it has,
- * and
- *     STATUS_UNKNOWN_MEMBER  there is nobody at the place of who proposes it
- *     STATUS_KEY_USED        the key was a member's before
+/* Between blocks: checks a proposal by `member` for the next block. Returns roster_check's status for that block's
+ * roster, or
+ *     STATUS_UNKNOWN_MEMBER  the proposer's place is vacant
+ *     STATUS_KEY_USED        the key was used before
  *     STATUS_TOO_MANY        KEYS_USED_MAX keys were used
- *     STATUS_DUPLICATE       it is what this member proposes already
+ *     STATUS_DUPLICATE       the member has already proposed this
  * O(keys used). */
 enum status membership_check(const struct membership *membership, uint32_t member,
                              const struct reconfigure *change) MUST_USE;
-/* Executes it in the block at `height`, with the same refusals, and STATUS_WRONG_EPOCH when the change of the epoch is
- * decided already. When a quorum proposes the same, that is decided, and all proposals have lapsed. */
+/* Executes a proposal at `height`, with the same refusals, or STATUS_WRONG_EPOCH if the epoch's change is already
+ * decided. A change is decided once a quorum has proposed it; all proposals then lapse. */
 enum status membership_propose(struct membership *membership, uint32_t member, const struct reconfigure *change,
                                uint64_t height) MUST_USE;
-/* What the member at this place proposes; STATUS_NOT_FOUND when nothing. The name belongs to the membership, until the
- * next execution. */
+/* The member's proposal, or STATUS_NOT_FOUND. The name is valid until the next execution. */
 enum status membership_proposal(const struct membership *membership, uint32_t member,
                                 struct reconfigure *ret_change) MUST_USE;
-/* The epoch that was decided on begins. */
+/* Starts the next epoch. */
 void membership_begin(struct membership *membership);
-/* Whether this proof is about who is a member now, and not about somebody who was at the place before. */
+/* Whether the proof is against the current holder of the place rather than a former one. */
 bool membership_convicts(const struct membership *membership, const struct proof *proof);
 
-/* For snapshots (machine/snapshot.c); nothing may be decided (checked): none is taken of the last block of an epoch.
- * `scratch` of MEMBERSHIP_SCRATCH_BYTES holds a record on its way. Loading is into one that was just initialised. */
+/* For snapshots (machine/snapshot.c), which are never taken at an epoch's last block, so no change may be decided
+ * (checked). `scratch` has MEMBERSHIP_SCRATCH_BYTES, for one record. Load into a freshly initialised membership. */
 #define MEMBERSHIP_SCRATCH_BYTES RECORD_EPOCH_BYTES_MAX
 _Static_assert(MEMBERSHIP_SCRATCH_BYTES >= ITEM_BYTES_MAX, "a proposal fits");
 void membership_save(const struct membership *membership, uint8_t *scratch, struct outlet *outlet);

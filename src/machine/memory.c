@@ -1,15 +1,14 @@
-/* Memory: how the one region of the machine is laid out, and the state at height 0.
+/* The layout of the machine's memory region, and the state at height 0.
  *
- * The pool of the evidence is made so large that it never says no while the budget is kept: a tell that the budget
- * allows at most doubles the tables of a question, and the old ones are alive until the new ones are filled. Hence
- * twice the budget. */
+ * The evidence pool is twice the budget, so allocation never fails within the budget: a tell at most doubles a
+ * question's tables, and the old ones stay allocated until the new ones are filled. */
 #include "base/arena.h"
 #include "base/check.h"
 #include "belief/huber.h"
 #include "machine/order.h"
 #include "machine/state.h"
 
-/* What may be alive in the pool for a moment beyond what is charged, besides tables that are being doubled. */
+/* Headroom for temporary, uncharged allocations other than table growth. */
 enum { TRANSIENT_BYTES = 1 << 21 };
 
 struct sizes {

@@ -28,7 +28,7 @@ static bool prefers_any(const int64_t *told, uint32_t hypotheses) {
     return false;
 }
 
-/* By the evidence alone: a prior would make members agree who do not. */
+/* Ignores the prior, which would make members appear to agree. */
 static uint8_t label_of(const int64_t *told, uint32_t hypotheses) {
     uint32_t label = 0;
     for (uint32_t j = 1; j < hypotheses; j++)

@@ -1,8 +1,8 @@
 /* Each member's opinion of a question at the time of its verdict, compact enough to keep until the question is
  * revealed as a canary or its family closes (docs/belief.md, "Canaries", "Calibration").
  *
- * A member's evidence about the question, all of it together with the prior, is a posterior of its own: its
- * probabilities for the hypotheses, of which the likeliest is its label. */
+ * An opinion consists of a posterior, from the prior and all of the member's evidence, and a label: the hypothesis
+ * that its evidence alone favours. */
 #ifndef MACHINE_OPINIONS_H
 #define MACHINE_OPINIONS_H
 
@@ -12,7 +12,7 @@
 #include "belief/question.h"
 #include "calibration/fixed.h"
 
-/* Said nothing, or nothing that prefers any hypothesis. */
+/* No evidence, or only neutral evidence. */
 #define OPINIONS_SILENT UINT8_MAX
 
 /* One member's probabilities are k times 2 bytes with 12 fractional bits, and its label is a byte. */
@@ -22,12 +22,12 @@ void opinions_fill(uint8_t *opinions, const struct question *question, uint32_t 
                    const struct fixed_tables *tables);
 /* Erases this member's opinion. */
 void opinions_silence(uint8_t *opinions, uint32_t members, uint32_t hypotheses, uint32_t member);
-/* The hypothesis that a member held likeliest, the lowest among equals; OPINIONS_SILENT. */
+/* The member's label, the lowest on a tie, or OPINIONS_SILENT. */
 uint8_t opinions_label(const uint8_t *opinions, uint32_t member);
 /* Its k probabilities with 16 fractional bits. The member must not be silent. */
 void opinions_probabilities(const uint8_t *opinions, uint32_t members, uint32_t hypotheses, uint32_t member,
                             uint32_t *ret_probability);
-/* Whether these bytes, opinions_bytes of them, have the form that opinions_fill gives them: for what comes from outside. */
+/* Validates untrusted input of length opinions_bytes against the format of opinions_fill. */
 bool opinions_are_valid(const uint8_t *opinions, uint32_t members, uint32_t hypotheses);
 
 #endif

@@ -53,8 +53,8 @@ static void place_batches(struct ordering *ordering, size_t count) {
     }
 }
 
-/* Whether the batch that `dep` names is among those to be ordered and not done yet. With the same seq and another
- * hash it is another version of a sealed lane, and binds nobody. */
+/* Whether the batch that `dep` names has yet to be ordered. The same seq with a different hash is a fork of a sealed
+ * lane, and that dep is waived. */
 static bool is_pending(const struct ordering *ordering, const struct tip *dep) {
     CHECK(dep->member < MEMBERS_MAX);
     const struct lane_run *lane = &ordering->lanes[dep->member];
@@ -108,7 +108,7 @@ static void order_permute(struct machine_batch *batches, size_t count, uint32_t 
     }
 }
 
-/* A canary: where a table that is hashed by addresses would begin, which is another place for each member. */
+/* A planted bug: starts at a lane that depends on a memory address, and so differs between members. */
 static uint32_t order_bucket(const struct ordering *ordering) {
     struct prng mixed = prng_seeded((uintptr_t)ordering->batches);
     uint32_t start = (uint32_t)prng_below(&mixed, MEMBERS_MIN);

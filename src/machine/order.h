@@ -1,19 +1,17 @@
-/* Order: the one order in which every member executes the batches of a block, and the time of the block
- * (docs/protocol.md 5). */
+/* The canonical execution order of a block's batches, and block time (docs/protocol.md 5). */
 #ifndef MACHINE_ORDER_H
 #define MACHINE_ORDER_H
 
 #include "machine/machine.h"
 
-/* Batches that one block can newly include: what the lanes may have outstanding. */
+/* The most batches that one block can add: the backlog limit of all lanes. */
 static inline uint32_t order_batches_max(uint32_t members) { return members * LANE_OUTSTANDING_MAX; }
-/* Numbers of scratch that order_batches needs for `count` batches. */
+/* Scratch elements that order_batches needs for `count` batches. */
 static inline size_t order_scratch_count(size_t count) { return 2 * count; }
 
-/* Sorts in place: every batch after the previous one of its lane and after all its deps that are among `batches`; of
- * those that could come next, the one of the smallest member. The result does not depend on the order that the
- * batches come in. The seqs of a lane follow each other without gaps, deps name no circle: both checked, they are
- * what makes a cut. */
+/* Sorts in place so that each batch follows its lane's previous batch and its deps among `batches`. Ties go to the
+ * lowest member, so the input order does not matter. As in any cut, a lane's seqs must be consecutive and deps
+ * acyclic (both checked). */
 void order_batches(struct machine_batch *batches, size_t count, uint32_t *scratch);
 
 /* A wall clock with the weight of the member that wrote it. */
@@ -21,8 +19,8 @@ struct order_clock {
     uint64_t wall_us;
     uint32_t weight;
 };
-/* The lower weighted median: the smallest clock that, together with all that are not later, has at least half of the
- * weight. False, and the output untouched, when the clocks have no weight at all. Sorts in place. */
+/* The weighted lower median: the earliest clock at which the cumulative weight reaches half. Returns false, leaving
+ * the output untouched, if the total weight is 0. Sorts in place. */
 bool order_median(struct order_clock *clocks, uint32_t count, uint64_t *ret_wall_us);
 
 #endif

@@ -5,7 +5,8 @@
 
 _Static_assert(QUESTION_PAGE_BYTES == SNAPSHOT_CHUNK_BYTES, "a page is a chunk");
 
-/* An entry takes 64 bytes of the state or more, and about half as many of its page. Twice as many places as there can be pages. */
+/* An entry takes at least 64 bytes of state and about half that in a page, so this gives two slots per possible
+ * page. */
 enum { STATE_BYTES_A_PAGE = QUESTION_PAGE_BYTES, PLACES_TRIED = 8 };
 
 static uint32_t places_of(uint64_t state_bytes) {
@@ -79,7 +80,7 @@ void pages_each(struct pages *pages, const struct registry *registry, uint64_t e
         const struct question_entry *entry = &registry->entries[i];
         uint32_t count = entry->question != NULL ? question_pages(entry->question) : 0;
         if (count == 0) continue;
-        /* What members told changes with an epoch, too. */
+        /* A new epoch can also change the evidence. */
         struct page_leaf wanted = {.question = entry->id,
                                    .version = question_pages_version(entry->question) ^ epoch << 40};
         for (wanted.page = 1; wanted.page <= count; wanted.page++)

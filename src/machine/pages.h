@@ -1,7 +1,7 @@
 /* Pages hold the old evidence of open questions, as separate chunks at the end of a snapshot (docs/formats.md). A
  * page is identical in later snapshots, so its leaf is cached and a snapshot pays only for new data.
  *
- * Only a help: a leaf that is forgotten is made again. What is remembered has no influence on anything but time. */
+ * The cache affects only speed: an evicted leaf is recomputed. */
 #ifndef MACHINE_PAGES_H
 #define MACHINE_PAGES_H
 
@@ -24,13 +24,12 @@ struct pages {
 
 /* The arena bytes that pages_init needs for a state of this size. */
 size_t pages_bytes(uint64_t state_bytes);
-/* The arena must have room (checked) over zeroed memory. */
+/* The arena must be zeroed and large enough (checked). */
 void pages_init(struct pages *pages, struct arena *arena, uint64_t state_bytes);
 
-/* How many there are in all. */
 uint32_t pages_count(const struct registry *registry);
-/* Hands out each, question after question in the order in which they were asked. With `bytes` empty it asks first: true, and nothing more is
- * said about this page; false, and it comes once more with its bytes, borrowed for the time of the call. */
+/* Visits all pages, in the questions' creation order. `visit` is first called with empty `bytes`. If it returns
+ * false, it is called again with the page, borrowed for that call. */
 typedef bool pages_visit(void *context, const struct hash *leaf, struct slice bytes);
 void pages_each(struct pages *pages, const struct registry *registry, uint64_t epoch, pages_visit *visit,
                 void *context);

@@ -1,8 +1,7 @@
-/* Preview: what the belief about one question would be if the uncommitted items that a member holds were executed
- * now, at the time of the last block (docs/protocol.md 6, reads that say `local`).
+/* Computes a question's belief as if this member's uncommitted items were executed at the time of the last block
+ * (docs/protocol.md 6, `local` reads).
  *
- * Invariant: everything that a preview writes is in its own pool or its own copies, so the state stays what was
- * agreed on. */
+ * Invariant: a preview writes only to its own pool and copies, never to the agreed state. */
 #include "base/check.h"
 #include "machine/state.h"
 
@@ -22,7 +21,7 @@ void machine_preview_begin(struct machine *machine, const struct question_id *id
     pool_init(&preview->pool, preview->region, preview->region_bytes);
     preview->setting = machine->setting;
     preview->setting.pool = &preview->pool;
-    /* What may never be agreed on is nothing for the detectors. */
+    /* Detectors must not see uncommitted evidence. */
     preview->setting.context.on_seal = NULL;
     preview->setting.context.had_seen = NULL;
     preview->is_known = registry_find(&machine->registry, id, &index);
@@ -62,7 +61,7 @@ void machine_preview_apply(struct machine *machine, const struct machine_origin 
     if (status == STATUS_OK || is_changed) preview->is_changed = true;
 }
 
-/* A question with its verdict changes only by the opening of its commitment. */
+/* Only a reveal can change a question that has ended. */
 static void preview_settle(struct preview *preview, struct record_belief *ret_belief) {
     if (preview->entry.question == NULL) {
         entry_rest(&preview->setting, &preview->entry, ret_belief);

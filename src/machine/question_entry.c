@@ -25,7 +25,7 @@ static bool has_room_to_tell(const struct setting *setting, const struct questio
     return entry_has_room(setting, question_charge(question) + growth_bytes(setting->context.members, k));
 }
 
-/* Room for the record of this question whatever its numbers become: one size for its whole life. */
+/* A fixed size that fits the question's record for any belief. */
 static uint32_t record_capacity(const struct item_ask *ask) {
     enum { FIXED_BYTES = 256, BYTES_PER_HYPOTHESIS = 16, ABOUT_BYTES = 96 };
     size_t bytes = FIXED_BYTES + ask->title.bytes;
@@ -80,7 +80,7 @@ static void write_record(struct question_entry *entry, const struct record_belie
     entry->record_bytes = (uint32_t)writer.bytes;
 }
 
-/* The record before the first evaluation: the texts, and numbers that say nothing. */
+/* The record before the first evaluation: texts and placeholder numbers. */
 static void write_first_record(const struct setting *setting, struct question_entry *entry,
                                const struct item_ask *ask) {
     struct record_belief belief = {
@@ -162,7 +162,7 @@ static enum status check_close(const struct question_entry *entry, uint32_t memb
     return entry->is_closing ? STATUS_QUESTION_CLOSED : STATUS_OK;
 }
 
-/* Opening too early shows everybody the truth while they can still use it. */
+/* An early reveal gives away the answer while members can still report. */
 static enum status check_reveal(const struct setting *setting, const struct question_entry *entry, uint32_t member,
                                 const struct item *item) {
     struct hash commitment;
@@ -174,7 +174,7 @@ static enum status check_reveal(const struct setting *setting, const struct ques
     return setting->now_us < entry->opening_until_us ? STATUS_OK : STATUS_EXPIRED;
 }
 
-/* The reasons outside the evidence itself. */
+/* Checks that don't involve the evidence. */
 static enum status check_outside(const struct setting *setting, const struct question_entry *entry, uint32_t member,
                                  const struct item *item) {
     const struct question *question = entry->question;
@@ -252,7 +252,7 @@ static enum status apply_reveal(struct setting *setting, struct question_entry *
     struct record_belief belief;
     entry->opening = item->reveal.hypothesis;
     entry_belief(entry, &belief);
-    /* Beyond the question's own hypotheses it names none: an ordinary question. */
+    /* An out-of-range hypothesis means an ordinary question. */
     if (entry->opening >= belief.hypotheses_count) entry->opening = OPENING_ORDINARY;
     belief.opening = entry->opening;
     belief.height = setting->height;
@@ -296,7 +296,7 @@ static void fill_numbers(const struct setting *setting, const struct question *q
     for (uint32_t j = 0; j < belief->hypotheses_count; j++) belief->log_odds[j] = question_log_odds(result, j);
     belief->contributors = result->contributors;
     belief->items = counts.told - counts.retracted;
-    /* Where the prior alone outweighs everybody, the margin is beyond them all; a record says "all, at least". */
+    /* If the prior outweighs everyone, the record gives the member count as a lower bound. */
     bool is_beyond = result->flip_margin > heads;
     belief->flip_margin = is_beyond ? heads : result->flip_margin;
     belief->margin_exact = result->margin_is_exact && !is_beyond;
@@ -309,14 +309,14 @@ static bool entry_is_over(const struct setting *setting, const struct question_e
     return entry->is_closing || question_deadline_us(entry->question) <= setting->now_us;
 }
 
-/* Of a standing question, `before` being what it was: it takes more to reach a verdict than to keep it. */
+/* A standing question's verdict is easier to keep than to reach. `before` is its previous belief. */
 static bool entry_verdict_stands(const struct setting *setting, const struct question_entry *entry,
                                  const struct question_result *result, const struct record_belief *before) {
     if (before->about.lifetime_us == 0 || before->status != QUESTION_DECIDED) return false;
     return question_keeps(entry->question, &setting->context, result, before->top, before->verdict);
 }
 
-/* A number that stands is said as it was, so that readers see no flicker. */
+/* While a verdict holds, its number is kept, so readers see no flicker. */
 static void fill_verdict(const struct setting *setting, const struct question_entry *entry,
                          const struct question_result *result, struct record_belief *belief) {
     struct record_belief before;
@@ -335,7 +335,7 @@ static void fill_verdict(const struct setting *setting, const struct question_en
     belief->verdict_time_us = setting->now_us;
 }
 
-/* What members said takes less than what it is made from, which is given back. */
+/* Opinions are smaller than the evidence that they replace. */
 static void keep_opinions(struct setting *setting, struct question_entry *entry) {
     uint32_t members = setting->context.members;
     struct question_counts counts = question_counts(entry->question);
@@ -380,7 +380,7 @@ void entry_settle(struct setting *setting, struct question_entry *entry, struct 
     struct question_result result;
     size_t before = question_charge(entry->question);
     (void)question_advance(entry->question, setting->pool, &setting->context, setting->now_us);
-    /* The end of a question is the end of its windows: what a quorum has reported counts. */
+    /* Ending a question ends its windows: observations with a quorum count. */
     if (entry_is_over(setting, entry)) question_conclude(entry->question, setting->pool, &setting->context);
     setting->charged = setting->charged - before + question_charge(entry->question);
     question_evaluate(entry->question, &setting->context, &result);
@@ -390,8 +390,7 @@ void entry_settle(struct setting *setting, struct question_entry *entry, struct 
     ret_belief->threshold = setting->threshold;
     ret_belief->height = setting->height;
     write_record(entry, ret_belief);
-    /* Numbers may have changed their length, and the texts their place: they are read again from where they are now.
-     */
+    /* Rewriting the record may have moved its texts, so decode it again. */
     entry_belief(entry, ret_belief);
     if (!record_belief_is_open(ret_belief)) give_back_evidence(setting, entry);
 }
@@ -481,7 +480,7 @@ static enum status entry_load_record(struct setting *setting, struct reader *rea
     if (entry->record == NULL) return STATUS_STATE_FULL;
     memcpy(entry->record, bytes.data, count);
     entry->record_bytes = count;
-    /* The texts are those of the copy from now on. */
+    /* Point the texts at the copy. */
     entry_belief(entry, ret_belief);
     entry_ask_of(ret_belief, ret_ask);
     setting->charged += ENTRY_CHARGE + pool_rounded(entry->record_capacity);
@@ -496,7 +495,7 @@ static bool mode_fits(const struct setting *setting, uint32_t mode, enum questio
     return setting->rules >= 2 && mode == (is_panel ? QUESTION_PANEL : QUESTION_POOL);
 }
 
-/* What the question says of itself and what its record does. */
+/* Whether the parameters match the record. */
 static bool question_fits(const struct setting *setting, const struct question_parameters *parameters,
                           const struct record_belief *belief) {
     uint32_t hypotheses = belief->about.is_number ? 2 : belief->hypotheses_count;

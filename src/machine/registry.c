@@ -32,7 +32,7 @@ void registry_init(struct registry *registry, struct arena *arena, uint32_t capa
     merkle_tree_init(&registry->tree, arena_need(arena, merkle_tree_bytes(capacity)), capacity);
 }
 
-/* An id is a piece of a hash: any four bytes of it are as good as another hash of it. */
+/* An id is a truncated hash, so any four of its bytes will do. */
 static uint32_t first_slot(const struct registry *registry, const struct question_id *id) {
     uint32_t word;
     memcpy(&word, id->bytes, sizeof word);

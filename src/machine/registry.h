@@ -27,9 +27,9 @@ struct registry {
     struct merkle_tree tree;
 };
 
-/* What registry_init takes from an arena, bytes. `capacity` is 1 .. QUESTIONS_MAX. */
+/* Arena bytes that registry_init needs. `capacity` is 1 .. QUESTIONS_MAX. */
 size_t registry_bytes(uint32_t capacity);
-/* Empty. The arena must have room (checked) over zeroed memory. */
+/* The arena must be zeroed and large enough (checked). */
 void registry_init(struct registry *registry, struct arena *arena, uint32_t capacity);
 
 /* False when there is no such question. */
@@ -38,9 +38,9 @@ bool registry_find(const struct registry *registry, const struct question_id *id
 void registry_add(struct registry *registry, const struct question_entry *entry);
 static inline bool registry_is_full(const struct registry *registry) { return registry->count == registry->capacity; }
 
-/* Marks every entry whose time has come by `now_us`. */
+/* Marks every entry that is due by `now_us`. */
 void registry_touch_due(struct registry *registry, uint64_t now_us);
-/* After a touched entry was settled: its leaf and the time it waits for. */
+/* Updates the leaf and due time of a settled entry. */
 void registry_update(struct registry *registry, uint32_t index);
 
 #endif

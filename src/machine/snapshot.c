@@ -1,11 +1,11 @@
-/* Snapshots: the state as bytes, and back (docs/protocol.md 9; docs/formats.md has the layout).
+/* Saves and loads snapshots (docs/protocol.md 9; docs/formats.md has the layout).
  *
- * A snapshot is of the state of a height before its state record, for that one names the snapshot: it can't be in it.
- * Everything that the record needs is there, so loading ends by making it (machine_finish_block), as execution does.
+ * A snapshot excludes its height's state record, which commits to it. Loading ends by recomputing that record
+ * (machine_finish_block), as execution does.
  *
- * Invariant: two machines with equal snapshots give equal roots for ever after. So everything is in it that any later
- * execution looks at; and nothing else, for what is made again from the rest can't contradict it. Nothing in it depends
- * on memory: no pointers, no capacities, no order of a hash table. */
+ * Invariant: machines with equal snapshots compute equal roots from then on. A snapshot holds everything that later
+ * execution reads, but no derived data, which could contradict the rest. Nothing in it depends on memory layout: no
+ * pointers, capacities or hash table order. */
 #include "wire/snapshot.h"
 
 #include "base/check.h"
@@ -31,18 +31,18 @@ static bool snapshot_is_committed_to(const struct machine *machine) {
     return machine->snapshot.height == machine->setting.height;
 }
 
-/* Under rules 1 all of it stands in one piece. */
+/* Rules 1 have no pages. */
 static bool is_paged(const struct machine *machine) { return machine->membership.roster.rules > 1; }
 
-/* Whether so much was executed since the newest one that it is worth another, whose pages cost nothing. */
+/* Whether the work since the last snapshot justifies another. Pages count as free. */
 static bool is_worth_it(const struct machine *machine) {
     uint64_t bytes = machine->snapshot.bytes - (uint64_t)machine->snapshot_pages * SNAPSHOT_CHUNK_BYTES;
     uint64_t enough = num_max_u64(machine->snapshot_work, bytes / SNAPSHOT_ITEM_BYTES);
     return machine->membership.roster.rules > 1 && machine->work >= enough;
 }
 
-/* Whether it has to: the first block of each interval that ends no epoch, and sooner when there is much to execute again. The one that
- * ends an epoch waits for the next, so that no snapshot stands between two epochs. */
+/* Due at the first block of each interval, or sooner after heavy work. A block that ends an epoch defers it to the
+ * next, so no snapshot falls between epochs. */
 static bool snapshot_is_due(const struct machine *machine) {
     uint64_t interval = machine->snapshot_interval;
     if (machine->membership.is_decided) return false;
@@ -62,7 +62,7 @@ static void save_head(const struct machine *machine, bool is_finished, struct ou
     snapshot_head_put(outlet, &head);
 }
 
-/* The newest one, unless that is this. */
+/* Names the newest snapshot; only by height if it is this one. */
 static void save_previous(const struct machine *machine, struct outlet *outlet) {
     outlet_put_u64(outlet, machine->snapshot.height);
     if (snapshot_is_committed_to(machine) || machine->snapshot.height == 0) return;
@@ -92,7 +92,7 @@ static void save_registry(const struct machine *machine, struct outlet *outlet) 
         entry_save(&registry->entries[i], machine->genesis.members, is_paged(machine), outlet);
 }
 
-/* Pages begin with a chunk. */
+/* Pads to a chunk boundary. */
 static void fill_chunk(const struct machine *machine, struct outlet *outlet) {
     if (!is_paged(machine) || pages_count(&machine->registry) == 0) return;
     while (outlet->bytes % SNAPSHOT_CHUNK_BYTES != 0) outlet_put_u8(outlet, 0);
@@ -157,7 +157,7 @@ static void commit_to(struct machine *machine, const struct record_snapshot *rec
     machine->work = 0;
 }
 
-/* Its leaf is all that is wanted of a page. */
+/* Only the page's leaf hash is needed. */
 static bool hash_page(void *context, const struct hash *leaf, struct slice bytes) {
     (void)bytes;
     snapshot_hash_leaf(context, leaf);
@@ -235,7 +235,7 @@ static enum status load_levels(struct machine *machine, struct reader *reader) {
     return STATUS_OK;
 }
 
-/* Adds the question as its ask did, so that its family comes about again with it. */
+/* Adds the question as its ask did, which also rebuilds its family. */
 static enum status load_entry(struct machine *machine, struct reader *reader, struct reader *pages) {
     struct registry *registry = &machine->registry;
     struct question_entry entry;
@@ -260,7 +260,7 @@ static enum status load_registry(struct machine *machine, struct reader *reader,
     return STATUS_OK;
 }
 
-/* What waits for what depends on which families are closed. */
+/* Due times depend on which families are closed. */
 static enum status settle_registry(struct machine *machine) {
     struct registry *registry = &machine->registry;
     uint32_t index;
@@ -309,8 +309,8 @@ static enum status load_parts(struct machine *machine, const struct hash *chain,
     return settle_registry(machine);
 }
 
-/* What is saved again has to be what was loaded: then nothing was read that means nothing. Hashes it on the way. What a quorum has made
- * needs no such proof. */
+/* Saving again must reproduce the input, which proves it canonical; it is hashed in the same pass. Certified
+ * snapshots skip this check. */
 struct comparison {
     struct slice rest;
     bool differs;
@@ -369,7 +369,7 @@ enum status machine_load_proven(struct machine *machine, const struct record_sna
 
 /* Founding. */
 
-/* The chain id follows from the genesis, and that names the founding state: so neither is in it. */
+/* The founding state omits the genesis and chain id, since both depend on it. */
 static const struct hash no_chain;
 
 void machine_heir(const struct machine *machine, struct genesis *ret_heir) {

@@ -37,26 +37,26 @@ struct machine {
     struct standing *standing;
     struct watch watch;
     struct challenge_round challenge;
-    enum level levels[MEMBERS_MAX]; /* that each member committed last */
+    enum level levels[MEMBERS_MAX]; /* each member's last committed level */
     struct lane_history history;
     uint64_t raised_us; /* block time of the newest block at a raised threshold; 0: there was none */
     struct machine_asked asked[MEMBERS_MAX];
     uint64_t alarms;
     struct fixed_tables tables;
     struct merkle_tree members;
-    struct machine_member shown[MEMBERS_MAX]; /* what the leaves of `members` say */
-    bool is_relisted;                         /* names or keys are others than in the leaves */
+    struct machine_member shown[MEMBERS_MAX]; /* the values in the leaves of `members` */
+    bool is_relisted;                         /* the leaves' names or keys are out of date */
     struct hash parameters;                   /* root of the parameters tree */
 
-    uint64_t snapshot_interval; /* blocks between two of them */
-    uint64_t snapshot_work;     /* after so much work there is one sooner, under rules 2 */
+    uint64_t snapshot_interval; /* in blocks */
+    uint64_t snapshot_work;     /* work that triggers an early snapshot, from rules 2 on */
     struct pages pages;
     uint32_t snapshot_pages; /* of the newest one */
     uint64_t work;           /* since the newest one (base/limits.h) */
     struct record_snapshot snapshot;
     /* The first leaf that challenges draw from: the state record of the snapshot's height. */
     uint64_t challenge_from;
-    bool is_unusable; /* a snapshot that was refused may be half in here */
+    bool is_unusable; /* may hold part of a refused snapshot */
 
     struct hash block;                 /* the last executed one */
     uint64_t view;                     /* and its view */
@@ -85,13 +85,12 @@ _Static_assert(RECORD_BELIEF_BYTES_MAX <= SCRATCH_BYTES, "a verdict fits the scr
 enum status machine_check_ask(const struct machine *machine, const struct setting *setting, uint32_t member,
                               const struct item_ask *ask) MUST_USE;
 
-/* levels.c: an item of `member` that says its level, and the same as a question. STATUS_DUPLICATE when it changes
- * nothing. */
+/* levels.c: check and execute a level item. STATUS_DUPLICATE if it changes nothing. */
 enum status levels_check(const struct machine *machine, uint32_t member, enum level level) MUST_USE;
 enum status levels_take(struct machine *machine, uint32_t member, enum level level) MUST_USE;
-/* All items of the block are executed: the threshold of its height follows from the levels. */
+/* Sets the height's threshold from the levels, after all of the block's items. */
 void levels_settle(struct machine *machine);
-/* The leaf of the parameters tree, from everything that it names. */
+/* Recomputes the leaf of the parameters tree. */
 void levels_update_parameters(struct machine *machine);
 bool levels_are_enhanced(const struct machine *machine);
 
@@ -99,8 +98,8 @@ bool levels_are_enhanced(const struct machine *machine);
 void members_list(struct machine *machine);
 void members_update(struct machine *machine);
 
-/* epoch.c: the first epoch; one that is under way in what was loaded; and at the beginning of a block the one that the
- * block before decided on. The block must be of the epoch (checked). */
+/* epoch.c: start the first epoch; resume a loaded one; and, at the start of a block, enter the epoch that the
+ * previous block decided. The block must belong to the epoch (checked). */
 void epoch_init(struct machine *machine);
 void epoch_resume(struct machine *machine);
 void epoch_begin(struct machine *machine, const struct block *block);
@@ -108,15 +107,14 @@ void epoch_begin(struct machine *machine, const struct block *block);
 /* The first epoch of a successor, in the state of its predecessor. */
 void epoch_refound(struct machine *machine, const struct genesis *heir);
 
-/* memory.c: the genesis as the next leaf of the log; in the log of a successor it stands where that begins. */
+/* memory.c: appends the genesis to the log; a successor's follows the old leaves. */
 void machine_append_genesis(struct machine *machine);
 
-/* machine.c: the end of a block once everything else is settled: the state record is the last leaf, and the checkpoint
- * follows. */
+/* machine.c: the last step of a block. Appends the state record and computes the checkpoint. */
 void machine_finish_block(struct machine *machine);
 
-/* snapshot.c: when one is due: the state as it is before machine_finish_block, which the record of the parameters names
- * from now on. */
+/* snapshot.c: if a snapshot is due, hashes the state before machine_finish_block and names it in the parameters
+ * record. */
 void machine_commit_snapshot(struct machine *machine);
 
 #endif

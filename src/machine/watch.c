@@ -66,7 +66,7 @@ static void locate_without(struct watch *watch, const struct question_seal *seal
     }
 }
 
-/* Where in the window the report was told, by the reporter's own clock and counted from the earliest. */
+/* The report's offset in the window, by its author's clock, relative to the earliest report. */
 static int32_t offset_of(uint64_t clock_us, uint64_t first_us, uint64_t window_us) {
     uint64_t late_us = num_min_u64(clock_us - first_us, window_us);
     return (int32_t)((uint128)late_us * (uint128)STANDING_ONE / window_us);
@@ -95,7 +95,7 @@ static void fill_reports(struct watch *watch, const struct question_seal *seal, 
     }
 }
 
-/* Members of weight that told nothing although their lane moved since the observation was opened. */
+/* Members with weight that did not report, although their lane advanced after the observation opened. */
 static void fill_missed(const struct watch *watch, const struct question_seal *seal, struct sealed_panel *sealed) {
     const uint32_t *weights = standing_weights(watch->standing);
     uint32_t next = 0;
@@ -142,7 +142,7 @@ void watch_on_seal(void *user, const struct question_seal *seal) {
 
 OUTLET_COVERS(struct watch, sizeof(void *) + 8 + 6 * sizeof(void *));
 
-/* The rest is scratch of a seal. */
+/* The other fields are scratch. */
 void watch_save(const struct watch *watch, struct outlet *outlet) {
     outlet_put_u64s(outlet, watch->seen, (size_t)watch->members * watch->members);
     outlet_put_u64s(outlet, watch->moved_us, watch->members);

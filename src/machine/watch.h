@@ -1,7 +1,7 @@
 /* Turns each sealed observation into input for the detectors (docs/belief.md, "Detectors"): the location without each
  * reporter, who reported after seeing whom, and who stayed silent although its lane advanced.
  *
- * Everything follows from the executed batches, so all members hear the same. */
+ * The input depends only on executed batches, so all members agree on it. */
 #ifndef MACHINE_WATCH_H
 #define MACHINE_WATCH_H
 
@@ -15,7 +15,7 @@
 struct watch {
     struct standing *standing;
     uint32_t members;
-    uint32_t family; /* of the question that is being executed, as the detectors count families */
+    uint32_t family; /* the current question's detector family */
     /* seen[member * members + other]: the newest batch of other that member's lane refers to. */
     uint64_t *seen;
     uint64_t *moved_us; /* block time of each lane's newest batch */
@@ -25,14 +25,14 @@ struct watch {
     struct sealed_report *reports;
 };
 
-/* What watch_init takes from an arena, bytes. */
+/* Arena bytes that watch_init needs. */
 size_t watch_bytes(uint32_t members);
-/* Nobody has seen anything. The arena must have room (checked) over zeroed memory. */
+/* The arena must be zeroed and large enough (checked). */
 void watch_init(struct watch *watch, struct arena *arena, struct standing *standing, uint32_t members);
-/* A batch is about to be executed, in a block of this time. */
+/* Call before executing a batch, with the block time. */
 void watch_batch(struct watch *watch, const struct machine_batch *batch, uint64_t now_us);
 
-/* The member is no member any more: what it had seen is no more known. */
+/* Forgets what a removed member has seen. */
 void watch_depart(struct watch *watch, uint32_t member);
 
 /* All lanes restart: forgets who has seen what. */
