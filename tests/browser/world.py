@@ -4,7 +4,6 @@ import json
 import os
 import shutil
 import signal
-import signal
 import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "cluster"))

@@ -33,7 +33,7 @@ def vote_twice(cluster: Cluster, question: str) -> Member:
     forget_votes(liar.node.home)
     shutil.rmtree(liar.node.home / "data/cs.wal")
     settings = liar.node.home / "config/config.toml"
-    settings.write_text(settings.read_text().replace('timeout_propose = "1s"', 'timeout_propose = "60s"'))
+    settings.write_text(settings.read_text().replace('timeout_propose = "3s"', 'timeout_propose = "60s"'))
     liar.node.start()
     proposer.node.start()
     cluster.wait_until(lambda: prevote(proposer, voter) not in (None, NIL), "the proposer has the second vote")

@@ -35,7 +35,7 @@ def homes_agree(cluster: Cluster) -> None:
 def edits_are_kept(cluster: Cluster) -> None:
     member = cluster.members[0]
     settings, record = member.node.home / "config/config.toml", member.node.home / "data/priv_validator_state.json"
-    edited = settings.read_text().replace(" # credimus: listen", "").replace('"1s"', '"2s"')
+    edited = settings.read_text().replace(" # credimus: listen", "").replace('"3s"', '"2s"')
     edited += '# laddr = "" # credimus: rpc'
     settings.write_text(edited)
     record.unlink()

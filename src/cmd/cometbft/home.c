@@ -66,9 +66,10 @@ static json_t *home_validators(const struct genesis *genesis) {
     return validators;
 }
 
-/* CometBFT's defaults, with vote extensions from the first block on. All nodes of a group must have the same, so these never change. */
+/* CometBFT's defaults, but with vote extensions, and with blocks small enough to arrive within a round. All nodes of a
+ * group must have the same, so these never change. */
 static const char home_parameters[] =
-    "{\"block\": {\"max_bytes\": \"22020096\", \"max_gas\": \"-1\"},"
+    "{\"block\": {\"max_bytes\": \"8388608\", \"max_gas\": \"-1\"},"
     " \"evidence\": {\"max_age_num_blocks\": \"100000\", \"max_age_duration\": \"172800000000000\","
     " \"max_bytes\": \"1048576\"},"
     " \"validator\": {\"pub_key_types\": [\"ed25519\"]}, \"version\": {\"app\": \"1\"},"
