@@ -1,4 +1,4 @@
-/* A new ledger that begins with a snapshot: all that a member needs to go on from there. */
+/* Initialises a new ledger from a snapshot, with everything a member needs to continue. */
 #ifndef LEDGER_BEGIN_H
 #define LEDGER_BEGIN_H
 
@@ -7,17 +7,17 @@
 
 struct ledger_beginning {
     const struct machine *machine; /* in the state of the snapshot */
-    struct record_snapshot record; /* that the certificate names */
+    struct record_snapshot record; /* as named by the certificate */
     struct slice bytes;
-    /* The file, verified; its handovers come with the ledger. Not looked at in the first epoch. */
+    /* The verified certificate file, whose handovers are stored. Unused in the first epoch. */
     struct slice certificate;
     void *context;
     /* After each chunk; false ends it. May be NULL. */
     bool (*step)(void *context, size_t bytes);
 };
 
-/* Into a ledger that is new; ledger_commit is the caller's. `scratch` holds at least the length of the certificate. STATUS_WRONG_EPOCH: the
- * certificate lacks handovers. STATUS_UNAVAILABLE: `step` said so. */
+/* The ledger must be new; the caller commits. `scratch` holds at least the length of the certificate.
+ * STATUS_WRONG_EPOCH: the certificate lacks handovers. STATUS_UNAVAILABLE: `step` returned false. */
 enum status ledger_begin(struct ledger *ledger, const struct ledger_beginning *beginning, uint8_t *scratch,
                          size_t scratch_bytes) MUST_USE;
 

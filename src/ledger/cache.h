@@ -1,5 +1,5 @@
-/* The cache: recent batches that are not executed yet, in memory, so that executing them right after their arrival reads no file.
- * Bounded by bytes; the oldest goes first. What does not fit or cannot be allocated is simply not cached. */
+/* Caches recent unexecuted batches, so executing them needs no file read. Bounded in bytes; the oldest is evicted
+ * first. A batch that doesn't fit or can't be allocated is not cached. */
 #ifndef LEDGER_CACHE_H
 #define LEDGER_CACHE_H
 
@@ -8,7 +8,7 @@
 #include "ledger/write.h"
 
 #define CACHE_BYTES_MAX (64u * 1024 * 1024)
-/* One bucket for each batch that all lanes of a large group have outstanding at a time, more or less. */
+/* Roughly one bucket per outstanding batch in a large group. */
 enum { CACHE_BUCKETS = 4096 };
 
 struct cache_entry {
@@ -28,7 +28,7 @@ struct cache {
 };
 
 /* A cache of zeros is empty. */
-/* Retains a WRITE_BATCH that pending_add made; a batch that is there already stays as it is. */
+/* Retains a WRITE_BATCH made by pending_add; does nothing if it is already cached. */
 void cache_put(struct cache *cache, const struct write *batch);
 /* NULL when it is not there. Valid until the next put, drop or clear. */
 const struct cache_entry *cache_get(const struct cache *cache, const struct hash *hash);

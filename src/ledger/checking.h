@@ -1,4 +1,4 @@
-/* What the parts of the offline check share (ledger/check.h). Inside this room only. */
+/* Shared by the parts of the offline check (ledger/check.h). Private to this room. */
 #ifndef LEDGER_CHECKING_H
 #define LEDGER_CHECKING_H
 
@@ -12,7 +12,7 @@ struct checking {
     struct hash chain;
     uint64_t member;
     bool has_waiting; /* the table */
-    /* By epoch, as the log has them; none while leaf 0 is not there: then no signature can be judged. */
+    /* Indexed by epoch. Empty if leaf 0 is missing, in which case no signature can be verified. */
     struct roster *rosters;
     size_t rosters_count;
     ledger_finding *finding;
@@ -27,8 +27,8 @@ bool checking_expect(struct checking *checking, const char *table, uint64_t row,
                      const char *what);
 /* As checking_found unless `holds`. Returns `holds`. */
 bool checking_require(struct checking *checking, const char *table, uint64_t row, bool holds, const char *what);
-/* The end of a walk over a table: STATUS_NOT_FOUND (no more rows) is the good one. Damage of the structure is a finding; returns what
- * must stop the check: STATUS_OK, STATUS_IO, STATUS_LOCKED. */
+/* Ends a table scan, where STATUS_NOT_FOUND (no more rows) means success. Structural damage becomes a finding. Returns
+ * STATUS_OK, or STATUS_IO or STATUS_LOCKED to stop the check. */
 enum status checking_end(struct checking *checking, const char *table, enum status status) MUST_USE;
 
 /* The roster of an epoch, by number; NULL when the log has none. */
@@ -37,7 +37,7 @@ const struct roster *checking_roster(const struct checking *checking, uint64_t e
 typedef void checking_row(struct checking *checking, sqlite3_stmt *statement);
 enum status checking_walk(struct checking *checking, const char *table, const char *text, checking_row *row) MUST_USE;
 
-/* A certificate of votes: form and signatures. `ret_certificate` is filled in when true is returned. */
+/* Checks a vote certificate's format and signatures. Sets `ret_certificate` on success. */
 bool checking_certificate(struct checking *checking, const char *table, uint64_t row, struct slice bytes,
                           struct vote_certificate *ret_certificate);
 

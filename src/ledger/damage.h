@@ -16,22 +16,21 @@ struct damages {
     struct damage last;
 };
 
-/* Whether a batch is what its hash says: header, items and contents. */
+/* Whether a batch's header, items and contents match its hash. */
 bool batch_is_whole(const struct ledger *ledger, const struct hash *hash, struct slice header, struct slice body,
                     struct slice contents);
-/* Remembers it, once. */
+/* Ignores duplicates. */
 void damage_found(struct ledger *ledger, const struct damage *damage);
-/* Looks at it again: a leaf whose bytes or hash do not match each other. STATUS_OK: it is mended. STATUS_CORRUPT: it is
- * remembered. */
+/* Rechecks a leaf whose bytes and hash disagree. STATUS_OK: repaired. STATUS_CORRUPT: listed as damaged. */
 enum status damage_look_at_leaf(struct ledger *ledger, uint64_t index) MUST_USE;
-/* The hash of the block of a height, as its state record has it: the last of the `size` leaves that there are after it. */
+/* A height's block hash according to its state record, the last of the log's `size` leaves at that height. */
 enum status damage_right_block(struct ledger *ledger, uint64_t height, uint64_t size, struct hash *ret_hash) MUST_USE;
-/* Holds the root of a height against the log, and mends it. STATUS_CORRUPT: more than the root is damaged. */
+/* Checks a height's root against the log and repairs it. STATUS_CORRUPT: more than the root is damaged. */
 enum status damage_settle_root(struct ledger *ledger, struct checkpoint *checkpoint) MUST_USE;
 /* Writes the right hash of a node of the log; level 0 is that of a leaf. */
 void damage_mend_node(struct ledger *ledger, uint32_t level, uint64_t index, const struct hash *hash);
 
-/* Of a batch that waits, by its id: writes the right hash, or drops what can't be mended. It comes again if anybody needs it. */
+/* Corrects the hash of an unexecuted batch, or drops one that is beyond repair; it is refetched if needed. */
 void damage_mend_hash(struct ledger *ledger, uint64_t id, const struct damage *damage);
 void damage_drop(struct ledger *ledger, uint64_t id, const struct damage *damage);
 

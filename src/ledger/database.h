@@ -1,5 +1,5 @@
-/* The SQLite connection of a ledger and the few verbs that everything else in this room is written in: bind, step, take a column,
- * turn SQLite's codes into a status. Inside this room, and for the tests that damage a ledger on purpose. */
+/* The ledger's SQLite connection, with helpers to bind, step, read columns and map result codes. Private to this room
+ * and to tests that damage a ledger on purpose. */
 #ifndef LEDGER_DATABASE_H
 #define LEDGER_DATABASE_H
 
@@ -18,14 +18,14 @@
 
 enum { LEDGER_ERROR_BYTES = 256 };
 
-/* Where the log stands. Kept twice, so that a rollback finds the way back. */
+/* The log's position. A second copy is kept for rollback. */
 struct ledger_position {
     uint64_t height; /* executed */
-    uint64_t base;   /* the first that is kept; 0 before there is any */
+    uint64_t base;   /* first stored height; 0 if none */
     struct merkle_frontier frontier;
-    struct ledger_reach reach; /* but for the height */
+    struct ledger_reach reach; /* except its height */
     bool has_waiting;          /* the table */
-    bool has_segments;         /* this run has set the version that says so */
+    bool has_segments;         /* this run has set the schema version for them */
 };
 
 /* Encoded contents, put together from their rows. */
@@ -37,21 +37,21 @@ struct ledger_buffer {
 struct ledger {
     sqlite3 *database;
     int file;       /* the same file, for ledger/fold.h */
-    int fold_pages; /* of the log: folded from here on */
+    int fold_pages; /* WAL size that triggers a fold */
     sqlite3_stmt *statements[STATEMENT_COUNT];
     sqlite3_stmt *held; /* its columns were handed out; reset by the next call */
     struct ledger_buffer contents;
     struct hash chain;
     uint32_t member;
     bool is_new;
-    bool writing;        /* a transaction is open: `pending` is what is in it */
-    bool height_begun;   /* leaves or executed batches of the next height are in it, the height is not */
+    bool writing;        /* a transaction is open, holding `pending` */
+    bool height_begun;   /* it holds the next height's leaves or batches, but not its row */
     enum status failure; /* of a write: sticky */
     char error[LEDGER_ERROR_BYTES];
-    char doubt[LEDGER_ERROR_BYTES]; /* about what the last life left: ledger/mend.h */
+    char doubt[LEDGER_ERROR_BYTES]; /* about the previous run's data: ledger/mend.h */
     struct ledger_position now;
     struct ledger_position committed;
-    uint64_t announced;  /* height of the snapshot whose chunks come */
+    uint64_t announced;  /* height of the snapshot being written */
     uint32_t next_chunk; /* of it */
     struct damages damages;
     struct scrub scrub;
@@ -64,12 +64,12 @@ struct ledger {
 /* The status of an SQLite result code (primary or extended) of this connection. */
 enum status database_status(sqlite3 *database, int code) MUST_USE;
 
-/* Binding cannot fail but for a lack of memory; then the parameter stays NULL, which no column that matters accepts. */
+/* Binding fails only when out of memory. The parameter then stays NULL, which every essential column rejects. */
 void database_bind_number(sqlite3_stmt *statement, int parameter, uint64_t number);
 /* The bytes are borrowed until the statement is reset. */
 void database_bind_bytes(sqlite3_stmt *statement, int parameter, struct slice bytes);
 void database_bind_hash(sqlite3_stmt *statement, int parameter, const struct hash *hash);
-/* The first 8 bytes of a hash, as the number that stands for it in an index. */
+/* The first 8 bytes of a hash as an integer, used as an index key. */
 uint64_t database_prefix(const struct hash *hash);
 /* That number, and the whole hash after it. */
 void database_bind_prefix_and_hash(sqlite3_stmt *statement, int parameter, const struct hash *hash);
@@ -85,7 +85,7 @@ enum status database_execute(sqlite3 *database, const char *text) MUST_USE;
 /* The first column of the first row as a number. */
 enum status database_number(sqlite3 *database, const char *text, uint64_t *ret_number) MUST_USE;
 
-/* What the tables are: those of ledger/schema.c, with or without the one for items that wait. STATUS_VERSION. */
+/* Checks the schema version (ledger/schema.c) and reports whether the `waiting` table exists. STATUS_VERSION. */
 enum status database_version(sqlite3 *database, bool *ret_has_waiting) MUST_USE;
 enum status database_set_version(sqlite3 *database, int version) MUST_USE;
 
@@ -101,19 +101,18 @@ enum status column_signatures(sqlite3_stmt *statement, int column, struct checkp
                               uint32_t *ret_count) MUST_USE;
 enum { SIGNATURE_ENTRY_BYTES = 4 + SIGNATURE_BYTES };
 
-/* Ends the loan of the columns that the last read handed out. */
+/* Invalidates the columns returned by the last read. */
 void ledger_release(struct ledger *ledger);
 /* Prepares the kept statements from `first` on. */
 enum status ledger_prepare(struct ledger *ledger, enum statement first, enum statement end) MUST_USE;
-/* As database_row, of one of the kept statements, and holds it: its columns stay valid until ledger_release. A statement without a
- * row is reset. */
+/* As database_row, for a cached statement. Its columns stay valid until ledger_release; with no row it is reset. */
 enum status ledger_row(struct ledger *ledger, enum statement statement) MUST_USE;
-/* The encoded array of the contents of a batch, by its id, in `buffer`. STATUS_CORRUPT when they are beyond every limit. */
+/* Encodes the contents of the batch with this id as an array in `buffer`. STATUS_CORRUPT if they exceed the limits. */
 enum status ledger_contents(struct ledger *ledger, uint64_t batch, struct ledger_buffer *buffer,
                             struct slice *ret_contents) MUST_USE;
 /* Sets the error message from SQLite's last error; `what` names the operation. */
 void ledger_say(struct ledger *ledger, enum status status, const char *what);
-/* Notes the first failure of a write, and says so. */
+/* Records the first write failure and its message. */
 void ledger_fail(struct ledger *ledger, enum status status, const char *what);
 
 #endif

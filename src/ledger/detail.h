@@ -11,9 +11,9 @@ struct detail {
     size_t bytes;
 };
 
-/* Notes a sentence that needs no status in words; otherwise as detail_explain. */
+/* As detail_explain, but uses the sentence as it is. */
 enum status detail_say(const struct detail *detail, enum status status, const char *sentence);
-/* Notes "what: the status in words: said", unless the status is STATUS_OK or something was noted before; `said` may be the empty text.
+/* Sets "what: status text: said", unless the status is STATUS_OK or a message is already set. `said` may be empty.
  * Returns the status. */
 enum status detail_explain(const struct detail *detail, enum status status, const char *what, const char *said);
 

@@ -1,10 +1,9 @@
-/* Erasing the contents of an observation from one ledger (docs/backup.md, "Erasing content"). What is signed is the hash of a
- * content, so everything else still verifies: the batch, its lane, the log, every certificate.
+/* Erases an observation's contents from one ledger (docs/backup.md, "Erasing content"). Signatures cover only a
+ * content's hash, so the batch, its lane, the log and all certificates still verify.
  *
- * The bytes go from the file, not only from the table: freed places are overwritten (secure_delete), the file is written
- * anew as a whole (VACUUM, because parts of rows may stand where the row stood before), and the log is folded and cut to
- * nothing. What the file system or the disk keeps of blocks that were freed is beyond this, and so are backups and other
- * members. */
+ * The bytes are removed from the file itself: freed space is overwritten (secure_delete), the file is rebuilt (VACUUM,
+ * since moved rows can leave fragments), and the WAL is folded and truncated. This does not reach blocks retained by
+ * the file system or disk, backups, or other members. */
 #ifndef LEDGER_ERASE_H
 #define LEDGER_ERASE_H
 
@@ -28,11 +27,11 @@ struct ledger_erased {
     uint64_t elsewhere; /* contents of other tells with the same bytes: they stay */
 };
 
-/* Durable when this returns STATUS_OK, also when there was nothing to erase; what there was is in `ret_erased`, filled in
- * on STATUS_OK only. A ledger with erased contents is always written anew, so a call that was cut short is finished by the next
- * one. STATUS_LOCKED: a copy is being made of it. STATUS_CORRUPT, STATUS_DISK_FULL (writing anew takes twice the room of
- * the file for a while), STATUS_IO: nothing is erased, or it is and may still stand in places of the file that nothing refers to;
- * ledger_error_text says more. Takes as long as reading and writing the whole ledger. Not with writes that are not committed (CHECK). */
+/* On STATUS_OK the erasure is durable and `ret_erased` is set, even if there was nothing to erase. The file is also
+ * rebuilt if the contents were already erased, so repeating an interrupted call completes it.
+ * STATUS_LOCKED: a backup is running. STATUS_CORRUPT, STATUS_DISK_FULL (rebuilding needs twice the file's size),
+ * STATUS_IO: nothing was erased, or traces may remain in unused parts of the file; see ledger_error_text.
+ * Reads and writes the whole ledger. There must be no uncommitted writes (CHECK). */
 enum status ledger_erase(struct ledger *ledger, const struct ledger_erasure *erasure,
                          struct ledger_erased *ret_erased) MUST_USE;
 

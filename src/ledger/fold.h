@@ -10,17 +10,17 @@ struct ledger;
 enum {
     /* The log is folded from this size on. A short one is overwritten in place, which syncs faster than a growing file. */
     FOLD_PAGES = 500,
-    /* About a GiB. A copy that takes longer than that is not waited for: whoever makes it finds out and says so. */
+    /* About 1 GiB. Beyond this the WAL is folded even during a backup, which detects that and fails. */
     FOLD_PAGES_MAX = 262144,
 };
 
-/* Puts the folding of this connection under the lock; fold_neglect: nothing is folded by itself. */
+/* fold_attend enables automatic folding under the lock; fold_neglect disables it. */
 void fold_attend(struct ledger *ledger);
 void fold_neglect(struct ledger *ledger);
-/* Keeps everybody from copying until fold_allow_copies. False: a copy is being made. */
+/* Locks out backups until fold_allow_copies. False if one is running. */
 bool fold_keep_copies_away(struct ledger *ledger);
 void fold_allow_copies(struct ledger *ledger);
-/* Before closing, which folds as well: then the log stays beside the file when a copy is being made. */
+/* Closing normally folds too. Call this first, so that the WAL is left in place during a backup. */
 void fold_before_close(struct ledger *ledger);
 
 #endif

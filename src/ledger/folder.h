@@ -1,4 +1,4 @@
-/* The directory that a file of the ledger is in. Inside this room only. */
+/* The directory containing a ledger file. Private to this room. */
 #ifndef LEDGER_FOLDER_H
 #define LEDGER_FOLDER_H
 

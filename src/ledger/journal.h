@@ -1,4 +1,4 @@
-/* What the two halves of the memory ledger share: the journal and what it amounts to. Inside this room only. */
+/* The memory ledger's journal and the state derived from it. Private to this room. */
 #ifndef LEDGER_JOURNAL_H
 #define LEDGER_JOURNAL_H
 
@@ -57,7 +57,7 @@ struct batch_slot {
 
 enum { BUCKETS = 65536 };
 
-/* What the journal amounts to. */
+/* Derived from the journal. */
 struct state {
     struct batch_slot *batches; /* by arrival */
     size_t batches_count;
@@ -85,10 +85,10 @@ struct memory_ledger {
     struct hash chain;
     struct journal_entry *journal;
     size_t count;
-    size_t durable; /* entries that a crash leaves */
+    size_t durable; /* entries that survive a crash */
     size_t capacity;
     enum status failure;
-    uint32_t full_commits; /* how many commits more find the disk full */
+    uint32_t full_commits; /* commits left that report a full disk */
     struct state state;
 };
 
@@ -96,9 +96,9 @@ static inline struct slice journal_bytes(const struct blob *blob) { return slice
 
 /* A copy of bytes, with one owner: the entry that it is put into. */
 struct blob *journal_blob(struct slice bytes);
-/* Adds an entry and applies it. What must not be written was refused before. */
+/* Appends and applies an entry that the caller has validated. */
 void journal_append(struct memory_ledger *ledger, struct journal_entry entry);
-/* The entry of the newest snapshot that is kept of a height of at most `most`, or NULL. */
+/* The entry of the newest stored snapshot at or below height `most`, or NULL. */
 const struct journal_entry *journal_snapshot(const struct memory_ledger *ledger, uint64_t most);
 /* NULL when it is not held. */
 struct batch_slot *journal_batch(struct memory_ledger *ledger, const struct hash *hash);

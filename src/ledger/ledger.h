@@ -1,19 +1,16 @@
-/* The ledger: everything that one member must not forget, in an SQLite file that an auditor can read with the
- * sqlite3 shell (ledger/schema.c has the tables and their comments). Large batches are beside it (ledger/segment.h).
+/* The ledger: a member's durable state, in an SQLite file that an auditor can read with the sqlite3 shell
+ * (ledger/schema.c has the tables and their comments). Large batches are beside it (ledger/segment.h).
  *
  * It is the durable side of replica/ports.h: the persist functions collect what a replica hands over in one
  * transaction, and ledger_commit makes all of it durable with one sync (docs/protocol.md 2 and 4: a batch is durable
  * before it is sent, a vote before it is sent). Invariants:
- * - What ledger_commit said STATUS_OK to survives a crash of the process and of the machine; what it did not is gone
- * as a whole.
- * - The leaves, the executed batches and the height of one block are in one transaction, so a height is there whole
- * or not at all.
- * - Every row can be checked on its own: batches and blocks by their hash, votes and certificates by their
- * signatures, leaves by the Merkle nodes and the root of their height, contents by their SHA-256 (ledger/check.h does
- * it).
+ * - A successful commit survives a process or machine crash; any other is lost as a whole.
+ * - A block's leaves, executed batches and height are written in one transaction.
+ * - Every row can be checked on its own: batches and blocks by their hash, votes and certificates by their signatures,
+ *   leaves by the Merkle nodes and the root of their height, contents by their SHA-256 (ledger/check.h does it).
  *
- * Not for two threads at a time. The functions that read take the ledger as their context. Slices that a read returns are
- * valid until the next call with the same ledger, as replica/ports.h has it. */
+ * Not thread-safe. Read functions take the ledger as their context. Slices that a read returns are valid until the next
+ * call with the same ledger (replica/ports.h). */
 #ifndef LEDGER_LEDGER_H
 #define LEDGER_LEDGER_H
 
@@ -25,35 +22,34 @@
 
 struct ledger;
 
-/* What the file is called inside a member's directory. */
+/* The file's name in a member's directory. */
 #define LEDGER_FILE "ledger.db"
 
-/* Opens the file at `path` (its directory exists) and holds it alone until ledger_close; creates it with mode 0600
- * when there is none. `ret_detail` gets a sentence for people when this fails, else the empty text; it may be NULL
- * when `detail_bytes` is 0. STATUS_LOCKED: another process has it. STATUS_WRONG_CHAIN: a ledger of another chain, or
- * of another member of this one. STATUS_BAD_FORMAT: another kind of database. STATUS_VERSION: made by an unknown version. STATUS_CORRUPT: its structure or its
- * newest root is damaged. STATUS_DISK_FULL, STATUS_IO. On success the ledger is the caller's, to be given to
- * ledger_close. */
+/* Opens and exclusively locks `path`, creating it with mode 0600 if needed; its directory must exist. `ret_detail` gets
+ * an error message, or the empty string; it may be NULL when `detail_bytes` is 0. STATUS_LOCKED: another process has
+ * it. STATUS_WRONG_CHAIN: a ledger of another chain, or of another member of this one. STATUS_BAD_FORMAT: another kind
+ * of database. STATUS_VERSION: made by an unknown version. STATUS_CORRUPT: its structure or its newest root is damaged.
+ * STATUS_DISK_FULL, STATUS_IO. Release with ledger_close. */
 enum status ledger_open(const char *path, const struct hash *chain, uint32_t member, struct ledger **ret_ledger,
                         char *ret_detail, size_t detail_bytes) MUST_USE;
 /* Writes since the last commit are dropped. NULL is ignored. */
 void ledger_close(struct ledger *ledger);
-/* True when this ledger_open created the file: a member that was told that it has a history has lost it (amnesia). */
+/* Whether ledger_open created the file. For a member that has run before, that means amnesia. */
 bool ledger_is_new(const struct ledger *ledger);
 
-/* How far this member has signed, as far as this ledger knows. Each part only ever grows, but when something of the ledger
- * is lost: so whoever has kept an earlier answer elsewhere can tell. */
+/* How far this member has signed, according to the ledger. It regresses only if data is lost, so comparing it with a
+ * copy stored elsewhere detects the loss. */
 struct ledger_reach {
     uint64_t epoch;
     uint64_t view;  /* the newest in which it voted, or that of a newer block */
     uint32_t votes; /* of that view: 1 << kind */
-    /* The newest batch of its own; a pruned ledger may have forgotten that, the state has it then. */
+    /* This member's newest batch; after pruning, only the state may know it. */
     uint64_t seq;
     uint64_t height; /* executed */
 };
-/* Of what is committed. */
+/* As of the last commit. */
 void ledger_reach(const struct ledger *ledger, struct ledger_reach *ret_reach);
-/* A block of this view is executed: no vote in it, or before it, means anything any more. */
+/* Records that a block of this view was executed, making votes up to that view obsolete. */
 void ledger_reach_executed(struct ledger_reach *reach, uint64_t epoch, uint64_t view);
 bool ledger_reach_equal(const struct ledger_reach *a, const struct ledger_reach *b);
 /* Whether nothing of `known` is beyond `reach`. */
@@ -62,41 +58,39 @@ bool ledger_reach_covers(const struct ledger_reach *reach, const struct ledger_r
 /* Why the ledger may be older than what this member has signed, as a sentence fragment, or the empty string. The
  * reason stays in the ledger until the caller reports that it has been dealt with. */
 const char *ledger_doubt(const struct ledger *ledger);
-/* Whoever reads it at the start found out that something is missing that this member may have signed. */
+/* Reports, during startup, that something this member may have signed is missing. */
 void ledger_raise_doubt(struct ledger *ledger, const char *text);
 void ledger_settle_doubt(struct ledger *ledger);
 
 /* Rows that did not match their hashes. */
 struct ledger_health {
-    uint32_t damaged;        /* waiting for bytes from elsewhere (replica/ports.h) */
+    uint32_t damaged;        /* waiting to be refetched (replica/ports.h) */
     uint64_t mended;         /* since the ledger was opened */
-    struct damage last;      /* that was found or mended, when there was any */
-    uint64_t scrubbed;       /* leaves of the log that the search under way is through with (ledger/scrub.h) */
-    uint64_t scrub_ended_us; /* when the last one was, by the wall clock; 0: none */
+    struct damage last;      /* last found or repaired, if any */
+    uint64_t scrubbed;       /* leaves covered by the current scrub (ledger/scrub.h) */
+    uint64_t scrub_ended_us; /* wall time when the last scrub ended; 0: never */
 };
 void ledger_health(const struct ledger *ledger, struct ledger_health *ret_health);
 
-/* Makes everything that was persisted since the last commit durable.
+/* Makes all writes since the last commit durable. Never call it between a block's leaves and its height (CHECK).
  *
- * STATUS_DISK_FULL: the file is as the last commit left it, nothing is lost, and the next call tries the same again;
- * until one succeeds nothing of it may leave this member. Reads still see it. It is held in memory, so whoever goes on
- * persisting meanwhile bounds that.
+ * STATUS_DISK_FULL: the file is unchanged, nothing is lost, and the next call retries. Until one succeeds, the writes
+ * are readable but must not leave this member. They are held in memory, so the caller must bound further ones.
  *
- * Anything else is a failure: all of it is rolled back and the status says why: STATUS_IO (a sync that failed
- * included, whatever the reason), STATUS_CORRUPT, STATUS_CONFLICT (something else is kept in that place already). From
- * the first failure on nothing is taken any more and every commit returns the same status, because the replica is then
- * ahead of its ledger; reads go on. Never called between the leaves of a block and its height (CHECK). */
+ * Any other error rolls everything back: STATUS_IO (including any failed sync), STATUS_CORRUPT, STATUS_CONFLICT (a
+ * different value is already stored). The replica is then ahead of its ledger, so later writes are ignored and every
+ * commit returns the same status. Reads still work. */
 enum status ledger_commit(struct ledger *ledger) MUST_USE;
 /* The error message of the last commit, or the empty string. Valid until the next commit. */
 const char *ledger_error_text(const struct ledger *ledger);
 
-/* What a replica asks of it (replica/ports.h); valid as long as the ledger. Handing over again what is kept already
- * changes nothing. Leaves come without gaps, from 0; leaf 0, the genesis, belongs to no height. persist_height forgets the
- * own votes, certificates and candidate blocks at or below the view of its block as well. */
+/* The replica's storage ports (replica/ports.h), valid as long as the ledger. Writes are idempotent. Leaves must be
+ * consecutive from 0; leaf 0, the genesis, belongs to no height. persist_height also drops this member's votes,
+ * certificates and candidate blocks up to its block's view. */
 struct replica_storage ledger_storage(struct ledger *ledger);
 
-/* STATUS_NOT_FOUND, STATUS_CORRUPT, STATUS_IO. What is not committed yet is read as well. Contents that were erased
- * are left out of the array that `ret_contents` is. */
+/* STATUS_NOT_FOUND, STATUS_CORRUPT, STATUS_IO. Uncommitted writes are visible. `ret_contents` is an array that omits
+ * erased contents. */
 enum status ledger_read_batch(void *context, const struct hash *hash, struct slice *ret_header,
                               struct slice *ret_body, struct slice *ret_contents) MUST_USE;
 enum status ledger_read_lane(void *context, uint32_t member, uint64_t seq, struct hash *ret_hash) MUST_USE;
@@ -117,16 +111,16 @@ enum status ledger_read_node(void *context, uint32_t level, uint64_t index, stru
 uint64_t ledger_height(const struct ledger *ledger);
 enum status ledger_read_checkpoint(void *context, uint64_t height, struct checkpoint *ret_checkpoint,
                                    uint64_t *ret_time_us) MUST_USE;
-/* The finalization of a height turned out to be damaged: a later one covers it. */
+/* Drops a damaged finalization that a later one covers. */
 void ledger_drop_finalization(struct ledger *ledger, uint64_t height);
 /* The newest certificate. `ret_signatures` has room for MEMBERS_MAX. */
 enum status ledger_read_certified(void *context, struct checkpoint *ret_checkpoint,
                                   struct checkpoint_signature *ret_signatures, uint32_t *ret_count) MUST_USE;
 
-/* Notes: what is of interest to this member alone, and what nobody could tell it again. One that is kept again under its number replaces
- * the former one; kept with the next commit. The caller bounds the numbers. */
+/* Notes hold local data that peers could not supply. A note replaces any with the same number, and is durable with the
+ * next commit. The caller bounds the numbers. */
 void ledger_keep_note(struct ledger *ledger, uint32_t number, struct slice bytes);
-/* Those that are kept, in no order. The bytes are borrowed for the time of the call. */
+/* Visits all notes, in no particular order. The bytes are valid during the callback. */
 void ledger_each_note(struct ledger *ledger, void (*note)(void *context, uint32_t number, struct slice bytes),
                       void *context);
 

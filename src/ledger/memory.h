@@ -1,12 +1,9 @@
-/* The memory ledger: the ledger of tests and of the simulator. The same ports and visits as ledger/ledger.h, and a
- * disk that can lose what was not synced.
+/* An in-memory ledger for tests and the simulator, with the ports and visits of ledger/ledger.h and a disk that can
+ * lose unsynced writes.
  *
- * It is its journal: every persist appends one entry, a commit moves the mark up to which entries are durable, a
- * crash cuts the journal back to that mark, and what can be read is always the replay of the journal. Bytes are
- * shared between copies and never changed, so copies are cheap.
- *
- * Same rules as the SQLite ledger: handing over again what is kept changes nothing, a conflict fails the commit, a
- * height is never split (CHECK). */
+ * Each write appends a journal entry. A commit advances the durable mark, a crash truncates the journal to it, and
+ * reads see the journal's replay. Bytes are immutable and shared, so copies are cheap. As with SQLite, writes are
+ * idempotent, a conflict fails the commit, and a height is never split (CHECK). */
 #ifndef LEDGER_MEMORY_H
 #define LEDGER_MEMORY_H
 
@@ -16,21 +13,19 @@
 
 struct memory_ledger;
 
-/* An empty ledger of this chain; to be given to memory_ledger_close. Running out of memory stops the process. */
+/* Creates an empty ledger; release with memory_ledger_close. Aborts if out of memory. */
 struct memory_ledger *memory_ledger_open(const struct hash *chain);
 void memory_ledger_close(struct memory_ledger *ledger);
 
 /* As ledger_commit. */
 enum status memory_ledger_commit(struct memory_ledger *ledger) MUST_USE;
-/* Drops what was persisted since the last commit: what a machine finds when it comes up again. Forgets failures too.
- */
+/* Simulates a crash: drops uncommitted writes and clears any failure. */
 void memory_ledger_crash(struct memory_ledger *ledger);
-/* A copy of what is durable, on its own from now on: a backup to be restored later. */
+/* An independent copy of the durable state, like a backup. */
 struct memory_ledger *memory_ledger_clone(const struct memory_ledger *ledger);
 /* From now on every commit fails with `status` (STATUS_DISK_FULL, STATUS_IO) until memory_ledger_crash: a member that stops. */
 void memory_ledger_fail(struct memory_ledger *ledger, enum status status);
-/* The disk is full: the next `commits` commits say STATUS_DISK_FULL and make nothing durable, but all is kept for the one after them, as
- * ledger_commit has it. */
+/* Makes the next `commits` commits return STATUS_DISK_FULL. As in ledger_commit, their writes stay pending. */
 void memory_ledger_fill(struct memory_ledger *ledger, uint32_t commits);
 
 /* As ledger_storage. */
@@ -56,12 +51,11 @@ enum status memory_ledger_visit(struct memory_ledger *ledger, const struct ledge
 enum status memory_ledger_visit_from(struct memory_ledger *ledger, uint64_t from,
                                      const struct ledger_visitor *visitor) MUST_USE;
 
-/* Of the snapshots that were persisted the two newest are kept, and the newest that is certified. */
+/* Only the two newest snapshots and the newest certified one are kept. */
 enum status memory_ledger_read_snapshot(void *context, uint64_t most, struct record_snapshot *ret_record) MUST_USE;
 enum status memory_ledger_read_chunk(void *context, uint64_t height, uint64_t index,
                                      struct slice *ret_chunk) MUST_USE;
-/* Restores a replica as a start does: with the newest snapshot that will do, then with what came after its height; `ret_height` is 0 when
- * that was the whole history. */
+/* Restores a replica from the newest usable snapshot and what follows it. `ret_height` is 0 after a full replay. */
 struct replica;
 enum status memory_ledger_start(struct memory_ledger *ledger, struct replica *replica, uint64_t *ret_height) MUST_USE;
 

@@ -1,19 +1,19 @@
 /* Inspects the WAL after an unclean shutdown, before anything is written or signed. Private to this room.
  *
- * - Bytes that were synced once and are damaged now are a doubt (ledger/wal.h). It is kept in the ledger itself, because whoever closes
- * it next folds the log and what it shows away.
- * - Linux never writes the pages of a failed sync again, though they are read from memory as if they were there, and what
- * was written before a kill may never have been synced at all. So all that SQLite will read of the log is written anew and synced. It
- * needs no mark that a sync has failed, which a disk that fails might refuse as well. A log is begun anew every FOLD_PAGES
- * pages, so this takes a moment; an orderly end leaves no log. */
+ * - Damage to synced bytes (ledger/wal.h) raises a doubt. It is stored in the ledger, because the next close folds the
+ *   WAL and destroys the evidence.
+ * - Linux never retries the pages of a failed sync, though reads still see them, and writes before a kill may be
+ *   unsynced. So all of the WAL that SQLite accepts is rewritten and synced. This needs no failure marker, which a
+ *   failing disk might reject too. It is quick: the WAL restarts every FOLD_PAGES pages, and a clean shutdown leaves
+ *   none. */
 #ifndef LEDGER_MEND_H
 #define LEDGER_MEND_H
 
 struct ledger;
 
-/* Right behind the opening of the database, whose lock keeps everybody else away. */
+/* Call right after opening the database, whose lock excludes other processes. */
 void mend_log(struct ledger *ledger, const char *path);
-/* When the tables are known: keeps the doubt, or finds the one that was kept. */
+/* Once the schema is checked: stores the doubt, or loads a stored one. */
 void mend_keep_doubt(struct ledger *ledger);
 
 #endif

@@ -13,10 +13,9 @@ struct pending {
     struct pending_write *last;
 };
 
-/* Copies a write, its pieces included, behind the others; the copy is kept until pending_clear. STATUS_NO_SPACE: no memory, nothing
- * changed. */
+/* Appends a deep copy of a write, valid until pending_clear. STATUS_NO_SPACE: no memory, nothing changed. */
 enum status pending_add(struct pending *pending, const struct write *write, const struct write **ret_copy) MUST_USE;
-/* Applies all of them in order; the first status other than STATUS_OK ends it. */
+/* Applies the writes in order, stopping at the first error. */
 enum status pending_apply(const struct pending *pending, struct ledger *ledger) MUST_USE;
 void pending_clear(struct pending *pending);
 /* Keeps a copy that pending_add made beyond pending_clear, until it is released. */

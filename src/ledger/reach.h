@@ -1,13 +1,13 @@
-/* Keeps account of how far this member has signed (ledger/ledger.h, struct ledger_reach). Inside this room only. */
+/* Tracks how far this member has signed (struct ledger_reach in ledger/ledger.h). Private to this room. */
 #ifndef LEDGER_REACH_H
 #define LEDGER_REACH_H
 
 #include "ledger/ledger.h"
 #include "wire/block.h"
 
-/* From the tables. What can't be read counts for nothing: then the ledger knows less than was signed. */
+/* Loads it from the tables. Unreadable rows are ignored, so it may fall short of what was signed. */
 enum status reach_load(struct ledger *ledger) MUST_USE;
-/* What was just kept. */
+/* Call after each write. */
 void reach_batch(struct ledger_reach *reach, uint64_t own_seq);
 void reach_vote(struct ledger_reach *reach, const struct vote *vote);
 /* An executed block: there is nothing left to vote for in its view and before. */

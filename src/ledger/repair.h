@@ -1,4 +1,4 @@
-/* How mended rows reach their tables: applies WRITE_NODE and WRITE_MEND (ledger/write.h). Inside this room only. */
+/* Writes repaired rows: applies WRITE_NODE and WRITE_MEND (ledger/write.h). Private to this room. */
 #ifndef LEDGER_REPAIR_H
 #define LEDGER_REPAIR_H
 

@@ -5,7 +5,7 @@
 #include "ledger/visitor.h"
 #include "replica/replica.h"
 
-/* `replica` is before its start; the visitor is good for one visit. */
+/* `replica` must not have started. Valid for one visit. */
 struct ledger_visitor ledger_restorer(struct replica *replica);
 
 #endif

@@ -1,18 +1,17 @@
-/* The SQL of a ledger: its tables, the statements that are kept prepared, and those of a visit. Inside this room only. */
+/* The ledger's SQL: tables, cached statements and visit queries. Private to this room. */
 #ifndef LEDGER_SCHEMA_H
 #define LEDGER_SCHEMA_H
 
 /* Raised with every change of the tables; a ledger of an unknown version is refused. */
 #define SCHEMA_VERSION 2
-/* The same with one table more. It is made when an item has to wait for the first time: until then the release before, which does not
- * know it, can take the ledger back. */
+/* Adds the `waiting` table when an item is first queued. Until then the previous release can still open the ledger. */
 #define SCHEMA_VERSION_WAITING 3
-/* The same tables again, from the first body that is in a segment (ledger/segment.h). */
+/* The same tables; set once a body is stored in a segment (ledger/segment.h). */
 #define SCHEMA_VERSION_SEGMENTS 4
 /* "cred": how `file` and SQLite tell a ledger from other databases. */
 #define SCHEMA_APPLICATION_ID 0x63726564
 
-/* One text an entry: a table with its indexes, or a view. */
+/* Each entry creates a table with its indexes, or a view. */
 enum { SCHEMA_TABLES_COUNT = 17 };
 extern const char *const SCHEMA_TABLES[SCHEMA_TABLES_COUNT];
 extern const char SCHEMA_WAITING[];
@@ -85,7 +84,7 @@ enum statement {
     STATEMENT_SET_SCRUB,
     STATEMENT_SET_NOTE,
     STATEMENT_PRUNE_PAGES,
-    STATEMENT_ADD_WAITING, /* from here on of the table `waiting` */
+    STATEMENT_ADD_WAITING, /* the rest need the `waiting` table */
     STATEMENT_FORGET_WAITING,
     STATEMENT_COUNT,
 };

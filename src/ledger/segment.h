@@ -35,7 +35,7 @@ enum status segment_attach(sqlite3 *database, const char *ledger_path) MUST_USE;
 
 /* The path is borrowed until segment_close. */
 void segment_init(struct segment *segment, const char *ledger_path);
-/* False if the body is small or can't be written, for instance on a full disk: then it belongs into its row. */
+/* False if the body is small or can't be written, for instance on a full disk: then it belongs in its row. */
 bool segment_append(struct segment *segment, struct slice body, uint64_t *ret_place);
 /* Before a commit. STATUS_IO, which is final. */
 enum status segment_sync(const struct segment *segment) MUST_USE;
@@ -45,7 +45,7 @@ void segment_roll_back(struct segment *segment);
 void segment_sweep(const struct segment *segment, sqlite3 *database);
 void segment_close(struct segment *segment);
 
-/* For those who rename a closed ledger. Linking gives each segment a second name, beside `other_path`; STATUS_IO. */
+/* For renaming a closed ledger. Linking gives each segment a second name, beside `other_path`; STATUS_IO. */
 enum status segment_link_all(const char *ledger_path, const char *other_path) MUST_USE;
 void segment_remove_all(const char *ledger_path);
 

@@ -8,14 +8,14 @@
 
 struct ledger;
 
-/* As the row says, judged by nothing. STATUS_NOT_FOUND. */
+/* The stored hash, unverified. STATUS_NOT_FOUND. */
 enum status tree_kept(struct ledger *ledger, uint32_t level, uint64_t index, struct hash *ret_hash) MUST_USE;
-/* What the bytes of the leaf make it, or the two rows below. STATUS_NOT_FOUND: they were before the ledger began. */
+/* The hash computed from the leaf's bytes or the two children. STATUS_NOT_FOUND: they predate the ledger. */
 enum status tree_made(struct ledger *ledger, uint32_t level, uint64_t index, struct hash *ret_hash) MUST_USE;
 /* The node's correct hash, verified against its peak; damaged rows on the path are rewritten. STATUS_NOT_FOUND: the
  * node predates the ledger or is incomplete. STATUS_CORRUPT: too many of its neighbours are damaged. */
 enum status tree_true(struct ledger *ledger, uint32_t level, uint64_t index, struct hash *ret_hash) MUST_USE;
-/* When the log is loaded: its peaks have to give this root. One that is damaged is made from what is below it. STATUS_CONFLICT: the rows
+/* Checks the loaded peaks against this root, rebuilding damaged ones from their descendants. STATUS_CONFLICT: the rows
  * agree on peaks that give another root. STATUS_CORRUPT. */
 enum status tree_settle_peaks(struct ledger *ledger, const struct hash *root) MUST_USE;
 

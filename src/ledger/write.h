@@ -25,7 +25,7 @@ enum write_kind {
     WRITE_EPOCH,
     WRITE_SNAPSHOT,
     WRITE_CHUNK,
-    /* The same, kept once for all snapshots: pieces are its leaf, and its bytes unless they are there already. */
+    /* A chunk shared between snapshots. Pieces: its leaf, and its bytes unless already stored. */
     WRITE_PAGE,
     WRITE_FORGET,
     WRITE_PRUNE,
@@ -41,7 +41,7 @@ enum write_kind {
     WRITE_KINDS,
 };
 
-/* What a kind carries beside its pieces, which are the bytes that the port was handed. */
+/* The fields of each kind. "Pieces" are the byte strings passed to the port. */
 
 /* Pieces: header, body, contents. */
 struct write_batch {
@@ -100,7 +100,7 @@ struct write_proof {
     uint32_t member; /* against whom */
 };
 
-/* Pieces: what stands there, a finalization. */
+/* Pieces: handover or block, finalization. */
 struct write_epoch {
     uint64_t epoch;
     uint32_t position;
@@ -124,7 +124,7 @@ struct write_scrub {
     uint64_t ended_us;
 };
 
-/* Pieces: what it says. */
+/* Pieces: the note. */
 struct write_note {
     uint32_t number;
 };
@@ -155,7 +155,7 @@ struct write {
         struct damage damage; /* WRITE_MEND; pieces: as of the port */
         struct write_scrub scrub;
         struct write_note note;
-        uint64_t below;   /* WRITE_PRUNE: what is of lower heights */
+        uint64_t below;   /* WRITE_PRUNE: prune below this height */
         uint64_t dropped; /* WRITE_DROP: batch.id */
         uint64_t covered; /* WRITE_COVERED: the height whose finalization is damaged */
     };
@@ -164,8 +164,8 @@ struct write {
 
 /* Writes it, in the transaction that is open or a new one; ledger/persist.c. */
 void ledger_persist(struct ledger *ledger, const struct write *write);
-/* Applies it to the open transaction. STATUS_CONFLICT: something else is kept in that place; STATUS_MISSING: what it speaks of is not
- * there; or what SQLite or the bytes are to blame for. */
+/* Applies a write to the open transaction. STATUS_CONFLICT: a different value is already stored. STATUS_MISSING: it
+ * refers to a missing row. Otherwise an SQLite or decoding error. */
 enum status write_apply(struct ledger *ledger, const struct write *write) MUST_USE;
 
 #endif
