@@ -36,13 +36,13 @@ struct commitment_question {
     struct slice family; /* empty: of none */
 };
 
-/* What hides `hypothesis`, the true one of a canary by its index, or OPENING_ORDINARY. */
+/* Commits to `hypothesis`: the index of a canary's true answer, or OPENING_ORDINARY. */
 void commitment_make(const uint8_t secret[SECRET_BYTES], const struct commitment_question *question,
                      uint32_t hypothesis, struct hash *ret_commitment);
 
-/* What it hides: tries OPENING_ORDINARY and each hypothesis, at most HYPOTHESES_MAX + 1 short hashes.
- * STATUS_WRONG_OPENING: nothing that this key could have hidden. `ret_salt` is a secret until the reveal is out; who
- * does not send it wipes it (crypto_wipe). */
+/* Opens a commitment by trying OPENING_ORDINARY and each hypothesis, at most HYPOTHESES_MAX + 1 short hashes.
+ * STATUS_WRONG_OPENING: not made with this key. `ret_salt` is secret until revealed; if you don't send it, wipe it
+ * (crypto_wipe). */
 enum status commitment_open(const uint8_t secret[SECRET_BYTES], const struct commitment_question *question,
                             const struct hash *commitment, uint8_t ret_salt[COMMITMENT_SALT_BYTES],
                             uint32_t *ret_hypothesis) MUST_USE;

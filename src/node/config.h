@@ -43,7 +43,7 @@ enum {
     CONFIG_PATH_BYTES = 1024,      /* a path, NUL included */
     CONFIG_ADDRESS_BYTES = 272,    /* "host:port" or "[ipv6]:port", NUL included */
     CONFIG_TOKEN_CHARACTERS = 64,  /* hex */
-    CONFIG_REQUESTS_MAX = 1000000, /* of one address, a second */
+    CONFIG_REQUESTS_MAX = 1000000, /* per address and second */
     CONFIG_RETAIN_MAX = 1000000000 /* blocks */
 };
 
@@ -52,18 +52,18 @@ enum {
 /* The state that a successor begins with (docs/protocol.md 9); no other group has one. */
 #define FOUNDING_FILE "founding"
 #define KEY_FILE      "key"
-/* Beside it, when they are there: the key to come, and the one before. */
+/* Optional: the next key and the previous one. */
 #define KEY_NEXT_FILE "key.next"
 #define KEY_OLD_FILE  "key.old"
 #define SALTS_FILE    "salts"
 #define TOKEN_FILE    "token"
 /* Written by `credimus member learn`. */
 #define HANDOVERS_FILE "handovers"
-/* Tokens of clients that may do less. */
+/* Tokens with fewer privileges. */
 #define TOKEN_WRITE_FILE "token-write"
 #define TOKEN_READ_FILE  "token-read"
 
-/* The keys of config.json, in the order in which people are shown them. */
+/* The keys of config.json, in display order. */
 enum config_key {
     CONFIG_MEMBER,
     CONFIG_LISTEN,
@@ -85,7 +85,7 @@ struct config_key_about {
 };
 extern const struct config_key_about config_keys[CONFIG_KEYS];
 
-/* As http/http.h has them, in the same order. */
+/* Must match the order in http/http.h. */
 enum config_readers { CONFIG_READERS_PEOPLE, CONFIG_READERS_MACHINE, CONFIG_READERS_NOBODY, CONFIG_READERS_COUNT };
 const char *config_readers_name(enum config_readers readers);
 
@@ -107,7 +107,7 @@ struct node_config {
     uint8_t old_secret[SECRET_BYTES];
     bool has_next_secret;
     bool has_old_secret;
-    struct roster learned; /* by the handovers; of epoch 0: that of the genesis */
+    struct roster learned; /* from the handovers, or else the genesis */
     char token[CONFIG_TOKEN_CHARACTERS + 1];
     char token_write[CONFIG_TOKEN_CHARACTERS + 1]; /* empty: there is none */
     char token_read[CONFIG_TOKEN_CHARACTERS + 1];  /* empty: there is none */
@@ -118,9 +118,9 @@ struct node_config {
     enum log_level log_level;
     enum log_format log_format;
     uint32_t requests_per_second; /* 0 .. CONFIG_REQUESTS_MAX; 0: what http/http.h says */
-    uint32_t retain;              /* blocks that are kept at least, SNAPSHOT_INTERVAL or more; 0: all */
-    enum config_readers readers;  /* whom reads are open to without a token */
-    uint32_t lines[CONFIG_KEYS];  /* where each stands in config.json, from 1; 0: nowhere, the default holds */
+    uint32_t retain;              /* minimum blocks kept, SNAPSHOT_INTERVAL or more; 0: all */
+    enum config_readers readers;  /* who may read without a token */
+    uint32_t lines[CONFIG_KEYS];  /* each key's line in config.json, from 1; 0: absent, default applies */
 };
 
 /* A one-sentence error message: which file, what is wrong, what to do. Written on failure only. */
@@ -141,24 +141,23 @@ enum status node_config_load(const char *directory, struct node_config *ret_conf
  * stays zero. */
 enum status node_config_load_client(const char *directory, struct node_config *ret_config,
                                     struct config_detail *ret_detail) MUST_USE;
-/* Whether a path is not a member's directory at all; only then `ret_detail` is written, with the likely mistake. */
+/* True if the path is not a member's directory; `ret_detail` then suggests the likely mistake. */
 bool node_config_is_misplaced(const char *directory, struct config_detail *ret_detail);
-/* As node_config_load_client without the token, which stays empty: for reading what other members of one machine
- * answer to anybody. */
+/* As node_config_load_client, but leaves the token empty: for public reads from other members on this machine. */
 enum status node_config_load_public(const char *directory, struct node_config *ret_config,
                                     struct config_detail *ret_detail) MUST_USE;
 /* STATUS_BAD_KEY if the key read from `path` belongs to another member of the genesis. A key that is not in the
  * genesis is accepted: it may belong to a later epoch or a future member. */
 enum status node_config_check_key(const struct node_config *config, const char *path, const uint8_t key[KEY_BYTES],
                                   struct config_detail *ret_detail) MUST_USE;
-/* Reads the handovers beside config.json into `learned`; without them, or when they are no good, it is the roster of the
- * genesis. STATUS_NOT_FOUND when there are none, STATUS_IO, STATUS_TOO_LARGE, or what handover_file_follow says. */
+/* Reads the handovers beside config.json into `learned`; if they are missing or invalid, it is the genesis roster.
+ * STATUS_NOT_FOUND when there are none, STATUS_IO, STATUS_TOO_LARGE, or what handover_file_follow says. */
 enum status node_config_learn(struct node_config *config, struct config_detail *ret_detail) MUST_USE;
-/* Clears what is secret. */
+/* Wipes the secrets. */
 void node_config_wipe(struct node_config *config);
 
-/* Creates config.json (mode 0600) from `member`, `listen`, `api` and `peers` of a valid configuration, and from those of the
- * others that have a line in `lines`; its directory exists. STATUS_CONFLICT when there is one already, STATUS_IO. */
+/* Creates config.json (mode 0600) from `member`, `listen`, `api` and `peers` of a valid configuration, and any other
+ * key with an entry in `lines`; the directory must exist. STATUS_CONFLICT when there is one already, STATUS_IO. */
 enum status node_config_write(const struct node_config *config, struct config_detail *ret_detail) MUST_USE;
 
 /* The genesis as people write it:

@@ -27,14 +27,14 @@ enum status directory_hold(const char *directory, int *ret_hold, struct config_d
 /* -1 is ignored. */
 void directory_release(int hold);
 
-/* Which marks a call left, as bits. */
+/* Bits for the markers a call created. */
 enum { MARK_STARTED = 1, MARK_FORGETFUL = 2, MARK_LANE_CLOSED = 4 };
 
-/* Leaves all three: the ledger in this directory may be older than what the member signed. Those that are there stay as they are. On
- * failure those that this call left are gone again. STATUS_IO, STATUS_TOO_LARGE. */
+/* Creates all three markers, since the ledger may be older than what the member signed. Existing ones are untouched; on
+ * failure the new ones are removed. STATUS_IO, STATUS_TOO_LARGE. */
 enum status directory_mark_restored(const char *directory, uint32_t *ret_left,
                                     struct config_detail *ret_detail) MUST_USE;
-/* Takes them back. */
+/* Removes them. */
 void directory_unmark(const char *directory, uint32_t left);
 
 #endif

@@ -16,20 +16,20 @@
 #include "wire/handover_file.h"
 
 #define GROUP_MARK "credimus_group"
-/* The handovers, and what a genesis and addresses take when each character is written as an escape. */
+/* Room for the handovers, plus a genesis and addresses with every character escaped. */
 #define GROUP_BYTES_MAX (HANDOVER_FILE_BYTES_MAX + ((size_t)1 << 20))
 
 /* Large: hold it on the heap. */
 struct group_file {
     struct genesis genesis;
     struct hash chain;
-    struct roster roster; /* by the handovers; without them that of the genesis */
+    struct roster roster; /* from the handovers, or else the genesis */
     char addresses[MEMBERS_MAX][CONFIG_ADDRESS_BYTES];
     char *handovers; /* owned; NULL: there are none */
 };
 
-/* Strict, and nothing is believed that isn't proven. A genesis alone will do as well: then no address is known. Statuses as
- * genesis_load and handover_file_follow. The group is the caller's, to be given to group_file_free. */
+/* Parses strictly and verifies the handovers. Also accepts a bare genesis, which has no addresses. Statuses as
+ * genesis_load and handover_file_follow. Release with group_file_free. */
 enum status group_file_load(const char *path, struct group_file **ret_group,
                             struct config_detail *ret_detail) MUST_USE;
 /* Creates the file, mode 0644, from `genesis`, `addresses` and `handovers`. STATUS_CONFLICT when there is one already, STATUS_IO. */

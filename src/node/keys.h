@@ -12,27 +12,25 @@
 #include "base/status.h"
 #include "node/config.h"
 
-/* Draws a new key and creates the file. STATUS_CONFLICT when there is one already: a key is never overwritten.
+/* Generates a new key and creates the file. STATUS_CONFLICT when there is one already: a key is never overwritten.
  * STATUS_IO. */
 enum status key_create(const char *path, uint8_t ret_key[KEY_BYTES], struct config_detail *ret_detail) MUST_USE;
-/* STATUS_NOT_FOUND, STATUS_IO, STATUS_NOT_ALLOWED when group or others have any right to it, STATUS_BAD_FORMAT. Wipe
+/* STATUS_NOT_FOUND, STATUS_IO, STATUS_NOT_ALLOWED when group or others have any access, STATUS_BAD_FORMAT. Wipe
  * `ret_secret` (crypto_wipe) when done. */
 enum status key_load(const char *path, uint8_t ret_secret[SECRET_BYTES], uint8_t ret_key[KEY_BYTES],
                      struct config_detail *ret_detail) MUST_USE;
 
-/* The key that was kept ready becomes the key of the member's directory: key -> key.old, key.next -> key, each step
- * durable before the next. `key` is the public half of the one that it has to be: done already is STATUS_OK, and
- * STATUS_NOT_FOUND says that key.next is another one. After a crash at any point the directory loads, with both keys until
- * the last step, and the same call finishes it. STATUS_IO. */
+/* Activates the next key: key -> key.old, then key.next -> key, syncing each step. `key` is the expected public key.
+ * STATUS_OK if already done, STATUS_NOT_FOUND if key.next is a different key, STATUS_IO. After a crash the directory
+ * still loads, with both keys until the last step, and repeating the call completes it. */
 enum status key_rotate(const char *directory, const uint8_t key[KEY_BYTES],
                        struct config_detail *ret_detail) MUST_USE;
 
-/* The end of a secret: the file loses its name, then its bytes are written over, and both are synced. What a disk, a snapshot or
- * a backup keeps elsewhere stays. A file with another name, too, only loses this one. Nothing there is STATUS_OK.
- * STATUS_IO. */
+/* Unlinks the file, then overwrites its bytes, syncing both steps. Copies kept by the disk, a snapshot or a backup
+ * remain. A file with other hard links is only unlinked. STATUS_OK if it is missing. STATUS_IO. */
 enum status secret_destroy(const char *path, struct config_detail *ret_detail) MUST_USE;
 
-/* The same for a token. */
+/* As key_create and key_load. */
 enum status token_create(const char *path, struct config_detail *ret_detail) MUST_USE;
 enum status token_load(const char *path, char ret_token[CONFIG_TOKEN_CHARACTERS + 1],
                        struct config_detail *ret_detail) MUST_USE;
@@ -41,15 +39,15 @@ enum status token_load(const char *path, char ret_token[CONFIG_TOKEN_CHARACTERS 
  * STATUS_CONFLICT. */
 enum status file_create(const char *path, unsigned mode, struct slice bytes,
                         struct config_detail *ret_detail) MUST_USE;
-/* Makes a name that a file was given, or lost, as durable as its bytes: syncs its directory. STATUS_TOO_LARGE, STATUS_IO. */
+/* Syncs the file's directory, making a link or unlink durable. STATUS_TOO_LARGE, STATUS_IO. */
 enum status file_sync_name(const char *path) MUST_USE;
-/* Opens a file to be read. With `secret`, refuses one that group or others have any right to. STATUS_NOT_FOUND, STATUS_IO,
+/* Opens a file for reading. With `secret`, refuses one that group or others can access. STATUS_NOT_FOUND, STATUS_IO,
  * STATUS_NOT_ALLOWED. */
 enum status file_open(const char *path, bool secret, int *ret_file, struct config_detail *ret_detail) MUST_USE;
 /* Reads a whole file of at most `capacity` bytes. As file_open, and STATUS_TOO_LARGE. */
 enum status file_read(const char *path, bool secret, void *ret_data, size_t capacity, size_t *ret_bytes,
                       struct config_detail *ret_detail) MUST_USE;
-/* The same for a text that people may have written, in the encoding of whichever program (codec/encoding.h); it comes as UTF-8. */
+/* The same for user-written text, which is converted to UTF-8 (codec/encoding.h). */
 enum status file_read_text(const char *path, char *ret_text, size_t capacity, size_t *ret_bytes,
                            struct config_detail *ret_detail) MUST_USE;
 

@@ -21,24 +21,24 @@ enum { LOG_MESSAGE_BYTES = 1024, LOG_LINE_BYTES = 2 * LOG_MESSAGE_BYTES + 128 };
 /* "debug", "info", "warning", "error"; "text", "json". */
 const char *log_level_name(enum log_level level);
 const char *log_format_name(enum log_format format);
-/* The same back; false, and nothing written, for any other word. */
+/* The inverse; false for any other word, with the output untouched. */
 bool log_level_parse(const char *text, enum log_level *ret_level);
 bool log_format_parse(const char *text, enum log_format *ret_format);
 
-/* From now on events below `lowest` are passed over. At first: LOG_INFO, LOG_TEXT. Not for two threads at a time. */
+/* Suppresses events below `lowest`. Defaults: LOG_INFO, LOG_TEXT. Not thread-safe. */
 void log_configure(enum log_level lowest, enum log_format format);
-/* Whether such an event would be written: for those that cost something to put into words. */
+/* Whether this level is logged, so that callers can skip costly formatting. */
 bool log_enabled(enum log_level level);
 
 /* As printf. */
 void node_log(enum log_level level, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
-/* For what may take long: a line a second at most, and none before it has taken a second. */
+/* Limits progress messages to one a second, starting after the first second. */
 struct log_pace {
     uint64_t next_us;
 };
 struct log_pace log_pace_from(uint64_t now_us);
-/* Whether it is time for a line. Times are of any clock that goes forwards. */
+/* Whether a message is due. Any monotonic clock will do. */
 bool log_pace_due(struct log_pace *pace, uint64_t now_us);
 
 /* The line of one event, with its line feed and a NUL. `time_us` is since 1970. Returns its bytes without the NUL. */

@@ -8,14 +8,14 @@
 #include "node/config.h"
 #include "transport/transport.h"
 
-/* Two clocks that differ by more are worth a word: what a handshake takes doesn't count, and a little does no harm. */
+/* Clock skew worth reporting. Less may just be handshake latency, and is harmless. */
 #define PEER_INFO_APART_US INT64_C(2000000)
 
-/* This member's words. */
+/* This member's report. */
 void peer_info_words(const struct node_config *config, char ret_words[TRANSPORT_WORDS_BYTES]);
-/* Why there is no link, or none that is worth anything, as the API says it (web/openapi.yaml); NULL: there is one. */
+/* Why there is no usable link, in the API's terms (web/openapi.yaml); NULL if there is one. */
 const char *peer_info_trouble(const struct transport_peer_info *info, const struct hash *chain);
-/* Where the other one says it listens; NULL when it doesn't. Borrowed. */
+/* The peer's advertised address (borrowed), or NULL. */
 const char *peer_info_address(const struct transport_peer_info *info);
 
 #endif

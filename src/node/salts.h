@@ -15,7 +15,7 @@ struct salt {
     uint8_t salt[COMMITMENT_SALT_BYTES];
 };
 
-/* Adds them, synced. One that is there already does no harm. STATUS_IO, STATUS_DISK_FULL. */
+/* Appends and syncs; duplicates are harmless. STATUS_IO, STATUS_DISK_FULL. */
 enum status salts_add(const char *directory, const struct salt *salts, size_t count,
                       struct config_detail *ret_detail) MUST_USE;
 /* STATUS_NOT_FOUND, and as file_open. Wipe `ret_salt` when done. */

@@ -23,7 +23,7 @@ struct outbox_frame {
     size_t bytes;
 };
 
-/* A question that somebody asked a certificate of, and the newest file. */
+/* A question whose certificate was requested, and its newest file. */
 struct wanted {
     bool used;
     uint64_t question;
@@ -35,18 +35,18 @@ struct wanted {
 
 enum { CAPTURES_MAX = 64, WANTED_MAX = 16, WANTED_HEIGHTS = 64 };
 
-/* How far the end of the key before is (old_key.c). All zeros: another one has come. */
+/* Progress in retiring the previous key (old_key.c); zeroed on rotation. */
 struct old_key {
     bool has_begun;
     bool has_failed;
-    uint64_t until_seq; /* own batches that may ask something under it */
-    uint64_t question;  /* looked at next */
+    uint64_t until_seq; /* last batch that may ask under that key */
+    uint64_t question;  /* next to scan */
 };
 
-/* A snapshot on its way here (arrival.c). */
+/* An incoming snapshot (arrival.c). */
 struct arrival {
     uint8_t *memory; /* record.bytes; NULL: none */
-    uint64_t bytes;  /* that have come */
+    uint64_t bytes;  /* received */
     struct record_snapshot record;
     uint8_t *certificate;
     size_t certificate_bytes;
@@ -66,7 +66,7 @@ struct node {
     uv_timer_t scrub;   /* scrub.c */
     int hold;           /* of its directory: node/directory.h */
     struct ledger *ledger;
-    /* A start that fails leaves none where there was none: the next one would take it for this member's memory. */
+    /* A failed start removes a ledger it created, or the next start would trust it. */
     bool drops_ledger;
     struct transport *transport;
     struct http *http;
@@ -75,13 +75,13 @@ struct node {
     size_t memory_bytes;
     struct turn turn;
     bool closing;
-    bool begins_again; /* it closes for that */
+    bool begins_again; /* closing to restart */
     struct witness witness;
-    struct ledger_health health; /* as it was told last */
+    struct ledger_health health; /* as last logged */
     bool forgetful;              /* amnesia: the mark is on the disk */
-    bool lane_moved;             /* the own lane is closed, or began again: the marks are yet to follow */
+    bool lane_moved;             /* our lane was closed or renewed; the markers need updating */
     struct old_key old_key;
-    bool roster_moved; /* an epoch has ended: what goes by the roster is yet to follow */
+    bool roster_moved; /* an epoch ended; the new roster has yet to be applied */
     int exit_status;
 
     struct outbox_frame *outbox;
@@ -120,46 +120,45 @@ const char *node_member_name(const struct node *node, uint32_t member);
 const uint8_t *node_own_key(const struct node *node);
 /* Switches to the next key, in memory and on disk, once the roster lists it. */
 void node_take_key(struct node *node);
-/* old_key.c: destroys the key before when nobody needs it any more. Called whenever a turn is durable. */
+/* old_key.c: destroys the previous key once it is no longer needed. Called after each durable turn. */
 void node_end_old_key(struct node *node);
-/* Another key takes its place before that: what can be revealed with it is kept. */
+/* Saves the previous key's salts if another rotation displaces it first. */
 void node_keep_salts(struct node *node);
-/* What the commitment of a question hides, by this secret, or by the salts of keys that are gone (NULL). */
+/* Opens a question's commitment with `secret` or, if NULL, the saved salts of destroyed keys. */
 enum status node_open_commitment(const struct node *node, const uint8_t secret[SECRET_BYTES],
                                  const struct record_belief *belief, uint8_t ret_salt[COMMITMENT_SALT_BYTES],
                                  uint32_t *ret_hypothesis) MUST_USE;
-/* What is known of the way to another member. */
+/* The state of the connection to a peer. */
 void node_peer(void *context, uint32_t member, struct http_peer *ret_peer);
-/* A link is up: what people should know of the other end goes to the log. */
+/* Logs anything notable about a peer whose link just came up. */
 void node_note_peer_info(const struct node *node, uint32_t member);
-/* Who may link with this member: those of its epoch, or of a later one that it has learned of. */
+/* The members allowed to connect: those of the current epoch, or of a later learned one. */
 const struct roster *node_link_roster(const struct node *node);
 /* Fills in who this member is and who the others are. */
 void node_transport_config(const struct node *node, struct transport_config *ret_config);
-/* Tells the transport what may have changed of that: keys and addresses. */
+/* Updates the transport's keys and addresses. */
 void node_transport_follow(struct node *node);
-/* A line in the log when this member is none. */
+/* Logs it if we are not in the roster. */
 void node_tell_membership(const struct node *node);
-/* An epoch has ended, and that is durable: links and marks follow. Ends and begins links. */
+/* Updates links and markers once the end of an epoch is durable. May close and open links. */
 void node_follow_roster(struct node *node);
 
-/* marks.c: whether the ledger may know less than was signed: it is gone although the member ran before, its log is damaged,
- * it is behind the witness (node/witness.h), or somebody says so (`recover`), or that was so at the last start and the others
- * had not told everything yet. The marks are on the disk when this returns. */
+/* marks.c: detects amnesia: the ledger is missing although the member has run, its WAL is damaged, it is behind the
+ * witness (node/witness.h), `recover` is set, or an earlier recovery is unfinished. The markers are durable on
+ * return. */
 enum status node_look_for_amnesia(struct node *node, bool recover, enum replica_memory *ret_memory) MUST_USE;
-/* What the replica found out about its ledger by itself; before anything that it signed has left. */
+/* Records amnesia detected by the replica. Call before sending anything it signed. */
 enum status node_look_at_replica(struct node *node) MUST_USE;
 /* After a commit, before anything leaves. */
 void node_note_reach(struct node *node);
-/* After a commit: what the disk has damaged meanwhile. */
+/* After a commit: logs newly found damage. */
 void node_tell_health(struct node *node);
-/* Removes the mark once the others have told. */
+/* Removes the marker once recovery is done. */
 void node_look_for_reminded(struct node *node);
-/* Before the commit that makes durable what the member was reminded of: from then on its ledger has that, and nobody would remind it again.
- * False when a mark can't be left. */
+/* Call before committing data recovered from peers: once the ledger has it, the amnesia can't be detected again. False
+ * if a marker can't be written. */
 bool node_mark_amnesia(struct node *node);
-/* The lane was closed, or has begun again, and that is durable: the mark and the log follow, before anything leaves that was signed
- * since. */
+/* Updates the marker and logs once the lane's closure or renewal is durable, before anything signed since is sent. */
 void node_lane_follow(struct node *node);
 
 /* service.c: before anything can fail; when everything is open; before the loop ends. */
@@ -174,17 +173,18 @@ void node_scrub_begin(struct node *node);
 /* reload.c: reads the member's directory again. */
 void node_reload(struct node *node);
 
-/* founding.c: gives the new ledger of a successor's member its beginning. */
+/* founding.c: seeds a new ledger in a successor group. */
 enum status node_found(struct node *node);
 
-/* restore.c: makes the replica, and brings it back from the ledger. It stays NULL when there is no memory for it. */
+/* restore.c: creates the replica and restores it from the ledger. It stays NULL if out of memory. */
 enum status node_restore(struct node *node);
 
-/* arrival.c: ports of the replica; and, once the member has stopped because a snapshot is here, the ledger that begins with it. */
+/* arrival.c: replica ports that receive a snapshot. Once the member has stopped, node_begin_again builds a ledger from
+ * it. */
 enum status node_arrives(void *context, struct slice certificate, const struct record_snapshot *record);
 void node_arrived(void *context, struct slice bytes);
 enum status node_begin_again(struct node *node);
-/* With what SQLite keeps beside it. */
+/* Also removes SQLite's side files. */
 void node_remove_ledger(const char *path);
 void node_arrival_free(struct node *node);
 

@@ -1,13 +1,12 @@
-/* The turn: everything that arrived goes into the replica, what it wrote is committed once, and only then may anything leave
- * (replica/ports.h, the ordering contract).
+/* A turn feeds all input to the replica, commits its writes once, and only then releases output (the ordering contract
+ * of replica/ports.h).
  *
- * A full disk is waited for. The replica is ahead of its ledger by the step that found no room, so until that step is committed it is
- * handed nothing: frames are passed over, which the protocol bears as it bears any loss, of the links the newest state is remembered, no
- * timer runs, and the owner takes no submissions. Reads go on. The commit is tried again every TURN_RETRY_US; when there is room the same
- * step is committed, what it wants sent leaves, the links are told, and life goes on.
+ * On a full disk the replica is one step ahead of its ledger, and gets no input until that step is committed. Frames
+ * are dropped like any other loss, only each link's latest state is kept, timers pause, and the owner refuses
+ * submissions. Reads still work. The commit is retried every TURN_RETRY_US; on success the output is sent and link
+ * changes are delivered.
  *
- * Invariants: between a refused commit and the next successful one no function of the replica is called that changes it, and
- * turn_host.durable is not; memory does not grow with the time of waiting. */
+ * Invariants: while waiting, the replica is not modified, turn_host.durable is not called, and memory does not grow. */
 #ifndef NODE_TURN_H
 #define NODE_TURN_H
 
@@ -17,15 +16,15 @@
 
 enum turn_state {
     TURN_OPEN,
-    TURN_WAITING, /* for room on the disk */
-    TURN_FAILED,  /* for good: the member must stop */
+    TURN_WAITING, /* for disk space */
+    TURN_FAILED,  /* fatal: the member must stop */
 };
 
 struct turn_host {
     void *context;
     /* Of the ledger, as ledger_commit. */
     enum status (*commit)(void *context);
-    /* Everything so far is durable: what was held back may leave. Calls nothing of this header. */
+    /* Everything is durable, so held output may be sent. Must not call turn_* functions. */
     void (*durable)(void *context);
     /* The commit is deferred (replica_may_defer): frames may leave, answers to clients may not. */
     void (*deferred)(void *context);
@@ -37,12 +36,12 @@ struct turn {
     enum turn_state state;
     bool dirty;      /* something came in since the last commit */
     bool is_touched; /* by the owner, who waits for the commit */
-    /* What happened to links while it waits: the newest state of those that moved. */
+    /* The latest state of each link that changed while waiting. */
     bool link_moved[MEMBERS_MAX];
     bool link_up[MEMBERS_MAX];
     uint64_t waiting_since_us;
     uint64_t retry_us;
-    uint64_t passed_over; /* frames, while waiting for room */
+    uint64_t passed_over; /* frames dropped while waiting */
 };
 
 /* `replica` may be put in later, before the first input. */
@@ -50,15 +49,15 @@ void turn_init(struct turn *turn, struct replica *replica, const struct turn_hos
 /* Whether the replica may be handed anything: false while the disk is full and after a failure. */
 bool turn_is_open(const struct turn *turn);
 
-/* Inputs, as the replica's own; something was submitted or started, which the owner did itself. */
+/* The replica's inputs. turn_touched: the owner submitted or started something directly. */
 void turn_on_frame(struct turn *turn, struct replica_time now, uint32_t from, struct slice bytes);
 void turn_on_link(struct turn *turn, struct replica_time now, uint32_t member, bool up);
 void turn_on_tick(struct turn *turn, struct replica_time now);
 void turn_touched(struct turn *turn);
-/* When turn_on_tick is wanted at the latest, monotonic. */
+/* The monotonic deadline for the next turn_on_tick. */
 uint64_t turn_deadline_us(const struct turn *turn);
 
-/* Before the owner waits for more: commits what came in. Look at the state afterwards, also after turn_on_tick. */
+/* Commits the turn; call before waiting for input. Check `state` after this and after turn_on_tick. */
 void turn_end(struct turn *turn, struct replica_time now);
 
 #endif

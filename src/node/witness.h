@@ -34,13 +34,13 @@ struct witness {
     struct witness_record last;
 };
 
-/* What the last life left in this directory. STATUS_NOT_FOUND: no such file. STATUS_CORRUPT: it can't be read or understood. */
+/* Reads the previous run's record. STATUS_NOT_FOUND: no such file. STATUS_CORRUPT: unreadable or malformed. */
 enum status witness_read(const char *directory, struct witness_record *ret_record) MUST_USE;
-/* Puts a new one with this record in its place, durable, and opens it. On failure the file is as it was, and is written on all the same
- * when there is one. STATUS_IO, STATUS_TOO_LARGE. */
+/* Durably replaces the file with this record and opens it. On failure any existing file is kept and used instead.
+ * STATUS_IO, STATUS_TOO_LARGE. */
 enum status witness_open(const char *directory, const struct witness_record *record,
                          struct witness *ret_witness) MUST_USE;
-/* Notes how far it is now; costs nothing when that is no news. */
+/* Records the current reach; does nothing if it is unchanged. */
 void witness_note(struct witness *witness, const uint8_t key[KEY_BYTES], const struct ledger_reach *reach);
 /* Synced. One that was never opened is ignored. */
 void witness_close(struct witness *witness);

@@ -35,7 +35,7 @@ void bridge_resume(struct bridge *bridge);
 void bridge_release(struct bridge *bridge);
 /* The member stops. */
 void bridge_detach(struct bridge *bridge);
-/* For good. The loop has to run once more. */
+/* Final; the loop must run once more. */
 void bridge_close(struct bridge *bridge);
 
 #endif
