@@ -1,11 +1,11 @@
-/* Certificate: the envelope that carries a member's identity key into TLS: X.509 version 3, self-signed with Ed25519
- * (RFC 8410), the same for the same key. Its dates are constants, for nobody reads them.
+/* The self-signed X.509 v3 certificate that carries a member's Ed25519 key into TLS (RFC 8410). Its dates are
+ * constants, since they are never checked.
  *
- * Its organisation says which rules this release knows (base/rules.h): "rules 2". The first release looks at the key alone
- * and has no such name, so this tells it nothing and disturbs nothing, where it would refuse a frame that it does not know.
+ * The organisation advertises the newest supported rules (base/rules.h): "rules 2". The first release has no such field
+ * and ignores it, whereas it would refuse an unknown frame.
  *
- * Its comment says what time it is for its owner, and whatever else the owner has to say before any frame: "1767323045000006 words". Only
- * people are told of it, when two members don't find each other. */
+ * The comment holds the owner's clock and self-description: "1767323045000006 words". It only helps operators diagnose
+ * connection problems. */
 #ifndef TRANSPORT_CERTIFICATE_H
 #define TRANSPORT_CERTIFICATE_H
 
@@ -30,8 +30,7 @@ uint32_t certificate_rules(const X509 *certificate);
 /* Whether its organisational unit says "early votes": the owner copes with votes that are not durable yet. */
 bool certificate_early_votes(const X509 *certificate);
 
-/* What it says of the time and otherwise. False when it says nothing, or nothing in this form. Any certificate will do; the words are ASCII
- * without control characters. */
+/* Parses the comment of any certificate; false if absent or malformed. The words are printable ASCII. */
 bool certificate_comment(const X509 *certificate, uint64_t *ret_wall_us, char ret_words[CERTIFICATE_WORDS_BYTES]);
 
 /* The raw public key of `key`: BAD_KEY unless it is an Ed25519 key. */

@@ -14,8 +14,8 @@ struct frames {
     size_t capacity;
 };
 
-/* Room for the next bytes, at least one TLS record's worth. NO_SPACE when there is no memory. Slices handed out
- * before are void. */
+/* Room for the next bytes, at least one TLS record's worth. NO_SPACE when there is no memory. Invalidates earlier
+ * slices. */
 enum status frames_reserve(struct frames *frames, uint8_t **ret_room, size_t *ret_bytes) MUST_USE;
 
 /* `bytes` have been put into the room. */

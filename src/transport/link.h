@@ -17,9 +17,9 @@
 struct transport_peer;
 struct transport;
 
-/* From the first packet, name look-up included, to the proof of both keys. */
+/* Covers everything from name resolution to mutual authentication. */
 #define HANDSHAKE_TIMEOUT_MS 5000
-/* What a stranger may send before it has proved itself: a handshake takes about 1 KiB. */
+/* The most an unauthenticated peer may send: a handshake takes about 1 KiB. */
 #define UNPROVED_BYTES_MAX ((size_t)32 * 1024)
 
 enum { LINK_ADDRESS_BYTES = 64 };
@@ -33,7 +33,7 @@ struct link {
     bool dialled;        /* by this member */
     enum status verdict; /* on the peer's key, when it was refused */
     enum tls_identity identity;
-    size_t parts;          /* what libuv still knows of it; the last one frees the link */
+    size_t parts;          /* open libuv handles and requests; the last frees the link */
     size_t unproved_bytes; /* received during the handshake */
     size_t greeting_bytes; /* of the greeting, received */
     uv_tcp_t tcp;
@@ -58,22 +58,22 @@ struct link {
  * when there is no memory. */
 struct link *link_new(struct transport *transport, struct transport_peer *peer);
 
-/* The connection stands: begins the handshake. */
+/* Starts the handshake once connected. */
 void link_begin(struct link *link);
 
-/* Ends the link. STATUS_OK: in good order, or merely lost; anything else is reported as the reason of a refusal. */
+/* Ends the link. STATUS_OK: closed cleanly or just lost; any other status is reported as a refusal. */
 void link_end(struct link *link, enum status why);
 
-/* Why a link that broke off is to be ended: lost when it was up, else refused as truncated. */
+/* The status for a broken connection: lost if it was up, otherwise refused as truncated. */
 enum status link_break_status(const struct link *link);
 
-/* One of its parts is gone. May free the link. */
+/* Drops one of `parts`. May free the link. */
 void link_release(struct link *link);
 
-/* Encrypts and writes what is queued, until the system takes no more. */
+/* Encrypts and writes queued frames until the socket is full. */
 void link_flush(struct link *link);
 
-/* Writes what TLS has to say; as much as the system takes at once, the rest by libuv. */
+/* Writes pending TLS output, leaving to libuv whatever would block. */
 void link_push(struct link *link);
 
 /* Bytes that wait to be encrypted. */
@@ -82,7 +82,7 @@ size_t link_queued_bytes(const struct link *link);
 /* Bytes that have not reached the system: queued, or encrypted. */
 size_t link_waiting_bytes(const struct link *link);
 
-/* The judge of every session of the transport: `session_context` is a link. */
+/* The tls_judge for all sessions; `session_context` is a link. */
 enum status link_judge_key(void *session_context, const uint8_t *key);
 
 #endif

@@ -16,16 +16,16 @@ struct transport;
 enum status listener_open(struct transport *transport, const char *host, uint16_t port, char *ret_detail,
                           size_t detail_bytes) MUST_USE;
 
-/* Accepts the connection that waits. */
+/* Accepts a pending connection. */
 void listener_accept(struct transport *transport);
 
-/* Ends every accepted connection that has not proved itself. */
+/* Ends all unauthenticated incoming connections. */
 void listener_end_all(struct transport *transport);
 
 /* Ends those that claim to be this member. */
 void listener_end_claims(struct transport_peer *peer);
 
-/* The link is up or ended: no longer one of them. */
+/* Stops tracking a link that is now up or ended. */
 void listener_forget(struct link *link);
 
 #endif

@@ -8,11 +8,11 @@
 
 #include "base/bytes.h"
 
-/* Above this, what is gathered waits for the socket before anything more is encrypted: enough to fill a system's send
- * buffer in few calls, small beside a queue. */
+/* Encryption pauses above this much output: enough to fill a socket buffer in a few calls, but small next to a
+ * queue. */
 #define PIPE_OUTPUT_TARGET ((size_t)256 * 1024)
-/* Room past the target, for one record more and for what TLS itself says unasked (alerts, key updates). A peer that
- * makes us say more than this without reading it is cut off. */
+/* Headroom for one more record and TLS's own messages (alerts, key updates). A peer that provokes more output without
+ * reading it is disconnected. */
 #define PIPE_OUTPUT_MAX (PIPE_OUTPUT_TARGET + (size_t)64 * 1024)
 
 struct pipe {
@@ -32,7 +32,7 @@ bool pipe_attach(struct pipe *pipe, BIO_METHOD *method, SSL *session);
 /* Returns the buffered output, which the caller must free(), and starts a new buffer. */
 uint8_t *pipe_detach_output(struct pipe *pipe, size_t *ret_bytes);
 
-/* Gives a large buffer back, when nothing is gathered. */
+/* Frees a large buffer if it is empty. */
 void pipe_shrink(struct pipe *pipe);
 
 /* Frees the buffer. */

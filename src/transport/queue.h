@@ -1,5 +1,5 @@
-/* Queue: frames waiting to be encrypted, each behind its length, as one stream of bytes in chunks. Small frames share
- * a chunk, so that many of them leave in one TLS record; a large one has its own, so that no byte is copied twice. */
+/* Length-prefixed frames awaiting encryption, as a chunked byte stream. Small frames share a chunk, and so a TLS
+ * record; a large one gets its own, so that no byte is copied twice. */
 #ifndef TRANSPORT_QUEUE_H
 #define TRANSPORT_QUEUE_H
 
@@ -15,17 +15,17 @@ struct send_queue {
     struct queue_chunk *head;
     struct queue_chunk *tail;
     size_t bytes;      /* waiting, prefixes included */
-    size_t frame_left; /* of a frame that has begun to leave; 0 between two frames */
+    size_t frame_left; /* bytes left of a partly sent frame; 0 between frames */
 };
 
 /* Copies a frame in. BUSY when it would bring the queue above `bytes_max`, or there is no memory for it. `frame`
  * holds 1 .. FRAME_BYTES_MAX bytes. */
 enum status queue_put(struct send_queue *queue, struct slice frame, size_t bytes_max) MUST_USE;
 
-/* The bytes at the front that lie together, at most `bytes_max`; empty when the queue is. Valid until queue_drop. */
+/* The contiguous bytes at the front, at most `bytes_max`; empty when the queue is. Valid until queue_drop. */
 struct slice queue_front(const struct send_queue *queue, size_t bytes_max);
 
-/* Forgets the first `bytes`, no more than queue_front handed out; `frame_left` follows. */
+/* Drops the first `bytes`, at most what queue_front returned, and updates `frame_left`. */
 void queue_drop(struct send_queue *queue, size_t bytes);
 
 void queue_clear(struct send_queue *queue);

@@ -1,5 +1,5 @@
-/* State: what the files of this room share: the transport, and its table of peers by member number. A peer is another
- * member as this one reaches it; its link, when it has one, has proved itself. */
+/* State shared within this room: the transport and its peers, indexed by member number. A peer's link, if any, is
+ * authenticated. */
 #ifndef TRANSPORT_STATE_H
 #define TRANSPORT_STATE_H
 
@@ -7,7 +7,7 @@
 #include "transport/tls.h"
 #include "transport/transport.h"
 
-/* Connections accepted and not proved yet, beyond one a member: strangers and the slow. The oldest gives way. */
+/* Unauthenticated connections allowed beyond one per member. The oldest is dropped first. */
 #define HALF_OPEN_SPARE 16
 /* One read of a socket; shared by all links, since what is read is consumed before the next read. */
 #define INPUT_BYTES ((size_t)256 * 1024)
@@ -16,15 +16,15 @@ struct transport_peer {
     struct transport *transport;
     uint32_t number;
     bool known; /* a member now */
-    bool stale; /* what it is linked by belongs to an older list of members */
+    bool stale; /* its connections date from an older member list */
     uint8_t key[KEY_BYTES];
     char *host; /* owned; NULL: not reachable */
     uint16_t port;
     struct link *link;    /* up, or NULL */
     struct link *attempt; /* being dialled, or NULL */
     struct transport_peer_info info;
-    uint32_t rules;             /* the newest that it knows, as it said with its last link; 0: it had none */
-    bool early_votes;           /* are understood, as it said then */
+    uint32_t rules;             /* newest supported, as of its last link; 0: never linked */
+    bool early_votes;           /* supported, as of that link */
     uint64_t up_at_ms;          /* when the link came up, by the loop's clock */
     uint64_t backoff_ms;        /* before the next dial but one */
     unsigned int dials;         /* a name's addresses are tried in turn */
@@ -43,7 +43,7 @@ struct transport {
     uint64_t reconnect_max_ms;
     struct transport_callbacks callbacks;
     struct tls tls;
-    enum tls_identity identity; /* to be shown to the next who dials */
+    enum tls_identity identity; /* presented to the next caller */
     uv_tcp_t listener;
     uv_prepare_t flusher;
     bool unaccepted; /* a connection waits for memory */
@@ -60,7 +60,7 @@ struct transport {
     struct transport_peer peers[MEMBERS_MAX];
 };
 
-/* One of the parts is gone. May free the transport. */
+/* Drops one of `parts`. May free the transport. */
 void transport_release(struct transport *transport);
 
 /* The callbacks, unless the transport is closing. */

@@ -1,7 +1,6 @@
-/* TLS: what every session of one member shares: TLS 1.3 alone (RFC 8446), Ed25519 alone, X25519 alone, both ends with
- * a certificate, no resumption of any kind. The chain building of OpenSSL is replaced by one question, asked with the
- * peer's raw public key: is this the member it ought to be? Names, dates, issuers and extensions decide nothing;
- * that the peer holds the key is what its CertificateVerify proves. */
+/* The TLS settings of all sessions: only TLS 1.3 (RFC 8446), Ed25519 and X25519, with mutual certificates and no
+ * resumption. OpenSSL's chain validation is replaced by a check of the peer's raw public key. Names, dates, issuers and
+ * extensions play no part; CertificateVerify proves possession of the key. */
 #ifndef TRANSPORT_TLS_H
 #define TRANSPORT_TLS_H
 
@@ -15,10 +14,10 @@
  * `key` is NULL when the peer's certificate carries no Ed25519 key. */
 typedef enum status tls_judge(void *session_context, const uint8_t *key);
 
-/* Under which of its keys a member shows itself. */
+/* Which key a member presents. */
 enum tls_identity {
     TLS_OWN,
-    /* For those who know it by another key than TLS_OWN, since they are of another epoch. */
+    /* For peers in another epoch, who know it by a different key. */
     TLS_SPARE,
     TLS_IDENTITIES
 };
@@ -32,7 +31,7 @@ struct tls {
     struct identity identities[TLS_IDENTITIES];
     BIO_METHOD *method;
     tls_judge *judge;
-    char words[CERTIFICATE_WORDS_BYTES]; /* what this member says of itself in each certificate; set by the owner */
+    char words[CERTIFICATE_WORDS_BYTES]; /* self-description for each certificate; set by the owner */
 };
 
 /* Sets the rules. `tls` keeps its address until tls_close. The secrets are
@@ -44,11 +43,11 @@ enum status tls_open(struct tls *tls, const uint8_t *secret, const uint8_t *spar
 enum status tls_set_identities(struct tls *tls, const uint8_t *secret, const uint8_t *spare) MUST_USE;
 bool tls_has_spare(const struct tls *tls);
 
-/* After every session of it has been freed. Also ends one that tls_open failed to open. */
+/* Call after freeing all sessions. Safe after a failed tls_open. */
 void tls_close(struct tls *tls);
 
-/* A session that reads and writes through `pipe`, for a client (the dialler) or a server, under an identity that there is;
- * `session_context` is what the judge is asked with. Freed by SSL_free. NULL when OpenSSL refuses. */
+/* A session that reads and writes through `pipe`, for a client (the dialler) or a server, under an existing identity;
+ * `session_context` is passed to the judge. Freed by SSL_free. NULL when OpenSSL refuses. */
 SSL *tls_session(const struct tls *tls, enum tls_identity identity, struct pipe *pipe, bool client,
                  void *session_context);
 
@@ -56,8 +55,8 @@ SSL *tls_session(const struct tls *tls, enum tls_identity identity, struct pipe 
 uint32_t tls_peer_rules(const SSL *session);
 bool tls_peer_early_votes(const SSL *session);
 
-/* How far the other end's clock was ahead of this one's when the handshake began, less the time that it took, and what it says of itself.
- * False when it says nothing. */
+/* The peer's clock lead at the start of the handshake, minus its duration, and the peer's self-description. False if it
+ * sent none. */
 bool tls_peer_words(const SSL *session, int64_t *ret_ahead_us, char ret_words[CERTIFICATE_WORDS_BYTES]);
 
 /* Whether a finished handshake agreed on this protocol by name (ALPN, RFC 7301). */

@@ -1,25 +1,22 @@
-/* Transport: frames between members, over TCP and TLS 1.3, on the caller's libuv loop. No threads of its own; nothing
- * here may be called from another thread than the loop's.
+/* Carries frames between members over TCP and TLS 1.3, on the caller's libuv loop. It starts no threads and must be
+ * called only from the loop's.
  *
- * Both ends prove themselves with the member's Ed25519 identity key: each presents a self-signed certificate made of
- * it (RFC 8410), and the other end compares the certificate's public key with the member's, byte for byte. Nothing
- * else of a certificate is believed. The link carries no authority of its own: whatever must convince a third party
- * is signed above (protocol section 2 and 4); the transport only says which member a frame came from.
+ * Each end presents a self-signed certificate for its Ed25519 member key (RFC 8410), and the other compares that key
+ * byte for byte. Nothing else in it is trusted. The transport only identifies a frame's sender: anything that must
+ * convince a third party is signed at a higher layer (protocol section 2 and 4).
  *
- * One link a pair: the member with the lower number dials, the other accepts. When nothing has come of that for some seconds the other
- * dials as well: the first may not know where it is, or not be let out. A new connection replaces the old link once its handshake has
- * succeeded, since the dialler may have crashed and come back.
+ * Each pair has one link, dialled by the lower-numbered member. After a few seconds without one the other dials too, in
+ * case the first lacks its address or can't dial out. A newly authenticated connection replaces the old link, since the
+ * dialler may have restarted.
  *
- * The wire, inside TLS: the acceptor begins with four zero bytes, the greeting, which tells the dialler that its own
- * key has been accepted (a TLS 1.3 client learns that no other way); then, in both directions, frames: a 4-byte
- * big-endian length, 1 .. FRAME_BYTES_MAX, and that many bytes. Anything else ends the link.
+ * Inside TLS, the acceptor first sends a greeting of four zero bytes to confirm that it accepted the dialler's key,
+ * which a TLS 1.3 client can't otherwise know. Both then send frames: a 4-byte big-endian length, 1 .. FRAME_BYTES_MAX,
+ * and that many bytes. Anything else ends the link.
  *
- * Writing to a connection that the other end has reset raises SIGPIPE; libuv leaves that to the process, which must
- * ignore the signal.
+ * The process must ignore SIGPIPE, which writing to a reset connection raises; libuv does not handle it.
  *
- * Frames are delivered at most once and whole, in the order in which they were sent but for this: urgent ones
- * overtake the others. They may be lost whenever a link goes down: the protocol above resends.
- */
+ * Frames arrive whole, at most once and in order, except that urgent ones overtake the rest. They may be lost when a
+ * link goes down; the protocol above resends. */
 #ifndef TRANSPORT_TRANSPORT_H
 #define TRANSPORT_TRANSPORT_H
 
@@ -32,10 +29,10 @@
 #include "base/limits.h"
 #include "base/status.h"
 
-/* Bulky bytes that wait for a peer, when the configuration says 0: four of the largest frames. */
+/* Default limit of a peer's bulk queue: four maximum-size frames. */
 #define TRANSPORT_QUEUE_BYTES ((size_t)4 * FRAME_BYTES_MAX)
-/* Urgent bytes that wait for a peer: two of the largest frames, of which there are none. It is seconds of votes and certificates of the
- * largest group; a peer that is further behind does not read. */
+/* Limit of a peer's urgent queue, whose frames are small. It holds seconds of the largest group's votes and
+ * certificates; a peer further behind is not reading. */
 #define TRANSPORT_URGENT_BYTES     ((size_t)2 * FRAME_BYTES_MAX)
 #define TRANSPORT_RECONNECT_MIN_MS 100
 #define TRANSPORT_RECONNECT_MAX_MS 5000
@@ -60,8 +57,8 @@ struct transport_callbacks {
     void *context;
     /* One whole frame; its bytes are the transport's and go away when the callback returns. */
     void (*on_frame)(void *context, uint32_t from, struct slice frame);
-    /* The link to a member came up (both ends have proved themselves) or went down. Strictly alternating a member; a
-     * replaced link says down, then up. */
+    /* A link came up (mutually authenticated) or went down. Strictly alternates per member; a replacement reports down,
+     * then up. */
     void (*on_link)(void *context, uint32_t member, bool up);
     /* A connection was refused or cut off, for a metric and a line of a log. `peer_address` is "address port". Why:
      *   UNKNOWN_MEMBER  a key that no member has             CONFLICT     the dialled member shows another key
@@ -99,7 +96,7 @@ struct transport_stats {
     uint64_t bytes_lost;         /* waiting when their link went down, prefixes included */
     uint64_t links;              /* times the link came up: all but the first are reconnects */
     uint64_t handshake_failures; /* this member dialled or dialling, without success */
-    size_t queued_bytes;         /* waiting now: not encrypted yet, or encrypted and not yet with the system */
+    size_t queued_bytes;         /* not yet written to the socket, encrypted or not */
 };
 
 /* Listens and begins to dial. On failure nothing listens, and `ret_detail` (`detail_bytes`, cut off if need be,
@@ -120,13 +117,12 @@ uint16_t transport_port(const struct transport *transport);
 enum status transport_set_members(struct transport *transport, const struct transport_member *members,
                                   size_t members_count) MUST_USE;
 
-/* Replaces this member's own key (NULL as spare: none), for connections that begin from now on; links that are up stay.
- * A member whose key changes is known by the old key to whoever is in the epoch before, by the new one to whoever is in
- * the one after: whoever refuses the one key is shown the spare with the next connection, and the other way round.
- * BAD_KEY, IO as transport_open: nothing changes. */
+/* Sets the keys for new connections; existing links stay up. `spare` may be NULL. Around a key change, peers know this
+ * member by its old or new key depending on their epoch, so after one is refused the next connection presents the
+ * other. BAD_KEY, IO as transport_open: nothing changes. */
 enum status transport_set_identity(struct transport *transport, const uint8_t *secret, const uint8_t *spare) MUST_USE;
 
-/* What this member says of itself, to people at the other end, with connections that begin from now on: printable ASCII, cut off at
+/* Sets the self-description that new connections show to the peer's operator: printable ASCII, truncated to
  * TRANSPORT_WORDS_BYTES - 1. */
 enum { TRANSPORT_WORDS_BYTES = 512 };
 void transport_set_words(struct transport *transport, const char *words);
@@ -134,26 +130,26 @@ void transport_set_words(struct transport *transport, const char *words);
 /* Why there is no link to a member. */
 enum transport_trouble {
     TROUBLE_NONE,       /* there is one, or nothing is known yet */
-    TROUBLE_NO_ADDRESS, /* nobody said where it is, and it has not dialled */
-    TROUBLE_NO_HOST,    /* its name has no address */
+    TROUBLE_NO_ADDRESS, /* no known address, and it has not dialled us */
+    TROUBLE_NO_HOST,    /* its name does not resolve */
     TROUBLE_CLOSED,     /* its host answers, and nobody listens on the port */
     TROUBLE_SILENT,     /* no answer at all */
     TROUBLE_STRANGER,   /* something else listens there */
-    TROUBLE_OTHER_KEY,  /* who listens there has another key */
-    TROUBLE_REFUSED,    /* it does not take this member's key */
+    TROUBLE_OTHER_KEY,  /* the listener has a different key */
+    TROUBLE_REFUSED,    /* it rejects this member's key */
 };
 struct transport_peer_info {
     enum transport_trouble trouble;
     bool has_words;                    /* the next two are those of the last link */
     int64_t ahead_us;                  /* how far its clock was ahead of this one's, less the time of the handshake */
-    char words[TRANSPORT_WORDS_BYTES]; /* what it said of itself */
+    char words[TRANSPORT_WORDS_BYTES]; /* its self-description */
 };
-/* All zeros for who is no member. */
+/* All zeros for a non-member. */
 void transport_peer_info(const struct transport *transport, uint32_t member, struct transport_peer_info *ret_info);
 
-/* What a frame waits for. Each has a queue of its own with a bound of its own, a peer. */
+/* A frame's priority. Each peer has a separate bounded queue for each. */
 enum transport_haste {
-    /* Short, and somebody waits for it: it leaves before all bulky ones, at the end of a frame. */
+    /* Short and latency-sensitive: overtakes bulk frames at the next frame boundary. */
     TRANSPORT_URGENT,
     TRANSPORT_BULK,
 };
@@ -166,13 +162,13 @@ enum transport_haste {
 enum status transport_send(struct transport *transport, uint32_t member, enum transport_haste haste,
                            struct slice frame) MUST_USE;
 
-/* Encrypts and writes what is queued, as far as the system takes it; the rest follows when it does. */
+/* Encrypts and writes queued frames until the sockets are full; the rest follows later. */
 void transport_flush(struct transport *transport);
 
 /* Whether frames can be sent to the member now. */
 bool transport_link_up(const struct transport *transport, uint32_t member);
 
-/* The newest rules (base/rules.h) that the member knows, as it said when its link came up last; 0: none ever did. */
+/* The newest rules (base/rules.h) that the member advertised on its last link; 0 if it never connected. */
 uint32_t transport_rules(const struct transport *transport, uint32_t member);
 /* Whether it said then that it understands early votes (docs/protocol.md 11). */
 bool transport_early_votes(const struct transport *transport, uint32_t member);
