@@ -4,8 +4,8 @@
 #ifndef BASE_CHECK_H
 #define BASE_CHECK_H
 
-/* Writes one line to standard error and aborts. The only function of floors 0-5 that touches the outside: a member
- * whose invariants are broken has nothing better to do than to say where. */
+/* Writes one line to standard error and aborts. The only function of floors 0-5 that does I/O, to report where an
+ * invariant broke. */
 _Noreturn void check_failed(const char *expression, const char *file, int line);
 
 #define CHECK(condition)                                                                                             \

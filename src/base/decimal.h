@@ -22,7 +22,7 @@ enum status decimal_parse_wide(struct slice text, uint32_t scale, int128 *ret_va
 
 /* Appends the shortest text without an exponent that decimal_parse reads back as `value`: "-0.25", "3". */
 void decimal_put(struct writer *writer, int64_t value, uint32_t scale);
-/* The same with all `scale` digits behind the point: "-0.250", "3.000"; of scale 0 "3". */
+/* The same with all `scale` digits after the point: "-0.250", "3.000"; at scale 0 "3". */
 void decimal_put_full(struct writer *writer, int64_t value, uint32_t scale);
 
 #endif

@@ -17,10 +17,10 @@
 #define TITLE_BYTES_MAX       512
 #define OBSERVATION_BYTES_MAX 128
 #define FAMILY_BYTES_MAX      64
-/* What a question is about: it fits a title whole. Longer texts are cut, and their hash is put behind (exchange/subject.h). */
+/* A subject must fit in a title. Longer texts are truncated and their hash is appended (exchange/subject.h). */
 #define SUBJECT_BYTES_MAX 400
 
-/* Numbers: a value counts units of its last decimal, and is one that every reader of JSON keeps exactly. */
+/* A numeric value counts units of its last decimal place, and is exact in every JSON parser. */
 #define UNIT_BYTES_MAX 32
 #define DECIMALS_MAX   15
 #define VALUE_MAX      ((INT64_C(1) << 53) - 1)
@@ -32,7 +32,7 @@
 /* A member's centred total for one question, at scale k. Leaves 128-bit room: 2^57 * 2^8 members * 2^17 weight *
  * 2^36. */
 #define TOTAL_LIMIT_QUANTA (INT64_C(1) << 57)
-/* Priors, caps and thresholds share the room of one item times what a thousand of them could add up to. */
+/* Priors, caps and thresholds may be as large as a thousand items combined. */
 #define PARAMETER_LIMIT_QUANTA (50000 * QUANTA_PER_NAT)
 
 /* A batch is one message, one row in the ledger and one step of execution. */
@@ -41,7 +41,7 @@
 /* The largest item: an ask with 64 hypotheses of 128 bytes, a prior, a title. */
 #define ITEM_BYTES_MAX    16384
 #define CONTENT_BYTES_MAX (64u * 1024)
-/* What a lane may have beyond the last finalized cut: bounds what one member can make the others hold. */
+/* Batches in a lane beyond the last finalized cut: bounds what one member can make the others hold. */
 #define LANE_OUTSTANDING_MAX 256
 /* Versions of one lane's batches held at one position while its fork is not sealed yet: one for each member that may
  * have referred to it is enough, a few are plenty. */
@@ -55,37 +55,36 @@
 /* Contents travel beside the items of a batch; both and the header fit one frame. */
 #define BATCH_CONTENT_BYTES_MAX (3u * 1024 * 1024)
 
-/* Own items that wait until they get into a batch: more than a hundred thousand tells, two hundred of the largest contents. They are
- * held in memory, and moved there when a batch leaves. */
+/* Items queued for this member's next batches: over 100,000 tells, or about 200 of the largest contents. The queue is
+ * in memory and is shifted when a batch is sent. */
 #define OWN_ITEMS_MAX         (4u * BATCH_ITEMS_MAX)
 #define OWN_BYTES_MAX         (4u * BATCH_BYTES_MAX)
 #define OWN_CONTENT_BYTES_MAX (4u * BATCH_CONTENT_BYTES_MAX)
 
-/* What one member can make another one send to it alone: half of what a gigabit link carries, so that whoever asks for everything all the
- * time leaves the other half to the others, and a newcomer still gets 4 GiB in a minute from each of those it asks. The burst is one full
- * queue of the transport: beyond that an answer would be dropped anyway. */
+/* Reply rate per peer: half a gigabit link, so a greedy peer leaves half for the others, while a newcomer still gets 4
+ * GiB a minute from each member it asks. The burst is one full transport queue; more would be dropped anyway. */
 #define REPLY_BYTES_PER_S (64u * 1024 * 1024)
 #define REPLY_BURST_BYTES (4 * (int64_t)FRAME_BYTES_MAX)
-/* A question costs at least this, answered or not: finding the answer is work too. It makes 16384 answers a second, and a newcomer needs
- * about two for each batch. */
+/* The minimum charge per request, answered or not, since lookups cost work too. Allows 16384 replies a second; a
+ * newcomer needs about two per batch. */
 #define REPLY_BYTES_MIN 4096
 
-/* Frames of one member whose signatures do not hold, before it is not listened to for a while; one is forgotten after so long. An honest
- * member sends none; a hundred verifications are some milliseconds. */
+/* Badly signed frames tolerated before a peer is muted, and the time to forgive one. Honest members send none; 100
+ * verifications take a few milliseconds. */
 #define FORGED_BURST   100
 #define FORGED_BACK_US UINT64_C(100000)
-/* How long it is not listened to first, and how often that doubles when it goes on: up to four minutes. */
+/* The first mute's duration, and how often repeat offences double it: up to four minutes. */
 #define FORGED_PAUSE_US      UINT64_C(1000000)
 #define FORGED_DOUBLINGS_MAX 8
 
-/* A clock further ahead than this is not acknowledged until it is no longer ahead. */
+/* A batch dated further ahead is not acknowledged until our clock catches up. */
 #define CLOCK_AHEAD_MAX_US INT64_C(500000)
 
 /* Misbehaviour proofs kept per member: one is enough to judge, some more show how often. */
 #define PROOFS_PER_MEMBER_MAX 16
 /* Misbehaviour proofs in one block. */
 #define BLOCK_PROOFS_MAX 16
-/* Lanes that one block lets begin again: a quarter of a hundred members that forgot at once needs two. */
+/* Lane renewals per block: two blocks suffice if 25 of 100 members have amnesia at once. */
 #define BLOCK_RENEWALS_MAX 16
 
 /* Views after the last finalized one that are remembered: certificates alone can't be multiplied by fewer than q
@@ -101,11 +100,10 @@
 #define STATE_BYTES_DEFAULT (UINT64_C(1) << 30)
 #define STATE_BYTES_MAX     (UINT64_C(1) << 36)
 
-/* Keys that members of a group ever had: a key that was used never comes back, so each is remembered. A group of 256 can
- * give everybody another key fifteen times over. */
+/* Keys can't be reused, so all past keys are remembered. Enough for 256 members to rotate 15 times each. */
 #define KEYS_USED_MAX 4096
-/* Blocks between two snapshots that the state commits to: one costs every member a pass over the whole state, so they are
- * rare; and a newcomer executes half as many blocks on average before it has caught up, so not too rare. */
+/* Blocks between snapshots. Each costs every member a pass over the whole state, but a newcomer must replay half an
+ * interval on average. */
 #define SNAPSHOT_INTERVAL 1024
 /* Under rules 2 the next snapshot comes sooner after much work, because a restart replays that work and should take
  * under a second. Work is counted in items; a signature counts as a fixed number of them. */

@@ -1,7 +1,7 @@
-/* A streaming writer for output too large for one buffer: it passes on chunks of a fixed size, except that the last
- * may be shorter. Also the range-checked readers for the arrays it writes. Big-endian, two's complement.
+/* A streaming writer for output too large for one buffer: it passes on chunks of a fixed size, except that the last may
+ * be shorter. Also the range-checked readers for the arrays it writes. Big-endian, two's complement.
  *
- * Invariant: what is handed on does not depend on how the fields were put, only on the bytes and the size of a piece. */
+ * Invariant: the output depends only on the bytes and the chunk size, not on how the writes were split. */
 #ifndef BASE_OUTLET_H
 #define BASE_OUTLET_H
 
@@ -12,26 +12,26 @@
 #include "base/bytes.h"
 #include "base/status.h"
 
-/* Stands beside the functions that save and load a structure: a field that is new changes the size, and the build fails
- * until they know it. Only where pointers have 8 bytes, so that nobody needs to know two sizes. */
+/* Place next to a struct's save and load functions: adding a field breaks the build until they are updated. Checked
+ * only with 8-byte pointers, so one size suffices. */
 #define OUTLET_COVERS(type, size)                                                                                    \
     _Static_assert(sizeof(void *) != 8 || sizeof(type) == (size), "a field of " #type " that is not saved yet")
 
-/* Takes a piece: borrowed for the time of the call, never empty. */
+/* Receives a non-empty chunk, valid during the call. */
 typedef void outlet_piece(void *context, struct slice piece);
 
 struct outlet {
     uint8_t *data;
     size_t capacity;
-    size_t filled;  /* of the piece that is open */
-    uint64_t bytes; /* put so far, in all */
+    size_t filled;  /* in the current chunk */
+    uint64_t bytes; /* total written */
     outlet_piece *piece;
     void *context;
 };
 
 /* `buffer` holds one piece of `capacity` bytes, at least 1. `piece` may be NULL: then bytes are only counted. */
 void outlet_open(struct outlet *outlet, void *buffer, size_t capacity, outlet_piece *piece, void *context);
-/* Hands on what is left. */
+/* Flushes the rest. */
 void outlet_close(struct outlet *outlet);
 
 void outlet_put(struct outlet *outlet, const void *data, size_t bytes);
@@ -47,8 +47,7 @@ void outlet_put_i64s(struct outlet *outlet, const int64_t *values, size_t count)
 void outlet_put_u32s(struct outlet *outlet, const uint32_t *values, size_t count);
 void outlet_put_u64s(struct outlet *outlet, const uint64_t *values, size_t count);
 
-/* STATUS_TRUNCATED; STATUS_BAD_VALUE when a value is outside its range, both ends of which belong to it. Arrays are
- * filled as far as it went. */
+/* STATUS_TRUNCATED, or STATUS_BAD_VALUE for a value outside its inclusive range. Arrays may be left partly filled. */
 enum status reader_flag(struct reader *reader, bool *ret_flag) MUST_USE;
 enum status reader_u32_to(struct reader *reader, uint32_t most, uint32_t *ret_value) MUST_USE;
 enum status reader_u64_to(struct reader *reader, uint64_t most, uint64_t *ret_value) MUST_USE;

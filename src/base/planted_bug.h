@@ -9,7 +9,7 @@
 
 #include <stdbool.h>
 
-/* Each stands where its bug is planted: grep for PLANTED_BUG(NAME). scripts/planted-bugs says how each one is found. */
+/* To locate a bug, grep for PLANTED_BUG(NAME). scripts/planted-bugs shows how each is detected. */
 #define PLANTED_BUGS(X)                                                                                              \
     X(QUORUM_ONE_TOO_LOW, quorum_one_too_low)                                                                        \
     X(VOTES_SENT_BEFORE_DURABLE, votes_sent_before_durable)                                                          \
@@ -35,7 +35,7 @@ enum planted_bug { PLANTED_BUG_NONE, PLANTED_BUGS(PLANTED_BUG_VALUE) PLANTED_BUG
 
 #ifdef CREDIMUS_PLANTED_BUGS
 extern enum planted_bug planted_bug;
-/* Plants the one of that name (lower case, as above). False: there is none. */
+/* Enables a bug by its lower-case name. False if unknown. */
 bool planted_bug_select(const char *name);
 #define PLANTED_BUG(NAME) (planted_bug == PLANTED_BUG_##NAME)
 #else

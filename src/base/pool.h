@@ -1,10 +1,9 @@
 /* An allocator over the caller's region, for blocks of many sizes that are freed individually.
  *
- * Sizes are rounded up to a class (powers of two and the steps half-way between them), each class keeps a list of
- * free pieces. Whether a piece can be had depends on history (which classes were used before), so a pool must never
- * decide anything that members have to agree on: the state counts `pool_rounded` bytes of what is alive against a
- * budget of its own, and the region is made so large that the pool cannot be the first to say no (pool_region_bytes).
- */
+ * Sizes are rounded up to a class (powers of two and the steps half-way between them), each class keeps a list of free
+ * pieces. Whether an allocation succeeds depends on which classes were used before, so it must never affect replicated
+ * state. Instead, the state charges live `pool_rounded` bytes to its own budget, and the region is sized so that the
+ * budget always runs out first (pool_region_bytes). */
 #ifndef BASE_POOL_H
 #define BASE_POOL_H
 
@@ -25,9 +24,9 @@ struct pool {
 void pool_init(struct pool *pool, void *region, size_t capacity);
 /* A piece of at least `bytes` (1 .. 2^26), cleared to zeros, aligned to 16 bytes; NULL when the region is used up. */
 void *pool_take(struct pool *pool, size_t bytes);
-/* The same without the clearing: for a piece that is written before it is read. What is not written costs nothing then. */
+/* The same without zeroing, so untouched pages cost nothing. Write before reading. */
 void *pool_take_raw(struct pool *pool, size_t bytes);
-/* Gives a piece back; `bytes` is what it was taken with. NULL is ignored. */
+/* Frees a block; `bytes` must match the allocation. NULL is ignored. */
 void pool_give(struct pool *pool, void *piece, size_t bytes);
 /* What pool_take uses for `bytes`: the number that budgets are counted in. */
 size_t pool_rounded(size_t bytes);

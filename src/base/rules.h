@@ -21,7 +21,7 @@
 
 enum { RULES_FIRST = 1, RULES_UNSIGNED_LEAVES = 4, RULES_NEWEST = 4 };
 
-/* Whether this program can compute by them. */
+/* Whether this release supports them. */
 static inline bool rules_known(uint32_t rules) { return rules >= RULES_FIRST && rules <= RULES_NEWEST; }
 
 #endif
