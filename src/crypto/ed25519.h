@@ -26,18 +26,16 @@ void ed25519_from_seed(const uint8_t seed[ED25519_SEED_BYTES], uint8_t ret_secre
                        uint8_t ret_key[KEY_BYTES]);
 
 /* STATUS_BAD_KEY unless `key` is the canonical encoding of a point of the prime-order subgroup other than the neutral
- * element: every key that ed25519_from_seed makes, and no other. For keys that somebody brings. */
+ * element: every key that ed25519_from_seed makes, and no other. For newly submitted keys. */
 enum status ed25519_key_check(const uint8_t key[KEY_BYTES]) MUST_USE;
 
-/* The same for keys that stand in a group's history, where one kind more is let through: a point of prime order plus the
- * point of order two. Until the end of 2025 libsodium took these for valid (CVE-2025-69277), so a liar may have brought one into
- * a ledger, which all members must go on reading alike. It harms nobody but its owner: ed25519_verify has one verdict on
- * each signature under it. */
+/* The same for keys already in a group's history, but also accepts a prime-order point plus the point of order two.
+ * libsodium accepted these until late 2025 (CVE-2025-69277), so a ledger may contain one, and all members must keep
+ * reading it alike. It harms only its owner: ed25519_verify is still consistent under it. */
 enum status ed25519_key_check_stored(const uint8_t key[KEY_BYTES]) MUST_USE;
 
-/* Asks the library that is loaded about signatures and keys on which implementations are known to differ: some
- * milliseconds. STATUS_BAD_SIGNATURE or STATUS_BAD_KEY when it judges one otherwise than all members must: with it a member would
- * leave its group sooner or later. */
+/* Tests the loaded library on signatures and keys where implementations are known to differ; takes a few milliseconds.
+ * STATUS_BAD_SIGNATURE or STATUS_BAD_KEY on a mismatch, which would eventually make a member diverge. */
 enum status ed25519_library_check(void) MUST_USE;
 
 #endif

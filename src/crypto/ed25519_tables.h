@@ -12,7 +12,7 @@
 
 struct ed25519_tables;
 
-/* So much zeroed memory, aligned to 8, is a set of empty tables: 161 KiB for each place, touched once it is used. */
+/* Size of the tables, which start as zeroed, 8-byte aligned memory: 161 KiB per place, touched on first use. */
 size_t ed25519_tables_bytes(uint32_t places);
 
 /* True: the signature is valid. False: ask ed25519_verify. `place` is below the count of places; its table is built when it meets

@@ -62,8 +62,7 @@ enum status merkle_consistency_check(uint64_t old_size, const struct hash *old_r
                                      const struct hash *new_root, const struct hash *proof,
                                      size_t proof_count) MUST_USE;
 
-/* Reads one complete node that the owner of `context` keeps. Any status other than STATUS_OK ends the making of the
- * proof with that status. */
+/* Reads one stored complete node. An error aborts the proof and is passed on. */
 typedef enum status merkle_read(void *context, uint32_t level, uint64_t index, struct hash *ret_hash);
 
 /* RFC 9162, section 2.1.3.1: the proof for the leaf at `index` of the first `size` leaves, at most 64 hashes.

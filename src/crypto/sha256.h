@@ -8,7 +8,7 @@
 
 #include "base/bytes.h"
 
-/* The state of one hash between begin and end. Its inside is the library's business. */
+/* The opaque state of a hash in progress. */
 struct sha256 {
     uint64_t opaque[16];
 };
