@@ -62,7 +62,7 @@ struct cbor_head {
 };
 struct cbor_head cbor_long_head(struct reader reader, enum cbor_major major);
 
-/* True when no shorter head says `argument` than the one whose first byte ends in `extra`, 24 .. 27. */
+/* Whether a head with additional information `extra` (24 .. 27) is the shortest encoding of `argument`. */
 static inline bool cbor_is_shortest(unsigned extra, uint64_t argument) {
     static const uint64_t least[4] = {24, UINT64_C(1) << 8, UINT64_C(1) << 16, UINT64_C(1) << 32};
     return argument >= least[extra - 24];
@@ -76,7 +76,7 @@ static inline void cbor_put_head(struct writer *writer, enum cbor_major major, u
     }
 }
 
-/* Takes `bytes` bytes that are there off the reader. */
+/* Skips `bytes` bytes, which must be available. */
 static inline void cbor_skip(struct reader *reader, size_t bytes) {
     reader->data += bytes;
     reader->bytes -= bytes;
@@ -123,8 +123,7 @@ static inline void cbor_put_int(struct writer *writer, int64_t value) {
 }
 
 void cbor_put_bytes(struct writer *writer, struct slice data);
-/* `text` is well-formed UTF-8: what was checked when it came in is not checked again, but no take accepts it
- * otherwise. */
+/* `text` must be valid UTF-8. That is not checked here, but decoding rejects anything else. */
 void cbor_put_text(struct writer *writer, struct slice text);
 /* The head only; `count` items follow. */
 static inline void cbor_put_array(struct writer *writer, uint64_t count) { cbor_put_head(writer, CBOR_ARRAY, count); }
@@ -216,8 +215,8 @@ static inline enum status MUST_USE cbor_take_array_exactly(struct reader *reader
     return STATUS_OK;
 }
 
-/* The head of a map: how many pairs of key and value follow. That the keys are in order and none comes twice is the
- * caller's to check here; cbor_take_raw and cbor_check do it themselves. */
+/* The head of a map: how many pairs of key and value follow. The caller must check that keys are sorted and unique;
+ * cbor_take_raw and cbor_check do it themselves. */
 enum status cbor_take_map(struct reader *reader, uint64_t *ret_count) MUST_USE;
 /* The head of a tag. STATUS_BAD_TYPE when it is another tag than `expected`. */
 enum status cbor_take_tag(struct reader *reader, uint64_t expected) MUST_USE;

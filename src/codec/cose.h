@@ -16,7 +16,7 @@
 #include "base/bytes.h"
 
 enum {
-    COSE_MEMBER_MAX = 0xffff, /* what two bytes of key id can say */
+    COSE_MEMBER_MAX = 0xffff, /* the key id has two bytes */
     /* What cose_sign1_put writes beside the payload, at most: tag 1, array 1, protected header 8, unprotected 1,
      * head of the payload 9, signature 66. */
     COSE_SIGN1_OVERHEAD_BYTES = 86,

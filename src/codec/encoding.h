@@ -9,21 +9,21 @@
 
 enum encoding_kind { ENCODING_UNKNOWN, ENCODING_UTF8, ENCODING_UTF16_LITTLE, ENCODING_UTF16_BIG };
 
-/* All zeros is the beginning of a text. */
+/* Zero-initialise for each text. */
 struct encoding {
     enum encoding_kind kind;
 };
 
-/* What must be read before the kind is known, unless the text is shorter; and the most that one call may leave in `text`
- * because the rest of a character is missing. */
+/* Lookahead needed to detect the encoding, unless the text is shorter. Also the most that a call leaves in `text` for
+ * an incomplete character. */
 enum { ENCODING_BYTES_AHEAD = 4 };
 
-/* Moves what there is from `text` to the writer, as UTF-8, as long as there is room for 4 bytes more. STATUS_BAD_FORMAT: half a
- * character of UTF-16, which stays in `text`. `is_last`: nothing comes after `text`. */
+/* Converts `text` to UTF-8 while the writer has room for 4 more bytes. STATUS_BAD_FORMAT: an incomplete UTF-16
+ * character, which stays in `text`. `is_last`: nothing comes after `text`. */
 enum status encoding_decode(struct encoding *encoding, struct reader *text, bool is_last,
                             struct writer *writer) MUST_USE;
 
-/* All of a text. STATUS_TOO_LARGE: it does not fit into the capacity. */
+/* Converts a whole text. STATUS_TOO_LARGE if it exceeds `capacity`. */
 enum status encoding_decode_all(struct slice text, char *ret_text, size_t capacity, size_t *ret_bytes) MUST_USE;
 
 #endif

@@ -54,7 +54,7 @@ struct note_checkpoint {
  * kind (Unicode's White_Space), control characters below U+0020, or '+'. */
 bool note_name_valid(struct slice name);
 
-/* Writes the text, which ends in a newline, and the blank line after it: what signature lines are put after. */
+/* Writes the newline-terminated text and the blank line that precedes the signatures. */
 void note_put_text(struct writer *writer, struct slice text);
 /* Writes one signature line; `name` is valid. */
 void note_put_signature(struct writer *writer, struct slice name, const uint8_t key_id[NOTE_KEY_ID_BYTES],
@@ -62,8 +62,9 @@ void note_put_signature(struct writer *writer, struct slice name, const uint8_t 
 /* Writes name || 0x0A || 0x01 || key: the first four bytes of its SHA-256 are the key id. */
 void note_key_id_input(struct writer *writer, struct slice name, const uint8_t key[KEY_BYTES]);
 
-/* Splits a whole note at its last blank line. STATUS_BAD_FORMAT when it is not UTF-8, has control characters other
- * than newline, has no text, no blank line or no signature, or a line is none (c2sp.org/signed-note). Signatures are not verified. */
+/* Splits a whole note at its last blank line. STATUS_BAD_FORMAT when it is not UTF-8, has control characters other than
+ * newline, has no text, no blank line or no signature, or a line is malformed (c2sp.org/signed-note). Signatures are
+ * not verified. */
 enum status note_read(struct slice data, struct note *ret_note) MUST_USE;
 /* Takes the next line off `rest`, which starts as note.signatures, that could be a member's; others are passed over. STATUS_NOT_FOUND at the end;
  * STATUS_BAD_FORMAT is not possible for the lines of a note that note_read accepted. */

@@ -10,7 +10,7 @@
  * and U+0000 are well formed. */
 bool utf8_valid(struct slice text);
 
-/* Whether a reader sees nothing of a well-formed text: it is empty, or has spaces of any kind and characters without a look alone. */
+/* Whether valid UTF-8 text is empty or has only whitespace and invisible characters. */
 bool utf8_blank(struct slice text);
 
 /* Whether the text begins with a character that can reorder or break the line that it is shown in, its neighbours included: overrides, embeddings
