@@ -1,14 +1,13 @@
-/* Acknowledgements: the newest batch of each lane that is held here with all its ancestors and deps (docs/protocol.md 2).
+/* Acknowledges the newest batch of each lane held with all its ancestors and deps (docs/protocol.md 2).
  *
- * The owner of a lane is told at once, because its clients may wait for that. The others need it only when a batch is not executed
- * soon: then it says whom to ask for the batch, and what many hold back. So they are told after delta, and now and then again while that
- * lasts. What is executed needs no acknowledgement: members that lack it get it with the blocks.
+ * The owner is told at once, since its clients may be waiting. Others care only if the batch is not executed soon, to
+ * learn who can serve it and whether many are holding it back. They are told after delta, then periodically. Executed
+ * batches need no acknowledgement, as members fetch them with the blocks.
  *
- * Invariant: a group in which everything is executed acknowledges nothing. */
+ * Invariant: once everything is executed, no acknowledgements are sent. */
 #include "base/num.h"
 #include "replica/state.h"
 
-/* The lanes that have something that is not executed. */
 static struct member_set ack_unexecuted_lanes(const struct replica *r) {
     struct member_set lanes = {0};
     for (uint32_t m = 0; m < r->members; m++) {
@@ -28,7 +27,7 @@ static void send_acks(struct replica *r, uint32_t to, const struct member_set *l
     if (r->out->ack.count > 0) replica_send_frame(r, to, r->out);
 }
 
-/* Looks again after delta at what is held now. */
+/* Rechecks the current tips after delta. */
 static void ack_arm_timer(struct replica *r) {
     r->acks.due_us = r->now.mono_us + r->delta_us;
     for (uint32_t m = 0; m < r->members; m++) r->acks.seen[m] = lanes_tip(&r->lanes, m).seq;
@@ -65,7 +64,7 @@ void replica_ack_again(struct replica *r) {
     send_acks(r, REPLICA_EVERYONE, &lanes);
 }
 
-/* Its own lane, too: it may have lost it. */
+/* Includes the peer's lane, which it may have lost. */
 void replica_ack_to(struct replica *r, uint32_t member) {
     struct member_set lanes = ack_unexecuted_lanes(r);
     member_set_add(&lanes, member);

@@ -1,22 +1,22 @@
 /* Fetches a snapshot (docs/protocol.md 9) for a newcomer, or for a member that needs history the others have pruned.
- * Peers are asked in turn for a certificate of a state that names a snapshot, then for its bytes, a frame at a time.
+ * Peers are asked in turn for a certificate that names a snapshot, then for its bytes, a frame at a time.
  *
- * Invariant: nothing is believed that a quorum of the roster did not sign, which the handovers lead to from the genesis; and nothing changes
- * here before all bytes have come and have the root that the certificate names. Whoever lies or stops is passed over. */
+ * Invariant: the certificate must verify from the genesis through the handovers, and nothing changes until all bytes
+ * match its root. A peer that lies or stalls is skipped. */
 #include "base/check.h"
 #include "base/num.h"
 #include "replica/certificate.h"
 #include "replica/state.h"
 #include "verifier/verify.h"
 
-/* Below this height the history is as quick to have. */
+/* Up to this many heights, history is as quick to fetch. */
 enum { HISTORY_HEIGHTS = RANGE_BLOCKS_MAX };
-/* When so many members have none a newcomer takes the history. */
+/* A newcomer fetches history once this many peers have no snapshot. */
 enum { NEWCOMER_ASKS = 3 };
 #define ASK_AGAIN_US UINT64_C(2000000)
 #define PATIENCE_US  UINT64_C(5000000)
-/* Others are ahead, and nothing that they say brings this member on: they don't have it any more. Final blocks that wait for their batches
- * may take longer. */
+/* After this long without progress, assume that peers have pruned what we need. Final blocks waiting for batches get
+ * longer. */
 #define STUCK_US       UINT64_C(10000000)
 #define STUCK_FINAL_US UINT64_C(60000000)
 
@@ -67,7 +67,7 @@ static bool is_newcomer(const struct replica *r) {
     return machine_height(r->machine) == 0 && !r->wants_history && r->arriving.without < NEWCOMER_ASKS;
 }
 
-/* Whether this member may have one of use, and knows the question. */
+/* Whether the peer supports snapshots and may have a useful one. */
 static bool is_worth_asking(const struct replica *r, uint32_t member) {
     const struct replica_peer *peer = &r->known[member];
     bool knows = r->roster.rules >= 2 || peer->rules >= 2;
@@ -75,7 +75,7 @@ static bool is_worth_asking(const struct replica *r, uint32_t member) {
            peer->height > machine_height(r->machine) + HISTORY_HEIGHTS;
 }
 
-/* The next one, going round; the members when there is none. */
+/* Round robin; r->members if there is none. */
 static uint32_t next_peer(const struct replica *r) {
     for (uint32_t i = 1; i <= r->members; i++) {
         uint32_t member = (r->arriving.peer + i) % r->members;
@@ -110,14 +110,14 @@ static void arrive_request_next(struct replica *r) {
     replica_send_frame(r, a->peer, r->out);
 }
 
-/* What has come stays: the next one may have the very same snapshot. */
+/* Keeps the partial download, as the next peer may have the same snapshot. */
 static void pass_on(struct replica *r) {
     struct arriving *a = &r->arriving;
     member_set_add(&a->passed, a->peer);
     a->begun_us = 0;
 }
 
-/* When all have been asked in vain they are asked again after a while. */
+/* Once every peer has failed, starts over after a while. */
 static void arrive_begin(struct replica *r) {
     struct arriving *a = &r->arriving;
     uint32_t peer = next_peer(r);
@@ -143,7 +143,7 @@ void replica_arrive_tick(struct replica *r) {
     }
 }
 
-/* --- what comes --- */
+/* --- receiving --- */
 
 _Static_assert(CERTIFICATE_BYTES_MAX + sizeof(struct verify_result) <= FRAME_BYTES_MAX, "both fit the scratch");
 
@@ -162,7 +162,7 @@ static enum status start_over(struct replica *r, struct slice certificate, const
     snapshot_hasher_init(&a->hasher);
     member_set_clear(&a->givers);
     enum status status = r->ports.arrives(r->ports.context, certificate, record);
-    a->is_here = status != STATUS_OK; /* there is no room for any */
+    a->is_here = status != STATUS_OK; /* no space: stop trying */
     return status == STATUS_OK ? STATUS_OK : STATUS_BUSY;
 }
 
@@ -183,7 +183,7 @@ static enum status arrive_on_certificate(struct replica *r, struct slice certifi
     return STATUS_OK;
 }
 
-/* Who lied is known when all came from one; else the next one has to hand over all of it. */
+/* A sole source is a proven liar. With several, the next download must come from a single peer. */
 static enum status arrive_refuse(struct replica *r) {
     struct arriving *a = &r->arriving;
     bool is_single = member_set_count(&a->givers) == 1;

@@ -1,5 +1,5 @@
-/* Attestations: every member signs the checkpoint of each height it executed; enough of them are a certificate
- * (docs/protocol.md 5). Enough is q(t) heads, t being the one in the checkpoint, who carry enough (quorum/tally.h). */
+/* Each member signs the checkpoint of every height it executes. A certificate takes a quorum of these attestations at
+ * the checkpoint's threshold, which must also satisfy signers_suffice (quorum/tally.h; docs/protocol.md 5). */
 #include "base/check.h"
 #include "base/num.h"
 #include "quorum/tally.h"
@@ -9,13 +9,13 @@ static struct attestation *attestation_of(struct replica *r, uint32_t member, ui
     return &r->attestations[height % ATTESTED_HEIGHTS * r->members + member];
 }
 
-/* The own checkpoint of a height, NULL when it is not executed or too long ago. */
+/* Our checkpoint at a height; NULL if not executed yet, or too old. */
 static const struct checkpoint *own_checkpoint(const struct replica *r, uint64_t height) {
     const struct checkpoint *own = &r->checkpoints[height % ATTESTED_HEIGHTS];
     return height != 0 && own->height == height ? own : NULL;
 }
 
-/* What the signers are worth in the state of a height that is remembered. */
+/* The signers' weight and the proven liars at a remembered height. */
 static struct signers signers_at(const struct replica *r, uint64_t height, const struct member_set *who) {
     struct signers signers = {.who = *who};
     for (uint32_t m = 0; m < r->members; m++) {
@@ -44,8 +44,8 @@ void replica_save_certified(struct replica *r) {
                                        r->certified_count);
 }
 
-/* Counts the good attestations of a height; with enough of them, and more than before, they become the newest
- * certificate. Signatures beyond those that it needs are not worth a sync each: they are saved with the next heartbeat. */
+/* Makes a height's valid attestations the newest certificate, if they suffice and improve on it. Surplus signatures
+ * are not worth a sync each, so they are saved with the next heartbeat. */
 static void attest_certify(struct replica *r, uint64_t height) {
     const struct checkpoint *own = own_checkpoint(r, height);
     if (own == NULL || height < r->certified.height) return;
@@ -73,15 +73,15 @@ static void attest_certify(struct replica *r, uint64_t height) {
     replica_event(r, &(struct replica_event){.kind = EVENT_CERTIFIED, .height = height});
 }
 
-/* By the key that the member had in the epoch of the height. */
+/* Uses the member's key in the checkpoint's epoch. */
 static enum status attest_verify_signature(const struct replica *r, uint32_t member, const struct attestation *a) {
     const struct roster *roster = replica_roster_of(r, a->checkpoint.epoch);
-    if (roster == NULL) return STATUS_STALE; /* whoever catches up comes through older epochs than the last */
+    if (roster == NULL) return STATUS_STALE; /* a peer that is catching up attests old epochs */
     const struct keyring keyring = roster == &r->roster ? r->keyring : roster_keyring(roster);
     return checkpoint_verify_member(&a->checkpoint, &r->chain, &keyring, member, a->signature);
 }
 
-/* When q others agree on another state than ours, ours is the wrong one: stop, keep the ledger, and say so. */
+/* If q others sign a different state, ours is wrong: stop, keep the ledger and report it. */
 static void look_for_divergence(struct replica *r, uint64_t height) {
     const struct checkpoint *own = own_checkpoint(r, height);
     if (own == NULL) return;
@@ -96,7 +96,7 @@ static void look_for_divergence(struct replica *r, uint64_t height) {
     replica_event(r, &(struct replica_event){.kind = EVENT_DIVERGED, .height = height, .status = STATUS_DIVERGED});
 }
 
-/* Judges what is held of one member for a height that is executed here. */
+/* Checks a member's stored attestation for an executed height. */
 static enum status attest_check_member(struct replica *r, uint32_t member, uint64_t height) {
     struct attestation *a = attestation_of(r, member, height);
     const struct checkpoint *own = own_checkpoint(r, height);
@@ -146,8 +146,7 @@ void replica_attest(struct replica *r, const struct checkpoint *checkpoint) {
     for (uint32_t m = 0; m < r->members; m++) {
         if (m == r->self) continue;
         enum status judged = attest_check_member(r, m, height);
-        (void)
-            judged; /* what is wrong with it is its owner's own loss, and a conflict is counted when others follow */
+        (void)judged; /* a bad one just doesn't count; conflicts are tallied separately */
         if (r->diverged) return;
     }
     attest_certify(r, height);
@@ -158,8 +157,7 @@ enum status replica_on_attestation(struct replica *r, uint32_t from, const struc
     replica_handover_signed(r, from, checkpoint, frame->attestation.signature);
     uint64_t own_height = machine_height(r->machine);
     if (checkpoint->height + ATTESTED_HEIGHTS <= own_height) return STATUS_STALE;
-    /* A claim of a height far ahead moves nothing: only its own place is written, and it is judged when that height
-     * is executed. */
+    /* A future height only fills the sender's own slot, and is checked once we execute it. */
     struct attestation *a = attestation_of(r, from, checkpoint->height);
     if (a->checkpoint.height == checkpoint->height && a->verified) return STATUS_DUPLICATE;
     if (a->checkpoint.height > checkpoint->height && a->checkpoint.height <= own_height) return STATUS_STALE;
@@ -177,7 +175,7 @@ const struct attestation *replica_own_attestation(struct replica *r) {
     if (height == 0 || r->recovering) return NULL;
     struct attestation *own = attestation_of(r, r->self, height);
     if (own->checkpoint.height != height) {
-        /* After a restart: the checkpoint is known, the signature is made again and is the same. */
+        /* After a restart: signing the checkpoint again gives the same signature. */
         const struct checkpoint *checkpoint = own_checkpoint(r, height);
         if (checkpoint == NULL || r->signer == NULL || checkpoint->epoch != r->roster.epoch) return NULL;
         own->checkpoint = *checkpoint;

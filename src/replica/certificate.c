@@ -5,7 +5,7 @@
 
 #include "base/check.h"
 
-/* Copies behind what is already there; whether all of it had room is looked at once, at the end. */
+/* Appends a copy. Overflow is checked once, at the end. */
 static struct slice certificate_piece(struct writer *pieces, struct slice bytes) {
     size_t at = pieces->bytes;
     writer_put(pieces, bytes.data, bytes.bytes);
@@ -24,7 +24,7 @@ static enum status certificate_add_leaf(const struct certificate_log *log, struc
     return writer_status(pieces);
 }
 
-/* The record in the state of the certified height, which names its root. */
+/* The parameters must match their root in the certified state. */
 static enum status add_parameters(const struct replica *replica, struct writer *pieces,
                                   struct certificate *certificate) {
     uint8_t bytes[RECORD_PARAMETERS_BYTES_MAX];
@@ -40,7 +40,7 @@ static enum status add_parameters(const struct replica *replica, struct writer *
     return hash_equal(&hash, &state.parameters) ? STATUS_OK : STATUS_NOT_FINAL;
 }
 
-/* The records in the state of the certified height, which names their root. */
+/* The records must match their root in the certified state. */
 static enum status add_members(const struct replica *replica, const struct roster *roster, struct writer *pieces,
                                struct certificate *certificate) {
     struct merkle_frontier frontier;
@@ -96,7 +96,7 @@ enum status replica_capture(struct replica *replica, uint64_t question, struct c
     return STATUS_OK;
 }
 
-/* Of every epoch that ended before that of the checkpoint. The newest may not have enough signatures yet. */
+/* One for each epoch before the checkpoint's. The newest may still lack signatures. */
 static enum status add_handovers(struct replica *replica, struct writer *pieces, uint64_t epoch,
                                  struct certificate *certificate) {
     if (epoch > CERTIFICATE_HANDOVERS_MAX) return STATUS_TOO_MANY;
@@ -108,7 +108,7 @@ static enum status add_handovers(struct replica *replica, struct writer *pieces,
     return writer_status(pieces);
 }
 
-/* Everything but the subject, around the newest certified height. */
+/* Everything but the subject, at the newest certified height. */
 static enum status add_rest(struct replica *replica, const struct certificate_log *log,
                             const struct checkpoint *checkpoint, const struct checkpoint_signature *signatures,
                             uint32_t count, struct writer *pieces, struct certificate *certificate) {

@@ -1,9 +1,9 @@
-/* Certificate files of a replica (wire/certificate.h): a belief, where it stands in the log or in the state, and the newest
- * signed checkpoint. The daemon hands them out, the simulator verifies them.
+/* Builds certificate files (wire/certificate.h): a belief, its position in the log or state, and the newest signed
+ * checkpoint. The daemon serves them and the simulator verifies them.
  *
- * A verdict is a leaf of the log, so every later certificate covers it. The belief of an open question is a leaf of the state,
- * and a verifier takes only the state of the certified height itself: so it is caught when its height is executed, and the file
- * made when that very height is the newest certified one. */
+ * A verdict is a log leaf, so every later certificate covers it. An open question's belief is a state leaf, and
+ * verifiers accept only the state of the certified height. So it is captured when its height is executed, and the
+ * file is built while that height is the newest certified one. */
 #ifndef REPLICA_CERTIFICATE_H
 #define REPLICA_CERTIFICATE_H
 
@@ -18,10 +18,10 @@ struct certificate_log {
     merkle_read *read_node;
 };
 
-/* The belief of a question as it stands in the state of a height. */
+/* A question's belief in the state at one height. */
 struct certificate_capture {
     uint64_t question; /* by order of creation */
-    uint64_t height;   /* 0: nothing is caught */
+    uint64_t height;   /* 0: nothing captured */
     uint64_t questions;
     uint32_t proof_count;
     struct hash proof[MERKLE_PROOF_MAX];
@@ -29,20 +29,19 @@ struct certificate_capture {
     uint8_t record[RECORD_BELIEF_BYTES_MAX];
 };
 
-/* Catches the belief in the state of the newest executed height. STATUS_UNKNOWN_QUESTION; then, or with any other failure,
- * the height of `ret_capture` is 0. */
+/* Captures the belief at the newest executed height. On STATUS_UNKNOWN_QUESTION or any other failure, the height of
+ * `ret_capture` is 0. */
 enum status replica_capture(struct replica *replica, uint64_t question,
                             struct certificate_capture *ret_capture) MUST_USE;
 
-/* Makes the file around the newest certificate: of `capture`, or, when that is NULL, of the verdict at `leaf` of the log. `pieces`
- * and `ret_file` have room for CERTIFICATE_BYTES_MAX each; the pieces are scratch. STATUS_NOT_FINAL: nothing is certified yet, or
- * not what is asked for, or the members' records of that height are not remembered. Statuses of the log's reads. */
+/* Builds a file from the newest certificate, for `capture` or, if that is NULL, for the verdict at `leaf`. `pieces`
+ * (scratch) and `ret_file` need CERTIFICATE_BYTES_MAX each. STATUS_NOT_FINAL if the subject is not certified yet or
+ * that height's member records are gone. Errors from reading the log are passed on. */
 enum status replica_certificate(struct replica *replica, const struct certificate_log *log,
                                 const struct certificate_capture *capture, uint64_t leaf, struct writer *pieces,
                                 struct writer *ret_file) MUST_USE;
 
-/* The same about the state alone: what whoever verifies a snapshot needs (verifier/snapshot.h), while the parameters name
- * that snapshot. Room and statuses as above. */
+/* As above, for the state alone. It proves the snapshot that the parameters name (verifier/snapshot.h). */
 enum status replica_state_certificate(struct replica *replica, const struct certificate_log *log,
                                       struct writer *pieces, struct writer *ret_file) MUST_USE;
 

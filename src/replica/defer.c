@@ -18,7 +18,7 @@ void replica_defer_vote(struct replica *r, bool is_reserved) {
     r->must_commit = r->must_commit || !is_reserved;
 }
 
-/* Own votes inside these frames were judged when they were persisted. */
+/* Our votes in these frames were classified when they were persisted. */
 void replica_defer_frame(struct replica *r, enum frame_type type) {
     switch (type) {
     case FRAME_PROPOSAL:
@@ -28,7 +28,7 @@ void replica_defer_frame(struct replica *r, enum frame_type type) {
     case FRAME_HEARTBEAT:
     case FRAME_FETCH_BATCH:
     case FRAME_FETCH_BLOCK: break;
-    /* It speaks only of what was written before it. */
+    /* An ack vouches only for earlier writes. */
     case FRAME_ACK: r->must_commit = r->must_commit || r->commit_due_us != 0; break;
     default: r->must_commit = true;
     }

@@ -16,7 +16,7 @@ struct replica_engine {
     uint64_t (*deadline_us)(const struct replica *r);
     /* There may be something new to order. */
     void (*lanes_moved)(struct replica *r);
-    /* Frames that it handles otherwise than on_frame.c does. */
+    /* Overrides for the handlers in on_frame.c. */
     frame_handler *handlers[FRAME_TYPE_COUNT];
 };
 

@@ -1,13 +1,13 @@
-/* Epochs: the last block of one is executed, and the next one begins (docs/protocol.md 8).
+/* The transition from one epoch to the next (docs/protocol.md 8).
  *
- * Invariants: what follows the last block in the old epoch is void, so nothing of it stays here; a place of a lane is
- * never signed with two keys; a key signs nothing in an epoch in whose roster it does not stand. */
+ * Invariants: old-epoch blocks after the last one are void and dropped; no lane position is signed with two keys; a
+ * key signs only in epochs whose roster lists it. */
 #include "base/check.h"
 #include "crypto/secret.h"
 #include "crypto/sha256.h"
 #include "replica/state.h"
 
-/* The last half of a secret is its key (crypto/ed25519.h). */
+/* A secret ends with its public key (crypto/ed25519.h). */
 static bool is_key_of(const uint8_t secret[SECRET_BYTES], const uint8_t key[KEY_BYTES]) {
     return memcmp(secret + SECRET_BYTES - KEY_BYTES, key, KEY_BYTES) == 0;
 }
@@ -34,7 +34,7 @@ void replica_take_roster(struct replica *r, const struct roster *roster) {
     r->signer = replica_secret_in(r, &r->roster);
 }
 
-/* A key never comes back, so once the next one stands in the roster the place of the one before it is free. */
+/* Keys are never reused, so once the next key is active, the old one's slot is free. */
 void replica_set_next_secret(struct replica *r, const uint8_t *secret) {
     bool took_next = r->has_next_secret && r->signer == r->next_secret;
     if (secret == NULL) {
@@ -49,7 +49,7 @@ static void drop_if(struct replica *r, uint8_t secret[SECRET_BYTES], const uint8
     if (is_key_of(secret, key) && secret != r->signer) crypto_wipe(secret, SECRET_BYTES);
 }
 
-/* Keys sign where they lie, so the one before may be in any of the three places. */
+/* Secrets are used in place, so the old one may be in any of the three slots. */
 void replica_drop_secret(struct replica *r, const uint8_t key[KEY_BYTES]) {
     r->has_old_secret = r->has_old_secret && !is_key_of(r->old_secret, key);
     r->has_next_secret = r->has_next_secret && (r->signer == r->next_secret || !is_key_of(r->next_secret, key));
@@ -63,10 +63,9 @@ const struct roster *replica_roster_of(const struct replica *r, uint64_t epoch) 
     return epoch == r->previous.epoch ? &r->previous : NULL;
 }
 
-/* --- what is void --- */
+/* --- void blocks --- */
 
-/* The blocks up to the one whose finalization covers the last block of the epoch: who comes late needs them to believe
- * that one. */
+/* Stores the void blocks up to the finalization that covers the epoch's last block. Latecomers need them as proof. */
 static void keep_tail(struct replica *r) {
     if (r->restoring) return;
     for (uint32_t i = 0; i < r->queue_count; i++) {
@@ -104,7 +103,7 @@ static void clear_lane(struct replica *r, uint32_t member) {
     replica_drop_leftovers(r, member);
 }
 
-/* Who has the key now has said nothing so far. */
+/* The new key has signed nothing yet. */
 static void reopen_lane(struct replica *r, uint32_t member) {
     r->known[member].rules = 0;
     uint64_t seq = seq_base(r->roster.epoch);
@@ -133,12 +132,12 @@ static bool has_new_key(const struct replica *r) {
     return memcmp(r->previous.keys[r->self], r->roster.keys[r->self], KEY_BYTES) != 0;
 }
 
-/* Under a key that was only kept ready nothing was signed yet, so there is nothing that could have been forgotten. Under
- * one that this member started with, it may have been in this epoch before the ledger was lost, and asks again before it
- * votes. An epoch of a key that it has no more, or of none in its place, tells nothing about the key that it has. */
+/* A key held in reserve has never signed, so nothing can have been forgotten. The key we started with may have signed
+ * in this epoch before the ledger was lost, so recovery must run again before voting. Epochs without our current key
+ * say nothing about it. */
 static bool is_unused(const struct replica *r) { return r->signer != NULL && r->signer == r->next_secret; }
 
-/* `last_view` is that of the last block of the epoch before. */
+/* `last_view` is the view of the previous epoch's last block. */
 static void look_at_memory(struct replica *r, uint64_t last_view) {
     if (has_new_key(r)) {
         if (is_unused(r)) r->lane_closed = r->recovering = r->forgot = false;
@@ -153,7 +152,7 @@ static void look_at_memory(struct replica *r, uint64_t last_view) {
         r->recover_view = 0;
 }
 
-/* Those that were there before: the own one among them, and those of members who were faster. */
+/* Seeds the handover with the attestations already held: ours, and those of faster members. */
 static void take_signatures(struct replica *r, uint64_t height) {
     struct checkpoint checkpoint;
     machine_checkpoint(r->machine, &checkpoint);
@@ -164,8 +163,8 @@ static void take_signatures(struct replica *r, uint64_t height) {
     }
 }
 
-/* Whoever can't compute what the others will has no part in it. The ledger ends with the last block of the epoch, and a newer
- * release goes on from there: nothing was signed in the next one. */
+/* Stops before an epoch with unknown rules. The ledger ends at the old epoch's last block and nothing is signed in
+ * the new one, so a newer release can resume from there. */
 static void stop_outdated(struct replica *r, uint64_t height) {
     r->diverged = r->outdated = true;
     replica_event(r, &(struct replica_event){.kind = EVENT_OUTDATED, .height = height, .status = STATUS_NEWER_RULES});
@@ -176,7 +175,7 @@ void replica_end_epoch(struct replica *r, const struct queued_block *last, bool 
     CHECK(next != NULL && next->epoch == r->roster.epoch + 1);
     uint64_t height = last->height, last_view = last->view;
     struct hash hash = last->hash;
-    /* What is not executed by the last block of the epoch stays behind with the key that signed it. */
+    /* Replacing our key voids the batches that this epoch left unexecuted. */
     if (memcmp(r->roster.keys[r->self], next->keys[r->self], KEY_BYTES) != 0) replica_resubmit_collect(r);
     if (!is_proven) keep_tail(r);
     if (!rules_known(next->rules)) {

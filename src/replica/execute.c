@@ -3,8 +3,8 @@
 #include "base/check.h"
 #include "replica/state.h"
 
-/* Pieces of a few sizes, so that those given back can be used again and a full queue always has room: blocks without
- * proofs, blocks with them, certificates. */
+/* Three size classes (blocks without proofs, blocks with them, certificates) keep freed memory reusable, so a full
+ * queue always fits. */
 static size_t execute_block_bytes(uint32_t members, size_t bytes) {
     return bytes <= block_plain_bytes(members) ? block_plain_bytes(members) : BLOCK_BYTES_ENCODED_MAX;
 }
@@ -25,7 +25,7 @@ static struct kept execute_copy_bytes(struct replica *r, struct slice bytes, siz
     return (struct kept){copy, bytes.bytes};
 }
 
-/* Whether the entries move lanes that are open, forwards. */
+/* Every entry must advance an unsealed lane. */
 static enum status execute_check_entries(const struct replica *r, const struct block *block,
                                          const struct member_set *seals) {
     for (uint32_t i = 0; i < block->entries_count; i++) {
@@ -55,9 +55,8 @@ enum status replica_queue_block(struct replica *r, const struct hash *hash, cons
     return STATUS_OK;
 }
 
-/* A final block was judged valid by a quorum, of which one member at least is honest unless more lie than the quorum
- * tolerates. When they do, their history is not one that this member can share: it stops, keeps its ledger, says
- * so. */
+/* A quorum validated every final block, so an invalid one means more liars than the group tolerates. This member then
+ * stops, keeps its ledger and reports divergence. */
 void replica_finalized(void *context, const struct agreement_block *block, struct slice finalization) {
     struct replica *r = context;
     struct hash hash;
@@ -125,7 +124,7 @@ static void execute_add_batch(void *context, const struct batch *batch) {
                                                             .deps_count = batch->deps_count};
 }
 
-/* Own items that were executed are no longer on their way. */
+/* Our executed items are no longer in flight. */
 static void execute_forget_own(void *context, uint32_t member, const struct hashed_run *run) {
     struct replica *r = ((struct execution *)context)->replica;
     if (member == r->self && r->own.keys_count > 0) own_forget(&r->own, run);
@@ -137,7 +136,7 @@ static void after_batch(void *context, const struct batch *batch) {
     if (!r->restoring) r->ports.storage.persist_executed(r->ports.storage.context, &batch->hash, e->height);
 }
 
-/* Every own batch above `seq`, which were executed with this block. */
+/* Reports our batches above `seq`, which this block executed. */
 static void tell_own_executed(struct replica *r, uint64_t seq, uint64_t height) {
     uint64_t last = cut_newest(&r->executed_cut, r->self).seq;
     while (++seq <= last) {
@@ -146,15 +145,15 @@ static void tell_own_executed(struct replica *r, uint64_t seq, uint64_t height) 
     }
 }
 
-/* Everything that final blocks include and that is not here: asked for by place, as far ahead as a window goes. */
+/* Fetches the missing batches of final blocks by seq, up to one window ahead. */
 static void want_final(struct replica *r) {
     for (uint32_t m = 0; m < r->members; m++) replica_want_lane(r, m, r->final_cut.tips[m].seq, 0);
 }
 
-/* A ledger that failed drops what comes after, and its next commit says so: then nothing is executed any more. */
+/* A failed ledger drops later writes and reports that at its next commit. Execution must not go on meanwhile. */
 static bool all_readable(struct replica *r) {
     struct slice header, body, contents;
-    if (r->restoring) return true; /* each was read from the ledger a moment ago, to be offered to its lane */
+    if (r->restoring) return true; /* each was just read to restore its lane */
     for (size_t i = 0; i < r->batches_count; i++) {
         enum status read =
             r->ports.storage.read_batch(r->ports.storage.context, &r->batches[i].hash, &header, &body, &contents);
@@ -163,7 +162,7 @@ static bool all_readable(struct replica *r) {
     return true;
 }
 
-/* And the leaves that the end of the block may ask for. What is damaged is fetched meanwhile (heal.c). */
+/* Likewise for leaves that the end of the block may read. heal.c fetches damaged ones. */
 static bool leaves_readable(struct replica *r, const struct queued_block *queued) {
     struct slice leaf;
     uint64_t index;
@@ -172,7 +171,7 @@ static bool leaves_readable(struct replica *r, const struct queued_block *queued
     return true;
 }
 
-/* All batches that the block includes, when they are all held; otherwise what is missing is asked for. */
+/* Collects the block's batches if all are held; otherwise fetches the missing ones. */
 static bool execute_gather_batches(struct replica *r, const struct block *block) {
     bool held = true;
     for (uint32_t i = 0; i < block->entries_count; i++) {
@@ -188,7 +187,7 @@ static bool execute_gather_batches(struct replica *r, const struct block *block)
     return all_readable(r);
 }
 
-/* The block is scratch of what happens then. */
+/* Copies first: renewing may overwrite the block. */
 static void renew_lanes(struct replica *r, const struct block *block) {
     struct renewal renewals[BLOCK_RENEWALS_MAX];
     uint32_t count = block->renewals_count;
@@ -196,7 +195,7 @@ static void renew_lanes(struct replica *r, const struct block *block) {
     for (uint32_t i = 0; i < count; i++) replica_renewed(r, &renewals[i]);
 }
 
-/* The snapshot that the state of the height just executed names: what this member starts from, and others may. */
+/* Stores this height's snapshot, if it has one, for our restarts and for peers. */
 static void execute_keep_snapshot(const struct replica *r) {
     const struct replica_storage *storage = &r->ports.storage;
     struct record_snapshot record;
@@ -227,8 +226,7 @@ static void execute_finish_height(struct replica *r, const struct queued_block *
     renew_lanes(r, block);
     r->counters.blocks++;
     tell_own_executed(r, own_seq, queued->height);
-    /* Before the attestation, which may complete the certificate of this height: whoever watches sees them in
-     * order. */
+    /* Attesting may complete this height's certificate, and observers must see the execution first. */
     replica_event(r, &(struct replica_event){.kind = EVENT_EXECUTED, .height = queued->height});
     replica_watch_threshold(r, checkpoint);
     replica_attest(r, checkpoint);

@@ -48,12 +48,12 @@ enum status replica_decide_block(struct replica *replica, struct replica_time no
 uint64_t replica_executed_view(const struct replica *replica);
 
 /* --- Vote extensions --- */
-/* This member's signature under its newest checkpoint, as an attestation frame; empty if it has none to give. */
+/* This member's attestation frame for its newest checkpoint; empty if it has none. */
 struct slice replica_extend_vote(struct replica *replica);
-/* Counts another member's towards the certificate. */
+/* Counts a peer's extension towards the certificate. */
 enum status replica_take_extension(struct replica *replica, struct replica_time now, uint32_t member,
                                    struct slice extension) MUST_USE;
-/* The members of the epoch before, who stay validators for one more height. */
+/* The previous epoch's members, who stay validators for one more height. */
 const struct roster *replica_previous_roster(const struct replica *replica);
 
 #endif

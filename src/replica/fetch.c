@@ -1,15 +1,15 @@
 /* Requests missing data, and serves such requests (docs/protocol.md 3, 9).
  *
- * Invariant: what one member can make this one ask for is bounded, and takes no room from what others need. For each
- * lane there is a row of places: one for each of the next FETCH_WINDOW positions, and one for each lane whose batches
- * refer to this lane by a hash, and for final and for proposed blocks. Each is asked of one member after another with
- * growing pauses; what nobody has falls out and comes back when somebody names it again. */
+ * Invariant: the fetches that one member can cause are bounded and cannot crowd out others. Each lane has a row of
+ * slots: one for each of the next FETCH_WINDOW seqs, one for each lane that refers to it by hash, and one each for
+ * final and proposed blocks. Peers are asked in turn, with backoff. A batch that nobody has is dropped until it is
+ * named again. */
 #include "base/check.h"
 #include "base/num.h"
 #include "codec/cbor.h"
 #include "replica/state.h"
 
-/* Wants by hash begin behind the window: one of each member's lane, then final blocks, then proposals. */
+/* Slots for fetches by hash follow the window: one per lane, then final blocks, then proposals. */
 enum { WANT_KINDS = 2, WANT_TURNS = 2 };
 
 uint32_t replica_want_row(uint32_t members) { return FETCH_WINDOW + members + WANT_KINDS; }
@@ -51,7 +51,7 @@ static struct want *find_want(struct replica *r, const struct tip *tip) {
     return NULL;
 }
 
-/* Whether it is here: held, executed, or on hold until something else comes. */
+/* Whether the batch is accepted, executed or on hold. */
 static bool fetch_is_held(const struct replica *r, const struct tip *tip) {
     bool held = hash_is_zero(&tip->hash) ? lanes_tip(&r->lanes, tip->member).seq >= tip->seq
                                          : lanes_holds(&r->lanes, tip->member, tip->seq, &tip->hash);
@@ -64,7 +64,7 @@ void replica_want(struct replica *r, const struct tip *tip, uint32_t why, uint64
     struct want *want = find_want(r, tip);
     if (want == NULL) {
         want = fetch_place_of(r, tip, why);
-        /* The one before had its turns, or this one waits for its own; a place of the window has no other owner. */
+        /* The occupant gets its turns before it is replaced. Window slots are not contested. */
         if (want->tip.seq != 0 && want->attempts < WANT_TURNS && why != WANTED_BY_ACK) return;
         if (want->tip.seq != 0) drop_want(r, want);
         *want = (struct want){.tip = *tip, .due_us = due_us, .asked = tip->member};
@@ -75,8 +75,7 @@ void replica_want(struct replica *r, const struct tip *tip, uint32_t why, uint64
     r->wants_due_us = num_min_u64(r->wants_due_us, want->due_us);
 }
 
-/* The next batches of a lane by their place. A forked lane has no such thing as the next one: its versions are asked
- * for by hash. */
+/* Fetches a lane's next batches by seq. That is ambiguous in a forked lane, which is fetched by hash. */
 void replica_want_lane(struct replica *r, uint32_t member, uint64_t seq, uint64_t delay_us) {
     if (r->lanes.lanes[member].forked || r->lanes.lanes[member].sealed) return;
     uint64_t tip = lanes_tip(&r->lanes, member).seq;
@@ -84,15 +83,15 @@ void replica_want_lane(struct replica *r, uint32_t member, uint64_t seq, uint64_
         replica_want(r, &(struct tip){.member = member, .seq = next}, WANTED_BY_ACK, delay_us);
 }
 
-/* What is executed is reached, also where a life begins that links to no batch. */
+/* Any executed position counts, even the start of a life that links to no batch. */
 static bool fetch_reached(const struct replica *r, const struct tip *goal) {
     return goal->seq <= r->lanes.lanes[goal->member].base.seq ||
            lanes_holds(&r->lanes, goal->member, goal->seq, &goal->hash);
 }
 
-/* A final or notarized block includes `entry`, which is not held. The versions of a forked lane have no next one by place, so its ancestors are
- * asked for by hash, from the entry down to what is held: one goal at a time. What a goal brings need not be kept for that; each round
- * ends with one more ancestor accepted, so however much room liars' versions take, the final one arrives. */
+/* Fetches `entry` for a final or notarized block. As the lane may be forked, this walks down by hash, one goal at a
+ * time, until it meets a held batch. Intermediate batches need not be kept: each pass accepts one more ancestor, so
+ * the final version arrives however much space a liar's versions take. */
 static void fetch_goal(struct replica *r, const struct tip *entry, bool is_final) {
     struct tip *goal = &r->goals[entry->member];
     if (fetch_reached(r, goal) || !hash_equal(&r->goal_entries[entry->member], &entry->hash)) *goal = *entry;
@@ -118,7 +117,7 @@ void replica_want_notarized(struct replica *r, const struct tip *entry) {
     if (r->lanes.lanes[entry->member].forked && r->queue_count == 0) fetch_goal(r, entry, false);
 }
 
-/* A batch was offered: when it is the goal and can't be accepted yet, its parent is the next goal. */
+/* If the offered batch is the goal but lacks something, its parent becomes the goal. */
 void replica_goal_came(struct replica *r, const struct header *header, const struct hash *hash, enum status offered) {
     struct tip *goal = &r->goals[header->member];
     if (goal->seq != header->seq || !hash_equal(&goal->hash, hash)) return;
@@ -147,14 +146,14 @@ void replica_got(struct replica *r, const struct tip *tip) {
     }
 }
 
-/* Whoever executed more than this member holds all that this one lacks of it. */
+/* A peer that has executed further holds the final batches we lack. */
 static bool may_hold(const struct replica *r, uint32_t peer, const struct tip *tip) {
     bool is_final =
         tip->seq <= r->final_cut.tips[tip->member].seq && r->known[peer].height > machine_height(r->machine);
     return is_final || lanes_peer_claims(&r->lanes, peer, tip->member, tip->seq);
 }
 
-/* The next one behind whom was asked last; MEMBERS_MAX when there is none. */
+/* The next peer after the one last asked, or MEMBERS_MAX. */
 static uint32_t next_to_ask(const struct replica *r, const struct want *want, bool is_anybody) {
     for (uint32_t i = 1; i <= r->members; i++) {
         uint32_t peer = (want->asked + i) % r->members;
@@ -164,7 +163,7 @@ static uint32_t next_to_ask(const struct replica *r, const struct want *want, bo
     return MEMBERS_MAX;
 }
 
-/* Somebody who may hold it. When nobody says so its owner, and then anybody: others than the owner are told late what is held. */
+/* Prefers a likely holder, then the owner, then anyone, since acknowledgements reach non-owners late. */
 static uint32_t whom_to_ask(const struct replica *r, const struct want *want) {
     uint32_t owner = want->tip.member, peer = next_to_ask(r, want, false);
     if (peer == MEMBERS_MAX && (want->attempts > 0 || !r->known[owner].link_up)) peer = next_to_ask(r, want, true);
@@ -198,7 +197,7 @@ static void fetch_due(struct replica *r, struct want *want) {
     r->wants_due_us = num_min_u64(r->wants_due_us, want->due_us);
 }
 
-/* Asks for all that is due, and finds out when the next one is. */
+/* Sends the requests that are due and computes the next deadline. */
 void replica_fetch_tick(struct replica *r) {
     if (r->now.mono_us < r->wants_due_us) return;
     r->wants_due_us = UINT64_MAX;
@@ -236,13 +235,13 @@ enum status replica_on_fetch_batch(struct replica *r, uint32_t from, const struc
 
 /* --- ranges of finalized blocks --- */
 
-/* The final blocks of one epoch from a height on, for a member that is in that epoch yet: the executed ones, and behind
- * the last one of the epoch the void ones up to the one that has the finalization. */
+/* Walks one epoch's final blocks for a peer still in that epoch: the executed ones, then any void ones up to the
+ * finalization. */
 struct chain_walk {
     struct replica *replica;
     bool is_begun;
     uint64_t epoch; /* of the first */
-    uint64_t end;   /* the last height of the epoch, once it was met */
+    uint64_t end;   /* the epoch's last height, once known */
 };
 
 /* The epoch of a block that the ledger holds. */
@@ -253,7 +252,7 @@ static uint64_t epoch_of(struct replica *r, struct slice block) {
     return r->block->epoch;
 }
 
-/* The block that stood at this height in the epoch of the first one that is read. */
+/* Reads the block at this height in the epoch where the walk began. */
 static enum status read_chain(struct chain_walk *walk, uint64_t height, struct slice *ret_block,
                               struct slice *ret_finalization) {
     struct replica *r = walk->replica;
@@ -272,9 +271,8 @@ static enum status read_chain(struct chain_walk *walk, uint64_t height, struct s
                                        ret_block, ret_finalization);
 }
 
-/* A range ends with the last of its blocks that has a finalization of its own; what follows that one is left out. The
- * blocks are copied behind each other into the scratch, because a read is only good until the next one; the
- * finalization has the end of it. */
+/* A range ends at its last block with a finalization of its own. Each read invalidates the previous one, so the
+ * blocks are copied into the scratch, with the finalization at its far end. */
 static uint32_t join_range(struct replica *r, uint64_t height, struct slice *ret_blocks,
                            struct slice *ret_finalization) {
     struct chain_walk walk = {.replica = r};
@@ -306,8 +304,8 @@ enum status replica_send_range(struct replica *r, uint32_t to, uint64_t height) 
     return STATUS_OK;
 }
 
-/* The first height from `height` on that has a finalization of its own, which is sent; 0 when there is none. A view of the window at most
- * for each height, or nobody could have finalized it. */
+/* Sends the first finalization at or above `height` and returns its height, or 0. Each height uses at least one view,
+ * so the window bounds the search. */
 static uint64_t send_next_finalization(struct chain_walk *walk, uint32_t to, uint64_t height) {
     struct replica *r = walk->replica;
     for (uint64_t h = height; h < height + VIEWS_UNFINALIZED_MAX; h++) {
@@ -322,9 +320,8 @@ static uint64_t send_next_finalization(struct chain_walk *walk, uint32_t to, uin
     return 0;
 }
 
-/* One finalization that covers more than a range carries: first that certificate, then its blocks one by one from the last down. With the
- * certificate the receiver's agreement asks for the last block, and with each block for its parent, so that each is asked for before it
- * comes, and nothing is taken that the certificate does not lead to. */
+/* For a finalization that covers more than a range: sends it, then its blocks from the newest down. The receiver
+ * accepts only blocks it has requested, and each message makes it request the next one just in time. */
 static enum status send_long_chain(struct replica *r, uint32_t to, uint64_t height) {
     struct chain_walk walk = {.replica = r};
     uint64_t last = send_next_finalization(&walk, to, height);
@@ -346,7 +343,7 @@ enum status replica_on_fetch_range(struct replica *r, uint32_t from, uint64_t he
     return sent == STATUS_NOT_FOUND ? send_long_chain(r, from, height) : sent;
 }
 
-/* A few heights are mostly on their way already. More of them, or no progress for a while, is being behind. */
+/* A gap of a few heights usually closes by itself. We are behind if it is larger, or if we stall. */
 enum { FAR_BEHIND_HEIGHTS = 8, BEHIND_DELTAS = 2, RANGE_DELTAS = 4 };
 
 static bool fetch_is_behind(struct replica *r, uint64_t highest) {
@@ -360,8 +357,8 @@ static bool fetch_is_behind(struct replica *r, uint64_t highest) {
            r->now.mono_us >= r->range_behind_us + BEHIND_DELTAS * r->delta_us;
 }
 
-/* Asks one member for the next range: one at a time, going round among those who claim to be ahead, so that nobody
- * can stop this by claiming and not answering. Not while much waits for execution already. */
+/* Requests the next range from one peer at a time, rotating among those that claim to be ahead, so a silent one
+ * cannot block us. Pauses while the execution backlog is full. */
 void replica_ask_range(struct replica *r) {
     uint64_t final = agreement_final_height(r->agreement), highest = 0;
     if (!r->engine->is_native || r->queue_count >= EXECUTION_BACKLOG_MAX || replica_awaits_snapshot(r)) return;
@@ -380,7 +377,7 @@ void replica_ask_range(struct replica *r) {
     }
 }
 
-/* Whoever brought us on is asked again next. */
+/* A peer that delivered is asked again next. */
 void replica_got_range(struct replica *r, uint32_t from) {
     r->range_asked_us = 0;
     r->range_peer = (from + r->members - 1) % r->members;

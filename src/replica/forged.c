@@ -2,12 +2,12 @@
  * member has a small allowance that refills over time; past it, the member is ignored for a second, doubling with
  * each repeat. Meanwhile its valid messages still arrive through other members (relay.c).
  *
- * Invariant: an honest member is never hit. What is signed with a key that this member does not know yet, or no more, is told by its epoch
- * before any signature is looked at, and counts for nothing here. */
+ * Invariant: honest members are never hit. Messages under a future or retired key are refused by epoch before
+ * verification, and don't count. */
 #include "base/num.h"
 #include "replica/state.h"
 
-/* A frame with certificates costs as many verifications as signatures fit in; one frame alone silences nobody. */
+/* Larger frames can hold more signatures and cost more, but no single frame exhausts the allowance. */
 enum { BYTES_PER_MORE = 1024, COST_MAX = FORGED_BURST / 4 };
 
 static void forged_decay(struct forgeries *forged, uint64_t now_us) {
@@ -17,7 +17,7 @@ static void forged_decay(struct forgeries *forged, uint64_t now_us) {
     forged->since_us = is_all ? now_us : forged->since_us + forgotten * FORGED_BACK_US;
 }
 
-/* Whoever behaved for as long as it had not been listened to begins anew. */
+/* The backoff resets once the peer has behaved for as long as its last pause. */
 static void forged_mute_member(struct replica *r, uint32_t member) {
     struct forgeries *forged = &r->peers[member].forged;
     uint64_t last_us = FORGED_PAUSE_US << forged->pauses;

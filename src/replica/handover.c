@@ -1,13 +1,13 @@
-/* Handovers: the signatures under the last checkpoint of an epoch are collected until q(base) of its members have
- * signed, and kept for the light clients of all epochs to come (docs/protocol.md 8).
+/* Collects signatures on an epoch's last checkpoint until q(base) of its members have signed, and stores the handover
+ * for future light clients (docs/protocol.md 8).
  *
- * Invariant: only signatures that verify under the roster of the epoch that ended are counted, and only over the
- * checkpoint that this member has itself. One that was not complete when the next epoch ended, too, is had from the others
- * whole, and believed as a light client would: for the signatures of the roster that the one before it proves. */
+ * Invariant: only signatures on our own checkpoint that verify under that epoch's roster count. A handover still
+ * incomplete when the next epoch ends is fetched whole, and verified as a light client would: against the roster that
+ * the previous one proves. */
 #include "base/check.h"
 #include "replica/state.h"
 
-/* Until it is complete everybody is asked this often. */
+/* Interval between requests for a missing handover. */
 #define HANDOVER_US UINT64_C(1000000)
 
 static bool is_open(const struct replica *r) { return r->pending.is_open; }
@@ -17,7 +17,6 @@ static void keep_signature(struct replica *r, uint32_t member, const uint8_t sig
     memcpy(r->pending.signatures[member], signature, SIGNATURE_BYTES);
 }
 
-/* Encodes what is there. */
 static struct slice handover_encode(struct replica *r) {
     struct handover *handover = &r->handover;
     uint8_t roster[RECORD_EPOCH_BYTES_MAX];
@@ -39,7 +38,7 @@ static struct slice handover_encode(struct replica *r) {
     return writer_slice(&writer);
 }
 
-/* Looks for the oldest one that is missing. */
+/* Advances r->handovers to the oldest missing one. */
 static bool is_missing_any(struct replica *r) {
     struct slice bytes, none;
     while (r->handovers < r->roster.epoch &&
@@ -59,7 +58,7 @@ static void complete_when_enough(struct replica *r) {
         handover_complete(r, handover_encode(r));
 }
 
-/* After a restart the own signature is made again, and is the same. */
+/* Recreates our signature after a restart; it is deterministic. */
 static void sign_again(struct replica *r) {
     uint8_t signature[SIGNATURE_BYTES];
     const uint8_t *secret = replica_secret_of_ended(r);
@@ -111,7 +110,7 @@ uint64_t replica_handover_deadline_us(const struct replica *r) {
     return r->handovers < r->roster.epoch ? r->pending.ask_us : UINT64_MAX;
 }
 
-/* What this member has itself of the last height of that epoch, when its key is still the one of that epoch. */
+/* Sends our signature on that epoch's last checkpoint, if we have it or still have the key. */
 static enum status send_own_signature(struct replica *r, uint32_t from, uint64_t epoch) {
     sign_again(r);
     bool mine = is_open(r) && epoch == r->previous.epoch && member_set_has(&r->pending.signers, r->self);
@@ -130,7 +129,7 @@ enum status replica_on_fetch_handover(struct replica *r, uint32_t from, uint64_t
     return STATUS_OK;
 }
 
-/* The roster that the kept handover of the epoch before leads to; that of the genesis for the first. */
+/* Epoch 0 uses the genesis; any other, the previous epoch's stored handover. */
 enum status replica_roster_at(struct replica *r, uint64_t epoch, struct roster *ret_roster) {
     struct slice bytes, none;
     if (epoch == 0) {
@@ -149,7 +148,7 @@ enum status replica_roster_before(struct replica *r, struct roster *ret_roster) 
     return replica_roster_at(r, before, ret_roster);
 }
 
-/* One of an epoch before the last that ended. */
+/* A handover from before the previous epoch. */
 static enum status take_older(struct replica *r, struct slice bytes) {
     struct roster roster;
     uint64_t epoch = r->handover.checkpoint.epoch;

@@ -7,7 +7,7 @@
 #include "crypto/sha256.h"
 #include "replica/state.h"
 
-/* So many are asked for at once, and again of others when they don't come. */
+/* Rows requested at once. Retries go to other peers. */
 enum { HEAL_ROWS = 16 };
 #define HEAL_US UINT64_C(500000)
 
@@ -16,7 +16,6 @@ static enum status read_damage(const struct replica *r, uint32_t k, struct damag
     return storage->read_damage != NULL ? storage->read_damage(storage->context, k, ret_damage) : STATUS_NOT_FOUND;
 }
 
-/* The one that these bytes mend. */
 static bool find_damage(const struct replica *r, enum damage_kind kind, const struct hash *hash,
                         struct damage *ret_damage) {
     for (uint32_t k = 0; read_damage(r, k, ret_damage) == STATUS_OK; k++)
@@ -44,7 +43,7 @@ static bool can_answer(const struct replica *r, uint32_t peer, enum damage_kind 
     return peer != r->self && r->known[peer].link_up && (kind != DAMAGE_LEAF || r->known[peer].rules >= 2);
 }
 
-/* Each time somebody else is asked, for each another one. */
+/* Each row and each retry starts at a different peer. */
 static void heal_request(struct replica *r, uint32_t first, const struct damage *damage) {
     uint32_t tried = 0, peer = first % r->members;
     while (tried < r->members && !can_answer(r, peer, damage->kind)) peer = (first + ++tried) % r->members;
@@ -79,7 +78,7 @@ void replica_heal_tick(struct replica *r) {
 
 /* --- answers --- */
 
-/* What waited for it can go on, and when all that was asked for is there, the next ones are. */
+/* Unblocks whatever waited for the row. Once all requests are answered, sends the next ones. */
 static void heal_mend(struct replica *r, const struct damage *damage, struct slice first, struct slice second,
                       struct slice third) {
     const struct slice pieces[3] = {first, second, third};
@@ -89,7 +88,7 @@ static void heal_mend(struct replica *r, const struct damage *damage, struct sli
     if (r->heals == 0) replica_heal_tick(r);
 }
 
-/* The hash of a header does not cover its signature. A place tells the first epoch of the key that signed it. */
+/* The header hash does not cover the signature. The seq gives the signing key's first epoch. */
 static bool is_signed(struct replica *r, struct slice header) {
     struct roster roster;
     return replica_roster_at(r, seq_epoch(r->header->seq), &roster) == STATUS_OK &&

@@ -1,5 +1,6 @@
-/* Batches on hold: valid by themselves, but their ancestors or deps are still on their way, or their clock is ahead
- * (docs/protocol.md 2). Invariant: one lane's batches use that lane's room alone, so nobody can crowd out another. */
+/* Batches on hold: valid, but waiting for ancestors or deps, or dated ahead of our clock (docs/protocol.md 2).
+ *
+ * Invariant: each lane has its own space, so none can crowd out another. */
 #include "base/check.h"
 #include "replica/state.h"
 
@@ -12,7 +13,7 @@ const struct held *replica_held(const struct replica *r, const struct tip *tip) 
     return NULL;
 }
 
-/* Whether this batch is on hold; with a zero hash: whether any batch of that place is. */
+/* Whether this batch is on hold. A zero hash matches any batch at that seq. */
 bool replica_holds_back(const struct replica *r, const struct tip *tip) {
     if (r->held_count == 0) return false;
     const struct hold *hold = &r->holds[tip->member];
@@ -34,7 +35,7 @@ void replica_release(struct replica *r, struct held *held) {
     hold->count--;
     r->held_count--;
     *held = (struct held){0};
-    /* An empty hold starts over, so that pieces of odd sizes do not use up its room for good. */
+    /* Reset an empty pool to undo fragmentation. */
     if (hold->count == 0) pool_init(&hold->pool, hold->pool.region, hold->pool.capacity);
 }
 
@@ -63,8 +64,8 @@ static struct held *last_after(struct hold *hold, uint64_t seq) {
     return last;
 }
 
-/* What comes sooner in the lane takes the place of what comes last. Otherwise a member far behind would be full of what is new, and
- * would ask for the next batches again and again. */
+/* Earlier batches evict the latest ones. Otherwise a member far behind would fill up with new batches and keep
+ * refetching the ones it needs next. */
 static struct held *hold_make_place(struct replica *r, const struct header *header, size_t bytes) {
     struct hold *hold = &r->holds[header->member];
     for (;;) {
@@ -76,7 +77,7 @@ static struct held *hold_make_place(struct replica *r, const struct header *head
     }
 }
 
-/* False when the lane's room is used up by what comes before: the batch will be asked for again. */
+/* False if earlier batches fill the lane's space; this one will be fetched again. */
 bool replica_hold(struct replica *r, const struct header *header, const struct hash *hash, struct slice header_bytes,
                   struct slice body, struct slice contents, const struct tip *root) {
     struct hold *hold = &r->holds[header->member];

@@ -1,11 +1,11 @@
-/* The partition monitor of this member, and its level in its own lane (docs/protocol.md 6).
+/* Runs the partition monitor and announces this member's level in its lane (docs/protocol.md 6).
  *
- * Invariant: at most one level item is on its way, and one is written only when the level differs from the committed
- * one; so however the links behave, a lane gets a handful of them. A fall waits as long as the monitor does, also
- * below what an earlier life of this member committed: a restart makes nobody look well before it is. */
+ * Invariant: at most one level item is in flight, and only if it differs from the committed level, so flapping links
+ * produce few. The monitor's delay also applies to lowering a level committed before a restart, so restarting cannot
+ * fake a recovery. */
 #include "replica/state.h"
 
-/* Four heartbeats, whatever their pause is. */
+/* Four heartbeats, at any interval. */
 static uint64_t reach_us(const struct replica *r) { return num_max_u64(MONITOR_REACH_US, 4 * r->heartbeat_us); }
 
 void replica_watch_start(struct replica *r) {
@@ -31,11 +31,11 @@ static void level_tick(struct replica *r) {
     tell_level(r);
 }
 
-/* So many heartbeats did not come: whatever else was said is lost, too. */
+/* After this many missed heartbeats, assume other frames were lost too. */
 enum { LOST_HEARTBEATS = 2 };
 
-/* Frames can be lost in one direction while the link never goes down. When one comes again all is done as when a link comes up: both say
- * again soon what they said last. */
+/* Frames can be lost one way while the link stays up. Treat the end of such a silence as a reconnect, so that both
+ * sides soon resend. */
 void replica_watch_heard(struct replica *r, uint32_t from) {
     struct replica_peer *peer = &r->known[from];
     uint64_t silence_us = monitor_silence_us(&r->monitor, from, r->now.mono_us);
@@ -47,12 +47,12 @@ void replica_watch_heard(struct replica *r, uint32_t from) {
     agreement_on_link(r->agreement, r->now.mono_us, from, true);
 }
 
-/* A batch that was asked for may be an old one. */
+/* Fetched batches may be old, so skip them. */
 void replica_watch_clock(struct replica *r, uint32_t from, const struct tip *tip, uint64_t dated_us) {
     if (from == tip->member && !replica_asked_for(r, tip)) clocks_heard(&r->clocks, from, dated_us, r->now.mono_us);
 }
 
-/* A date is as much behind its arrival as the batch was on its way. */
+/* Adds delta, because transit time makes peers' clocks look slow. */
 void replica_watch_dates(struct replica *r) {
     struct member_set others = {{0}};
     for (uint32_t m = 0; m < r->members; m++)
@@ -68,7 +68,7 @@ void replica_watch_tick(struct replica *r) {
     tell_level(r);
 }
 
-/* A block was executed: who watches is told when the threshold is another one than before. */
+/* Tells observers if the executed block changed the threshold. */
 void replica_watch_threshold(struct replica *r, const struct checkpoint *checkpoint) {
     bool same = threshold_compare(checkpoint->threshold, r->threshold) == 0;
     r->threshold = checkpoint->threshold;

@@ -20,13 +20,12 @@ static struct stored_proof *misbehaviour_stored(struct replica *r, struct slice 
     return find_proof(r, proof.member, &hash);
 }
 
-/* Proofs have pieces of one size, and each member's have their room: the pool can't run out. */
+/* Fixed-size slots and a quota per member, so the pool can't run out. */
 size_t replica_proofs_bytes(uint32_t members) {
     return (size_t)members * PROOFS_PER_MEMBER_MAX * pool_rounded(PROOF_BYTES_MAX);
 }
 
-/* Keeps a verified proof. PROOFS_PER_MEMBER_MAX are enough; one place is kept for a fork, for only that seals a
- * lane. */
+/* Stores a verified proof, up to PROOFS_PER_MEMBER_MAX. One slot is reserved for a fork, which alone seals a lane. */
 static enum status misbehaviour_keep_proof(struct replica *r, const struct proof *proof, struct slice bytes,
                                            const struct hash *hash) {
     struct peer_state *peer = &r->peers[proof->member];
@@ -95,7 +94,7 @@ void replica_votes_seen(void *context, const struct vote *a, const struct vote *
     make_proof(r, PROOF_VOTE, writer_slice(&wa), writer_slice(&wb));
 }
 
-/* A final block carries it: no leader needs to carry it any more. */
+/* The proof is in a final block and need not be proposed again. */
 void replica_proof_final(struct replica *r, struct slice bytes) {
     enum status status = replica_take_proof(r, bytes, false);
     if (status != STATUS_OK && status != STATUS_DUPLICATE) return;
@@ -118,8 +117,8 @@ bool replica_is_report(const struct replica *r, struct slice bytes) {
     return !r->engine->is_native && offence_report_read(bytes, &report) == STATUS_OK;
 }
 
-/* The state tells: a fork in the chain has sealed the lane, and any proof has convicted its member. Where only another one has, one is
- * enough to judge. */
+/* Inferred from the state: a fork proof seals the lane, and any proof convicts the member. If a different proof did
+ * so, this one is redundant. */
 void replica_proof_restored(struct replica *r, struct slice bytes) {
     struct proof proof;
     struct hash hash;

@@ -21,7 +21,7 @@ void replica_accepted(struct replica *r, const struct batch *batch) {
     replica_got(r, &(struct tip){batch->member, batch->seq, batch->hash});
 }
 
-/* Own items that come from elsewhere (the own ledger, or other members after a loss) are on their way, too. */
+/* Our items are in flight even if their batch came from the ledger or, after amnesia, from a peer. */
 static void remember_own(struct replica *r, struct slice body, uint32_t count) {
     struct item_cursor cursor;
     struct item item;
@@ -30,15 +30,15 @@ static void remember_own(struct replica *r, struct slice body, uint32_t count) {
     while (items_next(&cursor, &item, &bytes) == STATUS_OK) own_remember(&r->own, &item, bytes);
 }
 
-/* The clock that a lane is held against. What is final is taken whatever the own clock says: a quorum saw it in time.
- * The own lane needs no clock either. */
+/* The time to check a batch's date against. Final batches are exempt, as a quorum accepted them, and so are our
+ * own. */
 static uint64_t clock_for(const struct replica *r, const struct header *header) {
     bool agreed = header->seq <= r->final_cut.tips[header->member].seq;
     return agreed || r->restoring || header->member == r->self ? UINT64_MAX : r->now.wall_us;
 }
 
-/* What is missing may be on hold itself, waiting for something else, and so on down to what is not here. Asked for in the name of the
- * lane that needs it, it has a place of its own (fetch.c): whatever else waits in a liar's lane, and for what, takes none of it. */
+/* Follows batches on hold down to the one that is really absent. The fetch is charged to the lane that needs it
+ * (fetch.c), so nothing in a liar's lane can take its slot. */
 static struct tip batch_root_of(const struct replica *r, struct tip missing) {
     for (uint32_t step = 0; step < HELD_LANE_MAX; step++) {
         const struct held *held = replica_held(r, &missing);
@@ -56,7 +56,7 @@ static void batch_note_taken(struct replica *r, const struct batch *batch, struc
     replica_accepted(r, batch);
 }
 
-/* Offers a checked batch to its lane; on acceptance it is kept durably. */
+/* Offers a checked batch to its lane, and persists it if accepted. */
 static enum status batch_offer(struct replica *r, const struct header *header, const struct hash *hash,
                                struct slice header_bytes, struct slice body, struct slice contents,
                                struct tip *ret_root) {
@@ -71,7 +71,7 @@ static enum status batch_offer(struct replica *r, const struct header *header, c
         batch_note_taken(r, batch, body);
     }
     if (!hash_is_zero(&rival)) replica_fork_seen(r, header_bytes, &rival);
-    /* What is missing is mostly on its way: asked for after a fraction of delta. */
+    /* It is probably in transit, so wait a fraction of delta before fetching. */
     if (status == STATUS_MISSING) {
         *ret_root = batch_root_of(r, missing);
         replica_want_up_to(r, ret_root, header->member, r->delta_us / 4);
@@ -97,7 +97,7 @@ static bool retry_lane(struct replica *r, struct hold *hold) {
     return moved;
 }
 
-/* Each acceptance may let others follow, so this goes round until nothing moves: every round accepts at least one. */
+/* One acceptance can unblock others, so repeat until a pass accepts nothing. */
 void replica_retry_held(struct replica *r) {
     r->retry = false;
     for (bool moved = r->held_count > 0; moved;) {
@@ -119,7 +119,7 @@ static enum status batch_admit(struct replica *r, const struct header *header, c
     return status;
 }
 
-/* What this member said in a former life of its lane, and somebody still had. */
+/* A peer has returned a batch from a former life of our lane. */
 static enum status take_leftover(struct replica *r, uint32_t from, const struct frame *frame, const struct tip *tip) {
     r->ports.storage.persist_batch(r->ports.storage.context, r->header, &tip->hash, frame->batch.header,
                                    frame->batch.body, frame->batch.contents);
@@ -133,8 +133,7 @@ static enum status take_leftover(struct replica *r, uint32_t from, const struct 
     return STATUS_OK;
 }
 
-/* Signed with a key that its owner has in a later epoch than this member is in, or had in an earlier one: that says its place, and there is
- * nothing to verify it by. */
+/* The seq shows whether the batch was signed with a future or retired key, which we cannot verify. */
 static enum status batch_check_epoch(const struct replica *r, const struct tip *tip) {
     uint64_t epoch = seq_epoch(tip->seq), own = seq_epoch(r->lanes.lanes[tip->member].base.seq);
     if (epoch == own) return STATUS_OK;
@@ -149,7 +148,7 @@ enum status batch_check_rules(const struct replica *r, const struct header *head
     return fits ? STATUS_OK : STATUS_WRONG_EPOCH;
 }
 
-/* What comes back of a lane that is closed was given up with it. */
+/* Batches that come back while our lane is closed are expected. */
 static void batch_look_for_amnesia(struct replica *r, const struct tip *tip) {
     if (tip->member == r->self && !r->lane_closed && tip->seq > lanes_tip(&r->lanes, r->self).seq)
         replica_reminded(r);
@@ -184,7 +183,7 @@ enum status replica_on_batch(struct replica *r, uint32_t from, const struct fram
     if (r->header->member >= r->members) return STATUS_UNKNOWN_MEMBER;
     struct tip tip = {r->header->member, r->header->seq, hash};
     if (replica_heal_batch(r, frame, &hash)) return STATUS_OK;
-    /* Cheap answers first: most repeated batches end here, before any signature is looked at. */
+    /* Reject most duplicates cheaply, before verifying signatures. */
     if (lanes_holds(&r->lanes, tip.member, tip.seq, &hash) || replica_holds_back(r, &tip)) return STATUS_DUPLICATE;
     TRY(batch_check_epoch(r, &tip));
     TRY(replica_check_batch(r, header_bytes, frame->batch.body, frame->batch.contents, r->header, &hash));
@@ -193,7 +192,7 @@ enum status replica_on_batch(struct replica *r, uint32_t from, const struct fram
         return take_leftover(r, from, frame, &tip);
     batch_look_for_amnesia(r, &tip);
     TRY(batch_check_rules(r, r->header, frame->batch.body));
-    /* Only now: whoever forges a batch must not make this member stop asking for the real one. */
+    /* Only after verification, or a forgery could cancel the fetch of the real batch. */
     replica_got(r, &tip);
     lanes_ack(&r->lanes, from, &tip);
     enum status status = batch_admit(r, r->header, &hash, header_bytes, frame->batch.body, frame->batch.contents);
@@ -201,12 +200,12 @@ enum status replica_on_batch(struct replica *r, uint32_t from, const struct fram
     return status;
 }
 
-/* Whether the key that the member has now signed the places there. */
+/* Whether this seq belongs to the member's current key. */
 static bool is_of_key(const struct replica *r, uint32_t member, uint64_t seq) {
     return keyring_has(&r->keyring, member) && seq_epoch(seq) == seq_epoch(r->lanes.lanes[member].base.seq);
 }
 
-/* Its owner may not have said again what is in it, as far as it is still the owner's key that signed it. */
+/* The items may still need resubmitting. A peer's batch is returned only if its key is current. */
 static enum status restore_leftover(struct replica *r, const struct tip *tip) {
     if (tip->member == r->self)
         replica_resubmit_note(r, &tip->hash);
@@ -215,25 +214,23 @@ static enum status restore_leftover(struct replica *r, const struct tip *tip) {
     return STATUS_OK;
 }
 
-/* Batches of the ledger that are not executed yet. One whose dep went with another version of a forked lane waits
- * until that lane is sealed. */
+/* Restores an unexecuted batch. If it depends on a discarded version of a forked lane, it waits for the seal. */
 enum status replica_restore_batch(struct replica *r, struct slice header_bytes, struct slice body,
                                   struct slice contents) {
     CHECK(r->restoring);
     struct hash hash;
     if (header_read(header_bytes, &r->chain, r->header, &hash) != STATUS_OK) return STATUS_CORRUPT;
     if (r->header->member >= r->members) return STATUS_CORRUPT;
-    /* Signed with a key that is no longer this member's, at a place that its lane has left behind. */
+    /* A void batch under a retired key cannot be verified. */
     const struct tip tip = {r->header->member, r->header->seq, hash};
     bool left_behind = !keyring_has(&r->keyring, tip.member) || lanes_skipped(&r->lanes, tip.member, tip.seq);
     if (left_behind && !is_of_key(r, tip.member, tip.seq)) return restore_leftover(r, &tip);
-    /* Another version of what was executed under a former key, which can't be judged any more and means nothing. */
+    /* A rival of a batch executed under a former key: unverifiable and irrelevant. */
     if (seq_epoch(tip.seq) < seq_epoch(r->lanes.lanes[tip.member].base.seq)) return STATUS_OK;
     if (replica_check_batch(r, header_bytes, body, contents, r->header, &hash) != STATUS_OK) return STATUS_CORRUPT;
     if (left_behind) return restore_leftover(r, &tip);
     enum status status = batch_admit(r, r->header, &hash, header_bytes, body, contents);
-    /* Other versions of an executed position, or batches of a sealed lane, are leftovers that mean nothing any
-     * more. */
+    /* Rivals of executed batches, and batches of a sealed lane, no longer matter. */
     bool leftover = status == STATUS_DUPLICATE || status == STATUS_STALE || status == STATUS_NOT_LINKED;
     return status == STATUS_OK || leftover || worth_waiting(status) ? STATUS_OK : STATUS_CORRUPT;
 }

@@ -46,9 +46,9 @@ static enum status frame_on_ack(struct replica *r, uint32_t from, const struct f
         if (tip->member >= r->members) return STATUS_UNKNOWN_MEMBER;
         lanes_ack(&r->lanes, from, tip);
         if (tip->member == from) replica_taken_back(r, tip);
-        /* Of the own lane nobody has more than this member, unless it lost its ledger. */
+        /* No peer has more of our lane than we do, unless we lost the ledger. */
         if (tip->member == r->self && !r->recovering) continue;
-        /* Others than the owner are told of a batch only when it should be here. */
+        /* Non-owners get an ack only when the batch should already have arrived. */
         replica_want_lane(r, tip->member, tip->seq, r->delta_us / 4);
     }
     return STATUS_OK;
@@ -91,7 +91,7 @@ static enum status frame_on_fetch_batch(struct replica *r, uint32_t from, const 
 static enum status frame_on_fetch_block(struct replica *r, uint32_t from, const struct frame *frame) {
     enum status status = agreement_on_fetch_block(r->agreement, from, &frame->fetch_block);
     if (status != STATUS_NOT_FOUND) return status;
-    /* Asked for something that is final here already: then the range helps. */
+    /* The block may already be final here, so send a range. */
     return replica_send_range(r, from, r->known[from].height + 1);
 }
 
@@ -176,8 +176,8 @@ static frame_handler *const handlers[FRAME_TYPE_COUNT] = {
     [FRAME_LEAF] = frame_on_leaf,
 };
 
-/* Messages that may make blocks final are not taken while much that is final waits for its batches: this member
- * catches up first, and asks for the rest then. Nor does one that is about to begin with a snapshot need them. */
+/* Refuses frames that could finalize blocks while the execution backlog is full, or a snapshot is expected. The
+ * blocks are fetched later. */
 static bool too_early(const struct replica *r, enum frame_type type) {
     switch (type) {
     case FRAME_PROPOSAL:
@@ -189,7 +189,7 @@ static bool too_early(const struct replica *r, enum frame_type type) {
     }
 }
 
-/* A planted bug: what a peer claims is believed for good, and nobody takes part before it has caught up with that. */
+/* Planted bug: trusts a peer's claimed height forever, and sits out until it has caught up. */
 static bool believes_to_be_behind(const struct replica *r) {
     for (uint32_t m = 0; m < r->members; m++) {
         if (r->known[m].height > agreement_final_height(r->agreement) + RANGE_BLOCKS_MAX) return true;
@@ -197,7 +197,7 @@ static bool believes_to_be_behind(const struct replica *r) {
     return false;
 }
 
-/* Messages that do nothing but ask. */
+/* Pure requests. */
 static bool is_question(enum frame_type type) {
     switch (type) {
     case FRAME_FETCH_BATCH:
@@ -212,7 +212,7 @@ static bool is_question(enum frame_type type) {
     }
 }
 
-/* Whether it is what it should be, also when it is of no use here, or not yet. */
+/* Whether the frame was valid, even if it is of no use here yet. */
 static bool is_worth_passing_on(enum status status) {
     return status == STATUS_OK || status == STATUS_DUPLICATE || status == STATUS_MISSING ||
            status == STATUS_CLOCK_AHEAD;
@@ -240,7 +240,7 @@ void replica_on_frame(struct replica *r, struct replica_time now, uint32_t from,
     r->now = now;
     r->counters.frames_in++;
     if (replica_ignores(r, from)) {
-        monitor_heard(&r->monitor, from, now.mono_us); /* it is within reach all the same */
+        monitor_heard(&r->monitor, from, now.mono_us); /* it is still reachable */
         return;
     }
     replica_watch_heard(r, from);
@@ -268,7 +268,7 @@ static void look_for_available(struct replica *r) {
     }
 }
 
-/* What one round does may let another one do more; what is left after a few is done with the next input. */
+/* Each round may enable more work. Any left after this many waits for the next input. */
 enum { SETTLE_ROUNDS_MAX = 8 };
 
 void replica_settle(struct replica *r) {

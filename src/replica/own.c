@@ -11,8 +11,8 @@
 /* The array head of the body, and what each content adds: index, length, array head. */
 enum { BODY_HEAD_BYTES = 5, CONTENT_EXTRA_BYTES = 11 };
 
-/* The table of keys doubles while it fills, so that little of its room is ever touched when few items wait. That of `width` slots stands behind all
- * narrower ones. */
+/* The key table doubles as it fills, so a short queue touches little memory. Each size lives after all smaller
+ * ones. */
 enum { WIDTH_FIRST = 1024, WIDTH_MAX = 2 * OWN_KEYS_MAX, KEY_SLOTS = 2 * WIDTH_MAX };
 
 size_t own_bytes(void) {
@@ -38,7 +38,7 @@ static uint64_t own_key_of(const struct item *item, struct slice bytes) {
     return hashed_item_key(&hashed);
 }
 
-/* What execution says to the second one. */
+/* Execution's status for a duplicate. */
 static enum status said_twice(enum item_kind kind) {
     switch (kind) {
     case ITEM_ASK: return STATUS_QUESTION_EXISTS;
@@ -108,7 +108,7 @@ void own_forget(struct own *own, const struct hashed_run *run) {
     for (uint32_t i = 0; i < count; i++) own_remove_key(own, keys[i]);
 }
 
-/* Whether the item still fits the batch that was begun last. */
+/* Whether the item fits in the last batch. */
 static bool fits_last(const struct replica_mark *filled, size_t bytes, size_t content_bytes) {
     return filled->batches > 0 && filled->last_items < BATCH_ITEMS_MAX &&
            filled->last_bytes + bytes + BODY_HEAD_BYTES <= BATCH_BYTES_MAX &&
@@ -129,7 +129,7 @@ static void own_count_item(struct replica_mark *filled, const struct own_item *i
     filled->last_content_bytes += (uint32_t)content_bytes;
 }
 
-/* What a member says by itself has a little room of its own, which no client can use up. */
+/* Automatic items have reserved space that clients cannot use. */
 static bool own_has_room(const struct own *own, enum item_kind kind, size_t bytes, size_t content_bytes) {
     bool is_said = kind == ITEM_LEVEL || kind == ITEM_ANSWER;
     uint32_t items_max = is_said ? OWN_ITEMS_MAX : OWN_ITEMS_MAX - OWN_SAID_ITEMS;
@@ -165,9 +165,9 @@ void own_rewind(struct own *own, struct replica_mark mark) {
     own->filled = mark;
 }
 
-/* --- leaving for the lane --- */
+/* --- batching --- */
 
-/* The first batch of what waits, by the same rule as when it was taken in. */
+/* The first queued batch, split by the same rule as on append. */
 static struct replica_mark first_batch(const struct own *own, uint32_t *ret_contents) {
     struct replica_mark counter = {0}, batch = {0};
     *ret_contents = 0;
@@ -210,7 +210,7 @@ uint32_t own_take_batch(struct own *own, struct writer *ret_body, struct writer 
     return batch.items;
 }
 
-/* --- staying --- */
+/* --- persistence --- */
 
 void own_keep(struct own *own, const struct replica_storage *storage) {
     uint32_t first = own->filled.items, byte = own->filled.bytes, content = own->filled.content_bytes;

@@ -2,7 +2,7 @@
 #include "base/check.h"
 #include "replica/state.h"
 
-/* The members whose fork proofs a block carries; every proof must hold. */
+/* Verifies all proofs in a block, and collects the lanes that they seal. */
 enum status replica_lanes_sealed_by(struct replica *r, const struct block *block, struct member_set *ret_seals) {
     struct member_set seals = {0};
     for (uint32_t i = 0; i < block->proofs_count; i++) {
@@ -15,7 +15,7 @@ enum status replica_lanes_sealed_by(struct replica *r, const struct block *block
     return STATUS_OK;
 }
 
-/* Longer chains of unfinalized blocks than this are not extended: views stop growing long before. */
+/* Longest unfinalized chain that is extended. Views slow down long before that. */
 enum { CHAIN_MAX = VIEWS_UNFINALIZED_MAX };
 
 /* The cut after the block `hash`, which is the newest final one or descends from it. */
@@ -74,18 +74,18 @@ static void drop_carried(struct replica *r, const struct hash *hash, struct bloc
     }
 }
 
-/* The lanes that a block leaves where they are. */
+/* Lanes that the block may not advance. */
 static struct member_set not_moved(const struct block *block, const struct member_set *seals) {
     struct member_set lanes = block_renewed(block);
     member_set_union(&lanes, seals);
     return lanes;
 }
 
-/* A lane whose next batch a quorum still has not acknowledged after so long is held back by many, mostly because of a clock that is
- * ahead: nobody who holds it back could vote for a block with it. */
+/* If a quorum has not acknowledged a batch after this long, many have it on hold, usually because of a fast clock,
+ * and could not vote for a block with it. */
 enum { BACKED_DELTAS = 2 };
 
-/* The last batch up to which a lane that is held here has dates that a quorum takes, by the clocks that are known; at least `last`. */
+/* The newest held seq whose date a quorum would accept, judging by the known clocks; at least `last`. */
 uint64_t replica_timely_seq(const struct replica *r, uint32_t member, uint64_t last) {
     const struct batch *batch = r->lanes.lanes[member].tip;
     int64_t now_us = (int64_t)r->now.mono_us;
@@ -95,15 +95,15 @@ uint64_t replica_timely_seq(const struct replica *r, uint32_t member, uint64_t l
     return batch != NULL && batch->seq > last ? batch->seq : last;
 }
 
-/* How far the lane may go in a block that extends the scratch cut: as far as a quorum holds it; or, while it is so new that the
- * acknowledgements may be on their way, as far as it is held here and nobody's clock speaks against it. */
+/* How far a block on the scratch cut may advance the lane: as far as a quorum holds it or, while acks may still be in
+ * transit, as far as we hold it with acceptable dates. */
 static uint64_t payload_backed_seq(struct replica *r, uint32_t member) {
     struct lag *lag = &r->lags[member];
     uint64_t tip = lanes_tip(&r->lanes, member).seq, next = r->scratch_cut.tips[member].seq + 1;
     if (tip < next) return tip;
     if (lag->next != next) *lag = (struct lag){next, r->now.mono_us};
     if (r->now.mono_us < lag->since_us + BACKED_DELTAS * r->delta_us) return replica_timely_seq(r, member, next - 1);
-    /* Whoever is heard over others alone acknowledges nothing here, and can vote. */
+    /* Relayed members can vote, although their acks don't reach us. */
     uint32_t holders = r->carried < r->quorum ? r->quorum - r->carried : 1;
     return lanes_held_by(&r->lanes, r->self, member, holders);
 }
@@ -138,7 +138,7 @@ enum status replica_check(void *context, const struct block *block) {
     enum status status = lanes_check_cut(&r->lanes, &r->scratch_cut, &stay, block, &missing);
     if (status == STATUS_MISSING) {
         replica_want_up_to(r, &missing, WANTED_BY_PROPOSAL, r->delta_us / 4);
-        /* All at once: a block that waits for several lanes shall not wait for one after the other. */
+        /* Fetch all lanes in parallel. */
         for (uint32_t i = 0; i < block->entries_count; i++)
             replica_want_up_to(r, &block->entries[i], WANTED_BY_PROPOSAL, r->delta_us / 4);
     }
@@ -169,8 +169,7 @@ void replica_fetch_payload(void *context, const struct hash *block) {
         if (payload_lacks(r, m, &tip)) replica_want_notarized(r, &tip);
 }
 
-/* Work: batches that are held by enough and outside the newest cut, proofs that the chain does not have, and lanes that are to
- * begin again. */
+/* Work means sufficiently backed batches outside the newest cut, proofs not in the chain, or renewals. */
 void replica_look_for_work(struct replica *r) {
     const struct agreement_block *head = agreement_head(r->agreement);
     const struct hash *hash = head != NULL ? &head->hash : agreement_final_hash(r->agreement);

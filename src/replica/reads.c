@@ -3,7 +3,7 @@
 #include "base/num.h"
 #include "replica/state.h"
 
-/* So long after the last sign of it somebody else is taken to have the key: processes that share one take turns within seconds. */
+/* How long a key counts as copied after the last sign of it. Processes that share one alternate within seconds. */
 #define COPIED_US UINT64_C(60000000)
 
 struct machine *replica_machine(struct replica *r) {

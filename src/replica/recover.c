@@ -2,19 +2,18 @@
  * than its ledger (docs/protocol.md 2). Usually there is nothing and it carries on. If a peer shows a batch or vote
  * that it does not remember, or it detects a loss itself, it has amnesia.
  *
- * Votes: it signed in its last view w because of a certificate of w - 1 or of w, which q members signed. Any q
- * answers share an honest member with those, whose view is at least w - 1. So nothing was signed above the largest
- * view answered plus one, and signing starts above that. An answer counts only when its sender's view is proven by
- * certificates that were seen here, so nobody can keep this member silent for good by naming a view far ahead. A
- * sender that forgot itself once names the view up to which it may have signed, too: at most one more for each member
- * that forgot. So does one that restarted, and may have lost a vote in a reserved view.
+ * Votes: it last signed in some view w, on a certificate for w - 1 or w. The q signers and any q repliers share an
+ * honest member, whose view is at least w - 1. So it signed nothing above the highest reported view plus one, and
+ * resumes above that. A reply counts only once certificates seen here prove its view, so a liar cannot silence the
+ * member by claiming a distant one. A peer that had amnesia itself also reports the last view it may have signed in,
+ * which adds at most one view per such member. So does a restarted peer that may have lost an early vote.
  *
- * The lane: a batch may have reached nobody who answers, or liars alone, so no number of answers tells which places
- * are free. Nothing is signed in it any more, until it begins again at places that are (renew.c). What was sent goes on: an answer comes with the newest own batch that its
- * sender has, and counts only when that one is back in the lane. Those who are slower than the first q are waited for,
- * too, for a while.
+ * The lane: a batch may have reached only liars or peers that don't reply, so no number of replies shows which seqs
+ * are unused. The lane stays closed until it is renewed (renew.c). Sent batches survive: each reply carries the
+ * newest one that the peer holds, and counts only once that is back in the lane. After q replies, the member waits
+ * briefly for the rest.
  *
- * Invariant: a restart is safe without asking again only when nothing below that view can be voted for any more
+ * Invariant: a restart may skip amnesia only once no forgotten view can still be voted in
  * (replica_status.forgetful). */
 #include "base/check.h"
 #include "base/num.h"
@@ -23,7 +22,7 @@
 
 #define RECOVER_US   UINT64_C(500000)
 #define ASKS_LONG_US UINT64_C(2000000)
-/* So long own batches that wait for others may still get them. */
+/* How long our batches on hold may wait for their deps. */
 #define HELD_LONG_US UINT64_C(3000000)
 
 uint64_t replica_nonce(const struct replica *r) {
@@ -31,20 +30,20 @@ uint64_t replica_nonce(const struct replica *r) {
     return nonce != 0 ? nonce : 1;
 }
 
-/* Above this view nothing was signed before the loss. */
+/* The highest view that may hold a forgotten vote. */
 static uint64_t signed_view(const struct replica *r) { return r->recover_view == 0 ? 0 : r->recover_view + 1; }
 
 bool replica_is_forgetful(const struct replica *r) {
     if (r->recovering) return r->forgot;
-    /* Only what is executed is final after a restart. */
+    /* Only executed blocks stay final across a restart. */
     return signed_view(r) > 0 && (r->queue_count > 0 || agreement_final_view(r->agreement) < signed_view(r));
 }
 
-/* Whoever had voted in the next epoch would have been told of this one's last view at least: q members had signed there. That holds for
- * one that was told in an earlier life, and only makes sure in this one. */
+/* Had we voted in the next epoch, replies would have reported at least this epoch's last view, since q members signed
+ * there. That also holds if the replies came before an ordinary restart. */
 bool replica_signed_before(const struct replica *r, uint64_t view) { return !r->forgot && signed_view(r) < view; }
 
-/* Once there, it stays there: blocks that wait to be executed later are no reason to forget again. */
+/* Latches, so that a later execution backlog does not bring amnesia back. */
 void replica_recover_settle(struct replica *r) {
     if (r->recover_view != 0 && !replica_is_forgetful(r)) r->recover_view = 0;
 }
@@ -62,8 +61,8 @@ static bool all_answered(const struct replica *r) {
     return true;
 }
 
-/* Who only makes sure is one of the quorum itself: with fewer than that nothing could be decided anyway. Who forgot counts
- * for nothing; n - 1 others are all there are, so with a quorum of everybody all of them have to answer. */
+/* On an ordinary start we count towards the quorum; with fewer, nothing could be decided anyway. With amnesia we
+ * don't count, except that if q = n the n - 1 others must do. */
 static uint32_t answers_needed(const struct replica *r) {
     return r->forgot && r->quorum < r->heads ? r->quorum : r->quorum - 1;
 }
@@ -89,7 +88,7 @@ void replica_forget(struct replica *r) {
     agreement_mute(r->agreement);
 }
 
-/* In an epoch in which the own key does not stand, what comes of the own place is somebody else's, or of a key that was given up. */
+/* If our key is not in the roster, signatures from our place belong to someone else or to a retired key. */
 void replica_reminded(struct replica *r) {
     if (r->restoring || r->forgot || r->signer == NULL) return;
     if (r->is_sure) r->copied_us = r->now.mono_us;
@@ -116,14 +115,13 @@ void replica_send_held(struct replica *r, uint32_t to, const struct held *held) 
     replica_send_frame(r, to, r->out);
 }
 
-/* Sends the newest batch that is held of the lane of `to`, and all that is on hold of it: that was signed as well,
- * and can be had from nobody's ledger. */
+/* Sends the peer its lane's newest batch, plus any on hold: those were signed too, and are in nobody's ledger. */
 static enum status send_lane(struct replica *r, uint32_t to, struct tip *ret_tip) {
     struct cut_tip tip = lanes_tip(&r->lanes, to);
-    /* A lane that began again with another key before anything stood in it begins after no batch. */
+    /* A lane whose key changed before its first batch has no tip. */
     *ret_tip = hash_is_zero(&tip.hash) ? (struct tip){.member = to} : (struct tip){to, tip.seq, tip.hash};
     enum status sent = ret_tip->seq > 0 ? replica_on_fetch_batch(r, to, ret_tip) : STATUS_OK;
-    /* What was pruned is in the snapshot that the asker began with, or is no help to it. */
+    /* A pruned batch is either in the peer's snapshot or of no use to it. */
     if (sent != STATUS_OK && sent != STATUS_NOT_FOUND) return sent;
     for (uint32_t i = 0; i < HELD_LANE_MAX; i++) {
         const struct held *held = &r->holds[to].places[i];
@@ -134,7 +132,7 @@ static enum status send_lane(struct replica *r, uint32_t to, struct tip *ret_tip
     return STATUS_OK;
 }
 
-/* Whoever starts asks once or twice; who goes on asking has forgotten what it signed, or hears too few. */
+/* A normal start asks once or twice. A peer that keeps asking has amnesia or hears too few members. */
 static void note_question(struct replica *r, uint32_t from) {
     struct peer_state *peer = &r->peers[from];
     if (peer->asked_us == 0 || r->now.mono_us > peer->asked_us + 3 * RECOVER_US) peer->asks_since_us = r->now.mono_us;
@@ -144,7 +142,7 @@ static void note_question(struct replica *r, uint32_t from) {
 
 enum status replica_on_recover(struct replica *r, uint32_t from, uint64_t nonce) {
     note_question(r, from);
-    if (r->forgot) return STATUS_BUSY; /* who has forgotten itself can't remind others */
+    if (r->forgot) return STATUS_BUSY; /* we have amnesia ourselves */
     struct peer_state *peer = &r->peers[from];
     if (peer->recover_answered_us != 0 && r->now.mono_us < peer->recover_answered_us + RECOVER_US / 2)
         return STATUS_BUSY;
@@ -165,17 +163,17 @@ enum status replica_on_recover(struct replica *r, uint32_t from, uint64_t nonce)
     return STATUS_OK;
 }
 
-/* Whether the own lane is back up to this batch. One that it left behind does not come back, and one that waits for what nobody has any
- * more is here, at least, after a while: it is said again in the next life. */
+/* Whether our lane is restored up to this batch. Void batches don't need to be. One stuck on hold for lost deps
+ * counts after a while, and is resubmitted in the next life. */
 static bool lane_is_back(const struct replica *r, const struct tip *tip) {
     if (tip->seq == 0 || r->lanes.lanes[r->self].sealed || lanes_skipped(&r->lanes, r->self, tip->seq)) return true;
     if (lanes_holds(&r->lanes, r->self, tip->seq, &tip->hash)) return true;
     return r->now.mono_us >= r->recover_since_us + HELD_LONG_US && replica_held(r, tip) != NULL;
 }
 
-/* Whether an answer says all that it can of the votes: those in views that are final for its sender are held no more. Whoever only makes sure
- * has to be as far itself, for in those views it votes no more, and no member that comes back with an old ledger can remind it of them
- * later, when it has just forgotten itself. */
+/* Whether a reply accounts for our votes. Peers drop the votes of final views, so on an ordinary start we must first
+ * finalize as much as the sender. Then we cannot vote in those views, nor be reminded of them later by a peer that
+ * returns with an old ledger and has amnesia itself. */
 static bool tells_of_votes(const struct replica *r, uint64_t view, uint64_t voted) {
     uint64_t own_view = agreement_view(r->agreement);
     if (!r->forgot) return !agreement_is_behind(r->agreement, view);
@@ -190,7 +188,7 @@ enum status replica_on_recovered(struct replica *r, uint32_t from, const struct 
     if (tip->member != r->self) return STATUS_BAD_VALUE;
     uint64_t view = frame->recovered.view;
     uint64_t voted = num_max_u64(view, frame->recovered.signed_view);
-    /* What the answer speaks of is on its way, or not true. The next question will be answered again. */
+    /* The batch it names is in transit, or the reply is false. We will ask again. */
     if (!lane_is_back(r, tip)) {
         replica_want_up_to(r, tip, from, 0);
         return STATUS_MISSING;

@@ -1,15 +1,15 @@
 /* Relays messages between members that have no direct link (docs/protocol.md 4).
  *
- * Whoever does not hear a member says so with its heartbeats. Batches, votes and proposals of that member are then passed on to it, once
- * each, by one of those who hear both: which one follows from the word itself, so that everybody finds the same one, and another one for
- * the next word, in case the first keeps it to itself. All of these are signed by who says them: a carrier can keep them back and change
- * nothing. Acknowledgements are not, so who is carried is taken to hold what it can vote for.
+ * With each heartbeat, a member reports the peers it cannot hear. One member that hears both sides forwards each of
+ * their batches, votes and proposals once. The message's view or seq (its `word`) selects the relay, so everyone
+ * picks the same one, and it rotates in case one withholds. These messages are signed, so a relay can drop but not
+ * alter them. Acks are unsigned and not relayed, so a relayed member is assumed to hold the batches.
  *
- * Invariant: a word is passed on by whoever had it from its author, never further. */
+ * Invariant: only messages received directly from their author are relayed. */
 #include "base/num.h"
 #include "replica/state.h"
 
-/* What a member says of whom it misses holds for so many heartbeats, and what it said through others shows for so long that it is there. */
+/* How long a `missed` report is valid, and how long a relayed vote shows that its author is alive. */
 enum { MISSED_HEARTBEATS = 4 };
 #define CARRIED_US UINT64_C(60000000)
 
@@ -17,7 +17,7 @@ static bool relay_hears(const struct replica *r, uint32_t member) {
     return r->known[member].link_up && !member_set_has(&r->monitor.missing, member) && !replica_ignores(r, member);
 }
 
-/* A link that is not there yet may be on its way; the monitor knows how long that takes. */
+/* A peer never heard may still be connecting; the monitor allows for that. */
 static bool is_missed(const struct replica *r, uint32_t member) {
     if (member == r->self || !roster_has(&r->roster, member) || relay_hears(r, member)) return false;
     return r->known[member].heard_us != 0 || member_set_has(&r->monitor.missing, member);
@@ -42,7 +42,7 @@ static bool is_heard_over_others(const struct replica *r, uint32_t member) {
     return false;
 }
 
-/* A leader whose words come over others is not dead. */
+/* A leader heard by relay counts as connected. */
 void replica_look_at_links(struct replica *r) {
     r->carried = 0;
     for (uint32_t m = 0; m < r->members; m++) {
@@ -84,7 +84,7 @@ void replica_was_carried(struct replica *r, uint32_t member) {
     if (!r->known[member].link_up) replica_look_at_links(r);
 }
 
-/* --- passing on --- */
+/* --- relaying --- */
 
 static bool is_missed_by_anybody(const struct replica *r, uint32_t member) {
     for (uint32_t m = 0; m < r->members && r->now.mono_us < r->missed_until_us; m++)
@@ -106,7 +106,7 @@ uint64_t replica_own_word(struct replica *r, uint32_t from) {
     return agreement_leader(r->agreement, r->block->view) == from ? r->block->view : 0;
 }
 
-/* Whether this member is the first of those who can carry it, going round from a place that the word chooses. */
+/* Whether we are the first eligible relay, counting from a place selected by `word`. */
 static bool is_mine_to_carry(const struct replica *r, uint32_t from, uint32_t to, uint64_t word) {
     uint32_t first = (uint32_t)((word + from + to) % r->members);
     for (uint32_t i = 0; i < r->members; i++) {

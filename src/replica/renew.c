@@ -1,22 +1,21 @@
 /* Lane renewal: if the owner no longer knows what it signed, or its newest batches can't be ordered, the lane starts
  * a new life at sequence numbers that were never signed (docs/protocol.md 2).
  *
- * The owner signs a request that names the life that runs. It travels to everybody, a leader puts it into a block, and with
- * that block the old life ends where the cut before has it. Before it asks, the owner lets what the others hold of the old
- * life be ordered; what can't be is said again in the next one.
+ * The owner first lets the batches that others hold be ordered, then broadcasts a signed request naming the current
+ * life. The block that includes it ends that life at the parent's cut. Unordered items are resubmitted.
  *
- * Invariant: nothing is signed in a life before the block that began it is executed here, and nothing after amnesia but in
- * a life that this member asked for since: the nonce tells. */
+ * Invariant: nothing is signed in a life until the block that starts it is executed here. After amnesia, the nonce
+ * must also show that we requested that life since. */
 #include "base/check.h"
 #include "base/num.h"
 #include "replica/state.h"
 
 #define SAY_US UINT64_C(500000)
-/* So long nothing of the old life gets on before the rest of it is given up and said again. */
+/* After this long without progress, the rest of the old life is abandoned and resubmitted. */
 #define PATIENCE_US UINT64_C(1000000)
-/* A lane whose newest batch is so far ahead of the own clock is given up; less is waited for. */
+/* Renew if our newest batch is this far ahead of our clock; otherwise wait it out. */
 #define AHEAD_US UINT64_C(2000000)
-/* What a lane left behind is handed to its owner so many times, after this pause at first. */
+/* Initial delay and number of attempts for returning a void batch to its owner. */
 #define LEFTOVER_US UINT64_C(1000000)
 enum { LEFTOVER_ATTEMPTS = 12 };
 
@@ -58,7 +57,7 @@ static void keep_renewal(struct replica *r, const struct renewal *renewal) {
     r->lanes_moved = true;
 }
 
-/* The first one about a life is passed on once, for a link may be missing; another one about the same life replaces it. */
+/* The first request for a life is forwarded once, in case a link is down. A later one from the owner replaces it. */
 enum status replica_on_renewal(struct replica *r, uint32_t from, const struct frame *frame) {
     const struct renewal renewal = frame->renewal;
     if (!has_lives(r)) return STATUS_WRONG_EPOCH;
@@ -74,9 +73,9 @@ enum status replica_on_renewal(struct replica *r, uint32_t from, const struct fr
     return STATUS_OK;
 }
 
-/* --- the own lane --- */
+/* --- our lane --- */
 
-/* Its newest batch is of a clock that was ahead: nobody takes it, nor anything behind it, until that time has come. */
+/* A batch dated by a fast clock blocks the lane until that time comes. */
 static bool is_ahead(const struct replica *r) {
     return lanes_outstanding(&r->lanes, r->self) > 0 &&
            lanes_tip_wall_us(&r->lanes, r->self) > r->now.wall_us + AHEAD_US;
@@ -88,7 +87,7 @@ static bool is_wanted(const struct replica *r) {
     return r->lane_closed || is_ahead(r);
 }
 
-/* Whether nothing of the old life can still be ordered, as far as can be told. */
+/* Whether the old life appears to have nothing left that can be ordered. */
 static bool is_at_rest(struct replica *r) {
     uint64_t executed = r->executed_cut.tips[r->self].seq;
     if (r->renewing.since_us == 0 || r->renewing.executed != executed) {
@@ -99,7 +98,7 @@ static bool is_at_rest(struct replica *r) {
     return r->now.mono_us >= r->renewing.since_us + PATIENCE_US;
 }
 
-/* Its owner's log names the clock. */
+/* Reports the clock as the cause. */
 static void tell_clock(struct replica *r) {
     if (r->renewing.nonce == 0 && !r->lane_closed)
         replica_event(r,
@@ -135,7 +134,7 @@ static void begin_own_life(struct replica *r, const struct renewal *renewal) {
     lanes_reopen(&r->lanes, r->self, r->executed_cut.lives[r->self].begun);
     replica_lane_began(r);
     r->available_seq = r->lanes.lanes[r->self].base.seq;
-    /* After amnesia a life that an older request began may be one in which something was signed and forgotten. */
+    /* After amnesia, a life started by an older request may contain forgotten batches. */
     if (r->renewing.nonce == renewal->nonce) {
         r->is_sure |= r->lane_closed;
         r->lane_closed = false;
@@ -145,7 +144,7 @@ static void begin_own_life(struct replica *r, const struct renewal *renewal) {
     replica_resubmit(r);
 }
 
-/* --- lanes that begin again --- */
+/* --- renewed lanes --- */
 
 void replica_left_over(struct replica *r, const struct tip *tip) {
     r->leftovers.of[r->leftovers.next].tip = *tip;
@@ -168,7 +167,7 @@ void replica_drop_leftovers(struct replica *r, uint32_t member) {
         if (r->leftovers.of[i].tip.member == member) r->leftovers.of[i].tip.seq = 0;
 }
 
-/* Their owners say again what is in them, unless they know it. Until they acknowledge it, it is handed to them again, with growing pauses. */
+/* Resends void batches with backoff until their owners acknowledge them. Owners resubmit any items that are new. */
 void replica_leftovers_tick(struct replica *r) {
     for (uint32_t i = 0; i < LEFTOVERS_MAX; i++) {
         const struct tip *tip = &r->leftovers.of[i].tip;
@@ -180,7 +179,7 @@ void replica_leftovers_tick(struct replica *r) {
     }
 }
 
-/* What is held of the old life and not executed. What is on hold is in no ledger, so it is handed back at once. */
+/* Records the old life's unexecuted batches. Those on hold are in no ledger, so they are returned at once. */
 static void note_leftovers(struct replica *r, uint32_t member) {
     const struct lane *lane = &r->lanes.lanes[member];
     for (const struct batch *b = lane->tip; b != NULL; b = b->parent)
@@ -191,7 +190,7 @@ static void note_leftovers(struct replica *r, uint32_t member) {
     }
 }
 
-/* Own batches that others had kept, and that wait for what nobody has any more. They are in no ledger here. */
+/* Persists, for resubmission, our returned batches that are stuck on hold for lost deps. */
 static void keep_held(struct replica *r) {
     const struct replica_storage *storage = &r->ports.storage;
     for (uint32_t i = 0; i < HELD_LANE_MAX; i++) {
@@ -215,7 +214,7 @@ void replica_renewed(struct replica *r, const struct renewal *renewal) {
     } else {
         lanes_reopen(&r->lanes, member, r->executed_cut.lives[member].begun);
     }
-    /* A fork that no block carries yet is one in any life. */
+    /* A fork proof not yet in a block survives the renewal. */
     for (uint32_t i = 0; i < r->peers[member].proofs; i++)
         if (r->peers[member].proof[i].fork) lanes_fork(&r->lanes, member);
 }

@@ -1,4 +1,4 @@
-/* The replica's life: memory, start, time and links (replica/replica.h). */
+/* The replica's lifecycle: memory, start, time and links (replica/replica.h). */
 #include "replica/replica.h"
 
 #include "base/arena.h"
@@ -8,7 +8,7 @@
 
 #define DELTA_DEFAULT_US     UINT64_C(100000)
 #define HEARTBEAT_DEFAULT_US UINT64_C(250000)
-/* Room for what one lane has on hold, pieces of many sizes. */
+/* One lane's hold, with slack for fragmentation. */
 #define HOLD_REGION_BYTES (2 * HELD_LANE_BYTES_MAX)
 
 static size_t replica_pool_bytes(uint32_t members) {
@@ -277,9 +277,9 @@ void replica_on_link(struct replica *r, struct replica_time now, uint32_t member
         r->heartbeat_at_us = now.mono_us;
         r->recover_at_us = now.mono_us;
     }
-    /* Others may miss this member, too, or carry what it says: they hear at once whom this one misses. */
+    /* Report the missing peer at once: others may miss it too, or be able to relay. */
     if (!up) r->heartbeat_at_us = now.mono_us;
-    if (up) member_set_remove(&r->reached, member); /* heard over others or not: it is told anew */
+    if (up) member_set_remove(&r->reached, member); /* notify the agreement even if it was relayed */
     replica_look_at_links(r);
     replica_settle(r);
 }

@@ -2,8 +2,8 @@
  * Each peer has a token bucket of bytes (sized in base/limits.h) that pays for everything sent to it alone. Requests
  * beyond it are dropped; an honest peer asks another member, and retries here soon.
  *
- * Invariant: over any time t a member is sent at most REPLY_BURST_BYTES + t * REPLY_BYTES_PER_S and one answer more, and no more
- * answers than that makes at REPLY_BYTES_MIN each; what others ask for takes nothing from it. */
+ * Invariant: in any time t, a peer gets at most REPLY_BURST_BYTES + t * REPLY_BYTES_PER_S plus one reply. Each reply
+ * costs at least REPLY_BYTES_MIN. Buckets are independent. */
 #include "base/num.h"
 #include "replica/state.h"
 
@@ -13,7 +13,7 @@ static void reply_refill_allowance(struct peer_state *peer, uint64_t now_us) {
     bool first = peer->allowance_us == 0;
     peer->allowance_us = now_us;
     if (first) peer->allowance = REPLY_BURST_BYTES;
-    /* Longer than any debt takes is as good as full, and the product below stays small. */
+    /* full_us refills from any debt, and the cap avoids overflow. */
     int64_t added = (int64_t)(num_min_u64(elapsed_us, full_us) * REPLY_BYTES_PER_S / 1000000);
     peer->allowance += added;
     if (peer->allowance > REPLY_BURST_BYTES) peer->allowance = REPLY_BURST_BYTES;
@@ -34,7 +34,7 @@ void replica_charge(struct replica *r, uint32_t to, size_t bytes) {
     if (to < r->members) r->peers[to].allowance -= (int64_t)bytes;
 }
 
-/* A member says once each heartbeat where it stands; whoever says so more often is not answered more often. */
+/* Sending extra heartbeats does not earn a peer extra replies. */
 bool replica_may_reply_to_heartbeat(struct replica *r, uint32_t from) {
     struct peer_state *peer = &r->peers[from];
     if (peer->heartbeat_replied_us != 0 && r->now.mono_us < peer->heartbeat_replied_us + r->heartbeat_us / 2)

@@ -1,11 +1,11 @@
-/* Restoring from a ledger (replica/replica.h): everything is executed and verified again, so that a ledger with a
- * flipped bit is found out here and not by the others. */
+/* Restores from a ledger (replica/replica.h). Everything is replayed and verified, so corruption is caught here
+ * rather than by peers. */
 #include "base/check.h"
 #include "base/planted_bug.h"
 #include "crypto/sha256.h"
 #include "replica/state.h"
 
-/* The batches of an executed block, offered again in an order in which each finds its ancestors and deps. */
+/* Offers one batch of an executed block to its lane again; STATUS_MISSING until its ancestors and deps are in. */
 static enum status restore_batch(struct replica *r, const struct hash *hash, uint32_t member, uint64_t seq) {
     struct slice header_bytes, body, contents;
     struct hash read_hash, rival;
@@ -22,7 +22,7 @@ static enum status restore_batch(struct replica *r, const struct hash *hash, uin
     return status == STATUS_DUPLICATE ? STATUS_OK : status;
 }
 
-/* One pass over the lanes that the block moves: offers of each lane what can be offered. */
+/* One pass over the block's lanes, advancing each as far as its deps allow. */
 static enum status restore_pass(struct replica *r, const struct tip *entries, uint32_t count, bool *ret_done,
                                 bool *ret_moved) {
     *ret_done = true;
@@ -63,7 +63,7 @@ static enum status check_finalization(const struct replica *r, struct slice byte
 
 _Static_assert(MACHINE_LANE_HASHES == LANE_HISTORY, "the state remembers what the lanes do");
 
-/* The lanes go on behind what the state says is executed. */
+/* Resumes a lane from its executed position in the state. */
 static void take_up_lane(struct replica *r, uint32_t member) {
     struct machine_lane lane;
     uint64_t frontier[MEMBERS_MAX];
@@ -97,8 +97,8 @@ static enum status restore_machine_from_snapshot(struct replica *r, struct slice
     return machine_load_proven(r->machine, certified, bytes);
 }
 
-/* The epoch that is under way in the snapshot: none is taken of a block that ends one. Who the members were before is known when
- * nothing of that epoch is left to do: while its handover lacks signatures it is had from others, whole. */
+/* Resumes the snapshot's epoch; an epoch's last block never takes one. The previous roster is loaded only if its
+ * handover is complete. Otherwise the handover is fetched whole from peers. */
 static void resume_epoch(struct replica *r, const struct hash *block) {
     replica_take_roster(r, machine_roster(r->machine));
     if (r->roster.epoch == 0 || replica_roster_before(r, &r->previous) != STATUS_OK) r->previous = r->roster;
@@ -140,7 +140,7 @@ enum status replica_restore_height(struct replica *r, uint64_t height, struct sl
     struct hash hash;
     struct tip entries[MEMBERS_MAX];
     if (block_read(bytes, &r->chain, r->block, &hash) != STATUS_OK) return STATUS_CORRUPT;
-    /* The machine takes it for a broken invariant of ours. */
+    /* The machine would treat this as a broken invariant. */
     if (r->block->epoch != r->roster.epoch) return STATUS_CORRUPT;
     if (r->block->height != height || height != agreement_final_height(r->agreement) + 1) return STATUS_CORRUPT;
     if (!hash_equal(&r->block->parent, agreement_final_hash(r->agreement))) return STATUS_CORRUPT;
@@ -169,7 +169,7 @@ enum status replica_restore_height(struct replica *r, uint64_t height, struct sl
 
 static enum status corrupt_unless_ok(enum status status) { return status == STATUS_OK ? STATUS_OK : STATUS_CORRUPT; }
 
-/* A candidate block is only known by its hash: a changed one would be another block, that nobody proposed. */
+/* Only the hash can reveal damage: altered bytes would pass as another block that nobody proposed. */
 enum status replica_restore_block(struct replica *r, const struct hash *hash, struct slice block) {
     struct hash found;
     sha256_of(block, &found);
@@ -183,7 +183,7 @@ enum status replica_restore_certificate(struct replica *r, struct slice certific
 
 enum status replica_restore_vote(struct replica *r, const struct vote *vote) {
     if (PLANTED_BUG(OWN_VOTES_NOT_RESTORED)) return STATUS_OK;
-    /* A vote of the epoch before binds nobody, but it may be one of this epoch with a damaged number. */
+    /* Votes of the previous epoch bind nobody, but this could be a current one with a damaged epoch. */
     if (vote->epoch < r->roster.epoch && vote->epoch == r->previous.epoch) {
         const struct keyring keyring = roster_keyring(&r->previous);
         return corrupt_unless_ok(vote_verify(vote, &r->chain, &keyring));
@@ -191,7 +191,7 @@ enum status replica_restore_vote(struct replica *r, const struct vote *vote) {
     return corrupt_unless_ok(agreement_restore_vote(r->agreement, vote));
 }
 
-/* Whether its member signed that under another key than it has now, or is none any more: then there is nothing left to judge. */
+/* Whether the proof concerns a replaced key or a removed member, and so is moot. */
 static bool is_of_former_key(const struct replica *r, struct slice bytes) {
     struct proof proof;
     struct vote vote;
@@ -207,7 +207,7 @@ enum status replica_restore_proof(struct replica *r, struct slice proof) {
     bool is_judged = status != STATUS_UNKNOWN_MEMBER && status != STATUS_BAD_SIGNATURE;
     if (!is_judged && is_of_former_key(r, proof)) return STATUS_OK;
     if (status == STATUS_OK) replica_proof_restored(r, proof);
-    /* Those in executed blocks came first, and may have taken the places. */
+    /* Proofs from executed blocks came first and may have filled the slots. */
     return status == STATUS_DUPLICATE || status == STATUS_TOO_MANY ? STATUS_OK : corrupt_unless_ok(status);
 }
 
@@ -229,7 +229,7 @@ enum status replica_restore_certified(struct replica *r, const struct checkpoint
     r->certified = *checkpoint;
     r->certified_count = count;
     memcpy(r->certified_signatures, signatures, count * sizeof *signatures);
-    /* Of a height long ago it is another's: then no file is made before the next certificate. */
+    /* For an old height this slot has been reused, so no file can be built until the next certificate. */
     memcpy(r->certified_standing, r->standing[checkpoint->height % ATTESTED_HEIGHTS], sizeof r->certified_standing);
     r->certified_parameters = r->parameters[checkpoint->height % ATTESTED_HEIGHTS];
     return STATUS_OK;

@@ -1,8 +1,8 @@
 /* Resubmits unexecuted items from an abandoned part of this member's lane (an old key or an earlier life), so that no
  * accepted item is lost (docs/protocol.md 2, 8).
  *
- * Invariant: each batch becomes one batch again, in the same order, before anything that waits for the lane; what is known
- * already is left out, so it does no harm to say a batch again that somebody else still had. */
+ * Invariant: each old batch becomes one new batch, in order and ahead of queued items. Known items are skipped, so
+ * resubmitting a batch twice is harmless. */
 #include "base/check.h"
 #include "codec/cbor.h"
 #include "replica/state.h"
@@ -22,17 +22,17 @@ void replica_resubmit_collect(struct replica *r) {
         replica_resubmit_note(r, &lane_ancestor(lane->tip, seq)->hash);
 }
 
-/* A busy group makes some heights while a heartbeat is under way. */
+/* Heights that a busy group may add while a heartbeat is in transit. */
 enum { HEIGHTS_ON_THE_WAY = 2 };
 
-/* What a member says by itself is about the time before. A question may have been asked in the same breath. */
+/* Levels, answers and proposals are out of date. An unknown question may itself be in flight. */
 static bool is_worth_saying(struct replica *r, const struct item *item, struct slice bytes) {
     if (item->kind == ITEM_LEVEL || item->kind == ITEM_ANSWER || item->kind == ITEM_RECONFIGURE) return false;
     enum status status = replica_check_own(r, item, bytes);
     return status == STATUS_OK || status == STATUS_UNKNOWN_QUESTION;
 }
 
-/* An array whose items are written before its head, because only then it is known how many there are. */
+/* An array whose head is written last, once the count is known. */
 struct resubmit_list {
     uint8_t *memory; /* room for the head, then the items */
     struct writer items;
@@ -53,7 +53,7 @@ static struct slice list_end(struct resubmit_list *list) {
     return slice_of(begin, writer.bytes + list->items.bytes);
 }
 
-/* The content of item `index`, which `contents` is at or before; empty for none. */
+/* Advances `contents` to item `index` and returns its content, or an empty slice. */
 static struct slice resubmit_content_of(struct frame_contents *contents, uint32_t index, bool *has_next,
                                         uint32_t *next, struct slice *content) {
     while (*has_next && *next < index) *has_next = frame_contents_next(contents, next, content) == STATUS_OK;
@@ -90,7 +90,7 @@ static void say_again(struct replica *r, struct slice header_bytes, struct slice
     if (items.count > 0) replica_emit_batch(r, list_end(&items), items.count, list_end(&kept));
 }
 
-/* Only who is up to date can tell what is known already. Some may claim any height; an honest one among the others tells the truth. */
+/* Detecting duplicates needs a current state. Up to n - q peers may lie about being ahead. */
 static bool is_up_to_date(const struct replica *r) {
     uint64_t height = machine_height(r->machine);
     uint32_t ahead = 0;

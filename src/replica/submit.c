@@ -1,11 +1,9 @@
 /* This member's lane: submitted items are packed into batches, persisted and sent (docs/protocol.md 2).
  *
- * A lane has a bounded number of places for batches that are not executed yet. So that a member goes on taking evidence when
- * nothing gets final, the fewer places are left the more items share a batch; what is in no batch at the end of a turn is kept by
- * the ledger, and so is what comes while the lane can't be signed in.
+ * A lane has limited slots for unexecuted batches. To keep accepting evidence while nothing becomes final, batches
+ * grow as slots run out. Items still queued at the end of a turn, also while the lane is unwritable, are persisted.
  *
- * Invariants: a position of the lane is signed once; a batch is handed to the ledger before it is sent; items stand in the lane
- * in the order in which they were taken. */
+ * Invariants: each position is signed once; a batch is persisted before it is sent; items keep their order. */
 #include "base/check.h"
 #include "base/num.h"
 #include "crypto/sha256.h"
@@ -13,18 +11,18 @@
 
 /* A member that waits for block time to pass a window writes an empty batch at most this often. */
 #define TICK_BATCH_US UINT64_C(1000000)
-/* So long items wait at least for others to share a batch with, once places are scarce. */
+/* Minimum interval between partial batches once slots are scarce. */
 #define SHARE_US UINT64_C(1000000)
 
-/* Places of the own lane that are used: up to where each turn may end with a batch; where a batch only leaves when it is full;
- * and what is kept free for what the member says by itself. */
+/* Used slots at which batching slows down, and at which only full batches leave; and slots reserved for automatic
+ * items. */
 enum {
     PLACES_SCARCE = LANE_OUTSTANDING_MAX / 2,
     PLACES_FULL_ONLY = LANE_OUTSTANDING_MAX / 4 * 3,
     PLACES_KEPT = 5,
 };
 
-/* An answer is the longest of what a member says by itself. */
+/* A challenge answer is the largest automatic item. */
 enum { SAID_BYTES_MAX = 64 };
 
 bool replica_may_write(const struct replica *r) {
@@ -56,7 +54,7 @@ static enum status submit_check_content(const struct item *item, struct slice co
     return named ? STATUS_OK : STATUS_BAD_HASH;
 }
 
-/* What execution would say, as far as it is known here. A retract may follow its tell before that one is executed. */
+/* Predicts the execution status. A retract may follow a tell that is still in flight. */
 static enum status check_item(const struct replica *r, const struct hashed_item *hashed) {
     const struct item *item = hashed->item;
     enum status status = machine_check_hashed(r->machine, r->self, hashed);
@@ -76,7 +74,7 @@ static bool submit_is_new(const void *context, const struct item *item, struct s
     return status == STATUS_OK || status == STATUS_UNKNOWN_QUESTION;
 }
 
-/* A ledger that lost its end may still have items waiting that were in a batch long ago, which others held. */
+/* A truncated ledger may still queue items that were batched and sent long ago. */
 static void sift_waiting(struct replica *r) {
     uint64_t forget = own_sift(&r->own, submit_is_new, r);
     if (r->own.kept > 1) r->ports.storage.forget_waiting(r->ports.storage.context, forget);
@@ -87,7 +85,7 @@ void replica_lane_began(struct replica *r) {
     if (r->lane_closed) sift_waiting(r);
 }
 
-/* Where the first batch of what waits will stand: behind all that was signed, here or on hold. */
+/* The seq of the first queued batch: after everything signed, including batches on hold. */
 static uint64_t next_seq(const struct replica *r) {
     const struct hold *hold = &r->holds[r->self];
     uint64_t seq = lanes_tip(&r->lanes, r->self).seq;
@@ -136,7 +134,7 @@ enum status replica_submit_hashed(struct replica *r, struct replica_time now, co
     if (!replica_will_write(r)) return why_not(r);
     own_foresee(&r->own, key);
     TRY(submit_check_content(item, content));
-    /* Somebody honest then has the handover of each epoch that ended, or a light client could never pass it. */
+    /* Ensures that an honest member has every epoch's handover, which light clients need. */
     if (item->kind == ITEM_RECONFIGURE && r->pending.is_open) return STATUS_HANDING_OVER;
     TRY(check_item(r, hashed));
     TRY(submit_check_rules(r, item));
@@ -173,8 +171,7 @@ void replica_each_waiting(const struct replica *r, replica_visit_waiting *visit,
     own_each(&r->own, visit_one, &each);
 }
 
-/* Signs a batch of `count` items, keeps it durably and sends it to everyone: in this order, by the contract of the
- * ports. */
+/* The ordering contract requires persisting before sending. */
 void replica_emit_batch(struct replica *r, struct slice body, uint32_t count, struct slice contents) {
     struct header *header = r->header;
     lanes_next_header(&r->lanes, r->self, r->now.wall_us, header);
@@ -204,7 +201,7 @@ void replica_emit_batch(struct replica *r, struct slice body, uint32_t count, st
     replica_send_frame(r, REPLICA_EVERYONE, r->out);
 }
 
-/* Emits the first batch of what waits. Body and contents are encoded behind each other in the scratch. */
+/* Emits the first queued batch, encoding body and contents side by side in the scratch. */
 static void submit_emit_first(struct replica *r) {
     struct writer body = writer_of(r->scratch, BATCH_BYTES_MAX);
     struct writer contents = writer_of(r->scratch + BATCH_BYTES_MAX, BATCH_CONTENT_BYTES_MAX);
@@ -215,8 +212,8 @@ static void submit_emit_first(struct replica *r) {
     if (forget > 0) r->ports.storage.forget_waiting(r->ports.storage.context, forget);
 }
 
-/* While places are scarce a batch that is not full leaves when the oldest has waited a quarter longer than it had when the last
- * one left: so others get to hold what is taken here, and 64 places last for a month. */
+/* While slots are scarce, a partial batch leaves each time the backlog's age grows by a quarter. Peers still get
+ * copies, and 64 slots last a month. */
 static bool has_shared_enough(const struct replica *r) {
     const struct lane *lane = &r->lanes.lanes[r->self];
     uint64_t last_us = lane->tip->wall_us;
@@ -224,7 +221,7 @@ static bool has_shared_enough(const struct replica *r) {
     return r->now.wall_us > last_us && r->now.wall_us - last_us >= num_max_u64(SHARE_US, waited_us / 4);
 }
 
-/* Whether the first batch of what waits leaves now. */
+/* Whether to emit the first queued batch now. */
 static bool submit_is_due(const struct replica *r) {
     uint32_t used = lanes_outstanding(&r->lanes, r->self);
     if (used >= LANE_OUTSTANDING_MAX - PLACES_KEPT) return false;
@@ -232,19 +229,19 @@ static bool submit_is_due(const struct replica *r) {
     return used < PLACES_FULL_ONLY && has_shared_enough(r);
 }
 
-/* What was said before stands before. */
+/* Resubmitted items go first. */
 void replica_emit_due(struct replica *r) {
     if (r->abandoned.count > 0) return;
     while (r->own.filled.batches > 0 && replica_may_write(r) && submit_is_due(r)) submit_emit_first(r);
 }
 
-/* What a member says by itself is owed soon, so the places that are kept are for it, and for what waits before it. */
+/* Automatic items are urgent, so they and anything queued before them may use the reserved slots. */
 static void submit_emit_all(struct replica *r) {
     while (r->own.filled.batches > 0 && lanes_outstanding(&r->lanes, r->self) < LANE_OUTSTANDING_MAX)
         submit_emit_first(r);
 }
 
-/* Only a member that is up to date with what is final knows what it has said and what it owes. */
+/* We know which items we owe only once every final block is executed. */
 void replica_say(struct replica *r, const struct item *item) {
     uint8_t bytes[SAID_BYTES_MAX];
     struct writer writer = writer_of(bytes, sizeof bytes);
@@ -253,20 +250,20 @@ void replica_say(struct replica *r, const struct item *item) {
     if (r->queue_count > 0 || r->abandoned.count > 0 || !replica_may_write(r)) return;
     item_put(&writer, item);
     CHECK(writer_status(&writer) == STATUS_OK);
-    /* Refused when it is on its way already. */
+    /* Refused if already in flight. */
     enum status status = replica_submit(r, r->now, writer_slice(&writer), slice_of(NULL, 0), &seq, &index);
     if (status == STATUS_OK) submit_emit_all(r);
 }
 
-/* Answers the challenge that is under way, in the own lane as everybody does (docs/protocol.md 7). An answer that was
- * sealed before a restart is remembered with the lane. */
+/* Answers the running challenge in our lane (docs/protocol.md 7). An answer emitted before a restart is restored with
+ * the lane. */
 void replica_answer_challenge(struct replica *r) {
     struct item item = {.kind = ITEM_ANSWER};
     enum status owed = machine_challenge(r->machine, r->self, &item.answer.height, &item.answer.digest);
     if (owed == STATUS_OK) replica_say(r, &item);
 }
 
-/* Block time only moves with lanes: when something is due and nothing moves, an empty batch tells the time. */
+/* Block time advances only with lanes, so write an empty batch if something is due while ours is idle. */
 void replica_tell_time(struct replica *r) {
     uint64_t due_us = machine_next_due_us(r->machine);
     if (due_us > r->now.wall_us || machine_time_us(r->machine) >= due_us || !replica_may_write(r)) return;

@@ -1,9 +1,7 @@
 /* After amnesia a member may vote only in views above any it might have voted in (recover.c), which an idle group
- * would never reach. So it announces the view it needs, and the others skip ahead through views that have nothing to
- * decide (docs/protocol.md 2).
+ * would never reach. So it announces the view it needs, and the others skip empty views (docs/protocol.md 2).
  *
- * Invariant: a liar can't keep a group busy with it: a member is waited for once for each height, and for as many views as
- * there can be members, and two. */
+ * Invariant: a liar can't keep the group busy, since it gets one request per height, for at most places + 2 views. */
 #include "base/num.h"
 #include "replica/state.h"
 
