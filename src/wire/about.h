@@ -14,10 +14,10 @@ struct about {
     uint64_t lifetime_us; /* of evidence; 0: the question ends with its verdict */
     bool is_number;
     struct slice unit; /* of a number: UTF-8, up to UNIT_BYTES_MAX, no control characters; empty: none */
-    uint32_t decimals; /* of a number: up to DECIMALS_MAX; values count the last one */
+    uint32_t decimals; /* of a number: up to DECIMALS_MAX; values are in units of the last */
 };
 
-/* Nothing of all this: the question could as well be one of earlier rules, and is written as such. */
+/* With no attribute set, the question is encoded as under earlier rules. */
 static inline bool about_is_plain(const struct about *about) {
     return about->subject.bytes == 0 && about->lifetime_us == 0 && !about->is_number;
 }
@@ -28,7 +28,7 @@ enum status about_valid(const struct about *about) MUST_USE;
 void about_put_measure(struct writer *writer, const struct about *about);
 enum status about_take_measure(struct reader *reader, struct about *about) MUST_USE;
 
-/* A value as people write it, with all its decimals and without the unit: "21.40". */
+/* Formats a value with all its decimals and no unit: "21.40". */
 enum { ABOUT_VALUE_BYTES_MAX = 24 };
 void about_put_value(struct writer *writer, const struct about *about, int64_t value);
 

@@ -60,7 +60,7 @@ static enum status proofs_take(struct reader *reader, struct block *ret_block) {
     return STATUS_OK;
 }
 
-/* No renewal is written by leaving the list out. */
+/* An empty list must be omitted. */
 static enum status renewals_take(struct reader *reader, struct block *ret_block) {
     TRY(field_take_count(reader, BLOCK_RENEWALS_MAX, &ret_block->renewals_count));
     if (ret_block->renewals_count == 0) return STATUS_NOT_CANONICAL;

@@ -1,6 +1,6 @@
-/* Blocks: what is agreed on (docs/protocol.md 3, 4).
+/* Blocks: the unit of agreement (docs/protocol.md 3, 4).
  *     [1, chain, epoch, view, height, parent, [[member, seq, hash] ...], [proof ...]]
- * and, unless there is none, a list of renewals behind them, members ascending.
+ * followed by a list of renewals if there are any, members ascending.
  * Entries name only the lanes that move, members ascending; proofs are byte strings. The hash of a block is the
  * SHA-256 of its encoding. The block before the first (height 0, view 0) has the chain id as its hash. */
 #ifndef WIRE_BLOCK_H
@@ -20,17 +20,16 @@ struct block {
     uint32_t renewals_count;
     struct renewal renewals[BLOCK_RENEWALS_MAX];
     uint32_t entries_count;
-    /* Last, because mostly only a few of them are in use, and only these are copied. */
+    /* Last, so that a copy can stop after the entries in use. */
     struct tip entries[MEMBERS_MAX];
 };
 
 #define BLOCK_BYTES_ENCODED_MAX (MEMBERS_MAX * 48 + BLOCK_PROOFS_MAX * (PROOF_BYTES_MAX + 8) + 1024)
 
-/* The longest encoding of a block without proofs in a group of so many places: at most 46 bytes an entry, 88 a renewal of
- * a lane that has none, and 101 of fixed fields. */
+/* The largest encoded block without proofs for this many places: at most 46 bytes per entry, 88 per renewal (whose
+ * lane has no entry), and 101 of fixed fields. */
 static inline size_t block_plain_bytes(uint32_t members) { return (size_t)members * 48 + 1024; }
 
-/* Whether it moves nothing. */
 static inline bool block_is_empty(const struct block *block) {
     return block->entries_count == 0 && block->proofs_count == 0 && block->renewals_count == 0;
 }

@@ -5,21 +5,21 @@
  *     calibration  [18, ... the same 11 ..., version]   unless the version is 1
  *     calibrated   [19, question, label, decided, [posterior ...]]
  *
- * The first is a leaf of the log. `results` is the RFC 9162 root over the second ones, a leaf for each question of
- * the family in the order of creation; so one leaf of the log vouches for every label. Numbers with 12 fractional
+ * The first is a leaf of the log. `results` is the RFC 9162 root over the second kind, one leaf for each question of
+ * the family in the order of creation; so one leaf of the log commits to every label. Numbers with 12 fractional
  * bits ("Q12"): 4096 is 1. */
 #ifndef WIRE_CALIBRATED_H
 #define WIRE_CALIBRATED_H
 
 #include "wire/record.h"
 
-/* What a family taught about a member. */
+/* A member's calibration result. */
 struct record_skill {
     uint32_t reports; /* questions that it answered */
     /* Q12: 4096 always right, 0 no better than chance, negative worse; 0 without reports. */
     int32_t skill;
-    uint32_t group;  /* the smallest member of the group that agrees too well; itself when alone */
-    bool discounted; /* the group counts as one voice */
+    uint32_t group;  /* lowest member of its group of copies; itself if alone */
+    bool discounted; /* the group counts as one member */
 };
 
 struct record_calibration {
@@ -28,18 +28,18 @@ struct record_calibration {
     uint32_t questions; /* of the family */
     uint64_t answers;
     uint32_t decided;
-    uint32_t canaries; /* opened before the family closed */
-    bool leak;         /* members behave on canaries as nowhere else: the canaries were not used */
-    /* Version 1: far too sure on canaries; only questions with a 3/4 majority are decided. */
+    uint32_t canaries; /* revealed before the family closed */
+    bool leak;         /* members behave differently on canaries, so those were ignored */
+    /* Version 1: overconfident on canaries; only questions with a 3/4 majority are decided. */
     bool alarm;
-    /* There is another story that the log fits too; then by how much the chosen one is ahead:. */
+    /* A rival explanation also fits the answers; `margin` is the winner's lead over it. */
     bool rivalled;
     int64_t margin; /* Q12; 0 when not rivalled */
     uint32_t members;
     struct record_skill skills[MEMBERS_MAX];
     struct hash results;
     uint64_t height;
-    uint32_t version; /* of the calibration: what `decided` and posteriors are worth (docs/belief.md) */
+    uint32_t version; /* determines what `decided` and posteriors mean (docs/belief.md) */
 };
 
 #define RECORD_CALIBRATION_BYTES_MAX (FAMILY_BYTES_MAX + 24 * MEMBERS_MAX + 160)

@@ -61,7 +61,7 @@ static enum status certificate_take_proof(struct slice *rest, const char *word, 
     return STATUS_OK;
 }
 
-/* 0 says that there is no such tree, by there being no such line. */
+/* The line is omitted for 0, which means no such tree. */
 static enum status certificate_take_questions(struct slice *rest, uint64_t *ret_questions) {
     *ret_questions = 0;
     if (!line_next_is(*rest, "questions")) return STATUS_OK;

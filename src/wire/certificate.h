@@ -23,7 +23,7 @@
 #include "crypto/merkle.h"
 #include "wire/handover.h"
 
-/* Epochs that may have ended before the one of the certificate. */
+/* The most past epochs that a certificate can span. */
 enum { CERTIFICATE_HANDOVERS_MAX = 256 };
 
 struct certificate {
@@ -47,8 +47,8 @@ struct certificate {
 #define CERTIFICATE_BYTES_MAX (1024u * 1024)
 
 void certificate_put(struct writer *writer, const struct certificate *certificate);
-/* Form only; verifier/ judges. Decoded records are put into `scratch` (capacity at least the length of `bytes`) and
- * borrowed from there, the note from `bytes`. */
+/* Checks syntax only; verifier/ does the rest. Records are decoded into `scratch`, which must be at least as long as
+ * `bytes`. The note borrows from `bytes`. */
 enum status certificate_read(struct slice bytes, uint8_t *scratch, size_t scratch_bytes,
                              struct certificate *ret_certificate) MUST_USE;
 

@@ -1,8 +1,7 @@
 /* Checkpoints: the text that members sign after executing a height, and the signed note that carries their signatures
  * (docs/protocol.md 5; c2sp.org/tlog-checkpoint, c2sp.org/signed-note).
  *
- * Invariant: the text is a function of chain and checkpoint and the other way round, so whoever verifies a signature
- * has read the very checkpoint that was signed. */
+ * Invariant: the text corresponds one-to-one to chain and checkpoint, so a verifier reads exactly what was signed. */
 #include "wire/checkpoint.h"
 
 #include "base/check.h"

@@ -24,11 +24,11 @@ struct checkpoint {
 
 #define CHECKPOINT_TEXT_BYTES_MAX 256
 
-/* Whether both say the same, thresholds by value. */
+/* Thresholds are compared by value. */
 bool checkpoint_equal(const struct checkpoint *a, const struct checkpoint *b);
 
-/* Height, size, root, epoch and threshold in CBOR, six values without the head of an array around them: how frames and
- * handovers carry a checkpoint. */
+/* The form used in frames and handovers: height, size, root, epoch and threshold as six CBOR values, with no array
+ * head. */
 void checkpoint_fields_put(struct writer *writer, const struct checkpoint *checkpoint);
 enum status checkpoint_fields_take(struct reader *reader, struct checkpoint *ret_checkpoint) MUST_USE;
 
@@ -51,10 +51,9 @@ struct checkpoint_signature {
 };
 void checkpoint_note_put(struct writer *writer, const struct checkpoint *checkpoint, const struct hash *chain,
                          const struct roster *roster, const struct checkpoint_signature *signatures, uint32_t count);
-/* Reads the note: text, and the signature lines of members of the roster (name and key id must both match). Lines of
- * unknown signers are ignored as signed-note demands; a line whose signature does not verify is refused, so is a
- * member who signs twice (STATUS_DUPLICATE). `ret_signatures` has room for MEMBERS_MAX and is scratch when it fails.
- */
+/* Parses the note and the signatures of roster members, whose name and key id must both match. Ignores unknown
+ * signers, as signed-note requires. Refuses invalid signatures and repeated signers (STATUS_DUPLICATE).
+ * `ret_signatures` has room for MEMBERS_MAX and is undefined on failure. */
 enum status checkpoint_note_read(struct slice note, const struct hash *chain, const struct roster *roster,
                                  struct checkpoint *ret_checkpoint, struct checkpoint_signature *ret_signatures,
                                  uint32_t *ret_count) MUST_USE;

@@ -14,14 +14,14 @@
 #include "wire/header.h"
 
 /* True for 1 .. max bytes of UTF-8 without control characters: nothing below U+0020, no DEL, no U+0080 .. U+009F.
- * What is shown to people can then neither steer a terminal nor hide in a line of its own. */
+ * Such text can't control a terminal or start a new line. */
 bool field_text_valid(struct slice text, size_t max);
 /* True for a name that field_text_valid accepts and that may be the key name of a signed note. */
 bool field_name_valid(struct slice name);
 /* True when no two of the texts are equal. */
 bool field_texts_distinct(const struct slice *texts, uint32_t count);
 
-/* A text string of any content, borrowed: the caller judges it with field_text_valid, which includes UTF-8. */
+/* Borrows a text string without validating it. The caller must use field_text_valid, which also checks UTF-8. */
 static inline enum status MUST_USE field_take_text(struct reader *reader, struct slice *ret_text) {
     struct reader after = *reader;
     uint64_t bytes;
@@ -33,7 +33,7 @@ static inline enum status MUST_USE field_take_text(struct reader *reader, struct
     return STATUS_OK;
 }
 
-/* A text, or null for the empty one, which is never written as a text. */
+/* An empty text is always encoded as null. */
 void field_put_optional_text(struct writer *writer, struct slice text);
 enum status field_take_optional_text(struct reader *reader, struct slice *ret_text) MUST_USE;
 /* An unsigned integer of at most `max`; STATUS_BAD_VALUE above. */
@@ -58,10 +58,10 @@ static inline enum status MUST_USE field_take_count(struct reader *reader, uint3
 /* A byte string of 1 .. max bytes, borrowed; STATUS_BAD_VALUE when empty, STATUS_TOO_LARGE above. */
 enum status field_take_blob(struct reader *reader, size_t max, struct slice *ret_blob) MUST_USE;
 
-/* How a record begins: the head of an array of `fields`, and its kind. STATUS_BAD_VALUE when it is of another kind. */
+/* The start of a record: the head of an array of `fields`, then its kind. STATUS_BAD_VALUE for another kind. */
 void field_put_kind(struct writer *writer, uint32_t fields, uint32_t kind);
 enum status field_take_kind(struct reader *reader, uint32_t fields, uint32_t kind) MUST_USE;
-/* The same for a record that may have one field more than in its first form. */
+/* Likewise for a record with one optional trailing field. */
 enum status field_take_kind_grown(struct reader *reader, uint32_t fields, uint32_t kind, bool *ret_has_more) MUST_USE;
 
 void field_put_hash(struct writer *writer, const struct hash *hash);
@@ -75,7 +75,7 @@ bool field_tips_valid(const struct tip *tips, uint32_t count);
 /* [member, seq, hash] without the head of the array. */
 void field_put_tip(struct writer *writer, const struct tip *tip);
 enum status field_take_tip(struct reader *reader, struct tip *ret_tip) MUST_USE;
-/* [[member, seq, hash] ...]; takes at most MEMBERS_MAX, valid ones only. `ret_tips` is scratch when it fails. */
+/* [[member, seq, hash] ...]; takes at most MEMBERS_MAX, valid ones only. `ret_tips` is undefined on failure. */
 void field_put_tips(struct writer *writer, const struct tip *tips, uint32_t count);
 enum status field_take_tips(struct reader *reader, struct tip ret_tips[MEMBERS_MAX], uint32_t *ret_count) MUST_USE;
 

@@ -1,6 +1,6 @@
-/* Frames: the messages between members, one encoder and one decoder a type, in a table (formats in frame.h).
+/* Frames: the messages between members, one encoder and one decoder per type, in a table (formats in frame.h).
  *
- * Invariant: frame_read accepts exactly what frame_put writes; nested encodings are bounded here and judged by their
+ * Invariant: frame_read accepts exactly what frame_put writes; nested encodings are bounded here and checked by their
  * own readers. */
 #include "wire/frame.h"
 
@@ -97,7 +97,7 @@ void frame_content_put(struct writer *writer, uint32_t index, struct slice conte
     cbor_put_bytes(writer, content);
 }
 
-/* Walks over the array, and hands out its whole encoding. */
+/* Validates the array and returns its encoding. */
 static enum status contents_frame_take(struct reader *reader, struct slice *ret_contents) {
     struct frame_contents contents;
     size_t total = 0;
@@ -291,7 +291,7 @@ static enum status recover_take(struct reader *reader, struct frame *ret_frame) 
     return cbor_take_uint(reader, &ret_frame->recover.nonce);
 }
 
-/* A lane that nothing is held of has a tip without seq and hash. */
+/* The tip of an empty lane has a zero seq and hash. */
 static bool recovered_tip_valid(const struct tip *tip) {
     return tip->member < MEMBERS_MAX && (tip->seq == 0) == hash_is_zero(&tip->hash);
 }
@@ -494,8 +494,8 @@ enum frame_type frame_type_of(struct slice frame) {
     return (enum frame_type)type;
 }
 
-/* What carries batches and blocks, and what must not overtake them: an acknowledgement speaks of batches, an answer to an amnesiac counts
- * only once its batch is there; a proof can wait. Everything else is short, and somebody waits for it. */
+/* Batches, blocks and what must not overtake them: acks and recovery replies refer to batches, and proofs can wait.
+ * Everything else is short and urgent. */
 bool frame_is_bulky(enum frame_type type) {
     switch (type) {
     case FRAME_BATCH:

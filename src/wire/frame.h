@@ -1,5 +1,5 @@
 /* Frames: the messages between members, each one deterministic CBOR array [type, ...] of at most FRAME_BYTES_MAX
- * bytes. TLS says who sent it; what must convince a third party is signed inside.
+ * bytes. TLS identifies the sender; what must convince a third party is signed inside.
  *
  *     1  hello        [1, chain, member, height]
  *     2  batch        [2, header, body, [[index, content] ...]]
@@ -19,20 +19,20 @@
  *     14 fetch views  [14, from view, to view]             answered by 7s
  *     15 recover      [15, nonce]                          amnesia (docs/protocol.md 2)
  *     16 recovered    [16, nonce, tip of the asker's lane, epoch, view, signed view]
- *     17 proof        [17, proof]                          misbehaviour, so that the next leader knows it
+ *     17 proof        [17, proof]                          misbehaviour, for the next leader to include
  *     18 fetch handover [18, epoch]                        answered by 19, or by 8
  *     19 handover     [19, handover]                       of an epoch that has ended
- *     20 renewal      [20, renewal]                        a lane is to begin again, so that the next leader knows it
+ *     20 renewal      [20, renewal]                        a lane restart, for the next leader to include
  *     21 wait         [21, view]                           its sender votes again from this view on
- *     22 missed       [22, [member ...]]                   its sender does not hear these, and somebody else may carry
- *                                                          their words to it
+ *     22 missed       [22, [member ...]]                   the sender can't hear these members, so another may
+ *                                                          relay their messages
  *     23 fetch snapshot [23, height, index]                answered by 24
- *     24 snapshot     [24, height, index, bytes]           chunks from this index on, joined; nothing when there are none. Of height
+ *     24 snapshot     [24, height, index, bytes]           consecutive chunks from this index, if any. For height
  *                                                          0: the certificate of a state that names the newest snapshot
  *     25 fetch leaf   [25, index]                          answered by 26
  *     26 leaf         [26, index, leaf of the log]
  *
- * The last seven are said to members that know rules 2: those of before don't know them.
+ * The last seven are sent only to members that support rules 2.
  */
 #ifndef WIRE_FRAME_H
 #define WIRE_FRAME_H
@@ -75,9 +75,9 @@ enum frame_type {
 
 /* As in the list above. */
 const char *frame_name(enum frame_type type);
-/* The type of a frame as frame_put wrote it, without a look at the rest. */
+/* Reads only the type of a frame written by frame_put. */
 enum frame_type frame_type_of(struct slice frame);
-/* Whether it leaves behind the batches and blocks that wait for a slow link. Everything else overtakes them. */
+/* Whether the frame queues behind batches and blocks on a slow link. Other frames overtake them. */
 bool frame_is_bulky(enum frame_type type);
 
 /* Contents travel beside a batch: `index` of the tell item, its content. Iterate with frame_contents_next. */
@@ -88,11 +88,11 @@ struct frame_contents {
 };
 
 enum { RANGE_BLOCKS_MAX = 64 };
-/* Chunks of a snapshot in one frame: few enough that what is asked for meanwhile doesn't wait long behind them. */
+/* Snapshot chunks per frame: few enough not to hold up other replies. */
 enum { SNAPSHOT_FRAME_CHUNKS = 32 };
 _Static_assert(SNAPSHOT_FRAME_CHUNKS *SNAPSHOT_CHUNK_BYTES >= CERTIFICATE_BYTES_MAX, "a certificate fits as well");
 
-/* The longest leaves of the log are proofs, headers of large groups and rosters: all are shorter. */
+/* Larger than the largest leaves: proofs, rosters and the headers of large groups. */
 enum { LEAF_BYTES_MAX = 65536 };
 
 struct frame {
@@ -149,9 +149,9 @@ struct frame {
         struct {
             uint64_t nonce;
             struct tip tip;
-            uint64_t epoch; /* the sender's, of its views */
+            uint64_t epoch; /* the sender's; applies to both views */
             uint64_t view;  /* the sender's */
-            /* The last one that the sender may have signed in: more than `view` after it forgot itself. */
+            /* The last view that the sender may have signed in: above `view` after amnesia. */
             uint64_t signed_view;
         } recovered;
         struct slice proof;
@@ -178,9 +178,8 @@ struct frame {
 };
 
 void frame_put(struct writer *writer, const struct frame *frame);
-/* Strict; everything borrowed from `bytes`. Nested encodings (header, block, certificates, proofs) are byte strings,
- * and are decoded by their own readers. `ret_frame` is scratch when it fails: it is too large to be decoded beside
- * it and copied for each frame that comes. */
+/* Strict; slices borrow from `bytes`. Nested encodings (header, block, certificates, proofs) are left as byte strings
+ * for their own readers. `ret_frame` is undefined on failure: it is too large to copy for every frame. */
 enum status frame_read(struct slice bytes, struct frame *ret_frame) MUST_USE;
 
 enum status frame_contents_open(struct slice contents, struct frame_contents *ret_contents) MUST_USE;
@@ -188,8 +187,8 @@ enum status frame_contents_open(struct slice contents, struct frame_contents *re
  * at most CONTENT_BYTES_MAX. */
 enum status frame_contents_next(struct frame_contents *contents, uint32_t *ret_index,
                                 struct slice *ret_content) MUST_USE;
-/* Whether each content belongs to a tell among the `count` items of `body` that names its hash. Some may be missing: they can be erased, the
- * batch can't. */
+/* Checks that each content matches the hash in its tell, among the `count` items of `body`. Contents may be missing,
+ * because they can be erased. */
 enum status frame_contents_check(struct slice contents, struct slice body, uint32_t count) MUST_USE;
 /* Writes the array that frame.batch.contents holds: first the count, then each pair. */
 void frame_contents_put(struct writer *writer, uint32_t count);

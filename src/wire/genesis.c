@@ -1,4 +1,4 @@
-/* Genesis: encode, decode, check. Invariant: a genesis that genesis_read hands out is valid, and its encoding, hence
+/* Genesis: encode, decode, check. Invariant: a genesis that genesis_read returns is valid, and its encoding, hence
  * its chain id, is a function of its fields. */
 #include "wire/genesis.h"
 
@@ -20,7 +20,7 @@ enum {
     FIELDS_PREDECESSOR = 5,
 };
 
-/* What numbers of JSON hold exactly wherever it is read. */
+/* The largest integer that is exact in any JSON parser. */
 #define HEIGHT_MAX ((UINT64_C(1) << 53) - 1)
 
 const char *engine_name(enum engine engine) { return engine == ENGINE_COMETBFT ? "cometbft" : "native"; }
@@ -34,7 +34,7 @@ enum status engine_parse(struct slice name, enum engine *ret_engine) {
     return STATUS_BAD_VALUE;
 }
 
-/* The text up to its NUL; a text without one has one byte more than any name may have, and is refused for that. */
+/* An unterminated name comes out one byte too long, and is then refused. */
 static struct slice name_slice(const char name[MEMBER_NAME_BYTES_MAX + 1]) {
     return slice_of(name, strnlen(name, MEMBER_NAME_BYTES_MAX + 1));
 }
@@ -55,7 +55,7 @@ uint32_t genesis_count(const struct genesis *genesis) {
     return count;
 }
 
-/* Only a successor may have vacant places among its members, and the last of those is taken. */
+/* Only a successor's member list may have vacant places, and not at its end. */
 static enum status places_valid(const struct genesis *genesis) {
     uint32_t heads = genesis_heads(genesis);
     for (uint32_t i = 0; i < heads; i++) {
@@ -156,7 +156,7 @@ void genesis_put(struct writer *writer, const struct genesis *genesis) {
     cbor_put_uint(writer, genesis->engine);
 }
 
-/* NUL is a control character, so a name that is accepted here ends where its text does. */
+/* NUL is a control character, so a valid name contains none. */
 static enum status genesis_take_name(struct reader *reader, char ret_name[MEMBER_NAME_BYTES_MAX + 1]) {
     struct slice name;
     TRY(field_take_text(reader, &name));
@@ -178,7 +178,7 @@ static enum status genesis_take_prefix(struct reader *reader, uint64_t *ret_fiel
     return version == genesis_version_of(*ret_fields) ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
-/* That a null is out of place is said by genesis_valid. */
+/* genesis_valid rejects misplaced nulls. */
 static enum status genesis_take_members(struct reader *reader, struct genesis *ret_genesis) {
     TRY(field_take_count(reader, MEMBERS_MAX, &ret_genesis->members));
     for (uint32_t i = 0; i < ret_genesis->members; i++) {
@@ -211,8 +211,7 @@ static enum status genesis_take_engine(struct reader *reader, struct genesis *re
     return engine != ENGINE_NATIVE ? STATUS_OK : STATUS_NOT_CANONICAL;
 }
 
-/* What stands behind the common fields. Version 1 says that no place is vacant by leaving the field out, and is the only
- * one for rules 1. */
+/* The fields after the common ones. Rules 1 must use version 1, which omits `vacant` if it is 0. */
 static enum status genesis_take_rest(struct reader *reader, uint64_t fields, struct genesis *ret_genesis) {
     ret_genesis->rules = RULES_FIRST;
     if (fields == FIELDS_COMMON) return STATUS_OK;

@@ -1,19 +1,19 @@
-/* Genesis: who the members are and which threshold holds. Its canonical CBOR is what is hashed into the chain id and
- * is leaf 0 of the log; people write it as JSON (floor 8 reads that). Member i is the i-th of the list. Names are distinct
- * and valid signed-note key names; keys are distinct and checked once, here.
+/* The genesis: the initial members and threshold. Its canonical CBOR is leaf 0 of the log and hashes to the chain id;
+ * users write it as JSON, which floor 8 parses. Member i is the i-th of the list. Names are distinct and valid
+ * signed-note key names; keys are distinct and checked once, here.
  *
- * A group that begins with rules 1 has version 1 of the form:
+ * A group that begins with rules 1 uses version 1:
  *     [0, 1, name, created_us, [numerator, denominator], [[name, key] ...], state_bytes_max]
- * and, unless it is 0, the number of vacant places behind them, for members that are added later (docs/protocol.md 8). Newer
- * rules have version 2, in which every field is there:
+ * followed, if nonzero, by the number of vacant places for future members (docs/protocol.md 8). Newer
+ * rules use version 2, which has no optional fields:
  *     [0, 2, name, created_us, [numerator, denominator], [[name, key] ...], state_bytes_max, vacant, rules]
  *
- * A group that succeeds one that can't go on (docs/protocol.md 9) has version 3, which says where that one ended and with
- * which state this one begins. Places are as they were there, so there may be a vacant one among the members: null.
+ * A successor (docs/protocol.md 9) uses version 3, which names the end of the old chain and the founding state.
+ * Places are preserved, so the member list may contain null for a vacant one.
  *     [0, 3, name, created_us, [numerator, denominator], [[name, key] or null ...], state_bytes_max, vacant, rules,
  *      [chain, height, root, state_bytes, state]]
  *
- * A group whose blocks are ordered by another engine than the native one has version 4:
+ * A group ordered by an external engine uses version 4:
  *     [0, 4, ... as in version 3 ..., predecessor or null, engine] */
 #ifndef WIRE_GENESIS_H
 #define WIRE_GENESIS_H
@@ -26,7 +26,7 @@
 #include "base/status.h"
 #include "quorum/quorum.h"
 
-/* The chain that a successor goes on from, and the state that it begins with. */
+/* The chain that a successor continues, and its founding state. */
 struct predecessor {
     struct hash chain;
     uint64_t height;      /* of the state that was taken over; 0: there is no predecessor */
@@ -37,7 +37,7 @@ struct predecessor {
 
 /* What orders the group's blocks. */
 enum engine { ENGINE_NATIVE, ENGINE_COMETBFT, ENGINE_COUNT };
-/* The first rules under which there is a choice. */
+/* The first rules with a choice of engine. */
 enum { ENGINE_RULES_MIN = 3 };
 /* "native" or "cometbft". */
 const char *engine_name(enum engine engine);
@@ -48,8 +48,8 @@ struct genesis {
     char name[MEMBER_NAME_BYTES_MAX + 1]; /* of the group */
     uint64_t created_us;
     struct threshold threshold;
-    uint32_t members; /* places, the vacant ones among them: members are numbered below this */
-    uint32_t vacant;  /* the last so many places are nobody's yet: names and keys of zeros */
+    uint32_t members; /* places, including vacant ones */
+    uint32_t vacant;  /* trailing vacant places, with zeroed names and keys */
     char member_names[MEMBERS_MAX][MEMBER_NAME_BYTES_MAX + 1];
     uint8_t keys[MEMBERS_MAX][KEY_BYTES];
     uint64_t state_bytes_max; /* budget of the replicated state: STATE_BYTES_MIN .. STATE_BYTES_MAX */
@@ -60,14 +60,14 @@ struct genesis {
 
 #define GENESIS_BYTES_MAX (MEMBERS_MAX * (MEMBER_NAME_BYTES_MAX + KEY_BYTES + 8) + 256)
 
-/* The places before those that are vacant at the end: of a group without predecessor, how many members it has. */
+/* Places other than the trailing vacant ones. Without a predecessor, this is the member count. */
 static inline uint32_t genesis_heads(const struct genesis *genesis) { return genesis->members - genesis->vacant; }
 static inline bool genesis_succeeds(const struct genesis *genesis) { return genesis->after.height > 0; }
-/* Whether there is somebody at the place at the beginning. */
+/* Whether the place is initially occupied. */
 static inline bool genesis_has(const struct genesis *genesis, uint32_t place) {
     return place < genesis_heads(genesis) && genesis->member_names[place][0] != '\0';
 }
-/* Members that there are at the beginning. */
+/* The initial number of members. */
 uint32_t genesis_count(const struct genesis *genesis);
 
 /* Counts, names, keys, threshold, distinctness; STATUS_NEWER_RULES when this release does not know its rules. */

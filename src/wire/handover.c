@@ -1,5 +1,5 @@
-/* Handovers: encode, decode, verify. Invariant: the shape of the tree follows from its size alone, so a root that comes
- * out right binds the two leaves to the two last places of the log. */
+/* Encodes, decodes and verifies handovers. Invariant: a tree's size determines its shape, so a matching root proves
+ * that the two leaves are the last in the log. */
 #include "wire/handover.h"
 
 #include "base/check.h"

@@ -1,4 +1,4 @@
-/* A decoded item with the hash of its observation, so that everybody who handles the item shares one SHA-256. */
+/* A decoded item with the hash of its observation, so that SHA-256 runs only once. */
 #ifndef WIRE_HASHED_ITEM_H
 #define WIRE_HASHED_ITEM_H
 
@@ -12,17 +12,17 @@ struct hashed_item {
 
 struct hashed_item hashed_item_of(const struct item *item, struct slice bytes);
 
-/* 64 bits, never 0, that two items of one member share when the second would be refused as a repetition. A collision (one in 2^44 at a
- * million items) makes a member refuse an item of its own client, and affects nobody else. */
+/* A nonzero 64-bit key, equal for two items of a member if the second would be refused as a duplicate. A collision
+ * (one in 2^44 at a million items) only makes a member refuse its own client's item. */
 uint64_t hashed_item_key(const struct hashed_item *hashed);
 /* The key of a tell or retract. */
 uint64_t hashed_key_of(enum item_kind kind, const struct question_id *question, const struct hash *observation);
-/* The key of an item that a number sets apart from others of its kind. */
+/* The key of an item identified by its kind and a number. */
 uint64_t hashed_key_of_number(enum item_kind kind, uint64_t number);
 /* Tells items with the same key apart. */
 uint64_t hashed_item_digest(const struct hashed_item *hashed);
 
-/* Enough items for the processor to fetch their table slots side by side, and few enough for the stack. */
+/* Enough items to prefetch their table slots in parallel, and few enough for the stack. */
 enum { HASHED_RUN_MAX = 16 };
 
 struct hashed_run {

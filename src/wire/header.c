@@ -33,8 +33,8 @@ static bool deps_valid(const struct header *header) {
     return true;
 }
 
-/* Zeros where nothing comes before: at seq 1, and where a life begins before which nothing of the lane was executed
- * (docs/protocol.md 2, 8). */
+/* prev is zero at seq 1, and at the start of a life if nothing in the lane was executed before (docs/protocol.md 2,
+ * 8). */
 static bool prev_valid(const struct header *header) {
     if (!hash_is_zero(&header->prev)) return header->seq != 1;
     return seq_is_first(header->seq);
@@ -102,8 +102,7 @@ static struct slice header_signed_bytes(const struct header *header, struct slic
     return writer_slice(&writer);
 }
 
-/* Reads the form: the COSE_Sign1, its payload, and that both name the same member. `ret_header` is scratch when it
- * fails. */
+/* Parses the COSE_Sign1 and its payload, which must name the same member. `ret_header` is undefined on failure. */
 static enum status form_read(struct slice bytes, struct cose_sign1 *ret_object, struct header *ret_header) {
     if (bytes.bytes > HEADER_BYTES_MAX) return STATUS_TOO_LARGE;
     TRY(cose_sign1_read(bytes, ret_object));

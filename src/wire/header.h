@@ -22,19 +22,19 @@ struct tip {
     struct hash hash;
 };
 
-/* Each key of a place has a stretch of the lane to itself, which begins behind epoch * 2^32, the epoch being the first
- * one with that key (docs/protocol.md 8). */
+/* Each key of a place has its own range of seqs, starting after epoch * 2^32 for the key's first epoch
+ * (docs/protocol.md 8). */
 static inline uint64_t seq_epoch(uint64_t seq) { return seq >> 32; }
 static inline uint64_t seq_base(uint64_t epoch) { return epoch << 32; }
 
-/* Within its stretch a lane has lives, one after the other (wire/renewal.h). Each begins behind a multiple of the stride;
- * the bases of stretches are such ones. */
+/* A range is divided into successive lives (wire/renewal.h). Lives and ranges start after a multiple of the
+ * stride. */
 enum { SEQ_STRIDE = 2 * LANE_OUTSTANDING_MAX };
 static inline bool seq_is_base(uint64_t seq) { return seq % SEQ_STRIDE == 0; }
-/* Whether this may be the first place of a life. */
+/* Whether this can be the first seq of a life. */
 static inline bool seq_is_first(uint64_t seq) { return seq > 0 && seq_is_base(seq - 1); }
-/* Behind which place the next life begins when the one before ends with `last`: above all that may have been signed in
- * that one, for nobody signs more than LANE_OUTSTANDING_MAX places ahead of what is executed. */
+/* The seq after which the next life starts, if this one ends at `last`. The old life can't have reached it, because
+ * nobody signs more than LANE_OUTSTANDING_MAX batches ahead of execution. */
 static inline uint64_t seq_renewed(uint64_t last) {
     return ((last + LANE_OUTSTANDING_MAX) / SEQ_STRIDE + 1) * SEQ_STRIDE;
 }
@@ -52,7 +52,7 @@ struct header {
     struct tip deps[MEMBERS_MAX];
 };
 
-/* The bytes of the structure that are in use, from its beginning: mostly a small part of it, and all that a copy needs. */
+/* The length of the struct's used prefix, which is usually short and is all that a copy needs. */
 static inline size_t header_used_bytes(const struct header *header) {
     return offsetof(struct header, deps) + header->deps_count * sizeof header->deps[0];
 }

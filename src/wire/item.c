@@ -15,7 +15,7 @@
 
 enum {
     ASK_FIELDS = 13,
-    ABOUT_FIELDS = 3, /* of its further one */
+    ABOUT_FIELDS = 3, /* in the ask's optional field */
     TELL_FIELDS = 6,
     RETRACT_FIELDS = 3,
     CLOSE_FIELDS = 2,
@@ -59,7 +59,7 @@ static enum status hypotheses_valid(const struct item_ask *ask) {
     return field_texts_distinct(ask->hypotheses, ask->hypotheses_count) ? STATUS_OK : STATUS_DUPLICATE;
 }
 
-/* Families learn from labels and verdicts, and these questions have neither, or none that lasts. */
+/* Families need lasting labels and verdicts, which numbers and standing questions lack. */
 static enum status item_purpose_valid(const struct item_ask *ask) {
     TRY(about_valid(&ask->about));
     if ((ask->mode == MODE_NUMBER) != ask->about.is_number) return STATUS_BAD_VALUE;
@@ -265,7 +265,7 @@ void item_put(struct writer *writer, const struct item *item) {
     }
 }
 
-/* Decoding. The outputs of these are scratch when they fail; item_take hides that from its caller. */
+/* Decoding. Outputs are undefined on failure; item_take hides that from its caller. */
 
 static enum status item_take_question(struct reader *reader, struct question_id *ret_question) {
     return cbor_take_bytes_exactly(reader, ret_question->bytes, QUESTION_ID_BYTES);
@@ -324,7 +324,7 @@ static enum status ask_take(struct reader *reader, bool has_about, struct item_a
     return has_about ? item_take_about(reader, ret_ask) : STATUS_OK;
 }
 
-/* A list says how likely the data is, a number is one. */
+/* A list of log-likelihoods, or a bare numeric value. */
 static enum status item_take_said(struct reader *reader, struct item_tell *ret_tell) {
     ret_tell->is_value = !cbor_next_is_array(reader);
     ret_tell->loglik_count = 1;
@@ -444,7 +444,7 @@ static bool has_about(struct slice ask_bytes) {
     return cbor_take_array(&reader, &fields) == STATUS_OK && fields > ASK_FIELDS;
 }
 
-/* False when the ask has no subject. Who asks it, how it is called and what it hides make no other question of it. */
+/* False if the ask has no subject. The asker, title and commitment don't affect a shared question's id. */
 static bool item_put_shared_ask(struct writer *writer, struct slice ask_bytes) {
     struct reader reader = reader_of(ask_bytes);
     struct item item;

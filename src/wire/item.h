@@ -1,7 +1,7 @@
-/* Items: what a member says in a batch (docs/formats.md). Deterministic CBOR arrays [kind, ...]:
+/* Items: the contents of a batch (docs/formats.md). Deterministic CBOR arrays [kind, ...]:
  *     ask      [1, title, [hypothesis ...], mode, [prior ...], cap, rho, decide_at, min_margin, window_us,
  *               deadline_us, commitment, family or null]
- *              and under rules 3, when there is anything to say there, one field more:
+ *              plus, from rules 3 on, an optional field:
  *               [[subject, round] or null, lifetime_us, [unit or null, decimals] or null]
  *     tell     [2, question, observation, [log-likelihood ...] or value, content hash or null, observed_us]
  *     retract  [3, question, observation]
@@ -11,11 +11,11 @@
  *     reconfigure [7, epoch, change, place, name or null, key or null, [numerator, denominator], rules or null]
  *     reveal   [8, question, salt, hypothesis or null]
  *     close_family [9, family]
- * Log-likelihoods, priors, cap and decide_at are int64 counts of quanta (1e-9 nat). Of the last three fields of a
- * reconfigure those stand there that its change needs (docs/protocol.md 8).
+ * Log-likelihoods, priors, cap and decide_at are int64 counts of quanta (1e-9 nat). A reconfigure sets only those of
+ * its last three fields that its change needs (docs/protocol.md 8).
  *
- * Every ask carries a commitment, and what it hides is one of: an ordinary question, or a canary whose true
- * hypothesis the asker knows. Nobody can tell which before it is opened by a reveal (docs/belief.md, "Canaries"). */
+ * Every ask commits to being either an ordinary question or a canary with a known true hypothesis. Nobody else can
+ * tell which until the reveal (docs/belief.md, "Canaries"). */
 #ifndef WIRE_ITEM_H
 #define WIRE_ITEM_H
 
@@ -40,17 +40,16 @@ enum item_kind {
 };
 
 enum { COMMITMENT_SALT_BYTES = 32 };
-/* The opening of an ordinary question: it is no canary. */
+/* Reveals an ordinary question, not a canary. */
 #define OPENING_ORDINARY UINT32_MAX
 
 enum { QUESTION_ID_BYTES = 16 };
 
-/* First 16 bytes of SHA-256("credimus/question/1" || member, 4 bytes big-endian || encoded ask): the same ask of the
- * same member gives the same id. The asker is part of it, so that whoever copies an ask out of its lane, commitment
- * and all, asks another question and takes nothing away.
+/* The first 16 bytes of SHA-256("credimus/question/1" || member, 4 bytes big-endian || encoded ask), so asking again
+ * gives the same id. Including the asker stops others from hijacking a question by copying its ask.
  *
- * A question about a subject is everybody's: SHA-256("credimus/question/2" || the encoded ask with an empty title and a commitment of zeros). Whoever
- * asks first would set the prior and the rules for all, so those are part of it, too. */
+ * A question with a subject is shared: SHA-256("credimus/question/2" || the encoded ask with an empty title and a
+ * zero commitment). The prior and parameters are included, or the first asker would set them for everyone. */
 struct question_id {
     uint8_t bytes[QUESTION_ID_BYTES];
 };
@@ -66,44 +65,44 @@ struct item_ask {
     enum question_mode mode;
     /* log-probabilities, quanta; |.| <= PARAMETER_LIMIT_QUANTA; only differences matter. */
     int64_t prior[HYPOTHESES_MAX];
-    /* Quanta of a binary log-likelihood ratio, 1 .. PARAMETER_LIMIT_QUANTA; of a number in its last decimal. */
+    /* 1 .. PARAMETER_LIMIT_QUANTA: quanta of a binary log-likelihood ratio, or units of a number's last decimal. */
     int64_t cap;
     uint32_t rho_thousandths; /* 0 .. 1000 */
-    int64_t decide_at;        /* quanta, 1 .. PARAMETER_LIMIT_QUANTA; of a number the tolerance, as the cap */
-    uint32_t min_margin;      /* members; 0: more than a third of them, or of a pool's a sixth */
+    int64_t decide_at;        /* range and unit as for cap; for a number, the tolerance */
+    uint32_t min_margin;      /* members; 0: over a third, or in a pool over a sixth */
     uint64_t window_us;       /* panel: how long an observation stays open, >= 1 */
     uint64_t deadline_us;     /* after the block time of the ask; 0: none */
     struct hash commitment;   /* see commitment_of */
     struct slice family;      /* UTF-8, 1 .. FAMILY_BYTES_MAX, no control characters; empty: of no family */
     struct about about;
-    uint32_t round; /* of questions about the subject that were alike and have ended */
+    uint32_t round; /* counts earlier, ended questions like this on the subject */
 };
 
 struct item_tell {
     struct question_id question;
     struct slice observation; /* UTF-8, 1 .. OBSERVATION_BYTES_MAX, no control characters */
-    bool is_value;            /* loglik[0] is no log-likelihood but a number, within plus or minus VALUE_MAX */
+    bool is_value;            /* loglik[0] is a number within +-VALUE_MAX, not a log-likelihood */
     bool has_content;
     struct hash content;  /* SHA-256 of the content, when has_content */
-    uint64_t observed_us; /* microseconds since the epoch, 0 when not told */
+    uint64_t observed_us; /* microseconds since the Unix epoch; 0 if not given */
     /* k, or 1 for a question with two hypotheses: log P(data|first) - log P(data|second). */
     uint32_t loglik_count;
     int64_t loglik[HYPOTHESES_MAX]; /* last, so that a copy can end with what is used */
 };
 
-/* Adds a member at a vacant place, or gives a place up, or gives the member there another key; another threshold; newer
- * rules (base/rules.h). The first release has the first four alone: it refuses a batch with another one. */
+/* Add a member at a vacant place, remove one, replace a key, change the threshold, or adopt newer rules
+ * (base/rules.h). The first release knows only the first four and refuses a batch with any other. */
 enum change { CHANGE_ADD = 1, CHANGE_REMOVE = 2, CHANGE_KEY = 3, CHANGE_THRESHOLD = 4, CHANGE_RULES = 5 };
 
-/* What q members have to propose alike (docs/protocol.md 8). */
+/* A change that takes effect once q members propose it (docs/protocol.md 8). */
 struct reconfigure {
-    uint64_t epoch; /* that it ends */
+    uint64_t epoch; /* the epoch to end */
     enum change change;
     uint32_t member;            /* the place; 0 for a threshold and for rules */
-    struct slice name;          /* of who is added, a name as in the genesis; else empty */
-    uint8_t key[KEY_BYTES];     /* of who is added, or the new one; else zeros */
+    struct slice name;          /* of an added member, as in a genesis; otherwise empty */
+    uint8_t key[KEY_BYTES];     /* the added or replacement key; otherwise zeros */
     struct threshold threshold; /* 0/0 unless it is what changes */
-    uint32_t rules;             /* 0 unless they change; any number from 2 on, known here or not */
+    uint32_t rules;             /* 0, or new rules from 2 up, even if unsupported here */
 };
 
 struct item {
@@ -122,7 +121,7 @@ struct item {
             uint64_t height; /* of the block that challenged */
             struct hash digest;
         } answer;
-        enum level level; /* that the member stands at (quorum/level.h) */
+        enum level level; /* the member's partition level (quorum/level.h) */
         struct reconfigure reconfigure;
         struct {
             struct question_id question;
@@ -146,11 +145,11 @@ enum status item_take(struct reader *reader, struct item *ret_item, struct slice
  * differ by more than ITEM_LIMIT_QUANTA, or a single ratio is beyond it). */
 enum status item_valid(const struct item *item) MUST_USE;
 
-/* The id of the question that this encoded ask of `member`, a valid one, creates. */
+/* The id of the question created by a valid encoded ask from `member`. */
 void item_question_id(uint32_t member, struct slice ask_bytes, struct question_id *ret_id);
 
 /* SHA-256("credimus/commitment/1" || salt || hypothesis, 4 bytes big-endian): hiding as long as the salt is secret
- * and has 32 bytes of chance, binding because SHA-256 is collision resistant. */
+ * and has 32 bytes of entropy, binding because SHA-256 is collision resistant. */
 void commitment_of(const uint8_t salt[COMMITMENT_SALT_BYTES], uint32_t hypothesis, struct hash *ret_commitment);
 
 /* The items of a batch: a CBOR array of items. */
@@ -165,7 +164,7 @@ enum status items_next(struct item_cursor *cursor, struct item *ret_item, struct
 /* Checks a whole body: every item canonical and valid, `count` of them, nothing left; computes the Merkle root of the
  * items. One pass, no memory. */
 enum status items_check(struct slice body, uint32_t count, struct hash *ret_root) MUST_USE;
-/* The same for a body that has to give this root: STATUS_BAD_HASH. */
+/* Likewise, but returns STATUS_BAD_HASH unless the root matches. */
 enum status items_expect(struct slice body, uint32_t count, const struct hash *root) MUST_USE;
 
 /* Whether every release that follows these rules (base/rules.h) can read a body that items_check accepted. A proposal of

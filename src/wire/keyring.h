@@ -10,20 +10,19 @@
 struct keyring {
     const uint8_t (*keys)[KEY_BYTES];
     uint32_t members;              /* places */
-    struct member_set absent;      /* places without a member: what claims to be signed there never is */
-    struct ed25519_tables *tables; /* for as many places, or NULL: they change no verdict, only its cost */
+    struct member_set absent;      /* vacant places, whose signatures never verify */
+    struct ed25519_tables *tables; /* optional, by place; affects only speed */
 };
 
-/* Whether there is such a member. */
 static inline bool keyring_has(const struct keyring *keyring, uint32_t member) {
     return member < keyring->members && !member_set_has(&keyring->absent, member);
 }
-/* Members, which is what a quorum is a share of. */
+/* The member count n, excluding vacant places. */
 static inline uint32_t keyring_heads(const struct keyring *keyring) {
     return keyring->members - member_set_count(&keyring->absent);
 }
 
-/* STATUS_UNKNOWN_MEMBER, or what ed25519_verify says under the member's key. */
+/* STATUS_UNKNOWN_MEMBER, or the result of ed25519_verify with the member's key. */
 MUST_USE static inline enum status keyring_verify(const struct keyring *keyring, uint32_t member,
                                                   struct slice message, const uint8_t signature[SIGNATURE_BYTES]) {
     if (!keyring_has(keyring, member)) return STATUS_UNKNOWN_MEMBER;

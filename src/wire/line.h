@@ -1,7 +1,6 @@
-/* Lines of text: how checkpoints and certificate files are taken apart. Internal to wire/.
+/* Line parsing for checkpoints and certificate files. Internal to wire/.
  *
- * Invariant: a line that is accepted is the one that would have been written: one space, plain decimals, padded
- * base64. */
+ * Invariant: only canonical lines are accepted: one space, plain decimals, padded base64. */
 #ifndef WIRE_LINE_H
 #define WIRE_LINE_H
 
@@ -25,7 +24,7 @@ enum status line_take_hash(struct slice *rest, const char *word, struct hash *re
 /* A whole text as a decimal number; statuses as above. */
 enum status line_decimal(struct slice text, uint64_t *ret_value) MUST_USE;
 
-/* Write what is read above. */
+/* The matching writers. */
 void line_put_decimal(struct writer *writer, const char *word, uint64_t value);
 void line_put_base64(struct writer *writer, const char *word, struct slice value);
 

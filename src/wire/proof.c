@@ -13,7 +13,7 @@ enum { PROOF_FIELDS = 3 };
 
 _Static_assert(VOTE_BYTES_MAX <= HEADER_BYTES_MAX, "two votes fit PROOF_BYTES_MAX as two headers do");
 
-/* Bytewise, a prefix before what it is a prefix of. */
+/* Lexicographic order. */
 static int slice_compare(struct slice a, struct slice b) {
     size_t common = num_min_size(a.bytes, b.bytes);
     int order = common == 0 ? 0 : memcmp(a.data, b.data, common);
@@ -29,7 +29,7 @@ void proof_put(struct writer *writer, enum proof_kind kind, struct slice a, stru
     cbor_put_bytes(writer, ordered ? b : a);
 }
 
-/* The two objects and whether they conflict: what reading a proof finds out. */
+/* Parses both headers and reports whether they conflict. */
 static enum status forks_read(const struct proof *proof, const struct hash *chain, struct tip *ret_a,
                               bool *ret_conflict) {
     struct header header;

@@ -9,7 +9,7 @@
 #include "wire/field.h"
 
 enum {
-    BELIEF_FIELDS = 19, /* and one more for what wire/about.h has */
+    BELIEF_FIELDS = 19, /* plus an optional one (wire/about.h) */
     ABOUT_FIELDS = 3,
     STANDING_FIELDS = 4,
     NUMBER_FIELDS = 5,
@@ -100,8 +100,7 @@ static void record_put_interval(struct writer *writer, const struct record_inter
     cbor_put_int(writer, interval->high);
 }
 
-/* What the question is for: its commitment, how it was opened (null: not yet; -1: ordinary; else the true
- * hypothesis), its family. */
+/* The commitment, the revealed value (null: not yet; -1: ordinary; otherwise the true hypothesis) and the family. */
 static void record_put_purpose(struct writer *writer, const struct record_belief *belief) {
     field_put_hash(writer, &belief->commitment);
     if (belief->opening == OPENING_NONE) {
@@ -312,8 +311,7 @@ enum status record_state_read(struct slice bytes, struct record_state *ret_state
 
 /* Members. */
 
-/* Nobody is there to be at a level, or under suspicion, or to weigh anything; how whoever was there last stood may be
- * seen. */
+/* A vacant place has no level, suspicion or weight, but keeps its last holder's reputation and proof. */
 static bool vacant_valid(const struct record_member *member) {
     static const uint8_t no_key[KEY_BYTES];
     return memcmp(member->key, no_key, KEY_BYTES) == 0 && member->weight == 0 && member->level == LEVEL_CONNECTED &&

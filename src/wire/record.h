@@ -7,7 +7,7 @@
  *     proof     a misbehaviour proof as the block carried it               [11, byte string]
  *     verdict   [12, question id, title, [hypothesis ...], mode, status, top, [log-odds ...], contributors, items,
  *                flip_margin, margin_exact (0 or 1), [members, low, high] live, [members, low, high] safe,
- *                [numerator, denominator], height, commitment, opening, family, and for what wire/about.h has:
+ *                [numerator, denominator], height, commitment, opening, family, and optionally (wire/about.h):
  *                [subject or null, [lifetime_us, is_closed (0 or 1), height, time_us] or null,
  *                 [unit or null, decimals, tolerance, value, verdict] or null]]
  *     roster    [20, ...]                      last but one of the last block of an epoch (wire/roster.h)
@@ -22,7 +22,7 @@
  *                                              monitoring is enhanced, the newest snapshot
  *
  * log_odds[j] = (L_j - L_top) / k in quanta, rounded to nearest with ties to even: 0 for the
- * top, never above 0 for the others; probabilities are softmax of these, at the edge. */
+ * top, never above 0 for the others; probabilities are softmax of these, computed for display. */
 #ifndef WIRE_RECORD_H
 #define WIRE_RECORD_H
 
@@ -42,11 +42,11 @@ enum record_kind {
     RECORD_CALIBRATION = 18, /* these two in wire/calibrated.h */
     RECORD_CALIBRATED = 19,
     RECORD_EPOCH = 20,    /* in wire/roster.h */
-    RECORD_HANDOVER = 21, /* in wire/handover.h; no leaf, but numbered as one */
+    RECORD_HANDOVER = 21, /* in wire/handover.h; not a leaf */
     RECORD_RENEWAL = 22,  /* in wire/renewal.h */
 };
 
-/* A standing question is decided while it has a verdict, else open; undecided only when it has ended without one. */
+/* A standing question is decided while it has a verdict, otherwise open; undecided if it ends without one. */
 enum question_status { QUESTION_OPEN = 0, QUESTION_DECIDED = 1, QUESTION_UNDECIDED = 2 };
 
 /* A range of log-odds in quanta, top hypothesis against its runner-up; unbounded ends are INT64_MIN and INT64_MAX. */
@@ -75,17 +75,17 @@ struct record_belief {
     struct threshold threshold;  /* in force */
     uint64_t height;             /* of the last change */
     struct hash commitment;      /* of the ask */
-    /* What it turned out to hide: OPENING_NONE, OPENING_ORDINARY, or of a canary the true hypothesis. */
+    /* The revealed value: OPENING_NONE, OPENING_ORDINARY, or a canary's true hypothesis. */
     uint32_t opening;
     struct slice family; /* empty: none */
     struct about about;
-    /* Of a standing question. */
+    /* Standing questions only. */
     bool is_closed;           /* it has ended */
-    uint64_t verdict_height;  /* since when its status and its verdict are what they are; 0: from the beginning */
+    uint64_t verdict_height;  /* when the status or verdict last changed; 0: never */
     uint64_t verdict_time_us; /* of that block */
-    /* Of a number, in its last decimal; the intervals are where it would be. */
+    /* Numbers only, in units of the last decimal. The intervals then bound the value. */
     int64_t tolerance;
-    int64_t value; /* of those who contributed; 0 when there are none */
+    int64_t value; /* the fused value; 0 without contributors */
     /* 0 unless it is decided: a standing question keeps its number while it is within the tolerance. */
     int64_t verdict;
 };
@@ -95,10 +95,11 @@ static inline bool record_belief_is_open(const struct record_belief *belief) {
     return belief->about.lifetime_us > 0 ? !belief->is_closed : belief->status == QUESTION_OPEN;
 }
 
-/* What leads, as people read it: a hypothesis, borrowed from the belief, or the number, written into `value`; that of the verdict if there is one. */
+/* The outcome for display: a hypothesis borrowed from the belief, or a number formatted into `value`. Uses the
+ * verdict if there is one. */
 struct slice record_outcome(const struct record_belief *belief, uint8_t value[ABOUT_VALUE_BYTES_MAX]);
 
-/* Not opened yet. */
+/* Not revealed yet. */
 #define OPENING_NONE (UINT32_MAX - 1)
 
 #define RECORD_BELIEF_BYTES_MAX                                                                                      \
@@ -125,20 +126,19 @@ enum status record_state_read(struct slice bytes, struct record_state *ret_state
 
 struct record_member {
     uint32_t number;
-    /* Empty: nobody is at this place, and the key is zeros, weight, level, suspicion and reason 0. */
+    /* Empty for a vacant place, whose key, weight, level, suspicion and reason are all zero. */
     struct slice name;
     uint8_t key[KEY_BYTES];
     uint32_t weight;     /* 0 .. 65536: 65536 is one full member */
     enum level level;    /* the last committed one (quorum/level.h) */
     uint32_t reputation; /* 0 .. 65536 */
-    uint32_t suspicion;  /* 0 .. 65536, of what weighs it down now */
+    uint32_t suspicion;  /* 0 .. 65536, as currently applied */
     uint32_t reason;     /* the detector that suspects it most, 0: none (enum detector of standing/) */
     uint32_t proof;      /* of misbehaviour, 0: none (enum standing_proof of standing/) */
 };
-/* More than there are detectors, or kinds of proofs. */
+/* An upper bound on detector and proof codes. */
 #define RECORD_REASON_MAX       15
 #define RECORD_MEMBER_BYTES_MAX 192
-/* Nobody is at this place. */
 static inline bool record_member_vacant(const struct record_member *member) { return member->name.bytes == 0; }
 void record_member_put(struct writer *writer, const struct record_member *member);
 enum status record_member_read(struct slice bytes, struct record_member *ret_member) MUST_USE;
@@ -148,16 +148,16 @@ struct record_suspicion {
     uint32_t member;
     uint32_t detector;
     uint32_t family; /* group of families that share the detector, 0: questions without a family */
-    uint32_t ratio;  /* statistic by threshold, 16 fractional bits, at most five quarters */
+    uint32_t ratio;  /* S/h, 16 fractional bits, at most 5/4 */
     uint64_t height;
 };
 #define RECORD_SUSPICION_BYTES_MAX 64
 void record_suspicion_put(struct writer *writer, const struct record_suspicion *suspicion);
 enum status record_suspicion_read(struct slice bytes, struct record_suspicion *ret_suspicion) MUST_USE;
 
-/* What the state says of its newest snapshot (wire/snapshot.h). */
+/* The state's commitment to its newest snapshot (wire/snapshot.h). */
 struct record_snapshot {
-    uint64_t height;  /* whose state it is; 0: there is none yet, and the rest is zero */
+    uint64_t height;  /* 0: none yet, and all fields are zero */
     uint64_t bytes;   /* at least 1 */
     struct hash root; /* RFC 9162 over its chunks */
 };

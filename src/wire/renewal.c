@@ -1,7 +1,6 @@
 /* Renewals: encode, sign, decode, verify (docs/protocol.md 2).
  *
- * Invariant: what a renewal signs is a function of chain, member, life and nonce, of fixed width, and no signature of
- * another use verifies as one. */
+ * Invariant: a renewal signs a fixed-width, domain-separated encoding of chain, member, life and nonce. */
 #include "wire/renewal.h"
 
 #include "base/check.h"

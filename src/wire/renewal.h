@@ -3,8 +3,8 @@
  *
  * A renewal signs, fixed width and big-endian:
  *     "credimus/renewal/1" || chain (32) || member (4) || begun (8) || nonce (8)
- * On the wire: [member, begun, nonce, signature]. The place behind which the life that is to end began names it: no two
- * lives of a lane have the same one, so no renewal can be used twice. */
+ * On the wire: [member, begun, nonce, signature]. `begun` uniquely identifies the life to end, so a renewal can't be
+ * replayed. */
 #ifndef WIRE_RENEWAL_H
 #define WIRE_RENEWAL_H
 
@@ -13,8 +13,8 @@
 
 struct renewal {
     uint32_t member;
-    uint64_t begun; /* seq behind which the life that is to end began; 0 for the first one */
-    /* By which the member knows its own newest request again, after it forgot an older one. */
+    uint64_t begun; /* the seq after which the current life began; 0 for the first */
+    /* Lets the member tell its latest request from one that it has forgotten. */
     uint64_t nonce;
     uint8_t signature[SIGNATURE_BYTES];
 };
@@ -26,14 +26,13 @@ void renewal_sign(struct renewal *renewal, const struct hash *chain, const uint8
 enum status renewal_verify(const struct renewal *renewal, const struct hash *chain,
                            const struct keyring *keyring) MUST_USE;
 void renewal_put(struct writer *writer, const struct renewal *renewal);
-/* Strict: a known place, and `begun` one behind which a life can begin (seq_is_base). */
+/* Strict: the member must be in range and `begun` must satisfy seq_is_base. */
 enum status renewal_take(struct reader *reader, struct renewal *ret_renewal) MUST_USE;
 
-/* The leaf of the log that says so: [22, renewal, last, next], where the life ended, and behind which place the next one
- * begins. */
+/* The log leaf [22, renewal, last, next]: the old life ends at `last` and the new one starts after `next`. */
 #define RECORD_RENEWAL_BYTES_MAX (RENEWAL_BYTES_MAX + 24)
 void record_renewal_put(struct writer *writer, const struct renewal *renewal, uint64_t last, uint64_t next);
-/* Strict: the next life begins behind a place above the last one. */
+/* Strict: `next` must be above `last`. */
 enum status record_renewal_read(struct slice bytes, struct renewal *ret_renewal, uint64_t *ret_last,
                                 uint64_t *ret_next) MUST_USE;
 

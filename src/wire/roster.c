@@ -1,5 +1,5 @@
-/* Rosters: changes, encode, decode. Invariant: places that are absent have neither name nor key, so two rosters with
- * the same members are the same bytes. */
+/* Changes, encodes and decodes rosters. Invariant: vacant places have no name or key, so equal rosters are
+ * byte-identical. */
 #include "wire/roster.h"
 
 #include "base/check.h"
@@ -61,7 +61,7 @@ static enum status check_place(const struct roster *roster, const struct reconfi
     return is_taken ? STATUS_OK : STATUS_UNKNOWN_MEMBER;
 }
 
-/* Whether this release knows them is no question here: all members take the same. */
+/* Accepts unsupported rules too, because all releases must agree. */
 static enum status roster_check_rules(const struct roster *roster, uint32_t rules) {
     if (rules == roster->rules) return STATUS_DUPLICATE;
     return rules > roster->rules ? STATUS_OK : STATUS_STALE;

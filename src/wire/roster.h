@@ -1,10 +1,10 @@
-/* Roster: who the members of an epoch are, and how they change (docs/protocol.md 8). Members are known by their place;
+/* Roster: an epoch's members, and changes to them (docs/protocol.md 8). Members are identified by place;
  * places are numbered as in the genesis, and a place may be vacant.
  *
  * Its record is a leaf of the log, in the block that ends the epoch before:
  *     [20, epoch, height, [numerator, denominator], places, [[place, name, key] ...]]
- * with the members of the epoch that begins after `height`, places ascending; and, unless they are rules 1, the number of
- * the rules by which that epoch goes. */
+ * It lists the members of the epoch that starts after `height`, places ascending. The epoch's rules follow, unless
+ * they are 1. */
 #ifndef WIRE_ROSTER_H
 #define WIRE_ROSTER_H
 
@@ -26,29 +26,28 @@ struct roster {
 
 /* The members of the first epoch. */
 void roster_of(const struct genesis *genesis, struct roster *ret_roster);
-/* How many there are. */
+/* The member count. */
 uint32_t roster_heads(const struct roster *roster);
 bool roster_has(const struct roster *roster, uint32_t member);
 /* Borrows the keys from `roster`. */
 struct keyring roster_keyring(const struct roster *roster);
 
 /* Whether the change can be made to this roster:
- *     STATUS_WRONG_EPOCH     it is about another epoch
- *     STATUS_UNKNOWN_MEMBER  there is no such place, or nobody at it
- *     STATUS_CONFLICT        somebody is added at a place that is taken
+ *     STATUS_WRONG_EPOCH     it names another epoch
+ *     STATUS_UNKNOWN_MEMBER  the place does not exist or is vacant
+ *     STATUS_CONFLICT        it adds a member at an occupied place
  *     STATUS_DUPLICATE       the name or the key is another member's, or nothing changes
- *     STATUS_STALE           the group goes by newer rules already
+ *     STATUS_STALE           the group already uses newer rules
  *     STATUS_BAD_VALUE       fewer than MEMBERS_MIN members would be left */
 enum status roster_check(const struct roster *roster, const struct reconfigure *change) MUST_USE;
-/* Makes a change that roster_check accepts, at the end of the block at `height`: the roster of the next epoch. */
+/* Applies a change that roster_check accepts, giving the roster of the epoch that starts after `height`. */
 void roster_apply(struct roster *roster, const struct reconfigure *change, uint64_t height);
 bool reconfigure_equal(const struct reconfigure *a, const struct reconfigure *b);
 
 #define RECORD_EPOCH_BYTES_MAX (MEMBERS_MAX * (MEMBER_NAME_BYTES_MAX + KEY_BYTES + 12) + 64)
 void roster_put(struct writer *writer, const struct roster *roster);
-/* Strict: names, keys and threshold are as in a genesis, at least MEMBERS_MIN members, epoch and height 1 or more. The rules
- * may be any: whoever has to compute by them asks rules_known.
- * `ret_roster` is scratch when it fails. */
+/* Strict: names, keys and threshold as in a genesis, at least MEMBERS_MIN members, epoch and height >= 1. Accepts any
+ * rules, so check rules_known before using them. `ret_roster` is undefined on failure. */
 enum status roster_read(struct slice bytes, struct roster *ret_roster) MUST_USE;
 
 #endif

@@ -12,8 +12,8 @@
 #include "crypto/merkle.h"
 #include "wire/record.h"
 
-/* How it begins: the chain, and where in it this is. The state is the one after the block of `height`, but for what
- * follows from the snapshot: the block's own state record is not in the log yet. */
+/* Identifies the chain and the position in it. The state is that after the block at `height`, except for the block's
+ * state record, which depends on the snapshot. */
 struct snapshot_head {
     struct hash chain;
     uint64_t height;
@@ -28,8 +28,8 @@ struct snapshot_head {
 _Static_assert(SNAPSHOT_HEAD_BYTES_MAX < SNAPSHOT_CHUNK_BYTES, "the first chunk has the whole head");
 
 void snapshot_head_put(struct outlet *outlet, const struct snapshot_head *head);
-/* Takes the head off the beginning. STATUS_VERSION when it is no snapshot of this format, STATUS_TRUNCATED,
- * STATUS_BAD_VALUE for a height or a log of 0, STATUS_WRONG_CHAIN. Peaks that the log has not are zero. */
+/* Reads the head: STATUS_VERSION for another format, STATUS_TRUNCATED, STATUS_BAD_VALUE for height 0 or an empty log,
+ * STATUS_WRONG_CHAIN. Unused peaks are zeroed. */
 enum status snapshot_head_take(struct reader *reader, const struct hash *chain,
                                struct snapshot_head *ret_head) MUST_USE;
 
@@ -37,13 +37,13 @@ enum status snapshot_head_take(struct reader *reader, const struct hash *chain,
 static inline uint64_t snapshot_chunks(uint64_t bytes) {
     return bytes / SNAPSHOT_CHUNK_BYTES + (bytes % SNAPSHOT_CHUNK_BYTES != 0);
 }
-/* What chunk `index` of them holds, bytes; `index` is below their number. */
+/* The size of chunk `index`, which must exist. */
 static inline size_t snapshot_chunk_bytes(uint64_t bytes, uint64_t index) {
     uint64_t left = bytes - index * SNAPSHOT_CHUNK_BYTES;
     return left < SNAPSHOT_CHUNK_BYTES ? (size_t)left : SNAPSHOT_CHUNK_BYTES;
 }
 
-/* The root of a snapshot that comes chunk by chunk. */
+/* Computes a snapshot's root chunk by chunk. */
 struct snapshot_hasher {
     struct merkle_frontier chunks;
     uint64_t bytes;
@@ -51,12 +51,12 @@ struct snapshot_hasher {
 void snapshot_hasher_init(struct snapshot_hasher *hasher);
 /* The next chunk; `context` is the hasher. For an outlet with pieces of SNAPSHOT_CHUNK_BYTES. */
 void snapshot_hash_chunk(void *context, struct slice chunk);
-/* The same for a whole one whose leaf is known. */
+/* Adds a full chunk by its leaf hash. */
 void snapshot_hash_leaf(struct snapshot_hasher *hasher, const struct hash *leaf);
-/* The record of a snapshot that is hashed to its end. */
+/* The record, once all chunks are hashed. */
 struct record_snapshot snapshot_hasher_record(const struct snapshot_hasher *hasher, uint64_t height);
 
-/* The record of a snapshot that is all there. `height` is what its head says. */
+/* The record of a complete snapshot. `height` is from its head. */
 struct record_snapshot snapshot_record_of(struct slice bytes, uint64_t height);
 
 /* Whether this is chunk `index` of the snapshot that the record names: STATUS_BAD_VALUE for an index past the last or a

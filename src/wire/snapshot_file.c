@@ -1,5 +1,5 @@
-/* Snapshot files: the lines before the certificate. Invariant: snapshot_file_read accepts exactly what snapshot_file_put
- * writes, with as many bytes behind it as it says. */
+/* Snapshot files: the lines before the certificate. Invariant: snapshot_file_read accepts exactly what
+ * snapshot_file_put writes, followed by the stated number of bytes. */
 #include "wire/snapshot_file.h"
 
 #include "base/check.h"

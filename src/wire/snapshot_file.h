@@ -1,4 +1,4 @@
-/* Snapshot file (*.snap): a snapshot and what vouches for it, as people carry it around (docs/formats.md). Strict, one
+/* Snapshot file (*.snap): a portable snapshot with its certificate (docs/formats.md). Strict, one
  * encoding:
  *
  *     credimus/snapshot-file/1
@@ -7,16 +7,16 @@
  *
  *     <the certificate file (wire/certificate.h)><the snapshot, to the end of the file>
  *
- * Its beginning is enough to judge the certificate, and that says how long the rest has to be: so whoever reads a file
- * never holds more of it than a quorum has signed. */
+ * The certificate can be verified first and gives the snapshot's length, so a reader never loads more bytes than a
+ * quorum has signed. */
 #ifndef WIRE_SNAPSHOT_FILE_H
 #define WIRE_SNAPSHOT_FILE_H
 
 #include "wire/certificate.h"
 
-/* The lines before the certificate, with the largest numbers. */
+/* The maximum length of the lines before the certificate. */
 #define SNAPSHOT_FILE_LINES_BYTES_MAX 96
-/* So much of the beginning of a file has all of its certificate. */
+/* A prefix of this length contains the whole certificate. */
 #define SNAPSHOT_FILE_BEGINNING_BYTES (SNAPSHOT_FILE_LINES_BYTES_MAX + CERTIFICATE_BYTES_MAX)
 
 struct snapshot_file {
@@ -25,12 +25,12 @@ struct snapshot_file {
     uint64_t snapshot_bytes;  /* at least 1 */
 };
 
-/* All before the snapshot. */
+/* Writes everything before the snapshot. */
 void snapshot_file_put(struct writer *writer, struct slice certificate, uint64_t snapshot_bytes);
-/* Takes a file of `file_bytes` apart by its `beginning`: all of it, or at least SNAPSHOT_FILE_BEGINNING_BYTES, from which
- * the certificate is borrowed. STATUS_VERSION when it is no such file, STATUS_BAD_FORMAT, STATUS_OVERFLOW, STATUS_BAD_VALUE
- * for a length of 0, STATUS_TOO_LARGE for a certificate beyond its limit, STATUS_TRUNCATED, STATUS_TRAILING_BYTES. What is
- * in certificate and snapshot is not looked at. */
+/* Parses a file of `file_bytes` from its `beginning`: the whole file or at least SNAPSHOT_FILE_BEGINNING_BYTES. The
+ * certificate is borrowed; neither it nor the snapshot is validated. STATUS_VERSION for another format,
+ * STATUS_BAD_FORMAT, STATUS_OVERFLOW, STATUS_BAD_VALUE for a length of 0, STATUS_TOO_LARGE for an oversized
+ * certificate, STATUS_TRUNCATED, STATUS_TRAILING_BYTES. */
 enum status snapshot_file_read(struct slice beginning, uint64_t file_bytes, struct snapshot_file *ret_file) MUST_USE;
 
 #endif

@@ -1,7 +1,7 @@
 /* Votes and their certificates: encode, sign, decode, verify (docs/protocol.md 4).
  *
- * Invariant: what a vote signs is a function of chain, epoch, view, kind and block, of fixed width, so no two
- * different votes sign the same bytes, and no signature of another use verifies as a vote. */
+ * Invariant: a vote signs a fixed-width, domain-separated encoding of chain, epoch, view, kind and block, so no
+ * signature on another vote or object verifies for it. */
 #include "wire/vote.h"
 
 #include "base/check.h"
@@ -161,7 +161,7 @@ enum status vote_certificate_take(struct reader *reader, struct vote_certificate
     return STATUS_OK;
 }
 
-/* Who voted; a member who is named twice is one head. */
+/* The set of voters; a repeated member counts once. */
 static enum status certificate_members(const struct vote_certificate *certificate, const struct keyring *keyring,
                                        struct member_set *ret_members) {
     member_set_clear(ret_members);

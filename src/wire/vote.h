@@ -31,7 +31,7 @@ struct vote_signature {
     uint8_t signature[SIGNATURE_BYTES];
 };
 
-/* A quorum of votes of one kind on one thing: a notarization, a nullification or a finalization. */
+/* A quorum of matching votes: a notarization, nullification or finalization. */
 struct vote_certificate {
     uint64_t epoch;
     uint64_t view;
@@ -52,16 +52,16 @@ void vote_put(struct writer *writer, const struct vote *vote);
 enum status vote_take(struct reader *reader, struct vote *ret_vote) MUST_USE;
 
 void vote_certificate_put(struct writer *writer, const struct vote_certificate *certificate);
-/* Strict: members ascending and distinct, 1 .. MEMBERS_MAX votes. `ret_certificate` is scratch when it fails, because it is too large to be
- * decoded beside it and copied for each certificate that comes. */
+/* Strict: members ascending and distinct, 1 .. MEMBERS_MAX votes. `ret_certificate` is undefined on failure: it is
+ * too large to copy each time. */
 enum status vote_certificate_take(struct reader *reader, struct vote_certificate *ret_certificate) MUST_USE;
 /* At least q(t) distinct known members, every signature good: STATUS_BELOW_THRESHOLD, STATUS_UNKNOWN_MEMBER,
  * STATUS_BAD_SIGNATURE. */
 enum status vote_certificate_verify(const struct vote_certificate *certificate, const struct hash *chain,
                                     const struct keyring *keyring, struct threshold threshold) MUST_USE;
 
-/* True when the two (verified) votes of one member break a Never of docs/protocol.md 4: two different notarize votes
- * in a view, two different finalize votes in a view, or nullify and finalize in one view. */
+/* Whether two verified votes by one member in one view conflict (docs/protocol.md 4): two different notarize votes,
+ * two different finalize votes, or nullify and finalize. */
 bool vote_conflicts(const struct vote *a, const struct vote *b);
 
 #endif
