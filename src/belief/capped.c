@@ -1,17 +1,18 @@
 /* The capped pool: each member's evidence against a hypothesis is limited to the cap, then summed
  * (docs/belief.md, "Mode pool").
  *
- * p_ij = min(best of member i - its word for j, cap) is what i says against j, a_i the most that it says against any. Then
+ * p_ij = min(max(l_i) - l_ij, cap) is member i's penalty for hypothesis j, and a_i is its largest penalty. Then
  *
  *     L_j = prior_j - P_j / (1 + rho * A / cap)        P_j = sum of w_i * p_ij,   A = sum of w_i * a_i
  *
- * All L_j have one denominator, so they are compared exactly and rounded once. Here it is in quanta; the result is brought to scale k in the end.
+ * All L_j share a denominator, so they are compared exactly and rounded once. This file works in quanta and converts
+ * to scale k at the end.
  *
- * Whether members can bring the lead of a over b below some u + prior_a - prior_b is a sum of one part for each member, which depends on its own word only: with
- * s_i = p_ib - p_ia it is w_i * (s_i - u * rho * a_i / cap), and least when the member says all that it can for b. So the worst members are those who lose
- * most, whatever the others do, and the least coalition is exact.
+ * Whether the lead of a over b falls below u + prior_a - prior_b depends on a sum of independent terms, one per
+ * member: w_i * (s_i - u * rho * a_i / cap), where s_i = p_ib - p_ia. A term is smallest when the member fully
+ * favours b. The worst coalition thus consists of the members whose terms can drop most, and the margin is exact.
  *
- * Room: a cap is below 2^46, weights add up to at most 2^24 full ones' parts, rho is below 2^10. With `unit` = 1000 * cap no product below passes 2^126. */
+ * Bounds: cap < 2^46, total weight <= 2^24, rho < 2^10. With `unit` = 1000 * cap, no product exceeds 2^126. */
 #include "base/check.h"
 #include "belief/heap.h"
 #include "belief/huber.h"
@@ -19,7 +20,7 @@
 
 enum { ALL_THE_SAME = 1000 }; /* rho counts in thousandths */
 
-/* What everybody said, whatever hypotheses are compared. */
+/* The values shared by all comparisons. */
 struct capped_pool {
     const struct question *question;
     const struct question_context *context;
@@ -35,7 +36,7 @@ struct contest {
     int64_t support[MEMBERS_MAX]; /* s_i */
 };
 
-/* What a member takes away when it turns, of those that did not yet: a heap with the largest first. */
+/* A max-heap of the loss from turning each remaining member. */
 struct losses {
     uint32_t count;
     struct loss {
@@ -52,7 +53,7 @@ static const int64_t *word_of(const struct capped_pool *crowd, uint32_t member) 
     return pooling->totals + (size_t)member * crowd->question->parameters.hypotheses;
 }
 
-/* p_ij. Totals are centred at scale k, so their differences are k times those of what was told. */
+/* p_ij. Totals are centred at scale k, so their differences are divided by k. */
 static int64_t capped_evidence_against(const struct capped_pool *crowd, uint32_t member, uint32_t hypothesis) {
     const struct question_parameters *parameters = &crowd->question->parameters;
     const int64_t *word = word_of(crowd, member);
@@ -110,7 +111,7 @@ static int128 capped_round(int64_t whole, int128 numerator, int128 denominator) 
     return is_up ? sum + 1 : sum;
 }
 
-/* Compared as they are, then rounded for the posterior: the log-odds against the top. */
+/* Ranks the exact values, then rounds the log-odds against the top. */
 static void capped_posterior(const struct capped_pool *crowd, struct question_result *result) {
     const int64_t *prior = crowd->question->parameters.prior;
     int128 sums[HYPOTHESES_MAX];
@@ -144,7 +145,7 @@ static struct loss take_largest(struct losses *losses) {
     return losses->heap[--losses->count];
 }
 
-/* What each member takes from the difference to u when it turns; `shared` is u * rho. */
+/* How much turning each member lowers the surplus over u; `shared` is u * rho. */
 static void weigh_losses(const struct contest *contest, int64_t shared, struct losses *ret_losses) {
     const struct capped_pool *crowd = contest->crowd;
     int64_t cap = crowd->question->parameters.cap;
@@ -158,12 +159,12 @@ static void weigh_losses(const struct contest *contest, int64_t shared, struct l
     heap_build(ret_losses->heap, ret_losses->count, sizeof *ret_losses->heap, loss_less);
 }
 
-/* The fewest members who can bring the lead below `lead`; one more than there are if all can't. */
+/* The fewest members who can bring the lead below `wanted`, or n + 1 if none can. */
 static uint32_t least_coalition(const struct contest *contest, int64_t wanted) {
     const struct capped_pool *crowd = contest->crowd;
     const struct question_context *context = crowd->context;
     int64_t shared = wanted * crowd->question->parameters.rho_thousandths;
-    /* Where evidence is shared a lead has an end, however many agree. */
+    /* With shared evidence the lead is bounded, however many agree. */
     if (shared >= crowd->unit) return 0;
     if (shared <= -crowd->unit) return context->heads + 1;
     int128 held = -(int128)wanted * HUBER_WEIGHT_ONE * crowd->unit;
@@ -199,8 +200,9 @@ static int64_t capped_floor(const struct balance *balance) {
     return (int64_t)(quotient * balance->evidence > balance->support ? quotient - 1 : quotient);
 }
 
-/* The least lead that `turned` members can leave, without the prior, rounded down. For the coalition that is worst at some lead, its own lead is not
- * above that one; and where it is the same, no other coalition does worse (Dinkelbach, "On nonlinear fractional programming", 1967). */
+/* The lowest lead that `turned` members can force, without the prior, rounded down. Repeatedly takes the worst
+ * coalition at the current lead. The lead never rises, and is minimal once it stops falling (Dinkelbach, "On
+ * nonlinear fractional programming", 1967). */
 static int64_t least_lead(const struct contest *contest, uint32_t turned) {
     const struct capped_pool *crowd = contest->crowd;
     struct balance honest = {0, crowd->denominator};
@@ -223,7 +225,7 @@ static int64_t capped_prior_lead(const struct capped_pool *crowd, uint32_t a, ui
     return prior[a] - prior[b];
 }
 
-/* The rivals have their worst members each, and the worst of these counts. */
+/* Takes the worst case over all rivals, each with its own coalition. */
 static void find_bounds(const struct capped_pool *crowd, struct question_result *result) {
     struct question_interval *const intervals[] = {&result->live, &result->safe};
     int64_t lows[] = {INT64_MAX, INT64_MAX}, decide_at = crowd->question->parameters.decide_at;

@@ -1,8 +1,8 @@
 /* Decision: the belief of a question, whether it is enough, and how many liars it would take to undo it
  * (docs/belief.md, "Decision" and "Flip margin").
  *
- * The bounds take hypotheses apart: over every coalition of m members the lead of a over b is at least
- * k * (prior_a - prior_b) + low_a(m) - high_b(m). No coalition can do worse, though perhaps none can do as much. */
+ * The bounds treat hypotheses separately: over every coalition of m members the lead of a over b is at least
+ * k * (prior_a - prior_b) + low_a(m) - high_b(m). This bound may not be tight. */
 #include "base/check.h"
 #include "belief/huber.h"
 #include "belief/state.h"
@@ -51,8 +51,8 @@ static bool may_flip(const struct question *question, const struct question_cont
     return false;
 }
 
-/* The least size that may flip, by halving: the bounds only get worse with the size. `most` + 1 when none up to
- * `most` may. */
+/* Bisects for the smallest size that may flip, since the bounds widen with size. Returns `most` + 1 if there is
+ * none. */
 static uint32_t least_flip(const struct question *question, const struct question_context *context, uint32_t top,
                            uint32_t most) {
     uint32_t low = 1;

@@ -1,15 +1,16 @@
 /* Fuses the reports on one observation into a robust location, bounds how far coalitions of each size could move it,
  * and sums over the observations that count (docs/belief.md, "Mode panel").
  *
- * Invariant: panel_subtract undoes panel_add to the last digit, in any order. So where observations stop counting one day the ends of bounds are
- * exact sums, and it is counted apart which coalitions are unbounded; elsewhere a sum that is unbounded once stays so. */
+ * Invariant: panel_subtract exactly undoes panel_add, in any order. If observations can stop counting, bounds are
+ * therefore exact sums and unbounded coalitions are counted separately. Otherwise an unbounded sum stays
+ * unbounded. */
 #include "belief/huber.h"
 #include "belief/margin.h"
 #include "belief/panel.h"
 
 #include "base/check.h"
 
-/* Past the room of an int64 it is called unbounded too, which is the careful direction. */
+/* A sum that overflows int64 is conservatively treated as unbounded. */
 static void add_low(int64_t *sum, bool bounded, int128 part) {
     int128 total = *sum + part;
     bool fits = bounded && *sum != BOUND_BELOW_ALL && total > BOUND_BELOW_ALL && total < BOUND_ABOVE_ALL;
@@ -22,9 +23,9 @@ static void add_high(int64_t *sum, bool bounded, int128 part) {
     *sum = fits ? (int64_t)total : BOUND_ABOVE_ALL;
 }
 
-/* Where hypothesis j could be at worst, by one observation. */
+/* The bounds on one hypothesis from one observation. */
 struct fusion_ends {
-    uint32_t bounded; /* levels that have ends */
+    uint32_t bounded; /* number of bounded levels */
     int64_t low[MEMBERS_MAX];
     int64_t high[MEMBERS_MAX];
 };

@@ -21,7 +21,7 @@ int128 ratio_round(struct ratio value, int64_t multiplier, int64_t divisor) {
     int128 quotient = numerator / denominator;
     int128 rest = numerator % denominator;
     int128 twice = 2 * (rest < 0 ? -rest : rest);
-    /* The division cut towards zero: at a tie an odd quotient moves away from zero, to the even neighbour. */
+    /* Division truncates, so on a tie an odd quotient moves away from zero to its even neighbour. */
     bool away = twice > denominator || (twice == denominator && quotient % 2 != 0);
     if (!away) return quotient;
     return numerator < 0 ? quotient - 1 : quotient + 1;
@@ -68,7 +68,7 @@ struct huber_walk {
     uint32_t leave;
     int64_t at;   /* the last breakpoint */
     int128 force; /* F there */
-    /* Weight of the points that are in: F falls by this much a unit to the right of `at`. */
+    /* Total weight of the unclamped points: the rate at which F falls to the right of `at`. */
     uint64_t slope;
 };
 
@@ -142,8 +142,8 @@ struct ratio huber_midpoint(const struct huber_zeros *zeros) {
     return (struct ratio){zeros->left.numerator + zeros->right.numerator, 2};
 }
 
-/* Without one point. F of the others is F - w * clamp(x - t), so the breakpoints of all points and F at each of them,
- * found once, serve for every point: a binary search finds the segment in which what is left crosses zero. */
+/* Leave-one-out. F without a point is F - w * clamp(x - t), so the breakpoints and their F are computed once, and a
+ * binary search finds each point's zero crossing. */
 
 /* Every breakpoint once or more, in ascending order, with F there; returns how many. */
 static uint32_t list_steps(const struct huber_sample *sample, struct huber_steps *ret_steps) {
@@ -168,7 +168,7 @@ static int128 force_without(const struct huber_steps *steps, uint32_t step, stru
     return steps->force[step] - (int128)point.weight * pull;
 }
 
-/* The first breakpoint where the force of the others is zero or less. At the first of all it is positive. */
+/* The first breakpoint where F without the point is <= 0. It is positive at breakpoint 0. */
 static uint32_t first_not_above(const struct huber_steps *steps, uint32_t count, struct huber_point point,
                                 int64_t cap) {
     uint32_t above = 0;

@@ -6,9 +6,9 @@
  *
  * and is the midpoint where F is zero on an interval. F is piecewise linear and never increases (Huber 1964): the
  * breakpoints x_i - c and x_i + c are walked in order and the one segment that crosses zero is solved in integers.
- * Nothing is rounded here, so the order of the values cannot matter and no rounding can be farmed.
+ * Nothing is rounded here, so the order of the values cannot matter and rounding can't be exploited.
  *
- * Room: |x| <= 2^57, c < 2^51, w <= 2^17, at most 256 values. So the weights add up to at most 2^25, |F| < 2^77, and
+ * Bounds: |x| <= 2^57, c < 2^51, w <= 2^17, at most 256 values. So the weights add up to at most 2^25, |F| < 2^77, and
  * a location has a numerator below 2^83 and a denominator of at most 2^25. */
 #ifndef BELIEF_HUBER_H
 #define BELIEF_HUBER_H
@@ -33,7 +33,7 @@ struct ratio {
     int64_t denominator;
 };
 
-/* Below, at or above 0 as a is smaller than, equal to or larger than b. Both cross products must fit 127 bits: true
+/* Negative, 0 or positive as a is smaller than, equal to or larger than b. Both cross products must fit 127 bits: true
  * for two locations, and for a location and a boundary with a numerator below 2^100 and a denominator below 2^40. */
 int ratio_compare(struct ratio a, struct ratio b);
 
@@ -69,26 +69,25 @@ struct huber_zeros {
 struct huber_sample huber_sample_of(const int64_t *x, const uint32_t *w, size_t n, int64_t cap,
                                     struct huber_point *points);
 
-/* Every value negated: the location changes its sign and nothing else. In place, O(n). */
+/* Negates every value, and so the location. In place, O(n). */
 void huber_sample_mirror(struct huber_sample *sample);
 
-/* The zeros of F when the points marked in `turned` (count bytes, or NULL for none) are replaced by values below
- * everything. False, and the output untouched, when F has no zero that bounds it from below: when the turned points
- * hold at least half of the weight. The sample must not be empty. O(n). */
+/* The zeros of F when the points marked in `turned` (count bytes, or NULL for none) move to minus infinity. Returns
+ * false, leaving the output untouched, if they hold at least half of the weight, so there is no lower bound. The
+ * sample must not be empty. O(n). */
 bool huber_zeros(const struct huber_sample *sample, const uint8_t *turned, struct huber_zeros *ret_zeros);
 
 /* The midpoint of the zeros. */
 struct ratio huber_midpoint(const struct huber_zeros *zeros);
 
-/* Room for huber_without: the breakpoints of a sample, and F at each. */
+/* Scratch for huber_without: a sample's breakpoints, and F at each. */
 struct huber_steps {
     int64_t at[2 * MEMBERS_MAX];
     int128 force[2 * MEMBERS_MAX];
 };
 
-/* The location of the sample without one point at a time: ret_locations[i] is round(T) of all points but (x[i], w[i]),
- * for n points that are in the sample or have weight 0. Where nothing of positive weight is left, the output is x[i]
- * itself. `steps` is scratch. O(n log n) for all of them together. */
+/* Leave-one-out locations: ret_locations[i] is round(T) without (x[i], w[i]), or x[i] if no weight remains. Each of
+ * the n points must be in the sample or have weight 0. `steps` is scratch. O(n log n) in total. */
 void huber_without(const struct huber_sample *sample, const int64_t *x, const uint32_t *w, size_t n,
                    struct huber_steps *steps, int64_t *ret_locations);
 

@@ -44,7 +44,7 @@ static enum status load_member_set(struct reader *reader, uint32_t members, stru
     return STATUS_OK;
 }
 
-/* Who told a kept report may be gone, and what it weighed stands where its content was. */
+/* A kept report may be from a removed member, and stores its weight in `content`. */
 static bool is_teller(const struct load *load, const struct panel_report *report, bool is_kept) {
     if (is_kept && report->content > HUBER_WEIGHT_MAX) return false;
     return report->member < load->members || (is_kept && report->member == PANEL_NOBODY);
@@ -66,7 +66,7 @@ static enum status load_report(const struct load *load, bool is_kept, struct pan
     return sum == 0 ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
-/* Rows double when they are full, so there is never more than twice the room that all members could fill. */
+/* Capacity doubles only when full, so it stays below twice the member count. */
 static bool is_capacity(uint32_t capacity, uint32_t count, uint32_t members) {
     if (capacity == REPORTS_FIRST) return count <= capacity;
     bool is_doubled = capacity > REPORTS_FIRST && (capacity & (capacity - 1)) == 0;
@@ -96,7 +96,7 @@ static enum status load_reports(const struct load *load, struct observation *obs
     return STATUS_OK;
 }
 
-/* Whoever waits in a queue waits at least as long as the one before it. */
+/* Times in a queue must not decrease. */
 static enum status load_wait(const struct load *load, struct expiry_queue *queue, uint32_t number,
                              uint64_t earliest_us) {
     const struct table *table = &load->question->table;
@@ -116,8 +116,8 @@ static enum status load_open(const struct load *load, uint32_t number) {
     return load_reports(load, observation_at(load->question, number));
 }
 
-/* Most entries take no more than their key and what is fixed behind it. So far ahead the next ones are where they seem to be; where others are in
- * between it is a hint about nothing. */
+/* Prefetch distance in entries. It assumes fixed-size entries, which most are; otherwise the prefetch is merely
+ * wasted. */
 enum { AHEAD = 16 };
 
 static void look_ahead(const struct load *load) {
@@ -131,7 +131,7 @@ static void look_ahead(const struct load *load) {
     table_foresee(&load->question->table, entry, member);
 }
 
-/* Settled, where that ends one day. */
+/* A settled observation that can expire. */
 static enum status load_settled(const struct load *load, uint32_t number) {
     struct question *question = load->question;
     struct observation *observation = observation_at(question, number);
@@ -203,7 +203,7 @@ static enum status load_run(const struct load *load, uint32_t count) {
     return STATUS_OK;
 }
 
-/* Nothing in it is open, and behind its entries there is nothing. */
+/* A page has no open observations and is padded with zeros. */
 static enum status load_page(const struct load *load) {
     struct slice bytes;
     TRY(reader_take(load->pages, QUESTION_PAGE_BYTES, &bytes));
@@ -225,7 +225,7 @@ static enum status load_entries(const struct load *load) {
     return load_run(load, rest);
 }
 
-/* So many entries as a queue has, of the kind that stands in it. */
+/* Loads a queue's entries, which must all belong in that queue. */
 static enum status load_queue(const struct load *load, const struct expiry_queue *queue) {
     uint32_t count;
     TRY(reader_u32_to(load->reader, load->entries, &count));
@@ -234,7 +234,7 @@ static enum status load_queue(const struct load *load, const struct expiry_queue
     return queue->count == count ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
-/* Places that were needed once are there, so that the next entries cost what they cost whoever saved this. */
+/* Free entries are restored too, so that later charges match those of the saved question. */
 static enum status load_queues(const struct load *load) {
     struct question *question = load->question;
     if (question_is_number(&question->parameters)) TRY(reader_u64(load->reader, &question->panel.answer_us));
@@ -263,7 +263,7 @@ static bool all_within(const int64_t *values, uint32_t count, int64_t most) {
     return true;
 }
 
-/* No sum is further from zero than as many reports as there are observations in it can bring it. */
+/* No sum can exceed the largest report times the number of its observations. */
 static enum status load_check_sums(const struct load *load) {
     const struct question *question = load->question;
     const struct panel *panel = &question->panel;
@@ -277,7 +277,7 @@ static enum status load_check_sums(const struct load *load) {
     return STATUS_OK;
 }
 
-/* Whoever contributes has told something. */
+/* Every contributor must have reported. */
 static enum status load_tellers(const struct load *load) {
     struct panel *panel = &load->question->panel;
     panel->tellers = panel->contributors;
@@ -348,7 +348,7 @@ enum status question_load(struct pool *pool, uint32_t members, struct reader *re
                                      ? VALUE_MAX
                                      : (int64_t)(parameters.hypotheses - 1) * ITEM_LIMIT_QUANTA};
     enum status status = load_rest(&load);
-    /* As many pages as there could be. */
+    /* Everything that can be paged must be. */
     if (status == STATUS_OK && pages != NULL && load.paged != question_pages(question)) status = STATUS_NOT_CANONICAL;
     if (status != STATUS_OK) {
         question_free(question, pool);

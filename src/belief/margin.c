@@ -54,7 +54,7 @@ static int128 residual_at(int64_t value, int64_t cap, struct ratio t) {
     return residual < -limit ? -limit : residual;
 }
 
-/* Whether the decision falls when the `turned` points lie their worst. */
+/* Whether the worst lies of the `turned` points overturn the decision. */
 static bool coalition_flips(const struct huber_sample *sample, const uint8_t *turned,
                             const struct margin_boundary *boundary) {
     struct huber_zeros zeros;

@@ -25,18 +25,17 @@ struct margin_boundary {
     bool holds_at;
 };
 
-/* The least number of points whose values, replaced by the worst lies, could make the decision not stand: 0 when it
- * does not stand anyway, at most `count`. The sample must not be empty. O(n log n), and O(n) more for each coalition
- * size that ends exactly on the boundary. */
+/* The fewest points that could overturn the decision by lying, at most `count`; 0 if it does not stand anyway. The
+ * sample must not be empty. O(n log n), plus O(n) for each coalition size that lands exactly on the boundary. */
 uint32_t margin_flip(const struct huber_sample *sample, const struct margin_boundary *boundary);
 
-/* A lower bound of the location over every coalition of `turned` points, turned being at most count. False, and the
- * output untouched, when there is none: some coalition of this size holds at least half of the weight. For an upper
- * bound mirror the sample and negate. O(n) for equal weights; for others a few rounds of O(n). */
+/* A lower bound on the location over all coalitions of `turned` <= count points. Returns false, leaving the output
+ * untouched, if some coalition holds at least half of the weight. For an upper bound, mirror the sample and negate.
+ * O(n) for equal weights, otherwise a few rounds of O(n). */
 bool margin_low(const struct huber_sample *sample, uint32_t turned, struct ratio *ret_low);
 
-/* margin_low for turned = 1 .. most, into ret_lows[turned - 1]. Returns how many there are before the first that is
- * unbounded: from there on all are. Cheaper than one at a time. */
+/* margin_low for turned = 1 .. most, into ret_lows[turned - 1]; faster than separate calls. Returns how many sizes
+ * are bounded; all larger ones are unbounded. */
 uint32_t margin_lows(const struct huber_sample *sample, uint32_t most, struct ratio *ret_lows);
 
 #endif

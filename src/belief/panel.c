@@ -60,14 +60,14 @@ void panel_free(struct question *question, struct holder holder) {
     *panel = (struct panel){.open = QUEUE_EMPTY, .answer = TABLE_NONE};
 }
 
-/* The first entries of a piece, and zeros behind them. */
+/* Returns a larger, zero-padded copy. */
 static void *panel_widened(struct holder holder, const void *old, size_t old_bytes, size_t bytes) {
     void *piece = holder_take(holder, bytes);
     if (piece != NULL && old_bytes > 0) memcpy(piece, old, old_bytes);
     return piece;
 }
 
-/* What earlier seals did not reckon with is unbounded by each of them. */
+/* New coalition sizes are unbounded for every earlier seal. */
 static void mark_unbounded(struct question *question, uint32_t old_levels) {
     struct panel *panel = &question->panel;
     uint32_t k = question->parameters.hypotheses;
@@ -119,7 +119,7 @@ enum status panel_widen_told(struct question *question, struct holder holder, ui
     return STATUS_OK;
 }
 
-/* The copied table still points to the original's reports, so none is the copy's own before all are. */
+/* The copied table still points to the original's reports, which must all be duplicated. */
 static enum status clone_reports(const struct question *question, struct holder holder,
                                  const struct expiry_queue *queue, struct question *copy) {
     for (uint32_t i = queue->oldest; i != TABLE_NONE; i = observation_at(question, i)->wait.newer) {
@@ -171,7 +171,7 @@ static uint32_t panel_weight_of(const struct question_context *context, uint32_t
     return member < context->members ? context->weights[member] : 0;
 }
 
-/* The live reports of members of positive weight: whose word counts. */
+/* The live reports of members with positive weight. */
 static void collect_voices(const struct question *question, const struct question_context *context,
                            struct panel_reports *reports, struct voices *ret_voices) {
     ret_voices->count = 0;
@@ -197,8 +197,8 @@ static bool is_complete(const struct question *question, const struct question_c
     return heads >= context->quorum;
 }
 
-/* Tells the observer, with the reports in the order of the members' numbers. Of a number it hears nothing: honest sensors read a little high or low
- * for ever, and agree to the last decimal by chance, and neither makes anybody a liar. What they can do is bounded by the range. */
+/* Passes the reports to the observer in member order. Numbers are skipped: honest sensors have small permanent biases
+ * and agree exactly by chance, which would look like lying. The intervals bound their effect. */
 static void panel_notify_observer(const struct question *question, const struct question_context *context,
                                   struct observation *observation, const int64_t *location) {
     if (context->on_seal == NULL || question_is_number(&question->parameters)) return;
@@ -233,7 +233,6 @@ static void keep_told(struct question *question, const struct panel_report *repo
     member_set_add(&question->panel.tellers, report->member);
 }
 
-/* What is sealed counts from now on. */
 static void panel_add_to_sums(struct question *question, const struct voices *voices, int64_t *ret_location) {
     panel_add(question, voices, ret_location);
     question->counts.sealed++;
@@ -246,7 +245,7 @@ static void panel_add_to_sums(struct question *question, const struct voices *vo
     }
 }
 
-/* Its reports stay as they were sealed. */
+/* Records the weights at sealing. */
 static void panel_keep_sealed(const struct question_context *context, const struct question *question,
                               struct observation *observation) {
     struct panel_reports *reports = observation->reports;
@@ -278,7 +277,7 @@ static void forget_teller(struct question *question, const struct panel_report *
     member_set_remove(&panel->tellers, report->member);
 }
 
-/* It counts no longer, but is known still. */
+/* Stops counting the observation but keeps its entry. */
 static void let_go(struct question *question, struct holder holder, uint32_t number) {
     struct observation *observation = observation_at(question, number);
     struct voices voices;
@@ -303,7 +302,8 @@ enum status panel_load_kept(struct question *question, uint32_t number) {
     return STATUS_OK;
 }
 
-/* Of a number the newest reading counts, whichever was sealed last; true when it is this one, and room is made for it. */
+/* For a number, only the most recently opened reading counts. If this is it, drops the previous one and returns
+ * true. */
 static bool is_newest(struct question *question, struct holder holder, uint32_t number) {
     struct panel *panel = &question->panel;
     uint64_t end_us = observation_at(question, number)->wait.until_us;
@@ -315,7 +315,7 @@ static bool is_newest(struct question *question, struct holder holder, uint32_t 
     return true;
 }
 
-/* What was settled stays known as long as it would count, so that nobody reports on it again. */
+/* A settled observation is remembered for its lifetime, to refuse further reports. */
 static void panel_retire_observation(struct question *question, struct holder holder, uint32_t number) {
     struct observation *observation = observation_at(question, number);
     if (observation->entry.state != OBSERVATION_KEPT) {
@@ -326,7 +326,7 @@ static void panel_retire_observation(struct question *question, struct holder ho
         queue_push(&question->counting, &question->table, number, question_counts_until_us(question));
 }
 
-/* Seals with a quorum of voices, else makes void; either way the reports are given back, unless it will stop counting one day. */
+/* Seals with a quorum, otherwise voids. Frees the reports unless they must be subtracted later. */
 static void panel_seal_or_void(struct question *question, struct holder holder,
                                const struct question_context *context, uint32_t number) {
     struct observation *observation = observation_at(question, number);
@@ -365,15 +365,15 @@ void panel_age(struct question *question, struct holder holder) {
     }
 }
 
-/* |round(T_j)| never passes the largest |y_j|, (k - 1) * ITEM_LIMIT_QUANTA: so many observations keep a sum below
- * 2^62. Where bounds are taken off again they must stay exact, too, and those pass the largest |y_j| by a cap. */
+/* The most observations whose sum stays below 2^62, given |round(T_j)| <= max |y_j| = (k - 1) * ITEM_LIMIT_QUANTA.
+ * Bounds that are subtracted later must fit too, and can be one cap larger. */
 static uint64_t panel_observations_max(const struct question *question) {
     uint64_t each = (uint64_t)(question->parameters.hypotheses - 1) * (uint64_t)ITEM_LIMIT_QUANTA;
     if (panel_lets_go(question)) each += (uint64_t)question_scaled_cap(question);
     return (UINT64_C(1) << 62) / each;
 }
 
-/* Of a number one observation counts. */
+/* A number counts only one observation. */
 static uint64_t room_taken(const struct question *question) {
     if (question_is_number(&question->parameters)) return 0;
     return question->counts.open + (panel_lets_go(question) ? question->counting.count : panel_heard(question));
@@ -433,8 +433,8 @@ enum status panel_check_tell(const struct question *question, uint32_t member, c
     return find_for_tell(question, member, observation_id, &number);
 }
 
-/* Whose report the new one repeats: one that says the same, in the same vector or the same content, and that the
- * reporter's lane had seen. Whoever did not show that it had seen it may have come to it alone. */
+/* The member whose vector or content this report repeats. The reporter's lane must have seen the original; otherwise
+ * the match may be independent. */
 static uint32_t copied_from(const struct question *question, const struct question_context *context,
                             struct panel_reports *reports, const struct question_evidence *evidence,
                             const int64_t *y) {
@@ -516,7 +516,7 @@ static void depart_from(struct question *question, struct panel_reports *reports
     }
 }
 
-/* What is kept stays as it was sealed, and is nobody's any more. */
+/* Kept reports still count, but lose their author. */
 static void disown_kept(struct question *question, uint32_t member) {
     for (uint32_t i = question->counting.oldest; i != TABLE_NONE; i = observation_at(question, i)->wait.newer) {
         struct panel_reports *reports = observation_at(question, i)->reports;
@@ -538,7 +538,7 @@ void panel_depart(struct question *question, uint32_t member) {
         memset(panel->told + (size_t)member * question->parameters.hypotheses, 0, told_bytes(question, 1));
 }
 
-/* The highest place of all is one that no lane comes to. */
+/* No lane ever reaches this seq. */
 void panel_restart(struct question *question) {
     for (uint32_t i = question->panel.open.oldest; i != TABLE_NONE; i = observation_at(question, i)->wait.newer) {
         struct panel_reports *reports = observation_at(question, i)->reports;

@@ -4,7 +4,7 @@
 
 #include "belief/state.h"
 
-/* A kept one is sealed, and its reports are still there: they are taken off again when it counts no longer (panel_lets_go). */
+/* KEPT means sealed, with the reports retained so that they can be subtracted later (panel_lets_go). */
 enum {
     OBSERVATION_OPEN = 0,
     OBSERVATION_SEALED = 1,
@@ -13,14 +13,14 @@ enum {
     REPORTS_FIRST = 4,
 };
 
-/* In a kept report: who told it is no member any more. */
+/* Marks a kept report of a removed member. */
 #define PANEL_NOBODY UINT32_MAX
 
-/* One member's word, followed by its k centred values. */
+/* One member's report, followed by its k centred values. */
 struct panel_report {
     uint64_t seq;
     uint64_t clock_us;
-    uint64_t content; /* when it is kept, the weight with which it was sealed */
+    uint64_t content; /* once kept, holds the weight at sealing instead */
     uint32_t member;
     uint32_t copied;
     int64_t y[];
@@ -28,20 +28,20 @@ struct panel_report {
 
 /* What an open observation holds, followed by `capacity` reports. */
 struct panel_reports {
-    struct member_set spoken; /* told, retracted or not */
-    uint32_t count;           /* live reports, the first of the rows */
+    struct member_set spoken; /* reported, even if retracted */
+    uint32_t count;           /* live reports, which come first */
     uint32_t capacity;
 };
 
 struct observation {
     struct table_entry entry;
     struct panel_reports *reports; /* NULL unless open or kept */
-    struct wait wait;              /* for the end of its window, then for the end of its life */
+    struct wait wait;              /* for the end of its window, then for expiry */
 };
 _Static_assert(offsetof(struct observation, wait) + sizeof(struct wait) == sizeof(struct observation),
                "it stands at the end");
 
-/* Reports that count, with what each weighs. */
+/* The reports that count, with their weights. */
 struct voices {
     uint32_t count;
     uint32_t weight[MEMBERS_MAX];
@@ -66,18 +66,19 @@ static inline struct panel_report *report_at(const struct question *question, st
     return (struct panel_report *)(void *)(rows + index * report_bytes(question->parameters.hypotheses));
 }
 
-/* Whether sealed observations stop counting one day: after the lifetime of a standing question, or when a newer one gives the number. */
+/* Whether sealed observations can stop counting: by expiring in a standing question, or when a newer reading replaces
+ * them. */
 static inline bool panel_lets_go(const struct question *question) {
     return question_is_panel(&question->parameters) &&
            (question_is_standing(question) || question_is_number(&question->parameters));
 }
 
-/* Whether it keeps what was told about void observations: that moves nothing, but a family learns from it. */
+/* Whether reports on void observations are summed too. They affect calibration but not the belief. */
 static inline bool panel_hears_few(const struct question *question) {
     return question->parameters.mode != QUESTION_PANEL_1 && !panel_lets_go(question);
 }
 
-/* Observations that are in what a member told in all, or will be. */
+/* The number of observations included in the members' totals. */
 static inline uint64_t panel_heard(const struct question *question) {
     const struct question_counts *counts = &question->counts;
     return counts->sealed + (panel_hears_few(question) ? counts->voided : 0);
@@ -85,18 +86,17 @@ static inline uint64_t panel_heard(const struct question *question) {
 
 /* fusion.c. Adds what a sealed observation says to the belief; `ret_location` has k values. */
 void panel_add(struct question *question, const struct voices *voices, int64_t *ret_location);
-/* The same observation with the same weights counts no longer: everything is as if it had never been. */
+/* Exactly undoes panel_add, given the same reports and weights. */
 void panel_subtract(struct question *question, const struct voices *voices);
 
-/* For loading: counts what a kept observation says; its reports are there. STATUS_BAD_VALUE: none has any weight. */
+/* Adds a kept observation whose reports are loaded. STATUS_BAD_VALUE if none has weight. */
 enum status panel_load_kept(struct question *question, uint32_t number) MUST_USE;
-/* Whether the sums have room for all that is there. */
+/* Whether the sums are safe from overflow. */
 bool panel_is_bounded(const struct question *question);
 
-/* Arrays of `levels` rows: the old rows, then rows for coalitions that earlier seals did not reckon with, which are
- * unbounded if there were any. */
+/* Grows the bounds to `levels` rows. The new coalition sizes are unbounded if any observation is already sealed. */
 enum status panel_widen_levels(struct question *question, struct holder holder, uint32_t levels) MUST_USE;
-/* Room for what `members` members told. */
+/* Grows the totals to `members` members. */
 enum status panel_widen_told(struct question *question, struct holder holder, uint32_t members) MUST_USE;
 
 #endif

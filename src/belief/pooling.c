@@ -1,11 +1,11 @@
-/* Pooling: every member holds its own evidence; its items add up to its total, and the totals are fused by one robust
- * location, times the effective number of members (docs/belief.md, "Mode pool").
+/* Pools: each member's items add up to its total. Under rules 1, the totals are fused by a robust location times the
+ * effective number of members (docs/belief.md, "Mode pool").
  *
  * Invariants: totals[m] is the sum of m's live items and never passes TOTAL_LIMIT_QUANTA; live[m] counts them. With a
  * cap beyond the spread, equal weights and rho = 0 the result is the plain sum of all totals, to the last digit: T is
  * their exact mean, multiplied by their number before the one rounding.
  *
- * In a standing pool the table holds what counts and nothing else: what is replaced, retracted or has aged is gone from it. */
+ * A standing pool removes replaced, retracted and expired items from its table. */
 #include <string.h>
 
 #include "base/check.h"
@@ -92,7 +92,7 @@ static void said_by(const struct question *question, const struct pooled_item *i
     for (uint32_t j = 0; j + 1 < k; j++) ret_y[k - 1] -= ret_y[j];
 }
 
-/* Nobody can refuse time, so whichever of its words are left, a member's total has to stay within the limit. */
+/* Expiry can't be refused, so every subset of a member's items must stay within the limit. */
 static enum status check_words(const struct question *question, uint32_t member) {
     uint64_t each = (uint64_t)(question->parameters.hypotheses - 1) * (uint64_t)ITEM_LIMIT_QUANTA;
     if (member >= question->pooling.members) return STATUS_OK;
@@ -107,7 +107,7 @@ enum status pooling_check_tell(const struct question *question, uint32_t member,
     return is_known ? STATUS_DUPLICATE_OBSERVATION : check_totals(question, member, y, 1);
 }
 
-/* It counts no longer, and may be told again. */
+/* Removes the item, which may then be submitted again. */
 static void pooling_forget_item(struct question *question, uint32_t number) {
     const struct pooled_item *item = pooling_item_at(question, number);
     uint32_t member = item->entry.member;

@@ -20,7 +20,7 @@ enum status question_parameters_check(const struct question_parameters *paramete
     if (p->hypotheses < HYPOTHESES_MIN || p->hypotheses > HYPOTHESES_MAX) return STATUS_BAD_VALUE;
     if (p->mode > QUESTION_NUMBER) return STATUS_BAD_VALUE;
     if (question_is_number(p) && p->hypotheses != 2) return STATUS_BAD_VALUE;
-    /* What was asked under the first rules ends with its verdict. */
+    /* Rules 1 have no standing questions. */
     if (p->lifetime_us > 0 && (p->mode == QUESTION_PANEL_1 || p->mode == QUESTION_POOL_1)) return STATUS_BAD_VALUE;
     for (uint32_t j = 0; j < p->hypotheses; j++) {
         if (p->prior[j] > PARAMETER_LIMIT_QUANTA || p->prior[j] < -PARAMETER_LIMIT_QUANTA) return STATUS_BAD_VALUE;
@@ -115,7 +115,7 @@ static enum status question_centre_loglik(const int64_t *loglik, uint32_t k, int
     return STATUS_OK;
 }
 
-/* What members say, as all the rest of this room sees it. */
+/* Converts a report to centred form. */
 static enum status question_normalise_report(const struct question *question, const int64_t *said, int64_t *ret_y) {
     if (!question_is_number(&question->parameters))
         return question_centre_loglik(said, question->parameters.hypotheses, ret_y);

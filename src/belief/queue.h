@@ -5,7 +5,7 @@
 
 #include "belief/table.h"
 
-/* The last bytes of every entry that can wait. */
+/* The last field of every queueable entry. */
 struct wait {
     uint64_t until_us;
     uint32_t older;
@@ -13,7 +13,7 @@ struct wait {
 };
 
 struct expiry_queue {
-    uint32_t oldest; /* numbers of entries; TABLE_NONE: nobody waits */
+    uint32_t oldest; /* entry numbers; TABLE_NONE if empty */
     uint32_t newest;
     uint32_t count;
 };
@@ -25,7 +25,7 @@ static inline struct wait *queue_wait(const struct table *table, uint32_t number
     return (struct wait *)(void *)(entry + table->entry_bytes - sizeof(struct wait));
 }
 
-/* Not earlier than the newest (checked). */
+/* `until_us` must not precede the newest entry's (checked). */
 void queue_push(struct expiry_queue *queue, const struct table *table, uint32_t number, uint64_t until_us);
 void queue_take(struct expiry_queue *queue, const struct table *table, uint32_t number);
 /* Whether the oldest is due at `now_us`. */

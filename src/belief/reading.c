@@ -1,7 +1,7 @@
 /* Numeric questions: the newest observation, fused with the same estimator as panels (docs/belief.md, "Numbers").
  *
- * The panel knows where the location could be for every coalition of liars, so the range that m of them can't leave is at hand, and the margin is the
- * least number who could have moved the answer by more than the tolerance. */
+ * The panel already bounds the location for each coalition size. That gives the intervals, and the margin: the fewest
+ * members who could move the answer by more than the tolerance. */
 #include "belief/state.h"
 
 static struct question_interval reading_coalition_interval(const struct question *question, uint32_t turned) {

@@ -1,8 +1,8 @@
 /* Saving a question, for snapshots of the state (docs/formats.md, "Snapshot"); load.c reads it.
  *
- * Invariant: a loaded question answers every later call as the saved one does, refusals and charge included. The order
- * of reports and of entries is part of it, for the first of equals is the one that counts; how the index of the table
- * lies in memory is not, and where entries come and go their numbers aren't either: they are saved in the order of their queues. */
+ * Invariant: a loaded question behaves exactly like the saved one, including refusals and charge. The order of
+ * reports and entries is preserved because it breaks ties. The index layout is not, nor are the numbers of expiring
+ * entries, which are saved in queue order. */
 #include "belief/save.h"
 #include "base/check.h"
 
@@ -60,7 +60,7 @@ static void save_observation(const struct question *question, const struct obser
     if (observation->reports != NULL) save_reports(question, observation->reports, outlet);
 }
 
-/* Nobody asks any more what a retracted item said. */
+/* A retracted item's values are not needed. */
 static void save_item(const struct question *question, const struct pooled_item *item, struct outlet *outlet) {
     outlet_put_hash(outlet, &item->entry.observation);
     outlet_put_u32(outlet, item->entry.member);
@@ -87,7 +87,7 @@ static void save_queue(const struct question *question, const struct expiry_queu
         save_entry(question, i, outlet);
 }
 
-/* What the sums are made from is all there, so they are made again. */
+/* The sums are omitted and recomputed from the entries. */
 static void save_queues(const struct question *question, struct outlet *outlet) {
     if (question->table.count == 0) return;
     if (question_is_number(&question->parameters)) outlet_put_u64(outlet, question->panel.answer_us);
@@ -104,8 +104,8 @@ uint32_t question_page_entries(const struct question *question) {
     return QUESTION_PAGE_BYTES / question_entry_bytes(question);
 }
 
-/* Observations seal in the order in which they were opened, but for those that all have told about: what is before the oldest open one is
- * settled for good. Where they come and go nothing is. */
+/* Observations settle in opening order unless everyone has reported, so only those before the oldest open one are
+ * paged. Entries that can expire never are. */
 uint32_t question_pages(const struct question *question) {
     uint32_t oldest = question->panel.open.oldest;
     if (question_is_queued(question)) return 0;

@@ -4,13 +4,13 @@
 
 #include "belief/panel.h"
 
-/* Without what is there only while an observation is open, and without what an item says. */
+/* Excluding an open observation's extra fields and an item's values. */
 enum { OBSERVATION_BYTES = HASH_BYTES + 1, ITEM_BYTES = HASH_BYTES + 5 };
 
-/* With the mode: a lifetime follows. */
+/* A flag in the mode: a lifetime follows. */
 enum { SAVED_STANDING = 0x80 };
 
-/* Whether entries come and go: they are saved by their queues, and what follows from them isn't. */
+/* Whether entries can expire. They are then saved in queue order, without derived data. */
 static inline bool question_is_queued(const struct question *question) {
     return question_is_standing(question) || question_is_number(&question->parameters);
 }

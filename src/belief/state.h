@@ -7,7 +7,7 @@
 #include "belief/table.h"
 #include "quorum/tally.h"
 
-/* Ends of a sum of bounds that is not bounded any more. */
+/* Sentinels for unbounded sums. */
 #define BOUND_BELOW_ALL INT64_MIN
 #define BOUND_ABOVE_ALL INT64_MAX
 
@@ -17,24 +17,24 @@ struct panel {
     int64_t *low;
     int64_t *high;
     uint32_t levels;                /* m runs from 1 to this */
-    int64_t *told;                  /* told[member * k + j]: what each teller told, summed over those observations */
-    uint32_t members;               /* room for this many in `told` */
+    int64_t *told;                  /* told[member * k + j]: the member's reports, summed over those observations */
+    uint32_t members;               /* capacity of `told` */
     struct member_set contributors; /* of positive weight in a sealed observation */
     struct member_set tellers;      /* in a void one, too; QUESTION_PANEL_1: the contributors */
     struct expiry_queue open;       /* observations, by the ends of their windows */
-    /* Where sealed observations stop counting (panel_lets_go): how many of those that count leave coalitions of m + 1 unbounded, and how many
-     * have a voice of the member. */
+    /* If panel_lets_go: how many of the observations that count are unbounded for coalitions of m + 1, and how many
+     * each member contributed to. */
     uint32_t *unbounded; /* by level */
     uint32_t *heard;     /* by member */
-    uint32_t answer;     /* of a number: the one observation that counts; TABLE_NONE */
-    /* When its window ended, or would have: one that was opened earlier doesn't take its place. */
+    uint32_t answer;     /* for a number: the observation that counts, or TABLE_NONE */
+    /* The scheduled end of its window, so that an older reading can't replace it. */
     uint64_t answer_us;
 };
 
 struct pooling {
     int64_t *totals;  /* totals[member * k + j]: centred, scale k */
     uint32_t *live;   /* tells of each member that are not retracted */
-    uint32_t members; /* room for this many */
+    uint32_t members; /* capacity */
 };
 
 struct question {
@@ -45,20 +45,20 @@ struct question {
     size_t charge;
     struct question_counts counts;
     struct table table;
-    /* What is forgotten one day, by when: words of a standing pool, settled observations where panel_lets_go. */
+    /* By expiry: a standing pool's items, or settled observations if panel_lets_go. */
     struct expiry_queue counting;
     struct panel panel;     /* of a panel */
     struct pooling pooling; /* of a pool */
 };
 
-/* Every question is charged this for itself: a power of two, as pools round, so that what members compute doesn't change with a field. */
+/* The pool rounds this size to a power of two, so adding a field does not change the charge that members agree on. */
 _Static_assert(sizeof(struct question) > 768 && sizeof(struct question) <= 1024,
                "a question is charged what it always was");
 
 static inline bool question_is_standing(const struct question *question) {
     return question->parameters.lifetime_us > 0;
 }
-/* Until when what is told or sealed now counts. */
+/* The expiry time of evidence that is added or sealed now. */
 uint64_t question_counts_until_us(const struct question *question);
 
 /* What the evidence adds to L_j, over every coalition of some size; scale k. An unbounded end is 0. */
@@ -69,8 +69,7 @@ struct span {
     int128 high;
 };
 
-/* question.c. Times are block times: microseconds since the epoch. Beyond this they would be later than anything that
- * can be due. */
+/* question.c. Clamps a block time, in microseconds since the Unix epoch, so that due times can't overflow. */
 uint64_t question_bounded_time(uint64_t time_us);
 static inline struct holder question_holder(struct question *question, struct pool *pool) {
     return (struct holder){pool, &question->charge};
@@ -84,7 +83,7 @@ enum status panel_tell(struct question *question, struct holder holder, const st
 enum status panel_retract(struct question *question, uint32_t member, const struct hash *observation) MUST_USE;
 void panel_depart(struct question *question, uint32_t member);
 void panel_restart(struct question *question);
-/* What panel_tell and panel_retract would refuse, but for room in the pool. */
+/* Dry runs of panel_tell and panel_retract, ignoring memory limits. */
 enum status panel_check_tell(const struct question *question, uint32_t member,
                              const struct hash *observation) MUST_USE;
 enum status panel_check_retract(const struct question *question, uint32_t member,
@@ -92,9 +91,9 @@ enum status panel_check_retract(const struct question *question, uint32_t member
 /* Settles the open observations whose windows have ended at `until_us`; returns how many. */
 uint32_t panel_settle(struct question *question, struct holder holder, const struct question_context *context,
                       uint64_t until_us);
-/* Lets go of the settled observations that count no longer at question->now_us. */
+/* Drops the settled observations that have expired by question->now_us. */
 void panel_age(struct question *question, struct holder holder);
-/* Forgets every open observation and gives its reports back, and those that are kept. */
+/* Drops all open observations, and frees their reports and the kept ones. */
 void panel_drop_open(struct question *question, struct holder holder);
 /* Copies what the panel holds into a question whose table is copied already. On failure the copy can be freed. */
 enum status panel_clone(const struct question *question, struct holder holder, struct question *copy) MUST_USE;
@@ -109,7 +108,7 @@ struct span panel_span(const struct question *question, uint32_t turned, uint32_
 
 /* pooling.c */
 enum { ITEM_LIVE = 0, ITEM_RETRACTED = 1 };
-/* No member has this number: an entry that is its is found by nobody any more. */
+/* Matches no member, so lookups never find such an entry. */
 #define POOL_NOBODY UINT32_MAX
 
 /* The first k - 1 centred values; the last is what makes their sum zero. */
@@ -118,14 +117,14 @@ struct pooled_item {
     int64_t y[];
 };
 
-/* Room for what `members` members told. */
+/* Grows the totals to `members` members. */
 enum status pooling_widen(struct question *question, struct holder holder, uint32_t members) MUST_USE;
 size_t pooling_entry_bytes(const struct question_parameters *parameters);
 enum status pooling_tell(struct question *question, struct holder holder, const struct question_context *context,
                          const struct question_evidence *evidence, const int64_t *y) MUST_USE;
 enum status pooling_retract(struct question *question, uint32_t member, const struct hash *observation) MUST_USE;
 void pooling_depart(struct question *question, uint32_t member);
-/* What pooling_tell and pooling_retract would refuse, but for room in the pool. */
+/* Dry runs of pooling_tell and pooling_retract, ignoring memory limits. */
 enum status pooling_check_tell(const struct question *question, uint32_t member, const struct hash *observation,
                                const int64_t *y) MUST_USE;
 enum status pooling_check_retract(const struct question *question, uint32_t member,
@@ -136,7 +135,7 @@ void pooling_free(struct question *question, struct holder holder);
 /* Fills posterior and contributors. */
 void pooling_posterior(const struct question *question, const struct question_context *context,
                        struct question_result *result);
-/* Lets go of the words that count no longer at question->now_us. */
+/* Drops the items that have expired by question->now_us. */
 void pooling_age(struct question *question);
 const int64_t *pooling_told_by(const struct question *question, uint32_t member);
 struct span pooling_span(const struct question *question, const struct question_context *context, uint32_t turned,
@@ -147,11 +146,11 @@ uint32_t pooling_flip(const struct question *question, const struct question_con
 /* decision.c: fills top, runner_up and lead from the posterior. */
 void question_rank(struct question_result *result);
 
-/* reading.c: the same for a number. */
+/* reading.c: evaluates a number. */
 void reading_evaluate(const struct question *question, const struct question_context *context,
                       struct question_result *result);
 
-/* capped.c: all of the result but `decided`, with the sizes of the coalitions given. */
+/* capped.c: fills everything but `decided`; the caller sets the coalition sizes. */
 void capped_evaluate(const struct question *question, const struct question_context *context,
                      struct question_result *result);
 

@@ -230,7 +230,7 @@ enum status table_widen(struct table *table, struct holder holder, uint32_t coun
     return STATUS_OK;
 }
 
-/* A free place, cleared, or the one behind the last. */
+/* Returns a cleared free entry, or appends one. */
 static uint32_t table_take_place(struct table *table) {
     if (table->free == 0) {
         CHECK((uint64_t)(table->count + 1) * 4 <= (uint64_t)table->slot_count * 3);

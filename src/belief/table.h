@@ -1,9 +1,9 @@
 /* A question's evidence, indexed by (observation, member) or by observation alone.
  *
- * What was retracted, sealed or void must stay known to be refused, so most questions only add entries. Standing ones remove what has aged,
- * and its place is taken by the next one: the table is as large as it ever had to be. Entries stay in chunks and never move; an
- * open-addressing index of hashes finds them. Neither the layout of the index nor the numbers of entries have an influence
- * on anything but time. Everything lives in a pool of the caller's, and every byte is charged. */
+ * Retracted, sealed and void entries are needed to refuse repeats, so most questions only add entries. Standing
+ * questions reuse expired ones; the table never shrinks. Entries live in chunks, never move, and are found through an
+ * open-addressing index. The index layout and entry numbers affect only speed. All memory comes from the caller's
+ * pool and is charged. */
 #ifndef BELIEF_TABLE_H
 #define BELIEF_TABLE_H
 
@@ -14,18 +14,18 @@
 #include "base/pool.h"
 #include "base/status.h"
 
-/* Pieces of a pool, and what they add up to. */
+/* A pool with a running total of allocations. */
 struct holder {
     struct pool *pool;
     size_t *charge; /* pool_rounded bytes alive */
 };
 
-/* NULL when the pool has no room or the piece would be too large for any pool. Cleared. */
+/* Returns zeroed memory, or NULL if the pool is full or the size exceeds any pool's limit. */
 void *holder_take(struct holder holder, size_t bytes);
 /* NULL is ignored. */
 void holder_give(struct holder holder, void *piece, size_t bytes);
 
-/* How every entry begins. `state` and what follows it belong to the mode of the question. */
+/* The common prefix of all entries. The question's mode defines `state` and what follows. */
 struct table_entry {
     struct hash observation;
     uint32_t member; /* 0 where entries are per observation */
@@ -38,21 +38,22 @@ struct table {
     size_t entry_bytes; /* whole size of an entry, a multiple of 8 */
     uint64_t *slots;    /* high half: hash, low half: entry number + 1; 0 is empty */
     uint32_t slot_count;
-    uint32_t count; /* entries, the free places included */
+    uint32_t count; /* entries, including free ones */
     uint8_t **chunks;
     uint32_t chunk_capacity;
-    /* A free place, its number + 1, each with the next one in `member`; 0: there is none. */
+    /* Head of the free list, as entry number + 1, linked through `member`; 0 if empty. */
     uint32_t free;
     struct table_source *source; /* of a clone, otherwise NULL */
 };
 
-/* The state of a free place; no mode has it. */
+/* Marks a free entry; no mode uses this state. */
 #define TABLE_FREE UINT32_MAX
 
 void table_init(struct table *table, size_t entry_bytes);
-/* Gives everything back and leaves an empty table. */
+/* Leaves an empty table. */
 void table_free(struct table *table, struct holder holder);
-/* A lazy copy. The original is never written to, and must stay as it is while the copy is used; the pool has room for all of it. */
+/* A lazy copy; the pool must have room for a full one. The original is never written to, and must not change while
+ * the copy is in use. */
 void table_clone(const struct table *table, struct holder holder, struct table *copy);
 
 /* The number of the entry, or TABLE_NONE. */
@@ -61,13 +62,13 @@ uint32_t table_find(const struct table *table, const struct hash *observation, u
 enum status table_reserve(struct table *table, struct holder holder) MUST_USE;
 /* Reserves all entries of an empty table at once, with the same result as reserving them one by one. */
 enum status table_expect(struct table *table, struct holder holder, uint32_t count) MUST_USE;
-/* Adds free places, up to `count` in all, to an empty table that has reserved that many. */
+/* Adds free entries, up to `count` in total, to an empty table that has reserved that many. */
 enum status table_widen(struct table *table, struct holder holder, uint32_t count) MUST_USE;
-/* This key is looked for soon: a hint for the processor's cache, without which most of the time would go by waiting for memory. */
+/* Prefetches a key's slots. Lookups are otherwise dominated by cache misses. */
 void table_foresee(const struct table *table, const uint8_t observation[HASH_BYTES], uint32_t member);
 /* Adds an entry that is not there yet, after table_reserve; what follows its key is zero. */
 uint32_t table_add(struct table *table, const struct hash *observation, uint32_t member);
-/* Takes it out; its number is the next one's that is added. */
+/* The next table_add reuses its number. */
 void table_remove(struct table *table, uint32_t number);
 /* Valid until the table is freed. */
 struct table_entry *table_entry(const struct table *table, uint32_t number);
