@@ -3,7 +3,7 @@
 #include "base/check.h"
 #include "crypto/sha256.h"
 
-/* Each hash has a prefix of its own, so none can stand for another. */
+/* Domain separation. */
 static const char ANSWER_PREFIX[] = "credimus/challenge/1";
 static const char INDEX_PREFIX[] = "credimus/challenge/1/index";
 static const char PANEL_PREFIX[] = "credimus/challenge/1/panel";

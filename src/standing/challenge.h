@@ -1,13 +1,12 @@
-/* Challenge: what a member must answer to show that it holds the log and computes as the protocol says (docs/protocol.md,
- * section 7). The pure part: from the beacon follow 16 leaves of the log and a synthetic panel; from the leaves' bytes,
- * the panel's location and the member's number follows the answer.
+/* The pure part of honesty challenges (docs/protocol.md, section 7). The beacon selects 16 log leaves and a synthetic
+ * panel. The answer is derived from the leaves' bytes, the panel's location and the member's number.
  *
- * The beacon is the hash of a block that was just finalized, so nobody could prepare an answer. The leaves enter as
- * SHA-256(prefix || beacon || bytes): the hashes of the Merkle tree, which a member could keep instead of the log, are
- * of no use. The answer is bound to its member, so it can't be copied from another's lane.
+ * The beacon is the hash of a newly finalized block, so answers can't be precomputed. Leaves enter as SHA-256(prefix
+ * || beacon || bytes), so keeping only the Merkle hashes is not enough. An answer is bound to its member and can't be
+ * copied.
  *
- * The location of the panel is computed with belief/huber.h by the caller, weights and cap as given here; the answer
- * holds the exact fraction in lowest terms.
+ * The caller computes the location with belief/huber.h, using the weights and cap given here. The answer includes the
+ * exact fraction in lowest terms.
  *
  * Cost of an answer: 16 leaves hashed (a leaf is at most a batch header or a verdict, a few KiB), one location of 16
  * values, one short hash. Checking the answers of n members: the leaves and the location once, then n hashes of about
@@ -27,15 +26,15 @@
 #define CHALLENGE_CAP   (2 * QUANTA_PER_NAT)
 #define CHALLENGE_RANGE (8 * QUANTA_PER_NAT)
 
-/* The log leaf that is asked for as number i < CHALLENGE_LEAVES (checked), below `size`, the number of leaves that the
- * log had when the beacon's block was executed, at least 1 (checked). The same leaf may come up twice. 128 bits of
- * hash are reduced modulo the size: no leaf is likelier than another by more than one part in 2^64. */
+/* The index of the i-th challenged leaf, for i < CHALLENGE_LEAVES. `size` >= 1 is the log size when the beacon's
+ * block was executed (both checked). Leaves may repeat. Reducing 128 hash bits modulo the size biases the choice by
+ * at most one part in 2^64. */
 uint64_t challenge_leaf_index(const struct hash *beacon, uint64_t size, uint32_t i);
 
 /* The panel: CHALLENGE_MEMBERS values in [-CHALLENGE_RANGE, CHALLENGE_RANGE] and weights in [1, 65536]. */
 void challenge_panel(const struct hash *beacon, int64_t *ret_values, uint32_t *ret_weights);
 
-/* The leaves on their way into an answer; the same for every member. */
+/* The hashed leaves, shared by all members' answers. */
 struct challenge_digest {
     struct hash beacon;
     struct hash leaves[CHALLENGE_LEAVES];

@@ -10,7 +10,7 @@
 #define TYPICAL_START 44204
 #define TYPICAL_MIN   256
 #define TYPICAL_SHIFT 5
-/* 1 / 1.4826: a median of absolute values, of a normal distribution, in spreads. */
+/* 1 / 1.4826: the median absolute value of a standard normal variable. */
 #define MEDIAN_SPREADS 44204
 
 size_t collusion_bytes(uint32_t members) { return pairs_bytes(members); }
@@ -44,7 +44,7 @@ static int32_t share_of_cap(const struct reciprocal *reciprocal, int64_t residua
     return negative ? -share : share;
 }
 
-/* Which hypothesis is looked at in this panel, and which of its own means a member is centred by. */
+/* The hypothesis examined in this panel, and the slot of the centring mean. */
 struct aspect {
     uint32_t hypothesis;
     uint32_t slot;

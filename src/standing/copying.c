@@ -8,7 +8,7 @@
 #define REFERENCE    (STANDING_ONE / 4)
 #define USUAL_WINDOW 64
 #define USUAL_PRIOR  4
-/* How much more often than a pair is equal a member may find its equal before it counts. */
+/* The allowed rate of repeats, as a multiple of the share of equal pairs. */
 #define PAIR_FACTOR 3
 #define REPORTS_MIN 4
 
@@ -30,7 +30,7 @@ void copying_resize(struct copying_detector *copying, uint32_t heads) {
     copying->heads = heads;
 }
 
-/* Of splitmix64 (Steele, Lea & Flood 2014), a value at a time. */
+/* Mixes each value with splitmix64 (Steele, Lea & Flood 2014). */
 static uint32_t copying_hash_of(const int64_t *y, uint32_t hypotheses) {
     uint64_t hash = 0;
     for (uint32_t h = 0; h < hypotheses; h++) {
@@ -42,7 +42,7 @@ static uint32_t copying_hash_of(const int64_t *y, uint32_t hypotheses) {
     return (uint32_t)hash;
 }
 
-/* What a panel says of equality: of each report, how many tell the same, itself included. */
+/* For each report in a panel, how many equal it, including itself. */
 struct equality {
     uint32_t class_size[MEMBERS_MAX];
     uint32_t shared; /* reports that equal another */
@@ -91,7 +91,7 @@ static bool is_repeat(const struct sealed_panel *sealed, const struct sealed_rep
     return model != NULL && same_vector(model->y, report->y, sealed->hypotheses);
 }
 
-/* 1 over the counts that the shares of a panel are made with, 16 fractional bits, rounded up. */
+/* Reciprocals of a panel's counts, 16 fractional bits, rounded up. */
 struct shares {
     uint32_t of_others;
     uint32_t of_pairs;
@@ -103,7 +103,7 @@ static struct shares copying_shares_of(uint32_t reports) {
                            ((uint32_t)STANDING_ONE * PAIR_FACTOR + pairs - 1) / pairs};
 }
 
-/* The base of a report whose vector `size` reports tell. Without it, one of only two alike is alone. */
+/* The base for one of `size` equal reports, leaving it out. If size is 2, the other then has no match. */
 static int32_t base_of(const struct copying_detector *copying, const struct equality *equality,
                        const struct shares *shares, uint32_t size) {
     uint32_t alike = equality->shared - (size > 1) - (size == 2);

@@ -1,9 +1,9 @@
-/* What the detectors have in common: sums that are compared with a threshold, running means, medians over the group.
+/* Shared by the detectors: cumulative sums with thresholds, running means and group medians.
  *
- * A sum S starts at 0, takes one increment a report, and never falls below 0 (Page 1954). Increments are logarithms of
- * an honest supermartingale with mean 1 (scripts/detector-constants), so the sum over all J streams of
- * Shiryaev-Roberts statistics, which dominate exp S, grows by at most J a panel in expectation; with a threshold of
- * ln(A * J) the mean time to the first false alarm of the group is at least A, however the streams hang together
+ * A sum S starts at 0, takes one increment per report, and never falls below 0 (Page 1954). Increments are logarithms
+ * of an honest supermartingale with mean 1 (scripts/detector-constants), so the sum over all J streams of
+ * Shiryaev-Roberts statistics, which dominate exp S, grows by at most J per panel in expectation; with a threshold of
+ * ln(A * J) the mean time to the first false alarm of the group is at least A, however the streams are correlated
  * (Lorden 1971; Pollak 1985). Sums and thresholds have 16 fractional bits. */
 #ifndef STANDING_CUSUM_H
 #define STANDING_CUSUM_H
@@ -15,19 +15,19 @@
 #include "standing/constants.h"
 #include "standing/sealed_panel.h"
 
-/* The running means forget with windows of powers of two; group medians are renewed every so many panels of the
- * family, and need this many members with that many reports. */
+/* Running means use power-of-two windows. Group medians are updated every GROUP_INTERVAL panels of a family, and need
+ * GROUP_MEMBERS members with GROUP_REPORTS reports. */
 #define GROUP_INTERVAL 16
 #define GROUP_MEMBERS  4
 #define GROUP_REPORTS  16
 
-/* ln(A * members * streams), streams being those of one member. */
+/* ln(A * members * streams), where `streams` is per member. */
 static inline int32_t cusum_threshold(uint32_t members, uint32_t streams, bool enhanced) {
     CHECK(members > 0 && members < sizeof LN / sizeof LN[0] && streams > 0 && streams < sizeof LN / sizeof LN[0]);
     return (enhanced ? LN_RUN_LENGTH_ENHANCED : LN_RUN_LENGTH) + LN[members] + LN[streams];
 }
 
-/* What a sum is held at so that it recovers: 5/4 of the threshold. */
+/* Sums are capped at 5/4 of the threshold so that they can recover. */
 static inline int32_t cusum_cap(int32_t threshold) { return threshold + threshold / 4; }
 
 static inline int32_t cusum_add(int32_t sum, int64_t increment, int32_t cap) {
@@ -43,14 +43,14 @@ static inline uint32_t cusum_ratio(int32_t sum, int32_t threshold) {
     return ratio < most ? ratio : most;
 }
 
-/* One step of a running mean: the plain mean of the first `window` values and `prior` more of the initial one, after
- * that exponential. `count` values came before. */
+/* Updates a running mean of `count` values, whose initial value counts `prior` times. It is a plain mean until the
+ * window fills, then exponential. */
 static inline int32_t running_mean(int32_t mean, int32_t value, uint32_t count, uint32_t prior, uint32_t window) {
     if (count + prior < window) return mean + (value - mean) / (int32_t)(count + prior + 1);
     return mean + (value - mean) / (int32_t)window;
 }
 
-/* Sorts by insertion: at most MEMBERS_MAX values, now and then. */
+/* Insertion sort: runs rarely, on at most MEMBERS_MAX values. */
 static inline void cusum_sort(int32_t *values, uint32_t count) {
     for (uint32_t i = 1; i < count; i++) {
         int32_t value = values[i];

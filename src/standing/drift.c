@@ -12,7 +12,7 @@ enum drift_stream {
     SLOW_UP,
     SUMS,
     MEAN = SUMS, /* of y, 24 fractional bits */
-    SQUARE,      /* 1 less the mean of y^2, 24 fractional bits: nothing known is a variance of 1 */
+    SQUARE,      /* 1 - mean of y^2, 24 fractional bits, so the variance starts at 1 */
     COUNT,       /* reports */
     STREAMS,
 };
@@ -36,7 +36,7 @@ void drift_init(struct drift *drift, void *memory, uint32_t members) {
     for (uint32_t f = 0; f < DRIFT_FRAMES; f++) drift->variance[f] = STANDING_ONE;
 }
 
-/* Streams of one member: both sides and scales of each hypothesis, one side and scale less of the outcome. */
+/* Streams per member: two sides at two scales for each hypothesis, and one fewer for the outcome. */
 static uint32_t drift_streams_of(const struct drift *drift) { return SUMS * drift->frames - 1; }
 
 void drift_resize(struct drift *drift, uint32_t heads) {
@@ -165,8 +165,8 @@ void drift_save(const struct drift *drift, struct outlet *outlet) {
     outlet_put_i32s(outlet, drift->streams, (size_t)drift->frames * STREAMS * drift->members);
 }
 
-/* The ranges that accumulate and observe keep: so nothing that follows can overflow or leave a table. Sums may be from when more places
- * were taken. */
+/* Enforces the ranges that updates maintain, to rule out overflow and bad table indexes. Sums may date from a larger
+ * group. */
 static enum status load_stream(struct drift *drift, struct reader *reader, uint32_t frame, uint32_t stream) {
     int32_t *values = stream_of(drift, frame, stream);
     int32_t full = STANDING_ONE * 256;

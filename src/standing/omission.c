@@ -28,7 +28,7 @@ void omission_resize(struct omission *omission, uint32_t heads) {
     omission->heads = heads;
 }
 
-/* The row of the tables for the usual share, rounded up: a miss is worth no more than it should. */
+/* The table row for the usual share, rounded up so that a miss is never overweighted. */
 static uint32_t usual_cell(const struct omission *omission) {
     uint32_t cell = ((uint32_t)omission->usual * DETECTOR_GRID + (uint32_t)STANDING_ONE - 1) / (uint32_t)STANDING_ONE;
     if (cell < USUAL_CELL_MIN) return USUAL_CELL_MIN;

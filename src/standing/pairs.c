@@ -7,20 +7,20 @@
 #include "base/limits.h"
 #include "standing/cusum.h"
 
-/* A mean forgets one part in 64 with each report: slow against the noise, fast against a change of the questions. */
+/* A mean decays by 1/64 per report: slow enough to smooth noise, fast enough to follow new questions. */
 #define MEAN_SHIFT 6
 #define MEAN_BITS  8
 
-/* Fewer pairs have no median worth the name. */
+/* The fewest pairs for a meaningful median. */
 #define PAIRS_COUNT_MIN 3
-/* What a pair must have been together on, 8 fractional bits: one block. */
+/* A pair needs one block of common panels; 8 fractional bits. */
 #define COMMON_MIN (PAIRS_BLOCK << 8)
 /* 1/16 of a squared spread: below it values are all but constant, and their products say nothing. */
 #define VARIANCE_MIN (INT64_C(1) << 18)
 #define VARIANCE_MAX (INT32_C(1) << 24)
-/* Of a member, a pair of tests at each scale with each of the others. */
+/* Tests of a member against each other member: two per scale. */
 #define TESTS (2 * PAIRS_SCALES)
-/* Not together often enough; below every mean product. */
+/* Too few common panels; below every mean product. */
 #define NO_PAIR     INT32_MIN
 #define MEDIAN_STEP 1024
 /* Beyond any threshold, and far from an overflow. */
@@ -29,7 +29,7 @@
 /* An excess of 2 is beyond what perfect agreement shows. */
 #define EXCESS_MAX (2 * (int64_t)STANDING_ONE)
 
-/* A block enters whole and an old one is left with 1 - 2^-shift: 4 blocks are 256 panels, 32 are 2048. */
+/* Old sums decay by 1 - 2^-shift per block, a memory of 4 blocks (256 panels) or 32 (2048). */
 static const uint32_t scale_shift[PAIRS_SCALES] = {2, 5};
 
 _Static_assert(MEMBERS_MAX <= 256, "star_cost has a level for each power of two up to 128");
@@ -55,7 +55,7 @@ static void cost_stars(struct pairs *pairs) {
     }
 }
 
-/* What agreement with a location that few others share with them makes of honest members: 2/(n - 1) + 3/(n - 1)^2. */
+/* The correlation that a shared location induces between honest members: 2/(n - 1) + 3/(n - 1)^2. */
 static uint32_t allowance_of(uint32_t members) {
     uint32_t others = members > 1 ? members - 1 : 1;
     return 2 * (uint32_t)STANDING_ONE / others + 3 * (uint32_t)STANDING_ONE / (others * others);
@@ -88,8 +88,8 @@ void pairs_init(struct pairs *pairs, void *zeroed_memory, uint32_t members, uint
     pairs_resize(pairs, members);
 }
 
-/* The value less the mean of those before it. A mean's first values weigh more, by powers of two, so that a constant
- * value is none of the surprises of a start. */
+/* Subtracts the mean of the earlier values. The first values weigh more, by powers of two, so a constant input causes
+ * no start-up transient. */
 static int32_t pairs_centre(struct pairs *pairs, uint32_t at, int32_t value) {
     uint32_t count = pairs->count[at];
     int32_t scaled = value * (1 << MEAN_BITS);
@@ -109,7 +109,7 @@ void pairs_add(struct pairs *pairs, uint32_t member, int32_t value, int32_t limi
     if (limit > pairs->limit) pairs->limit = limit;
 }
 
-/* -------- taking in a block */
+/* -------- accumulating a block */
 
 static int32_t pairs_dot(const int16_t *a, const int16_t *b) {
     int32_t sum = 0;
@@ -176,10 +176,10 @@ static void fold_moments(struct pairs *pairs) {
     }
 }
 
-/* -------- judging */
+/* -------- evaluation */
 
-/* The lower median of the values above NO_PAIR, to within 2^-12 of a squared spread; `count` of all `size` are. Every
- * bit of the answer takes one pass, so that no order of the values is expensive. */
+/* The lower median of the `count` values above NO_PAIR among `size`, to within 2^-12 of a squared spread. Takes one
+ * pass per bit, whatever the input order. */
 static int32_t pairs_median(const int32_t *values, size_t size, size_t count) {
     size_t below = size - count + (count + 1) / 2;
     int32_t low = -VARIANCE_MAX, high = VARIANCE_MAX;
@@ -196,16 +196,16 @@ static int32_t pairs_median(const int32_t *values, size_t size, size_t count) {
     return low;
 }
 
-/* What one look at one scale needs. */
+/* Inputs for evaluating one scale. */
 struct pairs_statistics {
     int32_t variance[MEMBERS_MAX]; /* 22 fractional bits */
     int64_t usual;                 /* v, not below VARIANCE_MIN */
     int32_t shared;                /* the median over all pairs */
-    int32_t above[MEMBERS_MAX];    /* by how much the median of a member's own pairs is above that */
+    int32_t above[MEMBERS_MAX];    /* the median of a member's own pairs, minus `shared` */
     int64_t kappa;                 /* 16 fractional bits */
     int64_t bound;                 /* the largest x_i x_j, 22 fractional bits */
     int64_t age;                   /* the most panels that a pair can have in common, 8 fractional bits */
-    int64_t full;                  /* the same after long */
+    int64_t full;                  /* the long-run limit of `age` */
     int32_t cost;                  /* ln of how many tests a member takes part in, 16 fractional bits */
     int32_t threshold;             /* h, 16 fractional bits */
 };
@@ -215,7 +215,7 @@ static int32_t mean_product(const struct pairs_scale *scale, size_t at) {
     return (int32_t)((int64_t)scale->product[at] * (PAIRS_BLOCK << 8) / scale->common[at]);
 }
 
-/* How many pairs count; their mean products are in `excess`, the diagonal is not. */
+/* Stores the off-diagonal mean products in `excess` and returns how many pairs count. */
 static size_t mean_products(const struct pairs *pairs, const struct pairs_scale *scale,
                             struct pairs_statistics *look) {
     size_t at = 0, count = 0;
@@ -269,7 +269,7 @@ static int64_t kappa_of(const struct pairs_scale *scale) {
 }
 
 /* The sum of the squared weights of an EW mean over `common` panels, times that many, is largest when they are the
- * latest: (2 - common / full) / (1 + q) with q what a block leaves of the last, full = 64 / (1 - q). */
+ * latest: (2 - common / full) / (1 + q) with q the decay per block, full = 64 / (1 - q). */
 static int64_t pairs_concentration(const struct pairs_statistics *look, int64_t common) {
     int64_t twice = 2 * look->full - common;
     return twice * STANDING_ONE / (2 * look->full - (PAIRS_BLOCK << 8));
@@ -331,14 +331,14 @@ static void judge_pairs(struct pairs *pairs, const struct pairs_scale *scale, co
     }
 }
 
-/* With those who make the star: at least half of its mean. */
+/* Clusters the member with those at half of the star's mean or more. */
 static void join_star(struct pairs *pairs, uint32_t member, int32_t least) {
     for (uint32_t j = 0; j < pairs->members; j++) {
         if (j != member && pairs->excess[pairs_index(member, j)] >= least) pairs_union(pairs, member, j);
     }
 }
 
-/* The positive values of a member's row, descending; how many there are. */
+/* Collects a row's positive values in descending order and returns their count. */
 static uint32_t pairs_row_of(const struct pairs *pairs, uint32_t member, int32_t *ret_row) {
     uint32_t count = 0;
     for (uint32_t j = 0; j < pairs->members; j++) {
@@ -384,7 +384,7 @@ static void pairs_evaluate_scale(struct pairs *pairs, uint32_t s) {
     for (uint32_t i = 0; i < pairs->members; i++) judge_star(pairs, &look, i);
 }
 
-/* The smallest of those who were with the member is their root from now on, if the member was it. */
+/* If the member was the root, the lowest remaining member replaces it. */
 static void leave_cluster(struct pairs *pairs, uint32_t member) {
     uint32_t heir = UINT32_MAX;
     for (uint32_t i = 0; i < pairs->members; i++) pairs->cluster[i] = (uint16_t)pairs_find_root(pairs, i);
@@ -445,13 +445,13 @@ OUTLET_COVERS(struct pairs, 24 + 4 * sizeof(void *) + PAIRS_SCALES * sizeof(stru
                                 8 * sizeof(int32_t));
 OUTLET_COVERS(struct pairs_scale, 2 * sizeof(void *) + 24);
 
-/* What pairs_end_panel can make of blocks of the largest values, with some room: nothing that follows overflows. */
+/* Bounds on what pairs_end_panel can produce, with some slack; they rule out later overflow. */
 #define PRODUCT_MAX (INT32_C(1) << 30)
 #define PANELS_MAX  ((int64_t)PAIRS_BLOCK << 14)
 #define SQUARE_MAX  (INT64_C(1) << 28)
 #define FOURTH_MAX  (INT64_C(1) << 46)
 
-/* Of the open block only the panels so far: what comes after is zero. `excess` is made anew by every look. */
+/* Omits the unused rest of the open block, which is zero, and `excess`, which is scratch. */
 void pairs_save(const struct pairs *pairs, struct outlet *outlet) {
     size_t n = pairs->members;
     outlet_put_u32(outlet, pairs->panels);

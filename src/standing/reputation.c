@@ -6,7 +6,7 @@
 
 /* The prior: eight good answers that never fade. */
 #define PRIOR (UINT64_C(8) << 16)
-/* An epoch forgets one part in this many. */
+/* Counts decay by 1 / FORGETTING per round. */
 #define FORGETTING 64
 
 static uint64_t reputation_saturating_add(uint64_t count, uint64_t added) {

@@ -19,8 +19,8 @@ static inline int32_t residual_of_report(const struct sealed_report *report, uin
     return (int32_t)(e * STANDING_ONE / cap);
 }
 
-/* The outcome as the others see it: the hypothesis of the largest location without this report, the lowest index among
- * equals. What the reporter says has no part in it. */
+/* The outcome according to the others: the hypothesis with the largest location without this report, the lowest index
+ * on a tie. */
 static inline uint32_t outcome_without(const struct sealed_report *report, uint32_t hypotheses) {
     uint32_t top = 0;
     for (uint32_t j = 1; j < hypotheses; j++) {

@@ -53,7 +53,7 @@ static void sign_add_report(struct signs *signs, const struct sealed_report *rep
     if (told < without) signs->count[DOWN]++;
 }
 
-/* The row of the tables for this share, rounded up: a hit is worth no more than it should. */
+/* The table row for this share, rounded up so that a hit is never overweighted. */
 static uint32_t cell_of(uint32_t hits, uint32_t signs) {
     uint32_t cell = (hits * DETECTOR_GRID + signs - 1) / signs;
     return cell > CELL_MIN ? cell : CELL_MIN;
@@ -63,7 +63,7 @@ static void count_side(const struct sign *sign, const struct sealed_panel *seale
                        uint32_t frame, enum side side) {
     uint32_t all = signs->count[UP] + signs->count[DOWN];
     uint32_t hits = signs->count[side];
-    /* When all have the same sign it says nothing of anyone. */
+    /* Unanimous signs carry no information. */
     if (all < SIGNS_MIN || hits == all) return;
     uint32_t cell = cell_of(hits, all);
     int32_t cap = cusum_cap(sign->threshold);
@@ -132,7 +132,7 @@ enum status sign_load(struct sign *sign, struct reader *reader) {
     TRY(reader_u32_to(reader, SIGN_FRAMES, &sign->frames));
     if (sign->frames == 0) return STATUS_OK;
     sign->threshold = cusum_threshold(sign->heads, sign_streams_of(sign), false);
-    /* Sums may be from when more places were taken. */
+    /* Sums may date from a larger group. */
     int32_t cap = cusum_cap(cusum_threshold(sign->members, sign_streams_of(sign), false));
     return reader_i32s(reader, 0, cap, sign->sums, sums_count(sign));
 }

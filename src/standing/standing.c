@@ -38,13 +38,13 @@ struct member {
     uint32_t ratio;
     uint32_t suspicion;
     enum standing_proof proof;
-    uint16_t raised[DETECTORS]; /* families in which an alarm stands, one bit each */
+    uint16_t raised[DETECTORS]; /* bitmap of families with an active alarm */
     uint16_t fresh[DETECTORS];  /* raised in this block and not taken yet */
 };
 
 struct standing {
     uint32_t members; /* places */
-    uint32_t heads;   /* of them, that are taken */
+    uint32_t heads;   /* occupied places */
     bool resized;     /* since the last block */
     bool enhanced;
     uint32_t alarms; /* fresh bits */
@@ -54,7 +54,7 @@ struct standing {
     struct family_detectors family[STANDING_FAMILIES_MAX];
 };
 
-/* One row a detector; all have the same shape. */
+/* The common interface of the detectors. */
 struct detector_row {
     const char *name;
     size_t (*bytes)(uint32_t members);
@@ -141,7 +141,7 @@ struct standing *standing_init(void *zeroed_memory, size_t bytes, uint32_t membe
 
 uint32_t standing_members(const struct standing *standing) { return standing->members; }
 
-/* The first panel of a family is what touches its memory. */
+/* Initialises a family's memory on first use. */
 static struct family_detectors *family_open(struct standing *standing, uint32_t number) {
     struct family_detectors *family = &standing->family[number];
     if (family->open) return family;
@@ -257,7 +257,7 @@ void standing_fill(struct standing *standing, uint32_t member, uint64_t height) 
     standing_resize_detectors(standing, standing->heads + 1);
 }
 
-/* Raises the alarm when the threshold is crossed, takes it back when half of it is no longer reached. */
+/* Raises the alarm at the threshold and clears it below half. */
 static void alarm_update(struct standing *standing, struct member *its, uint32_t d, uint32_t family, uint32_t ratio) {
     uint16_t bit = (uint16_t)(1u << family);
     bool raised = (its->raised[d] & bit) != 0;
@@ -306,14 +306,13 @@ static enum detector reason_of(const uint32_t *ratios) {
     return reason;
 }
 
-/* How far a member would be weighed down: s of the head of the header. As S/h - 1/5 is already the slope of s, no
- * product is needed. */
+/* The suspicion s defined in standing.h. The factors of 4/5 cancel, leaving a clamped S/h - 1/5. */
 static uint32_t standing_suspicion_of(uint32_t ratio) {
     if (ratio <= SUSPICION_FROM) return 0;
     return ratio - SUSPICION_FROM < SUSPICION_MAX ? ratio - SUSPICION_FROM : SUSPICION_MAX;
 }
 
-/* A proven member has no weight to lose, so it takes nobody's place among the F. */
+/* A member with a proof has no weight to lose, so it does not count among the F. */
 static bool is_suspect(const struct member *its) {
     return its->proof == STANDING_PROOF_NONE && standing_suspicion_of(its->ratio) > 0;
 }
@@ -486,8 +485,7 @@ static enum status load_member(struct member *its, struct reader *reader) {
     return its->is_absent && its->probation_end != 0 ? STATUS_BAD_VALUE : STATUS_OK;
 }
 
-/* The ratios as the last block left them, and whether the alarms fit them: one stands from the threshold on, and falls
- * below half of it. */
+/* Recomputes the ratios and checks the alarms: each must be set at the threshold or above, and clear below half. */
 static enum status restore_ratios(struct standing *standing, uint32_t number) {
     struct family_detectors *family = &standing->family[number];
     for (uint32_t d = 0; d < DETECTORS; d++) {
@@ -531,7 +529,7 @@ enum status standing_load(struct standing *standing, struct reader *reader, uint
         struct member *its = &standing->member[i];
         its->probation_left = probation_left(its, height);
         renew_ratio(standing, i);
-        if (its->is_absent && its->ratio > 0) return STATUS_BAD_VALUE; /* nothing is known of nobody */
+        if (its->is_absent && its->ratio > 0) return STATUS_BAD_VALUE; /* vacant places have no state */
     }
     standing_update_suspicion(standing);
     for (uint32_t i = 0; i < standing->members; i++) standing->weights[i] = standing_weight_of(&standing->member[i]);
