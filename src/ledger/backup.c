@@ -1,8 +1,8 @@
-/* Copying a ledger (ledger/backup.h): hold the lock, copy the file, copy the log behind it, put both together, add the bodies that are in
- * segments, let go; then check, and give the copy its name.
+/* Copies a ledger (ledger/backup.h). Under the lock: copy the file, then the WAL, merge them, and add the bodies from
+ * segments. Then check the copy and give it its name.
  *
- * The log is begun anew in its own file once it is folded as a whole. That can happen at most once while the lock is held, for a fold
- * that was complete before; the header then has new salts, and the log is copied again. */
+ * SQLite restarts the WAL in place after a complete fold. While the lock is held that can happen only once, for an
+ * earlier fold; the header's salts then change, and the WAL is copied again. */
 #include "ledger/backup.h"
 
 #include <errno.h>
@@ -22,11 +22,11 @@
 enum {
     STEP_BYTES = 1024 * 1024,
     NAME_BYTES = 4096,
-    LOG_HEADER_BYTES = 32, /* of SQLite's log: its salts tell one log from the next in the same file */
+    LOG_HEADER_BYTES = 32, /* the WAL header; its salts change when the WAL restarts */
     LOG_TRIES = 3,
-    FILE_HEADER_BYTES = 100, /* of an SQLite file; the size of its pages stands in it, big-endian */
+    FILE_HEADER_BYTES = 100, /* the database header; holds the page size, big-endian */
     PAGE_BYTES_AT = 16,
-    LOCK_TRIES = 100, /* folding takes a moment; these are 10 s */
+    LOCK_TRIES = 100, /* 10 s in all; a fold is brief */
     LOCK_PAUSE_MS = 100,
     SCHEMA_TEXT_BYTES = 65536,
 };
@@ -42,7 +42,7 @@ struct backup_job {
     uint64_t done_bytes;
     uint64_t total_bytes;
     char source_log[NAME_BYTES];
-    char name[NAME_BYTES]; /* of the copy, until it is whole */
+    char name[NAME_BYTES]; /* the copy's temporary name */
     char log[NAME_BYTES];
 };
 
@@ -72,7 +72,7 @@ static enum status backup_report_progress(struct backup_job *copying, uint64_t b
     return detail_say(copying->detail, STATUS_UNAVAILABLE, "stopped before it was whole; nothing is left of it");
 }
 
-/* From the beginning of one file to the end of the other, up to the end that the first one has when it is reached. */
+/* Appends all of `from` to `to`, including whatever is added meanwhile. */
 static enum status copy_bytes(struct backup_job *copying, int from, int to) {
     for (uint64_t at = 0;;) {
         ssize_t got = pread(from, copying->step, STEP_BYTES, (off_t)at);
@@ -112,7 +112,7 @@ static enum status log_header(int log, uint8_t ret_header[LOG_HEADER_BYTES], siz
     return STATUS_OK;
 }
 
-/* One try. `ret_same`: it was the same log from the beginning to the end. */
+/* One attempt. `ret_same`: the WAL did not restart during it. */
 static enum status copy_log_once(struct backup_job *copying, int from, int to, bool *ret_same) {
     uint8_t before[LOG_HEADER_BYTES], after[LOG_HEADER_BYTES];
     size_t before_bytes = 0, after_bytes = 0;
@@ -136,7 +136,7 @@ static enum status copy_open_log(struct backup_job *copying, int from, int to) {
     return detail_say(copying->detail, STATUS_STALE, "its log is begun anew all the time; try again");
 }
 
-/* A member at rest has no log. */
+/* A cleanly stopped member has no WAL. */
 static enum status copy_log(struct backup_job *copying) {
     int to = -1;
     int from = open(copying->source_log, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
@@ -153,13 +153,13 @@ static uint64_t size_of(int file) {
     return fstat(file, &found) == 0 && found.st_size > 0 ? (uint64_t)found.st_size : 0;
 }
 
-/* SQLite takes what is missing of the last page for zeros, which may be right; a file that was cut is refused all the same. */
+/* SQLite would pad a partial last page with zeros. That might be right, but a truncated file is refused anyway. */
 static enum status check_size(const struct backup_job *copying, uint64_t bytes) {
     uint8_t header[FILE_HEADER_BYTES];
     uint32_t page_bytes = 0;
     if (pread(copying->source, header, sizeof header, 0) == (ssize_t)sizeof header)
         page_bytes = (uint32_t)header[PAGE_BYTES_AT] << 8 | header[PAGE_BYTES_AT + 1];
-    if (page_bytes == 1) page_bytes = 65536; /* what two bytes can't say */
+    if (page_bytes == 1) page_bytes = 65536; /* too large for two bytes */
     bool whole = page_bytes >= 512 && bytes % page_bytes == 0;
     return detail_say(copying->detail, whole ? STATUS_OK : STATUS_CORRUPT,
                       "it is no database, or one that was cut short: it does not end with a page");
@@ -178,7 +178,7 @@ static enum status copy_both(struct backup_job *copying) {
                       "the file itself was written to while it was copied; try again, to a faster disk");
 }
 
-/* Puts the log into the copy, which is then one file for good. */
+/* Folds the WAL into the copy, leaving a single file. */
 static enum status fold_copy(const struct backup_job *copying, struct ledger_copied *copied) {
     static const char TEXT[] =
         "PRAGMA locking_mode = EXCLUSIVE; PRAGMA trusted_schema = OFF; PRAGMA cell_size_check = ON;"
@@ -202,7 +202,7 @@ static enum status fold_copy(const struct backup_job *copying, struct ledger_cop
     return status;
 }
 
-/* All statements that make up the tables, in one text. */
+/* Concatenates the schema's statements. */
 static enum status schema_text(sqlite3 *database, char ret_text[SCHEMA_TEXT_BYTES]) {
     static const char TEXT[] = "SELECT type || ' ' || name || ' ' || coalesce(sql, '') FROM sqlite_schema "
                                "ORDER BY type, name";
@@ -219,7 +219,7 @@ static enum status schema_text(sqlite3 *database, char ret_text[SCHEMA_TEXT_BYTE
     return status == STATUS_NOT_FOUND ? STATUS_OK : status;
 }
 
-/* The tables must be those of ledger/schema.c to the letter: a trigger that somebody put into a backup would run inside the member. */
+/* The schema must match ledger/schema.c exactly: a trigger planted in a backup would run inside the member. */
 static enum status same_schema(sqlite3 *database, bool *ret_same) {
     char *texts = calloc(2, SCHEMA_TEXT_BYTES);
     sqlite3 *fresh = NULL;
@@ -297,7 +297,8 @@ static enum status backup_absorb_into(struct backup_job *copying, sqlite3 *datab
     return database_execute(database, "COMMIT");
 }
 
-/* A copy stands alone, so the bodies of the source's segments move into their rows. Its tables were checked: no trigger runs. */
+/* A copy must be self-contained, so bodies move from segments into their rows. Its schema was checked: no trigger
+ * runs. */
 static enum status backup_absorb_segments(struct backup_job *copying) {
     sqlite3 *database = NULL;
     int code = sqlite3_open_v2(copying->name, &database, SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX, NULL);
@@ -308,7 +309,7 @@ static enum status backup_absorb_segments(struct backup_job *copying) {
     return status;
 }
 
-/* The first thing that is wrong is what people are told. */
+/* Only the first finding is reported. */
 static void take_finding(void *context, const char *table, int64_t row, const char *what) {
     char text[512];
     (void)snprintf(text, sizeof text, "table %s, row %lld: %s", table, (long long)row, what);
@@ -322,7 +323,7 @@ static enum status check_copy(struct backup_job *copying, struct ledger_copied *
     return detail_explain(copying->detail, status, "checking the copy", "");
 }
 
-/* A link never replaces what is there; a rename would. */
+/* Unlike rename, link never replaces an existing file. */
 static enum status give_name(const struct backup_job *copying) {
     const struct ledger_copy *copy = copying->copy;
     if (copy->ready != NULL)

@@ -22,7 +22,7 @@ static void put_seed(struct ledger *ledger, const struct ledger_beginning *begin
         .record = beginning->record, .before = *machine_log_before(machine), .time_us = machine_time_us(machine)};
     uint64_t index, view;
     enum status status = machine_state_record(machine, &seed.state, &index);
-    CHECK(status == STATUS_OK && index == seed.before.count); /* there is one of every height but 0 */
+    CHECK(status == STATUS_OK && index == seed.before.count); /* every height but 0 has one */
     machine_checkpoint(machine, &seed.checkpoint);
     machine_block(machine, &seed.block, &view);
     ledger_seed(ledger, &seed);
@@ -38,8 +38,8 @@ static enum status put_chunks(struct ledger *ledger, const struct ledger_beginni
     return STATUS_OK;
 }
 
-/* Of the epochs that ended before the snapshot: what certificates of this member have to lead from. Those that end later it sees
- * itself. */
+/* Stores the handovers of epochs that ended before the snapshot, which this member's certificates need. It will see
+ * later ones itself. */
 static enum status put_handovers(const struct replica_storage *storage, const struct ledger_beginning *beginning,
                                  uint8_t *scratch, size_t scratch_bytes) {
     uint64_t epoch = machine_roster(beginning->machine)->epoch;

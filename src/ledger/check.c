@@ -57,7 +57,7 @@ const struct roster *checking_roster(const struct checking *checking, uint64_t e
     return epoch < checking->rosters_count ? &checking->rosters[epoch] : NULL;
 }
 
-/* Without leaf 0 that is said of the leaf, once. */
+/* A missing leaf 0 is reported only once. */
 static bool roster_missing(struct checking *checking, const char *table, uint64_t row) {
     if (checking->rosters_count == 0) return true;
     return checking_require(checking, table, row, false, "it is of an epoch that the log does not have");
@@ -151,7 +151,7 @@ static void check_certified_row(struct checking *checking, sqlite3_stmt *stateme
     }
 }
 
-/* Under the keys of the epochs, the newest first: it holds when it holds in one of them. */
+/* Tries each epoch's keys, newest first; one match is enough. */
 static enum status verify_proof(const struct checking *checking, struct slice bytes, struct proof *ret_proof) {
     enum status status = STATUS_NOT_FOUND;
     for (size_t i = checking->rosters_count; i > 0 && status != STATUS_OK; i--) {
@@ -298,7 +298,7 @@ static void find_keys(struct checking *checking, sqlite3_stmt *statement) {
     (void)checking_require(checking, "leaf", 0, add_roster(checking, &roster), "there is no memory for the keys");
 }
 
-/* What came before a snapshot that the ledger began with is told by the handovers that it has. */
+/* Rosters from before the ledger's base snapshot come from its handovers. */
 static void find_earlier_roster(struct checking *checking, sqlite3_stmt *statement) {
     struct handover *handover = malloc(sizeof *handover);
     struct roster roster;
@@ -310,11 +310,11 @@ static void find_earlier_roster(struct checking *checking, sqlite3_stmt *stateme
     free(handover);
 }
 
-/* The log itself is checked elsewhere; a record that is not whole there is no roster here. */
+/* Skips malformed records; the log is checked elsewhere. */
 static void check_find_roster(struct checking *checking, sqlite3_stmt *statement) {
     struct roster roster;
     if (checking->rosters_count == 0 || roster_read(column_bytes(statement, 0), &roster) != STATUS_OK) return;
-    if (roster.epoch < checking->rosters_count) return; /* a handover said so */
+    if (roster.epoch < checking->rosters_count) return; /* known from a handover */
     bool follows = roster.epoch == checking->rosters_count;
     if (!checking_require(checking, "leaf", column_number(statement, 1), follows, "an epoch is missing")) return;
     (void)checking_require(checking, "leaf", 0, add_roster(checking, &roster), "there is no memory for the keys");

@@ -24,7 +24,7 @@ static bool columns_match(sqlite3_stmt *statement, const struct header *header, 
            column_number(statement, BYTES) == header->bytes;
 }
 
-/* The hash that the item at `index` names, among those that `cursor` has not passed yet; indexes ascend. */
+/* Advances `cursor` to item `index` and returns its content hash. Indexes must ascend. */
 static bool item_content(struct item_cursor *cursor, uint64_t *position, uint64_t index, struct hash *ret_hash) {
     struct item item;
     struct slice bytes;

@@ -15,11 +15,11 @@ struct log {
     struct merkle_frontier frontier;
     struct hash parent; /* block hash of the height before */
     uint64_t height;    /* the height before */
-    /* That the leaves so far complete, above level 0, and those that the log began with. */
+    /* Expected count: those completed so far above level 0, plus the initial peaks. */
     uint64_t nodes;
     uint64_t first;      /* the first height that is kept */
-    bool leaves_ended;   /* a statement that has ended would start again */
-    bool began_late;     /* with a snapshot: leaves before it are not there */
+    bool leaves_ended;   /* stepping a finished statement would restart it */
+    bool began_late;     /* from a snapshot, so earlier leaves are absent */
     bool root_is_broken; /* reported once: all later roots differ as well */
 };
 
@@ -39,7 +39,7 @@ static void check_node(struct log *log, uint32_t level, uint64_t index, const st
     (void)checking_require(log->checking, "node", index << level, same, "not the hash of its two children");
 }
 
-/* Takes the leaf that the statement stands on. */
+/* Checks the statement's current row. */
 static void check_leaf(struct log *log) {
     uint64_t index = column_number(log->leaves, 0);
     struct hash found, kept;
@@ -48,7 +48,7 @@ static void check_leaf(struct log *log) {
     merkle_leaf(column_bytes(log->leaves, 2), &found);
     bool same = column_hash(log->leaves, 1, &kept) == STATUS_OK && hash_equal(&found, &kept);
     (void)checking_require(log->checking, "leaf", index, same, "the bytes do not match the hash");
-    /* The genesis stands apart in a log that began with a snapshot. */
+    /* In a log that began with a snapshot, a gap follows the genesis. */
     if (index == 0 && log->frontier.count > 0) return;
     (void)checking_require(log->checking, "leaf", index, index == log->frontier.count, "the leaves have a gap");
     uint64_t position = log->frontier.count;
@@ -152,7 +152,7 @@ static enum status check_heights(struct log *log) {
     return status;
 }
 
-/* Before the first height there is the genesis at most; after it nothing that no height covers. */
+/* Every leaf except the genesis must belong to a height. */
 static enum status check_log_remainder(struct log *log) {
     uint64_t covered = log->height == 0 ? 1 : log->frontier.count;
     enum status status = take_leaves(log, UINT64_MAX);
@@ -176,7 +176,7 @@ static enum status check_log_prepare(struct log *log) {
     return STATUS_OK;
 }
 
-/* What is there of the log before a snapshot that the ledger began with: the complete nodes. */
+/* Loads the peaks, which are all that is stored of the log before the base snapshot. */
 static enum status take_peaks(struct log *log, uint64_t leaves) {
     log->frontier.count = leaves;
     for (uint32_t level = 0; level < MERKLE_LEVELS_MAX; level++) {

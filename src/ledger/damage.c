@@ -103,8 +103,9 @@ static bool contradicts_itself(struct ledger *ledger, uint64_t index) {
            (tree_kept(ledger, 0, index, &kept) != STATUS_OK || !hash_equal(&kept, &made));
 }
 
-/* If it is another one than the log has, that is for whoever computed it to find out. Where too much is damaged to tell, a row that
- * contradicts itself is written as it was computed: when its neighbours come as well, the tree can tell again. */
+/* Repairs a stored leaf from a recomputed one. If the log really has a different leaf, the caller must detect that. If
+ * the tree is too damaged to decide, an inconsistent row is overwritten anyway; it becomes verifiable once its
+ * neighbours are repaired too. */
 static void damage_compare_leaf(struct ledger *ledger, uint64_t index, struct slice bytes,
                                 const struct hash *leaf_hash) {
     const struct damage damage = {.kind = DAMAGE_LEAF, .number = index, .hash = *leaf_hash};
@@ -117,10 +118,10 @@ static void damage_compare_leaf(struct ledger *ledger, uint64_t index, struct sl
     if (is_it && !damage_leaf_is_intact(ledger, index, leaf_hash)) damage_mend(ledger, &damage, pieces);
 }
 
-/* The bytes may be borrowed from what was read last: a batch whose header is a leaf. */
+/* Copies the bytes, which may be a batch header borrowed from the last read. */
 void damage_recall_leaf(void *context, uint64_t index, struct slice bytes, const struct hash *leaf_hash) {
     uint8_t *copy = malloc(bytes.bytes);
-    if (copy == NULL) return; /* then it is mended another time */
+    if (copy == NULL) return; /* repair it another time */
     memcpy(copy, bytes.data, bytes.bytes);
     damage_compare_leaf(context, index, slice_of(copy, bytes.bytes), leaf_hash);
     free(copy);

@@ -235,7 +235,7 @@ void ledger_say(struct ledger *ledger, enum status status, const char *what) {
 
 void ledger_fail(struct ledger *ledger, enum status status, const char *what) {
     if (ledger->failure != STATUS_OK) return;
-    /* A full disk that waiting does not heal, which the commit's STATUS_DISK_FULL would promise. */
+    /* STATUS_DISK_FULL would promise that a retry can succeed, but this failure is final. */
     ledger->failure = status == STATUS_DISK_FULL ? STATUS_IO : status;
     ledger_say(ledger, status, what);
 }

@@ -1,23 +1,23 @@
-/* Erasing (ledger/erase.h): look through all batches, and what waits for one, for the tell, take its content's bytes away in one transaction, then leave no trace
- * of them in the file and its log. Batches are found by reading them, because an index over observations would be for this alone. */
+/* Erasure (ledger/erase.h): scans all batches and queued items for the tell, clears its content in one transaction,
+ * then purges the file and WAL. It scans because an index of observations would have no other use. */
 #include "ledger/erase.h"
 
 #include "base/check.h"
 #include "ledger/database.h"
 #include "ledger/fold.h"
 
-/* Large transactions may spill here, unlike those of a running member, and what is temporary is a file. */
+/* Unlike in a running member, large transactions may spill and temporary data goes to a file. */
 static const char SETTINGS[] = "PRAGMA secure_delete = ON; PRAGMA cache_spill = ON; PRAGMA temp_store = FILE;";
 
-/* Where a content can stand, and what is done there. */
+/* Where a content can be stored, and the steps to erase it. */
 enum place { IN_BATCH, WAITING, PLACES };
 enum step { FIND, NOTE, ERASE, STEPS };
 
 struct erase_search {
     struct ledger *ledger;
     const struct ledger_erasure *erasure;
-    enum place places; /* a ledger in which nothing ever waited has no place for it */
-    enum place place;  /* that is looked through */
+    enum place places; /* excludes WAITING if that table does not exist */
+    enum place place;  /* being searched */
     sqlite3_stmt *statements[PLACES][STEPS];
     struct ledger_erased erased;
 };
@@ -111,7 +111,7 @@ static enum status look_through_all(struct erase_search *search) {
     return status;
 }
 
-/* The same bytes under other tells are other people's word; they stay, and whoever erases is told. */
+/* Identical contents of other tells are not erased, only counted for the report. */
 static enum status count_elsewhere(struct erase_search *search) {
     static const char *const TEXTS[PLACES] = {
         [IN_BATCH] = "SELECT count(*) FROM content WHERE bytes IS NOT NULL AND sha256 IN temp.erased_now",
@@ -128,7 +128,7 @@ static enum status count_elsewhere(struct erase_search *search) {
 
 static enum status erase_prepare(struct erase_search *search) {
     sqlite3 *database = search->ledger->database;
-    /* What waits has no index in a batch: there ?2 is 0. */
+    /* Queued items have no index, so ?2 is 0. */
     static const char *const TEXTS[PLACES][STEPS] = {
         [IN_BATCH] = {"SELECT length(bytes) FROM content WHERE batch = ?1 AND item = ?2",
                       "INSERT INTO temp.erased_now SELECT sha256 FROM content WHERE batch = ?1 AND item = ?2",
@@ -160,7 +160,7 @@ static enum status erase_rows(struct erase_search *search) {
     return status;
 }
 
-/* The file anew, and the log to nothing; the first column of the checkpoint's row says whether somebody was in the way. */
+/* Rebuilds the file and truncates the WAL. The checkpoint's first column says whether it was blocked. */
 static enum status erase_rewrite(struct erase_search *search) {
     uint64_t in_the_way = 1;
     enum status status = database_execute(search->ledger->database, "VACUUM");
@@ -178,7 +178,7 @@ enum status ledger_erase(struct ledger *ledger, const struct ledger_erasure *era
         .ledger = ledger, .erasure = erasure, .places = ledger->now.has_waiting ? PLACES : WAITING};
     ledger_release(ledger);
     if (!fold_keep_copies_away(ledger)) return STATUS_LOCKED;
-    fold_neglect(ledger); /* it would let copies in */
+    fold_neglect(ledger); /* a fold would release the lock */
     enum status status = database_execute(ledger->database, SETTINGS);
     if (status == STATUS_OK) status = erase_rows(&search);
     cache_clear(&ledger->cache);

@@ -10,7 +10,7 @@ bool fold_keep_copies_away(struct ledger *ledger) { return flock(ledger->file, L
 
 void fold_allow_copies(struct ledger *ledger) { (void)flock(ledger->file, LOCK_UN); }
 
-/* SQLite calls this after each commit. What folding stumbles over is not the commit's business: it will be seen again. */
+/* SQLite's commit hook. Folding errors don't fail the commit; they will come up again. */
 static int on_commit(void *context, sqlite3 *database, const char *name, int pages) {
     struct ledger *ledger = context;
     if (pages < ledger->fold_pages) return SQLITE_OK;

@@ -1,5 +1,6 @@
-/* The journal is an array of entries; an entry is applied once when it is written and again by every replay. The state is what makes
- * reads quick: batches by hash, leaves and nodes, heights, and what is still wanted of votes, certificates and candidate blocks. */
+/* The journal is an array of entries; an entry is applied once when it is written and again by every replay. The
+ * derived state speeds up reads: it indexes batches by hash, leaves, nodes, heights, and live votes, certificates and
+ * candidate blocks. */
 #include "ledger/journal.h"
 
 #include <stdlib.h>
@@ -65,7 +66,7 @@ struct batch_slot *journal_batch(struct memory_ledger *ledger, const struct hash
     return NULL;
 }
 
-/* --- Applying entries. Nothing here fails: what must not be written was refused before. --- */
+/* --- Applying entries, which are already validated and cannot fail --- */
 
 static void apply_batch(struct memory_ledger *ledger, size_t position) {
     struct state *state = &ledger->state;

@@ -1,7 +1,8 @@
-/* Opening and closing. Opening holds the file alone (SQLite's exclusive locking mode), so that one member can never run twice and
- * sign twice; it finds damage of the structure and a newest root that does not fit its leaves before anything is believed.
+/* Opening and closing. SQLite's exclusive locking mode ensures that a member never runs, and so signs, twice. Opening
+ * also checks the file's structure, and the newest root against its leaves.
  *
- * Durability: WAL with synchronous=FULL, so that a commit is one sync of the log file; ledger/fold.h says when the log is folded back. */
+ * Durability: WAL with synchronous=FULL, so that a commit is one sync of the log file; ledger/fold.h says when the log
+ * is folded back. */
 #include "ledger/ledger.h"
 
 #include <errno.h>
@@ -20,8 +21,8 @@
 #include "ledger/tree.h"
 
 enum {
-    BUSY_TIMEOUT_MS = 1000, /* a member that was just stopped may need this long to let go of its file */
-    /* Files up to this size are checked as a whole when they are opened, larger ones in their small tables only. */
+    BUSY_TIMEOUT_MS = 1000, /* time for a member that was just stopped to release the file */
+    /* Files up to this size are fully checked on opening; in larger ones, only the small tables are. */
     WHOLE_CHECK_BYTES_MAX = 64 * 1024 * 1024,
 };
 
@@ -43,7 +44,7 @@ static enum status ledger_explain_errno(const struct detail *detail, const char 
     return detail_explain(detail, full ? STATUS_DISK_FULL : STATUS_IO, what, strerror(error));
 }
 
-/* SQLite would create the file for everybody to read; its log takes over the mode of the file. */
+/* SQLite would create the file world-readable. The WAL inherits its mode. */
 static enum status create_file(const char *path, const struct detail *detail) {
     int file = open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600);
     if (file < 0) return errno == EEXIST ? STATUS_OK : ledger_explain_errno(detail, "creating the ledger", errno);
@@ -52,7 +53,7 @@ static enum status create_file(const char *path, const struct detail *detail) {
     return error == 0 ? STATUS_OK : ledger_explain_errno(detail, "creating the ledger", error);
 }
 
-/* What copies are locked out by. Its closing would take SQLite's own locks away, so it is opened before and closed after. */
+/* The descriptor for the backup lock. Closing it would drop SQLite's locks, so it must outlive the connection. */
 static enum status open_lock(struct ledger *ledger, const char *path, const struct detail *detail) {
     ledger->file = open(path, O_RDONLY | O_CLOEXEC);
     return ledger->file >= 0 ? STATUS_OK : ledger_explain_errno(detail, "opening the ledger", errno);
@@ -98,7 +99,7 @@ static enum status fill_tables(struct ledger *ledger) {
     return database_execute(ledger->database, "COMMIT");
 }
 
-/* Makes the tables in an empty file, recognizes one's own in any other. */
+/* Creates the tables in an empty file; otherwise checks that it is a ledger. */
 static enum status ledger_recognize_file(struct ledger *ledger, const struct detail *detail) {
     sqlite3 *database = ledger->database;
     uint64_t objects = 0, application = 0;
@@ -115,7 +116,7 @@ static enum status ledger_recognize_file(struct ledger *ledger, const struct det
                           status == STATUS_VERSION ? "" : sqlite3_errmsg(database));
 }
 
-/* SQLite's own check of its structure; the first thing it finds goes to the detail. */
+/* Runs SQLite's structural check and reports its first finding. */
 static enum status quick_check(sqlite3 *database, const char *text, const struct detail *detail) {
     sqlite3_stmt *statement = NULL;
     enum status status = database_status(database, sqlite3_prepare_v2(database, text, -1, &statement, NULL));
@@ -196,7 +197,7 @@ static enum status read_newest(struct ledger *ledger, struct checkpoint *ret_che
     return status;
 }
 
-/* The log must end where the newest height says, with its root; before the first height there is the genesis at most. */
+/* The log's size and root must match the newest height. Before the first height it holds at most the genesis. */
 static enum status ledger_check_position(struct ledger *ledger) {
     const struct ledger_position *now = &ledger->now;
     if (now->height == 0) return now->frontier.count <= 1 ? STATUS_OK : STATUS_CORRUPT;
@@ -205,7 +206,7 @@ static enum status ledger_check_position(struct ledger *ledger) {
     TRY(read_newest(ledger, &checkpoint));
     if (checkpoint.size != now->frontier.count) return STATUS_CORRUPT;
     enum status status = tree_settle_peaks(ledger, &checkpoint.root);
-    /* Then the root is what is damaged, and is mended when it is read. */
+    /* The root itself is damaged; it is repaired when read. */
     if (status == STATUS_CONFLICT) status = damage_right_block(ledger, now->height, checkpoint.size, &block);
     return status;
 }

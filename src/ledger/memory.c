@@ -1,5 +1,5 @@
-/* The ports over the journal: what must not be written is refused here, with the rules of the SQLite ledger (persist.c); what can be
- * read is looked up in the journal's state. */
+/* The memory ledger's ports. Writes are validated as in the SQLite ledger (persist.c); reads use the journal's derived
+ * state. */
 #include "ledger/memory.h"
 
 #include "base/check.h"
@@ -133,7 +133,7 @@ static uint64_t seq_at(const struct memory_ledger *ledger, const struct journal_
     return ledger->journal[ledger->state.batches[lane->entries[position]].entry].number;
 }
 
-/* A lane goes on without a gap, but for one that began again under another key (docs/protocol.md 8). */
+/* A lane has no gaps, except where it starts a new life (docs/protocol.md 8). */
 static bool follows_in_lane(const struct memory_ledger *ledger, uint64_t member, uint64_t seq) {
     const struct journal_list *lane = &ledger->state.lanes[member];
     uint64_t last = lane->count == 0 ? 0 : seq_at(ledger, lane, lane->count - 1);
@@ -160,7 +160,7 @@ static void memory_persist_executed(void *context, const struct hash *batch, uin
                                .kind = ENTRY_EXECUTED, .number = height, .member = kept->member, .hash = *batch});
 }
 
-/* The log as kept here must be the log that the checkpoint speaks of, and the block must be that of the hash. */
+/* The stored log must match the checkpoint, and the block its hash. */
 static bool memory_height_fits(const struct memory_ledger *ledger, uint64_t height, const struct hash *block_hash,
                                struct slice bytes, const struct checkpoint *checkpoint) {
     struct block block;
@@ -276,7 +276,7 @@ enum status memory_ledger_read_batch(void *context, const struct hash *hash, str
     return STATUS_OK;
 }
 
-/* Where the first executed batch from `seq` on stands in the list of its lane. */
+/* The index in `lane` of the first executed batch at or after `seq`. */
 static size_t position_of(const struct memory_ledger *ledger, const struct journal_list *lane, uint64_t seq) {
     size_t low = 0, high = lane->count;
     while (low < high) {
@@ -435,8 +435,8 @@ static bool comes_before(const struct journal_entry *a, const struct journal_ent
     return a->number != b->number ? a->number < b->number : a->member < b->member;
 }
 
-/* By epoch and view (proofs: by member); entries of the same place stay in the order of their arrival. These lists are short and
- * nearly sorted: what arrives last is of the newest view, as a rule. */
+/* Stable sort by epoch and view (proofs: by member). The lists are short and nearly sorted, since new entries usually
+ * belong to the newest view. */
 static void list_sort(const struct memory_ledger *ledger, struct journal_list *list) {
     for (size_t i = 1; i < list->count; i++) {
         uint32_t entry = list->entries[i];

@@ -17,7 +17,7 @@ void ledger_raise_doubt(struct ledger *ledger, const char *text) {
     if (ledger->doubt[0] == '\0') (void)snprintf(ledger->doubt, sizeof ledger->doubt, "%s", text);
 }
 
-/* As many bytes as there are, up to `bytes`; -1: they can't be read. */
+/* Reads up to `bytes`, stopping at end of file; -1 on error. */
 static ssize_t mend_read_at(int file, void *data, size_t bytes, uint64_t at) {
     size_t got = 0;
     while (got < bytes) {
@@ -30,7 +30,7 @@ static ssize_t mend_read_at(int file, void *data, size_t bytes, uint64_t at) {
     return (ssize_t)got;
 }
 
-/* A disk without room may refuse even bytes that have their place (btrfs, ZFS). Then a sync has to do. */
+/* A full disk may reject even an overwrite (btrfs, ZFS). The sync alone must then suffice. */
 static enum status write_again(int file, const uint8_t *data, size_t bytes, uint64_t at) {
     while (bytes > 0) {
         ssize_t written = pwrite(file, data, bytes, (off_t)at);
@@ -44,15 +44,15 @@ static enum status write_again(int file, const uint8_t *data, size_t bytes, uint
     return STATUS_OK;
 }
 
-/* Reads the log to its end. What SQLite takes of it is written again where it stands, the same bytes, so that nothing is worse when the
- * power goes meanwhile. */
+/* Scans the WAL and rewrites the part that SQLite accepts. The bytes and offsets are unchanged, so a power loss
+ * meanwhile does no harm. */
 static enum status go_through(int file, struct wal *wal, uint8_t *frame) {
     uint8_t header[WAL_HEADER_BYTES];
     uint64_t at = sizeof header;
     ssize_t got = mend_read_at(file, header, sizeof header, 0);
     *wal = (struct wal){0};
     if (got < 0) return STATUS_IO;
-    if (got < (ssize_t)sizeof header) return STATUS_OK; /* the power went before there was anything in it */
+    if (got < (ssize_t)sizeof header) return STATUS_OK; /* power was lost before it had any data */
     if (wal_begin(wal, header) != STATUS_OK) {
         wal->is_damaged = mend_read_at(file, frame, 1, at) != 0;
         return STATUS_OK;
@@ -66,8 +66,8 @@ static enum status go_through(int file, struct wal *wal, uint8_t *frame) {
     return got < 0 ? STATUS_IO : STATUS_OK;
 }
 
-/* The first sync may still tell of a write of the last life that failed when nobody asked; what it says then of these bytes is
- * worth nothing, so they are written once more. */
+/* The first sync may report a leftover write error from the previous run, which says nothing about these bytes, so try
+ * twice. */
 static enum status mend_rewrite_frame(int file, struct wal *wal, uint8_t *frame) {
     for (int i = 0; i < 2; i++) {
         TRY(go_through(file, wal, frame));
@@ -82,7 +82,7 @@ void mend_log(struct ledger *ledger, const char *path) {
     int length = snprintf(name, sizeof name, "%s-wal", path);
     if (length < 0 || (size_t)length >= sizeof name) return;
     int file = open(name, O_RDWR | O_CLOEXEC | O_NOFOLLOW);
-    if (file < 0) return; /* there is none, or nobody here may write */
+    if (file < 0) return; /* missing or not writable */
     uint8_t *frame = malloc(WAL_FRAME_BYTES_MAX);
     enum status status = frame != NULL ? mend_rewrite_frame(file, &wal, frame) : STATUS_NO_SPACE;
     free(frame);
@@ -93,13 +93,13 @@ void mend_log(struct ledger *ledger, const char *path) {
     if (status != STATUS_OK) ledger_raise_doubt(ledger, "its log can't be made durable");
 }
 
-/* --- the doubt in the ledger --- */
+/* --- the stored doubt --- */
 
 const char *ledger_doubt(const struct ledger *ledger) { return ledger->doubt; }
 
 void ledger_settle_doubt(struct ledger *ledger) {
     if (ledger->doubt[0] == '\0') return;
-    /* If it stays, the next start is one in doubt again, which is no harm. */
+    /* On failure the next start is in doubt again, which is harmless. */
     (void)sqlite3_exec(ledger->database, "DELETE FROM meta WHERE key = 'doubt'", NULL, NULL, NULL);
     ledger->doubt[0] = '\0';
 }
@@ -125,15 +125,14 @@ static void read_doubt(struct ledger *ledger) {
     (void)sqlite3_finalize(statement);
 }
 
-/* A disk that takes neither the note nor the folding is none of its business: the doubt is known to this life, and found again by the
- * next. */
+/* Write and fold errors are ignored: this run knows of the doubt, and the next would rediscover it. */
 void mend_keep_doubt(struct ledger *ledger) {
     if (ledger->doubt[0] == '\0') {
         read_doubt(ledger);
         return;
     }
     if (write_doubt(ledger) != STATUS_OK) return;
-    /* The damage goes with the log that has it; else the next start would find it again. */
+    /* Truncate the damaged WAL, or the next start would find the damage again. */
     if (!fold_keep_copies_away(ledger)) return;
     (void)sqlite3_wal_checkpoint_v2(ledger->database, NULL, SQLITE_CHECKPOINT_TRUNCATE, NULL, NULL);
     fold_allow_copies(ledger);

@@ -4,7 +4,7 @@
 #include <string.h>
 
 struct pending_write {
-    struct write write; /* first, so that its address is this one's; its pieces are in `bytes` */
+    struct write write; /* first, so both share an address; its pieces are in `bytes` */
     struct pending_write *next;
     size_t owners;
     uint8_t bytes[];

@@ -1,9 +1,10 @@
-/* Writes: the persist ports (replica/ports.h) and the commit. The first write after a commit opens a transaction; nothing is synced
- * before the next commit, which is the group commit that docs/protocol.md 2 and 4 ask for before anything is sent.
+/* Writes: the persist ports (replica/ports.h) and the commit. The first write after a commit opens a transaction;
+ * nothing is synced before the next commit, which is the group commit that docs/protocol.md 2 and 4 ask for before
+ * anything is sent.
  *
- * Invariants: after a failure nothing more is written, and the commit rolls everything back to the last one. A full disk is no failure:
- * the step that found it is undone in the file, as SQLite does it, and stands at once in a new transaction that the next commit tries
- * again. So what can be read never falls behind the replica, and what is durable is always whole steps. */
+ * Invariants: after a failure nothing more is written, and the commit rolls everything back to the last one. A full
+ * disk is not a failure: SQLite rolls the step back, and it is replayed at once into a new transaction for the next
+ * commit. So reads never lag the replica, and only whole steps become durable. */
 #include "ledger/database.h"
 #include "ledger/ledger.h"
 
@@ -19,8 +20,7 @@ static enum status ledger_begin_transaction(struct ledger *ledger) {
     return STATUS_OK;
 }
 
-/* What is to be written may be borrowed from what was read last, a batch whose header becomes a leaf: so it is copied before the read
- * is given back. */
+/* The write may borrow from the last read (a batch header that becomes a leaf), so copy it before releasing that. */
 static enum status ledger_take_write(struct ledger *ledger, const struct write *write) {
     const struct write *copy;
     enum status status = pending_add(&ledger->pending, write, &copy);
@@ -96,11 +96,11 @@ static void ledger_persist_block(void *context, const struct hash *hash, uint64_
     ledger_persist(context, &(struct write){.kind = WRITE_BLOCK, .block = {view, *hash}, .pieces = {block}});
 }
 
-/* A member that could not read all of its ledger at its start executes heights again that are in it. */
+/* A member that could not load its whole ledger re-executes heights that are already stored. */
 static void ledger_persist_leaf(void *context, uint64_t index, struct slice bytes, const struct hash *leaf_hash) {
     if (index > 0 && index < ledger_leaves(context)) {
         damage_recall_leaf(context, index, bytes, leaf_hash);
-        bytes = slice_of(NULL, 0); /* given back by now, and not needed: the hash says whether it is the same one */
+        bytes = slice_of(NULL, 0); /* no longer valid; the hash is enough to compare leaves */
     }
     ledger_persist(context, &(struct write){.kind = WRITE_LEAF, .leaf = {index, *leaf_hash}, .pieces = {bytes}});
 }
@@ -124,7 +124,7 @@ static void ledger_persist_certified(void *context, const struct checkpoint *che
         writer_put_u32(&writer, signatures[i].member);
         writer_put(&writer, signatures[i].signature, SIGNATURE_BYTES);
     }
-    CHECK(writer_status(&writer) == STATUS_OK); /* nobody has more signatures than there can be members */
+    CHECK(writer_status(&writer) == STATUS_OK); /* at most MEMBERS_MAX signatures */
     ledger_persist(context, &(struct write){.kind = WRITE_CERTIFIED,
                                             .certified = {count, *checkpoint},
                                             .pieces = {writer_slice(&writer)}});
@@ -179,7 +179,7 @@ void ledger_persist_snapshot(void *context, const struct record_snapshot *record
     bool is_kept = ledger_find_snapshot(ledger, record->height, &kept) == STATUS_OK && kept.height == record->height;
     ledger->announced = is_kept || record->height < ledger->now.height ? 0 : record->height;
     ledger->next_chunk = 0;
-    if (ledger->announced == 0) return; /* executed again: its chunks are passed over */
+    if (ledger->announced == 0) return; /* re-executed: skip its chunks */
     ledger_persist(ledger, &(struct write){.kind = WRITE_SNAPSHOT, .snapshot = *record});
 }
 
@@ -191,7 +191,7 @@ void ledger_persist_snapshot_chunk(void *context, struct slice chunk) {
         &(struct write){.kind = WRITE_CHUNK, .chunk = {ledger->announced, ledger->next_chunk++}, .pieces = {chunk}});
 }
 
-/* Whether the page is kept; and whether another one stands in its place. */
+/* Whether the page is stored. `ret_taken`: some page occupies its slot. */
 static bool has_page(struct ledger *ledger, const struct hash *leaf, bool *ret_taken) {
     sqlite3_stmt *statement = ledger->statements[STATEMENT_FIND_PAGE];
     struct hash kept;
@@ -265,14 +265,14 @@ static void roll_back(struct ledger *ledger) {
     segment_roll_back(&ledger->segment);
 }
 
-/* A sync that failed is never tried again, whatever it says was wrong: the system may have dropped the pages, and a later one would say
- * that all is well. */
+/* Never retry a failed sync, whatever the cause: the kernel may have dropped the pages, and a retry would falsely
+ * succeed. */
 static bool sync_failed(const struct ledger *ledger) {
     int code = sqlite3_extended_errcode(ledger->database);
     return code == SQLITE_IOERR_FSYNC || code == SQLITE_IOERR_DIR_FSYNC;
 }
 
-/* The disk was full: the same step once more, in a transaction that only needs its commit. */
+/* After a full disk, replays the step into a new transaction, ready to commit. */
 static enum status put_back(struct ledger *ledger) {
     ledger_say(ledger, STATUS_DISK_FULL, "committing");
     roll_back(ledger);

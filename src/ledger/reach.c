@@ -43,8 +43,8 @@ static enum status load_votes(struct ledger *ledger) {
     return status == STATUS_NOT_FOUND ? STATUS_OK : status;
 }
 
-/* That of the newest height. A ledger that began with a snapshot has none of that height; one that is damaged is had from the others, and
- * until then nobody knows its view. */
+/* Loads the newest block. A ledger has none at the height of its initial snapshot. A damaged one is refetched, and its
+ * view is unknown until then. */
 static enum status reach_load_block(struct ledger *ledger) {
     struct slice bytes, finalization;
     struct block block;
@@ -60,7 +60,7 @@ static enum status reach_load_block(struct ledger *ledger) {
     return status == STATUS_NOT_FOUND ? STATUS_OK : status;
 }
 
-/* What is executed has an index by lanes; what is not is few. */
+/* Executed batches are indexed by lane; the others are few. */
 static enum status load_lane(struct ledger *ledger) {
     static const char TEXT[] =
         "SELECT max(seq) FROM batch INDEXED BY batch_lane WHERE member = ?1 AND height IS NOT NULL "

@@ -1,7 +1,7 @@
-/* Reads: the read ports (replica/ports.h), the log's leaves and nodes, what was recorded for a height. Slices are borrowed from
- * SQLite's row or from the cache, and given back by the next call (ledger_release).
+/* Reads: the read ports (replica/ports.h), the log's leaves and nodes, what was recorded for a height. Slices are
+ * borrowed from SQLite's row or from the cache, and invalidated by the next call (ledger_release).
  *
- * Invariant: nothing is handed out that does not match its hash (ledger/damage.h). */
+ * Invariant: everything returned matches its hash (ledger/damage.h). */
 #include "crypto/sha256.h"
 #include "ledger/database.h"
 #include "ledger/ledger.h"
@@ -44,7 +44,7 @@ enum status ledger_read_batch(void *context, const struct hash *hash, struct sli
     return STATUS_OK;
 }
 
-/* The header says which hash it has, too, and the first bytes of it stand in the row a second time: two of three are right. */
+/* The stored hash is outvoted if the header's computed hash and the stored prefix agree. */
 static bool is_hash_damaged(sqlite3_stmt *statement, const struct hash *made) {
     struct hash kept;
     bool is_same = column_hash(statement, 0, &kept) == STATUS_OK && hash_equal(&kept, made);
@@ -99,7 +99,7 @@ enum status ledger_read_executed(void *context, const struct hash *batch, uint64
     sqlite3_stmt *statement = ledger->statements[STATEMENT_FIND_BATCH];
     database_bind_prefix_and_hash(statement, 1, batch);
     TRY(ledger_row(ledger, STATEMENT_FIND_BATCH));
-    uint64_t height = column_number(statement, 1); /* 0 for NULL: none has */
+    uint64_t height = column_number(statement, 1); /* NULL reads as 0: not executed */
     ledger_release(ledger);
     if (height == 0) return STATUS_NOT_FOUND;
     *ret_height = height;
@@ -186,7 +186,7 @@ enum status ledger_read_leaf(void *context, uint64_t index, struct slice *ret_by
     return read_leaf_row(ledger, index, ret_bytes);
 }
 
-/* Most are right, which two rows below tell. */
+/* Fast path: the node matches its two children. */
 enum status ledger_read_node(void *context, uint32_t level, uint64_t index, struct hash *ret_hash) {
     struct ledger *ledger = context;
     struct hash kept, made;

@@ -43,7 +43,7 @@ static enum status repair_numbered(struct ledger *ledger, enum statement text, c
 
 /* --- batches --- */
 
-/* By its hash; when that is what is damaged, by its place. */
+/* By hash or, if that is damaged, by member and seq. */
 static enum status find_id(struct ledger *ledger, const struct damage *damage, uint64_t *ret_id) {
     enum statement text = STATEMENT_FIND_BATCH;
     database_bind_prefix_and_hash(ledger->statements[text], 1, &damage->hash);
@@ -59,7 +59,7 @@ static enum status find_id(struct ledger *ledger, const struct damage *damage, u
     return status;
 }
 
-/* What came for the item at `index`; nothing when that was erased where it came from. */
+/* The received content of item `index`; empty if the sender had erased it. */
 static struct slice repair_content_of(struct slice contents, uint32_t index) {
     struct frame_contents rest;
     struct slice content;
@@ -70,7 +70,7 @@ static struct slice repair_content_of(struct slice contents, uint32_t index) {
     return slice_of(NULL, 0);
 }
 
-/* One that was erased here stays so, and one that is whole stays. */
+/* Leaves erased and intact contents alone. */
 static enum status repair_content(struct ledger *ledger, uint64_t batch, uint32_t item, const struct hash *named,
                                   struct slice came) {
     sqlite3_stmt *find = ledger->statements[STATEMENT_FIND_CONTENT];
@@ -129,7 +129,7 @@ static enum status repair_known(struct ledger *ledger, const struct write *write
     return repair_batch(ledger, id, write->pieces);
 }
 
-/* A batch comes again that is executed here, and whose hash is damaged: the first bytes of it stand in the row a second time. */
+/* Repairs an executed batch whose stored hash is damaged when it arrives again, recognising it by the hash prefix. */
 enum status repair_twin(struct ledger *ledger, const struct damage *damage, const struct slice pieces[WRITE_PIECES]) {
     sqlite3_stmt *statement = ledger->statements[STATEMENT_READ_LANE];
     struct header header;
@@ -147,7 +147,7 @@ enum status repair_twin(struct ledger *ledger, const struct damage *damage, cons
     return repair_known(ledger, &write);
 }
 
-/* A row that is gone meanwhile needs no mending. */
+/* A row that has since been deleted needs no repair. */
 enum status repair_row(struct ledger *ledger, const struct write *write) {
     enum status status = STATUS_OK;
     switch (write->damage.kind) {

@@ -1,14 +1,14 @@
-/* The tables of a ledger, as an auditor finds them with `.schema` in the sqlite3 shell: the comments are part of the stored
- * statements. Bytes are blobs, numbers are plain integers.
+/* The tables of a ledger, as an auditor finds them with `.schema` in the sqlite3 shell: the comments are part of the
+ * stored statements. Bytes are blobs, numbers are plain integers.
  *
- * A batch is in three tables. Its numbers change once, when it is executed, and rows are written anew as a whole when they change, so
- * the bytes stand apart; contents stand apart again, so that one of them can be erased (bytes set to NULL) and everything else still
- * verifies: what is signed is their hash.
+ * A batch spans three tables. Its metadata changes on execution and SQLite rewrites whole rows, so the body is
+ * separate. So are contents, which can be erased (set to NULL) without breaking verification: only their hash is
+ * signed.
  *
- * The statements stay as they are, to the letter: a backup is held against them. So this stands here: `meta` has a row 'doubt' while
- * something is wrong with what the last life left (ledger/mend.h), 'patrol' and 'patrolled' say how far the search for damage has come
- * (ledger/scrub.h), and 'note 0', 'note 1' and so on are what this member wants to remember for itself (ledger_keep_note).
- * `body.items` of a large batch is an integer, its place in a segment (ledger/segment.h). */
+ * The statements must never change, because backups are compared with them, so additions are documented here. In
+ * `meta`, 'doubt' flags suspect data from the previous run (ledger/mend.h), 'patrol' and 'patrolled' track the scrub
+ * (ledger/scrub.h), and 'note 0', 'note 1' and so on are local notes (ledger_keep_note). `body.items` of a large batch
+ * is an integer, its place in a segment (ledger/segment.h). */
 #include "ledger/schema.h"
 
 #include "ledger/segment.h"
@@ -162,7 +162,7 @@ const char SCHEMA_WAITING[] = "CREATE TABLE waiting (\n"
                               "  content BLOB             -- NULL: none, or erased\n"
                               ");\n";
 
-/* What a snapshot shares with others stands under height 0, behind its leaf; its own chunk is the number of that place then. */
+/* Shared pages are stored at height 0, prefixed by their leaf hash; a snapshot's chunk then holds the page's index. */
 #define CHUNK_BYTES                                                                                                  \
     "CASE typeof(c.bytes) WHEN 'integer' THEN "                                                                      \
     "(SELECT substr(p.bytes, 33) FROM chunk p WHERE p.height = 0 AND p.idx = c.bytes) ELSE c.bytes END"

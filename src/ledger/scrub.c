@@ -12,7 +12,7 @@ struct scrub_step {
     size_t bytes;
 };
 
-/* What is damaged was noted by the read that found it. */
+/* The read itself records any damage. */
 static bool is_read(struct scrub_step *look, enum status status, size_t bytes) {
     look->rows++;
     if (status == STATUS_OK) look->bytes += bytes;
@@ -101,14 +101,14 @@ static void look_at_batch(struct scrub_step *look, uint64_t leaf, const struct h
 
 /* --- heights --- */
 
-/* By the finalization of a later height in the same epoch, or of one to come. */
+/* Whether a later finalization in the same epoch covers it, or will. */
 static bool is_covered(struct ledger *ledger, uint64_t height, uint64_t epoch) {
     struct checkpoint next;
     uint64_t time_us;
     return ledger_read_checkpoint(ledger, height + 1, &next, &time_us) == STATUS_OK && next.epoch == epoch;
 }
 
-/* Without the keys of its epoch, which a ledger that began later may lack, only the form can be told. */
+/* A ledger that began later may lack the epoch's keys; then only the format is checked. */
 static bool scrub_finalization_verifies(struct scrub_step *look, const struct vote_certificate *finalization) {
     const struct roster *roster = scrub_find_roster(look->ledger, finalization->epoch);
     if (roster == NULL) return true;
@@ -197,7 +197,7 @@ bool ledger_scrub(struct ledger *ledger, uint64_t wall_us) {
     return false;
 }
 
-/* --- where it was --- */
+/* --- saved position --- */
 
 enum status scrub_load(struct ledger *ledger) {
     TRY(database_number(ledger->database, "SELECT coalesce((SELECT value FROM meta WHERE key = 'patrol'), 0)",

@@ -67,7 +67,7 @@ void segment_remove_all(const char *ledger_path) {
 
 /* Reading. */
 
-/* STATUS_CORRUPT: the bytes are lost. STATUS_IO: they may well be there, behind a lack of descriptors or rights. */
+/* STATUS_CORRUPT: the bytes are lost. STATUS_IO: they may be intact, but descriptors or permissions are lacking. */
 static enum status segment_read(const char *ledger_path, uint64_t place, size_t bytes, uint8_t *ret_body) {
     char name[PATH_MAX];
     int file = open(segment_name(ledger_path, (uint32_t)(place >> 32), name), O_RDONLY | O_CLOEXEC);

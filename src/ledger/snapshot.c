@@ -47,8 +47,8 @@ static enum status stored_snapshot_certified_height(struct ledger *ledger, uint6
     return STATUS_OK;
 }
 
-/* A handover that is not complete is put together from what the end of its epoch left, and that is in no snapshot. One whose beginning
- * can't be read is refused when it is loaded. */
+/* Completing a handover needs data from the end of its epoch, which no snapshot has. A snapshot with an unreadable head
+ * passes here and is refused on loading. */
 static bool is_handed_over(const struct replica_storage *storage, const struct hash *chain, uint64_t height) {
     struct snapshot_head head;
     struct slice chunk, handover, none;
@@ -141,7 +141,7 @@ static bool is_damaged(struct slice row) {
     return memcmp(leaf.bytes, row.data, HASH_BYTES) != 0;
 }
 
-/* The next one behind a place, in the order of the index. STATUS_NOT_FOUND when no further one is damaged. */
+/* Finds the next damaged page in index order; STATUS_NOT_FOUND if there is none. */
 static enum status next_damaged(sqlite3_stmt *statement, uint64_t *ret_place) {
     enum status status;
     while ((status = database_row(statement)) == STATUS_OK) {

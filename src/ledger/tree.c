@@ -38,7 +38,7 @@ enum status tree_made(struct ledger *ledger, uint32_t level, uint64_t index, str
     return STATUS_OK;
 }
 
-/* The level of the peak that has this node below it, or is it; MERKLE_LEVELS_MAX when there is none. */
+/* The level of the peak at or above this node; MERKLE_LEVELS_MAX if none. */
 static uint32_t peak_above(const struct merkle_frontier *frontier, uint32_t level, uint64_t index) {
     for (uint32_t at = level; at < MERKLE_LEVELS_MAX; at++) {
         bool is_peak = (frontier->count >> at & 1) != 0 && index >> (at - level) == (frontier->count >> at) - 1;
@@ -47,7 +47,7 @@ static uint32_t peak_above(const struct merkle_frontier *frontier, uint32_t leve
     return MERKLE_LEVELS_MAX;
 }
 
-/* When rows above each other are damaged, a node is made again from its leaves, or from the nodes so many levels below it. */
+/* If several levels are damaged, a node is rebuilt from its leaves, or from the nodes this many levels down. */
 enum { REBUILT_LEVELS = 12 };
 
 typedef enum status make_hash(struct ledger *ledger, uint32_t level, uint64_t index, struct hash *ret_hash);
@@ -70,7 +70,7 @@ static enum status from_hashes(struct ledger *ledger, uint32_t level, uint64_t i
     return tree_rebuild_node(ledger, tree_kept, level, index, ret_hash);
 }
 
-/* Whether the leaf and its neighbour, one way or the other, make the node above them. */
+/* Whether the leaf and its sibling, stored or recomputed, hash to their parent. */
 static bool is_below(struct ledger *ledger, uint64_t index, const struct hash *leaf) {
     static make_hash *const NEIGHBOUR[] = {tree_kept, tree_made};
     struct hash parent, pair[2], node;
@@ -84,7 +84,7 @@ static bool is_below(struct ledger *ledger, uint64_t index, const struct hash *l
     return false;
 }
 
-/* Of a leaf that contradicts its hash the node above knows which of them is right. */
+/* If a leaf's bytes and hash disagree, the parent decides which is right. */
 static enum status make_surely(struct ledger *ledger, uint32_t level, uint64_t index, struct hash *ret_hash) {
     struct hash kept, made;
     TRY(tree_made(ledger, level, index, &made));
@@ -97,7 +97,7 @@ static enum status from_bytes(struct ledger *ledger, uint32_t level, uint64_t in
     return tree_rebuild_node(ledger, make_surely, level, index, ret_hash);
 }
 
-/* What a node may be: what its row says, what the rows below make it, what the hashes or the bytes of its leaves make it. */
+/* Candidates for a node's hash: as stored, or computed from its children, its leaves' hashes or their bytes. */
 static make_hash *const GUESSES[] = {tree_kept, tree_made, from_hashes, from_bytes};
 enum { GUESSES_COUNT = sizeof GUESSES / sizeof GUESSES[0] };
 struct guesses {
@@ -107,7 +107,7 @@ struct guesses {
 
 static enum status tree_guess_node(struct ledger *ledger, uint32_t level, uint64_t index, struct guesses *guesses) {
     enum status status = GUESSES[guesses->count](ledger, level, index, &guesses->hashes[guesses->count]);
-    /* Another guess that is as wrong as the one before does no harm. */
+    /* One more wrong guess is harmless. */
     if (status != STATUS_OK) guesses->hashes[guesses->count] = (struct hash){{0}};
     guesses->count++;
     return status;
@@ -124,7 +124,7 @@ static bool find_pair(const struct guesses guesses[2], const struct hash *parent
     return false;
 }
 
-/* The two below `parent`, from index `left` on. */
+/* Finds the children of `parent`, at `left` and `left` + 1. */
 static enum status find_children(struct ledger *ledger, const struct hash *parent, uint32_t level, uint64_t left,
                                  struct hash ret_pair[2]) {
     struct guesses guesses[2] = {{.count = 0}, {.count = 0}};
@@ -163,10 +163,10 @@ enum status tree_true(struct ledger *ledger, uint32_t level, uint64_t index, str
 
 /* --- the peaks --- */
 
-/* More of them are not damaged by a few bits. */
+/* A few flipped bits won't damage more peaks. */
 enum { SUSPECTS_MAX = 6 };
 
-/* A peak that is not what the rows below it make. */
+/* A peak that does not match its children. */
 struct suspect {
     uint32_t level;
     struct guesses guesses;
@@ -214,8 +214,8 @@ static bool is_among(const struct hash *hash, const struct hash *others, uint32_
     return i < count && !hash_is_zero(hash);
 }
 
-/* Which of the guesses is right without a root: the row, if anything below makes the same; or what is made of the bytes, if anything else is.
- * The hash of a leaf has nothing below it but its bytes. */
+/* Picks a guess without the root: the stored hash if another guess confirms it, else the hash from the bytes if
+ * confirmed. A leaf has only its bytes to compare with, so it can't be decided. */
 static bool find_sure(const struct suspect *suspect, struct hash *ret_hash) {
     const struct hash *kept = &suspect->guesses.hashes[0], *of_bytes = &kept[GUESSES_COUNT - 1];
     bool is_kept = is_among(kept, kept + 1, GUESSES_COUNT - 1);

@@ -1,7 +1,5 @@
-/* The visit: everything that a replica wants back after a restart, in the order of ledger/visitor.h. Every table has a statement and
- * a function that hands one row over; one loop walks them all.
- *
- * The statements and the buffer are the visit's own, so that the visitor may read from the same ledger in between. */
+/* Replays stored state for a restarting replica, in the order of ledger/visitor.h. Each table has a query and a row
+ * callback. The visit owns its statements and buffer, so the visitor may read the same ledger meanwhile. */
 #include "crypto/sha256.h"
 #include "ledger/database.h"
 #include "ledger/ledger.h"
@@ -13,10 +11,10 @@ struct visit {
     struct ledger *ledger;
     const struct ledger_visitor *visitor;
     struct ledger_buffer contents;
-    uint64_t height; /* the next one that must come */
+    uint64_t height; /* expected next */
 };
 
-/* Hands the row that `statement` stands on to the visitor. */
+/* Passes the current row to the visitor. */
 typedef enum status visit_row(struct visit *visit, sqlite3_stmt *statement);
 
 static enum status visit_rows(struct visit *visit, const char *text, uint64_t from, visit_row *row) {
@@ -34,7 +32,7 @@ static enum status visit_rows(struct visit *visit, const char *text, uint64_t fr
     return at_end ? STATUS_OK : status;
 }
 
-/* When the hash is what is damaged, a read mends it. */
+/* If only the hash is damaged, a read repairs it. */
 static enum status visit_check_block(struct ledger *ledger, uint64_t height, sqlite3_stmt *statement) {
     struct slice bytes = column_bytes(statement, 6), block, finalization;
     struct hash kept, found;
@@ -56,14 +54,14 @@ static enum status visit_height(struct visit *visit, sqlite3_stmt *statement) {
                                   column_bytes(statement, 7), &checkpoint);
 }
 
-/* What is damaged of it comes from the others, if they need it. If it is an own one nobody may have it. */
+/* Peers resend a damaged batch if it is needed. But if it is ours, nobody else may have it. */
 static enum status visit_drop_batch(struct ledger *ledger, uint64_t id, const struct damage *damage) {
     damage_drop(ledger, id, damage);
     if (damage->member == ledger->member) ledger_raise_doubt(ledger, "a batch of its own is damaged");
     return STATUS_OK;
 }
 
-/* The hash stands in the row, its first bytes stand there again, and the header has it: two of three are right. */
+/* The stored hash, the stored prefix and the header's computed hash are compared: two of the three must agree. */
 static enum status visit_batch(struct visit *visit, sqlite3_stmt *statement) {
     struct ledger *ledger = visit->ledger;
     uint64_t id = column_number(statement, 0);
@@ -100,7 +98,7 @@ static enum status visit_certificate(struct visit *visit, sqlite3_stmt *statemen
     return visit->visitor->certificate(visit->visitor->context, column_bytes(statement, 0));
 }
 
-/* Votes of old epochs are passed over unverified, so the epoch has to be right: the row says it twice. */
+/* Votes of old epochs are skipped unverified, so check the epoch against its column. */
 static enum status visit_vote_row(struct visit *visit, sqlite3_stmt *statement) {
     struct reader reader = reader_of(column_bytes(statement, 0));
     struct vote vote;
@@ -151,7 +149,7 @@ enum status ledger_visit_from(struct ledger *ledger, uint64_t from, const struct
     return visitor->proof != NULL ? visit_rows(&visit, VISIT_PROOFS, 0, visit_proof) : STATUS_OK;
 }
 
-/* A row that can't be read is one thing less to remember. */
+/* Unreadable notes are lost. */
 void ledger_each_note(struct ledger *ledger, void (*note)(void *context, uint32_t number, struct slice bytes),
                       void *context) {
     sqlite3_stmt *statement = NULL;

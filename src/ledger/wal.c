@@ -42,7 +42,8 @@ enum status wal_begin(struct wal *wal, const uint8_t header[WAL_HEADER_BYTES]) {
     return STATUS_OK;
 }
 
-/* Page, pages after the transaction that it ends or 0, salts, sums; then the page. What is summed up is all but salts and sums. */
+/* Layout: page number, database size if a commit or else 0, salts, checksums, page. All but salts and checksums is
+ * summed. */
 void wal_frame(struct wal *wal, const uint8_t *frame) {
     uint32_t sums[2] = {wal->sums[0], wal->sums[1]};
     wal_add_to_checksum(wal, frame, 8, sums);
@@ -54,7 +55,7 @@ void wal_frame(struct wal *wal, const uint8_t *frame) {
     wal->after_end = is_whole && big_endian(frame + 4) != 0;
     wal->frames += 1;
     if (wal->after_end && !wal->has_stopped) wal->taken = wal->frames;
-    /* Behind a frame that is not whole the next one is judged by what it says itself. */
+    /* Chain from the stored checksum, so frames after a damaged one can be checked. */
     wal->sums[0] = big_endian(frame + 16);
     wal->sums[1] = big_endian(frame + 20);
 }

@@ -1,6 +1,5 @@
-/* How each write reaches its tables (ledger/schema.c). What must not be written is refused here: a second vote in one place, a leaf out of
- * order, a height whose checkpoint is not that of the log. Each comes again unchanged when a full disk undid it, and finds then what it
- * found the first time. */
+/* Applies writes to the tables (ledger/schema.c), refusing a conflicting vote, an out-of-order leaf, or a height whose
+ * checkpoint does not match the log. A write replayed after a full disk sees the same state as the first time. */
 #include "ledger/write.h"
 
 #include "base/check.h"
@@ -49,7 +48,7 @@ static enum status make_place_to_wait(struct ledger *ledger) {
     TRY(database_execute(ledger->database, SCHEMA_WAITING));
     TRY(database_set_version(ledger->database, SCHEMA_VERSION_WAITING));
     ledger->now.has_waiting = true;
-    /* They are there already when a transaction that made the table was rolled back. */
+    /* Already prepared if the transaction that created the table was rolled back. */
     if (ledger->statements[STATEMENT_ADD_WAITING] != NULL) return STATUS_OK;
     return ledger_prepare(ledger, STATEMENT_ADD_WAITING, STATEMENT_COUNT);
 }
@@ -88,8 +87,8 @@ static enum status write_add_batch(struct ledger *ledger, const struct write *wr
     return contents.bytes > 0 ? add_contents(ledger, id, contents) : STATUS_OK;
 }
 
-/* It could not be read at the start, or a block has it under another signature, or its contents come late. Erased ones keep
- * their rows, so they stay erased. */
+/* Rewrites a batch that was unreadable at startup, has another signature in a block, or got its contents late. Erased
+ * ones keep their rows, so they stay erased. */
 static enum status write_batch_again(struct ledger *ledger, uint64_t id, const struct write *write) {
     cache_drop(&ledger->cache, &write->batch.hash);
     TRY(repair_batch(ledger, id, write->pieces));
@@ -138,7 +137,7 @@ static enum status write_forget_waiting(struct ledger *ledger, const struct writ
     return database_run(forget);
 }
 
-/* A second vote of one kind in one view must be the first one: whatever else asks for it, it is never sent. */
+/* A repeated vote of one kind and view must equal the first, so a conflicting one can never be sent. */
 static enum status same_vote(struct ledger *ledger, const struct vote *vote) {
     sqlite3_stmt *statement = ledger->statements[STATEMENT_FIND_VOTE];
     database_bind_number(statement, 1, vote->epoch);
@@ -212,7 +211,7 @@ static enum status add_node(struct ledger *ledger, uint32_t level, uint64_t inde
     return database_run(node);
 }
 
-/* The genesis comes again at every start. In a ledger that began with a snapshot it stands apart. */
+/* The genesis is written at every start. In a ledger begun from a snapshot, a gap follows it. */
 static enum status keep_genesis(struct ledger *ledger, const struct write *write) {
     struct hash kept;
     enum status status = tree_kept(ledger, 0, 0, &kept);
@@ -256,7 +255,7 @@ static enum status keep_executed(struct ledger *ledger, const struct write *writ
     return STATUS_OK;
 }
 
-/* What was needed to agree on views up to that of an executed block is needed no more. */
+/* Drops the agreement state of views up to the executed block's. */
 static enum status write_prune_views(struct ledger *ledger, const struct block *block) {
     static const enum statement STATEMENTS[] = {STATEMENT_PRUNE_VOTES, STATEMENT_PRUNE_CERTIFICATES,
                                                 STATEMENT_PRUNE_BLOCKS};
@@ -269,7 +268,7 @@ static enum status write_prune_views(struct ledger *ledger, const struct block *
     return STATUS_OK;
 }
 
-/* The log as kept here must be the log that the checkpoint speaks of. */
+/* The stored log must match the checkpoint. */
 static enum status write_height_fits(const struct ledger *ledger, const struct write_height *fields) {
     const struct checkpoint *checkpoint = &fields->checkpoint;
     struct hash root;
@@ -290,7 +289,7 @@ static enum status add_height(struct ledger *ledger, const struct write_height *
     return database_run(statement);
 }
 
-/* It was executed again, because something of it could not be read at the start: the row is written anew when the log agrees. */
+/* Rewrites a height that was unreadable at startup and has been re-executed, provided it matches the log. */
 static enum status keep_height_again(struct ledger *ledger, const struct write *write) {
     const struct write_height *fields = &write->height;
     const struct checkpoint *checkpoint = &fields->checkpoint;
@@ -321,7 +320,7 @@ static enum status keep_height(struct ledger *ledger, const struct write *write)
     return write_prune_views(ledger, &block);
 }
 
-/* True when the kept certificate is of a later height, or as large and of the same. */
+/* Whether the stored certificate is newer, or equally new with at least as many signers. */
 static enum status certified_is_better(struct ledger *ledger, uint64_t height, uint32_t count, bool *ret_better) {
     sqlite3_stmt *statement = ledger->statements[STATEMENT_FIND_CERTIFIED];
     enum status status = ledger_row(ledger, STATEMENT_FIND_CERTIFIED);
@@ -392,7 +391,8 @@ static enum status keep_chunk(struct ledger *ledger, const struct write *write) 
     return database_run(add);
 }
 
-/* Pages stand under height 0, by the first bytes of their leaf, which comes before their own; a snapshot's chunk names the place. */
+/* A page is stored at height 0 as leaf hash || bytes, indexed by the hash prefix. The snapshot's chunk holds that
+ * index. */
 static enum status keep_page(struct ledger *ledger, const struct write *write) {
     sqlite3_stmt *add = ledger->statements[STATEMENT_ADD_CHUNK];
     struct hash leaf;
@@ -400,7 +400,7 @@ static enum status keep_page(struct ledger *ledger, const struct write *write) {
     memcpy(leaf.bytes, write->pieces[0].data, sizeof leaf.bytes);
     uint64_t place = database_prefix(&leaf);
     if (write->pieces[1].bytes > 0) {
-        /* The copies of the pieces lie behind each other (ledger/pending.h). */
+        /* The copied pieces are contiguous (ledger/pending.h). */
         struct slice joined = slice_of(write->pieces[0].data, sizeof leaf.bytes + write->pieces[1].bytes);
         CHECK(write->pieces[1].data == write->pieces[0].data + sizeof leaf.bytes);
         database_bind_number(add, 1, 0);
@@ -408,7 +408,7 @@ static enum status keep_page(struct ledger *ledger, const struct write *write) {
         database_bind_bytes(add, 3, joined);
         TRY(database_run(add));
     }
-    if (write->chunk.height == 0) return STATUS_OK; /* snapshots have it already */
+    if (write->chunk.height == 0) return STATUS_OK; /* snapshots already refer to it */
     database_bind_number(add, 1, write->chunk.height);
     database_bind_number(add, 2, write->chunk.index);
     database_bind_number(add, 3, place);
@@ -449,7 +449,7 @@ static enum status prune_heights(struct ledger *ledger, const struct write *writ
     return STATUS_OK;
 }
 
-/* The peaks of the log before, then its newest leaf, which is the state record of the height. */
+/* Writes the earlier log's peaks, then the height's state record as the next leaf. */
 static enum status begin_log(struct ledger *ledger, const struct write *write) {
     struct merkle_frontier *frontier = &ledger->now.frontier;
     CHECK(write->pieces[1].bytes == sizeof *frontier);
