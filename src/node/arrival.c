@@ -1,10 +1,10 @@
 /* Buffers a snapshot fetched from peers (replica/arrive.c), and restarts the member from it once it is complete.
  *
- * The new ledger is made beside the old one and takes its place when it is durable. What is waiting in the old one comes along: batches that
- * are not executed, own votes and what they rest on; so nothing is forgotten that was signed. The old one stays under another name, when
- * there is any history in it.
+ * The new ledger is built beside the old one and replaces it once durable. Unexecuted batches, our votes and their
+ * justifications are carried over, so nothing signed is forgotten. The old ledger is kept under another name if it has
+ * any history.
  *
- * Invariant: until then the member goes on from the ledger that it has, whatever goes wrong here. */
+ * Invariant: if anything fails before the swap, the member continues with its old ledger. */
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -50,12 +50,12 @@ enum status node_arrives(void *context, struct slice certificate, const struct r
 
 void node_arrived(void *context, struct slice bytes) {
     struct arrival *arrival = &((struct node *)context)->arrival;
-    CHECK(bytes.bytes <= arrival->record.bytes - arrival->bytes); /* the replica counts */
+    CHECK(bytes.bytes <= arrival->record.bytes - arrival->bytes); /* the replica checks this */
     memcpy(arrival->memory + arrival->bytes, bytes.data, bytes.bytes);
     arrival->bytes += bytes.bytes;
 }
 
-/* --- what is waiting in the old ledger --- */
+/* --- carrying over pending data --- */
 
 struct taking {
     struct replica_storage storage; /* of the new one */
@@ -175,9 +175,9 @@ static enum status make_from_state(struct node *node, const char *path) {
     return status;
 }
 
-/* --- its place --- */
+/* --- the swap --- */
 
-/* A log that could not be folded, because somebody copies the ledger, belongs to it under any name. */
+/* A WAL left unfolded because of a running backup must move with its ledger. */
 static enum status keep_old(const struct node *node, uint64_t height) {
     static const char *const ENDS[] = {"-wal", ""};
     char old[CONFIG_PATH_BYTES + 8], name[CONFIG_PATH_BYTES + 48];

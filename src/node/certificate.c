@@ -1,17 +1,17 @@
-/* Certificate files (docs/formats.md): the belief, where it stands in the log or in the state, and the signed checkpoint.
+/* Certificate files (docs/formats.md): the belief, its position in the log or in the state, and the signed checkpoint.
  *
- * A verdict is a leaf of the log, so any later certificate covers it; so is the calibration of a family. The belief of an open question is a leaf of the state, and a verifier
- * takes only the state of the certified height itself: so it is caught at every height for a while after it was asked for, and the file is
- * made when one of them is certified.
+ * A verdict is a leaf of the log, so any later certificate covers it; so is the calibration of a family. The belief of
+ * an open question is a leaf of the state, and a verifier takes only the state of the certified height itself: so it is
+ * captured at every height for a while after it was asked for, and the file is made when one of them is certified.
  *
- * Readers get none that a step made which is not durable yet: an own signature would leave before what it signs is kept. */
+ * No file is served before its step is durable, or our signature would leave before the signed data is stored. */
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/check.h"
 #include "node/state.h"
 
-/* What a file is made from, and in. */
+/* Source and buffers for a file. */
 struct making {
     struct certificate_log log;
     struct writer pieces;
@@ -47,7 +47,7 @@ static struct wanted *wanted_of(struct node *node, uint64_t question) {
     return wanted;
 }
 
-/* A height was executed: the wanted beliefs are caught as they stand in its state. */
+/* Captures the requested beliefs at the height just executed. */
 void node_certificate_executed(struct node *node) {
     uint64_t height = machine_height(replica_machine(node->replica));
     for (uint32_t i = 0; i < WANTED_MAX; i++) {
@@ -57,7 +57,7 @@ void node_certificate_executed(struct node *node) {
     }
 }
 
-/* A height was certified: what was caught at it becomes a file. */
+/* Turns the captures of a newly certified height into files. */
 void node_certificate_certified(struct node *node, uint64_t height) {
     for (uint32_t i = 0; i < CAPTURES_MAX; i++) {
         struct certificate_capture *c = &node->captures[i];

@@ -14,7 +14,7 @@ static void commitment_add_number(struct sha256 *sha, uint32_t number) {
     sha256_add(sha, bytes, sizeof bytes);
 }
 
-/* With its length before it, so that no two questions are the same bytes. */
+/* Length-prefixed, so that the encoding is unambiguous. */
 static void add_text(struct sha256 *sha, struct slice text) {
     CHECK(text.bytes <= ITEM_BYTES_MAX);
     commitment_add_number(sha, (uint32_t)text.bytes);

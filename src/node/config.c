@@ -59,7 +59,7 @@ enum status config_address_split(const char *address, char *ret_host, uint16_t *
         host++;
         bytes -= 2;
     } else if (memchr(host, ':', bytes) != NULL) {
-        return STATUS_BAD_FORMAT; /* an IPv6 address needs its brackets, else its end is anybody's guess */
+        return STATUS_BAD_FORMAT; /* IPv6 is ambiguous without brackets */
     }
     for (size_t i = 0; i < bytes; i++) {
         if (host[i] <= ' ' || host[i] == 0x7f || host[i] == '/' || host[i] == '[') return STATUS_BAD_FORMAT;
@@ -71,11 +71,11 @@ enum status config_address_split(const char *address, char *ret_host, uint16_t *
     return STATUS_OK;
 }
 
-/* What is being read, for the sentence that says what is wrong with it. */
+/* The input being parsed, for error messages. */
 struct config_source {
     const char *path;
     struct slice text;
-    uint32_t line; /* of the key whose value is taken */
+    uint32_t line; /* of the current key */
 };
 
 typedef enum status take_value(const struct config_source *source, const json_t *value, struct node_config *config,
@@ -125,7 +125,7 @@ static enum status api_take(const struct config_source *source, const json_t *va
     return address_take(source, "\"api\"", value, config->api, ret_detail);
 }
 
-/* One entry a place; those of vacant ones at the end may be missing. */
+/* One entry per place; trailing vacant places may be omitted. */
 static enum status peers_take(const struct config_source *source, const json_t *peers, struct node_config *config,
                               struct config_detail *ret_detail) {
     uint32_t heads = genesis_heads(&config->genesis);
@@ -294,8 +294,8 @@ static size_t string_end(struct slice text, size_t at) {
     return at + 1;
 }
 
-/* The line on which the outermost object has this key, in text that is known to be JSON; 1 when it is written with
- * escapes. The parser tells places of faults in the syntax only. */
+/* The line of a top-level key in valid JSON; 1 if the key uses escapes. The parser reports positions only for syntax
+ * errors. */
 static uint32_t line_of_key(struct slice text, const char *name) {
     uint32_t line = 1;
     uint32_t depth = 0;
@@ -452,7 +452,7 @@ enum status node_config_learn(struct node_config *config, struct config_detail *
     return status;
 }
 
-/* One that is missing is none; one that is there has to be good. */
+/* The token is optional, but must be valid if present. */
 static enum status lesser_token_take(struct node_config *config, const char *name,
                                      char ret_token[CONFIG_TOKEN_CHARACTERS + 1], struct config_detail *ret_detail) {
     char path[CONFIG_PATH_BYTES];
@@ -488,7 +488,7 @@ bool node_config_is_misplaced(const char *directory, struct config_detail *ret_d
     return true;
 }
 
-/* Mostly the directory is another one than was meant, or its member has not joined yet. */
+/* Usually the directory is wrong, or its member has not joined yet. */
 static void explain_no_genesis(const char *directory, struct config_detail *ret_detail) {
     if (node_config_is_misplaced(directory, ret_detail)) return;
     config_detail_set(ret_detail,

@@ -17,7 +17,7 @@ static void founding_put_chunk(void *context, struct slice chunk) {
     writer_put(writer, chunk.data, chunk.bytes);
 }
 
-/* What the state of the new chain commits to is its own snapshot of it, and no longer the founding state. */
+/* The new chain commits to its own snapshot, not to the founding state. */
 static enum status founding_fill_ledger(struct node *node, const struct machine *machine) {
     struct ledger_beginning beginning = {.machine = machine};
     machine_snapshot(machine, &beginning.record);
@@ -45,7 +45,7 @@ static enum status founding_from_state(struct node *node, struct slice state) {
 }
 
 static enum status read_state(struct node *node, const char *path, struct slice *ret_state) {
-    /* One byte more, so that a file that is too long is told from the right one. */
+    /* One extra byte, to detect a file that is too long. */
     size_t capacity = (size_t)node->config->genesis.after.state_bytes + 1, bytes;
     struct config_detail detail;
     uint8_t *data = malloc(capacity);
@@ -59,7 +59,7 @@ static enum status read_state(struct node *node, const char *path, struct slice 
     return status;
 }
 
-/* The genesis of the old group beside it: the member would go on in that one, alone and without its memory. */
+/* With the old group's genesis, the member would resume that group, alone and without its ledger. */
 static enum status expect_no_state(const char *path) {
     if (access(path, F_OK) != 0) return STATUS_OK;
     node_log(LOG_ERROR,

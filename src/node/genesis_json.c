@@ -1,5 +1,5 @@
-/* The genesis as people write it (node/config.h). JSON is only the way in and out: what counts, is
- * hashed and names the chain is the canonical form of wire/genesis.h, so spaces and the order of keys do not matter. */
+/* Reads and writes genesis.json (node/config.h). The chain id is the hash of the canonical form (wire/genesis.h), so
+ * whitespace and key order do not matter. */
 #include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -68,7 +68,7 @@ static enum status members_from_json(const char *path, json_t *members, struct g
     return STATUS_OK;
 }
 
-/* Places behind the members; without the key there are none. */
+/* Vacant places follow the members; the default is none. */
 static enum status vacant_from_json(const char *path, json_int_t vacant, struct genesis *genesis,
                                     struct config_detail *ret_detail) {
     json_int_t room = (json_int_t)(MEMBERS_MAX - genesis->members);
@@ -82,7 +82,7 @@ static enum status vacant_from_json(const char *path, json_int_t vacant, struct 
     return STATUS_OK;
 }
 
-/* Without the key they are rules 1. */
+/* The default is rules 1. */
 static enum status rules_from_json(const char *path, json_int_t rules, struct genesis *genesis,
                                    struct config_detail *ret_detail) {
     if (rules < RULES_FIRST || rules > UINT32_MAX)
@@ -104,7 +104,7 @@ static enum status engine_from_json(const char *path, const char *name, struct g
     return genesis_json_refuse(path, "this \"engine\" needs \"rules\" 3 or higher", STATUS_BAD_VALUE, ret_detail);
 }
 
-/* What a successor goes on from; without the key there is nothing. */
+/* A successor's predecessor; optional. */
 static enum status after_from_json(const char *path, json_t *json, struct predecessor *after,
                                    struct config_detail *ret_detail) {
     json_int_t height, state_bytes;
@@ -174,7 +174,7 @@ static enum status genesis_from_json(const char *path, json_t *json, struct gene
     return vacant_from_json(path, vacant, genesis, ret_detail);
 }
 
-/* Which member is to blame, when it is one: what the person who edits the file needs to know. */
+/* Validates the genesis and explains any error to whoever edits the file. */
 static enum status genesis_judge(const char *path, const struct genesis *genesis, struct config_detail *ret_detail) {
     enum status status = genesis_valid(genesis);
     if (status == STATUS_DUPLICATE) {

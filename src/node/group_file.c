@@ -1,4 +1,4 @@
-/* Files of groups (node/group_file.h). */
+/* Group files (node/group_file.h). */
 #include "node/group_file.h"
 
 #include <stdlib.h>
@@ -15,7 +15,7 @@ enum status json_file_load(const char *path, size_t bytes_max, json_t **ret_json
     size_t bytes;
     json_error_t error;
     struct stat about;
-    /* UTF-16 grows by half as UTF-8. Without a size the reading says what is wrong. */
+    /* UTF-16 can grow by half as UTF-8. If there is no size, the read reports why. */
     bool has_size = stat(path, &about) == 0 && about.st_size > 0;
     size_t capacity = has_size ? num_min_size(2 * (size_t)about.st_size, bytes_max) : 1;
     char *text = malloc(capacity);

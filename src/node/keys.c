@@ -22,7 +22,7 @@ enum {
     KEY_PREFIX_BYTES = sizeof KEY_PREFIX - 1,
     KEY_FILE_BYTES = KEY_PREFIX_BYTES + 2 * ED25519_SEED_BYTES + 1,
     TOKEN_FILE_BYTES = CONFIG_TOKEN_CHARACTERS + 1,
-    /* A little more is read than fits, so that a longer file is called malformed and not cut off. */
+    /* Generous, so that a slightly longer file is reported as malformed, not truncated. */
     SECRET_FILE_BYTES_MAX = 256,
 };
 
@@ -89,7 +89,7 @@ static enum status keys_read_all(int file, void *data, size_t capacity, size_t *
     return STATUS_OK;
 }
 
-/* The rights are those of the open file: between a check by name and the opening it could be another one. */
+/* Checks the open descriptor, since the path could change between a check and the open. */
 static enum status file_judge(int file, const char *path, bool secret, struct config_detail *ret_detail) {
     struct stat about;
     if (fstat(file, &about) != 0 || !S_ISREG(about.st_mode)) {
@@ -107,7 +107,7 @@ static enum status file_judge(int file, const char *path, bool secret, struct co
 }
 
 enum status file_open(const char *path, bool secret, int *ret_file, struct config_detail *ret_detail) {
-    /* Without O_NONBLOCK a named pipe in the place of the file would hold the process up for ever. */
+    /* Without O_NONBLOCK, opening a named pipe would block forever. */
     int file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
     if (file < 0) {
         enum status status = errno == ENOENT || errno == ENOTDIR ? STATUS_NOT_FOUND : STATUS_IO;
@@ -204,9 +204,9 @@ enum status key_load(const char *path, uint8_t ret_secret[SECRET_BYTES], uint8_t
     return status;
 }
 
-/* --- the end of a secret --- */
+/* --- destroying a secret --- */
 
-/* What has another name is still needed under that one. */
+/* Skips a file that still has another hard link. */
 static enum status write_over(int file) {
     static const uint8_t zeros[SECRET_FILE_BYTES_MAX];
     struct stat about;
@@ -219,14 +219,14 @@ static enum status write_over(int file) {
     return fsync(file) == 0 ? STATUS_OK : STATUS_IO;
 }
 
-/* One that its owner may only read becomes one that it may write. */
+/* Makes a read-only file writable if necessary. */
 static int open_to_write(const char *path) {
     enum { FLAGS = O_WRONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK };
     int file = open(path, FLAGS);
     return file < 0 && errno == EACCES && chmod(path, 0600) == 0 ? open(path, FLAGS) : file;
 }
 
-/* The name goes first: a crash must not leave a file of zeros, with which a member would not start. */
+/* Unlink first: a crash must not leave a zeroed file, which would stop the member from starting. */
 enum status secret_destroy(const char *path, struct config_detail *ret_detail) {
     int file = open_to_write(path);
     if (file < 0 && errno == ENOENT) return STATUS_OK;
@@ -237,7 +237,7 @@ enum status secret_destroy(const char *path, struct config_detail *ret_detail) {
     return status;
 }
 
-/* --- the change from one key to the next --- */
+/* --- key rotation --- */
 
 struct rotation {
     char key[CONFIG_PATH_BYTES];
@@ -260,10 +260,10 @@ static bool holds_key(const char *path, const uint8_t key[KEY_BYTES]) {
     return status == STATUS_OK && memcmp(found, key, KEY_BYTES) == 0;
 }
 
-/* `key` names a whole file at any moment: its second name is made first, and then the first one moves in one go. */
+/* `key` is always a complete file: it is linked to its second name, then replaced atomically. */
 static enum status keys_run_rotation(const struct rotation *rotation) {
     struct config_detail detail;
-    /* What can't be written over at least makes room. */
+    /* If it can't be wiped, at least unlink it. */
     if (secret_destroy(rotation->old, &detail) != STATUS_OK && unlink(rotation->old) != 0 && errno != ENOENT)
         return STATUS_IO;
     if (link(rotation->key, rotation->old) != 0) return STATUS_IO;

@@ -62,7 +62,7 @@ void log_configure(enum log_level lowest, enum log_format format) {
 
 bool log_enabled(enum log_level level) { return level >= settings.lowest; }
 
-/* The bytes of the well-formed character at `at`, 0 when there is none: then its first byte is not text. */
+/* The length of the UTF-8 character at `at`; 0 if invalid. */
 static size_t character_bytes(const char *at) {
     size_t left = strnlen(at, UTF8_BYTES_MAX);
     for (size_t bytes = 1; bytes <= left; bytes++) {
@@ -71,13 +71,13 @@ static size_t character_bytes(const char *at) {
     return 0;
 }
 
-/* Those of ASCII, DEL, and those that UTF-8 writes as C2 80 .. C2 9F: they steer terminals. */
+/* ASCII controls, DEL and C1 controls (C2 80 .. C2 9F), which terminals interpret. */
 static bool log_is_control(const char *at, size_t bytes) {
     const unsigned char *byte = (const unsigned char *)at;
     return bytes == 1 ? *byte < ' ' || *byte == 0x7f : bytes == 2 && byte[0] == 0xc2 && byte[1] < 0xa0;
 }
 
-/* One character of a message, as it may stand in a line. Returns the bytes written, at most 2 for one byte read. */
+/* Sanitises or escapes one character. Returns the bytes written, at most 2 per byte read. */
 static size_t log_put_character(enum log_format format, const char *at, size_t bytes, char *line) {
     if (bytes == 0 || log_is_control(at, bytes) || utf8_reorders(slice_of(at, bytes))) {
         line[0] = '?';
@@ -111,7 +111,7 @@ size_t log_line(enum log_format format, enum log_level level, uint64_t time_us, 
 static void log_write_line(const char *line, size_t bytes) {
     while (bytes > 0) {
         ssize_t written = write(STDERR_FILENO, line, bytes);
-        if (written <= 0) return; /* nobody can be told */
+        if (written <= 0) return; /* nowhere to report it */
         line += written;
         bytes -= (size_t)written;
     }

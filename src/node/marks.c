@@ -1,7 +1,7 @@
 /* Marker files that tell a member, at its next start, what its ledger can't (docs/operations.md).
  *
- * Two of them are about a key, which they hold in hex: with another key nothing can have been forgotten. Invariant: a mark
- * is on the disk before anything is signed because of which it is needed; one that can't be read counts. */
+ * Two of them hold a key in hex, and apply only to that key. Invariant: a marker is durable before anything that
+ * depends on it is signed; an unreadable one counts as set. */
 #include <inttypes.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -24,7 +24,7 @@ static bool mark_exists(struct node *node, const char *name) {
     return config_path(node->config->directory, name, path, sizeof path) == STATUS_OK && stat(path, &found) == 0;
 }
 
-/* Whether the mark holds a key, and another one than this member's. */
+/* Whether the marker names a key other than this member's. */
 static bool is_about_another_key(struct node *node, const char *name) {
     char path[CONFIG_PATH_BYTES];
     char text[MARK_BYTES_MAX];
@@ -57,7 +57,7 @@ static enum status leave_mark(struct node *node, const char *name, const char *t
 
 static enum status leave_key_mark(struct node *node, const char *name) {
     char text[2 * KEY_BYTES + 2];
-    (void)key_mark_exists(node, name); /* one of another key makes room */
+    (void)key_mark_exists(node, name); /* removes another key's marker */
     bytes_to_hex(node_own_key(node), KEY_BYTES, text);
     memcpy(text + sizeof text - 2, "\n", 2);
     return leave_mark(node, name, text);
@@ -72,8 +72,7 @@ static enum status leave_amnesia_marks(struct node *node) {
 
 /* --- the witness --- */
 
-/* A pruned ledger may have forgotten the newest batch of its own, and one that begins with a snapshot has no block of it; the state
- * knows. */
+/* Fills in from the state what the ledger may lack: our newest batch after pruning, or the initial snapshot's block. */
 static struct ledger_reach reach_of(const struct node *node) {
     const struct machine *machine = replica_machine(node->replica);
     struct ledger_reach reach;
@@ -88,7 +87,7 @@ static struct ledger_reach reach_of(const struct node *node) {
     return reach;
 }
 
-/* Whether the ledger knows less than the witness of the last life, if there is one of this key. */
+/* Whether the ledger is behind the previous run's witness for this key. */
 static bool marks_ledger_is_behind(const struct node *node, const struct witness_record *kept) {
     struct ledger_reach reach = reach_of(node);
     bool is_ours =
@@ -102,7 +101,7 @@ static bool marks_ledger_is_behind(const struct node *node, const struct witness
     return true;
 }
 
-/* `read` is what became of the reading of `kept`. A member of an earlier release has left none, and is believed. */
+/* `read` is the status of reading `kept`. Earlier releases wrote no witness, so a missing one raises no doubt. */
 static bool is_in_doubt(const struct node *node, enum status read, const struct witness_record *kept) {
     const char *doubt = ledger_doubt(node->ledger);
     if (doubt[0] != '\0') {
@@ -132,7 +131,7 @@ void node_note_reach(struct node *node) {
 
 /* --- the start --- */
 
-/* What is found is on the disk, as marks, before what it was found by is put right. */
+/* The markers are made durable before the evidence for them is cleared. */
 enum status node_look_for_amnesia(struct node *node, bool recover, enum replica_memory *ret_memory) {
     struct witness_record kept = {0};
     enum status read = witness_read(node->config->directory, &kept);
@@ -153,7 +152,7 @@ enum status node_look_at_replica(struct node *node) {
     if (!status.lane_closed) return STATUS_OK;
     node_log(LOG_WARNING,
              "this member lost track of what it signed, so it sends no evidence until its lane is reopened");
-    if (node->forgetful) return STATUS_OK; /* the marks are there, and told */
+    if (node->forgetful) return STATUS_OK; /* already marked and logged */
     node->forgetful = status.forgetful;
     return leave_amnesia_marks(node);
 }
@@ -186,7 +185,7 @@ void node_lane_follow(struct node *node) {
     struct replica_status status;
     replica_status(node->replica, &status);
     bool has_moved = node->lane_moved, is_marked = mark_exists(node, LANE_CLOSED_FILE);
-    /* Nothing is signed before the others have told, so there is time to try again. */
+    /* Nothing is signed until the peers have replied, so there is time to retry. */
     node->lane_moved = !node_mark_amnesia(node);
     if (status.lane_closed) return;
     if (is_marked) remove_mark(node, LANE_CLOSED_FILE);

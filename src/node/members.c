@@ -1,9 +1,7 @@
-/* The members of the epoch that runs, as the roster says (docs/protocol.md 8): their names in the log, their keys on the
- * links, and which of its keys is this member's own.
+/* Applies the current roster (docs/protocol.md 8): names for logging, keys for links, and this member's active key.
  *
- * Invariants: the transport goes by the roster as soon as the turn in which an epoch ended is durable; a key stands in its
- * place on the disk before anything that it signed leaves, so a directory never has an unused key where a used one ought
- * to be. */
+ * Invariants: the transport switches rosters as soon as the end of an epoch is durable. A key is installed on disk
+ * before anything it signed is sent, so the directory never has an unused key in place of a used one. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -21,7 +19,7 @@ const char *node_member_name(const struct node *node, uint32_t member) {
     return place;
 }
 
-/* --- the own key --- */
+/* --- our key --- */
 
 /* A secret is its seed and then its key (crypto/ed25519.h). */
 static const uint8_t *members_key_of(const uint8_t secret[SECRET_BYTES]) { return secret + SECRET_BYTES - KEY_BYTES; }
@@ -61,15 +59,15 @@ void node_take_key(struct node *node) {
 static char hosts[MEMBERS_MAX][CONFIG_ADDRESS_BYTES];
 static struct transport_member peers[MEMBERS_MAX];
 
-/* A member that was away while the others changed their keys knows nobody in its own epoch. Whoever it has learned of since, by
- * what their members signed, may link with it; what they say is judged by the rules of its epoch, as ever. */
+/* A member that was away while the others changed keys recognises nobody. So members learned from signed handovers may
+ * connect; their messages are still validated against our own epoch. */
 const struct roster *node_link_roster(const struct node *node) {
     const struct roster *roster = replica_roster(node->replica);
     const struct roster *learned = &node->config->learned;
     return learned->epoch > roster->epoch ? learned : roster;
 }
 
-/* The others of the roster; without an address they are waited for, and not dialled. */
+/* The roster's other members. Those without an address must dial us. */
 static size_t fill_peers(const struct node *node) {
     const struct roster *roster = node_link_roster(node);
     size_t count = 0;
@@ -84,7 +82,7 @@ static size_t fill_peers(const struct node *node) {
     return count;
 }
 
-/* The key that this member is known by to those who are not in the same epoch: the one to come, or else the last one. */
+/* The key that peers in another epoch know us by: the next one, or else the previous one. */
 static const uint8_t *spare_secret(const struct node_config *config) {
     if (config->has_next_secret) return config->next_secret;
     return config->has_old_secret ? config->old_secret : NULL;
@@ -118,14 +116,14 @@ void node_tell_membership(const struct node *node) {
 
 void node_follow_roster(struct node *node) {
     node->roster_moved = false;
-    /* What was signed in the old epoch still goes to those who leave with it. */
+    /* Departing members still get what was signed in the old epoch. */
     transport_flush(node->transport);
     node_transport_follow(node);
     node_tell_membership(node);
     node_lane_follow(node);
 }
 
-/* --- what people are told --- */
+/* --- diagnostics --- */
 
 void node_peer(void *context, uint32_t member, struct http_peer *ret_peer) {
     static struct transport_peer_info info;

@@ -71,7 +71,7 @@ static void note_certified(struct node *node) {
     node->certified_height = status.certified_height;
 }
 
-/* Lets go what may leave only now. */
+/* Releases everything that waited for the commit. */
 static void node_on_durable(void *context) {
     struct node *node = context;
     if (node->roster_moved) node_take_key(node);
@@ -88,7 +88,7 @@ static void node_on_durable(void *context) {
 
 static void node_on_deferred(void *context) { node_release(context); }
 
-/* Says what became of the turn, when it is not what was before. */
+/* Logs changes of the turn's state. */
 static void tell_turn(struct node *node, enum turn_state before) {
     const struct turn *turn = &node->turn;
     if (turn->state == before) return;
@@ -119,7 +119,7 @@ static void node_on_turn(uv_prepare_t *handle) {
     turn_end(&node->turn, node_now(node));
     if (node->roster_moved && turn_is_open(&node->turn)) {
         node_follow_roster(node);
-        turn_end(&node->turn, node_now(node)); /* links that went down are news for the replica */
+        turn_end(&node->turn, node_now(node)); /* the replica has just seen links go down */
     }
     tell_turn(node, before);
     if (node->arrival.is_whole && turn_is_open(&node->turn)) {
@@ -169,7 +169,7 @@ static const char *refusal_text(enum status why) {
     }
 }
 
-/* Whoever was away while all the others changed their keys finds nobody that it knows. */
+/* A hint for a member that was away while all the others changed keys. */
 static const char *learning_text(const struct node *node, enum status why) {
     if (why != STATUS_UNKNOWN_MEMBER && why != STATUS_CONFLICT) return "";
     for (uint32_t m = 0; m < MEMBERS_MAX; m++)
@@ -178,7 +178,7 @@ static const char *learning_text(const struct node *node, enum status why) {
 }
 
 static void node_on_transport_refused(void *context, const char *peer_address, enum status why) {
-    /* An attacker may knock as often as it likes; the log gets ten lines a second at most. */
+    /* At most ten lines a second, so that an attacker can't flood the log. */
     static uint64_t second, lines;
     const struct node *node = context;
     uint64_t current = uv_hrtime() / 1000000000;
@@ -219,7 +219,7 @@ static bool backend_accepting(void *context, enum status *ret_why) {
     return false;
 }
 
-/* What the salts of commitments are derived from is the key alone (node/commitment.h). */
+/* The key is the only secret behind a commitment's salt (node/commitment.h). */
 static void backend_commit(void *context, const struct item_ask *ask, uint32_t hypothesis, struct hash *ret_hash) {
     const struct commitment_question question = {.title = ask->title,
                                                  .hypotheses_count = ask->hypotheses_count,
@@ -233,7 +233,7 @@ static enum status backend_leaf(void *context, uint64_t index, struct slice *ret
     return ledger_read_leaf(((struct node *)context)->ledger, index, ret_bytes);
 }
 
-/* It may have been made with the key before, or with one that is destroyed. */
+/* The commitment may be from the previous key or a destroyed one. */
 static enum status backend_open(void *context, const struct record_belief *belief,
                                 uint8_t ret_salt[COMMITMENT_SALT_BYTES], uint32_t *ret_hypothesis) {
     const struct node *node = context;
@@ -429,7 +429,7 @@ static void free_node(struct node *node) {
     free(node);
 }
 
-/* Clients, members and the ledger's files: the soft limit of a shell is too low for a full house. */
+/* A shell's soft limit is too low for all clients, peers and ledger files at full load. */
 static void raise_descriptor_limit(void) {
     struct rlimit limit;
     if (getrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur >= DESCRIPTORS_WANTED) return;
@@ -437,7 +437,7 @@ static void raise_descriptor_limit(void) {
     if (setrlimit(RLIMIT_NOFILE, &limit) != 0) node_log(LOG_WARNING, "can't raise the limit on open files");
 }
 
-/* What a member takes for signed is what it agrees with: one that judges otherwise would leave its group one day. */
+/* A member that validates signatures differently would eventually diverge from its group. */
 static bool library_will_do(void) {
     enum status status = ed25519_library_check();
     if (status == STATUS_OK) return true;
@@ -448,7 +448,7 @@ static bool library_will_do(void) {
     return false;
 }
 
-/* How a member is to be run; what it is to be run like next, when it stops to begin again with another ledger. */
+/* Options and state that carry over when the member restarts with a new ledger. */
 struct node_run_options {
     uv_loop_t loop;
     struct bridge bridge;
@@ -484,7 +484,7 @@ static int run_once(const char *member_dir, struct node_run_options *running) {
     uv_run(node->loop, UV_RUN_DEFAULT);
     int exit_status = node->exit_status;
     running->again = node->begins_again;
-    running->recover = false; /* its marks tell */
+    running->recover = false; /* now in the markers */
     /* What failed once would fail again. */
     if (node->begins_again) running->takes_snapshots = node_begin_again(node) == STATUS_OK;
     free_node(node);

@@ -17,11 +17,11 @@
 
 enum { LINES_BYTES = 512 };
 
-/* What the manager waits for and has not been sent yet, in the order of sending; empty: nothing. One process has one manager. */
+/* Unsent notifications, in sending order; empty means none. Global, since a process has one manager. */
 enum { NOTIFY_RELOADING, NOTIFY_READY, NOTIFY_ALIVE, NOTIFY_KINDS, NOTIFY_OWED_BYTES = 64 };
 static char notify_owed[NOTIFY_KINDS][NOTIFY_OWED_BYTES];
 
-/* False when the environment names no socket of a kind that is known here. */
+/* False if the environment names no supported socket. */
 static bool address_of(struct sockaddr_un *ret_address, socklen_t *ret_bytes) {
     const char *name = getenv("NOTIFY_SOCKET");
     struct sockaddr_un address = {.sun_family = AF_UNIX};
@@ -43,7 +43,7 @@ bool notify_wanted(void) {
     return address_of(&address, &bytes);
 }
 
-/* False when it is worth trying again. If nobody listens at all, it is not. */
+/* False if a retry may help, which it won't if nobody is listening. */
 static bool notify_send(const char *lines) {
     struct sockaddr_un address;
     socklen_t bytes;

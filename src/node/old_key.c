@@ -1,10 +1,11 @@
 /* Destroys the previous key as soon as it is no longer needed (docs/protocol.md 8). Anyone holding the old keys of q
  * members could sign a different end to their epoch, and so forge all later history.
  *
- * Invariant: key.old is there until
- * - everything that was asked under it is executed, and the salts of all that can still be revealed are kept (node/salts.h);
- * - the handover of the epoch before is complete and durable here, so nobody needs this member's signature of it;
- * - every other member has begun the present epoch, and knows this one by its present key. */
+ * Invariant: key.old is kept until
+ * - everything that was asked under it is executed, and the salts of all that can still be revealed are kept
+ *   (node/salts.h);
+ * - the handover of the previous epoch is complete and durable here, so nobody needs this member's signature of it;
+ * - every other member has begun the current epoch, and knows this one by its current key. */
 #include <inttypes.h>
 #include <string.h>
 
@@ -14,7 +15,7 @@
 #include "node/salts.h"
 #include "node/state.h"
 
-/* What one turn looks at, and keeps. */
+/* Work limits per turn. */
 enum { QUESTIONS_A_TURN = 4096, SALTS_A_TURN = 64 };
 
 enum status node_open_commitment(const struct node *node, const uint8_t secret[SECRET_BYTES],
@@ -32,12 +33,12 @@ enum status node_open_commitment(const struct node *node, const uint8_t secret[S
     return commitment_open_salted(ret_salt, belief->hypotheses_count, &belief->commitment, ret_hypothesis);
 }
 
-/* Whether this member can reveal it with the key before, now or once there is a verdict. */
+/* Whether this member can reveal it with the previous key, now or once there is a verdict. */
 static bool can_be_revealed(const struct node *node, const struct record_belief *belief, struct salt *ret_salt) {
     const struct machine *machine = replica_machine(node->replica);
     struct item item = {.kind = ITEM_REVEAL, .reveal = {.question = belief->question}};
     if (belief->opening != OPENING_NONE) return false;
-    /* Without a salt the answer is that it is the wrong one, unless somebody else asked. */
+    /* With no salt, our own questions give STATUS_WRONG_OPENING; others' don't. */
     enum status status = machine_check_item(machine, node->config->member, &item, slice_of(NULL, 0));
     if (status != STATUS_WRONG_OPENING) return false;
     if (node_open_commitment(node, node->config->old_secret, belief, item.reveal.salt, &item.reveal.hypothesis) !=
@@ -50,7 +51,7 @@ static bool can_be_revealed(const struct node *node, const struct record_belief 
     return status == STATUS_OK || status == STATUS_TOO_EARLY;
 }
 
-/* Looks at some more questions. False: there are more, or their salts can't be written. */
+/* Saves the salts of the next few questions. False if more remain or the write fails. */
 static bool keeps_salts(struct node *node) {
     static struct salt salts[SALTS_A_TURN];
     struct old_key *old = &node->old_key;
@@ -71,7 +72,7 @@ static bool keeps_salts(struct node *node) {
     return question == machine_questions_count(replica_machine(node->replica));
 }
 
-/* What was asked under it is on its way until then; what comes later is asked under the present key. */
+/* Whether all batches that may ask under the old key are executed; later ones use the current key. */
 static bool is_all_executed(struct node *node) {
     struct old_key *old = &node->old_key;
     struct replica_lane own;

@@ -28,14 +28,14 @@ static void outbox_put(void *context, uint32_t to, struct slice frame) {
     node->outbox_bytes += frame.bytes;
 }
 
-/* Frames that a full queue or a dead link refuses are dropped: the protocol asks or says again. */
+/* Frames that a full queue or a dead link refuses are dropped: the protocol retries. */
 static void send_to(struct node *node, uint32_t to, struct slice frame) {
     enum status status = transport_send(
         node->transport, to, frame_is_bulky(frame_type_of(frame)) ? TRANSPORT_BULK : TRANSPORT_URGENT, frame);
     (void)status;
 }
 
-/* After the commit: what was held back leaves, in order. */
+/* After the commit: sends the held frames in order. */
 void node_release(struct node *node) {
     for (size_t i = 0; i < node->outbox_count; i++) {
         const struct outbox_frame *out = &node->outbox[i];

@@ -1,7 +1,8 @@
-/* Receipts (docs/receipts.md): this member's word that an entry is in the log, about the newest certified checkpoint.
+/* Receipts (docs/receipts.md): this member's signed statement that an entry is in the log at the newest certified
+ * checkpoint.
  *
- * Invariant: only a root that a quorum has certified and the own ledger holds is signed, so that a receipt never says what a
- * certificate would not say, and signing on demand gives nobody a signature over anything else. */
+ * Invariant: only a root that a quorum has certified and our ledger holds is signed, so that a receipt never says what
+ * a certificate would not say, and signing on demand gives nobody a signature over anything else. */
 #include "verifier/receipt.h"
 
 #include "base/check.h"
@@ -94,7 +95,7 @@ enum status node_receipt(void *context, const struct http_entry *entry, struct s
     struct replica_status status;
     struct writer writer = writer_of(node->pieces, CERTIFICATE_BYTES_MAX);
     replica_status(node->replica, &status);
-    if (!status.is_member) return STATUS_NOT_ALLOWED; /* its word is nobody's */
+    if (!status.is_member) return STATUS_NOT_ALLOWED; /* only members can sign */
     TRY(entry->is_batch ? receipt_find_batch(node, entry, &leaf, &writer)
                         : find_verdict(node, &entry->question, &leaf));
     TRY(receipt_newest_checkpoint(node, &checkpoint));

@@ -1,7 +1,7 @@
 /* SIGHUP: the member's directory is read again, and what can change while the member runs is changed.
  *
- * Invariant: all or nothing. A directory that `credimus start` would refuse changes nothing, and the log says why; what
- * takes a restart is named and stays as it was, in memory as well, so that a later reload names it again. */
+ * Invariant: all or nothing. A directory that `credimus start` would refuse changes nothing, and the log says why;
+ * settings that need a restart are logged and left unchanged in memory, so a later reload reports them again. */
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -60,8 +60,8 @@ static bool same_secret(bool has_one, const uint8_t *one, bool has_other, const 
     return has_one == has_other && (!has_one || memcmp(one, other, SECRET_BYTES) == 0);
 }
 
-/* The key to come is taken, and shown to those who know this member by it already. One that stands in the roster when it
- * comes is too late for this epoch: it counts after a restart, as any other change of the key itself. */
+/* Loads the next key and offers it to peers that already expect it. If the roster already lists it, it is too late for
+ * this epoch and takes effect after a restart, like any change of the active key. */
 static bool take_next_key(struct node *node, const struct node_config *fresh) {
     struct node_config *config = node->config;
     if (same_secret(config->has_next_secret, config->next_secret, fresh->has_next_secret, fresh->next_secret))
@@ -76,7 +76,7 @@ static bool take_next_key(struct node *node, const struct node_config *fresh) {
     return true;
 }
 
-/* The files did not follow when this member took its next key: they are tried again. */
+/* Retries a key rotation that took effect in memory but failed on disk. */
 static bool finishes_rotation(const struct node *node, const struct node_config *fresh) {
     struct config_detail detail;
     if (!fresh->has_next_secret || memcmp(fresh->next_secret, node->config->secret, SECRET_BYTES) != 0) return false;
@@ -105,7 +105,7 @@ static bool take_keys(struct node *node, const struct node_config *fresh) {
     return has_next || has_old || has_key;
 }
 
-/* As far as they lead further. */
+/* Only if they reach a later epoch. */
 static bool take_learned(struct node *node, const struct node_config *fresh) {
     if (fresh->learned.epoch <= node->config->learned.epoch) return false;
     node->config->learned = fresh->learned;
@@ -115,7 +115,6 @@ static bool take_learned(struct node *node, const struct node_config *fresh) {
     return true;
 }
 
-/* What the API goes by. */
 static void tell_http(struct node *node) {
     const struct node_config *config = node->config;
     const struct http_config told = {.token = config->token,
@@ -148,7 +147,7 @@ void node_reload(struct node *node) {
     struct node_config *fresh = calloc(1, sizeof *fresh);
     CHECK(fresh != NULL);
     enum status status = node_config_load(node->config->directory, fresh, &detail);
-    /* What else it says belongs to that group. */
+    /* Another group's settings don't apply. */
     if (status == STATUS_OK && !hash_equal(&node->config->chain, &fresh->chain)) {
         status = STATUS_WRONG_CHAIN;
         config_detail_set(&detail, "%s belongs to another group: use a separate directory for each group",

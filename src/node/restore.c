@@ -1,7 +1,7 @@
-/* Bringing a replica back from its ledger: it begins with the newest snapshot that a quorum has certified and executes what came after
- * it, checking every hash, signature and root on the way (docs/protocol.md 9).
+/* Restores a replica from its ledger: loads the newest certified snapshot and replays what follows, checking every
+ * hash, signature and root on the way (docs/protocol.md 9).
  *
- * Invariant: the state, and all that is answered and signed later, is what executing the whole history would have made. */
+ * Invariant: the state, and all that is answered and signed later, is the same as after a full replay. */
 #include <inttypes.h>
 
 #include <stdlib.h>
@@ -10,7 +10,7 @@
 #include "ledger/snapshot.h"
 #include "node/state.h"
 
-/* A state from which on large pages are worth the memory that they may waste. */
+/* From this state size on, huge pages are worth the memory they may waste. */
 #define LARGE_BYTES (UINT64_C(64) << 20)
 
 struct restoring {
@@ -20,12 +20,12 @@ struct restoring {
     uint64_t heights;
     uint64_t batches;
     bool mends;     /* a snapshot was damaged */
-    bool is_behind; /* so is a height: that one and what came after it are had from the others */
-    /* A height was executed and gave another state than the ledger has: nobody can mend that. */
+    bool is_behind; /* a height is damaged: it and all later ones are refetched */
+    /* Replay gave a different state from the stored one, which can't be repaired. */
     bool is_another;
 };
 
-/* What is done, in the log and for the service manager, once a second. */
+/* Reports to the log and the service manager, once a second. */
 static void restore_report_progress(struct restoring *restoring, const char *what, uint64_t done, uint64_t all) {
     if (!log_pace_due(&restoring->pace, uv_hrtime() / 1000)) return;
     node_log(LOG_INFO, "starting: %s %" PRIu64 " of %" PRIu64, what, done, all);
@@ -58,8 +58,8 @@ static enum status restore_on_height(void *context, uint64_t height, struct slic
     return restore_log_failure(status, "height", height);
 }
 
-/* What is damaged and others have as well, or nobody needs, is no reason to stay away. What came after a height that is had from the
- * others means nothing before that one is executed. */
+/* Damaged data that peers also have, or nobody needs, does not prevent a start. Nor does anything after a height that
+ * must be refetched. */
 static enum status restore_skip(const struct restoring *restoring, enum status status, const char *what,
                                 uint64_t at) {
     if (restoring->is_behind) return STATUS_OK;
@@ -75,7 +75,7 @@ static enum status restore_on_batch(void *context, struct slice header, struct s
     return STATUS_OK;
 }
 
-/* One that is damaged is in nobody else's ledger, and no reason to stay away: it is told, and what comes after it is taken. */
+/* A damaged queued item can't be refetched, but does not prevent a start: log it and continue. */
 static enum status restore_on_waiting(void *context, uint64_t number, const struct hash *hash, struct slice item,
                                       struct slice content) {
     struct replica *replica = ((struct restoring *)context)->node->replica;
@@ -118,7 +118,7 @@ static enum status restore_on_proof(void *context, struct slice proof) {
                         proof.bytes);
 }
 
-/* The state comes out as it was: with the root that the ledger has for that height. */
+/* The loaded state must have the root that the ledger stores for its height. */
 static enum status restore_load_state(struct node *node, const struct record_snapshot *record, struct slice bytes) {
     struct checkpoint expected, loaded;
     uint64_t time_us;
@@ -145,7 +145,7 @@ static enum status restore_load_snapshot(struct restoring *restoring, const stru
     return STATUS_OK;
 }
 
-/* A replica that nothing was restored into. */
+/* Creates an empty replica. */
 static enum status restore_make_replica(struct node *node) {
     struct replica_config config = {.genesis = &node->config->genesis,
                                     .self = node->config->member,
@@ -170,7 +170,7 @@ static enum status restore_make_replica(struct node *node) {
     return STATUS_OK;
 }
 
-/* With the newest snapshot that is certified and whole; with the history when there is none, or with the snapshot that is left of it. */
+/* Starts from the newest intact certified snapshot; failing that, from the full history or the base snapshot. */
 static enum status restore_begin(struct restoring *restoring, uint64_t *ret_next) {
     struct node *node = restoring->node;
     struct record_snapshot record = {.height = UINT64_MAX};
@@ -198,14 +198,14 @@ static void drop_chunk(void *context, struct slice chunk) {
     (void)chunk;
 }
 
-/* What snapshots share is in the state that was executed again, so they are whole again. */
+/* Restores the snapshots' shared pages from the replayed state. */
 static void mend_pages(struct node *node) {
     struct machine *machine = replica_machine(node->replica);
     if (machine_height(machine) == 0 || machine_next_roster(machine) != NULL) return;
     machine_keep(machine, drop_chunk, ledger_mend_page, node->ledger);
 }
 
-/* The heights that can be executed again. Whoever can't read them all doesn't know how it voted after them either. */
+/* Replays the stored heights. A member that can't read them all can't know how it voted after them either. */
 static enum status restore_heights(struct restoring *restoring, uint64_t next) {
     struct ledger *ledger = restoring->node->ledger;
     const struct ledger_visitor visitor = {.context = restoring, .height = restore_on_height};

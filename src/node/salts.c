@@ -21,7 +21,7 @@ static void salts_write_line(FILE *file, const struct salt *salt) {
     crypto_wipe(digits, sizeof digits);
 }
 
-/* All lines are of one length, so what a crash left of the last one is seen, and makes room. */
+/* Lines have a fixed length, so a partial one left by a crash is detected and cut off. */
 static enum status salts_append_lines(int descriptor, FILE *file, const struct salt *salts, size_t count) {
     struct stat about;
     if (fstat(descriptor, &about) != 0) return STATUS_IO;

@@ -8,7 +8,7 @@
 enum {
     RESTS_PER_LOOK = 100,
     REST_LEAST_MS = 100,
-    REST_BETWEEN_MS = 60 * 60 * 1000, /* from the end of the log to a new beginning */
+    REST_BETWEEN_MS = 60 * 60 * 1000, /* between passes */
 };
 
 static void on_scrub(uv_timer_t *timer);

@@ -1,16 +1,16 @@
 /* Running as a service: status notifications, and the signal to reload the configuration (docs/operations.md).
  *
- * Invariant: the manager hears that the member is alive only from the loop itself, so a loop that hangs is restarted;
- * a member that waits for room on the disk or for its quorum turns, and is left alone. */
+ * Invariant: only the loop pings the watchdog, so a hung member is restarted, but one waiting for disk space or a
+ * quorum is not. */
 #include <inttypes.h>
 #include <signal.h>
 
 #include "base/check.h"
 #include "node/state.h"
 
-/* How often the manager hears of height and level, when it does not watch more closely. */
+/* How often height and level are reported, unless the watchdog needs more. */
 enum { TELL_EVERY_MS = 5000 };
-/* How soon it is tried again when its queue was full. */
+/* Retry delay when the manager's queue is full. */
 enum { SERVICE_RETRY_MS = 50 };
 
 static void tell_status(struct node *node) {
@@ -60,7 +60,7 @@ void node_service_open(struct node *node) {
     MUST(uv_signal_init(node->loop, &node->hangup));
     MUST(uv_timer_init(node->loop, &node->tell));
     node->hangup.data = node->tell.data = node;
-    /* One that comes while the ledger is read waits for the loop. */
+    /* A SIGHUP during restore waits for the loop. */
     MUST(uv_signal_start(&node->hangup, on_hangup, SIGHUP));
     log_configure(node->config->log_level, node->config->log_format);
 }

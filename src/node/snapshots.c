@@ -1,14 +1,14 @@
-/* Which snapshots stay in the ledger, and pruning: what is older than `retain` blocks goes, as far as a certified snapshot makes up for it
+/* Snapshot retention and pruning: history older than `retain` blocks is dropped once a certified snapshot covers it
  * (docs/protocol.md 9).
  *
- * Invariant: this member starts from its ledger alone, whatever was pruned. */
+ * Invariant: this member can start from its ledger alone, whatever was pruned. */
 #include <inttypes.h>
 
 #include "base/num.h"
 #include "ledger/snapshot.h"
 #include "node/state.h"
 
-/* With `retain` there are so many snapshots over that stretch, so that pruning never waits long for one. */
+/* Snapshots kept per `retain` blocks, so that pruning never waits long for one. */
 enum { STEPS = 8 };
 
 static uint64_t snapshots_certified_height(const struct node *node) {
@@ -17,7 +17,7 @@ static uint64_t snapshots_certified_height(const struct node *node) {
     return status.certified_height;
 }
 
-/* What a quorum has not certified yet stays: it may have to be executed again. */
+/* Uncertified blocks stay: they may have to be replayed. */
 static void snapshots_prune(struct node *node, uint64_t height) {
     struct record_snapshot base;
     uint64_t retain = node->config->retain;

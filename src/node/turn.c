@@ -6,7 +6,7 @@ void turn_init(struct turn *turn, struct replica *replica, const struct turn_hos
 
 bool turn_is_open(const struct turn *turn) { return turn->state == TURN_OPEN; }
 
-/* Frames and states of links of the time in between are lost; whoever is linked now is greeted as if it had just come. */
+/* Frames and link events were dropped while waiting, so links that changed are reported as new. */
 static void catch_up(struct turn *turn, struct replica_time now) {
     for (uint32_t m = 0; m < MEMBERS_MAX; m++) {
         struct replica_peer peer;

@@ -17,7 +17,7 @@ enum {
     TAG_BYTES = sizeof TAG - 1,
     RECORD_BYTES = TAG_BYTES + HASH_BYTES + KEY_BYTES + 8 + 8 + 8 + 4 + 8 + 8 + HASH_BYTES,
     PLACES = 2,
-    PLACE_BYTES = 4096, /* a page each, so that the system may still be writing one when the next is noted */
+    PLACE_BYTES = 4096, /* a page each, so one can be updated during the other's writeback */
 };
 _Static_assert(RECORD_BYTES <= 512, "a disk writes a sector as a whole");
 
@@ -81,7 +81,7 @@ enum status witness_read(const char *directory, struct witness_record *ret_recor
     return is_found ? STATUS_OK : STATUS_CORRUPT;
 }
 
-/* A file of its full size under another name, which then takes the place of the old one. */
+/* Writes a full-size temporary file and renames it over the old one. */
 static enum status witness_replace_file(const char *path, const struct witness_record *record) {
     static const char PART[] = ".part";
     uint8_t bytes[PLACES * PLACE_BYTES] = {0};
@@ -107,7 +107,7 @@ enum status witness_open(const char *directory, const struct witness_record *rec
     return witness.file < 0 ? STATUS_IO : status;
 }
 
-/* Whatever goes wrong here leaves an older witness, which is true as well; a disk that fails shows at the commit. */
+/* A failure just leaves an older witness, which is still true; the commit will detect a failing disk. */
 static void write_place(const struct witness *witness) {
     uint8_t bytes[RECORD_BYTES];
     struct writer writer = writer_of(bytes, sizeof bytes);

@@ -81,7 +81,7 @@ enum abci_outcome consensus_verify(struct node *node, const struct abci_request 
     return ABCI_ANSWERED;
 }
 
-/* Only a present key convicts: one that was replaced may be in a thief's hands. */
+/* Only a current key convicts: one that was replaced may be in a thief's hands. */
 static void consensus_report(const struct node *node, struct abci_list evidence, struct offence_report *report) {
     struct abci_misbehaviour found;
     while (abci_next_misbehaviour(&evidence, &found)) {

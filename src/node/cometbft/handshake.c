@@ -1,8 +1,8 @@
 /* The handshake with a CometBFT node: where this member stands, and whether the node belongs to its group.
  *
- * A block is durable here before the node has stored the response to it. So until the node commits something, the member
- * announces the height before its newest block, and the node presents that block again.
- * Invariant: whenever either of them crashed, the member does not look ahead of its node. */
+ * A block is durable here before the node has stored the response to it. So until the node commits something, the
+ * member announces the height before its newest block, and the node presents that block again. Invariant: whenever
+ * either of them crashed, the member never appears to be ahead of its node. */
 #include <inttypes.h>
 
 #include "base/num.h"
@@ -11,7 +11,7 @@
 #define HANDSHAKE_ABCI_VERSION "2.0."
 enum { HANDSHAKE_QUOTED_BYTES = 64 };
 
-/* The arguments of "%.*s" for a text of the node. */
+/* The "%.*s" arguments for text from the node. */
 #define HANDSHAKE_QUOTE(text)                                                                                        \
     (int)num_min_size((text).bytes, HANDSHAKE_QUOTED_BYTES), (text).bytes > 0 ? (const char *)(text).data : ""
 

@@ -1,7 +1,7 @@
-/* CometBFT's state sync, with the snapshots that the state commits to. The metadata of an offer is the certificate that names
- * the snapshot, so it is believed on the members' signatures, as one that comes over a link is (node/arrival.c).
+/* CometBFT's state sync, with the snapshots that the state commits to. The metadata of an offer is the certificate that
+ * names the snapshot, so it is verified by the members' signatures, like one from a peer (node/arrival.c).
  *
- * Invariant: nothing changes until all bytes have come and have the certified root. */
+ * Invariant: nothing changes until all bytes have arrived and match the certified root. */
 #include <inttypes.h>
 
 #include "base/num.h"
@@ -77,7 +77,7 @@ enum abci_outcome state_sync_offer(struct node *node, const struct abci_request 
     return ABCI_ANSWERED;
 }
 
-/* Once it is whole the member restarts from it, and the node's next request waits for that. */
+/* Once it is complete the member restarts from it, and the node's next request waits for that. */
 static enum status state_sync_take(struct node *node, uint64_t index, struct slice chunk) {
     struct arrival *arrival = &node->arrival;
     if (arrival->memory == NULL || index != arrival->bytes / STATE_SYNC_CHUNK_BYTES) return STATUS_MISSING;

@@ -29,7 +29,7 @@ void validators_put_updates(const struct machine *machine, struct writer *respon
     validators_put_difference(next, machine_roster(machine), COMETBFT_POWER, response);
 }
 
-/* Whoever may link with this member; and whoever has just left, since its vote counts for one more height. */
+/* Admits peers allowed to connect, and members that just left, whose votes count for one more height. */
 static enum status validators_admit(struct node *node, struct slice id) {
     uint8_t bytes[ABCI_ADDRESS_BYTES] = {0};
     const struct slice address = slice_of(bytes, sizeof bytes);
