@@ -8,8 +8,8 @@
 
 #include "base/rules.h"
 
-/* All of the time that a certificate can express (RFC 5280 section 4.1.2.5), so that no clock decides whether two
- * members can talk. */
+/* The widest possible validity period (RFC 5280 section 4.1.2.5), so that no clock decides whether two members can
+ * talk. */
 static const char valid_from[] = "19500101000000Z";
 static const char valid_until[] = "99991231235959Z";
 static const char common_name[] = "credimus";
@@ -33,7 +33,7 @@ static bool certificate_set_name(X509 *certificate) {
            x509_add_name(name, "OU", early_votes) && X509_set_issuer_name(certificate, name) == 1;
 }
 
-/* "rules 12": a number without sign, space or zero in front, of a few digits. */
+/* Parses "rules 12": a few digits with no sign, space or leading zero. */
 static uint32_t rules_of(const char *text, size_t bytes) {
     uint32_t rules = 0;
     if (bytes <= PREFIX_BYTES || bytes > PREFIX_BYTES + RULES_DIGITS_MAX) return RULES_FIRST;

@@ -7,7 +7,7 @@
 #include "base/num.h"
 #include "transport/state.h"
 
-/* In shortest waits of who is to dial. */
+/* The fallback dial's delay, in minimum backoffs. */
 enum { PATIENCE_WAITS = 30 };
 
 static void dialer_on_connected(uv_connect_t *request, int result) {
@@ -89,8 +89,7 @@ void dialer_begin(struct transport_peer *peer) {
 
 static void dialer_on_redial(uv_timer_t *timer) { dialer_dial(timer->data); }
 
-/* Between three quarters of the wait that is due and the whole of it. Who is to be dialled by the other waits long enough for that to
- * have happened. */
+/* A random 75 to 100 % of the backoff. The accepting side waits long enough for its peer to dial first. */
 static uint64_t dialer_next_wait_ms(struct transport_peer *peer) {
     bool is_to_dial = peer->number > peer->transport->self;
     uint64_t whole = is_to_dial ? peer->backoff_ms : PATIENCE_WAITS * peer->transport->reconnect_min_ms;

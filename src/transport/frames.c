@@ -9,9 +9,9 @@
 
 /* One TLS record holds at most this much plaintext (RFC 8446 section 5.1). */
 #define ROOM_BYTES_MIN ((size_t)16 * 1024)
-/* What a quiet link keeps. */
+/* Kept by an idle link. */
 #define CAPACITY_KEPT ((size_t)64 * 1024)
-/* The largest frame, its length, and the rest of the record that its end came in, which may begin the next one. */
+/* The largest frame, its prefix, and the rest of its last TLS record, which may begin the next frame. */
 #define CAPACITY_MAX ((size_t)FRAME_BYTES_MAX + FRAME_PREFIX_BYTES + 2 * ROOM_BYTES_MIN)
 
 static void frames_move_to_front(struct frames *frames) {

@@ -11,11 +11,11 @@
 #include "transport/peers.h"
 #include "transport/state.h"
 
-/* The protocol's heartbeats notice a silent peer first; these only make the system give a dead connection up. */
+/* The protocol's heartbeats notice a silent peer first; these only make the kernel drop a dead connection. */
 #define KEEPALIVE_SECONDS 15
 #define UNACKNOWLEDGED_MS 30000
-/* After a cut the system tries again ever more rarely, and so long after the heal nobody would hear the other. This
- * bounds that pause, where the system can (Linux 6.15; the C library need not know of it). */
+/* TCP backs off during a partition, so links would stay silent long after it heals. This caps the retransmission
+ * timeout where supported (Linux 6.15; libc may lack the constant). */
 #define RETRY_MS 1000
 #ifndef TCP_RTO_MAX_MS
 #define TCP_RTO_MAX_MS 44
@@ -66,7 +66,7 @@ enum status link_break_status(const struct link *link) {
     return proving ? STATUS_TRUNCATED : STATUS_OK;
 }
 
-/* The last words, as far as the system takes them at once: an alert that says what was wrong, or the orderly end. */
+/* Sends a final error alert or close_notify, if that doesn't block. */
 static void link_say_goodbye(struct link *link, enum status why) {
     if (link->session == NULL || link->writing != NULL) return;
     if (link->state == LINK_UP && why == STATUS_OK) {
@@ -78,13 +78,13 @@ static void link_say_goodbye(struct link *link, enum status why) {
     (void)uv_try_write((uv_stream_t *)&link->tcp, &words, 1);
 }
 
-/* Where the next connection like this one takes its identity from. */
+/* The identity for the next connection in this direction. */
 static enum tls_identity *link_next_identity(const struct link *link) {
     return link->dialled ? &link->peer->identity : &link->transport->identity;
 }
 
-/* The other end may know this member by its other key. A stranger can bring that about as well, at the cost of one more
- * attempt of a member: what is shown is public, and what the other end has to prove does not change. */
+/* The other end may know this member by its other key. A stranger can trigger this switch too, but that only costs a
+ * member one more attempt: both keys are public, and authentication is unchanged. */
 static void link_change_identity(const struct link *link, enum link_state before, enum status why) {
     bool proving = before == LINK_HANDSHAKING || before == LINK_GREETING;
     bool refused = why == STATUS_NOT_ALLOWED || (why == STATUS_TRUNCATED && link->dialled);
@@ -92,11 +92,11 @@ static void link_change_identity(const struct link *link, enum link_state before
     *link_next_identity(link) = link->identity == TLS_OWN ? TLS_SPARE : TLS_OWN;
 }
 
-/* What a dialled connection broke off for, once the other end had answered. Before that the dialler knows. */
+/* Records why an outgoing handshake failed. The dialler handles earlier failures. */
 static void link_note_trouble(const struct link *link, enum link_state before, enum status why) {
     bool proving = before == LINK_HANDSHAKING || before == LINK_GREETING;
     if (!link->dialled || !proving || why == STATUS_OK) return;
-    /* A key that is not taken shows after the own end is through with the handshake. */
+    /* We learn that our key was rejected only after our side of the handshake. */
     bool is_refused = why == STATUS_NOT_ALLOWED || before == LINK_GREETING;
     link->peer->info.trouble = why == STATUS_CONFLICT ? TROUBLE_OTHER_KEY
                                : is_refused           ? TROUBLE_REFUSED
@@ -134,7 +134,7 @@ static void link_note_address(struct link *link) {
     (void)snprintf(link->address, sizeof link->address, "%s %u", host, port);
 }
 
-/* None of these is needed for correctness, so a system that refuses one is none the worse. */
+/* None of these is needed for correctness, so errors are ignored. */
 static void link_set_options(struct link *link) {
     (void)uv_tcp_nodelay(&link->tcp, 1);
     (void)uv_tcp_keepalive(&link->tcp, 1, KEEPALIVE_SECONDS);
@@ -155,14 +155,14 @@ enum status link_judge_key(void *session_context, const uint8_t *key) {
     return link->verdict;
 }
 
-/* Why TLS broke off: what we found wrong ourselves comes before what the other end told us. */
+/* Why TLS failed; our own verdict takes precedence over the peer's alert. */
 static enum status link_failure_status(const struct link *link) {
     if (link->verdict != STATUS_OK) return link->verdict;
     if (tls_peer_refused()) return link->state == LINK_UP ? STATUS_OK : STATUS_NOT_ALLOWED;
     return STATUS_BAD_FORMAT;
 }
 
-/* After a call of OpenSSL that did not succeed: it wants more bytes, or the link is over. */
+/* After a failed OpenSSL call: waits for more input or ends the link. */
 static void link_on_stall(struct link *link, int result) {
     int error = SSL_get_error(link->session, result);
     if (error == SSL_ERROR_WANT_READ) return;

@@ -1,6 +1,6 @@
-/* The way out of a link: two queues -> TLS records -> socket. Urgent frames go first, between two frames of the other queue: what is
- * short and waited for is behind one bulky frame at most, and behind what is encrypted already. At most PIPE_OUTPUT_TARGET encrypted bytes wait, either to
- * be offered to the system or with libuv, never both; all others stay in the queues, which is where the bound is. */
+/* A link's send path: two queues -> TLS records -> socket. An urgent frame waits only for at most one bulk frame and
+ * what is already encrypted. Up to PIPE_OUTPUT_TARGET encrypted bytes are pending, in the pipe or in libuv but never
+ * both; the rest stays in the bounded queues. */
 #include <openssl/err.h>
 #include <stdlib.h>
 
@@ -31,13 +31,13 @@ static bool link_renew_key(struct link *link) {
     return SSL_key_update(link->session, SSL_KEY_UPDATE_NOT_REQUESTED) == 1;
 }
 
-/* Whose turn it is: a frame that has begun is finished, then the urgent ones go before all others. */
+/* Finishes a partly sent frame, then prefers urgent ones. */
 static struct send_queue *link_next_queue(struct link *link) {
     bool begun = link->bulk.frame_left > 0;
     return begun || link->urgent.bytes == 0 ? &link->bulk : &link->urgent;
 }
 
-/* The next bytes to encrypt, up to the end of a frame that others wait for. */
+/* The next bytes to encrypt; stops at a frame boundary if urgent ones wait. */
 static struct slice link_front(const struct link *link, const struct send_queue *queue) {
     bool awaited = queue == &link->bulk && link->urgent.bytes > 0;
     return queue_front(queue, awaited ? num_min_size(queue->frame_left, RECORD_BYTES_MAX) : RECORD_BYTES_MAX);
@@ -71,7 +71,7 @@ static void link_on_written(uv_write_t *request, int result) {
     link_flush(link);
 }
 
-/* Leaves the pipe's bytes, but the first `written`, to libuv. */
+/* Hands the output after the first `written` bytes to libuv. */
 static void link_write_later(struct link *link, size_t written) {
     size_t bytes;
     link->writing = pipe_detach_output(&link->pipe, &bytes);

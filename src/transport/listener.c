@@ -5,7 +5,7 @@
 #include "base/check.h"
 #include "transport/state.h"
 
-/* Connections that the system holds for us until the loop comes round. */
+/* Connections that the kernel queues until we accept them. */
 #define LISTEN_BACKLOG 128
 
 static void listener_remember(struct link *link) {
@@ -57,7 +57,7 @@ void listener_accept(struct transport *transport) {
     }
     if (transport->closing) return;
     struct link *link = link_new(transport, NULL);
-    /* libuv holds the connection, and listens no further, until it is accepted: without memory now, a later turn. */
+    /* libuv stops listening until this connection is accepted, so if out of memory, retry next turn. */
     transport->unaccepted = link == NULL;
     if (link == NULL) return;
     listener_remember(link);
@@ -81,7 +81,7 @@ static enum status listener_resolve(struct transport *transport, const char *hos
     char service[8];
     (void)snprintf(service, sizeof service, "%u", (unsigned int)port);
     uv_getaddrinfo_t request;
-    /* Without a callback libuv looks up before it returns; a member that starts has nothing else to do. */
+    /* Without a callback the lookup blocks, which is fine during startup. */
     if (uv_getaddrinfo(transport->loop, &request, NULL, host, service, &hints) != 0) return STATUS_UNAVAILABLE;
     const struct addrinfo *first = request.addrinfo;
     enum status status = STATUS_UNAVAILABLE;

@@ -46,7 +46,7 @@ struct transport_peer *peers_find(struct transport *transport, uint32_t number) 
     return &transport->peers[number];
 }
 
-/* Ends what the member is linked by, or claimed by. */
+/* Ends all connections for this peer. */
 static void peers_disconnect(struct transport_peer *peer) {
     peer->stale = false;
     if (peer->link != NULL) link_end(peer->link, STATUS_OK);
@@ -61,7 +61,7 @@ void peers_init(struct transport *transport) {
     }
 }
 
-/* The next dial of a new or changed member is at once, and its waits begin from the shortest. */
+/* A new or changed member is dialled at once, with its backoff reset. */
 static void peers_set_one(struct transport_peer *peer, const struct transport_member *member, char *host) {
     bool known_key = peer->known && memcmp(peer->key, member->key, KEY_BYTES) == 0;
     if (peer->known && !known_key) peer->stale = true;
@@ -89,7 +89,7 @@ static bool peers_listed(const struct transport_member *members, size_t members_
     return false;
 }
 
-/* Takes the list in, without any callback: what must end as a consequence is only marked. */
+/* Applies the list without callbacks; links that must end are only marked. */
 static void peers_apply(struct transport *transport, const struct transport_member *members, size_t members_count,
                         char *const *hosts) {
     for (uint32_t number = 0; number < MEMBERS_MAX; number++) {
@@ -117,7 +117,7 @@ enum status peers_set(struct transport *transport, const struct transport_member
         return STATUS_IO;
     }
     peers_apply(transport, members, members_count, hosts);
-    /* The callbacks may set the members again, or close: the table is whole by now. */
+    /* The callbacks may set the members again, or close: the table is now consistent. */
     for (uint32_t number = 0; number < MEMBERS_MAX; number++) {
         if (transport->peers[number].stale) peers_disconnect(&transport->peers[number]);
     }
@@ -142,7 +142,7 @@ void peers_free(struct transport *transport) {
     for (uint32_t number = 0; number < MEMBERS_MAX; number++) free(transport->peers[number].host);
 }
 
-/* An accepted connection says who it is by its key alone. */
+/* An incoming connection is identified by its key alone. */
 static enum status peers_judge_accepted(struct link *link, const uint8_t *key) {
     struct transport *transport = link->transport;
     if (memcmp(transport->key, key, KEY_BYTES) == 0) return STATUS_NOT_ALLOWED;
@@ -169,10 +169,10 @@ static void peers_read_info(struct transport_peer *peer, const struct link *link
 
 void peers_on_link_up(struct link *link) {
     struct transport_peer *peer = link->peer;
-    /* Both may dial at one time; the one that is through first is the link. */
+    /* Both ends may dial at once; the first to finish wins. */
     if (peer->attempt != NULL && peer->attempt != link) link_end(peer->attempt, STATUS_OK);
     if (peer->link != NULL) link_end(peer->link, STATUS_OK);
-    /* The callback that told of the old link's end may have ended this one too. */
+    /* The old link's down callback may have ended this one too. */
     if (link->state != LINK_UP) return;
     if (peer->attempt == link) peer->attempt = NULL;
     CHECK(peer->link == NULL);

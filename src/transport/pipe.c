@@ -4,7 +4,7 @@
 
 #include "base/num.h"
 
-/* What a quiet link keeps; a handshake or a burst of votes fits. */
+/* Kept by an idle link; a handshake or a burst of votes fits. */
 #define PIPE_OUTPUT_KEPT ((size_t)32 * 1024)
 
 static bool pipe_make_room(struct pipe *pipe, size_t bytes) {

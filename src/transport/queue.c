@@ -55,7 +55,7 @@ struct slice queue_front(const struct send_queue *queue, size_t bytes_max) {
     return slice_of(chunk->data + chunk->start, num_min_size(bytes_max, chunk->end - chunk->start));
 }
 
-/* A frame lies in one chunk whole, its prefix included. */
+/* A frame and its prefix never span chunks. */
 static size_t frame_bytes_at(const struct queue_chunk *chunk) {
     struct reader reader = reader_of(slice_of(chunk->data + chunk->start, chunk->end - chunk->start));
     uint32_t length = 0;

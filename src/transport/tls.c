@@ -13,7 +13,7 @@ static const uint8_t protocol_name[] = "\x0a"
                                        "credimus/1";
 enum { PROTOCOL_NAME_BYTES = sizeof protocol_name - 1 };
 
-/* AES-GCM is what processors have instructions for; ChaCha20 serves those that have none. */
+/* AES-GCM where the CPU accelerates it, ChaCha20 otherwise. */
 static const char cipher_suites[] = "TLS_AES_128_GCM_SHA256:TLS_CHACHA20_POLY1305_SHA256";
 /* Ours takes about 250 bytes. */
 enum { CERTIFICATE_BYTES_MAX = 4096 };
@@ -31,7 +31,7 @@ static int tls_on_certificate(X509_STORE_CTX *store, void *argument) {
     return admitted ? 1 : 0;
 }
 
-/* A server picks the protocol out of what the client offers: ours, or nothing. */
+/* Server-side ALPN: selects our protocol or fails. */
 static int tls_on_offer(SSL *session, const unsigned char **ret_name, unsigned char *ret_bytes,
                         const unsigned char *offer, unsigned int offer_bytes, void *argument) {
     (void)session;
@@ -57,7 +57,7 @@ static bool tls_set_algorithms(SSL_CTX *context) {
            SSL_CTX_set_alpn_protos(context, protocol_name, PROTOCOL_NAME_BYTES) == 0;
 }
 
-/* Every connection proves both keys anew: nothing of one handshake is good for another. */
+/* Every connection authenticates both keys from scratch. */
 static bool tls_forbid_resumption(SSL_CTX *context) {
     SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
     SSL_CTX_set_options(context, SSL_OP_NO_TICKET | SSL_OP_CIPHER_SERVER_PREFERENCE);
@@ -119,7 +119,7 @@ static uint64_t tls_wall_us(void) {
     return (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
 }
 
-/* A certificate of its own for each session: it says what time it is. */
+/* Each session gets a fresh certificate, which carries the time. */
 static bool identity_use(const struct tls *tls, const struct identity *identity, SSL *session) {
     X509 *certificate = certificate_make(identity->key, tls_wall_us(), tls->words);
     bool is_used = certificate != NULL && SSL_use_certificate(session, certificate) == 1 &&

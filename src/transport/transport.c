@@ -9,7 +9,7 @@
 #include "transport/peers.h"
 #include "transport/state.h"
 
-/* Twice of it still fits any integer here; nobody waits an hour for a neighbour. */
+/* An hour is ample, and doubling it can't overflow. */
 #define RECONNECT_LIMIT_MS UINT64_C(3600000)
 
 void transport_tell_frame(struct transport *transport, uint32_t from, struct slice frame) {
@@ -44,7 +44,7 @@ void transport_release(struct transport *transport) {
 
 static void transport_on_closed(uv_handle_t *handle) { transport_release(handle->data); }
 
-/* The last moment before the loop waits: whatever the callbacks of this turn have queued leaves together. */
+/* Just before the loop blocks: sends everything queued in this turn together. */
 static void transport_on_turn_end(uv_prepare_t *flusher) {
     struct transport *transport = flusher->data;
     if (transport->unaccepted && !transport->closing) listener_accept(transport);
@@ -83,12 +83,12 @@ static void transport_open_handles(struct transport *transport) {
     MUST(uv_tcp_init(transport->loop, &transport->listener));
     MUST(uv_prepare_init(transport->loop, &transport->flusher));
     MUST(uv_prepare_start(&transport->flusher, transport_on_turn_end));
-    /* It serves the others: alone it is no reason for the loop to go on. */
+    /* The flusher alone must not keep the loop alive. */
     uv_unref((uv_handle_t *)&transport->flusher);
     transport->parts = 2;
 }
 
-/* What needs no loop. On failure the caller frees. */
+/* Setup that needs no loop. On failure the caller frees. */
 static enum status transport_prepare(struct transport *transport, const struct transport_config *config,
                                      char *ret_detail, size_t detail_bytes) {
     enum status status = tls_open(&transport->tls, config->secret, config->spare_secret, link_judge_key);
