@@ -25,7 +25,7 @@ static bool decimal_take_one_of(struct reader *reader, char a, char b, char *ret
     return true;
 }
 
-/* The digits in front, maybe none. */
+/* Leading digits, if any. */
 static struct slice decimal_take_digits(struct reader *reader) {
     struct slice digits = slice_of(reader->data, 0);
     while (reader->bytes > 0 && reader->data[0] >= '0' && reader->data[0] <= '9') {
@@ -114,7 +114,7 @@ enum status decimal_parse(struct slice text, uint32_t scale, int64_t *ret_value)
     return STATUS_OK;
 }
 
-/* Ends behind the last digit that isn't zero, or with them all. */
+/* Omits trailing zeros unless `is_full`. */
 static void decimal_put_digits(struct writer *writer, int64_t value, uint32_t scale, bool is_full) {
     CHECK(scale <= DECIMAL_SCALE_MAX);
     uint64_t magnitude = value < 0 ? 0 - (uint64_t)value : (uint64_t)value;
