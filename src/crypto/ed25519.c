@@ -31,10 +31,10 @@ void ed25519_from_seed(const uint8_t seed[ED25519_SEED_BYTES], uint8_t ret_secre
     MUST(crypto_sign_ed25519_seed_keypair(ret_key, ret_secret, seed));
 }
 
-/* Our own rules for keys. The library's check takes every point of prime order for valid, and its older versions take its sum
- * with the point of order two for valid as well; so each rule is made of questions to which all versions have one answer. */
+/* Our own key validation. libsodium accepts every prime-order point, and older versions also its sum with the point of
+ * order two, so these checks are built to give the same result with every version. */
 
-/* One more than the order of the subgroup, little-endian: a point that this leaves as it is has that order. */
+/* The subgroup order plus one, little-endian: multiplying by it fixes exactly the subgroup's points. */
 static const uint8_t order_and_one[32] = {0xee, 0xd3, 0xf5, 0x5c, 0x1a, 0x63, 0x12, 0x58,       0xd6,
                                           0x9c, 0xf7, 0xa2, 0xde, 0xf9, 0xde, 0x14, [31] = 0x10};
 /* (0, -1). */
@@ -43,14 +43,14 @@ static const uint8_t order_two[KEY_BYTES] = {
     0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x7f,
 };
 
-/* The library refuses the neutral point, and what it gives back is canonical: no other encoding equals it. */
+/* libsodium rejects the neutral point, and its output is canonical, so no other encoding matches. */
 enum status ed25519_key_check(const uint8_t key[KEY_BYTES]) {
     uint8_t same[KEY_BYTES];
     if (crypto_scalarmult_ed25519_noclamp(same, order_and_one, key) != 0) return STATUS_BAD_KEY;
     return memcmp(same, key, KEY_BYTES) == 0 ? STATUS_OK : STATUS_BAD_KEY;
 }
 
-/* Twice the point of order two is nothing: whoever does not come back was not canonical. */
+/* Adding the point of order two twice returns the same bytes only if they were canonical. */
 enum status ed25519_key_check_stored(const uint8_t key[KEY_BYTES]) {
     uint8_t other[KEY_BYTES];
     uint8_t back[KEY_BYTES];

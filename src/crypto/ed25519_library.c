@@ -1,8 +1,8 @@
-/* Known-answer tests for the loaded Ed25519 library (crypto/ed25519.h). A shared library can change between two
- * starts, and members must agree on which signatures are valid.
+/* Known-answer tests for the loaded Ed25519 library (crypto/ed25519.h). A shared library can change between two starts,
+ * and members must agree on which signatures are valid.
  *
- * The disputed signatures are those of ed25519-speccheck on which one known implementation or another differs from libsodium; all of
- * them and many more stand in tests/vectors/ed25519. */
+ * The disputed signatures are those of ed25519-speccheck on which one known implementation or another differs from
+ * libsodium; all of them and many more are in tests/vectors/ed25519. */
 #include "base/check.h"
 #include "crypto/ed25519.h"
 
@@ -67,7 +67,7 @@ struct key_case {
 static const struct key_case keys[] = {
     /* Of prime order: the base point. */
     {"5866666666666666666666666666666666666666666666666666666666666666", STATUS_OK, STATUS_OK},
-    /* The same plus the point of order two, on which the library's own check changed its mind. */
+    /* The same plus the point of order two, on which libsodium versions disagree. */
     {"9599999999999999999999999999999999999999999999999999999999999999", STATUS_BAD_KEY, STATUS_OK},
     /* Mixed with a point of order eight. */
     {"cdb267ce40c5cd45306fa5d2f29731459387dbf9eb933b7bd5aed9a765b88d4d", STATUS_BAD_KEY, STATUS_BAD_KEY},
@@ -96,8 +96,8 @@ static bool ed25519_case_passes(const struct signature_case *known) {
     return ed25519_verify(key, slice_of(message, sizeof message), signature) == known->verdict;
 }
 
-/* RFC 8032, section 7.1, test 2. Another signature would be as valid; but a member that signs again after a restart counts on
- * getting the same one, and the library can be built to draw its nonces. */
+/* RFC 8032, section 7.1, test 2. Another signature would be as valid; but a member that signs again after a restart
+ * counts on getting the same one, and the library can be built with random nonces. */
 static bool signs_as_published(void) {
     static const uint8_t message[] = {0x72};
     uint8_t seed[ED25519_SEED_BYTES];

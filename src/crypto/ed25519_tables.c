@@ -115,7 +115,7 @@ static bool key_table_prepare(struct key_table *table, const uint8_t key[KEY_BYT
     return true;
 }
 
-/* Adds `scalar`, a reduced one, times the table's point. The entries are rarely in the cache, so all are asked for first. */
+/* Adds `scalar`, a reduced one, times the table's point. The entries are rarely in the cache, so all are prefetched. */
 static void key_table_add(const struct key_table *table, const uint8_t scalar[SCALAR_BYTES],
                           struct curve_point *point) {
     const struct curve_addend *addends[DIGITS];

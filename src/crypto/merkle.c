@@ -96,8 +96,8 @@ static void step_up(struct climb *climb) {
     climb->last >>= 1;
 }
 
-/* Whether the next proof hash stands to the left of the node; when the node is a left one and the last of its level,
- * first climbs to where it has a left sibling. */
+/* Whether the next proof hash is a left sibling. A left child that is last in its level first climbs until it has
+ * one. */
 static bool sibling_is_left(struct climb *climb) {
     if (climb->node % 2 == 1) return true;
     if (climb->node != climb->last) return false;

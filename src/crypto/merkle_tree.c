@@ -23,7 +23,7 @@ void merkle_tree_init(struct merkle_tree *tree, void *memory, uint64_t capacity)
     *tree = (struct merkle_tree){memory, capacity, 0};
 }
 
-/* Hashes every ancestor of the leaf at `index` that is complete: whose two children are. */
+/* Rehashes every complete ancestor of the leaf at `index`. */
 static void update_ancestors(struct merkle_tree *tree, uint64_t index) {
     struct hash *level = tree->nodes;
     uint64_t width = tree->capacity;
