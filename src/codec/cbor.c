@@ -17,7 +17,7 @@ static unsigned shortest_extra(uint64_t argument) {
 
 static unsigned argument_width(unsigned extra) { return extra < 24 ? 0 : 1u << (extra - 24); }
 
-/* Puts the head as one word of which the next put overwrites what is not its own. */
+/* Stores the argument as a full word; the next put overwrites the excess. */
 static void cbor_put_in_place(struct writer *writer, unsigned first, uint64_t argument, unsigned width) {
     uint8_t *head = writer->data + writer->bytes;
     uint64_t word = width == 0 ? 0 : cbor_big_endian(argument << (64 - 8 * width));
@@ -120,7 +120,7 @@ static bool key_increases(struct slice before, struct slice key) {
     return common == 0 || memcmp(before.data, key.data, common) < 0;
 }
 
-/* An item ended where the walk stands: closes it, and with it every level that it was the last item of. */
+/* Closes the item that just ended, and every level that it completes. */
 static enum status close_item(struct cbor_walk *walk) {
     while (walk->depth > 0) {
         struct cbor_level *level = &walk->levels[walk->depth - 1];

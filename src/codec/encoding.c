@@ -5,7 +5,7 @@
 
 enum { CHARACTER_BYTES_MAX = 4 };
 
-/* Without a mark, UTF-16 shows by the zero beside its first character, which JSON and tables take from ASCII. */
+/* Without a BOM, UTF-16 shows as a zero byte in the first character, which is ASCII in JSON and tables. */
 static void encoding_recognise(struct encoding *encoding, struct reader *text) {
     static const struct {
         const char *mark;

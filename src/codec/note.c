@@ -38,7 +38,7 @@ static const struct space {
     {3, {0xe3, 0x80, 0x80}},
 };
 
-/* In well-formed UTF-8 the bytes of a code point are found nowhere but at that code point. */
+/* Valid UTF-8 is self-synchronising, so a byte match is a code point match. */
 static bool space_at(struct slice text, size_t at) {
     for (size_t i = 0; i < sizeof spaces / sizeof spaces[0]; i++) {
         if (spaces[i].bytes <= text.bytes - at && memcmp(text.data + at, spaces[i].utf8, spaces[i].bytes) == 0)
@@ -95,8 +95,8 @@ static enum status note_take_until(struct slice *rest, char end, struct slice *r
     return STATUS_OK;
 }
 
-/* `line` is without its newline. Others may sign, too, with keys and algorithms that nobody here knows; whoever reads a note passes such a line over, and
- * so it is STATUS_NOT_FOUND. */
+/* `line` excludes the newline. Third parties may sign with unknown keys and algorithms; such lines give
+ * STATUS_NOT_FOUND and are skipped. */
 static enum status signature_line_read(struct slice line, struct note_signature *ret_signature) {
     uint8_t blob[BLOB_BYTES];
     size_t bytes = 0;

@@ -15,7 +15,7 @@ static const struct sequence sequences[] = {
     {0xf0, 0xf0, 0x90, 0xbf, 4}, {0xf1, 0xf3, 0x80, 0xbf, 4}, {0xf4, 0xf4, 0x80, 0x8f, 4},
 };
 
-/* Bytes of the sequence that `text` begins with; 0 when it is none. `text` is not empty. */
+/* Bytes of the sequence that `text` begins with; 0 when invalid. `text` is not empty. */
 static size_t sequence_bytes(struct slice text) {
     const struct sequence *found = NULL;
     for (size_t i = 0; i < sizeof sequences / sizeof sequences[0]; i++) {
@@ -39,7 +39,7 @@ bool utf8_valid(struct slice text) {
     return true;
 }
 
-/* Of a well-formed text that is not empty. */
+/* Decodes the first character of valid, non-empty text. */
 static uint32_t character_of(struct slice text, size_t bytes) {
     static const uint8_t firsts[] = {0, 0x7f, 0x1f, 0x0f, 0x07};
     uint32_t character = text.data[0] & firsts[bytes];
