@@ -1,4 +1,4 @@
-/* Evidence for programs outside: plain C types around wire/. Invariant: whatever is encoded or accepted here is what a member
+/* The public evidence API: plain C types around wire/. Invariant: whatever is encoded or accepted here is what a member
  * would encode or accept, because it is the same code. */
 #include "credimus/evidence.h"
 
@@ -22,7 +22,7 @@ _Static_assert(CREDIMUS_ITEM_SIZE == ITEM_BYTES_MAX && CREDIMUS_BODY_SIZE == BAT
 _Static_assert(CREDIMUS_PANEL == (int)MODE_PANEL && CREDIMUS_POOL == (int)MODE_POOL,
                "the public number is the item's");
 
-/* No text is the empty one, which is refused wherever a text has to be. */
+/* NULL becomes the empty text, which required fields reject. */
 static struct slice library_text_of(const char *text) {
     return text != NULL ? slice_of_text(text) : slice_of(NULL, 0);
 }
@@ -204,7 +204,7 @@ int credimus_body_encode(const struct credimus_item *items, size_t count, uint8_
     return status == STATUS_OK ? (int)library_finish_writing(&writer, size) : (int)status;
 }
 
-/* How many items a body says it has, and their root once every one of them is checked. */
+/* Validates a body's items and returns their count and root. */
 static enum status body_check(struct slice body, uint32_t *ret_count, struct hash *ret_root) {
     struct reader reader = reader_of(body);
     uint64_t count;
@@ -216,7 +216,7 @@ static enum status body_check(struct slice body, uint32_t *ret_count, struct has
 }
 
 static enum status header_of(const struct credimus_header *from, struct slice body, struct header *ret_header) {
-    ret_header->algorithm = COSE_EDDSA; /* groups take it under all rules */
+    ret_header->algorithm = COSE_EDDSA; /* accepted under all rules */
     ret_header->member = from->member;
     ret_header->seq = from->seq;
     ret_header->wall_us = from->wall_us;

@@ -1,8 +1,8 @@
 /* Parses genesis.json into wire/genesis.h without allocating, for programs that have no JSON library.
  *
  * Invariant: it accepts no text that a member refuses, and gives the same genesis for every text that both accept
- * (tests/unit/library/test_genesis.c compares them). The grammar is that of RFC 8259, for this one form: an object of six
- * to eight known fields in any order, none of them twice, one of them an array of objects of two. */
+ * (tests/unit/library/test_genesis.c compares them). The grammar is that of RFC 8259, for this one form: an object of
+ * six to ten known fields in any order, none of them twice, one of them an array of two-field objects. */
 #include "wire/genesis.h"
 #include "base/num.h"
 #include "codec/rfc3339.h"
@@ -12,7 +12,7 @@
 enum { JSON_VERSION = 1, TEXT_BYTES_MAX = 2 * KEY_BYTES };
 _Static_assert(TEXT_BYTES_MAX >= MEMBER_NAME_BYTES_MAX, "the longest text is a key in hex");
 
-/* A text of the file with its escapes resolved. */
+/* A JSON string, unescaped. */
 struct genesis_scan_text {
     uint32_t bytes;
     uint8_t data[TEXT_BYTES_MAX];
@@ -66,7 +66,7 @@ static enum status genesis_scan_code_unit(struct reader *json, uint32_t *ret_uni
     return STATUS_OK;
 }
 
-/* What stands behind \u: one unit of UTF-16, or two that make one character. */
+/* What follows \u: one UTF-16 code unit or a surrogate pair. */
 static enum status genesis_scan_unicode(struct reader *json, struct genesis_scan_text *text) {
     uint32_t unit;
     uint32_t low;
@@ -108,7 +108,7 @@ static enum status genesis_scan_string(struct reader *json, struct genesis_scan_
     return whole && utf8_valid(slice_of(ret_text->data, ret_text->bytes)) ? STATUS_OK : STATUS_BAD_FORMAT;
 }
 
-/* A whole number without a sign. */
+/* An unsigned integer. */
 static enum status genesis_scan_number(struct reader *json, uint64_t *ret_number) {
     uint64_t number = 0;
     size_t digits = 0;
@@ -169,7 +169,7 @@ static enum status genesis_scan_key(struct reader *json, uint8_t ret_key[KEY_BYT
     return bytes_from_hex(slice_of(text.data, text.bytes), ret_key, KEY_BYTES);
 }
 
-/* A vacant place among the members; whether there may be one is said by genesis_valid. */
+/* A vacant place among the members; genesis_valid decides if it is allowed. */
 static bool genesis_scan_null(struct reader *json) {
     struct reader rest = *json;
     struct slice word;
@@ -221,7 +221,7 @@ static enum status field_members(struct reader *json, struct genesis *genesis) {
     return STATUS_OK;
 }
 
-/* Counted among the members when all of them are there. */
+/* Added to the member count after parsing. */
 static enum status field_vacant(struct reader *json, struct genesis *genesis) {
     uint64_t vacant;
     TRY(genesis_scan_number(json, &vacant));

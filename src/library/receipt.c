@@ -32,7 +32,7 @@ static void receipt_try_epoch(struct receipt_search *search) {
     memcpy(signer->name, search->roster.names[signer->member], sizeof signer->name);
 }
 
-/* Every handover has to hold, also those after the signer is found: they say whether its key is still in use. */
+/* Every handover must verify, even those after the signer is found: they say whether its key is still in use. */
 static enum status receipt_find_signer(struct receipt_search *search, struct slice genesis,
                                        const struct credimus_handover *handovers, size_t handovers_count) {
     struct genesis founders;

@@ -19,14 +19,14 @@ _Static_assert(CREDIMUS_OPEN == (int)QUESTION_OPEN, "the public number is the re
 _Static_assert(CREDIMUS_DECIDED == (int)QUESTION_DECIDED, "the public number is the record's");
 _Static_assert(CREDIMUS_UNDECIDED == (int)QUESTION_UNDECIDED, "the public number is the record's");
 
-/* All ways of asking put their question like this. */
+/* State shared by all entry points. */
 struct judging {
     struct genesis genesis;
     struct roster pinned;
     struct verify_policy policy;
     struct verify_result result;
     const char *step;
-    const char *fault; /* the same step, said as what is wrong */
+    const char *fault; /* the same step, worded as an error */
     int answer;        /* CREDIMUS_HOLDS and so on */
 };
 
@@ -90,7 +90,7 @@ static enum status library_take_policy(const struct credimus_policy *policy, str
     return threshold_check(ret_policy->threshold);
 }
 
-/* `roster` is a file of one, or nothing. */
+/* `roster` is an optional roster file. */
 static enum status library_verify(struct judging *judging, struct slice certificate, struct slice genesis,
                                   struct slice roster, const struct credimus_policy *policy, void *scratch,
                                   size_t scratch_size) {
@@ -139,7 +139,7 @@ int credimus_judge_by_roster(const uint8_t *certificate, size_t certificate_size
                              size_t genesis_size, const uint8_t *roster, size_t roster_size,
                              const struct credimus_policy *policy, void *scratch, size_t scratch_size,
                              struct credimus_verdict *verdict, const char **step) {
-    /* No roster is a mistake here, not a wish for the genesis'. */
+    /* A NULL roster is an error, not a request for the genesis roster. */
     static const uint8_t none[1];
     struct slice file = roster != NULL ? slice_of(roster, roster_size) : slice_of(none, 0);
     struct judging judging;
