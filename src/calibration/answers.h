@@ -1,7 +1,7 @@
-/* Answers: the log of a family, packed for many passes over it.
+/* A family's answers, packed for repeated passes.
  *
- * An answer is one number, its row: member * labels + label. Tables that depend on the member and the label, or on
- * either, are indexed by the row, so that a pass touches two bytes an answer and divides nothing. */
+ * Each answer is stored as its row, member * labels + label. Tables by member, label or both are indexed by row, so a
+ * pass reads two bytes per answer and needs no division. */
 #ifndef CALIBRATION_ANSWERS_H
 #define CALIBRATION_ANSWERS_H
 
@@ -29,11 +29,11 @@ static inline uint32_t answers_of(const struct answers *answers, uint32_t questi
     return answers->begin[question + 1] - answers->begin[question];
 }
 
-/* What is wrong with the input, in the words of calibration_run; STATUS_OK when nothing is. O(entries). */
+/* Validate the input, with the statuses of calibration_run. O(entries). */
 enum status answers_check_sizes(const struct calibration_input *input) MUST_USE;
 enum status answers_check(const struct calibration_input *input) MUST_USE;
 
-/* Takes the arrays for an input of checked sizes, and fills nothing. */
+/* Allocates the arrays, unfilled. The sizes must have been checked. */
 struct answers answers_take(struct arena *arena, const struct calibration_input *input);
 /* Packs an input that passed both checks. */
 void answers_load(struct answers *answers, const struct calibration_input *input);

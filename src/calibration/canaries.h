@@ -17,11 +17,11 @@ struct canaries {
 /* known[question]: the true label of a canary, or CANARIES_NONE. */
 void canaries_mark(struct canaries canaries, uint32_t questions, uint8_t *ret_known);
 
-/* The belief of each canary becomes all for its true label. */
+/* Gives each canary's true label probability 1. */
 void canaries_teach(const uint8_t *known, uint32_t questions, uint32_t labels, uint16_t *belief);
 
-/* A vote in which each answer weighs the log-odds of its member's record on canaries, begun with 1.4 right ones of 2. A
- * canary is voted on without what it taught itself. O(entries + questions * labels). */
+/* A vote weighted by each member's log-odds on canaries, with a prior of 1.4 correct out of 2. Each canary is left
+ * out of the weights for its own vote. O(entries + questions * labels). */
 void canaries_vote(const struct answers *answers, const struct fixed_tables *tables, const uint8_t *known,
                    uint16_t *ret_belief);
 

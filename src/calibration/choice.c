@@ -3,15 +3,15 @@
 #include <string.h>
 
 enum {
-    CHOICE_HEADS_MAX = FIXED_ONE / 2, /* Q12: a mean head of one half is one threshold, and more is not more */
-    CHOICE_BITS = 8,                  /* so many bits from canaries are one threshold */
+    CHOICE_HEADS_MAX = FIXED_ONE / 2, /* Q12: the mean head is clamped to 1/2, one threshold */
+    CHOICE_BITS = 8,                  /* canary bits per threshold */
     CHOICE_HIT = 4 * FIXED_ONE,       /* counted: what one right canary is worth, in bits */
     CHOICE_BITS_MAX = 4 * FIXED_ONE,  /* weighed: the most that one canary can cost */
 };
 
 /* ---- Leaks ---- */
 
-/* The first of the labels that most answers of one side give; `labels` when the side is silent. */
+/* One side's most common label, the first on a tie; `labels` if it is silent. */
 static uint32_t side_says(const uint32_t *votes, uint32_t labels) {
     uint32_t most = 0;
     for (uint32_t c = 1; c < labels; c++)
@@ -69,7 +69,7 @@ static const uint16_t *choice_shares_of(const uint16_t *belief, uint32_t labels,
     return belief + (size_t)question * labels;
 }
 
-/* The logarithm of the share of each true label, but no canary costs more than a candidate may be sure of in earnest. */
+/* Sums the log-probabilities of the true labels, limiting what one canary can cost. */
 static int64_t choice_weighted_score(const struct fixed_tables *tables, const uint16_t *above, uint32_t labels,
                                      struct canaries canaries) {
     int64_t bits = 0;

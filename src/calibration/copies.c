@@ -26,8 +26,8 @@ struct copies copies_take(struct arena *arena, uint32_t members, uint32_t labels
     return copies;
 }
 
-/* What phi is made of: over the common questions of a pair, their number, equal answers, and the sums over labels of
- * products of how often the first (f) and the second (s) gave it. */
+/* The inputs of phi: a pair's common questions, their equal answers, and the inner products of the label counts of
+ * the first (f) and second (s) member. */
 struct copies_agreement {
     uint64_t common;
     uint64_t equal;
@@ -54,7 +54,7 @@ static uint32_t eighth_power(uint32_t f) {
 
 /* ---- One window as bits ---- */
 
-/* A pair's common questions of the window, and where they gave the same answer. */
+/* The window's questions on which the pair gave the same answer. */
 static uint64_t same_answers(const struct copies *copies, uint32_t labels, uint32_t first, uint32_t second) {
     uint64_t same = 0;
     for (uint64_t used = copies->used[first] & copies->used[second]; used != 0; used &= used - 1) {
@@ -125,7 +125,7 @@ static struct copies_agreement agreement_of_tally(const uint32_t *tally, uint32_
     return pair;
 }
 
-/* Groups are trees that point to smaller members; paths are halved on the way. */
+/* Union-find with path halving; parents have lower numbers. */
 static uint16_t group_root(uint16_t *group, uint16_t member) {
     while (group[member] != member) {
         group[member] = group[group[member]];
@@ -151,7 +151,7 @@ static void add_pair(uint32_t *mass, uint16_t *near, uint32_t first, uint32_t se
     near[second] = (uint16_t)(near[second] + is_near);
 }
 
-/* A member has company when it shares a question with another one; until it has, it has no mass in any sense. */
+/* `near` of a member that shares no question with anyone, and so has no mass. */
 enum { ALONE = 0 };
 
 static void copies_reset_mass(uint32_t *mass, uint16_t *near, uint32_t members) {
@@ -169,7 +169,7 @@ static uint32_t with_company(const uint16_t *near, uint32_t members) {
     return count;
 }
 
-/* Half of those with company or more agree with it nearly: then it is not copying, it is right. */
+/* A bloc of more than half of the members that share questions is taken to be right, not copying. */
 static bool is_minority(uint16_t near, uint32_t company) { return near != ALONE && 2 * (uint32_t)near <= company; }
 
 static void judge_log(struct copies *copies, const struct answers *answers) {
@@ -213,8 +213,7 @@ static struct copies_agreement copies_agreement_in_window(const struct copies *c
     return pair;
 }
 
-/* Gives each question its part of a pair that agrees too well: near ones are counted where both answered, mass where
- * they answered the same. */
+/* Adds a pair to each question: to the bloc size where both answered, and to the mass where they agreed. */
 static void spread_pair(struct copies *copies, const struct answers *answers, uint32_t first, uint32_t second,
                         uint32_t phi) {
     uint32_t members = answers->members;

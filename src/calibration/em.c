@@ -155,8 +155,8 @@ static inline __attribute__((always_inline)) bool infer_question(struct em *em, 
     return changed;
 }
 
-/* One round over all questions. The evidence is that of the belief before; the counts become those of the belief after,
- * question by question, so that a round reads the log once. */
+/* One round. It uses the old belief's evidence while accumulating the new belief's counts, so the answers are read
+ * only once. */
 static inline __attribute__((always_inline)) bool round_of(struct em *em, const uint16_t *weight, uint16_t *belief,
                                                            uint32_t labels) {
     bool changed = false;

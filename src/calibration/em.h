@@ -1,10 +1,9 @@
 /* EM: annealed inference of labels and confusion tables (README.md, section 2).
  *
- * A belief is one share for each label of each question, Q12, that sum to 4096 (but for the vote, to which rounding
- * down may leave less). From a belief follow expected confusion counts, how often a member said l where c was right;
- * from the counts, with a Dirichlet prior that holds members to be right, follows the next belief (Dawid & Skene 1979).
- * A prior that begins strong and weakens in stages keeps the majority's story from being given up before there is
- * evidence against it: deterministic annealing. */
+ * A belief gives each question Q12 label probabilities that sum to 4096 (a vote may round to less). It yields
+ * expected confusion counts: how often a member said l when c was right. Those, with a Dirichlet prior that assumes
+ * members are right, yield the next belief (Dawid & Skene 1979). The prior weakens in stages (deterministic
+ * annealing), so the majority's view is only abandoned on evidence. */
 #ifndef CALIBRATION_EM_H
 #define CALIBRATION_EM_H
 
@@ -18,19 +17,19 @@ struct em_stage {
     uint32_t rounds;
 };
 
-/* What a member's counts add up to, Q12. */
+/* A member's count totals, Q12. */
 struct em_tally {
     uint32_t column[HYPOTHESES_MAX]; /* by right label: below 2^31 */
     uint64_t hits;                   /* the diagonal */
 };
 
-/* A schedule is a list of stages that ends with one of no rounds. */
+/* Each schedule ends with a stage of 0 rounds. */
 extern const struct em_stage EM_HOT[], EM_END[], EM_COLD[], EM_LOW[];
 
 struct em {
     const struct answers *answers;
     const struct fixed_tables *tables;
-    /* The pseudo-counts of a member are divided as its own answers were, right and wrong. */
+    /* Split a member's pseudo-counts by its own rate of right and wrong answers. */
     bool by_record;
     uint32_t *count;                /* [row * labels + right label], Q12: below 2^31 */
     int32_t *evidence;              /* the same shape: log2 P(said | right), Q12, in -2^18 .. 0 */
@@ -44,8 +43,8 @@ struct em em_take(struct arena *arena, const struct answers *answers, const stru
 void em_count(struct em *em, const uint16_t *belief);
 /* Fills evidence and tally from count, with a prior. */
 void em_weigh(struct em *em, uint32_t right, uint32_t wrong);
-/* The evidence of one answer, for each label, as if its question, whose belief is all for `known`, had not been counted.
- * After em_weigh with the same prior. O(labels). */
+/* One answer's evidence for each label, leaving out its question, whose label is `known` with certainty. Call after
+ * em_weigh with the same prior. O(labels). */
 void em_weigh_without(const struct em *em, uint32_t right, uint32_t wrong, uint32_t row, uint32_t known,
                       int32_t *ret_evidence);
 /* log2 of the share of each label, Q24, up to a constant. */

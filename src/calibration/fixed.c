@@ -2,7 +2,7 @@
 
 #include "base/check.h"
 
-enum { ROOT_BITS = 60 }; /* the roots of 1/2 have so many fractional bits */
+enum { ROOT_BITS = 60 }; /* fractional bits of the roots of 1/2 */
 
 /* Twelve squarings give twelve bits of the logarithm: squaring doubles it, and a carry past 2 is its next bit. */
 static uint16_t log_entry(uint32_t mantissa) {
@@ -17,7 +17,7 @@ static uint16_t log_entry(uint32_t mantissa) {
     return (uint16_t)result;
 }
 
-/* 2^(-f / 4096) is the product of those of 2^-1/2, 2^-1/4 ... whose bits f has. */
+/* 2^(-f / 4096): the product of 2^-1/2, 2^-1/4 ... over the set bits of f. */
 static uint32_t exp_entry(const uint64_t *roots, uint32_t f) {
     uint64_t x = UINT64_C(1) << ROOT_BITS;
     for (int bit = 0; bit < FIXED_BITS; bit++)
@@ -35,7 +35,7 @@ void fixed_tables_init(struct fixed_tables *tables) {
     }
 }
 
-/* 2^16 * 2^(-below / 4096); nothing is left of it 17 halvings down. */
+/* 2^16 * 2^(-below / 4096), which is 0 after 17 halvings. */
 static uint32_t fixed_power(const struct fixed_tables *tables, uint64_t below) {
     if (below >= (uint64_t)17 << FIXED_BITS) return 0;
     return tables->exp[below & (FIXED_ONE - 1)] >> (below >> FIXED_BITS);

@@ -1,7 +1,7 @@
-/* Fixed: logarithm, power, root and softmax with 12 fractional bits ("Q12"), in integers alone.
+/* Integer logarithm, power, root and softmax with 12 fractional bits ("Q12").
  *
- * Two machines that round differently would learn differently, so there is no floating point here, and the tables are
- * computed by integers too. Division and shift of negative numbers round down, everywhere in this room. */
+ * All machines must round identically, so there is no floating point, even in building the tables. Throughout this
+ * room, division and shifts of negative numbers round down. */
 #ifndef CALIBRATION_FIXED_H
 #define CALIBRATION_FIXED_H
 
@@ -13,13 +13,13 @@
 enum { FIXED_BITS = 12, FIXED_ONE = CALIBRATION_ONE };
 
 struct fixed_tables {
-    uint16_t log[FIXED_ONE]; /* log[m] = floor(2^12 * log2(1 + m / 2^12)), but for the last bit at times */
+    uint16_t log[FIXED_ONE]; /* log[m] = floor(2^12 * log2(1 + m / 2^12)), up to the last bit */
     uint32_t exp[FIXED_ONE]; /* exp[f] = floor(2^16 * 2^(-f / 2^12)) */
 };
 
 /* Fills the tables: 4096 * 24 products of 128 bits, a fraction of a millisecond. */
 void fixed_tables_init(struct fixed_tables *tables);
-/* The same for tables that may be filled already; all zeros are not. */
+/* Fills zeroed tables on first use. */
 static inline void fixed_tables_need(struct fixed_tables *tables) {
     if (tables->exp[0] == 0) fixed_tables_init(tables);
 }
@@ -30,13 +30,13 @@ static inline int32_t fixed_log2(const struct fixed_tables *tables, uint64_t x) 
     return exponent * FIXED_ONE + tables->log[((x << FIXED_BITS) >> exponent) & (FIXED_ONE - 1)];
 }
 
-/* log2 of a share in Q12, at most 0; a share that rounding made 0 counts as the smallest there is. */
+/* log2 of a Q12 share, at most 0. A share of 0 counts as 1/4096. */
 static inline int32_t fixed_bits(const struct fixed_tables *tables, uint16_t share) {
     return fixed_log2(tables, share > 0 ? share : 1) - FIXED_BITS * FIXED_ONE;
 }
 
-/* Probabilities proportional to 2^(score / 4096), in Q12, that sum to 4096: what rounding left over goes to the first
- * of the largest. `count` scores, 1 .. HYPOTHESES_MAX, whose differences fit int64. */
+/* Q12 probabilities proportional to 2^(score / 4096). They sum to 4096; the rounding remainder goes to the first
+ * maximum. `count` is 1 .. HYPOTHESES_MAX, and score differences must fit int64. */
 void fixed_softmax(const struct fixed_tables *tables, const int64_t *score, uint32_t count,
                    uint16_t *ret_probability);
 
@@ -46,14 +46,14 @@ uint64_t fixed_root(uint128 x);
 /* floor(a / b), b > 0. */
 static inline int64_t fixed_divide(int64_t a, int64_t b) { return a / b - (a % b < 0); }
 
-/* floor(a / 4096). The compilers that are supported shift the sign in, and tests hold them to it. */
+/* floor(a / 4096). Relies on an arithmetic shift, which the tests check. */
 static inline int64_t fixed_shift(int64_t a) { return a >> FIXED_BITS; }
 
 static inline int64_t fixed_clamp(int64_t value, int64_t low, int64_t high) {
     return value < low ? low : value > high ? high : value;
 }
 
-/* The index of the first of the largest. */
+/* The index of the first maximum. */
 static inline uint32_t fixed_first_largest(const uint16_t *value, uint32_t count) {
     uint32_t largest = 0;
     for (uint32_t i = 1; i < count; i++)

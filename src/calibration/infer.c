@@ -1,4 +1,4 @@
-/* Infer: the four steps of calibration in order, in memory laid out once. */
+/* Runs the four steps of calibration in memory laid out once. */
 #include "calibration/calibration.h"
 
 #include <string.h>
@@ -10,9 +10,9 @@
 #include "calibration/sharpness.h"
 #include "calibration/temper.h"
 
-/* When global and local discount tell different stories on more than one question in 32, the global one goes first. */
+/* The global candidate goes first if it differs from the local one on more than 1/32 of the questions. */
 enum { STORIES_APART = 32 };
-/* Starts from which a story is told before any is judged. */
+/* A story is the belief that EM reaches from one start. */
 enum { STORIES = CALIBRATION_START_CANARIES };
 
 struct workspace {
@@ -24,7 +24,7 @@ struct workspace {
     struct em em;
     struct temper temper;
     uint32_t *copy_mass; /* [answer], Q12: the local one */
-    uint16_t *weight;    /* [answer], Q12: what the discount in use leaves of it */
+    uint16_t *weight;    /* [answer], Q12: after the current discount */
     uint16_t *voice;     /* [member], Q12: the mean of its weights under the global discount */
     int32_t *skill;      /* [member], Q12 */
     int32_t *first_skill;
@@ -52,7 +52,7 @@ static void take_beliefs(struct workspace *work, struct arena *arena, const stru
     work->known = PIECES(arena, work->known, input->questions);
 }
 
-/* `work` must stay where it is: parts of it point at one another. */
+/* `work` contains pointers to itself, so it must not move. */
 static void take_all(struct workspace *work, struct arena *arena, const struct calibration_input *input) {
     work->tables = PIECES(arena, work->tables, 1);
     work->answers = answers_take(arena, input);
@@ -101,7 +101,7 @@ static void tell_story(struct workspace *work, enum calibration_start start, con
     em_run(&work->em, work->weight, schedule, work->story[start]);
 }
 
-/* Of the four the first alone begins with the global discount, and ends with the local one as all do. */
+/* Only the first starts with the global discount; all four end with the local one. */
 static void tell_stories(struct workspace *work) {
     uint16_t *global = work->story[CALIBRATION_START_GLOBAL];
     tell_story(work, CALIBRATION_START_GLOBAL, NULL, EM_HOT);
@@ -127,7 +127,7 @@ static uint32_t stories_apart(const struct workspace *work) {
     return apart;
 }
 
-/* The order in which candidates come, and so are preferred. */
+/* Lists the candidates in order of preference. */
 static void line_up(const struct workspace *work, struct calibration_result *result) {
     bool global_first = STORIES_APART * stories_apart(work) > work->answers.questions;
     for (uint32_t i = 0; i < stories_of(work->answers.labels); i++) {
@@ -145,7 +145,7 @@ static const bool *infer_find_suspects(struct workspace *work) {
     return work->low;
 }
 
-/* Canaries that leaked are not used; in version 2 a doubt is enough to give them no story of their own. */
+/* Leaked canaries are ignored. In version 2, even a suspected leak drops their candidate. */
 static void take_canaries(struct workspace *work, struct calibration_result *result) {
     work->canaries = (struct canaries){work->input->canaries, work->input->canary_count};
     uint32_t deviations = choice_leak(&work->answers, infer_find_suspects(work), work->canaries);
@@ -169,15 +169,15 @@ static void set_belief(struct workspace *work, const struct calibration_candidat
     for (size_t i = 0; i < shares; i++) work->belief[i] = story[candidate->mirrored ? i ^ 1 : i];
 }
 
-/* What canaries say for the candidate whose posteriors are in the workspace, in bits, Q12. */
+/* The canary score of the candidate in the workspace, in bits, Q12. */
 static int64_t ask_canaries(const struct workspace *work, int32_t *ret_sharpness) {
     *ret_sharpness = FIXED_ONE;
     if (work->input->version > 1) return sharpness_learn(&work->temper, work->canaries, ret_sharpness);
     return choice_canary_bits(work->tables, work->input->rule, work->above, work->answers.labels, work->canaries);
 }
 
-/* Tempers twice, since the first posterior shows the members in a truer light; heads are counted in between, by the
- * skills of the story as it was told. Leaves the posteriors in the workspace. */
+/* Tempers twice, since the first posterior gives better skill estimates. Heads are counted with the untempered
+ * skills. Leaves the posteriors in the workspace. */
 static void infer_assess_candidate(struct workspace *work, struct calibration_candidate *candidate) {
     set_belief(work, candidate);
     temper_belief(&work->temper, work->belief, work->above);
@@ -233,7 +233,7 @@ static void infer_choose_candidate(struct workspace *work, struct calibration_re
     }
     result->winner = choice_winner(candidates, result->candidate_count);
     for (uint32_t i = 0; i < result->winner; i++) result->best += candidates[i].kept;
-    /* The posteriors of all candidates would be most of the memory; the winner's are computed again. */
+    /* Recomputed, because storing every candidate's posteriors would dominate memory. */
     infer_assess_candidate(work, &candidates[result->winner]);
     if (work->input->version == 1) report_1(work, result);
     if (work->input->version > 1) report_2(work, result);

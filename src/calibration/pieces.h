@@ -19,7 +19,7 @@ static inline void *pieces_take(struct arena *arena, size_t count, size_t bytes_
     return piece;
 }
 
-/* Room for `count` of what `pointer` points to. */
+/* Allocates `count` elements of the type of *pointer. */
 #define PIECES(arena, pointer, count) pieces_take(arena, count, sizeof *(pointer))
 
 #endif

@@ -3,11 +3,11 @@
 #include "calibration/sharpness.h"
 
 enum {
-    REPORT_SURE = 3891,     /* Q12: 0.95, from which on a question is decided */
-    REPORT_DOUBT_SHIFT = 7, /* one question in 128 is unlike the others, and nothing is known of it */
+    REPORT_SURE = 3891,     /* Q12: 0.95, the probability needed to decide */
+    REPORT_DOUBT_SHIFT = 7, /* mixes in a uniform distribution with weight 1/128 */
 };
 
-/* The winner's label and that of the best rival that says otherwise are equally likely. */
+/* Gives equal probability to the labels of the winner and the best dissenting rival. */
 static void share_with_rival(const struct posterior_report *report, uint32_t question, uint16_t *share) {
     uint32_t label = report->label[question];
     for (uint32_t i = 0; i < report->rivals; i++) {
@@ -20,7 +20,7 @@ static void share_with_rival(const struct posterior_report *report, uint32_t que
     }
 }
 
-/* What rounding leaves over goes to the first labels. */
+/* The rounding remainder goes to the first labels. */
 static void report_doubt(uint16_t *share, uint32_t labels) {
     uint32_t given = 0;
     for (uint32_t c = 0; c < labels; c++) given += share[c] >> REPORT_DOUBT_SHIFT;

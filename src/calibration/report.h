@@ -1,4 +1,4 @@
-/* Report: the honest probabilities of version 2, and what they decide (README.md, section 4). */
+/* The final probabilities and decisions of version 2 (README.md, section 4). */
 #ifndef CALIBRATION_REPORT_H
 #define CALIBRATION_REPORT_H
 

@@ -1,11 +1,11 @@
 #include "calibration/sharpness.h"
 
 enum {
-    SHARPNESS_COMMON = FIXED_ONE / 16,    /* common error that no family is free of */
+    SHARPNESS_COMMON = FIXED_ONE / 16,    /* the least error correlation assumed */
     SHARPNESS_COMMON_MAX = FIXED_ONE / 3, /* the most that is assumed */
     SHARPNESS_BITS_MAX = 8 * FIXED_ONE,   /* the most that one canary can cost */
     SHARPNESS_STEPS = 10,
-    SHARPNESS_USUAL = 6, /* place of 1 among them */
+    SHARPNESS_USUAL = 6, /* index of the factor 1 */
 };
 
 static const int32_t sharpness_steps[SHARPNESS_STEPS] = {512,  768,       1024, 1536, 2048,
@@ -21,7 +21,7 @@ void sharpness_apply(const struct temper *temper, int32_t sharpness, uint32_t qu
     for (uint32_t c = 0; c < answers->labels; c++) score[c] = fixed_shift(score[c] * factor);
 }
 
-/* What the true label of a canary is worth at each sharpness. */
+/* Adds the canary's log-likelihood at each sharpness. */
 static void add_canary(const struct temper *temper, const struct calibration_canary *canary, int64_t *bits) {
     uint32_t labels = temper->em->answers->labels;
     int64_t score[HYPOTHESES_MAX];

@@ -1,19 +1,19 @@
 /* How much better than chance each member is, and how many members beat chance (README.md, section 3).
  *
- * The skill J is Youden's index for k labels: (the sum over labels of how often the member says it when it is right,
- * less 1) / (k - 1). 1 is always right, 0 is what blind answers earn, and for two labels -1 is always wrong. */
+ * The skill J is Youden's index for k labels: (sum of the per-label recalls - 1) / (k - 1). 1 is always right, 0 is
+ * chance, and with two labels -1 is always wrong. */
 #ifndef CALIBRATION_SKILL_H
 #define CALIBRATION_SKILL_H
 
 #include "calibration/em.h"
 
 enum {
-    SKILL_HEAD = 819,      /* Q12: a skill of 0.2 counts as one full head; more does not count more */
-    SKILL_REPORTS_MIN = 8, /* a member is a head only after so many answers */
+    SKILL_HEAD = 819,      /* Q12: a skill of 0.2 or more counts as one full head */
+    SKILL_REPORTS_MIN = 8, /* answers needed to count as a head */
 };
 
-/* Every member's skill, Q12, from the counts of a belief; -4096 / (k - 1) for who never answered. Two pseudo-counts for
- * each label, given at the member's own rates, draw it to 0 while there are few. */
+/* Every member's skill, Q12, from a belief's counts; -4096 / (k - 1) without answers. Two pseudo-counts per label, at
+ * the member's own rates, shrink it towards 0. */
 void skill_of(const struct em *em, int32_t *ret_skill);
 
 /* Skill as part of a head, Q12, -4096 .. 4096. */
@@ -28,7 +28,7 @@ struct heads {
 /* Counts heads; voice[member] is Q12. Means round down. */
 struct heads skill_count(const struct answers *answers, const int32_t *skill, const uint16_t *voice);
 
-/* Marks the less skilled half of the heads, rounded down; of two alike the smaller number goes first. O(n^2). */
+/* Marks the less skilled half of the heads, rounded down, lowest number first on a tie. O(n^2). */
 void skill_low_half(const struct answers *answers, const int32_t *skill, bool *ret_low);
 
 #endif

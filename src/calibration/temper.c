@@ -38,8 +38,8 @@ static void measure_recalls(struct temper *temper) {
     }
 }
 
-/* Sums over the pairs of good answers to a question: products of errors, and of what they would be if the errors were
- * one. Either is (a sum)^2 - a sum of squares. */
+/* Sums over pairs of good answers to a question: the products of their errors, and the same under perfect
+ * correlation. Each is (a sum)^2 - a sum of squares. */
 struct common {
     int64_t errors;
     int64_t spreads;
@@ -82,7 +82,7 @@ static void temper_add_answer(int64_t *score, const int32_t *evidence, int64_t w
     for (uint32_t c = 0; c < labels; c++) score[c] += weight * evidence[c];
 }
 
-/* What an answer says; `room` is for that of a canary that teaches. */
+/* An answer's evidence; `room` is scratch for a known canary. */
 static const int32_t *temper_evidence_of(const struct temper *temper, uint32_t question, uint32_t row,
                                          int32_t *room) {
     const struct em *em = temper->em;
@@ -92,7 +92,7 @@ static const int32_t *temper_evidence_of(const struct temper *temper, uint32_t q
     return room;
 }
 
-/* What the members above chance and those below say, apart. */
+/* Sums the members above and below chance separately. */
 static void temper_add_answers(const struct temper *temper, uint32_t question, int64_t *above, int64_t *below) {
     const struct answers *answers = temper->em->answers;
     uint32_t others = answers_of(answers, question) - 1;
@@ -106,7 +106,7 @@ static void temper_add_answers(const struct temper *temper, uint32_t question, i
     }
 }
 
-/* A label can fall at most 3 bits behind by what the members below chance say. */
+/* Members below chance can set a label back by at most 3 bits. */
 void temper_score(const struct temper *temper, uint32_t question, int64_t *ret_score, int64_t *ret_above) {
     uint32_t labels = temper->em->answers->labels;
     int64_t below[HYPOTHESES_MAX] = {0};
