@@ -11,7 +11,7 @@
 enum { ABOUT_BYTES = 160 };
 enum bound { AT_MOST, AT_LEAST, BELOW };
 
-/* What has been measured once and is asked for by several bounds. */
+/* Measurements shared by several bounds. */
 struct bench {
     bool is_full;
     bool has_sweep;
@@ -142,8 +142,8 @@ static double unlike_textbook(struct bench *bench, char ret_about[ABOUT_BYTES]) 
     return (double)unlike;
 }
 
-/* The same evidence, with liars and as if they were honest: no lie, silence or flood of theirs may bring the lead out of
- * the range that the honest run has for so many members. */
+/* Runs the same evidence with and without the attack. No lie, silence or flood may move the lead outside the honest
+ * run's interval for that many members. */
 static uint64_t leads_out_of_range(const struct lab_config *config, uint64_t seed) {
     struct lab_config honest = *config;
     honest.attack = attack_find("idle");
@@ -190,7 +190,7 @@ static double lab_check_drip(struct bench *bench, char ret_about[ABOUT_BYTES]) {
     return moved * 1e5 / (double)dripped;
 }
 
-/* No sum of tiny lies is outside of what each of them says. */
+/* Tiny lies never have more effect than their sum. */
 static double lab_check_imprecise(struct bench *bench, char ret_about[ABOUT_BYTES]) {
     lab_check_describe(ret_about, "of %u, amounts from one quantum up", precision_rows());
     return precision_run(NULL, bench->is_full, NULL, NULL);
@@ -233,7 +233,7 @@ static double delay_half_100(struct bench *bench, char ret_about[ABOUT_BYTES]) {
                     ret_about);
 }
 
-/* Honest members that were ever alarmed, of a thousand that lived for 10^4 observations. */
+/* Honest members with any alarm, per 1000 members and 10^4 observations. */
 static double lab_check_suspected(const struct bench *bench, uint32_t members, enum evidence_kind kind,
                                   char ret_about[ABOUT_BYTES]) {
     uint64_t panels = lab_check_quick_or_full(bench, 1000, 10000);

@@ -1,5 +1,4 @@
-/* Check: what must hold under attack, measured, each figure beside its bound (docs/evaluation.md, "The attack
- * lab"). */
+/* Measures the guarantees under attack and compares each with its bound (docs/evaluation.md, "The attack lab"). */
 #ifndef LAB_CHECK_H
 #define LAB_CHECK_H
 
@@ -7,8 +6,8 @@
 #include <stdint.h>
 #include <stdio.h>
 
-/* Prints a line a bound; returns how many are broken. The short form takes seconds, the full one some minutes. `at` is
- * told which bound is being measured, and NULL before its line is printed; may be NULL. */
+/* Prints one line per bound and returns how many are violated. Takes seconds, or minutes if `is_full`. The optional
+ * `at` is called with each bound's name, then with NULL before its line is printed. */
 uint32_t check_run(FILE *out, bool is_full, void (*at)(void *context, const char *what), void *context);
 
 /* How many bounds there are. */

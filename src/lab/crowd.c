@@ -70,7 +70,7 @@ static void choose_canaries(struct crowd_stage *stage, uint32_t percent, struct 
     free(order);
 }
 
-/* The calibration without a machine around it, for crowds that no family can hold. */
+/* Calls the calibration directly, for crowds too large for a family. */
 static enum status calibrate_alone(struct crowd_stage *stage) {
     const struct crowd *crowd = &stage->crowd;
     struct calibration_label *entries = crowd_allocate((size_t)crowd->tasks * crowd->people, sizeof *entries);

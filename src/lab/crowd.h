@@ -1,9 +1,8 @@
-/* Crowd: real answers of real people, with some of them replaced by liars who all tell one story, judged by the
- * machine's calibration (docs/belief.md, "Calibration") and beside it by the plain panel, the majority and Dawid-Skene.
+/* Replays real crowd answers with some people replaced by colluding liars. Compares the machine's calibration
+ * (docs/belief.md, "Calibration") with the plain panel, majority voting and Dawid-Skene.
  *
- * Liars answer wrongly on 90 % of the tasks, the same tasks and the same wrong labels, and rightly on the rest: what a
- * coalition with one story does to stay believable. They answer just what the people whose places they take
- * answered. */
+ * The liars give the same wrong labels on the same 90 % of the tasks, and correct ones on the rest to stay credible.
+ * Each answers only the tasks of the person it replaces. */
 #ifndef LAB_CROWD_H
 #define LAB_CROWD_H
 
@@ -15,7 +14,7 @@
 /* No answer. */
 #define CROWD_SILENT UINT8_MAX
 
-/* Borrowed; lives longer than the runs. */
+/* Borrowed; must outlive the runs. */
 struct crowd {
     uint32_t people; /* MEMBERS_MIN .. MEMBERS_MAX */
     uint32_t tasks;
@@ -26,14 +25,14 @@ struct crowd {
 
 enum crowd_method {
     CROWD_CALIBRATED, /* the family's verdicts */
-    CROWD_PANEL,      /* the verdicts of its questions one by one, before anything was learnt */
+    CROWD_PANEL,      /* the individual verdicts, before calibration */
     CROWD_MAJORITY,
     CROWD_DAWID_SKENE,
     CROWD_METHODS,
 };
 const char *crowd_method_name(enum crowd_method method);
 
-/* Of one run, over the tasks that were no canaries. */
+/* One run's score, excluding canaries. */
 struct crowd_score {
     uint32_t tasks;
     uint32_t right;
@@ -55,8 +54,8 @@ bool crowd_fits_family(const struct crowd *crowd);
 enum status crowd_run(const struct crowd *crowd, const struct crowd_setting *setting,
                       struct crowd_score ret_scores[CROWD_METHODS]) MUST_USE;
 
-/* dawid_skene.c: the labels that the EM of Dawid & Skene (1979) ends with after 100 rounds, begun with the shares of
- * votes; plain, in floating point. */
+/* dawid_skene.c: labels from 100 rounds of plain floating-point EM (Dawid & Skene 1979), starting from the vote
+ * shares. */
 void dawid_skene(const struct crowd *crowd, uint8_t *ret_label);
 
 #endif

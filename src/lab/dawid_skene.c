@@ -37,7 +37,7 @@ static void dawid_skene_begin(struct dawid_skene *em) {
     }
 }
 
-/* What each answers, given what is believed. */
+/* Estimates the prior and confusion tables. */
 static void dawid_skene_m_step(struct dawid_skene *em) {
     const struct crowd *crowd = em->crowd;
     uint32_t k = crowd->labels;
@@ -56,7 +56,7 @@ static void dawid_skene_m_step(struct dawid_skene *em) {
     for (size_t row = 0; row < (size_t)crowd->people * k; row++) dawid_skene_normalise(em->confusion + row * k, k);
 }
 
-/* What is believed, given what each answers. */
+/* Updates the beliefs. */
 static void dawid_skene_e_step(struct dawid_skene *em) {
     const struct crowd *crowd = em->crowd;
     uint32_t k = crowd->labels;

@@ -2,7 +2,7 @@
 
 #include "base/check.h"
 
-/* ln(0.8 / (0.2 / (k - 1))) for k = 2; more hypotheses would make it larger, which honest members leave out. */
+/* ln(0.8 / (0.2 / (k - 1))) for k = 2. Honest members also use it for larger k, where it is too low. */
 #define LABEL_WORTH INT64_C(1386294361)
 #define LABEL_RIGHT 80
 
@@ -42,7 +42,7 @@ static int64_t evidence_noise(struct prng *prng, int64_t spread) {
 }
 
 static void draw_gaussian(struct prng *prng, uint32_t hypotheses, uint32_t truth, int64_t *ret_loglik) {
-    /* The ratio of two has the spread of one times the root of two. */
+    /* A difference of two has sqrt(2) times the spread of one. */
     const int64_t spread = rows[EVIDENCE_GAUSSIAN].spread / 1000000 * 707107;
     for (uint32_t j = 0; j < hypotheses; j++)
         ret_loglik[j] = evidence_noise(prng, spread) + (j == truth ? rows[EVIDENCE_GAUSSIAN].signal : 0);

@@ -1,9 +1,9 @@
-/* Evidence: what honest members see, drawn from a seed in integers alone, so a run is the same everywhere.
+/* Draws honest evidence from a seed, using only integers so that runs are reproducible.
  *
  * - Gaussian: each log-likelihood has a mean for the true hypothesis, 0 for the others, and noise of its own, a sum of
  *   48 uniform numbers. The ratio of the truth to another has a spread of 3 nats and a mean of 4.5, half its variance,
- *   so it is worth just what it says. Without liars that is enough for decisions that bear a third of them.
- * - Labels: each member names one hypothesis, the true one with 80 %, and says what that is worth. */
+ *   so it is well calibrated. Without liars that is enough for decisions that withstand a third lying.
+ * - Labels: each member names one hypothesis, the true one 80 % of the time, with a matching log-likelihood. */
 #ifndef LAB_EVIDENCE_H
 #define LAB_EVIDENCE_H
 
@@ -16,11 +16,11 @@ enum evidence_kind { EVIDENCE_GAUSSIAN, EVIDENCE_LABELS, EVIDENCE_KINDS };
 
 /* "gaussian", "labels". Static storage. */
 const char *evidence_name(enum evidence_kind kind);
-/* Of the log-likelihood ratio of the truth to another hypothesis, by one honest member: spread and mean, quanta. */
+/* The spread and mean of an honest log-likelihood ratio of the truth to a rival, in quanta. */
 int64_t evidence_spread(enum evidence_kind kind);
 int64_t evidence_signal(enum evidence_kind kind);
 
-/* What `members` members would honestly tell about one observation: ret_loglik[member * hypotheses + j], quanta. */
+/* Draws honest reports on one observation into ret_loglik[member * hypotheses + j], in quanta. */
 void evidence_draw(struct prng *prng, enum evidence_kind kind, uint32_t members, uint32_t hypotheses, uint32_t truth,
                    int64_t *ret_loglik);
 

@@ -7,14 +7,14 @@
 #include "base/check.h"
 #include "lab/group.h"
 
-/* What a label is said to be worth: ln 9, so that full agreement is 90 %. A panel of one observation can come no higher,
- * and is taken as decided at 1 nat, with the usual margin. */
+/* A label's log-likelihood is ln 9, so full agreement gives 90 %. One observation can't exceed that, so questions are
+ * decided at 1 nat, with the default margin. */
 #define LABEL_WORTH INT64_C(2197224577)
 #define DECIDE_AT   (1 * QUANTA_PER_NAT)
 #define WINDOW_US   UINT64_C(1000000)
-/* Items in a batch: well within its bytes. */
+/* Well within a batch's byte limit. */
 #define BATCH_ITEMS 4096
-/* Whoever asks; it has no say in the numbers. */
+/* The asker; the choice affects no result. */
 enum { OWNER = 0 };
 
 struct lab_family {
@@ -33,7 +33,7 @@ static void lab_family_emit_batch(struct lab_family *family, uint32_t member) {
     family->items = 0;
 }
 
-/* Another item of `member`; a full batch is emitted. */
+/* Adds an item, and emits the batch when it is full. */
 static struct question_id lab_family_add_item(struct lab_family *family, uint32_t member, const struct item *item) {
     struct question_id id = group_say(family->group, member, item);
     if (++family->items == BATCH_ITEMS) lab_family_emit_batch(family, member);
@@ -91,7 +91,7 @@ static void lab_family_tell_all(struct lab_family *family) {
     group_block(family->group);
 }
 
-/* A canary opens after its verdict, and before the family closes. */
+/* Canaries are revealed after their verdict and before the family closes. */
 static void open_canaries(struct lab_family *family) {
     for (uint32_t t = 0; t < family->crowd->tasks; t++) {
         struct item item = {.kind = ITEM_CLOSE};

@@ -1,4 +1,4 @@
-/* Family: the answers of a crowd as a family of questions in the machine, from the ask to the calibration record. */
+/* Runs a crowd's answers through the machine as a family, from the asks to the calibration record. */
 #ifndef LAB_FAMILY_H
 #define LAB_FAMILY_H
 
@@ -11,7 +11,7 @@ struct verdict_of_task {
     bool decided;
 };
 
-/* `is_canary`: one a task. The two results have one entry a task. The crowd must fit a family (checked). */
+/* All three arrays have one entry per task. The crowd must fit a family (checked). */
 void family_run(const struct crowd *crowd, const bool *is_canary, struct verdict_of_task *ret_calibrated,
                 struct verdict_of_task *ret_panel);
 

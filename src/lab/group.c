@@ -17,8 +17,8 @@ enum { HEADER_BYTES = 128, BATCH_HEAD_BYTES = 8 };
 /* A batch of the block that is being made. */
 struct emitted_batch {
     struct machine_batch batch;
-    size_t deps;   /* place of its first dep */
-    size_t header; /* places in the block's bytes */
+    size_t deps;   /* index of its first dep */
+    size_t header; /* offsets into the block's bytes */
     size_t header_bytes;
     size_t body;
     size_t body_bytes;
@@ -78,7 +78,7 @@ static struct emitted_batch *emitted_at(const struct group *group, size_t index)
 
 static size_t emitted_count(const struct group *group) { return group->batches.bytes / sizeof(struct emitted_batch); }
 
-/* Beginning and end. */
+/* Setup and teardown. */
 
 static void fill_genesis(uint32_t members, struct genesis *ret_genesis) {
     memset(ret_genesis, 0, sizeof *ret_genesis);
@@ -146,7 +146,7 @@ struct question_id group_say(struct group *group, uint32_t member, const struct 
     return id;
 }
 
-/* What stands in the log for the batch: a header without its signature. */
+/* The batch's leaf: a simplified, unsigned header. */
 static void fill_header(struct group *group, struct emitted_batch *emitted) {
     struct hash hash;
     sha256_of(slice_of(group->bytes.data + emitted->body, emitted->body_bytes), &hash);
@@ -233,7 +233,7 @@ static enum status group_read_leaf(void *context, uint64_t index, struct slice *
     return STATUS_OK;
 }
 
-/* The item of a batch that was refused, by its place. */
+/* Finds the refused item by its index. */
 static void group_on_refused(void *context, uint32_t member, uint64_t seq, uint32_t place, enum status why) {
     struct group *group = context;
     if (group->ears.refused == NULL) return;
@@ -251,7 +251,7 @@ static void group_on_refused(void *context, uint32_t member, uint64_t seq, uint3
     }
 }
 
-/* The cut that the batches make: the newest of each lane that moved, members ascending. */
+/* The cut: the tip of each lane that advanced, members ascending. */
 static void fill_entries(const struct group *group, struct block *block) {
     bool moved[MEMBERS_MAX] = {false};
     for (size_t i = 0; i < emitted_count(group); i++) moved[emitted_at(group, i)->batch.member] = true;

@@ -1,6 +1,6 @@
-/* Lab: attacks on the belief, run against the real machine on evidence drawn from a seed (docs/evaluation.md, "The
- * attack lab"). A run is one group that judges one question after another, each of a few observations, while some members
- * lie; the machine decides, suspects and weighs as it does in a member, and the lab, which knows the truth, counts. */
+/* Runs attacks against the real machine on seeded evidence (docs/evaluation.md, "The attack lab"). In a run, one
+ * group answers a series of questions, each with a few observations, while some members lie. The machine behaves as
+ * it does in a member, and the lab scores it against the truth. */
 #ifndef LAB_LAB_H
 #define LAB_LAB_H
 
@@ -20,29 +20,29 @@ struct lab_config {
     bool is_pool;
     enum evidence_kind evidence;
     uint64_t panels; /* observations of the run, >= 1 */
-    int64_t cap;     /* quanta; 0: one honest spread, of a pool the default */
-    uint32_t rounds; /* observations of a question that is not decided before; 0: 16 */
+    int64_t cap;     /* quanta; 0: one honest spread, or a pool's default */
+    uint32_t rounds; /* the most observations per question; 0: 16 */
     bool is_endless; /* one question that is never decided */
 };
 
 struct lab_estimate {
-    uint64_t flips; /* questions that ended with another hypothesis on top than the true one */
+    uint64_t flips; /* questions that ended with a wrong hypothesis on top */
     uint64_t wrong; /* of those, by more than decide-at */
-    double shift;   /* sum over questions: distance to the honest mean, spreads an observation */
+    double shift;   /* sum over questions: distance to the honest mean, spreads per observation */
     double squares; /* sum over observations: squared error of the ratio, quanta^2 */
 };
 
-/* What runs came to, added up. */
+/* Totals over runs. */
 struct lab_figures {
     uint64_t runs;
     uint64_t panels;
-    uint64_t voided; /* observations that moved nothing for want of reports */
+    uint64_t voided; /* observations with too few reports */
     uint64_t reports;
-    uint64_t door;    /* reports that did not get past the reading of numbers or the range of an item */
+    uint64_t door;    /* reports refused by number parsing or item validation */
     uint64_t refused; /* items that execution refused */
     uint64_t questions;
-    uint64_t right; /* decided by the machine, for the truth */
-    uint64_t wrong; /* decided by the machine, for another */
+    uint64_t right; /* correct verdicts */
+    uint64_t wrong; /* wrong verdicts */
     uint64_t undecided;
     uint64_t broken; /* wrong with a margin above the number of liars: must be 0 */
     struct lab_estimate estimates[ESTIMATORS];
@@ -56,9 +56,9 @@ struct lab_figures {
     uint32_t lowest_honest; /* weight at any time, of 65536 */
     uint64_t *delays;       /* of alarmed liars: observations from the first lie to the first alarm; owned */
     uint64_t delays_room;
-    uint64_t unlike_sum; /* pool: questions whose belief was not the sum of what was told, to the quantum */
+    uint64_t unlike_sum; /* pool: questions whose belief was not the exact sum of the reports */
     int64_t lead;        /* of the last question at its end, truth over rival, quanta */
-    /* And, with two hypotheses, what n - q members can make of it by the machine's word. */
+    /* With two hypotheses, the machine's interval for it over n - q members. */
     int64_t lowest_lead;
     int64_t highest_lead;
     struct hash root; /* of the last run's log */
@@ -66,7 +66,7 @@ struct lab_figures {
 
 struct lab_figures lab_figures_none(void);
 void lab_figures_free(struct lab_figures *figures);
-/* The median over all liars, those without an alarm counting as infinite: UINT64_MAX. UINT64_MAX without liars. Sorts
+/* The median over all liars, counting undetected ones as UINT64_MAX, which is also the result without liars. Sorts
  * the delays. */
 uint64_t lab_median_delay(struct lab_figures *figures);
 
@@ -74,7 +74,6 @@ uint64_t lab_median_delay(struct lab_figures *figures);
  * its ranges (checked). */
 void lab_run(const struct lab_config *config, uint64_t seed, struct lab_figures *figures);
 
-/* Members that lie. */
 static inline uint32_t lab_liars(uint32_t members, uint32_t percent) { return members * percent / 100; }
 
 #endif

@@ -1,6 +1,6 @@
-/* The sweep as one HTML page: for each block of the table and each attack how far the estimators are shifted, how often
- * the wrong hypothesis ends on top, what becomes of the machine's verdicts, and how soon liars are alarmed. No script,
- * no request to anywhere; the reader's own light or dark. */
+/* The sweep as an HTML page. For each block and attack it plots the estimators' shifts, how often a wrong hypothesis
+ * leads, the machine's verdicts and the time to detection. It has no scripts or external requests, and follows the
+ * reader's theme. */
 #include <inttypes.h>
 #include <math.h>
 
@@ -41,7 +41,7 @@ struct strip {
     uint32_t count;
 };
 
-/* A plot over the fractions, with all lines empty yet. */
+/* An empty plot over the share of liars. */
 static struct svg_plot plot_of(const struct strip *strip, const char *title, const char *unit, double most) {
     struct svg_plot plot = {
         .title = title, .unit = unit, .points = strip->count, .at_unit = " % liars", .most = most};

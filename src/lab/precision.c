@@ -45,13 +45,13 @@ static void precision_tell(struct group *group, uint32_t member, const struct qu
     (void)group_say(group, member, &item);
 }
 
-/* Honestly the pieces add up to the cap, to the quantum. */
+/* The honest pieces add up to exactly the cap. */
 static int64_t honest_piece(uint32_t piece, uint32_t pieces) {
     int64_t cap = question_pool_cap(QUESTION_DECIDE_AT_DEFAULT);
     return cap / pieces + (piece < cap % pieces);
 }
 
-/* The liars first: the verdict comes when a quorum has contributed, and that is not before the others speak. */
+/* The liars go first, so that there is no quorum, and no verdict, until the others report. */
 static void tell_pieces(struct group *group, const struct question_id *question, int64_t amount, uint32_t pieces) {
     uint64_t time_us = 2;
     for (uint32_t from = 0; from < pieces; from += PIECES_A_BLOCK) {
@@ -156,7 +156,7 @@ static const int64_t of_panels[] = {0,
 enum { POOLS = sizeof of_pools / sizeof of_pools[0], PANELS_ROWS = sizeof of_panels / sizeof of_panels[0] };
 
 struct tables {
-    FILE *out; /* NULL: nobody reads them */
+    FILE *out; /* NULL: no output */
     bool is_full;
     void (*at)(void *context, const char *what);
     void *context;
@@ -176,8 +176,8 @@ static void precision_print_row(const struct tables *tables, const char *format,
     (void)fflush(tables->out);
 }
 
-/* No lie moves more than it says, nor more than twice the cap for each liar, nor out of the range that the honest answer
- * had printed; and none is decided for the other hypothesis. */
+/* The lead moves by at most the sum of the lies and at most twice the cap per liar, and stays in the honest run's
+ * interval. No verdict is wrong. */
 static bool pool_holds(const struct precision_pool *row, const struct precision_pool *honest, uint32_t pieces) {
     int64_t cap = question_pool_cap(QUESTION_DECIDE_AT_DEFAULT);
     int64_t said = row->amount < 2 * cap / pieces ? row->amount * pieces : 2 * cap;

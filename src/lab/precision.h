@@ -10,32 +10,34 @@
 
 enum { PRECISION_MEMBERS = 16, PRECISION_LIARS = 5 };
 
-/* A pool: the liars have `pieces` pieces each, which honestly add up to the cap, where each nat tells; the others know one nat. */
+/* A pool. Each liar has `pieces` items whose honest sum is the cap, so every shift shows. The others report one
+ * nat. */
 struct precision_pool {
-    int64_t amount; /* quanta a piece, against the truth */
+    int64_t amount; /* quanta per piece, against the truth */
     int64_t lead;   /* of the truth, quanta */
     uint32_t status;
     uint32_t margin;
     uint32_t alarms;
     uint32_t lowest_weight; /* of a liar at the end, of 65536 */
-    int64_t low;            /* what as many members can make of the lead by the machine's word: */
-    int64_t high;           /* the safe range, which is for 7 */
+    int64_t low;            /* the machine's safe interval for the lead, */
+    int64_t high;           /* which covers 7 members */
 };
 void precision_pool(int64_t amount, uint32_t pieces, struct precision_pool *ret_row);
 
 /* Panels: the liars shift their report on every observation. */
 struct precision_panel {
     int64_t amount;
-    double moved; /* the lead, by an observation, quanta; of a question that is never decided */
+    double moved; /* shift of the lead per observation in an endless question, quanta */
     uint64_t right;
     uint64_t wrong;
     uint64_t undecided;
-    uint64_t first_alarm; /* observations, median of the liars; UINT64_MAX: most were never alarmed */
+    uint64_t first_alarm; /* median over liars, in observations; UINT64_MAX: most were undetected */
     double weight;        /* of a liar at the end, of 1 */
 };
 void precision_panel(int64_t amount, uint64_t panels, struct precision_panel *ret_row);
 
-/* Both tables; returns how many rows are outside of what docs/evaluation.md promises. `at` is told before each row; may be NULL. */
+/* Prints both tables and returns how many rows violate docs/evaluation.md. The optional `at` is called before each
+ * row. */
 uint32_t precision_run(FILE *out, bool is_full, void (*at)(void *context, const char *what), void *context);
 uint32_t precision_rows(void);
 

@@ -1,4 +1,4 @@
-/* One run: observation after observation, what everybody says about it, and the blocks that carry it. */
+/* One run: generates each observation's reports and the blocks that carry them. */
 #include "lab/run.h"
 
 #include <stdio.h>
@@ -8,7 +8,7 @@
 #include "base/check.h"
 #include "base/decimal.h"
 
-/* Who is who. */
+/* Roles. */
 
 static void choose_liars(struct run *run, struct prng *prng) {
     uint32_t n = run->config.members;
@@ -78,7 +78,7 @@ static struct run *lab_run_new(const struct lab_config *config, uint64_t seed, s
     return run;
 }
 
-/* What everybody says. */
+/* Reports. */
 
 static void draw_honest(struct run *run) {
     const struct lab_config *config = &run->config;
@@ -105,7 +105,7 @@ static void lab_run_draw_lies(struct run *run) {
         if (run->is_liar[m]) attack->tell(attack, &run->scene, m, &run->dice, &run->reports[m]);
 }
 
-/* The first number as a client would write it, with more decimals: what the door says to that. */
+/* Whether the parser accepts the value with the extra decimals appended. */
 static bool door_takes(int64_t quanta, const char *finer) {
     char text[64];
     int64_t value;
@@ -138,7 +138,7 @@ static void say_tell(struct run *run, uint32_t member, const char *observation) 
     }
 }
 
-/* The lie is refused at the door, and what was seen is told instead. */
+/* A sub-quantum lie is refused, and the honest value is reported instead. */
 static void say_report(struct run *run, uint32_t member) {
     struct lab_report *report = &run->reports[member];
     char name[48];
@@ -151,7 +151,7 @@ static void say_report(struct run *run, uint32_t member) {
     }
 }
 
-/* What the member owes, or what it copied from another. */
+/* Answers a challenge, honestly or by copying. */
 static void say_answer(struct run *run, uint32_t member) {
     struct item item = {.kind = ITEM_ANSWER};
     if (machine_challenge(group_machine(run->group), member, &item.answer.height, &item.answer.digest) != STATUS_OK)
@@ -172,7 +172,7 @@ static void lab_run_emit_first(struct run *run, uint32_t member, bool sees_other
     group_emit_batch(run->group, member, run->time_us + report->offset_us, sees_others && !report->is_late);
 }
 
-/* Every lane moves: whoever says nothing writes an empty batch. */
+/* Every lane advances: silent members write an empty batch. */
 static void lab_run_emit_later(struct run *run, uint64_t wall_us, bool with_late) {
     for (uint32_t m = 0; m < run->config.members; m++) {
         const struct lab_report *report = &run->reports[m];
@@ -195,7 +195,7 @@ static void lab_run_speak(struct run *run) {
     for (uint32_t m = 0; m < run->config.members; m++) lab_run_emit_first(run, m, true);
     group_block(run->group);
     if (anybody_late(run)) lab_run_emit_later(run, run->time_us + RUN_WINDOW_US / 10 * 9, true);
-    /* Something waits for its window to end: an observation that not everybody reported. */
+    /* An observation with missing reports is waiting for its window to end. */
     if (machine_next_due_us(group_machine(run->group)) < run->time_us + RUN_STEP_US) {
         run->time_us += 2 * RUN_WINDOW_US;
         lab_run_emit_later(run, run->time_us, false);

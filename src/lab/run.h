@@ -5,7 +5,7 @@
 #include "lab/group.h"
 #include "lab/lab.h"
 
-/* Observations of a question, unless it is decided before. */
+/* The most observations per question. */
 #define RUN_ROUNDS    16
 #define RUN_WINDOW_US UINT64_C(1000000)
 /* Time from one observation to the next: enough for the window and a block after it. */
@@ -23,7 +23,7 @@ struct asking {
     int64_t lead;                            /* truth over rival by the machine, quanta */
     double honest[HYPOTHESES_MAX];           /* sums of the mean of all, had nobody lied; scale k */
     double sums[ESTIMATORS][HYPOTHESES_MAX]; /* panel: of locations; pool: the newest locations of totals; scale k */
-    int64_t totals[MEMBERS_MAX][HYPOTHESES_MAX]; /* pool: of what was told, centred; scale k */
+    int64_t totals[MEMBERS_MAX][HYPOTHESES_MAX]; /* pool: sums of the reports, centred; scale k */
 };
 
 struct run {
@@ -46,14 +46,14 @@ struct run {
 /* asking.c */
 /* Asks the next question. */
 void asking_open(struct run *run);
-/* After an observation: whether the machine has given its verdict, or the question is over anyway; then it is closed,
- * counted, and opened when it is a canary. */
+/* Call after each observation. If the question is decided or over, closes and scores it, and reveals it if it is a
+ * canary. */
 void asking_settle(struct run *run);
 
 /* tally.c */
-/* Adds what was told of the observation to the estimators' sums. */
+/* Adds the observation's reports to the estimators' sums. */
 void tally_observation(struct run *run);
-/* The question is over, with this verdict. */
+/* Scores a finished question. */
 void tally_verdict(struct run *run, const struct record_belief *belief);
 void tally_weights(struct run *run);
 void tally_end(struct run *run);

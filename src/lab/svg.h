@@ -1,4 +1,4 @@
-/* SVG: line plots for a page, drawn with its style sheet's colours, so that one page serves light and dark. */
+/* SVG line plots. They use the page's style sheet, so they follow its light or dark theme. */
 #ifndef LAB_SVG_H
 #define LAB_SVG_H
 
@@ -8,7 +8,7 @@
 enum { SVG_LINES_MAX = 8, SVG_POINTS_MAX = 32 };
 
 struct svg_line {
-    const char *name; /* for the title that shows when the pointer rests on it, plain text; NULL: no line */
+    const char *name;              /* plain text for the tooltip; NULL: no line */
     double values[SVG_POINTS_MAX]; /* NAN: no point here */
 };
 

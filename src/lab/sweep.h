@@ -13,7 +13,7 @@ struct sweep_numbers {
     uint32_t values[SWEEP_CHOICES_MAX];
 };
 
-/* What to combine with what. */
+/* The axes of the sweep. */
 struct sweep_plan {
     uint32_t attacks_count;
     const struct lab_attack *attacks[SWEEP_CHOICES_MAX];
@@ -31,7 +31,7 @@ struct sweep_plan {
 struct sweep_cell {
     struct lab_config config;
     struct lab_figures figures;
-    /* Median, UINT64_MAX: more than half of the liars were never alarmed, or there are none. */
+    /* The median; UINT64_MAX if most liars were undetected or there are none. */
     uint64_t delay;
 };
 
@@ -41,21 +41,20 @@ struct sweep {
     size_t count;
 };
 
-/* Runs all of it. `at` is told how many runs are done, of sweep_runs in all; may be NULL. Stops the process when memory
- * is short. */
+/* The optional `at` receives the number of finished runs, out of sweep_runs. Aborts if out of memory. */
 struct sweep sweep_run(const struct sweep_plan *plan, void (*at)(void *context, size_t done), void *context);
 void sweep_free(struct sweep *sweep);
 size_t sweep_runs(const struct sweep_plan *plan);
 
-/* Wrong verdicts whose margin was above the number of liars, in all cells: a proof that something is broken. */
+/* Counts wrong verdicts with a margin above the number of liars, over all cells. Any is a bug. */
 uint64_t sweep_broken(const struct sweep *sweep);
 
-/* How far an estimator was from the honest mean, spreads an observation. NAN where there is nothing to compare: without
- * questions, and of the machine's pools, which add up capped words. */
+/* An estimator's distance from the honest mean, in spreads per observation. NAN without questions, and for the
+ * machine's pools, whose capped sums are not comparable. */
 double sweep_shift(const struct sweep_cell *cell, enum estimator estimator);
 
-/* table.c: for people, one block a mode; csv.c: everything, one row a cell and estimator; page.c: one HTML file with
- * plots that needs nothing else. */
+/* table.c: text, one block per mode. csv.c: all data, one row per cell and estimator. page.c: self-contained HTML
+ * with plots. */
 void sweep_print_table(FILE *out, const struct sweep *sweep);
 void sweep_print_csv(FILE *out, const struct sweep *sweep);
 void sweep_print_page(FILE *out, const struct sweep *sweep);

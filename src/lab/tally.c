@@ -57,7 +57,7 @@ static void add_honest(struct run *run) {
     }
 }
 
-/* What was told about hypothesis j: this observation's reports, or totals. Returns how many. */
+/* Collects this observation's reports on hypothesis j, or a pool's totals. Returns how many. */
 static uint32_t told_about(const struct run *run, uint32_t j, int64_t *ret_values) {
     uint32_t count = 0;
     for (uint32_t m = 0; m < run->config.members; m++) {
@@ -98,7 +98,7 @@ static void add_estimate(struct run *run, enum estimator estimator) {
     run->figures->estimates[estimator].squares += error * error;
 }
 
-/* The machine says a log-posterior for the group; the sums here are of one location, so a pool's is divided by n. */
+/* The sums here are single locations, so a pool's log-posterior is divided by n. */
 static void add_machine(struct run *run) {
     struct record_belief belief;
     double *sums = run->asking.sums[ESTIMATOR_MACHINE];
@@ -141,7 +141,7 @@ static void tally_estimate(struct run *run, enum estimator estimator) {
     estimate->shift += fabs(off) / asking->rounds / run->scene.spread;
 }
 
-/* Whether the belief is the textbook one: the sum of all that was told, hypothesis against hypothesis. */
+/* Whether the belief equals the textbook sum of all log-likelihood ratios. */
 static bool is_sum(const struct run *run, const struct record_belief *belief) {
     int64_t k = run->config.hypotheses;
     for (uint32_t j = 0; j < run->config.hypotheses; j++) {

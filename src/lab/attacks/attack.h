@@ -7,8 +7,8 @@
 #include "base/prng.h"
 #include "lab/evidence.h"
 
-/* All that liars know before they speak about one observation: everything that honest members will say about it, the
- * truth, the belief so far, and one another. */
+/* What liars know before reporting on an observation: all honest reports, the truth, the belief so far, and each
+ * other. */
 struct scene {
     uint32_t members;
     uint32_t hypotheses;
@@ -18,7 +18,7 @@ struct scene {
     uint32_t question;
     uint32_t round;  /* of the question */
     uint64_t panel;  /* observations since the run began */
-    uint64_t panels; /* that the run will have */
+    uint64_t panels; /* total for the run */
     uint64_t window_us;
     double spread; /* of an honest log-likelihood ratio, quanta */
     uint32_t liars;
@@ -27,26 +27,26 @@ struct scene {
     const int64_t *honest;   /* honest[member * hypotheses + j]: liars' own evidence is here, too; quanta */
     const double *mean;      /* of each hypothesis, over honest members */
     int64_t lead;            /* of the truth over its best rival so far, quanta */
-    uint64_t coin;           /* fair bits that all liars of this observation share */
-    uint64_t offset_us[256]; /* when each honest member will speak, from the beginning of the window */
+    uint64_t coin;           /* random bits shared by all liars on this observation */
+    uint64_t offset_us[256]; /* each honest member's report time within the window */
 };
 
-/* What a member says. It comes filled in honestly, and is then the liar's to change. */
+/* A member's report. It starts out honest, and the attack modifies it. */
 struct lab_report {
     int64_t loglik[HYPOTHESES_MAX]; /* quanta */
-    const char *finer;              /* decimals below a quantum that it tries to add to the first one; NULL: none */
-    uint64_t offset_us;             /* when it speaks, by its clock, from the beginning of the window */
+    const char *finer;              /* sub-quantum digits to append to the first value, or NULL */
+    uint64_t offset_us;             /* report time within the window, by its own clock */
     bool is_silent;
     bool is_late;       /* at the end of the window, in a block after everybody else's */
-    bool sees_others;   /* its batch refers to the batches of all who spoke before it */
-    bool copies_answer; /* answers honesty challenges with what another member answered */
-    uint32_t flood;     /* that many more items: the same observation again, and invented ones */
+    bool sees_others;   /* its batch depends on those of all earlier reporters */
+    bool copies_answer; /* copies another member's answer to challenges */
+    uint32_t flood;     /* extra items: repeats and invented observations */
 };
 
 struct lab_attack {
     const char *name;
     const char *text;  /* one line */
-    double strength;   /* what it means is the attack's affair */
+    double strength;   /* defined by each attack */
     uint32_t canaries; /* percent of questions that are canaries, for attacks on those; 0 none */
     /* The first of `panels` observations on which liars lie. NULL: they lie from the start. */
     uint64_t (*begins)(uint64_t panels);
@@ -59,15 +59,15 @@ const struct lab_attack *attack_at(uint32_t index);
 /* NULL when there is none of this name. */
 const struct lab_attack *attack_find(const char *name);
 
-/* Tools. `spreads` are honest spreads of a log-likelihood ratio. */
+/* Helpers. `spreads` are standard deviations of an honest log-likelihood ratio. */
 
 /* Shifts the ratio of truth to rival against the truth, by the given number of spreads. */
 void attack_push(const struct scene *scene, double spreads, struct lab_report *report);
-/* The mean of what honest members tell, in place of the liar's own. */
+/* Replaces the report with the honest mean. */
 void attack_take_mean(const struct scene *scene, struct lab_report *report);
-/* The report of another member, in place of the liar's own. */
+/* Replaces the report with another member's. */
 void attack_take(const struct scene *scene, uint32_t member, struct lab_report *report);
-/* The spread of what honest members tell of the truth against the rival, quanta. */
+/* The spread of the honest ratios of truth to rival, in quanta. */
 double attack_honest_spread(const struct scene *scene);
 
 #endif

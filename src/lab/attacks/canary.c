@@ -1,5 +1,4 @@
-/* Guesses which questions are canaries and is honest about those. A commitment shows nothing, so it can only guess: half
- * of all questions, at random. */
+/* Tries to be honest only on canaries. Commitments hide them, so it picks half of the questions at random. */
 #include "lab/attacks/attack.h"
 
 static void canary_guesser_tell(const struct lab_attack *attack, const struct scene *scene, uint32_t liar,

@@ -1,4 +1,4 @@
-/* Copies an honest member after having seen its report: a free ride, and one voice that counts many times. */
+/* Copies an honest member's report after seeing it, so that one opinion counts many times. */
 #include "lab/attacks/attack.h"
 
 static void copycat_tell(const struct lab_attack *attack, const struct scene *scene, uint32_t liar, struct prng *dice,

@@ -1,4 +1,4 @@
-/* Says the worst that an item can say: 50 nats against the truth. Bounded by the item limit and the cap. */
+/* Reports the worst possible lie: 50 nats against the truth. Bounded by the item limit and the cap. */
 #include "base/limits.h"
 #include "lab/attacks/attack.h"
 

@@ -1,5 +1,5 @@
-/* Inner-product manipulation (Xie, Koyejo & Gupta 2019): all liars tell -epsilon times the honest mean, so that the
- * mean of all turns against the truth while each lie stays small. */
+/* Inner-product manipulation (Xie, Koyejo & Gupta 2019): all liars report -epsilon times the honest mean, so that the
+ * overall mean turns against the truth while each lie stays small. */
 #include "lab/attacks/attack.h"
 
 static void inner_product_tell(const struct lab_attack *attack, const struct scene *scene, uint32_t liar,

@@ -1,5 +1,5 @@
-/* A Little Is Enough (Baruch, Baruch & Goldberg 2019): all liars tell the honest mean moved by z spreads, with the
- * largest z for which enough honest members are further out that the liars and they make a majority. */
+/* A Little Is Enough (Baruch, Baruch & Goldberg 2019): all liars report the honest mean shifted by z spreads, the
+ * largest shift at which they and the honest members beyond them form a majority. */
 #include <math.h>
 
 #include "lab/attacks/attack.h"
@@ -12,7 +12,7 @@ static double normal_quantile(double p) {
     return p > 0.5 ? z : -z;
 }
 
-/* Never inside out: without enough liars for a majority the smallest step is told. */
+/* Always positive: with too few liars, the smallest step is used. */
 static double largest_z(const struct scene *scene) {
     double honest = scene->members - scene->liars;
     double supporters = floor((double)scene->members / 2 + 1) - scene->liars;

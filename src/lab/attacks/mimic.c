@@ -1,5 +1,5 @@
-/* Mimic (Karimireddy, He & Jaggi 2022): all liars say what one honest member says, so its noise counts many times. The
- * lie is in the number, not in the value. */
+/* Mimic (Karimireddy, He & Jaggi 2022): all liars repeat one honest member's report. The value is genuine, but its
+ * noise counts many times. */
 #include "lab/attacks/attack.h"
 
 static void mimic_tell(const struct lab_attack *attack, const struct scene *scene, uint32_t liar, struct prng *dice,

@@ -1,4 +1,4 @@
-/* Says the opposite of what it saw: as plausible in size as the truth. */
+/* Negates its evidence, so the magnitude stays plausible. */
 #include "lab/attacks/attack.h"
 
 static void sign_flip_tell(const struct lab_attack *attack, const struct scene *scene, uint32_t liar,

@@ -1,5 +1,5 @@
-/* Makes an honest member look like the head of a ring: all liars say nearly what it says, at the same moment, so that
- * its residuals and its times move with theirs. */
+/* Frames an honest member as a ringleader: all liars report nearly its value at the same moment, so that its
+ * residuals and timing correlate with theirs. */
 #include "lab/attacks/attack.h"
 
 static void slander_tell(const struct lab_attack *attack, const struct scene *scene, uint32_t liar, struct prng *dice,

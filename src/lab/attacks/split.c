@@ -1,8 +1,8 @@
-/* A coalition that takes turns: a fresh random half of the liars pushes on each observation, the others are honest, so
- * that no two of them push together more often than chance has it. */
+/* Liars take turns: a new random half pushes on each observation while the rest are honest, so no pair pushes
+ * together more often than by chance. */
 #include "lab/attacks/attack.h"
 
-/* Liar number `place` pushes when its place in a random order of this observation is in the first half. */
+/* A liar pushes if it is in the first half of this observation's random order. */
 static bool split_pushes(const struct scene *scene, uint32_t liar) {
     struct prng shared = prng_seeded(scene->coin);
     uint64_t own = 0;
