@@ -1,6 +1,6 @@
 /* The current view and this member's votes (docs/protocol.md 4, rule 1 and "Never"), restoring, and accessors.
  *
- * Invariant: a vote is signed in agreement_vote alone, which keeps the Never rules whatever led there. */
+ * Invariant: only agreement_vote signs votes, and it enforces the "Never" rules. */
 #include "agreement/agreement.h"
 
 #include "agreement/state.h"
@@ -72,8 +72,8 @@ bool agreement_is_reserved(const struct agreement *a, const struct vote *vote) {
     return vote->kind == VOTE_NOTARIZE && vote->view <= a->reserved_view;
 }
 
-/* Signs, persists, sends and counts one vote of our own. The callers keep the Never rules; they are checked here once
- * more, because a second vote in a view can never be taken back. */
+/* Signs, persists, sends and counts our vote. Callers obey the "Never" rules, but they are rechecked here because a
+ * conflicting vote can't be taken back. */
 void agreement_vote(struct agreement *a, uint64_t now_us, uint64_t number, enum vote_kind kind,
                     const struct hash *block) {
     struct view *view = agreement_view_open(a, number);
@@ -97,7 +97,7 @@ void agreement_vote(struct agreement *a, uint64_t now_us, uint64_t number, enum 
     agreement_act_on_votes(a, now_us, view, kind, &vote.block);
 }
 
-/* Rule 1. What may be done in the new view is agreement_advance's to find out. */
+/* Rule 1. Acting in the new view is left to agreement_advance. */
 void agreement_enter(struct agreement *a, uint64_t now_us, uint64_t number) {
     CHECK(number > a->view);
     const struct view *before = agreement_view_at(a, number - 1);
@@ -117,9 +117,8 @@ void agreement_enter(struct agreement *a, uint64_t now_us, uint64_t number) {
     a->empty_us = now_us + agreement_empty_wait_us(a);
 }
 
-/* Acts on whatever an input changed: finalizes (rule 6), proposes (2), notarizes (3), nullifies early (4), in each view
- * that it gets to. A round that moves on does so with votes that were there before, and votes are kept for at most
- * VIEWS_AHEAD_MAX views past the current one: that bounds the rounds. */
+/* Finalizes (rule 6), proposes (2), notarizes (3) and nullifies early (4) in each view it reaches. The loop is
+ * bounded: it advances only on votes already held, which are at most VIEWS_AHEAD_MAX views ahead. */
 void agreement_advance(struct agreement *a, uint64_t now_us) {
     uint64_t view;
     do {
@@ -155,7 +154,7 @@ void agreement_on_link(struct agreement *a, uint64_t now_us, uint32_t member, bo
     if (up) {
         member_set_add(&a->links, member);
         member_set_add(&a->seen, member);
-        /* What was said while the link was down was lost on it: it is said again soon, and not only after the longest wait. */
+        /* Frames sent while the link was down are lost, so cut the resend backoff short. */
         a->resend_us = num_min_u64(a->resend_us, now_us + a->config.delta_us);
     } else {
         member_set_remove(&a->links, member);
@@ -172,7 +171,7 @@ void agreement_payload_changed(struct agreement *a, uint64_t now_us) {
 
 /* --- epochs --- */
 
-/* Links stay, and so does what is known of the time that messages take. */
+/* Link state and the measured delay carry over. */
 void agreement_begin_epoch(struct agreement *a, uint64_t now_us, const struct agreement_epoch *epoch, bool muted) {
     CHECK(epoch->epoch > a->config.epoch && epoch->keyring.members == a->config.members);
     agreement_keep_final(a, a->final_view + VIEWS_UNFINALIZED_MAX, slice_of(NULL, 0));
@@ -212,10 +211,10 @@ void agreement_restore_final(struct agreement *a, uint64_t view, uint64_t height
     if (a->view <= view) a->view = view + 1;
 }
 
-/* A vote beyond the window can't be remembered by its view; never signing up to there again is as good. */
+/* A vote beyond the window has no slot, so sign nothing up to its view instead. */
 enum status agreement_restore_vote(struct agreement *a, const struct vote *vote) {
     if (vote->member != a->config.self || vote->epoch > a->config.epoch) return STATUS_CORRUPT;
-    if (vote->epoch < a->config.epoch) return STATUS_OK; /* nothing of an epoch that is over means anything */
+    if (vote->epoch < a->config.epoch) return STATUS_OK; /* past epochs don't matter */
     TRY(vote_verify(vote, &a->config.chain, &a->config.keyring));
     if (vote->view <= a->final_view) return STATUS_OK;
     if (vote->kind != VOTE_NOTARIZE) a->abstains_to = num_max_u64(a->abstains_to, vote->view + 1);
@@ -251,7 +250,7 @@ void agreement_unmute(struct agreement *a, uint64_t now_us, uint64_t view) {
     agreement_advance(a, now_us);
 }
 
-/* --- what it knows --- */
+/* --- queries --- */
 
 uint64_t agreement_view(const struct agreement *a) { return a->view; }
 uint64_t agreement_signs_from(const struct agreement *a) { return a->unmuted_view; }
@@ -261,7 +260,7 @@ uint64_t agreement_final_height(const struct agreement *a) { return a->final_hei
 const struct hash *agreement_final_hash(const struct agreement *a) { return &a->final_hash; }
 uint64_t agreement_nullified(const struct agreement *a) { return a->nullified; }
 
-/* Its finalization is kept until the chain below it is here. One beyond the window can't be. */
+/* The peer's finalization is kept until its chain arrives, unless it lies beyond the window. */
 bool agreement_is_behind(const struct agreement *a, uint64_t view) {
     return a->finalization_view > a->final_view || view > a->final_view + VIEWS_UNFINALIZED_MAX;
 }

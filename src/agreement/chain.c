@@ -46,9 +46,9 @@ bool agreement_notarized_hash(const struct view *view, struct hash *ret_hash) {
     return false;
 }
 
-/* Walks from `top` down to the newest final block, leaving in each view the way back up. CHAIN_MISSING names the first
- * block that is not held. CHAIN_BROKEN: a quorum of liars stands behind a block that can't be. Every parent is of a
- * lower view, so this ends after at most VIEWS_UNFINALIZED_MAX steps. */
+/* Walks from `top` down to the newest final block, setting each view's successor. CHAIN_MISSING names the first
+ * absent block; CHAIN_BROKEN means inconsistent heights or views, which only a lying quorum could certify. Views
+ * strictly decrease, so this takes at most VIEWS_UNFINALIZED_MAX steps. */
 enum chain agreement_chain(struct agreement *a, struct agreement_block *top, struct hash *ret_missing) {
     struct agreement_block *block = top;
     while (!hash_equal(&block->parent, &a->final_hash)) {
@@ -88,11 +88,10 @@ bool agreement_parent_proven(const struct agreement *a, uint64_t view, const str
     return hash_equal(parent, &a->final_hash);
 }
 
-/* There is a notarized block that is not final yet: the next leader has to go on, with an empty block if need be. */
+/* A notarized block is not final yet, so the next leader must propose, even an empty block. */
 bool agreement_unfinalized(const struct agreement *a) { return a->notarized_view > a->final_view; }
 
-/* Hands every block from the newest final one up to `last` to the host, oldest first, on the way that agreement_chain
- * left. */
+/* Hands the host each new block up to `last`, oldest first, along the successors set by agreement_chain. */
 static void finalize_up_to(struct agreement *a, struct agreement_block *last) {
     struct agreement_block *block = last;
     while (!hash_equal(&block->parent, &a->final_hash)) {
@@ -114,14 +113,14 @@ static void finalize_up_to(struct agreement *a, struct agreement_block *last) {
     }
 }
 
-/* The oldest view above the final one that has a finalization; there is one. A member that is behind is sent old chains, each
- * with its finalization, while it hears of newer ones: going on from the oldest, it can use what it is sent. */
+/* The oldest unapplied finalization, which must exist. A member catching up receives old chains while hearing of
+ * newer ones, and can use them only by starting from the oldest. */
 static const struct view *oldest_finalization(const struct agreement *a) {
     for (uint64_t number = a->final_view + 1; number <= a->finalization_view; number++) {
         const struct view *view = agreement_view_at(a, number);
         if (view != NULL && view->certificates[VOTE_FINALIZE].bytes.bytes > 0) return view;
     }
-    CHECK(false); /* the newest one is among them */
+    CHECK(false); /* finalization_view has one */
     return NULL;
 }
 
@@ -141,8 +140,7 @@ static bool finalize_oldest(struct agreement *a, uint64_t now_us) {
     return true;
 }
 
-/* Rule 6: when the chain below a finalization is held, it becomes final. Otherwise the first missing block is asked
- * for. */
+/* Rule 6: finalizes a chain once it is all held; otherwise fetches the first missing block. */
 void agreement_try_finalize(struct agreement *a, uint64_t now_us) {
     while (a->finalization_view > a->final_view && finalize_oldest(a, now_us)) {
     }

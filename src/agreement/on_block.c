@@ -1,12 +1,11 @@
-/* Blocks from others: single ones that were asked for, and finalized ranges for a member that is behind (docs/protocol.md
- * 9).
+/* Fetched blocks, and finalized ranges for a member that is behind (docs/protocol.md 9).
  *
- * Invariant: a block is kept because its hash was asked for, and asked for because a certificate leads to it. */
+ * Invariant: a block is kept only if it was requested by hash, because a certificate leads to it. */
 #include "agreement/state.h"
 #include "base/check.h"
 #include "base/num.h"
 
-/* Everybody is asked, once per delta for one block: simple and bounded, and whoever has it answers. */
+/* Asks everyone, at most once per delta for a block: simple and bounded. */
 void agreement_ask_block(struct agreement *a, uint64_t now_us, enum ask why, const struct hash *hash) {
     struct asked_block *asked = &a->asked[why];
     if (hash_equal(&asked->hash, hash) && now_us < asked->again_us) return;
@@ -31,7 +30,7 @@ void agreement_ask_views(struct agreement *a, uint64_t now_us, uint64_t gap) {
     agreement_send(a, AGREEMENT_EVERYONE, writer_slice(&writer));
 }
 
-/* Forgets that `hash` was asked for; false when it was not. */
+/* Clears the requests for `hash`; false if there were none. */
 static bool take_asked(struct agreement *a, const struct hash *hash) {
     bool asked = false;
     for (int why = 0; why < ASKS; why++) {
@@ -58,7 +57,7 @@ enum status agreement_on_block(struct agreement *a, uint64_t now_us, struct slic
     return STATUS_OK;
 }
 
-/* Nothing that was voted for is lost for lack of room here: it can be asked for again. */
+/* A block that does not fit can be fetched again. */
 enum status agreement_restore_block(struct agreement *a, struct slice bytes) {
     struct hash hash;
     TRY(block_read(bytes, &a->config.chain, a->block, &hash));
@@ -91,7 +90,7 @@ static enum status check_range(struct agreement *a, const struct slice *blocks, 
         struct hash hash;
         TRY(block_read(blocks[i], &a->config.chain, a->block, &hash));
         if (a->block->epoch != a->config.epoch) return STATUS_WRONG_EPOCH;
-        /* Behind or ahead of this member, which moved on or was restarted since it asked: no fault of the sender. */
+        /* We may have advanced or restarted since asking, which is not the sender's fault. */
         if (i == 0 && a->block->height <= a->final_height) return STATUS_STALE;
         if (i == 0 && a->block->height > a->final_height + 1) return STATUS_MISSING;
         if (a->block->height != a->final_height + 1 + i) return STATUS_NOT_LINKED;

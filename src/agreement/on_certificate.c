@@ -1,10 +1,10 @@
-/* Certificates: notarizations, nullifications and finalizations, made here or received (rules 5 and 6).
+/* Notarizations, nullifications and finalizations, formed here or received (rules 5 and 6).
  *
- * Votes go to everybody, so mostly everybody makes its own certificates, and n members that forward each to n others are most
- * of what a group says. So one is sent to those who need it: at once to the next leader, whose proposal takes it to the others; and to
- * whoever shows by a heartbeat that it still lacks it.
+ * Votes are broadcast, so members usually form their own certificates, and all-to-all forwarding would dominate
+ * traffic. A certificate goes only to the next leader, whose proposal spreads it, and to peers whose heartbeats show
+ * that they lack it.
  *
- * Invariant: what is kept was counted here from verified votes, or verified as a whole. */
+ * Invariant: every stored certificate was verified, as a whole or vote by vote. */
 #include "agreement/state.h"
 #include "base/check.h"
 #include "base/num.h"
@@ -19,7 +19,7 @@ void agreement_send(struct agreement *a, uint32_t to, struct slice frame) {
 
 void agreement_send_certificate(struct agreement *a, uint32_t to, struct slice certificate) {
     struct writer writer = writer_of(a->buffer, a->buffer_bytes);
-    struct frame frame; /* large, so only what this type has is set */
+    struct frame frame; /* large, so set only the fields used */
     frame.type = FRAME_CERTIFICATE;
     frame.certificate = certificate;
     frame_put(&writer, &frame);
@@ -34,7 +34,7 @@ void agreement_send_certificates(struct agreement *a, uint32_t to, const struct 
     }
 }
 
-/* The certificate that begins the next view, for the leader of that one. Its finalize vote says that it has a notarization. */
+/* Sends the next leader the certificate that starts its view, unless its finalize vote shows that it has one. */
 static void tell_next_leader(struct agreement *a, const struct view *view, enum vote_kind kind) {
     uint32_t leader = agreement_leader(a, view->number + 1);
     if (view->number < a->view || (kind == VOTE_NOTARIZE && member_set_has(&view->votes[VOTE_FINALIZE].from, leader)))
@@ -62,8 +62,7 @@ void agreement_act_on_certificate(struct agreement *a, uint64_t now_us, struct v
     if (a->view <= number) agreement_enter(a, now_us, number + 1);
 }
 
-/* Takes a new certificate whose votes were verified (or counted here). The scratch that it may be in is used again
- * underneath. */
+/* Accepts a new, verified certificate. It may be in the scratch, which this call can overwrite. */
 enum status agreement_take_certificate(struct agreement *a, uint64_t now_us,
                                        const struct vote_certificate *certificate) {
     struct view *view = agreement_view_open(a, certificate->view);
@@ -81,7 +80,7 @@ enum status agreement_take_certificate(struct agreement *a, uint64_t now_us,
     return STATUS_OK;
 }
 
-/* Whether there is a certificate of this view and kind already, and whether it says something else. */
+/* Whether a certificate of this view and kind is held, and whether it names another block. */
 static bool already_held(const struct agreement *a, const struct vote_certificate *c, bool *ret_conflicts) {
     const struct view *view = agreement_view_at(a, c->view);
     const struct view_certificate *held = view != NULL ? agreement_certificate_of(view, c->kind) : NULL;
@@ -90,7 +89,7 @@ static bool already_held(const struct agreement *a, const struct vote_certificat
     return true;
 }
 
-/* Into the scratch. STATUS_CONFLICT is as well verified as STATUS_OK. */
+/* Decodes into the scratch. STATUS_CONFLICT also means verified. */
 static enum status read_certificate(struct agreement *a, struct slice bytes) {
     struct reader reader = reader_of(bytes);
     TRY(vote_certificate_take(&reader, a->scratch));
@@ -98,7 +97,7 @@ static enum status read_certificate(struct agreement *a, struct slice bytes) {
     if (a->scratch->epoch < a->config.epoch) return STATUS_STALE;
     if (a->scratch->epoch > a->config.epoch) return STATUS_WRONG_EPOCH;
     if (a->scratch->view <= a->final_view) return STATUS_STALE;
-    /* q members stand behind a certificate, so it may be far ahead: no need to be within VIEWS_AHEAD_MAX. */
+    /* A quorum signed it, so VIEWS_AHEAD_MAX does not apply. */
     if (a->scratch->view > a->final_view + VIEWS_UNFINALIZED_MAX) return STATUS_TOO_MANY;
     bool conflicts = false;
     if (already_held(a, a->scratch, &conflicts) && !conflicts) return STATUS_DUPLICATE;
@@ -108,15 +107,14 @@ static enum status read_certificate(struct agreement *a, struct slice bytes) {
 
 typedef enum status keep_vote(struct agreement *a, const struct vote *vote);
 
-/* The votes inside may convict a member that told us something else; from now on they convict it of what it says
- * later. */
+/* A certificate's votes may expose an equivocation, now or later. */
 static void keep_votes_inside(struct agreement *a, const struct vote_certificate *c, keep_vote *keep) {
     struct vote vote = {.epoch = c->epoch, .view = c->view, .kind = c->kind, .block = c->block};
     for (uint32_t i = 0; i < c->count; i++) {
         vote.member = c->votes[i].member;
         memcpy(vote.signature, c->votes[i].signature, SIGNATURE_BYTES);
         enum status kept = keep(a, &vote);
-        (void)kept; /* a conflict was reported, a duplicate is nothing new */
+        (void)kept; /* conflicts are already reported; duplicates are harmless */
     }
 }
 
@@ -134,7 +132,7 @@ enum status agreement_on_certificate(struct agreement *a, uint64_t now_us, uint3
     return STATUS_OK;
 }
 
-/* One that does not fit the window can be had from others again. */
+/* One outside the window can be fetched again. */
 enum status agreement_restore_certificate(struct agreement *a, struct slice bytes) {
     enum status status = read_certificate(a, bytes);
     if (status == STATUS_STALE || status == STATUS_DUPLICATE || status == STATUS_TOO_MANY) return STATUS_OK;
@@ -149,7 +147,7 @@ enum status agreement_on_fetch_views(struct agreement *a, uint32_t from, uint64_
     if (to_view < from_view || to_view - from_view >= PROPOSAL_NULLIFICATIONS_MAX) return STATUS_BAD_VALUE;
     if (from_view <= a->final_view && a->final_finalization.bytes > 0)
         agreement_send_certificate(a, from, a->final_finalization);
-    uint64_t last = num_min_u64(to_view, a->view); /* no certificate is of the current view or a later one */
+    uint64_t last = num_min_u64(to_view, a->view); /* all certificates are below the current view */
     for (uint64_t number = num_max_u64(from_view, a->final_view + 1); number <= last; number++) {
         const struct view *view = agreement_view_at(a, number);
         if (view != NULL) agreement_send_certificates(a, from, view);
@@ -157,7 +155,7 @@ enum status agreement_on_fetch_views(struct agreement *a, uint32_t from, uint64_
     return STATUS_OK;
 }
 
-/* The newest certificates held are what moves a member that is behind the farthest. */
+/* The newest certificates advance a lagging peer the furthest. */
 void agreement_prove_view(struct agreement *a, uint32_t to) {
     for (uint64_t newest = a->view - 1; newest > a->final_view; newest--) {
         const struct view *view = agreement_view_at(a, newest);
@@ -170,7 +168,7 @@ void agreement_prove_view(struct agreement *a, uint32_t to) {
     if (a->final_finalization.bytes > 0) agreement_send_certificate(a, to, a->final_finalization);
 }
 
-/* In a busy group everybody is a view or two behind somebody, and what it lacks is on its way. */
+/* In a busy group, a lag of a view or two is just messages in transit. */
 enum { FAR_BEHIND_VIEWS = 4 };
 
 void agreement_on_heartbeat(struct agreement *a, uint64_t now_us, uint32_t from, uint64_t view, uint64_t height) {

@@ -24,10 +24,9 @@ static struct slice certificate_of_parent(const struct agreement *a, uint64_t nu
     return names ? notarization->bytes : view->certificates[VOTE_FINALIZE].bytes;
 }
 
-/* Sends the own proposal of `view` with what proves that its parent may be extended. Its signature is the own notarize
- * vote. */
+/* Sends our proposal with the certificates that justify its parent. Our notarize vote is its signature. */
 void agreement_send_proposal(struct agreement *a, const struct view *view) {
-    struct frame frame; /* large, so only what this type has is set */
+    struct frame frame; /* large, so set only the fields used */
     uint64_t parent_view, gap;
     if (view->proposal == NULL || !member_set_has(&view->votes[VOTE_NOTARIZE].from, a->config.self)) return;
     const struct block_vote *vote = &view->votes[VOTE_NOTARIZE].votes[a->config.self];
@@ -61,8 +60,7 @@ static bool notarized_is_held(struct agreement *a, uint64_t now_us, const struct
     return true;
 }
 
-/* What the next block of the current view extends: the newest notarized block that is held. A view with a block that
- * is not held may be passed over only when it is nullified as well. */
+/* Picks the newest notarized block held. A view whose block is missing may be skipped only if also nullified. */
 static bool choose_parent(struct agreement *a, uint64_t now_us, struct hash *ret_parent, uint64_t *ret_height) {
     for (uint64_t number = a->view - 1; number > a->final_view; number--) {
         const struct view *view = agreement_view_at(a, number);
@@ -99,7 +97,7 @@ static bool may_propose(const struct view *view) {
     return view != NULL && !view->voted[VOTE_NOTARIZE] && !view->voted[VOTE_NULLIFY] && view->proposal == NULL;
 }
 
-/* Rule 2. A notarized block mostly becomes final by itself; only when it does not, an empty block goes on from it. */
+/* Rule 2. An empty block is proposed only if a notarized one fails to become final by itself. */
 void agreement_try_propose(struct agreement *a, uint64_t now_us) {
     if (agreement_leader(a, a->view) != a->config.self || !agreement_may_notarize(a)) return;
     bool may_be_empty = agreement_unfinalized(a) && now_us >= a->empty_us;
@@ -117,7 +115,7 @@ void agreement_try_propose(struct agreement *a, uint64_t now_us) {
 
 /* --- the voter's side --- */
 
-/* Takes the certificates that came with a proposal; known ones are cheap. The first bad one ends it. */
+/* Accepts a proposal's certificates, stopping at the first bad one. Known ones are cheap. */
 static enum status take_carried(struct agreement *a, uint64_t now_us, const struct frame *frame) {
     for (uint32_t i = 0; i <= frame->proposal.nullifications_count; i++) {
         struct slice bytes = i == 0 ? frame->proposal.parent : frame->proposal.nullifications[i - 1];
@@ -128,8 +126,8 @@ static enum status take_carried(struct agreement *a, uint64_t now_us, const stru
     return STATUS_OK;
 }
 
-/* Keeps the block of a proposal whose leader signed it, when it may still be voted for or is named by a certificate,
- * and counts the leader's vote. */
+/* Keeps a verified proposal's block if we may still vote for it or a certificate names it. Counts the leader's
+ * vote. */
 static enum status keep_proposal(struct agreement *a, uint64_t now_us, struct slice bytes, const struct vote *vote) {
     if (vote->view <= a->final_view) return STATUS_STALE;
     if (!agreement_in_window(a, vote->view)) return STATUS_TOO_MANY;
@@ -147,8 +145,8 @@ static enum status keep_proposal(struct agreement *a, uint64_t now_us, struct sl
     return agreement_count_vote(a, now_us, vote);
 }
 
-/* The leader's signature comes first: it makes the block the leader's own, or a proof against it. The certificates come
- * second: they may be what brings the block into reach. */
+/* First the signature, which makes the leader accountable for the block; then the certificates, which may bring its
+ * view into range. */
 static enum status proposal_accept(struct agreement *a, uint64_t now_us, const struct frame *frame,
                                    struct vote vote) {
     if (vote.epoch != a->config.epoch) return STATUS_WRONG_EPOCH;
@@ -178,7 +176,7 @@ enum status agreement_on_proposal(struct agreement *a, uint64_t now_us, uint32_t
     return status;
 }
 
-/* Why the proposal of the current view can't be judged yet; NULL when it can. The first missing thing is asked for. */
+/* Why the current proposal can't be validated yet, or NULL. Fetches the first missing piece. */
 static const char *proposal_obstacle(struct agreement *a, uint64_t now_us, struct agreement_block *block) {
     uint64_t parent_view, gap;
     if (!agreement_may_notarize(a)) return "this member may not notarize in this view";

@@ -1,6 +1,6 @@
 /* The view timer, the other reasons to nullify (rule 4), and retransmission when there is no progress.
  *
- * Invariant: a member for which nothing is pending wants no tick and sends nothing. */
+ * Invariant: with nothing pending, a member needs no tick and sends nothing. */
 #include "agreement/state.h"
 #include "base/check.h"
 #include "base/num.h"
@@ -9,11 +9,11 @@
 /* Resends wait 6 delta at first, doubled each time up to RESEND_DELTAS_MAX. */
 enum { RESEND_DELTAS = 6, RESEND_DELTAS_MAX = 100, RESEND_VIEWS = 8 };
 
-/* Once the window is scarce the timer doubles again with every so many views: with a delta of 100 ms a stall would have
- * to last for more than half a year to use it up. */
+/* Once the window is scarce, the timer doubles at this interval. With a delta of 100 ms, exhausting the window takes
+ * more than half a year. */
 enum { SCARCE_VIEWS_PER_DOUBLING = 16 };
 
-/* The view timer: 3 delta, doubled up to 64 times, beyond that only while the window is scarce. */
+/* 3 delta, backing off to 64 times that, or further while the window is scarce. */
 static uint64_t view_timeout_us(const struct agreement *a) {
     uint64_t doublings = a->doublings;
     uint64_t used = a->view - a->final_view;
@@ -21,7 +21,7 @@ static uint64_t view_timeout_us(const struct agreement *a) {
         doublings =
             AGREEMENT_DOUBLINGS_MAX +
             num_min_u64(used - VIEWS_UNFINALIZED_MAX / 2, VIEWS_UNFINALIZED_MAX / 2) / SCARCE_VIEWS_PER_DOUBLING;
-    /* Doubled with every view that was ever nullified, in 32 bits. */
+    /* Doubles for every view ever nullified, overflowing 32 bits. */
     if (PLANTED_BUG(TIMEOUT_OVERFLOW)) return (uint32_t)(3 * a->config.delta_us) << a->nullified % 32;
     return 3 * a->config.delta_us << doublings;
 }
@@ -30,9 +30,9 @@ static void view_timer_lengthen(struct agreement *a) {
     if (a->doublings < AGREEMENT_DOUBLINGS_MAX) a->doublings++;
 }
 
-/* The proposal or the notarization of a view came, whatever was thought of it: had the timer waited for it, the view
- * would have done its work. Then the next one waits at least twice as long as this would have taken. Of older views than
- * the last one things come for other reasons. */
+/* A proposal or notarization that arrives after the timeout shows that the timer was too short, so raise it to at
+ * least twice the observed delay. Views before the previous one are ignored, as their messages arrive for other
+ * reasons. */
 void agreement_came_late(struct agreement *a, uint64_t now_us, struct view *view) {
     uint64_t since_us = view->given_up_us;
     view->given_up_us = 0;
@@ -42,8 +42,8 @@ void agreement_came_late(struct agreement *a, uint64_t now_us, struct view *view
         view_timer_lengthen(a);
 }
 
-/* A view that fails in silence is its leader's fault, and a longer timer makes the next such leader more expensive. But
- * once everybody has led since the newest final block the timer may be the reason, whatever else it looks like. */
+/* A silent view is its leader's fault, and a longer timer would only make the next one costlier. But after a full
+ * rotation of leaders without a final block, the timer may be the cause. */
 void agreement_left_unfinalized(struct agreement *a, uint64_t next) {
     uint64_t n = keyring_heads(&a->config.keyring);
     uint64_t left = num_max_u64(a->view - 1, a->final_view); /* a range makes views final that were never entered */
@@ -54,15 +54,14 @@ void agreement_view_succeeded(struct agreement *a, uint64_t now_us) {
     if (a->armed) a->took_us = now_us - a->armed_us;
 }
 
-/* A block became final: the timer falls back at once, as far as views like the last good one are left room. It may have
- * been armed by the proposal only, one message of three. */
+/* On a final block, shrinks the timer as far as the last good view allows. That view's timer may have been armed only
+ * by the proposal, and so have measured one delay of three. */
 void agreement_shorten_timer(struct agreement *a) {
     while (a->doublings > 0 && 3 * a->took_us <= 3 * a->config.delta_us << (a->doublings - 1)) a->doublings--;
 }
 
-/* How long the leader waits for a notarized block to become final by itself. Each empty block in a row that did not
- * help doubles it: when finality takes longer than delta, the wait soon takes longer still, and the chain of empty
- * blocks ends. */
+/* How long the leader waits for a notarized block to become final by itself. Each consecutive empty block doubles the
+ * wait, until it exceeds the time to finality and the empty blocks stop. */
 uint64_t agreement_empty_wait_us(const struct agreement *a) {
     return a->config.delta_us << num_min_u64(a->empties, AGREEMENT_DOUBLINGS_MAX);
 }
@@ -76,14 +75,13 @@ static bool proposal_is_held(const struct agreement *a) {
     return view != NULL && view->proposal != NULL;
 }
 
-/* Nothing is to be decided in this view, and somebody waits for a later one. */
+/* This view is empty, and a recovering member needs a later one. */
 static bool only_turns(const struct agreement *a) {
     return a->view < a->turn_to && !a->work && !proposal_is_held(a) && !agreement_unfinalized(a);
 }
 
-/* Arms the timer of the current view while there is something to wait for, and only then: an idle cluster stays
- * silent. A leader that has nothing but an unfinalized block waits before it proposes, and is given that time. A new
- * reason may bring the deadline forward, never back. */
+/* The view timer runs only while something is pending, so an idle group stays silent. If that is just an unfinalized
+ * block, the leader's wait before proposing is added. The deadline can only move earlier. */
 void agreement_arm(struct agreement *a, uint64_t now_us) {
     bool soon = a->work || proposal_is_held(a) || many_nullify(a) || only_turns(a) || a->pending_view >= a->view;
     if (!soon && !agreement_unfinalized(a)) {
@@ -122,18 +120,18 @@ static bool leader_gave_up(const struct agreement *a) {
     return view != NULL && member_set_has(&view->votes[VOTE_NULLIFY].from, agreement_leader(a, a->view));
 }
 
-/* After a restart this member can't help to notarize the reserved view, and says so at once. */
+/* A restarted member can't notarize in the reserved view, so it nullifies at once. */
 static bool timer_abstains(const struct agreement *a) {
     const struct view *view = agreement_view_at(a, a->view);
     return a->view <= a->abstains_to && (view == NULL || !view->voted[VOTE_NOTARIZE]);
 }
 
-/* Who leads follows from the view alone, so members that know of other proofs still agree on it: a liar is not left out of the turns,
- * its view is only given up before its timer. That is a nullify vote like any other, and safety asks for no reason.
+/* The leader depends only on the view, so members that know different proofs still agree on it. A liar keeps its
+ * turn, but the view is nullified early. That is an ordinary nullify vote, which is safe whatever the reason.
  *
- * Liveness: proofs come from executed blocks and none is taken back within an epoch. So of two honest members the one that executed
- * more passes over whom the other does, and others besides, or nobody. All that anybody passes over are n - q members at most, whoever
- * executed how much; at least 2q - n of the other q are honest and running, and their views are given all their time. */
+ * Liveness: proofs come from executed blocks and last for the epoch. So an honest member that has executed more skips
+ * a superset of another's liars, or nobody. Hence at most n - q members are skipped by anyone. At least 2q - n of the
+ * other q are honest and running, and their views get the full timeout. */
 static bool leader_lied(const struct agreement *a) {
     uint32_t leader = agreement_leader(a, a->view);
     return leader != a->config.self && member_set_has(&a->liars, leader);
@@ -154,14 +152,14 @@ void agreement_try_nullify(struct agreement *a, uint64_t now_us) {
     if (reason != NULL) view_timer_nullify(a, now_us, reason);
 }
 
-/* Something moved: the waiting before the next resend starts again. */
+/* Progress resets the resend backoff. */
 void agreement_moved(struct agreement *a, uint64_t now_us) {
     a->resend_wait_us = RESEND_DELTAS * a->config.delta_us;
     a->resend_us = now_us + a->resend_wait_us;
 }
 
-/* Standstill: own votes of the newest views, the certificate that led here, the newest finalization, and an own
- * proposal. Lost messages and members that were away are the reason; a duplicate costs its receiver next to nothing. */
+/* When stalled, resends our recent votes and proposal, the certificate that began the view, and the newest
+ * finalization. This covers lost messages and absent members, and duplicates are cheap to receive. */
 static void view_timer_resend(struct agreement *a) {
     uint64_t first = a->view > RESEND_VIEWS ? a->view - RESEND_VIEWS : 1;
     if (a->view == a->final_view + 1 && a->final_finalization.bytes > 0)
@@ -194,11 +192,11 @@ void agreement_on_tick(struct agreement *a, uint64_t now_us) {
         view_timer_nullify(a, now_us, "the timer fired");
         struct view *view = agreement_view_at(a, a->view);
         if (view != NULL) view->given_up_us = a->armed_us;
-        /* The view before is given up as well, although its block may have got a finalize vote. */
+        /* Also nullifies the previous view, even after voting finalize in it. */
         if (PLANTED_BUG(NULLIFY_AFTER_FINALIZE) && a->view > a->final_view + 1)
             agreement_vote(a, now_us, a->view - 1, VOTE_NULLIFY, NULL);
     }
-    if (now_us >= a->empty_us) a->empty_us = 0; /* stays in the past, and asks for no more ticks */
+    if (now_us >= a->empty_us) a->empty_us = 0; /* elapsed, so it needs no more ticks */
     resend_when_due(a, now_us);
     agreement_advance(a, now_us);
 }

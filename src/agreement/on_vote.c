@@ -24,7 +24,7 @@ static void report_conflict(struct agreement *a, const struct view *view, const 
     }
 }
 
-/* Keeps a verified vote of this epoch, and acts on nothing yet. An own vote was cast, wherever it comes from. */
+/* Stores a verified vote of this epoch without acting on it. Ours counts as cast, wherever it came from. */
 enum status agreement_keep_vote(struct agreement *a, const struct vote *vote) {
     if (vote->view <= a->final_view) return STATUS_STALE;
     struct view *view = agreement_view_open(a, vote->view);
@@ -49,7 +49,7 @@ static uint32_t votes_for(const struct view_votes *votes, const struct hash *blo
     return count;
 }
 
-/* Joins the votes of one kind for one block to a certificate. */
+/* Combines one block's votes of one kind into a certificate. */
 static void votes_make_certificate(struct agreement *a, const struct view *view, enum vote_kind kind,
                                    const struct hash *block) {
     struct vote_certificate *c = a->scratch;
@@ -67,8 +67,7 @@ static void votes_make_certificate(struct agreement *a, const struct view *view,
     }
 }
 
-/* Rules 5 and 6. A notarization calls for a finalize vote, which may be the last one that a finalization needs: that
- * is as deep as this nests. */
+/* Rules 5 and 6. A notarization triggers a finalize vote, which may complete a finalization; recursion ends there. */
 void agreement_act_on_votes(struct agreement *a, uint64_t now_us, const struct view *view, enum vote_kind kind,
                             const struct hash *block) {
     if (agreement_certificate_of(view, kind) != NULL || votes_for(&view->votes[kind], block) < a->quorum) return;
@@ -77,7 +76,7 @@ void agreement_act_on_votes(struct agreement *a, uint64_t now_us, const struct v
     CHECK(taken == STATUS_OK);
 }
 
-/* As agreement_keep_vote. An own vote that only others remember is kept like any of our own, and never contradicted. */
+/* As agreement_keep_vote. A forgotten vote of ours is also persisted, so that we never contradict it. */
 enum status agreement_keep_received(struct agreement *a, const struct vote *vote) {
     TRY(agreement_keep_vote(a, vote));
     if (vote->member != a->config.self) return STATUS_OK;
@@ -101,7 +100,7 @@ uint32_t agreement_nullifiers(const struct agreement *a) {
 static void send_vote_of(struct agreement *a, uint32_t member, uint32_t to, const struct view *view,
                          enum vote_kind kind) {
     if (!member_set_has(&view->votes[kind].from, member)) return;
-    struct frame frame; /* large, so only what this type has is set */
+    struct frame frame; /* large, so set only the fields used */
     frame.type = FRAME_VOTE;
     frame.vote = kept_vote(a, view, kind, member);
     uint8_t bytes[VOTE_BYTES_MAX + 16];
@@ -125,7 +124,7 @@ void agreement_remind(struct agreement *a, uint32_t member) {
     }
 }
 
-/* Help is asked for by whatever a member that is stuck repeats, so it is given once per delta to each. */
+/* Every resend by a stuck member would trigger help, so limit it to once per delta. */
 static bool may_help(struct agreement *a, uint64_t now_us, uint32_t member) {
     if (member >= a->config.members || member == a->config.self) return false;
     if (a->helped_us[member] != 0 && now_us < a->helped_us[member] + a->config.delta_us) return false;
@@ -133,8 +132,7 @@ static bool may_help(struct agreement *a, uint64_t now_us, uint32_t member) {
     return true;
 }
 
-/* A vote that comes again means that its sender is stuck there: what moves it on is a certificate, or own votes that
- * it may have missed. */
+/* A repeated vote means that its sender is stuck in that view. Send the certificates, or else our votes. */
 static void help_stuck(struct agreement *a, uint64_t now_us, uint32_t from, const struct view *view) {
     if (!may_help(a, now_us, from)) return;
     agreement_send_certificates(a, from, view);
@@ -143,15 +141,15 @@ static void help_stuck(struct agreement *a, uint64_t now_us, uint32_t from, cons
     }
 }
 
-/* A vote in a final view is late, or its sender does not know that it is final. Votes of those that the quorum did not
- * wait for come within the delays of one more message. */
+/* A vote in a final view is either late or from a member that missed the finalization. Merely late ones arrive within
+ * about one more message delay. */
 static void help_behind(struct agreement *a, uint64_t now_us, uint32_t from) {
     if (a->final_finalization.bytes == 0 || now_us < a->final_us + 2 * a->config.delta_us) return;
     if (may_help(a, now_us, from)) agreement_send_certificate(a, from, a->final_finalization);
 }
 
-/* The leader signed one block for this member and another one for the voter, and neither knows: the voter is shown the signature
- * that is held here, once for each vote. Whoever of the two votes later holds its leader's signature when the other's vote comes. */
+/* Exposes a leader that showed us and the voter different blocks, by answering each such vote with the leader's
+ * signature on ours. Whichever of us votes later has that signature when the other's vote arrives. */
 static void show_other_block(struct agreement *a, uint32_t from, const struct vote *vote) {
     const struct view *view = agreement_view_at(a, vote->view);
     uint32_t leader = agreement_leader(a, vote->view);
@@ -180,6 +178,6 @@ enum status agreement_on_vote(struct agreement *a, uint64_t now_us, uint32_t fro
     show_other_block(a, from, vote);
     enum status counted = agreement_count_vote(a, now_us, vote);
     agreement_advance(a, now_us);
-    /* Whoever shows what another member signed twice does right. */
+    /* Forwarding another member's conflicting vote is not a fault. */
     return counted == STATUS_CONFLICT && from != vote->member ? STATUS_OK : counted;
 }

@@ -1,8 +1,8 @@
-/* The agreement's own state; private to this room.
+/* The agreement's private state.
  *
- * How a step runs: an input only stores what it brought (votes, certificates, blocks) and moves the current view;
- * then agreement_advance acts on the whole, until nothing moves. Views are dropped by agreement_advance and
- * agreement_on_range alone, so a pointer to a view or a block stays good while an input is being stored. */
+ * An input only stores its votes, certificates or blocks and moves the current view. agreement_advance then acts
+ * until nothing changes. Only agreement_advance and agreement_on_range drop views, so pointers to views and blocks
+ * stay valid while an input is stored. */
 #ifndef AGREEMENT_STATE_H
 #define AGREEMENT_STATE_H
 
@@ -13,10 +13,10 @@ struct block_vote {
     uint8_t signature[SIGNATURE_BYTES];
 };
 
-/* The votes of one kind in one view, by member: the first of each. */
+/* Each member's first vote of one kind in one view. */
 struct view_votes {
     struct member_set from;
-    struct block_vote *votes; /* `members` of them, taken when the first vote arrives */
+    struct block_vote *votes; /* one per member, allocated on the first vote */
 };
 
 struct view_certificate {
@@ -26,7 +26,7 @@ struct view_certificate {
 
 enum { KINDS = 4 }; /* indexed by enum vote_kind, 0 unused */
 
-/* Timers double at most this often. */
+/* Limit on timer backoff. */
 enum { AGREEMENT_DOUBLINGS_MAX = 6 };
 
 /* A view between the newest final one and the horizon. */
@@ -36,22 +36,22 @@ struct view {
     struct view_certificate certificates[KINDS];
     struct view_certificate pending;   /* a notarization whose block is not available yet */
     struct agreement_block *proposal;  /* the first one that the leader signed */
-    struct agreement_block *notarized; /* a block that was asked for because a certificate leads to it */
+    struct agreement_block *notarized; /* fetched because a certificate leads to it */
     struct agreement_block *successor; /* scratch of agreement_try_finalize */
     const char *waits_for;             /* why the proposal is postponed, as last traced */
     bool payload_refused;              /* the proposal's payload can never be valid */
     bool payload_waits;                /* the host lacks something that the payload names */
-    bool voted[KINDS];                 /* own votes: cast, restored, or seen in what others sent */
-    /* Since when this view was waited for when its timer fired; 0: it did not, or the view came late. */
+    bool voted[KINDS];                 /* our votes: cast, restored or returned by peers */
+    /* When the timer was armed, if it has fired; 0 if not, or once a late arrival was counted. */
     uint64_t given_up_us;
 };
 
-/* Why a block is asked for; one question at a time for each. */
+/* Why a block is fetched; one request per reason at a time. */
 enum ask { ASK_FINAL, ASK_PARENT, ASK_OWN, ASK_PENDING, ASKS };
 
 struct asked_block {
-    struct hash hash;  /* zeros: nothing is asked for */
-    uint64_t again_us; /* not to be asked for again before */
+    struct hash hash;  /* zeros: none */
+    uint64_t again_us; /* earliest retry */
 };
 
 /* Which pending block is being fetched. */
@@ -68,7 +68,7 @@ struct agreement {
     uint32_t quorum;
 
     uint64_t view;       /* current: above every view with a certificate */
-    uint64_t entered_us; /* when that one began */
+    uint64_t entered_us; /* when it began */
     uint64_t final_view;
     uint64_t final_height;
     struct hash final_hash;
@@ -83,18 +83,18 @@ struct agreement {
     uint64_t reserved_view; /* notarize votes up to it may leave before they are durable */
     uint64_t abstains_to;   /* no notarize vote up to this view: it was reserved before the start */
     bool work;
-    uint64_t turn_to;        /* views below that have nothing to decide are left at once */
-    bool nothing_to_build;   /* the host had nothing for a block of this view the last time it was asked */
+    uint64_t turn_to;        /* empty views below this are skipped */
+    bool nothing_to_build;   /* the host's last build in this view was empty */
     struct member_set links; /* links that are up */
     struct member_set seen;  /* links that were up at least once: only these can be known dead */
     struct member_set liars; /* their views are nullified at once */
 
     bool armed;
-    bool fired;           /* the timer of this view did its work */
-    uint64_t armed_us;    /* since when */
+    bool fired; /* in this view */
+    uint64_t armed_us;
     uint64_t deadline_us; /* of the view, when armed */
-    uint64_t took_us;     /* from there to the notarization, in the newest view that was notarized */
-    /* From then on the leader helps an unfinalized block with an empty one; 0: that is past. */
+    uint64_t took_us;     /* from arming to notarization, in the newest notarized view */
+    /* When the leader may extend an unfinalized block with an empty one; 0: already. */
     uint64_t empty_us;
     uint32_t empties; /* empty blocks notarized in a row */
     uint64_t resend_us;
@@ -107,7 +107,7 @@ struct agreement {
     struct fetch_turn fetch;
     uint64_t asked_views_to;
     uint64_t asked_views_again_us;
-    uint64_t helped_us[MEMBERS_MAX]; /* last time that a member was sent what it seemed to lack */
+    uint64_t helped_us[MEMBERS_MAX]; /* when each lagging member was last answered */
 
     struct vote_certificate *scratch;
     struct block *block; /* decoded block scratch */
@@ -119,10 +119,10 @@ struct agreement {
 size_t agreement_pool_bytes(uint32_t members);
 struct view *agreement_view_at(const struct agreement *a, uint64_t number);
 struct view *agreement_view_open(struct agreement *a, uint64_t number); /* NULL outside the window */
-/* The newest view of which anything may be held. */
+/* The newest view that may hold anything. */
 uint64_t agreement_horizon(const struct agreement *a);
 bool agreement_in_window(const struct agreement *a, uint64_t view);
-/* Views are a budget that only a finalization refills: with half of it gone nobody leaves a view before its time. */
+/* Only a finalization frees the window. Once half is used, no view is nullified early. */
 bool agreement_window_is_scarce(const struct agreement *a);
 enum status agreement_keep_certificate(struct agreement *a, const struct vote_certificate *certificate);
 void agreement_keep_pending(struct agreement *a, struct view *view, const struct vote_certificate *notarization);
@@ -134,7 +134,7 @@ struct agreement_block *agreement_block_new(struct agreement *a, const struct bl
                                             struct slice bytes);
 struct view_votes *agreement_votes_open(struct agreement *a, struct view *view, enum vote_kind kind);
 
-/* agreement.c: the current view, own votes */
+/* agreement.c: the current view, our votes */
 void agreement_trace(const struct agreement *a, enum trace_kind kind, uint64_t view, struct agreement_trace details);
 void agreement_enter(struct agreement *a, uint64_t now_us, uint64_t view);
 void agreement_vote(struct agreement *a, uint64_t now_us, uint64_t view, enum vote_kind kind,

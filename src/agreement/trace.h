@@ -1,4 +1,4 @@
-/* The decisions of the agreement, for whoever watches a member. Nothing depends on them. */
+/* The agreement's decisions, for diagnostics. Nothing depends on them. */
 #ifndef AGREEMENT_TRACE_H
 #define AGREEMENT_TRACE_H
 

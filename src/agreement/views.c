@@ -1,16 +1,15 @@
-/* Memory: the ring of views between the newest final one and the horizon, and what is kept in each.
+/* The ring of views between the newest final one and the horizon, and their memory.
  *
- * Invariant: what members other than a quorum can make this one keep is bounded, and none of it can crowd out what the
- * rules need. Every piece has one of a few sizes, so pieces given back can be used again: votes and certificates have
- * room for every view of the window, blocks without proofs too. Only blocks that carry misbehaviour proofs are rare
- * enough to share a smaller room; unchecked ones are held in the current view and VIEWS_AHEAD_MAX later ones alone.
- */
+ * Invariant: what less than a quorum can make us store is bounded, and cannot crowd out what the rules need. A few
+ * size classes keep freed memory reusable. Every view in the window has space for votes, certificates and blocks
+ * without proofs. Blocks with proofs are rare and share a smaller budget; unvalidated ones are held only for the
+ * current view and the next VIEWS_AHEAD_MAX. */
 #include "agreement/state.h"
 #include "base/check.h"
 #include "base/num.h"
 
-/* Room for this many blocks that carry misbehaviour proofs: unchecked ones of every view that a proposal may come for,
- * and as many that were checked. A leader's next block goes without when this one is refused (STATUS_BUSY). */
+/* Budget for blocks with proofs: one unvalidated for each view open to proposals, and as many validated. If one is
+ * refused (STATUS_BUSY), the leader's next block goes without. */
 enum { LARGE_BLOCKS_MAX = 2 * (VIEWS_AHEAD_MAX + 1) };
 
 static size_t votes_bytes(uint32_t members) { return members * sizeof(struct block_vote); }
@@ -55,7 +54,7 @@ struct view *agreement_view_open(struct agreement *a, uint64_t number) {
     if (number <= a->final_view || number > a->final_view + VIEWS_UNFINALIZED_MAX) return NULL;
     struct view *view = &a->views[number % VIEWS_UNFINALIZED_MAX];
     if (view->number == number) return view;
-    CHECK(view->number == 0); /* older ones are dropped when they become final, so a slot has at most one number */
+    CHECK(view->number == 0); /* final views are dropped, so slots never collide */
     view->number = number;
     return view;
 }
@@ -63,7 +62,7 @@ struct view *agreement_view_open(struct agreement *a, uint64_t number) {
 struct view_votes *agreement_votes_open(struct agreement *a, struct view *view, enum vote_kind kind) {
     struct view_votes *votes = &view->votes[kind];
     if (votes->votes == NULL) votes->votes = pool_take_raw(&a->pool, votes_bytes(a->config.members));
-    CHECK(votes->votes != NULL); /* the pool has room for every view's */
+    CHECK(votes->votes != NULL); /* the pool is sized for every view */
     return votes;
 }
 
@@ -112,7 +111,7 @@ static void drop_view(struct agreement *a, struct view *view) {
 
 static struct view_certificate views_encode(struct agreement *a, const struct vote_certificate *certificate) {
     uint8_t *bytes = pool_take_raw(&a->pool, views_certificate_bytes(a->config.members));
-    CHECK(bytes != NULL); /* the pool has room for every view's */
+    CHECK(bytes != NULL); /* the pool is sized for every view */
     struct writer writer = writer_of(bytes, views_certificate_bytes(a->config.members));
     vote_certificate_put(&writer, certificate);
     CHECK(writer_status(&writer) == STATUS_OK);
@@ -130,7 +129,7 @@ void agreement_keep_pending(struct agreement *a, struct view *view, const struct
     a->pending_view = num_max_u64(a->pending_view, view->number);
 }
 
-/* Keeps the encoding of a certificate, of which its view has none of that kind. */
+/* Stores a certificate, unless its view has one of that kind. */
 enum status agreement_keep_certificate(struct agreement *a, const struct vote_certificate *certificate) {
     struct view *view = agreement_view_open(a, certificate->view);
     if (view == NULL) return STATUS_TOO_MANY;
@@ -143,8 +142,8 @@ enum status agreement_keep_certificate(struct agreement *a, const struct vote_ce
     return STATUS_OK;
 }
 
-/* `view` is the newest final one now: what is older is forgotten, but for the finalization, which proves to others
- * that they are behind. An empty `finalization` forgets the older one. */
+/* Makes `view` the newest final one and drops all views up to it. Only `finalization` is kept, for lagging peers; an
+ * empty one clears the previous one. */
 void agreement_keep_final(struct agreement *a, uint64_t view, struct slice finalization) {
     CHECK(view >= a->final_view);
     CHECK(finalization.bytes <= views_certificate_bytes(a->config.members));
@@ -164,8 +163,8 @@ void agreement_keep_final(struct agreement *a, uint64_t view, struct slice final
     a->final_view = view;
 }
 
-/* Views [from, to) are left. A proposal that this member did not vote for was never checked, and is given up unless a
- * certificate names it; whoever voted for it keeps it, so that it can be had from them. */
+/* Leaves views [from, to). Proposals that we did not vote for are unvalidated, and dropped unless a certificate names
+ * them. Their voters can still serve them. */
 void agreement_leave(struct agreement *a, uint64_t from, uint64_t to) {
     for (uint64_t number = num_max_u64(from, a->final_view + 1); number < to; number++) {
         struct view *view = agreement_view_at(a, number);
