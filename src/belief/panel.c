@@ -1,7 +1,7 @@
 /* Panel: members report on the same observation; each observation is fused once, when it seals, and distinct
  * observations add up (docs/belief.md, "Mode panel").
  *
- * Invariants: an observation is open, sealed or void, and leaves `open` once; only one that is open or kept holds reports; open
+ * Invariants: an observation is open, sealed or void, and leaves `open` once; only open or kept ones hold reports; open
  * ones are listed in the order in which their windows end, which is the order of their first reports, because all
  * windows are equally long and time never goes backwards. */
 #include "belief/panel.h"

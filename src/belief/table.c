@@ -30,7 +30,7 @@ static uint32_t chunk_count(const struct table *table) { return (table->count + 
 
 static size_t table_chunk_bytes(const struct table *table) { return CHUNK_ENTRIES * table->entry_bytes; }
 
-/* Clones. They have the layout and the charge of a full copy, but fetch chunks and blocks of slots at their first use. */
+/* Clones have the layout and the charge of a full copy, but fetch chunks and blocks of slots at their first use. */
 
 enum { TABLE_BLOCK_SLOTS = 512 };
 

@@ -11,7 +11,7 @@ struct posterior_report {
     const uint8_t *rival[CALIBRATION_CANDIDATES_MAX]; /* [question]: their labels, the best rival first */
 };
 
-/* Writes the posterior of each question, and whether it is sure enough to be decided. `temper` is as the winner left it.
+/* Writes each question's posterior, and whether it is sure enough to be decided. `temper` is as the winner left it.
  * O(entries * labels). */
 void report_write(const struct posterior_report *report, const struct temper *temper, uint16_t *ret_belief,
                   uint8_t *ret_clear);

@@ -46,7 +46,7 @@ struct crowd_setting {
     uint64_t seed;
 };
 
-/* Whether the crowd is small enough for a family of the machine. If not, crowd_run calls the calibration alone, and there
+/* Whether the crowd fits in a family. If not, crowd_run calls the calibration alone, and there
  * are no panel verdicts. */
 bool crowd_fits_family(const struct crowd *crowd);
 

@@ -236,7 +236,7 @@ void machine_counts(const struct machine *machine, struct machine_counts *ret_co
  * - A member that starts from a snapshot: machine_init, machine_load, compare, then blocks from height + 1 on.
  * - Compare the record that a certificate proves with machine_snapshot, or, when there is a certificate of this very
  *   height, its checkpoint with machine_checkpoint.
- * - The log continues from machine_log_before, whose peaks are the nodes that proofs of later leaves need, and whose next
+ * - The log continues from machine_log_before, whose peaks are needed to prove later leaves, and whose next
  *   leaf is the state record (machine_state_record). Challenges never ask for a leaf before that one, so earlier
  *   leaves may be gone. (Other heights need those from machine_challenge_from on.)
  * - The lanes continue from machine_lane; batches up to there may be gone. Their newest hashes are kept. */

@@ -1,8 +1,8 @@
 /* Detects members who push in one direction over a long time (docs/belief.md, "Detectors").
  *
  * A two-sided CUSUM (Page 1954) of residuals in two frames: per hypothesis, which shows a constant push, and relative
- * to the outcome, which shows members that always oppose it. In each frame there are two scales, with reference k =
- * 3/10 for large biases and k = 1/10 for small ones:
+ * to the outcome, which shows members that always oppose it. In each frame there are two scales, with reference
+ * k = 3/10 for large biases and k = 1/10 for small ones:
  *
  *     S <- max(0, S + theta * (y - m - k))        and the same for -(y - m)
  *

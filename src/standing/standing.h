@@ -1,10 +1,9 @@
-/* Members' weights, which anyone can recompute from the log (docs/belief.md,
- * "Weight").
+/* Members' weights, which anyone can recompute from the log (docs/belief.md, "Weight").
  *
  *     weight = 65536 * reputation * (1 - suspicion) * probation          fixed point, 16 fractional bits
  *
  * - Reputation comes from honesty challenges and canary questions (standing/reputation.h).
- * - Suspicion comes from the detectors, one set for each family of questions: s = 4/5 * clamp((S/h - 1/5) / (4/5), 0, 1)
+ * - Suspicion comes from the detectors, one set per family: s = 4/5 * clamp((S/h - 1/5) / (4/5), 0, 1)
  *   for the largest share S/h of its threshold that any detector shows. Only the F = floor((n - 1) / 3) most suspicious
  *   members lose weight, the lowest number first among equals. So even when all of them are honest, liars do not
  *   reach half of the weight; and statistics alone never take more than four fifths from anyone.

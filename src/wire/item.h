@@ -167,7 +167,7 @@ enum status items_check(struct slice body, uint32_t count, struct hash *ret_root
 /* Likewise, but returns STATUS_BAD_HASH unless the root matches. */
 enum status items_expect(struct slice body, uint32_t count, const struct hash *root) MUST_USE;
 
-/* Whether every release that follows these rules (base/rules.h) can read a body that items_check accepted. A proposal of
+/* Whether every release supporting these rules (base/rules.h) can read a body that items_check accepted. A proposal of
  * newer rules always fits: there is no other way to reach them. */
 bool items_fit(struct slice body, uint32_t count, uint32_t rules);
 
