@@ -1,9 +1,9 @@
-/* Link: one TCP connection with TLS on it, from the first packet to the last.
+/* A link is one TLS connection over TCP. It can end in any state:
  *
  *   connecting -> handshaking -> greeting (the dialler only) -> up -> ended
  *
- * and from every state to ended. No frame is taken from, or for, a link that is not up, and a link is up only when
- * the key of its peer has been compared and proved. An ended link lives on until libuv has let go of it. */
+ * Frames flow only while it is up, which requires the peer's key to be checked and proven. An ended link is freed once
+ * libuv has released it. */
 #ifndef TRANSPORT_LINK_H
 #define TRANSPORT_LINK_H
 

@@ -60,13 +60,13 @@ struct transport_callbacks {
     /* A link came up (mutually authenticated) or went down. Strictly alternates per member; a replacement reports down,
      * then up. */
     void (*on_link)(void *context, uint32_t member, bool up);
-    /* A connection was refused or cut off, for a metric and a line of a log. `peer_address` is "address port". Why:
-     *   UNKNOWN_MEMBER  a key that no member has             CONFLICT     the dialled member shows another key
-     *   BAD_KEY         a certificate of another kind        NOT_ALLOWED  the own key, or the other end refuses
-     *   BAD_FORMAT      not TLS 1.3 as spoken here                        this member
-     *   TRUNCATED       ended before it had proved itself    TOO_MANY     too many bytes before it had
-     *   UNAVAILABLE     did not prove itself in time         BUSY         gave way to newer ones: too many at once
-     *   TOO_LARGE       a frame above FRAME_BYTES_MAX        BAD_VALUE    a frame of length 0, or no greeting */
+    /* A connection was refused or dropped; for metrics and logging. `peer_address` is "address port". Reasons:
+     *   UNKNOWN_MEMBER  not a member's key               CONFLICT     the dialled member has another key
+     *   BAD_KEY         wrong kind of certificate        NOT_ALLOWED  our own key, or the peer rejected us
+     *   BAD_FORMAT      not our TLS 1.3 profile
+     *   TRUNCATED       closed before authenticating     TOO_MANY     too many bytes before authenticating
+     *   UNAVAILABLE     authentication timed out         BUSY         evicted by newer connections
+     *   TOO_LARGE       a frame above FRAME_BYTES_MAX    BAD_VALUE    an empty frame, or no greeting */
     void (*on_refused)(void *context, const char *peer_address, enum status why);
 };
 
@@ -99,12 +99,14 @@ struct transport_stats {
     size_t queued_bytes;         /* not yet written to the socket, encrypted or not */
 };
 
-/* Listens and begins to dial. On failure nothing listens, and `ret_detail` (`detail_bytes`, cut off if need be,
- * always ended by a NUL; may be NULL with 0) names the cause in words ("port 7000 of 0.0.0.0 is in use"); the loop
- * must then run once more before it can be closed, so that it lets go of its handles. BAD_VALUE    a number, count or
- * bound outside its range, a NULL that must not be BAD_KEY      the secret's halves do not match, or it is not this
- * member's DUPLICATE    two members with one number or one key UNAVAILABLE  address in use, not of this machine, not
- * to be resolved IO           anything else the system or OpenSSL refuses */
+/* Listens and starts dialling. On failure nothing listens, and `ret_detail` (NUL-terminated, truncated to
+ * `detail_bytes`; may be NULL with 0) gives the cause: "port 7000 of 0.0.0.0 is in use". The loop must then run once
+ * more to release its handles before it can be closed.
+ *   BAD_VALUE    a number, count or bound is out of range, or a required pointer is NULL
+ *   BAD_KEY      the secret's halves do not match, or it is not this member's
+ *   DUPLICATE    two members share a number or key
+ *   UNAVAILABLE  the address is in use, not local, or does not resolve
+ *   IO           any other system or OpenSSL error */
 enum status transport_open(const struct transport_config *config, struct transport **ret_transport, char *ret_detail,
                            size_t detail_bytes) MUST_USE;
 
