@@ -1,5 +1,5 @@
-/* The offline check: opens the file for reading, lets SQLite check its structure, finds the keys in leaf 0, and walks every table.
- * The log is in check_log.c, the batches are in check_batch.c. */
+/* The offline check: opens the file for reading, lets SQLite check its structure, finds the keys in leaf 0, and walks
+ * every table. The log is in check_log.c, the batches are in check_batch.c. */
 #include "ledger/check.h"
 
 #include <stdio.h>

@@ -30,8 +30,8 @@ struct ledger_checked {
 
 /* Reads the whole file and changes nothing. `chain` may be NULL: then the ledger's own is taken. STATUS_OK without
  * findings, STATUS_CORRUPT with any; each is handed to `finding` (which may be NULL). STATUS_NOT_FOUND: no such file.
- * STATUS_LOCKED: a running member has it. STATUS_WRONG_CHAIN, STATUS_BAD_FORMAT, STATUS_VERSION, STATUS_IO. `ret_checked` is filled in
- * whenever STATUS_OK or STATUS_CORRUPT is returned. */
+ * STATUS_LOCKED: a running member has it. STATUS_WRONG_CHAIN, STATUS_BAD_FORMAT, STATUS_VERSION, STATUS_IO.
+ * `ret_checked` is filled in whenever STATUS_OK or STATUS_CORRUPT is returned. */
 enum status ledger_check(const char *path, const struct hash *chain, ledger_finding *finding, void *context,
                          struct ledger_checked *ret_checked) MUST_USE;
 

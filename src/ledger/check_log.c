@@ -1,5 +1,5 @@
-/* The offline check of the log: the tree is built again from the bytes of the leaves, and every kept node and every height's root is
- * compared with it. */
+/* The offline check of the log: the tree is built again from the bytes of the leaves, and every kept node and every
+ * height's root is compared with it. */
 #include "ledger/checking.h"
 
 #include "crypto/merkle.h"

@@ -8,7 +8,8 @@
 struct ledger;
 
 enum {
-    /* The log is folded from this size on. A short one is overwritten in place, which syncs faster than a growing file. */
+    /* The log is folded from this size on. A short one is overwritten in place, which syncs faster than a growing
+     * file. */
     FOLD_PAGES = 500,
     /* About 1 GiB. Beyond this the WAL is folded even during a backup, which detects that and fails. */
     FOLD_PAGES_MAX = 262144,

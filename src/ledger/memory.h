@@ -23,7 +23,8 @@ enum status memory_ledger_commit(struct memory_ledger *ledger) MUST_USE;
 void memory_ledger_crash(struct memory_ledger *ledger);
 /* An independent copy of the durable state, like a backup. */
 struct memory_ledger *memory_ledger_clone(const struct memory_ledger *ledger);
-/* From now on every commit fails with `status` (STATUS_DISK_FULL, STATUS_IO) until memory_ledger_crash: a member that stops. */
+/* From now on every commit fails with `status` (STATUS_DISK_FULL, STATUS_IO) until memory_ledger_crash: a member that
+ * stops. */
 void memory_ledger_fail(struct memory_ledger *ledger, enum status status);
 /* Makes the next `commits` commits return STATUS_DISK_FULL. As in ledger_commit, their writes stay pending. */
 void memory_ledger_fill(struct memory_ledger *ledger, uint32_t commits);

@@ -255,7 +255,8 @@ void ledger_keep_note(struct ledger *ledger, uint32_t number, struct slice bytes
 /* --- the commit --- */
 
 static void roll_back(struct ledger *ledger) {
-    /* SQLite has rolled back by itself after some failures; the file is right either way, so the outcome does not matter. */
+    /* SQLite has rolled back by itself after some failures; the file is right either way, so the outcome does not
+     * matter. */
     if (sqlite3_get_autocommit(ledger->database) == 0)
         (void)sqlite3_exec(ledger->database, "ROLLBACK", NULL, NULL, NULL);
     ledger->writing = false;

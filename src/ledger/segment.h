@@ -1,8 +1,10 @@
-/* Segments: append-only files beside a ledger, `<ledger>-bodies-<number>`, that hold the items of large batches. SQLite would write
- * them twice, page by page. In their place `body.items` has an integer: the segment's number times 2^32, plus the offset.
+/* Segments: append-only files beside a ledger, `<ledger>-bodies-<number>`, that hold the items of large batches. SQLite
+ * would write them twice, page by page. In their place `body.items` has an integer: the segment's number times 2^32,
+ * plus the offset.
  *
- * Invariants: a body is durable before the commit that refers to it. A committed body's disk blocks are never written again, and each
- * run starts a segment of its own, so a crash leaves nothing to recover. A segment is removed only when no committed row refers to it. */
+ * Invariants: a body is durable before the commit that refers to it. A committed body's disk blocks are never written
+ * again, and each run starts a segment of its own, so a crash leaves nothing to recover. A segment is removed only when
+ * no committed row refers to it. */
 #ifndef LEDGER_SEGMENT_H
 #define LEDGER_SEGMENT_H
 
@@ -16,7 +18,8 @@ enum {
     SEGMENT_BYTES = 64 * 1024 * 1024,   /* the first commit beyond this size closes a segment */
 };
 
-/* The items of `batch b JOIN body d` wherever they are, on a connection given to segment_attach. Empty if they are lost. */
+/* The items of `batch b JOIN body d` wherever they are, on a connection given to segment_attach. Empty if they are
+ * lost. */
 #define SEGMENT_ITEMS "CASE typeof(d.items) WHEN 'integer' THEN segment_body(d.items, b.bytes) ELSE d.items END"
 
 /* The segment being written. */

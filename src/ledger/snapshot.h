@@ -31,8 +31,8 @@ enum status snapshot_to_start(const struct replica_storage *storage, const struc
 
 /* The same, for heights under `below` that the newest certificate covers. STATUS_NOT_FOUND. */
 enum status ledger_start_snapshot(struct ledger *ledger, uint64_t below, struct record_snapshot *ret_record) MUST_USE;
-/* Chunk `index` (SNAPSHOT_CHUNK_BYTES each, the last one fewer) of the kept snapshot of that height. Valid until the next
- * call; STATUS_NOT_FOUND. */
+/* Chunk `index` (SNAPSHOT_CHUNK_BYTES each, the last one fewer) of the kept snapshot of that height. Valid until the
+ * next call; STATUS_NOT_FOUND. */
 enum status ledger_read_snapshot(void *context, uint64_t height, uint64_t index, struct slice *ret_chunk) MUST_USE;
 /* Loads a whole snapshot; the caller frees it. STATUS_CORRUPT if its length differs from the record's. `step`, if not
  * NULL, gets the running byte count after each chunk. */

@@ -1,17 +1,13 @@
-/* The visitor: how a ledger hands a replica back what it kept (docs/protocol.md 2: "after a crash it continues its
- * lane from the ledger"). The functions have the shapes of replica_restore_* and are called in the order in which
- * those are wanted:
+/* Callbacks that return a ledger's contents to a restarting replica (docs/protocol.md 2). They mirror replica_restore_*
+ * and run in the order it requires: heights (ascending), unexecuted batches, queued items, candidate blocks,
+ * certificates, our votes, the newest certificate, proofs.
  *
- *     heights (ascending), batches not executed yet, own items that are in no batch yet, candidate blocks, certificates,
- * own votes, the newest certificate, proofs
+ * Batches come in arrival order. A batch is stored only after its ancestors and deps, so it follows them, and each lane
+ * ascends by seq. Blocks, certificates and votes ascend by epoch and view; only those after the last executed view
+ * remain.
  *
- * Batches come in the order of their arrival: a batch is persisted only with all its ancestors and deps held, so each
- * comes after what it refers to, and the batches of a lane ascend by seq. Blocks, certificates and votes ascend by
- * epoch and view; only those above the view of the last executed height are left.
- *
- * Slices and pointers are valid until the called function returns, also across reads of the same ledger from inside
- * it. A function must not write to the ledger, but for mending it. The first status other than STATUS_OK ends the visit and is what the
- * visit returns. A function that is NULL is passed over. */
+ * Arguments stay valid until the callback returns, even if it reads the same ledger. It must not write, except for
+ * repairs. The first error ends the visit and is returned. NULL callbacks are skipped. */
 #ifndef LEDGER_VISITOR_H
 #define LEDGER_VISITOR_H
 

@@ -81,7 +81,8 @@ struct write_executed {
     struct hash batch;
 };
 
-/* Pieces: the block, its finalization. Of a seed: the state record, the frontier of the log before it (struct merkle_frontier). */
+/* Pieces: the block, its finalization. Of a seed: the state record, the frontier of the log before it (struct
+ * merkle_frontier). */
 struct write_height {
     uint64_t height;
     uint64_t time_us;
