@@ -202,7 +202,8 @@ static enum status arrival_put_in_place(struct node *node, const char *path) {
     (void)unlink(log);
     if (rename(path, node->config->ledger_path) != 0) return STATUS_IO;
     TRY(file_sync_name(path));
-    /* A seeded ledger has no segments. Unless they were just kept, they may be those of a ledger that was moved aside. */
+    /* A seeded ledger has no segments. Unless they were just kept, they may be those of a ledger that was moved
+     * aside. */
     if (height > 0) segment_remove_all(node->config->ledger_path);
     return STATUS_OK;
 }

@@ -1,25 +1,25 @@
-/* Commitment: what a question of this member's hides until it is revealed, an ordinary question or a canary with its
- * true answer (wire/item.h, commitment_of; docs/belief.md, "Canaries").
+/* A commitment hides, until the reveal, whether a question is a canary and what its true answer is (wire/item.h,
+ * commitment_of; docs/belief.md, "Canaries").
  *
  *     salt = SHA-256("credimus/salt/1" || seed of the member's key || SHA-256(question))
  *     question = len(title) || title || count || (len || hypothesis) ... || mode || len(family) || family
  *
- * lengths, count and mode being 4 bytes each, big-endian.
+ * Lengths, count and mode are 4 bytes each, big-endian.
  *
- * Why the salt is derived and not drawn:
- * - It must stay secret until the reveal, or everybody tries the few hypotheses and knows the canaries: the seed is as
- *   secret as a member's key, and 32 bytes of chance.
- * - It needs no storage, so it can't be lost with the ledger, and there is nothing to back up but the key.
- * - The same ask gives the same bytes, so asking again after a time-out does nothing; what hides a canary differs from
- *   what hides an ordinary question in the commitment alone, and that looks like any other hash.
- * - What it depends on stays in the state, so the question alone is enough to reveal it. The other parameters of an
- *   ask do not stay there. So two questions of one member that agree in title, hypotheses, mode and family share their
- *   salt, and revealing one shows what the other hides: canaries want titles of their own.
+ * The salt is derived rather than random:
+ * - It must stay secret until the reveal, or anyone could spot canaries by trying the few hypotheses. The seed is 32
+ *   random bytes, and as secret as the key.
+ * - It needs no storage, so it survives a lost ledger and only the key needs a backup.
+ * - The same ask gives the same bytes, so retrying after a timeout is harmless. A canary differs from an ordinary
+ *   question only in its commitment, which looks like any other hash.
+ * - Its inputs stay in the state, unlike an ask's other parameters, so the question is enough for a reveal. But a
+ *   member's questions with equal title, hypotheses, mode and family share a salt, and revealing one exposes the
+ *   others: give canaries unique titles.
  *
- * The question goes in as a hash, so that what is hashed with the seed has one length: nobody who was shown a salt can
- * extend it to that of a longer question. The prefix is in no other use of the seed.
+ * The question is hashed first, so the input has a fixed length and a revealed salt can't be length-extended. No other
+ * use of the seed has this prefix.
  *
- * Invariants: the seed and the salt are wiped from whatever memory this uses; nothing of them is logged. */
+ * Invariants: the seed and salt are wiped from working memory and never logged. */
 #ifndef NODE_COMMITMENT_H
 #define NODE_COMMITMENT_H
 

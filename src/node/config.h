@@ -3,30 +3,30 @@
  *     config.json    which member this is, where it listens, where the others are
  *     genesis.json   the group at its beginning: names, keys, threshold (a copy; the same for every member)
  *     key            the seed of the member's Ed25519 key; mode 0600 (node/keys.h)
- *     key.next       the key that the group is asked to take for this member; may be missing; mode 0600
- *     key.old        the key before, for the openings of commitments and for members that are behind; may be missing
- *     salts          what opens commitments whose key is gone (node/salts.h); may be missing; mode 0600
- *     token          what clients show before they may do anything; mode 0600
- *     token-write    what clients show who may write, but not administrate; may be missing; mode 0600
- *     token-read     what clients of other machines show who may only read; may be missing; mode 0600
- *     handovers      who the members are by now (`credimus member learn`, wire/handover_file.h); may be missing
+ *     key.next       the proposed replacement key; optional; mode 0600
+ *     key.old        the previous key, for opening commitments and for lagging peers; optional
+ *     salts          opens commitments whose key is gone (node/salts.h); optional; mode 0600
+ *     token          API token with full access; mode 0600
+ *     token-write    API token for writes, but not administration; optional; mode 0600
+ *     token-read     read-only API token for remote clients; optional; mode 0600
+ *     handovers      proof of the current roster (`credimus member learn`, wire/handover_file.h); optional
  *     ledger.db      everything the member has signed and agreed to (ledger/ledger.h)
  *
  *     {"member": 0, "listen": "127.0.0.1:7100", "api": "127.0.0.1:8100",
- *      "peers": ["127.0.0.1:7100", null, ...],                  one address a place of the genesis; null: none is known,
- *                                                               and vacant places at the end may be left out
- *      "log_level": "info", "log_format": "text",               may be left out: debug, info, warning, error; text, json
- *      "requests_per_second": 0,                                may be left out: of one address, http/http.h
- *      "retain": 0,                                             may be left out: so many blocks are kept at least; 0: all
+ *      "peers": ["127.0.0.1:7100", null, ...],                  one per place in the genesis; null: unknown;
+ *                                                               trailing vacant places may be omitted
+ *      "log_level": "info", "log_format": "text",               optional: debug, info, warning, error; text, json
+ *      "requests_per_second": 0,                                optional: per address, http/http.h
+ *      "retain": 0,                                             optional: minimum blocks kept; 0: all
  *      "cometbft": {"abci": "unix://abci.sock",                 exactly when the genesis names that engine
  *                   "rpc": "tcp://127.0.0.1:26657"},
- *      "reads_without_token": "people"}                         may be left out: people, machine, nobody
+ *      "reads_without_token": "people"}                         optional: people, machine, nobody
  *
- * A running member that gets SIGHUP reads all of it again and takes what can change while it runs (config_keys).
+ * On SIGHUP a member rereads everything and applies what needs no restart (config_keys).
  *
- * Invariant: a configuration that is handed out is whole and consistent: the genesis is valid, the key is not that of
- * another member of the genesis, what peers there are have an address, and the handovers lead from the genesis on. Whose key it is in a later epoch only the ledger
- * tells. Everything that is refused is explained in one sentence that names the file. */
+ * Invariant: a loaded configuration is complete and consistent: the genesis is valid, the key is not another genesis
+ * member's, listed peers have an address, and the handovers chain from the genesis. Only the ledger knows who owns the
+ * key in later epochs. Every error is one sentence that names the file. */
 #ifndef NODE_CONFIG_H
 #define NODE_CONFIG_H
 

@@ -1,15 +1,11 @@
-/* A member's directory as something that one process at a time may act for, and the marks in it that say what its ledger can't:
+/* The lock on a member's directory, and the marker files that record what its ledger can't:
  *
  *     started        the member has run: a missing ledger is then amnesia, not a first start
- *     forgetful      it has not been reminded yet of everything that it may have signed; stays, so that a crash does
- *                    not make it forget that it forgot
- *     lane-closed    nobody can tell which places of its lane were signed; stays until that begins again, or has
- *                    another key
+ *     forgetful      recovery from amnesia is unfinished, and must resume after a crash
+ *     lane-closed    its used sequence numbers are unknown; stays until the lane is renewed or gets a new key
  *
- * The file of node/witness.h stands beside them.
- *
- * The last two hold the key that they are about, in hex; with any other text they count for every key.
- * docs/protocol.md, "Restarts and amnesia", says what they do. */
+ * The last two hold, in hex, the key they apply to; with any other text they apply to every key. See also
+ * node/witness.h and docs/protocol.md, "Restarts and amnesia". */
 #ifndef NODE_DIRECTORY_H
 #define NODE_DIRECTORY_H
 
@@ -21,8 +17,8 @@
 #define FORGETFUL_FILE   "forgetful"
 #define LANE_CLOSED_FILE "lane-closed"
 
-/* Locks the directory (flock) until directory_release or the end of the process. STATUS_LOCKED: another process runs the member,
- * even one whose ledger was moved away, or restores it. STATUS_IO. */
+/* Locks the directory (flock) until directory_release or the end of the process. STATUS_LOCKED: another process runs
+ * the member, even one whose ledger was moved away, or restores it. STATUS_IO. */
 enum status directory_hold(const char *directory, int *ret_hold, struct config_detail *ret_detail) MUST_USE;
 /* -1 is ignored. */
 void directory_release(int hold);

@@ -1,12 +1,12 @@
-/* The group file, which a directory with a key needs to become a member: the genesis, the members' addresses, and
- * proof of the current roster if it has changed.
+/* The group file, which a directory with a key needs to become a member: the genesis, the members' addresses, and proof
+ * of the current roster if it has changed.
  *
  *     {"credimus_group": 1, "genesis": {...},               as in genesis.json (node/config.h)
- *      "addresses": ["alpha.example:7100", null, ...],      one a place; null: none is known
- *      "handovers": "handover ...\n..."}                    as in the file handovers (wire/handover_file.h); may be left out
+ *      "addresses": ["alpha.example:7100", null, ...],      one per place; null: unknown
+ *      "handovers": "handover ...\n..."}                    optional; see wire/handover_file.h
  *
- * Only the genesis has to be compared by people: whoever changes addresses keeps members from finding each other, and no more, for links are
- * pinned to keys; and handovers are signed. */
+ * Operators need to compare only the genesis. Handovers are signed and links are pinned to keys, so tampering with
+ * addresses can only keep members from connecting. */
 #ifndef NODE_GROUP_FILE_H
 #define NODE_GROUP_FILE_H
 
@@ -32,7 +32,8 @@ struct group_file {
  * genesis_load and handover_file_follow. Release with group_file_free. */
 enum status group_file_load(const char *path, struct group_file **ret_group,
                             struct config_detail *ret_detail) MUST_USE;
-/* Creates the file, mode 0644, from `genesis`, `addresses` and `handovers`. STATUS_CONFLICT when there is one already, STATUS_IO. */
+/* Creates the file, mode 0644, from `genesis`, `addresses` and `handovers`. STATUS_CONFLICT when there is one already,
+ * STATUS_IO. */
 enum status group_file_write(const char *path, const struct group_file *group,
                              struct config_detail *ret_detail) MUST_USE;
 /* NULL is ignored. */
@@ -43,7 +44,8 @@ json_t *genesis_json(const struct genesis *genesis);
 enum status genesis_take(const char *path, json_t *json, struct genesis *ret_genesis,
                          struct config_detail *ret_detail) MUST_USE;
 
-/* A file of one JSON value without duplicate keys. As file_read, and STATUS_BAD_FORMAT, with the line. A new reference. */
+/* A file of one JSON value without duplicate keys. As file_read, and STATUS_BAD_FORMAT, with the line. A new
+ * reference. */
 enum status json_file_load(const char *path, size_t bytes_max, json_t **ret_json,
                            struct config_detail *ret_detail) MUST_USE;
 /* As file_create; takes the reference. */

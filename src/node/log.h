@@ -1,10 +1,10 @@
-/* The member's log: one line an event on standard error, as text or as JSON (docs/operations.md).
+/* The member's log: one line per event on standard error, as text or as JSON (docs/operations.md).
  *
  *     2026-01-02T03:04:05.006Z warning partition level degraded
  *     {"time":"2026-01-02T03:04:05.006Z","level":"warning","message":"partition level degraded"}
  *
- * Invariant: an event is one line whatever its message says, since names, paths and addresses that others chose stand
- * in messages: control characters and what is not UTF-8 are replaced. Nobody hands a secret to this room's log. */
+ * Invariant: an event is always one line. Messages may contain untrusted names, paths and addresses, so control
+ * characters and invalid UTF-8 are replaced. Never log a secret. */
 #ifndef NODE_LOG_H
 #define NODE_LOG_H
 

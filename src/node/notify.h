@@ -17,7 +17,8 @@ void notify_ready(void);
 void notify_reloading(void);
 void notify_stopping(void);
 void notify_alive(void);
-/* READY, RELOADING and WATCHDOG are kept while the manager's queue is full. This sends them; false: call it again soon. */
+/* READY, RELOADING and WATCHDOG are kept while the manager's queue is full. This sends them; false: call it again
+ * soon. */
 bool notify_flush(void);
 /* STATUS=: one line, formatted as by printf, with line breaks replaced. */
 void notify_status(const char *format, ...) __attribute__((format(printf, 1, 2)));

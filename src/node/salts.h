@@ -1,9 +1,9 @@
-/* The salts of commitments whose key is destroyed (node/commitment.h), so that they can be opened without it. One file, mode
- * 0600, one line a commitment:
+/* The salts of commitments whose key is destroyed (node/commitment.h), so that they can be opened without it. One file,
+ * mode 0600, one line per commitment:
  *
  *     salts    <64 hex digits: the commitment> <64 hex digits: its salt>
  *
- * Invariant: a line is on the disk before the key is gone that it was derived from. */
+ * Invariant: a line is durable before its key is destroyed. */
 #ifndef NODE_SALTS_H
 #define NODE_SALTS_H
 

@@ -1,19 +1,16 @@
 /* The witness file records, outside the ledger, how far this member has signed. A ledger can't tell that its WAL was
  * lost or truncated, or that it is an old copy; but one that is behind the witness has lost data.
  *
- * It is written after each commit and before anything of that step leaves, so it never claims more than what was durable: whatever ends a
- * member, a crash or the power, no sound ledger is ever behind it. It isn't synced then, which would cost a second sync for
- * each step:
- * - A process that is killed leaves it to the system, exact to the last step.
- * - When the power goes it may be as old as the last sync of the disk after the system began to write it, and that is asked for at once: as a rule
- * it lacks the last step or two. That matters only when the log is damaged by more than the power loss at the same time.
+ * It is written after each commit and before that step's output is sent, so it never claims more than is durable, and
+ * an intact ledger is never behind it. To avoid a second sync per step, it is not synced:
+ * - If the process is killed, the kernel still has the latest record.
+ * - Writeback starts at once, and is durable with the disk's next sync. So a power loss usually costs the last step or
+ *   two, which matters only if the WAL is also damaged in some other way.
  *
- * The file has two places of a page each, written in turn, so that one of them is whole at any moment. In each, fixed width and
- * big-endian:
+ * The file has two one-page slots, written alternately so that one is always intact. Fields are big-endian:
  *     "credimus/witness/1" || chain (32) || key (32) || count (8) || epoch (8) || view (8) || votes (4) || seq (8) ||
  *     height (8) || SHA-256 of all that (32)
- * The valid one with the higher count is right. It is about one key in one chain: with another one nothing can have been
- * forgotten. */
+ * The valid slot with the higher count wins. It applies only to the key and chain that it names. */
 #ifndef NODE_WITNESS_H
 #define NODE_WITNESS_H
 

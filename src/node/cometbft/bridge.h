@@ -1,7 +1,8 @@
 /* The bridge between a member and its CometBFT node: the ABCI socket in, the node's mempool out (docs/protocol.md 12).
  *
- * It outlives a member that restarts from a snapshot, because the node exits when its connections close. With the native engine
- * every function does nothing. Invariant: no response and no transaction leaves before the turn that made it is durable. */
+ * It outlives a member that restarts from a snapshot, because the node exits when its connections close. With the
+ * native engine every function does nothing. Invariant: no response and no transaction leaves before the turn that made
+ * it is durable. */
 #ifndef NODE_COMETBFT_BRIDGE_H
 #define NODE_COMETBFT_BRIDGE_H
 

@@ -47,7 +47,8 @@ static bool validators_strip_prefix(struct slice *path, const char *prefix) {
     return true;
 }
 
-/* With filter_peers the node asks before it shares blocks with anybody. There are no other queries: reads go to the API. */
+/* With filter_peers the node asks before it shares blocks with anybody. There are no other queries: reads go to the
+ * API. */
 enum abci_outcome validators_filter_peer(struct node *node, const struct abci_request *request,
                                          struct writer *response) {
     struct slice path = request->query.path;
