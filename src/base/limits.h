@@ -95,7 +95,8 @@
 /* How far past its own view a member remembers votes: enough for a burst, too little to fill memory. */
 #define VIEWS_AHEAD_MAX 16
 
-/* The replicated state of all open questions, in bytes of pool_rounded: a deterministic budget, agreed on in the genesis. */
+/* The replicated state of all open questions, in bytes of pool_rounded: a deterministic budget, agreed on in the
+ * genesis. */
 #define STATE_BYTES_MIN     (UINT64_C(1) << 20)
 #define STATE_BYTES_DEFAULT (UINT64_C(1) << 30)
 #define STATE_BYTES_MAX     (UINT64_C(1) << 36)

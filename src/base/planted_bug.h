@@ -1,9 +1,8 @@
-/* Known bugs that can be switched on one at a time, to show that the simulator's checkers find them
- * (docs/TESTING.md).
+/* Known bugs that can be switched on one at a time, to show that the simulator's checkers find them (docs/TESTING.md).
  *
- * Only the build option `planted_bugs` compiles them in. In any other build PLANTED_BUG() is the constant false, and what it
- * guards is removed by the compiler. The one mutable variable is part of that build alone, and is written once, before
- * a run begins. */
+ * Only the build option `planted_bugs` compiles them in. In any other build PLANTED_BUG() is the constant false, and
+ * what it guards is removed by the compiler. The one mutable variable is part of that build alone, and is written once,
+ * before a run begins. */
 #ifndef BASE_PLANTED_BUG_H
 #define BASE_PLANTED_BUG_H
 

@@ -1,5 +1,6 @@
-/* Open addressing with linear probing, in the caller's memory. A slot is one or more 64-bit words. The first is its key: 0 marks a free
- * slot, and the upper half, which must be well mixed, says where the search starts. The caller keeps at least one slot free. */
+/* Open addressing with linear probing, in the caller's memory. A slot is one or more 64-bit words. The first is its
+ * key: 0 marks a free slot, and the upper half, which must be well mixed, says where the search starts. The caller
+ * keeps at least one slot free. */
 #ifndef BASE_PROBE_H
 #define BASE_PROBE_H
 
@@ -29,11 +30,12 @@ static inline uint64_t *probe_find(struct probe_table table, uint64_t key) {
     return probe_slot(table, probe_index(table, key));
 }
 
-/* A hint for the processor's cache: this key will be looked for soon. A macro, because gcc drops calls of a function that only prefetches. */
+/* A hint for the processor's cache: this key will be looked for soon. A macro, because gcc drops calls of a function
+ * that only prefetches. */
 #define PROBE_FORESEE(table, key) __builtin_prefetch(probe_slot(table, (key) >> 32))
 
-/* The key is there. Later slots move up where their search would end at the hole (Knuth, The Art of Computer Programming 3, 6.4,
- * algorithm R). */
+/* The key is there. Later slots move up where their search would end at the hole (Knuth, The Art of Computer
+ * Programming 3, 6.4, algorithm R). */
 static inline void probe_remove(struct probe_table table, uint64_t key) {
     size_t mask = table.slots - 1, hole = probe_index(table, key);
     for (size_t at = hole + 1; *probe_slot(table, at) != 0; at++) {

@@ -1,18 +1,15 @@
-/* Everything that members must compute identically is versioned, so a group can run a newer release and then switch
- * to newer rules together, at the end of an epoch (docs/protocol.md 8).
+/* Everything that members must compute identically is versioned, so a group can run a newer release and then switch to
+ * newer rules together, at the end of an epoch (docs/protocol.md 8).
  *
- * | rules | what is new                                                                                            |
- * |-------|--------------------------------------------------------------------------------------------------------|
- * | 1     | everything as it was before rules had a number; a genesis and a roster that name none mean these       |
- * | 2     | lanes begin again (wire/renewal.h); a certificate needs q members against whom nothing is proven,      |
- * |       | whatever they weigh; a snapshot comes sooner when much was executed since the last one; pools add up   |
- * |       | capped words (belief/capped.c); families are calibrated by version 2 (calibration/README.md), and from |
- * |       | what too few told for a panel, too                                                                     |
- * | 3     | questions about a subject, standing ones, and numbers (wire/about.h); COSE algorithm -19               |
- * | 4     | a batch's leaf leaves out the header's signature (wire/header.h)                                       |
+ * - Rules 1: the original behaviour; the default for a genesis or roster that names none.
+ * - Rules 2: lane renewal (wire/renewal.h); certificates need q members with no proof against them, regardless of
+ *   weight; earlier snapshots after heavy work; capped sums in pools (belief/capped.c); calibration version 2
+ *   (calibration/README.md), which also learns from void observations.
+ * - Rules 3: subjects, standing questions and numbers (wire/about.h); COSE algorithm -19.
+ * - Rules 4: a batch's leaf omits the header's signature (wire/header.h).
  *
- * A change to what members compute comes with the next number, or belongs to one that no release knows yet. What an older
- * number did stays, in functions that are named for it, until no group goes by it any more. */
+ * Any change to what members compute needs a new or still unreleased number. Older behaviour stays, in functions named
+ * after it, until no group uses it. */
 #ifndef BASE_RULES_H
 #define BASE_RULES_H
 
