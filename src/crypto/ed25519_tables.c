@@ -1,5 +1,5 @@
-/* RFC 8032, section 5.1.7, without the cofactor. A scalar is cut into signed digits of six bits, and row i of a table holds
- * 1 .. 32 times 64^i times its point. Only public values pass through here. */
+/* RFC 8032, section 5.1.7, without the cofactor. A scalar is cut into signed digits of six bits, and row i of a table
+ * holds 1 .. 32 times 64^i times its point. Only public values pass through here. */
 #include "crypto/ed25519_tables.h"
 
 #include <sodium.h>

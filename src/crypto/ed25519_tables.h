@@ -1,8 +1,9 @@
-/* Faster verification for keys that sign again and again. With the multiples of a key at hand, [S]B - [h]A takes 86 additions and
- * no doubling.
+/* Faster verification for keys that sign again and again. With the multiples of a key at hand, [S]B - [h]A takes 86
+ * additions and no doubling.
  *
- * Invariant: the tables only ever confirm, and only what ed25519_verify accepts: the same equation, compared as the same bytes,
- * for keys of prime order. Every other signature is for ed25519_verify to judge, so members with and without tables agree. */
+ * Invariant: the tables only ever confirm, and only what ed25519_verify accepts: the same equation, compared as the
+ * same bytes, for keys of prime order. Every other signature is for ed25519_verify to judge, so members with and
+ * without tables agree. */
 #ifndef CRYPTO_ED25519_TABLES_H
 #define CRYPTO_ED25519_TABLES_H
 
@@ -15,8 +16,8 @@ struct ed25519_tables;
 /* Size of the tables, which start as zeroed, 8-byte aligned memory: 161 KiB per place, touched on first use. */
 size_t ed25519_tables_bytes(uint32_t places);
 
-/* True: the signature is valid. False: ask ed25519_verify. `place` is below the count of places; its table is built when it meets
- * a new key, which costs about ten verifications. */
+/* True: the signature is valid. False: ask ed25519_verify. `place` is below the count of places; its table is built
+ * when it meets a new key, which costs about ten verifications. */
 bool ed25519_tables_confirm(struct ed25519_tables *tables, uint32_t place, const uint8_t key[KEY_BYTES],
                             struct slice message, const uint8_t signature[SIGNATURE_BYTES]);
 

@@ -1,8 +1,9 @@
-/* Arithmetic modulo p = 2^255 - 19, in five limbs of 51 bits (Bernstein et al., "High-speed high-security signatures", section 3).
- * For public values only: nothing here promises constant time. Inside this room only.
+/* Arithmetic modulo p = 2^255 - 19, in five limbs of 51 bits (Bernstein et al., "High-speed high-security signatures",
+ * section 3). For public values only: nothing here promises constant time. Inside this room only.
  *
- * A residue is *tight* when its limbs are below 2^51 + 2^14: products are, and what is read from bytes. Sums and differences don't
- * carry; a factor's limbs must stay below 2^54, which allows any sum or difference of three tight residues. */
+ * A residue is *tight* when its limbs are below 2^51 + 2^14: products are, and what is read from bytes. Sums and
+ * differences don't carry; a factor's limbs must stay below 2^54, which allows any sum or difference of three tight
+ * residues. */
 #ifndef CRYPTO_FIELD25519_H
 #define CRYPTO_FIELD25519_H
 

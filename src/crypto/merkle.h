@@ -28,8 +28,8 @@ void merkle_leaf(struct slice entry, struct hash *ret_hash);
 /* The hash of two children. `ret_hash` may be one of them. */
 void merkle_node(const struct hash *left, const struct hash *right, struct hash *ret_hash);
 
-/* The root over a run of 1 .. MERKLE_RUN_MAX entries, faster than one by one. A full run is a complete subtree, so the root over a
- * longer list is that of a tree whose leaf hashes are the roots of its runs. */
+/* The root over a run of 1 .. MERKLE_RUN_MAX entries, faster than one by one. A full run is a complete subtree, so the
+ * root over a longer list is that of a tree whose leaf hashes are the roots of its runs. */
 enum { MERKLE_RUN_MAX = 64 };
 void merkle_run_root(const struct slice *entries, size_t count, struct hash *ret_root);
 
