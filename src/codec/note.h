@@ -66,8 +66,8 @@ void note_key_id_input(struct writer *writer, struct slice name, const uint8_t k
  * newline, has no text, no blank line or no signature, or a line is malformed (c2sp.org/signed-note). Signatures are
  * not verified. */
 enum status note_read(struct slice data, struct note *ret_note) MUST_USE;
-/* Takes the next line off `rest`, which starts as note.signatures, that could be a member's; others are passed over. STATUS_NOT_FOUND at the end;
- * STATUS_BAD_FORMAT is not possible for the lines of a note that note_read accepted. */
+/* Takes the next line off `rest`, which starts as note.signatures, that could be a member's; others are passed over.
+ * STATUS_NOT_FOUND at the end; STATUS_BAD_FORMAT is not possible for the lines of a note that note_read accepted. */
 enum status note_next_signature(struct slice *rest, struct note_signature *ret_signature) MUST_USE;
 
 /* Writes the three lines of a checkpoint. `origin` is one line that is not empty. */

@@ -3,7 +3,8 @@
 
 static const uint64_t DAY_US = UINT64_C(86400) * 1000000;
 
-/* Days from 1970-01-01 to the first of a month; month 13 is next January. Counting years from March puts the leap day last. */
+/* Days from 1970-01-01 to the first of a month; month 13 is next January. Counting years from March puts the leap day
+ * last. */
 static uint64_t rfc3339_days_before(uint32_t year, uint32_t month) {
     uint64_t y = month > 2 ? year : year - 1;
     uint64_t m = month > 2 ? month - 3 : month + 9;

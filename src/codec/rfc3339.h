@@ -1,6 +1,7 @@
 /* RFC 3339 timestamps to and from microseconds since the Unix epoch: years 1970 to 9999, no leap seconds.
  *
- * The readers return STATUS_BAD_FORMAT, or STATUS_BAD_VALUE for a date or time that doesn't exist or is out of range. */
+ * The readers return STATUS_BAD_FORMAT, or STATUS_BAD_VALUE for a date or time that doesn't exist or is out of
+ * range. */
 #ifndef CODEC_RFC3339_H
 #define CODEC_RFC3339_H
 

@@ -47,8 +47,8 @@ static uint32_t character_of(struct slice text, size_t bytes) {
     return character;
 }
 
-/* Unicode's White_Space and Default_Ignorable_Code_Point but for what only changes a neighbour, and the blank letters of Hangul and Braille.
- * Ascending. */
+/* Unicode's White_Space and Default_Ignorable_Code_Point but for what only changes a neighbour, and the blank letters
+ * of Hangul and Braille. Ascending. */
 static bool is_unseen(uint32_t character) {
     static const struct {
         uint32_t first, last;

@@ -13,8 +13,9 @@ bool utf8_valid(struct slice text);
 /* Whether valid UTF-8 text is empty or has only whitespace and invisible characters. */
 bool utf8_blank(struct slice text);
 
-/* Whether the text begins with a character that can reorder or break the line that it is shown in, its neighbours included: overrides, embeddings
- * and isolates of direction (U+202A to U+202E, U+2066 to U+2069), and the separators U+2028 and U+2029. All take three bytes. */
+/* Whether the text begins with a character that can reorder or break the line that it is shown in, its neighbours
+ * included: overrides, embeddings and isolates of direction (U+202A to U+202E, U+2066 to U+2069), and the separators
+ * U+2028 and U+2029. All take three bytes. */
 bool utf8_reorders(struct slice text);
 
 #endif
