@@ -1,4 +1,5 @@
-/* Receipts in plain C types. A receipt names its signer's place but no epoch, so each key that the place has had is tried. */
+/* Receipts in plain C types. A receipt names its signer's place but no epoch, so each key that the place has had is
+ * tried. */
 #include "credimus/verify.h"
 
 #include "verifier/receipt.h"
