@@ -36,7 +36,7 @@ bool cut_may_renew(const struct cut *cut, uint32_t member, uint64_t begun) {
            seq_epoch(seq_renewed(seq) + LANE_OUTSTANDING_MAX) == seq_epoch(seq);
 }
 
-/* A life in which nothing stands leaves no trace: what is empty before it and after it is one. */
+/* An empty life leaves no trace: the gaps before and after it merge. */
 static void cut_restart_lane(struct cut *cut, uint32_t member, uint64_t seq) {
     cut->lives[member] = (struct cut_life){cut_newest(cut, member).seq, seq};
     cut->tips[member].seq = seq;
@@ -92,7 +92,7 @@ static bool cut_includes_dep(const struct lanes *lanes, const struct cut *parent
     return version_has(lanes, end, dep);
 }
 
-/* Whether the cut, and every one after it, has no batch at this place: so a dep on one binds nobody. */
+/* Whether no cut from this one on can include the position, so that a dep on it is waived. */
 static bool passes_over(const struct lanes *lanes, const struct cut *cut, const struct tip *dep) {
     const struct cut_life *life = &cut->lives[dep->member];
     if (member_set_has(&cut->sealed, dep->member)) return true;
@@ -136,8 +136,8 @@ static const struct batch *cut_farthest_batch(const struct lanes *lanes, const s
     return NULL;
 }
 
-/* The lane that chooses first when a block has not room for all: as good as random, from what nobody chose alone, so
- * that no lane waits behind the same others for ever. */
+/* The lane that goes first if not everything fits. It is pseudo-random and no single member controls it, so no lane
+ * starves. */
 static uint32_t first_to_choose(const struct cut *parent) {
     CHECK(parent->members > 0);
     uint32_t mixed = 0;
@@ -148,7 +148,7 @@ static uint32_t first_to_choose(const struct cut *parent) {
     return mixed % parent->members;
 }
 
-/* As far as each lane goes by itself, within its share and the room that is left. */
+/* Advances each lane, ignoring deps, within its share and the space left. */
 static void choose_ends(const struct lanes *lanes, const struct cut *parent, const uint64_t *most,
                         struct cut_ends *ret_ends) {
     uint64_t share = lane_share_bytes(lanes->members);
@@ -166,7 +166,7 @@ static void choose_ends(const struct lanes *lanes, const struct cut *parent, con
     }
 }
 
-/* The end of lane `i` without its first batch that has an open dep, and all after it. */
+/* Trims lane `i` to just before its first batch with an unmet dep. */
 static const struct batch *without_open_deps(const struct lanes *lanes, const struct cut *parent,
                                              const struct cut_ends *ends, uint32_t i) {
     const struct batch *keep = ends->batch[i];
@@ -177,8 +177,8 @@ static const struct batch *without_open_deps(const struct lanes *lanes, const st
     return keep;
 }
 
-/* Walks back whatever has an open dep until nothing moves. Ends only shrink, so this is over after at most as many
- * rounds as there are batches; what is left is consistent, and the largest such part of what was chosen. */
+/* Trims batches with unmet deps until nothing changes. Ends only shrink, so this takes at most one round per batch,
+ * and leaves the largest consistent subset. */
 uint32_t lanes_build_cut(const struct lanes *lanes, const struct cut *parent, const uint64_t *most,
                          struct tip ret_entries[MEMBERS_MAX]) {
     struct cut_ends ends;

@@ -6,14 +6,14 @@
 #include "base/num.h"
 #include "base/planted_bug.h"
 
-/* What one lane may hold beyond its base, all versions together: one whole version, and as much again of forks. A lane
- * that forks more uses up its own room, never another's. */
+/* Batches that a lane may hold beyond its base: one full version and as many again for forks. A lane can exhaust only
+ * its own space. */
 enum { LANE_HELD_MAX = 2 * LANE_OUTSTANDING_MAX };
 /* Versions that a quorum notarized have more room, and the final one has more still. */
 enum { LANE_NOTARIZED_MAX = LANE_HELD_MAX + LANE_OUTSTANDING_MAX };
 
-/* A batch and its deps are one piece with room for every dep there can be: with one size of pieces and a bound for each
- * lane the pool can't run out. */
+/* Each batch has space for every possible dep. With one allocation size and a limit per lane, the pool can't run
+ * out. */
 static size_t batch_bytes(uint32_t members) { return sizeof(struct batch) + sizeof(struct tip) * members; }
 
 static size_t lane_pool_bytes(uint32_t members) {
@@ -144,7 +144,7 @@ static enum status lane_check_position(const struct lanes *lanes, const struct h
     if (lanes_find(lanes, header->member, header->seq, hash) != NULL) return STATUS_DUPLICATE;
     if (lane->sealed) return STATUS_STALE;
     if (header->seq > lane->base.seq + LANE_OUTSTANDING_MAX) return STATUS_TOO_MANY;
-    /* What is final has its own room, so that no number of other versions can keep it out. */
+    /* The expected batch has reserved space, so other versions can't keep it out. */
     if (hash_equal(hash, &lane->expected) && (lane->expects_final || lane->held < LANE_NOTARIZED_MAX))
         return STATUS_OK;
     if (lane->held >= LANE_HELD_MAX) return STATUS_TOO_MANY;
@@ -179,9 +179,9 @@ static uint64_t last_dep(const struct lanes *lanes, uint32_t owner, const struct
     return lane->base_frontier[member];
 }
 
-/* Whether nothing will ever include this batch, so that nobody has to wait for it: its lane is sealed; it was left behind when the lane
- * began again; or another version was executed in its place, and the lane is about to be sealed. The last is so for a member that comes
- * up again: it took what refers to it before that version was executed. */
+/* Whether a dep can never be included, and so is waived: its lane is sealed, a renewal skipped it, or a rival was
+ * executed and the seal is imminent. The last case arises on restart, for a batch accepted before the rival was
+ * executed. */
 static bool never_comes(const struct lanes *lanes, const struct tip *dep) {
     const struct lane *lane = &lanes->lanes[dep->member];
     return lane->sealed || lanes_skipped(lanes, dep->member, dep->seq) ||
@@ -292,13 +292,13 @@ uint64_t lanes_tip_wall_us(const struct lanes *lanes, uint32_t member) {
     return lane->tip != NULL ? lane->tip->wall_us : lane->base_wall_us;
 }
 
-/* The lane began again and has no batch since: there is nothing to refer to. */
+/* The lane has no batch since it restarted, so there is nothing to depend on. */
 static bool is_only_begun(const struct lane *lane) {
     return lane->tip == NULL && lane->base.seq != 0 && lane->base.seq == lane->begun;
 }
 
-/* In a lane that began again, what was executed before it referred to that lane at all goes without saying. Members of the first release
- * hold the last owner's references against the next one, and those were to nothing newer. */
+/* A restarted lane omits its first dep on another lane if that batch is already executed. The first release checks a
+ * new owner's deps against the previous owner's, which named nothing newer. */
 static bool goes_without_saying(const struct lane *own, uint32_t member, const struct lane *other) {
     return own->begun > 0 && own->frontier[member] == 0 && other->tip == NULL;
 }
@@ -333,7 +333,8 @@ void lanes_seal(struct lanes *lanes, uint32_t member) {
     lanes->lanes[member].sealed = true;
 }
 
-/* The state forgets it, too (machine/epoch.c): whoever starts from a snapshot judges the next owner's batches like everybody. */
+/* The state clears the deps too (machine/epoch.c), so members starting from a snapshot validate the next owner
+ * alike. */
 void lanes_vacate(struct lanes *lanes, uint32_t member) {
     struct lane *lane = &lanes->lanes[member];
     lanes_seal(lanes, member);
@@ -358,8 +359,8 @@ bool lanes_peer_claims(const struct lanes *lanes, uint32_t peer, uint32_t member
     return lanes->acked[(size_t)peer * lanes->members + member].seq >= seq;
 }
 
-/* Whether an acknowledged tip has the batch `seq` of the own version below it. What was executed is held by many. A
- * tip that is not known yet is believed as long as nothing speaks of a fork. */
+/* Whether an acknowledged tip covers batch `seq` of our version. Executed batches are widely held. An unknown tip is
+ * trusted unless there is a sign of a fork. */
 static bool ack_covers(const struct lanes *lanes, uint32_t member, const struct cut_tip *acked, uint64_t seq) {
     const struct lane *lane = &lanes->lanes[member];
     if (acked->seq < seq) return false;
@@ -378,7 +379,7 @@ uint32_t lanes_holders(const struct lanes *lanes, uint32_t self, uint32_t member
     return holders;
 }
 
-/* Whoever holds a batch holds those before it, so the holders only get fewer along the lane. */
+/* Binary search: holding a batch implies holding its ancestors. */
 uint64_t lanes_held_by(const struct lanes *lanes, uint32_t self, uint32_t member, uint32_t holders) {
     uint64_t held = lanes->lanes[member].base.seq, missed = lanes_tip(lanes, member).seq + 1;
     while (missed - held > 1) {
@@ -400,7 +401,7 @@ static bool lane_descends_from(const struct batch *batch, const struct cut_tip *
 
 static void drop_other_versions(struct lanes *lanes, struct lane *lane, uint64_t old_seq,
                                 const struct cut_tip *base) {
-    /* Descending order, so that a batch is freed before the parent that the walk of `descends` needs. */
+    /* Descending order: lane_descends_from needs a batch's parents, so they are freed later. */
     for (uint64_t seq = old_seq + LANE_OUTSTANDING_MAX; seq > base->seq; seq--) {
         struct batch **link = &lane->versions[seq % LANE_OUTSTANDING_MAX];
         while (*link != NULL) {
@@ -440,7 +441,7 @@ void lanes_reopen(struct lanes *lanes, uint32_t member, uint64_t seq) {
     lane->forked = lane->sealed = false;
     lane->base.seq = lane->begun = seq;
     memset(lane->history, 0, LANE_HISTORY * sizeof *lane->history);
-    /* The place itself holds no batch; it stands for the one that the next batch links to. */
+    /* This seq has no batch; it stands in for the one that the next batch links to. */
     lane->history[seq % LANE_HISTORY] = lane->base.hash;
     memcpy(lane->frontier, lane->base_frontier, lanes->members * sizeof *lane->frontier);
 }

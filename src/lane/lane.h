@@ -1,14 +1,12 @@
-/* Lanes: one hash chain of batches per member, as this member holds them (docs/protocol.md 2).
+/* Lanes: this member's copy of each member's hash chain of batches (docs/protocol.md 2).
  *
- * A batch is *accepted* when its header is valid and all its ancestors and deps are held: so everything accepted can
- * be handed on and included in a cut. What can't be accepted yet is not kept here. Versions of a forked lane are held
- * side by side, by hash.
+ * A batch is *accepted* once its header is valid and all its ancestors and deps are held, so it can be served and
+ * included in a cut. Only accepted batches are kept here. Versions of a forked lane are held side by side, by hash.
  *
- * Invariants: an accepted batch links by `parent` down to the lane's base; the base is the last executed batch; the
- * tip is the newest batch of the one version that this member goes along with, and stops moving when the lane forks
- * or is sealed.
+ * Invariants: an accepted batch links by `parent` down to the base, the lane's last executed batch. The tip is the
+ * newest batch of the version we follow, and stops moving when the lane forks or is sealed.
  *
- * Signatures, Merkle roots and bodies are the caller's work: here arrive headers that its owner signed. */
+ * The caller verifies signatures, Merkle roots and bodies. */
 #ifndef LANE_LANE_H
 #define LANE_LANE_H
 
@@ -30,22 +28,22 @@ struct batch {
     struct batch *other;  /* next version at the same seq */
 };
 
-/* Hashes of executed batches that are remembered per lane; older ones are asked of the ledger. */
+/* Executed batch hashes cached per lane; older ones are read from the ledger. */
 enum { LANE_HISTORY = 512 };
 
 struct lane {
     struct cut_tip base;
     uint64_t base_wall_us;
-    uint64_t begun;    /* behind which place its life began; 0 for the first one */
+    uint64_t begun;    /* its life starts after this seq; 0 for the first */
     struct batch *tip; /* NULL: at the base */
     uint32_t held;
-    /* Of executed batches up to here only some hashes are known: it was taken up from a snapshot. */
+    /* Hashes up to this seq may be unknown, after a snapshot or pruning. */
     uint64_t forgotten;
     struct hash expected; /* a final or notarized batch that is still to come, zeros for none */
     bool expects_final;
     bool forked;
     bool sealed;
-    /* What is large lies apart, so that all lanes together are small: most inputs look at each of them. */
+    /* Large arrays live elsewhere to keep this compact, since most inputs scan every lane. */
     struct batch **versions; /* LANE_OUTSTANDING_MAX of them, by seq modulo that, base < seq */
     struct hash *history;    /* LANE_HISTORY hashes by seq % LANE_HISTORY */
     uint64_t *frontier;      /* per member: highest seq named by a dep of this lane, up to the tip */
@@ -69,7 +67,7 @@ size_t lanes_bytes(uint32_t members);
 void lanes_init(struct lanes *lanes, void *memory, size_t bytes, uint32_t members, lane_history_read *read,
                 void *read_context);
 
-/* Where a lane stands that is taken up from a snapshot. */
+/* A lane's position in a snapshot. */
 struct lane_start {
     struct cut_tip base;
     uint64_t begun;
@@ -77,13 +75,13 @@ struct lane_start {
     const uint64_t *frontier; /* per member: the newest batch that the executed ones refer to */
     bool sealed;
 };
-/* Before anything is offered. The hash of an executed batch that is neither remembered (lanes_remember) nor in the ledger
- * can't be compared any more; whoever refers to such a one is believed. That is safe: a batch gets into a cut only when a
- * quorum holds it, and those who know better don't. */
+/* Call before offering any batch. A dep on an executed batch whose hash is neither cached (lanes_remember) nor in the
+ * ledger is trusted. That is safe: a batch enters a cut only if a quorum holds it, and members that know the hash
+ * refuse a false dep. */
 void lanes_take_up(struct lanes *lanes, uint32_t member, const struct lane_start *start);
-/* The ledger may have pruned what is executed by now: the same of all lanes. */
+/* Extends that trust to everything executed, after pruning. */
 void lanes_forget(struct lanes *lanes);
-/* The ledger has all that is executed, though they were taken up from a snapshot. */
+/* Withdraws it: the ledger has the full history despite the snapshot. */
 void lanes_recall(struct lanes *lanes);
 /* The hash of an executed batch, one of the newest LANE_HISTORY of its lane. */
 void lanes_remember(struct lanes *lanes, uint32_t member, uint64_t seq, const struct hash *hash);
@@ -102,7 +100,7 @@ void lanes_remember(struct lanes *lanes, uint32_t member, uint64_t seq, const st
 enum status lanes_offer(struct lanes *lanes, const struct header *header, const struct hash *hash, uint64_t wall_us,
                         struct batch **ret_batch, struct tip *ret_missing, struct hash *ret_rival) MUST_USE;
 
-/* This batch is final or notarized: it is taken past the limits of versions. One of a lane at a time. */
+/* Exempts a final or notarized batch from the limits on versions; one per lane at a time. */
 void lanes_expect(struct lanes *lanes, uint32_t member, const struct hash *hash, bool is_final);
 
 /* Takes a batch of a block that was judged elsewhere, without looking at its clock, its deps or other versions.
@@ -112,9 +110,9 @@ enum status lanes_adopt(struct lanes *lanes, const struct header *header, const 
 
 /* The accepted batch, or NULL when it is not held beyond the base. */
 struct batch *lanes_find(const struct lanes *lanes, uint32_t member, uint64_t seq, const struct hash *hash);
-/* Whether this very batch is held or executed. */
+/* Whether this exact batch is held or executed. */
 bool lanes_holds(const struct lanes *lanes, uint32_t member, uint64_t seq, const struct hash *hash);
-/* The batch of `batch`'s own version at `seq`, NULL when that is the base or below. seq <= batch->seq. */
+/* The ancestor of `batch` at `seq` <= batch->seq; NULL at or below the base. */
 const struct batch *lane_ancestor(const struct batch *batch, uint64_t seq);
 
 /* Newest held tip of a lane: the base when nothing is held beyond it. */
@@ -123,27 +121,27 @@ uint64_t lanes_tip_wall_us(const struct lanes *lanes, uint32_t member);
 /* Fills in seq, prev and deps of this member's next header. Deps are the lanes whose tip moved since its last
  * batch. */
 void lanes_next_header(const struct lanes *lanes, uint32_t self, uint64_t wall_us, struct header *ret_header);
-/* Batches accepted beyond the base, own version only. */
+/* Batches accepted beyond the base, in our version. */
 uint32_t lanes_outstanding(const struct lanes *lanes, uint32_t member);
 
 /* A fork proof is known: the tip stops moving. */
 void lanes_fork(struct lanes *lanes, uint32_t member);
-/* A fork proof was executed: nothing of the lane is taken any more. */
+/* A fork proof was executed: the lane accepts nothing more. */
 void lanes_seal(struct lanes *lanes, uint32_t member);
-/* Its owner is no member any more: it is sealed, and whoever comes to that place has referred to nothing yet. */
+/* The owner was removed: seals the lane and clears its deps for the place's next owner. */
 void lanes_vacate(struct lanes *lanes, uint32_t member);
 
-/* The lane begins again behind `seq`, which is above everything that was signed there, and goes on from the last executed
- * batch by hash: it lives its next life, or has another key from now on. What was not executed of it is forgotten, and
- * it is neither forked nor sealed (docs/protocol.md 2, 8). */
+/* Restarts the lane for a renewal or a new key, after `seq`, which is above anything signed in it. The next batch
+ * links to the last executed one. Drops unexecuted batches and clears `forked` and `sealed` (docs/protocol.md 2,
+ * 8). */
 void lanes_reopen(struct lanes *lanes, uint32_t member, uint64_t seq);
 /* Whether this position, at or below the lane's base, was skipped by a renewal. A dep on it is ignored. */
 bool lanes_skipped(const struct lanes *lanes, uint32_t member, uint64_t seq);
 
-/* A peer says which tip of a lane it holds. Unknown tips are remembered too: they tell whom to ask. */
+/* Records a peer's acknowledged tip. Unknown tips are kept too, as they show whom to ask. */
 void lanes_ack(struct lanes *lanes, uint32_t peer, const struct tip *tip);
-/* How many members hold batch `seq` of the lane's own version, by their acknowledgements; this member counts when it
- * holds it. An acknowledgement of another version says nothing about this one. */
+/* Counts the members that acknowledged batch `seq` in our version of the lane, plus this member if it holds it.
+ * Acknowledgements of other versions don't count. */
 uint32_t lanes_holders(const struct lanes *lanes, uint32_t self, uint32_t member, uint64_t seq);
 bool lanes_peer_claims(const struct lanes *lanes, uint32_t peer, uint32_t member, uint64_t seq);
 
@@ -153,9 +151,9 @@ void lanes_execute(struct lanes *lanes, const struct block *block);
 
 /* --- cuts (cut.c) --- */
 
-/* The largest consistent cut of the tips held that extends `parent`, within the limits of a block: when not all fits,
- * which lanes come first changes with every parent. Returns the number of entries, members ascending. `most` has for each
- * lane the last place that it may go to; NULL: any. */
+/* Builds the largest consistent cut of held batches that extends `parent` within a block's limits. If not all fit,
+ * the parent determines which lanes go first. `most`, unless NULL, caps each lane's seq. Returns the number of
+ * entries, which are in member order. */
 uint32_t lanes_build_cut(const struct lanes *lanes, const struct cut *parent, const uint64_t *most,
                          struct tip ret_entries[MEMBERS_MAX]);
 /* The seq of the newest batch, in our version of the lane, that the given number of members hold; else the base. */
