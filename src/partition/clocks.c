@@ -2,7 +2,7 @@
 
 #include "base/check.h"
 
-/* Differences of what is below it fit in 64 bits. No clock says more; a liar may. */
+/* Keeps differences within 64 bits. Only a liar reports a later time. */
 #define LATEST_US (UINT64_C(1) << 61)
 
 void clocks_heard(struct clocks *clocks, uint32_t member, uint64_t dated_us, uint64_t mono_us) {
@@ -21,14 +21,14 @@ struct clocks_row {
     int64_t values[MEMBERS_MAX];
 };
 
-/* Kept in order: the largest last. */
+/* Ascending. */
 static void clocks_insert_sorted(struct clocks_row *row, int64_t value) {
     uint32_t at = row->count++;
     for (; at > 0 && row->values[at - 1] > value; at--) row->values[at] = row->values[at - 1];
     row->values[at] = value;
 }
 
-/* Of two in the middle the one that finds less fault. */
+/* With an even count, picks the smallest skew in the middle. */
 static int64_t clocks_median(const struct clocks_row *row) {
     int64_t low = row->values[(row->count - 1) / 2];
     int64_t high = row->values[row->count / 2];

@@ -1,8 +1,8 @@
 /* The partition monitor (docs/protocol.md 6).
  *
- * Invariant: `level` is the highest level that was seen within the last MONITOR_HEAL_US, the present moment included.
- * It is kept as the last time at which each level or a higher one was seen, so a rise that is repeated starts the
- * patience for its fall anew, and a fall goes no lower than what was seen in the meantime. */
+ * Invariant: `level` is the highest seen in the last MONITOR_HEAL_US, including now. Each level records when it or a
+ * higher one was last seen, so a repeated rise restarts the delay, and a fall stops at the worst level seen
+ * meanwhile. */
 #include "partition/monitor.h"
 
 #include "base/check.h"
@@ -24,12 +24,12 @@ void monitor_init(struct monitor *monitor, uint32_t members, uint32_t self, uint
 
 static uint64_t turn_max_us(const struct monitor *monitor) { return num_max_u64(monitor->reach_us / 4, 1); }
 
-/* The clock of due_us. */
+/* The capped clock. */
 static uint64_t ears_us(const struct monitor *monitor) {
     return monitor->ears_us + num_min_u64(monitor->now_us - monitor->turn_us, turn_max_us(monitor));
 }
 
-/* The level that was seen until now was seen until now; what is seen from now on begins now. */
+/* Stamps the instantaneous level, and all below it, with the current time. */
 static void monitor_record_level(struct monitor *monitor) {
     for (int level = LEVEL_CONNECTED; level <= (int)monitor->seen; level++) {
         monitor->seen_us[level] = monitor->now_us;
@@ -51,7 +51,7 @@ static void monitor_measure_level(struct monitor *monitor) {
     monitor_record_level(monitor);
 }
 
-/* Those who were missing before a long turn stay so: they were not heard in either case. */
+/* Members already missing before a long turn stay missing. */
 static void monitor_spare_members(struct monitor *monitor) {
     for (uint32_t m = 0; m < monitor->members; m++) {
         if (member_set_has(&monitor->missing, m) || member_set_has(&monitor->spared, m)) continue;
@@ -132,7 +132,7 @@ bool monitor_tick(struct monitor *monitor, uint64_t now_us) {
     return true;
 }
 
-/* Turns are asked for as long as they count. */
+/* Tick often enough that the cap loses no time. */
 static uint64_t next_turn_us(const struct monitor *monitor) {
     if (monitor->next_us == UINT64_MAX) return UINT64_MAX;
     if (monitor->next_us <= monitor->ears_us) return monitor->now_us;
