@@ -15,7 +15,7 @@ const char *level_name(enum level level) {
     return names[level];
 }
 
-/* One absent member is an ordinary day, as long as the group can do without it. */
+/* One absent member is routine, provided that the quorum can spare it. */
 enum level level_of(uint32_t n, struct threshold base, uint32_t missing) {
     CHECK(n >= 1 && n <= MEMBERS_MAX && missing <= n);
     uint32_t spare = quorum_live(n, base);

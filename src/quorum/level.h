@@ -1,15 +1,15 @@
-/* Levels: how much of the group a member has lost sight of, and what that means for the threshold of certificates
- * (docs/protocol.md 6).
+/* Partition levels: how many members one cannot hear, and the effect on the certificate threshold (docs/protocol.md
+ * 6).
  *
- * | level     | of n members are missing                        |
- * |-----------|-------------------------------------------------|
- * | connected | none                                            |
- * | degraded  | one, or up to half of what may be missing       |
- * | major     | more, up to what may be missing: n - q          |
- * | severe    | more than that                                  |
+ * | level     | missing, of n members       |
+ * |-----------|-----------------------------|
+ * | connected | none                        |
+ * | degraded  | one, or up to half of n - q |
+ * | major     | more, up to n - q           |
+ * | severe    | more                        |
  *
- * A member that stands at major or severe is one that sees a partition. When more than n - q see one, an honest member
- * is among them as long as no more than n - q lie; so no smaller group can raise the threshold by words alone. */
+ * A member at major or severe sees a partition. Raising the threshold takes more than n - q such members, so up to n
+ * - q liars cannot do it by claims alone. */
 #ifndef QUORUM_LEVEL_H
 #define QUORUM_LEVEL_H
 
@@ -28,7 +28,7 @@ static inline bool level_is_apart(enum level level) { return level >= LEVEL_MAJO
 
 /* Whether `apart` of n members who see a partition raise the threshold: more than n - q(base). */
 bool level_raises(uint32_t n, struct threshold base, uint32_t apart);
-/* The threshold in force then: threshold_raised(base), or `base` as it is. */
+/* The resulting threshold: threshold_raised(base) or `base`. */
 struct threshold level_threshold(uint32_t n, struct threshold base, uint32_t apart);
 
 #endif

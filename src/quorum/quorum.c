@@ -15,8 +15,7 @@ enum status threshold_check(struct threshold threshold) {
     return STATUS_OK;
 }
 
-/* Reads a run of decimal digits. A number beyond what is allowed is not read to its end, but to a value that the
- * check refuses as well. */
+/* Reads decimal digits. An oversized number saturates at a value that threshold_check refuses. */
 static enum status quorum_take_number(struct slice text, size_t *at, uint32_t *ret_number) {
     size_t first = *at;
     uint32_t number = 0;

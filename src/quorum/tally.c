@@ -47,7 +47,7 @@ uint32_t member_set_next(const struct member_set *set, uint32_t from) {
 }
 
 bool member_set_quorum(const struct member_set *set, uint32_t n, struct threshold threshold) {
-    /* Numbers may be n and more: they are places, and some of those are vacant. */
+    /* Member numbers may be n or more, since some places are vacant. */
     CHECK(member_set_count(set) <= n);
     return quorum_met(member_set_count(set), n, threshold);
 }
