@@ -160,12 +160,12 @@ void node_config_wipe(struct node_config *config);
  * key with an entry in `lines`; the directory must exist. STATUS_CONFLICT when there is one already, STATUS_IO. */
 enum status node_config_write(const struct node_config *config, struct config_detail *ret_detail) MUST_USE;
 
-/* The genesis as people write it:
+/* Reads genesis.json:
  *     {"credimus": 1, "name": "indicators", "created": "2026-01-02T03:04:05.000006Z", "threshold": "3/4",
  *      "state_bytes_max": 1073741824, "members": [{"name": "m0", "key": "<64 hex>"}, ...], "vacant": 2, "rules": 2}
- * "vacant" places are for members to come, none when it is left out, and a group without "rules" begins with rules
- * 1. "created" has exactly six decimals and is in UTC. Unknown keys, duplicate keys and whatever genesis_valid refuses are
- * refused. The file that a group was founded with (node/group_file.h) will do as well: its genesis counts. */
+ * "vacant" places are for future members (default none), and a group without "rules" begins with rules 1. "created" has
+ * exactly six decimals and is in UTC. Unknown keys, duplicate keys and whatever genesis_valid refuses are refused. Also
+ * accepts a group file (node/group_file.h), and takes its genesis. */
 enum status genesis_load(const char *path, struct genesis *ret_genesis, struct config_detail *ret_detail) MUST_USE;
 /* Creates the file, mode 0644. STATUS_CONFLICT when there is one already, STATUS_IO. */
 enum status genesis_write(const char *path, const struct genesis *genesis, struct config_detail *ret_detail) MUST_USE;

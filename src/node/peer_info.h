@@ -1,7 +1,7 @@
-/* What each peer reports about itself on connecting, or why there is no link to it. This is unsigned, and is used
- * only to help operators diagnose connection problems.
+/* What each peer reports about itself on connecting, or why there is no link to it. This is unsigned, and is used only
+ * to help operators diagnose connection problems.
  *
- *     <64 hex digits of the chain id> <address>            the address as config.json has it among the peers; it may be missing */
+ *     <64 hex digits of the chain id> <address>            optional address, as in "peers" of config.json */
 #ifndef NODE_PEER_INFO_H
 #define NODE_PEER_INFO_H
 
