@@ -34,9 +34,10 @@ struct tls {
     char words[CERTIFICATE_WORDS_BYTES]; /* self-description for each certificate; set by the owner */
 };
 
-/* Sets the rules. `tls` keeps its address until tls_close. The secrets are
- * seed || public key, the spare may be NULL for none; OpenSSL keeps its own copies until tls_close and wipes them there.
- *   BAD_KEY  a public half does not belong to its seed        IO  OpenSSL refuses */
+/* `tls` must not move until tls_close. Secrets are seed || public key; `spare` may be NULL. OpenSSL keeps its own
+ * copies, which tls_close wipes.
+ *   BAD_KEY  a public half does not match its seed
+ *   IO       an OpenSSL error */
 enum status tls_open(struct tls *tls, const uint8_t *secret, const uint8_t *spare, tls_judge *judge) MUST_USE;
 
 /* Replaces both identities, for sessions that begin from now on. Errors as tls_open: nothing changes. */
