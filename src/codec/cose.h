@@ -4,10 +4,10 @@
  *
  * that is Ed25519 with the member's number as the key id, two bytes, big-endian.
  *
- * This file builds and takes apart bytes only; who signs and verifies hands the signature in and out.
+ * This file only encodes and parses; the caller signs and verifies.
  *
- * Invariant: the protected header is a function of the algorithm and the member's number, nothing is unprotected, and the encoding is
- * canonical, so that these two, payload and signature determine every byte. */
+ * Invariant: the protected header is a function of the algorithm and the member's number, nothing is unprotected, and
+ * the encoding is canonical, so that these two, payload and signature determine every byte. */
 #ifndef CODEC_COSE_H
 #define CODEC_COSE_H
 

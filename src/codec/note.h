@@ -1,14 +1,14 @@
-/* Signed notes (c2sp.org/signed-note) and the text of checkpoints in them (c2sp.org/tlog-checkpoint): the form in
- * which checkpoints and certificates leave the cluster.
+/* Signed notes (c2sp.org/signed-note) and the text of checkpoints in them (c2sp.org/tlog-checkpoint): the form in which
+ * checkpoints and certificates leave the cluster.
  *
  *     text            one or more lines; what is signed, up to and including its last newline
  *     (blank line)
  *     — name base64(key id || signature)         one line for each signer
  *
- * This file builds and takes apart bytes only; hashing key ids and verifying signatures is the caller's.
+ * This file only encodes and parses; the caller hashes key ids and verifies signatures.
  *
- * Invariant: the text that note_read hands out is exactly the bytes that were signed, and every line after it has the form of a
- * signature, of any key and length; nothing in the note is left unread. */
+ * Invariant: the text that note_read returns is exactly the bytes that were signed, and every line after it has the
+ * form of a signature, of any key and length; nothing in the note is left unread. */
 #ifndef CODEC_NOTE_H
 #define CODEC_NOTE_H
 
