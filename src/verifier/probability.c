@@ -10,12 +10,12 @@
 enum { FRACTION_BITS = 62, SQUARINGS = 10, TERMS = 14, SUM_BITS = 50, DECAY_NATS_MAX = 64 };
 
 #define ONE ((uint64_t)1 << FRACTION_BITS)
-/* Series and squarings err by less: 2^10 times some 30 units of the last place. */
+/* Bounds the total error, about 2^10 * 30 units in the last place. */
 #define DECAY_ERROR ((uint64_t)1 << (FRACTION_BITS - 46))
 
 static uint64_t probability_multiply(uint64_t a, uint64_t b) { return (uint64_t)(((uint128)a * b) >> FRACTION_BITS); }
 
-/* exp(-x) for x in quanta, in units of 2^-62, rounded up. What is further than 64 nats counts as 64. */
+/* exp(-x) for x in quanta, in units of 2^-62, rounded up. x is capped at 64 nats. */
 static uint64_t probability_decay(uint64_t quanta) {
     if (quanta == 0) return ONE;
     quanta = num_min_u64(quanta, (uint64_t)DECAY_NATS_MAX * (uint64_t)QUANTA_PER_NAT);
@@ -26,7 +26,7 @@ static uint64_t probability_decay(uint64_t quanta) {
     return num_min_u64(sum + DECAY_ERROR, ONE);
 }
 
-/* A distance of two int64 always fits a uint64, and unsigned subtraction gives it exactly. */
+/* Unsigned negation is exact for every non-positive int64. */
 static uint64_t probability_distance(int64_t below) { return (uint64_t)0 - (uint64_t)below; }
 
 bool probability_reaches(const struct record_belief *belief, int64_t least) {

@@ -10,13 +10,13 @@
 
 /* A probability of 1. */
 #define PROBABILITY_ONE INT64_C(1000000000000000000)
-/* Decimal places that a probability asked for may have (base/decimal.h). */
+/* Decimal places allowed in a required probability (base/decimal.h). */
 enum { PROBABILITY_SCALE = 18 };
 
-/* Whether the leading hypothesis of a belief that record_belief_read accepted has at least the probability `least`, 0 to
- * PROBABILITY_ONE: whether the sum of exp(log_odds) is at most 1 / least. Never true when it has less. False as well when
- * it has more by less than one part in 10^11, which e to the power of quanta never comes near by itself; when all
- * log-odds are zero, where alone both sides can be equal, the comparison is exact. */
+/* Whether the leading hypothesis has a probability of at least `least` (0 to PROBABILITY_ONE), that is,
+ * sum(exp(log_odds)) <= 1 / least. `belief` must have passed record_belief_read. There are no false positives. A
+ * false negative needs a margin below one part in 10^11, which quantized log-odds don't hit by chance. Equality is
+ * possible only if all log-odds are zero, and that case is exact. */
 bool probability_reaches(const struct record_belief *belief, int64_t least);
 
 #endif

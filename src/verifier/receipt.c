@@ -99,8 +99,7 @@ static enum status take_map_of_one(struct reader *reader, int64_t key) {
     return cose_take_exactly(reader, key);
 }
 
-/* Only the signer can differ between two headers of one chain, so what is read is compared with what would be
- * written. */
+/* A chain's headers differ only in the signer, so re-encode the header and compare. */
 static enum status receipt_read_signer(struct slice header, const struct hash *chain, struct receipt *ret_receipt) {
     uint8_t expected[PROTECTED_BYTES];
     if (header.bytes != PROTECTED_BYTES) return STATUS_BAD_VALUE;
@@ -159,7 +158,7 @@ enum status receipt_read(struct slice bytes, const struct hash *chain, struct re
     return STATUS_OK;
 }
 
-/* RFC 9162, section 2.1.3.2, the other way round: instead of comparing with a root, it gives the one that follows. */
+/* RFC 9162, section 2.1.3.2, but returning the root instead of comparing it. */
 static enum status receipt_root_of(const struct receipt *receipt, const struct hash *leaf, struct hash *ret_root) {
     uint64_t index = receipt->index;
     uint64_t last = receipt->size - 1;

@@ -1,9 +1,8 @@
-/* The offline check of a certificate: one function a step, in a table, in order (docs/protocol.md 5).
+/* Offline verification of a certificate, as a table with one function per step (docs/protocol.md 5).
  *
- * Invariant: nothing is reported that is not bound to the signed checkpoint. Its root binds the state record as its
- * last leaf, that record binds members, weights and threshold, and log or state bind the belief. The record must be
- * the last leaf: the state at the signed height and no older one, so a belief or a weight that has been overtaken
- * can't be shown as current. */
+ * Invariant: everything reported is bound to the signed checkpoint. Its root binds the state record, which binds
+ * members, weights and threshold; the log or state binds the belief. The record must be the last leaf, so an outdated
+ * belief or weight can't pass as current. */
 #include "verifier/verify.h"
 
 #include "base/check.h"
@@ -11,7 +10,7 @@
 #include "codec/note.h"
 #include "verifier/probability.h"
 
-/* What the steps hand on to each other. */
+/* State shared by the steps. */
 struct inquiry {
     struct slice file;
     const struct genesis *genesis;
@@ -27,12 +26,12 @@ static enum status step_form(struct inquiry *inquiry) {
     return certificate_read(inquiry->file, inquiry->scratch, inquiry->scratch_bytes, &inquiry->certificate);
 }
 
-/* Where the handovers begin that count. */
+/* The epoch where trust starts. */
 static uint64_t first_epoch(const struct inquiry *inquiry) {
     return inquiry->policy->pinned != NULL ? inquiry->policy->pinned->epoch : 0;
 }
 
-/* Whoever has the keys of an epoch that is over can sign anything in it. */
+/* Anyone with a past epoch's keys can forge its certificates. */
 static enum status step_pinned(struct inquiry *inquiry) {
     return first_epoch(inquiry) <= inquiry->certificate.handovers_count ? STATUS_OK : STATUS_WRONG_EPOCH;
 }
@@ -97,7 +96,7 @@ static enum status member_matches(const struct roster *roster, uint32_t number, 
     return memcmp(member->key, roster->keys[number], KEY_BYTES) == 0 ? STATUS_OK : STATUS_CONFLICT;
 }
 
-/* Also adds up the weights and counts who sees a partition, which count only once the root has been compared. */
+/* Also totals weights and partition levels, which are valid only once the root matches. */
 static enum status step_members(struct inquiry *inquiry) {
     const struct certificate *certificate = &inquiry->certificate;
     struct verify_result *result = &inquiry->result;
@@ -120,8 +119,8 @@ static enum status step_members(struct inquiry *inquiry) {
     return hash_equal(&hash, &result->state.members) ? STATUS_OK : STATUS_BAD_PROOF;
 }
 
-/* The levels are those of the state, which the records of the step before are bound to; so nobody can show a certificate
- * of a partition that was made as if there were none (docs/protocol.md 6). */
+/* The previous step bound the levels to the state, so a certificate made during a partition can't use the base
+ * threshold (docs/protocol.md 6). */
 static enum status step_levels(struct inquiry *inquiry) {
     struct threshold least =
         level_threshold(verify_heads_of(inquiry), inquiry->result.roster.threshold, inquiry->result.apart);
@@ -165,7 +164,7 @@ static enum status check_calibration(struct inquiry *inquiry) {
                                   certificate->proof_count, &result->checkpoint.root);
 }
 
-/* What is certified then is what the steps before have shown; the file says so by repeating it. */
+/* A state-only certificate repeats the parameters record in place of a belief. */
 static enum status check_state_alone(const struct certificate *certificate) {
     if (!slice_equal(certificate->belief, certificate->parameters)) return STATUS_BAD_TYPE;
     bool is_alone = certificate->questions == 0 && certificate->index == 0 && certificate->proof_count == 0;
@@ -191,7 +190,7 @@ static enum status step_belief(struct inquiry *inquiry) {
                                   root);
 }
 
-/* A policy below the threshold in force asks for nothing: that one is met already. */
+/* A policy below the threshold in force is already met. */
 static enum status step_more_heads(struct inquiry *inquiry) {
     struct threshold wanted = inquiry->policy->threshold;
     struct verify_result *result = &inquiry->result;
@@ -207,7 +206,7 @@ static enum status step_more_weight(struct inquiry *inquiry) {
     return check_worth(&inquiry->result, inquiry->policy->threshold);
 }
 
-/* A number may be written in other words: 21.5 is 21.50. */
+/* Numbers compare by value: 21.5 equals 21.50. */
 static bool is_outcome(const struct record_belief *belief, struct slice expect) {
     int64_t value;
     if (!belief->about.is_number) return slice_equal(belief->hypotheses[belief->top], expect);

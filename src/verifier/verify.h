@@ -1,6 +1,6 @@
-/* The offline check of a certificate (docs/protocol.md 5): the genesis and the file, nothing else; no I/O, no memory
- * but the caller's. What it establishes: a quorum of the genesis members, carrying enough weight, signed one log and
- * state, and the belief is in it. */
+/* Offline verification of a certificate (docs/protocol.md 5) from the genesis and the file alone, without I/O or
+ * allocation. It shows that a sufficient quorum of the epoch's members signed a log and state that contain the
+ * belief. */
 #ifndef VERIFIER_VERIFY_H
 #define VERIFIER_VERIFY_H
 
@@ -10,8 +10,7 @@
 #include "wire/calibrated.h"
 #include "wire/certificate.h"
 
-/* The steps, in the order in which they are taken; each relies on those before it. With each: what it establishes,
- * and what to tell a person when it fails. */
+/* The steps in order, each relying on the earlier ones: what it establishes, and the message if it fails. */
 #define VERIFY_STEP_TABLE(X)                                                                                         \
     X(FORM, "the certificate file has its form", "this is not a certificate, or it is damaged")                      \
     X(PINNED, "the certificate is not of an epoch before that of the pinned roster",                                 \
@@ -48,7 +47,7 @@ enum verify_step {
         VERIFY_DONE,
 };
 
-/* Whether the certificate itself holds when this step is the one that failed: the reader asked for more than it says. */
+/* Whether a failure at this step means a valid certificate that falls short of the policy. */
 static inline bool verify_step_is_policy(enum verify_step step) { return step > VERIFY_BELIEF && step < VERIFY_DONE; }
 
 /* What the step establishes, a sentence without a final full stop. Static storage, never NULL. */
@@ -56,55 +55,54 @@ const char *verify_step_text(enum verify_step step);
 /* What is wrong with a certificate that fails this step, in the same form. */
 const char *verify_step_fault(enum verify_step step);
 
-/* What the reader insists on beyond the rules of the chain. All zeros: nothing. */
+/* The reader's requirements beyond the chain's rules. All zeros: none. */
 struct verify_policy {
-    /* The members of a later epoch, who are trusted instead of those of the genesis: keys from before them count for nothing. NULL:
-     * none. One that roster_file_read accepted. */
+    /* A later roster, from roster_file_read, to trust instead of the genesis. Earlier keys don't count. May be
+     * NULL. */
     const struct roster *pinned;
     bool has_expect;
-    /* The name of the hypothesis that the question must be decided for: no calibration is. */
+    /* The hypothesis that the question must be decided for. Calibrations never match. */
     struct slice expect;
     bool has_threshold;
-    struct threshold threshold; /* heads and weight must reach this one too, whatever the checkpoint asks for */
-    uint32_t min_margin;        /* the flip margin must be at least this; 0: any, and calibrations */
+    struct threshold threshold; /* must be met in addition to the checkpoint's */
+    uint32_t min_margin;        /* minimum flip margin; 0 accepts any, and calibrations */
     int64_t min_probability;    /* of the leading hypothesis (verifier/probability.h); 0: any, and calibrations */
-    bool is_snapshot;           /* the certificate is to be about the state alone, for a snapshot of it */
+    bool is_snapshot;           /* expect a state-only certificate, for a snapshot */
 };
 
 struct verify_result {
     bool is_calibration;                   /* of a family; then there is no belief */
-    struct record_calibration calibration; /* texts borrowed from the scratch memory, here and there */
-    struct record_belief belief;           /* none either when the policy asks for a snapshot */
-    bool is_verdict;      /* a verdict of the log; otherwise the standing of the question at the height */
-    struct roster roster; /* of the epoch of the checkpoint: the genesis', or what the handovers made of it */
+    struct record_calibration calibration; /* its texts, and the belief's, point into the scratch */
+    struct record_belief belief;           /* unset for a snapshot */
+    bool is_verdict;                       /* a logged verdict; otherwise the question's state at that height */
+    struct roster roster;                  /* of the checkpoint's epoch, derived through the handovers */
     struct checkpoint checkpoint;
     uint32_t signers;
     struct member_set who;
-    struct member_set guilty; /* against whom something is proven */
-    uint32_t needed;          /* heads, at the larger of the checkpoint's and the policy's threshold */
+    struct member_set guilty; /* proven liars */
+    uint32_t needed;          /* signers, at the higher of the checkpoint's and policy's thresholds */
     uint64_t weight;          /* of the signers */
     uint64_t weight_total;
-    uint32_t apart; /* members who stand at major or severe */
+    uint32_t apart; /* members at level major or severe */
     struct record_state state;
-    struct record_parameters parameters; /* what they say of a snapshot is for verifier/snapshot.h */
+    struct record_parameters parameters; /* names the snapshot for verifier/snapshot.h */
 };
 
-/* Judges a whole certificate file. `genesis` is one that genesis_read or genesis_valid accepted. `scratch` holds at
- * least file.bytes, and lives as long as the texts in the result are used.
+/* Verifies a certificate file. `genesis` must have passed genesis_read or genesis_valid. `scratch` needs file.bytes,
+ * and must outlive the texts in the result.
  *
- * `ret_step` is written always: the step that failed, or VERIFY_DONE. Statuses by step: those of certificate_read
- * (FORM) and of checkpoint_note_read (NOTE); STATUS_WRONG_EPOCH (PINNED too); STATUS_BELOW_THRESHOLD (BASE, HEADS,
- * LEVELS, MORE_HEADS);
- * STATUS_BELOW_WEIGHT; STATUS_BAD_PROOF where a record is not under its root; STATUS_CONFLICT where two parts
- * contradict each other; STATUS_BAD_TYPE for a certificate about something else than the policy asks for (BELIEF);
- * STATUS_WRONG_OUTCOME (OUTCOME, MARGIN, PROBABILITY); STATUS_BAD_VALUE for a policy with an impossible threshold
- * (MORE_HEADS); statuses of decoding at any. */
+ * `ret_step` is always set, to the failed step or VERIFY_DONE. Any step may return a decoding error. Other statuses:
+ * - those of certificate_read (FORM) and checkpoint_note_read (NOTE); STATUS_WRONG_EPOCH (also PINNED);
+ * - STATUS_BELOW_THRESHOLD (BASE, HEADS, LEVELS, MORE_HEADS), STATUS_BELOW_WEIGHT;
+ * - STATUS_BAD_PROOF if a record is not under its root, STATUS_CONFLICT if two parts disagree;
+ * - STATUS_BAD_TYPE for the wrong kind of subject (BELIEF), STATUS_WRONG_OUTCOME (OUTCOME, MARGIN, PROBABILITY);
+ * - STATUS_BAD_VALUE for an invalid threshold in the policy (MORE_HEADS). */
 enum status verify_certificate(struct slice file, const struct genesis *genesis, const struct verify_policy *policy,
                                uint8_t *scratch, size_t scratch_bytes, struct verify_result *ret_result,
                                enum verify_step *ret_step) MUST_USE;
 
-/* Whether a certificate claims to come from another group than this genesis describes. It verifies nothing: it only explains
- * a refusal, which may have come from an earlier step than the one that compares the groups. `scratch` as above. */
+/* Whether a certificate claims to be from a different group. This verifies nothing; it only helps to explain a
+ * refusal that came before the groups were compared. `scratch` as above. */
 bool verify_is_foreign(struct slice file, const struct genesis *genesis, uint8_t *scratch, size_t scratch_bytes);
 
 #endif
