@@ -1,9 +1,9 @@
-/* Accidents of ledgers (--accidents): any honest member loses its ledger, finds a bit of it flipped, or starts from an old copy as if nothing
- * had happened; one after the other, and several together.
+/* Ledger accidents (--accidents): honest members, singly or together, lose their ledger, find a flipped bit, or
+ * unknowingly start from an old copy.
  *
- * The group promises to bear that as long as no more than n - q are without memory at one time, so an accident waits until it would be one
- * too many no more. And an old copy can only be told from the newest ledger by others who have what is missing in it: it waits until so many
- * have all of it that every quorum of them has one who does. Those who only read a liar's lane are nobody's concern: its disk never fails. */
+ * The group tolerates at most n - q members with amnesia at once, so an accident that would exceed that is postponed.
+ * An old copy can be detected only by peers that hold what it lacks, so it waits until every quorum has such a peer.
+ * Liars have no accidents. */
 #include <stdlib.h>
 
 #include "base/check.h"
@@ -13,8 +13,8 @@
 
 enum { SHORTEST_MS = 1, DOUBLINGS = 14, TOGETHER_US = 300000, DOWN_US = 4000000 };
 
-/* How many honest members may be without memory at one time, besides the liars, who need not answer anybody. Another epoch may begin before
- * they are back, and fewer may be missing there. */
+/* How many honest members may have amnesia at once, given that liars need not reply. Uses the strictest epoch, since
+ * another may begin before they recover. */
 static uint32_t accidents_tolerated(const struct sim *sim) {
     return sim->always_live > sim->liars ? sim->always_live - sim->liars : 0;
 }
@@ -62,7 +62,7 @@ bool sim_accident_waits(const struct sim_member *body, enum sim_start how) {
     return how == START_CLONE && body->replica != NULL && !is_known_to_enough(body);
 }
 
-/* --- what is known of whose votes --- */
+/* --- who has seen which votes --- */
 
 static uint64_t accidents_place_of(const struct vote *vote) { return vote->epoch << 32 | vote->view; }
 
@@ -90,8 +90,7 @@ static uint32_t draw_member(struct sim *sim) {
     return member;
 }
 
-/* A third of them come right behind the one before. A copy is anything from a millisecond to 16 seconds old: the shortest ones are a log whose
- * end is missing. */
+/* A third closely follow the previous one. Copies are 1 ms to 16 s old; the youngest model a truncated log. */
 static struct sim_fault accidents_draw(struct sim *sim, uint64_t from_us, uint64_t share_us, uint64_t before_us) {
     struct prng *prng = &sim->accidents;
     struct sim_fault fault = {.at_us = from_us + prng_below(prng, share_us), .kind = accidents_draw_kind(prng)};
@@ -103,7 +102,7 @@ static struct sim_fault accidents_draw(struct sim *sim, uint64_t from_us, uint64
     return fault;
 }
 
-/* Puts a fault into its place in the schedule, which has room for it. */
+/* Inserts in time order. The schedule must have space. */
 static void accidents_insert(struct sim *sim, const struct sim_fault *fault) {
     uint32_t at = sim->faults_count++;
     for (; at > 0 && sim->faults[at - 1].at_us > fault->at_us; at--) sim->faults[at] = sim->faults[at - 1];

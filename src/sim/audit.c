@@ -1,15 +1,15 @@
 /* Audits what members signed, and how much of it honest members could have seen.
  *
- * An honest key never signs two things where it may sign one, across all its lives. Votes are looked at as they leave: after amnesia none may
- * contradict another, even one that reached nobody. Batches are looked at where they arrive, for a member that lost its disk may say again what
- * nobody remembers. And what an honest member saw of a liar's contradictions is a proof from that moment on: looked at in every frame that
- * reaches it, for what it kept in this life. */
+ * An honest key never equivocates, even across restarts. Votes are checked when sent, since even one that reached
+ * nobody must not be contradicted after amnesia. Batches are checked on arrival, since a member that lost its disk
+ * may re-sign what nobody remembers. An honest member that has seen a liar equivocate since its last start must hold
+ * a proof; this is checked as frames reach it. */
 #include <stdlib.h>
 
 #include "base/check.h"
 #include "sim/world.h"
 
-/* No run comes near these; liars name such places to no effect. */
+/* No run gets this far; liars' positions beyond are ignored. */
 enum { NUMBERS_MAX = 1 << 20, EPOCHS_MAX = 1 << 10 };
 
 static bool is_followed(uint64_t place) { return (uint32_t)place < NUMBERS_MAX && place >> 32 < EPOCHS_MAX; }
@@ -21,7 +21,7 @@ static struct stretch *audit_find_stretch(const struct places *places, uint64_t 
     return NULL;
 }
 
-/* Where the hash of a place stands; NULL: nothing is known there. */
+/* The hash recorded at a position, or NULL. */
 static struct hash *known_at(const struct places *places, uint64_t place) {
     const struct stretch *stretch = audit_find_stretch(places, place >> 32);
     if (stretch == NULL || (uint32_t)place >= stretch->count) return NULL;
@@ -48,7 +48,7 @@ static void audit_record(struct places *places, uint64_t place, const struct has
     stretch->hashes[number] = *hash;
 }
 
-/* The hash of a place is set when it is not known yet. True when it was, with another hash. */
+/* Records the hash if the position is new. True if it conflicts with an earlier one. */
 static bool audit_contradicts(struct places *places, uint64_t place, const struct hash *hash) {
     const struct hash *known = known_at(places, place);
     if (known != NULL) return !hash_equal(known, hash);
@@ -71,7 +71,7 @@ static bool vote_is_followed(const struct vote *vote) { return vote->view < NUMB
 
 static uint64_t audit_place_of(const struct vote *vote) { return vote->epoch << 32 | vote->view; }
 
-/* The same rules as vote_conflicts, written down a second time. */
+/* An independent implementation of vote_conflicts. */
 static bool vote_contradicts(struct said *said, const struct vote *vote) {
     static const struct hash something = {{1}};
     switch (vote->kind) {
@@ -118,9 +118,9 @@ static bool audit_read_batch(const struct sim *sim, struct slice bytes, struct h
     return ret_header->member < sim->config.members && is_followed(ret_header->seq);
 }
 
-/* --- what honest members say --- */
+/* --- what honest members sign --- */
 
-/* Whether the frame has a vote of its sender's own. */
+/* Whether the frame carries its sender's vote. */
 static bool read_own_vote(const struct sim_member *body, struct slice bytes, struct vote *ret_vote) {
     bool is_vote = read_vote(bytes, ret_vote) || read_proposal(body->sim, bytes, ret_vote);
     return is_vote && ret_vote->member == body->number;
@@ -164,8 +164,8 @@ static void expect_proof(struct sim_member *body, uint32_t guilty, const char *o
                   body->number, guilty, of);
 }
 
-/* A vote of the present view or a near one is kept, so a second one beside it convicts. The check comes with the next frame: then the first
- * one was taken in. */
+/* Votes in or near the current view are kept, so a conflicting one must yield a proof. That is checked at the next
+ * frame, after this one is processed. */
 static void heard_vote(struct sim_member *body, const struct vote *vote) {
     struct sim *sim = body->sim;
     if (vote->member >= sim->config.members || !sim->liar[vote->member]) return;
@@ -180,7 +180,7 @@ static void heard_vote(struct sim_member *body, const struct vote *vote) {
     if (vote_contradicts(heard, vote)) audit_contradicts(&heard->batches, 0, &due);
 }
 
-/* A place that its lane left behind unexecuted: no version of it counts, and members no longer compare them. */
+/* A position voided by a lane restart: no version counts, and members no longer compare them. */
 static bool audit_is_void(const struct sim_member *body, const struct header *header) {
     struct replica_lane lane;
     struct replica_batch batch;
@@ -189,7 +189,7 @@ static bool audit_is_void(const struct sim_member *body, const struct header *he
            replica_batch(body->replica, header->member, header->seq, &batch) == STATUS_NOT_FOUND;
 }
 
-/* A batch beside a kept one with the same place: seq 0 of `batches` marks that a proof is due. */
+/* Detects a rival of a stored batch. Seq 0 of `batches` marks that a proof is due. */
 static void heard_batch(struct sim_member *body, const struct header *header, const struct hash *hash,
                         const struct frame *frame) {
     struct sim *sim = body->sim;
@@ -238,7 +238,7 @@ void sim_audit_proof(struct sim_member *body, uint32_t guilty) {
     body->proven[guilty] = true;
 }
 
-/* What was heard in a life that ended may not have been written down. */
+/* What it heard before the crash may not have been persisted. */
 void sim_audit_crash(struct sim_member *body) {
     for (uint32_t m = 0; m < body->sim->config.members; m++) audit_forget(&body->heard_since[m]);
     memset(body->proven, 0, body->sim->config.members * sizeof *body->proven);

@@ -4,7 +4,7 @@
 #include "base/num.h"
 #include "sim/world.h"
 
-/* As much as the queue of the transport holds. */
+/* The size of the transport's send queue. */
 #define QUEUE_BYTES ((uint64_t)REPLY_BURST_BYTES)
 #define SECOND_US   UINT64_C(1000000)
 
@@ -15,7 +15,7 @@ static struct sim_queue *queues_of(struct sim *sim, uint32_t from, uint32_t to) 
 }
 
 struct sim_queue *sim_queue_of(struct sim *sim, uint32_t from, uint32_t to, const struct flying *frame) {
-    /* A liar's may be no frame at all. */
+    /* A liar may send garbage. */
     enum frame_type type = frame->bytes >= 2 ? frame->data[1] : FRAME_TYPE_COUNT;
     bool is_bulky = sim->config.bandwidth > 0 && frame_is_bulky(type);
     return &queues_of(sim, from, to)[is_bulky ? BULKY : SWIFT];
@@ -30,7 +30,7 @@ bool sim_enqueue(struct sim *sim, uint32_t from, uint32_t to, const struct flyin
     uint64_t begins_us = num_max_u64(queue->idle_us, sim->now_us);
     if ((begins_us - sim->now_us) * sim->config.bandwidth / SECOND_US > QUEUE_BYTES) return false;
     queue->idle_us = begins_us + takes_us;
-    /* What overtakes takes its time from what waits. */
+    /* Priority frames delay the bulk queue. */
     if (queue != bulky) bulky->idle_us = num_max_u64(bulky->idle_us, sim->now_us) + takes_us;
     *ret_wait_us = queue->idle_us - sim->now_us;
     return true;

@@ -1,9 +1,9 @@
-/* Certificate files: what a member would hand to a reader is made from its replica and its disk, and verified by the offline verifier, with
- * the genesis and nothing else. Every verdict, once on each honest member, as soon as its newest certificate covers it; and now and then
- * the belief of an open question, whose certificate has to be of the very height.
+/* Builds certificate files from each honest member's replica and disk, and verifies them offline from the genesis
+ * alone. Every verdict is checked once per member, as soon as it is certified. Open questions, which need a
+ * certificate of the exact height, are sampled.
  *
- * Cost: q signatures for a file. A height costs every member three times as many signatures as there are members, and a verdict comes
- * once in dozens of heights, a sample once in SAMPLE_EVERY: less than a fiftieth of a run. */
+ * A file costs q signature checks, against 3n per member for a height. With a verdict every few dozen heights and a
+ * sample every SAMPLE_EVERY, that is under 2 % of a run. */
 #include <stdlib.h>
 
 #include "base/check.h"
@@ -13,7 +13,7 @@
 
 enum { SAMPLE_EVERY = 16 };
 
-/* Only what is used of it is ever touched. */
+/* Unused pages are never touched. */
 struct certificate_room {
     struct certificate_capture capture;
     uint8_t pieces[CERTIFICATE_BYTES_MAX];
@@ -27,8 +27,8 @@ static struct certificate_room *certificates_room_of(struct sim *sim) {
     return sim->room;
 }
 
-/* The record's own words, compared with what the member believes. Opening its commitment is the one thing that still changes a
- * question after its verdict. */
+/* Compares the certified record with the member's belief. After a verdict, only opening the commitment changes a
+ * question. */
 static bool same_belief(const struct record_belief *belief, const struct record_belief *certified) {
     bool is_opened = belief->opening != certified->opening;
     bool same_height = is_opened ? belief->height > certified->height : belief->height == certified->height;
@@ -63,8 +63,8 @@ static void certificates_verify(struct sim_member *body, uint64_t question, cons
                   (unsigned long long)result.checkpoint.height, result.signers, result.needed);
 }
 
-/* False: it can't be made now, because the state has moved past the certified height, or because what ended the epoch before has not
- * enough signatures yet (sim_settle sees that it gets them). */
+/* False if the file can't be built now: the state is past the certified height, or a handover still lacks signatures
+ * (sim_settle checks that it completes). */
 static bool certificates_check_question(struct sim_member *body, uint64_t question,
                                         const struct certificate_capture *capture, uint64_t leaf,
                                         uint64_t certified) {
@@ -103,7 +103,7 @@ static void look_at_verdicts(struct sim_member *body, const struct checkpoint *c
     }
 }
 
-/* An open question, another one each time, when the newest state is the certified one. */
+/* Samples a varying open question when the newest state is certified. */
 static void look_at_sample(struct sim_member *body, const struct checkpoint *certified) {
     struct machine *machine = replica_machine(body->replica);
     uint64_t questions = machine_questions_count(machine), leaf;

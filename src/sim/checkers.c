@@ -7,9 +7,9 @@
 #include "quorum/tally.h"
 #include "sim/world.h"
 
-/* Consistency with an earlier checkpoint is proven at every so many heights. */
+/* Heights between consistency proofs. */
 enum { CONSISTENCY_EVERY = 8 };
-/* Events in a virtual second, per pair of members: a group at work needs some dozens; thousands are a storm. */
+/* Events per virtual second and 16 pairs of members. A busy pair needs dozens; thousands are a storm. */
 enum { BUSY_EVENTS_MAX = 20000 };
 /* Frames that one input may cause, per member. Answers to a request for views are the longest: three certificates for each of 64. */
 enum { BURST_MAX = 512 };
@@ -24,7 +24,7 @@ void sim_violation(struct sim *sim, const char *what, const char *format, ...) {
     sim_trace(sim, "VIOLATION: %s (%s)", what, sim->report.detail);
 }
 
-/* The log of this checkpoint begins with the log of an earlier one. */
+/* The log must extend that of an earlier checkpoint. */
 static void check_append_only(struct sim_member *body, const struct checkpoint *checkpoint) {
     struct sim *sim = body->sim;
     if (checkpoint->height % CONSISTENCY_EVERY != 0 || body->failing) return;
@@ -67,8 +67,8 @@ static void first_final(struct sim_member *body, uint64_t height, const struct h
                   checkpoint->threshold.denominator, (unsigned long long)height);
 }
 
-/* The threshold of a height is the one that the levels in its state ask for, written down a second time (docs/protocol.md 6): raised by
- * 15/100, to 9/10 at most, as soon as more members see a partition than the quorum does without. */
+/* An independent implementation of docs/protocol.md 6: the threshold rises by 15/100, to at most 9/10, once more than
+ * n - q members see a partition. */
 static bool threshold_fits(const struct sim_epoch *epoch, uint32_t apart, struct threshold is) {
     struct threshold base = epoch->base;
     bool raised = apart * base.denominator > epoch->heads * (base.denominator - base.numerator);
@@ -81,7 +81,7 @@ static bool threshold_fits(const struct sim_epoch *epoch, uint32_t apart, struct
 
 static void check_threshold(struct sim_member *body, const struct checkpoint *checkpoint) {
     uint32_t apart = 0;
-    if (body->replica == NULL) return; /* it executes while it starts */
+    if (body->replica == NULL) return; /* replay during startup */
     const struct machine *machine = replica_machine(body->replica);
     for (uint32_t m = 0; m < body->sim->config.members; m++) apart += machine_member(machine, m).level >= LEVEL_MAJOR;
     if (!threshold_fits(sim_epoch(body->sim, checkpoint->epoch), apart, checkpoint->threshold))
@@ -141,7 +141,7 @@ void sim_check_certified(struct sim_member *body, const struct checkpoint *check
                       (unsigned long long)checkpoint->height);
 }
 
-/* A quorum of the members that the epoch has, by the threshold that it has. */
+/* Requires a quorum under the epoch's roster and threshold. */
 void sim_check_votes(struct sim_member *body, struct slice bytes) {
     struct vote_certificate certificate;
     struct reader reader = reader_of(bytes);
@@ -153,8 +153,8 @@ void sim_check_votes(struct sim_member *body, struct slice bytes) {
                       certificate.count, (unsigned long long)certificate.view, body->number);
 }
 
-/* A storm of messages, or a loop without end at one instant. Nothing is promised to those who are flooded by more liars than the group is
- * live for. */
+/* Detects message storms and endless loops at one instant. Nothing is guaranteed under a flood from more liars than
+ * the liveness bound. */
 void sim_check_busy(struct sim *sim) {
     uint64_t second = sim->now_us / 1000000;
     if (second != sim->busy_us) {

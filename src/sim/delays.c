@@ -4,12 +4,12 @@
 
 enum { REGIONS = 5 };
 
-/* One-way delays between five regions in milliseconds, as round trips between large data centres have them: Virginia, Oregon, Ireland,
- * Singapore, Sydney. Members are spread over them in turn. */
+/* One-way delays in milliseconds, from round trips between data centres in Virginia, Oregon, Ireland, Singapore and
+ * Sydney. Members are assigned round robin. */
 static const uint16_t REGION_MS[REGIONS][REGIONS] = {
     {1, 32, 34, 108, 100}, {32, 1, 62, 82, 70}, {34, 62, 1, 87, 128}, {108, 82, 87, 1, 46}, {100, 70, 128, 46, 1}};
 
-/* What the members are told to expect. */
+/* The members' configured delta. */
 uint64_t sim_delta_us(enum sim_network network) { return network == NETWORK_LAN ? 100000 : 200000; }
 
 static uint64_t base_us(struct sim *sim, uint32_t from, uint32_t to) {
@@ -18,7 +18,7 @@ static uint64_t base_us(struct sim *sim, uint32_t from, uint32_t to) {
     return way_us + prng_below(&sim->network, way_us / 8 + 200);
 }
 
-/* One frame in 256 meets a queue: a tail that falls off as the square of the delay, up to 64 times as long. */
+/* One frame in 256 hits congestion and takes 4, 16 or, most rarely, 64 times as long. */
 static uint64_t delays_tail(struct sim *sim) {
     uint64_t dice = prng_below(&sim->network, 4096);
     if (dice >= 16) return 1;

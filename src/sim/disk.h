@@ -1,5 +1,5 @@
-/* The disk of a simulated member: a ledger in memory that can lose what was not committed. The simulator is handed one by whoever may
- * include the ledger room (floor 9 and the tests), because rooms on one floor do not know each other. */
+/* A simulated disk: an in-memory ledger that can lose uncommitted writes. The caller (floor 9 or a test) supplies it,
+ * because rooms on the same floor may not include each other. */
 #ifndef SIM_DISK_H
 #define SIM_DISK_H
 
@@ -16,10 +16,10 @@ struct sim_disk {
     void *(*clone)(const void *disk);
     /* From now on commits fail with `status`, until a crash. */
     void (*fail)(void *disk, enum status status);
-    /* Feeds everything kept to replica_restore_*. With `is_quick` what came before the newest snapshot that will do is left out. */
+    /* Feeds the ledger to replica_restore_*. `is_quick` starts from the newest usable snapshot. */
     enum status (*restore)(void *disk, struct replica *replica, bool is_quick);
-    /* As restore, but one bit of one thing that is fed is flipped; `dice` chooses which. STATUS_NOT_FOUND, and nothing restored, when
-     * nothing is kept. `ret_what` names the thing; static text. */
+    /* As restore, but flips one bit chosen by `dice`. `ret_what` (static text) names the damaged row.
+     * STATUS_NOT_FOUND, restoring nothing, if the ledger is empty. */
     enum status (*restore_flipped)(void *disk, struct replica *replica, uint64_t dice, const char **ret_what);
     /* A leaf of the log, borrowed until the next read. */
     enum status (*read_leaf)(void *disk, uint64_t index, struct slice *ret_bytes);

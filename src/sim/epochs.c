@@ -1,9 +1,9 @@
-/* Epochs: how the group changes itself (--changes). What ends an epoch follows from its number alone, so every honest member proposes the
- * same, and the checkers know the members, their keys and the base threshold of each epoch without asking anybody.
+/* Reconfigurations (--changes). The change that ends an epoch depends only on its number, so all honest members
+ * propose the same one, and the checkers know each epoch's members, keys and base threshold independently.
  *
- * Without vacant places the threshold becomes 7/10, then that of the genesis again, then a member gets another key. With them (--vacant)
- * members come and go as well: somebody is added at the first vacant place, and before the next one comes another member is removed. Who comes
- * to a place is somebody new, with an empty disk and a key that nobody had. Liars keep their places and their keys. */
+ * The cycle is threshold 7/10, the genesis threshold, then a key replacement. With --vacant, each cycle also adds a
+ * member at the first vacant place and later removes one. A newcomer has an empty disk and a fresh key. Liars keep
+ * their places and keys. */
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -23,7 +23,7 @@ enum { FIXED = 3, MOVING = 5 };
 
 static uint64_t cycle_of(const struct sim *sim) { return sim->config.vacant == 0 ? FIXED : MOVING; }
 
-/* The next honest one each time. */
+/* Rotates over honest members. */
 static uint32_t member_of_change(const struct sim *sim, uint64_t epoch) {
     const struct sim_epoch *now = sim->epochs[epoch];
     uint32_t member = (uint32_t)(epoch / cycle_of(sim) % sim->config.members);
@@ -31,12 +31,12 @@ static uint32_t member_of_change(const struct sim *sim, uint64_t epoch) {
     return member;
 }
 
-/* Whoever left keeps the next key of its own, so who comes to its place has the one behind that. */
+/* A departed member still holds its next key, so its successor skips a generation. */
 static uint32_t next_generation(const struct sim_epoch *now, const struct reconfigure *change) {
     return now->generations[change->member] + (change->change == CHANGE_ADD ? 2 : 1);
 }
 
-/* What ends the last epoch that is known. */
+/* The change that ends the last planned epoch. */
 static struct reconfigure epochs_planned(const struct sim *sim) {
     uint64_t epoch = sim->epochs_count - 1;
     const struct sim_epoch *now = sim->epochs[epoch];
@@ -59,7 +59,7 @@ static void epochs_take_key(struct sim_epoch *next, const struct sim_epoch *now)
     memcpy(next->keys[member], now->change.key, KEY_BYTES);
 }
 
-/* The epoch that the change leads to; the change goes with the one that it ends. */
+/* Plans the next epoch. The change is stored with the epoch that it ends. */
 static void add_next(struct sim *sim) {
     struct sim_epoch *now = sim->epochs[sim->epochs_count - 1];
     struct sim_epoch *next = malloc(sizeof *next);
@@ -108,7 +108,7 @@ void sim_epochs_close(struct sim *sim) {
 }
 
 const struct sim_epoch *sim_epoch(struct sim *sim, uint64_t epoch) {
-    while (sim->epochs_count <= epoch + 1) add_next(sim); /* one more: its change is known then, too */
+    while (sim->epochs_count <= epoch + 1) add_next(sim); /* one extra, so its change is known too */
     return sim->epochs[epoch];
 }
 
@@ -121,7 +121,7 @@ uint32_t sim_leader(struct sim *sim, uint64_t epoch, uint64_t view) {
     return member;
 }
 
-/* --- who is bound by what the group promises --- */
+/* --- members covered by the guarantees --- */
 
 const struct sim_epoch *sim_newest_epoch(const struct sim *sim) { return sim->epochs[sim->newest_epoch]; }
 
@@ -144,9 +144,9 @@ uint32_t sim_always_live(struct sim *sim) {
     return live;
 }
 
-/* --- coming and going --- */
+/* --- joining and leaving --- */
 
-/* Members go by the roster of their epoch; who comes, and who was away, has been told the one that it came with. */
+/* Members link by their epoch's roster; one that joins or returns is given the roster it joined under. */
 bool sim_knows(const struct sim *sim, uint32_t member, uint32_t peer) {
     if (sim->config.vacant == 0) return true;
     return !member_set_has(&sim->epochs[sim->members[member].link_epoch]->absent, peer);

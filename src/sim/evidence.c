@@ -1,7 +1,8 @@
-/* Evidence that was acknowledged (--accidents): whatever happens to ledgers, an item whose batch is still on the disk of any member is executed
- * in the end. Not that batch, perhaps: a lane that began again says its items in other ones, so they are followed by their bytes.
+/* Checks that acknowledged evidence survives --accidents: an item on any member's disk is eventually executed. A
+ * renewed lane resubmits items in new batches, so they are tracked by their bytes.
  *
- * A batch is sent, and its clients are answered, once its author has it on disk; so a batch that anybody has was acknowledged. */
+ * A batch is sent, and its clients answered, once its author has persisted it. So any stored batch was
+ * acknowledged. */
 #include <stdlib.h>
 
 #include "base/check.h"
@@ -27,7 +28,7 @@ static void hash_set_grow(struct hashes *set) {
     *set = wider;
 }
 
-/* True when it was not there. */
+/* True if it is new. */
 static bool hash_set_add(struct hashes *set, const struct hash *hash) {
     if (2 * set->count >= set->capacity) hash_set_grow(set);
     struct hash *slot = hash_set_slot(set, hash);
@@ -43,12 +44,12 @@ static bool hash_set_has(const struct hashes *set, const struct hash *hash) {
 
 /* --- items --- */
 
-/* What a member says by itself is about its time, and is not said again. */
+/* Levels, answers and proposals expire and are not resubmitted. */
 static bool is_of_client(const struct item *item) {
     return item->kind != ITEM_LEVEL && item->kind != ITEM_ANSWER && item->kind != ITEM_RECONFIGURE;
 }
 
-/* The same words of two members are two items. */
+/* Equal bytes from two members are two items. */
 static void name_item(uint32_t author, struct slice bytes, struct hash *ret_name) {
     struct sha256 sha256;
     sha256_begin(&sha256);
@@ -66,7 +67,7 @@ struct word {
 
 typedef bool on_item(struct sim_member *body, const struct word *word);
 
-/* Calls `on` with each item of clients in a batch that the disk of `body` has, until it returns false. True when it never did. */
+/* Calls `on` for each client item in a batch on `body`'s disk. Stops and returns false as soon as `on` does. */
 static bool each_item(struct sim_member *body, const struct hash *batch, on_item *on) {
     struct slice header_bytes, items, contents;
     struct header header;
@@ -77,10 +78,10 @@ static bool each_item(struct sim_member *body, const struct hash *batch, on_item
     enum status read = header_read(header_bytes, &body->sim->chain, &header, &hash);
     if (read == STATUS_OK) read = items_open(items, header.count, &cursor);
     CHECK(read == STATUS_OK);
-    /* What was not executed of somebody who was removed is void. */
+    /* A removed member's unexecuted items are void. */
     if (!sim_counts(body->sim, header.member)) return true;
     if (seq_epoch(header.seq) < sim_newest_epoch(body->sim)->since[header.member]) return true;
-    /* So is what a replaced key signed, unless its owner still has it: anybody else's copy may be a thief's work. */
+    /* So are those under a replaced key, unless the owner holds them: other copies may come from a stolen key. */
     const uint8_t *key = body->sim->epochs[seq_epoch(header.seq)]->keys[header.member];
     bool is_replaced = memcmp(key, sim_newest_epoch(body->sim)->keys[header.member], KEY_BYTES) != 0;
     if (is_replaced && body->number != header.member && !hash_set_has(&body->sim->executed_batches, batch))
@@ -99,8 +100,7 @@ static bool evidence_execute(struct sim_member *body, const struct word *word) {
     return true;
 }
 
-/* Of a question that stays open nobody can say afterwards whether a word was there once: it ages, and is replaced by a newer one, which may have come
- * while it waited to be said again. */
+/* Evidence on a standing question can't be traced: it expires, or is replaced while it awaits resubmission. */
 static bool is_passing(const struct machine *machine, const struct item *item) {
     struct record_belief belief;
     uint64_t index;
@@ -108,8 +108,8 @@ static bool is_passing(const struct machine *machine, const struct item *item) {
            machine_belief_at(machine, index, &belief) == STATUS_OK && belief.about.lifetime_us > 0;
 }
 
-/* The state has it, under the name that its author gave it; or it could no longer count: the window of what it is about ended while it was on its
- * way, or somebody else asked about the same thing. */
+/* Whether the item is in the state, or can no longer count: its window closed in the meantime, or someone else asked
+ * the same question. */
 static bool evidence_is_settled(struct sim_member *body, const struct word *word) {
     if (hash_set_has(&body->sim->executed_items, &word->name)) return true;
     if (body->replica == NULL) return false;
@@ -120,7 +120,7 @@ static bool evidence_is_settled(struct sim_member *body, const struct word *word
            status == STATUS_QUESTION_EXISTS;
 }
 
-/* --- what the ports tell --- */
+/* --- hooks for the ports --- */
 
 void sim_evidence_kept(const struct sim_member *body, uint32_t author, const struct hash *batch) {
     if (body->sim->config.accidents > 0 && !body->sim->liar[author]) hash_set_add(&body->sim->kept_batches, batch);

@@ -11,8 +11,8 @@
 #define BLACKOUT_SPREAD_US UINT64_C(1500)
 #define POSTPONED_US       UINT64_C(20000)
 
-/* How a kind is drawn: how often in comparison with others, how long on average until it is put right, and how large its amount may be.
- * Kinds that take away a disk strike one member of a run only: more of them together are more than a group promises to survive. */
+/* Each kind's relative frequency, mean time to repair and range of amounts. Disk losses hit only one member per run,
+ * since several at once could exceed what the group tolerates. */
 static const struct {
     const char *text;
     uint32_t weight;
@@ -59,7 +59,7 @@ static enum sim_fault_kind fault_draw_kind(struct prng *prng, bool may_lose_disk
     return FAULT_CRASH;
 }
 
-/* The one member whose disk may be lost. A liar's disk is nobody's concern. */
+/* The one member that may lose its disk; never a liar. */
 static uint32_t draw_victim(struct sim *sim) {
     uint32_t victim = (uint32_t)prng_below(&sim->chaos, sim->config.members);
     while (sim->liar[victim]) victim = (victim + 1) % sim->config.members;
@@ -75,7 +75,7 @@ void sim_draw_faults(struct sim *sim) {
     uint32_t victim = may_lose_disk ? draw_victim(sim) : 0;
     for (uint32_t i = 0; i < count; i++) {
         struct sim_fault *fault = &sim->faults[i];
-        /* One in each share of the time, so that the schedule is in order. */
+        /* One per time slice, so the schedule is sorted. */
         uint64_t share_us = config->run_us / count;
         fault->at_us = i * share_us + prng_below(&sim->chaos, share_us);
         fault->kind = fault_draw_kind(&sim->chaos, may_lose_disk);
@@ -134,7 +134,7 @@ static void fault_cut_links(struct sim *sim, const struct sim_fault *fault) {
 /* --- members --- */
 
 static void fault_crash(struct sim *sim, struct sim_member *body, uint64_t for_us, enum sim_start how) {
-    if (body->replica == NULL) return; /* it is down already, for another reason that will end */
+    if (body->replica == NULL) return; /* already down, with a restart scheduled */
     sim_body_crash(body);
     body->restart = how;
     sim_schedule(sim, (struct sim_event){
@@ -199,7 +199,7 @@ static void strike_body(struct sim *sim, struct sim_member *body, const struct s
     case FAULT_CLONE: fault_copy_ledger(sim, body, fault); break;
     case FAULT_IO:
     case FAULT_FULL: fault_fail_disk(sim, body, fault); break;
-    default: CHECK(false); /* the others are not of a body */
+    default: CHECK(false); /* the rest don't target a body */
     }
 }
 
@@ -217,7 +217,7 @@ void sim_fault(struct sim *sim, const struct sim_fault *fault) {
     }
 }
 
-/* What would take away more ledgers than the group can bear is tried again a little later. */
+/* Postpones a ledger loss that would exceed what the group tolerates. */
 static bool fault_postpone(struct sim *sim, struct sim_event event) {
     bool is_copy_back = event.kind == ON_COPY_BACK;
     if (!is_copy_back && sim->faults[event.from].kind != FAULT_FORGET && sim->faults[event.from].kind != FAULT_FLIP)

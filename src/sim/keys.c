@@ -14,7 +14,7 @@ void sim_key(uint32_t member, uint32_t generation, uint8_t ret_secret[SECRET_BYT
 
 /* --- the keys of a body --- */
 
-/* `room` has three secrets, and stays as long as the configuration is looked at. */
+/* `room` holds the three secrets and must outlive `config`. */
 void sim_configure_keys(const struct sim_member *body, uint8_t room[3][SECRET_BYTES], struct replica_config *config) {
     uint8_t key[KEY_BYTES];
     sim_key(body->number, body->generation, room[0], key);

@@ -1,5 +1,7 @@
-/* Links: which way frames are carried, and who is told that a link is up or down. Each cut adds a reason to every direction that it
- * blocks; a direction carries frames while there is none. A link counts as up while one direction is left: TCP would take a while, too. */
+/* Link state: which directions carry frames, and notifying members of changes.
+ *
+ * Each direction counts the cuts that block it, and carries frames at zero. A link stays up while either direction
+ * works, as TCP would be slow to notice. */
 #include "base/check.h"
 #include "sim/world.h"
 
@@ -17,7 +19,7 @@ bool sim_link_up(const struct sim *sim, uint32_t a, uint32_t b) {
     return sim_carries(sim, a, b) || sim_carries(sim, b, a);
 }
 
-/* Of twins each talks with a part of the others, and that changes: a third with the one, a third with the other, a third with both. */
+/* A third of the peers hear one twin, a third the other and a third both. The split changes over time. */
 bool sim_audible(const struct sim *sim, const struct sim_member *body, uint32_t peer) {
     if (sim->bodies == sim->config.members || !sim->liar[body->number]) return true;
     bool has_twin = body->body >= sim->config.members;
@@ -54,7 +56,7 @@ void sim_unblock(struct sim *sim, uint32_t from, uint32_t to) {
     if (!was && sim_link_up(sim, from, to)) tell_both(sim, from, to, true);
 }
 
-/* It links with others from now on, and with some no more. */
+/* Updates its links for that epoch's roster. */
 void sim_set_link_epoch(struct sim_member *body, uint64_t epoch) {
     struct sim *sim = body->sim;
     uint32_t member = body->number;

@@ -7,8 +7,8 @@
 #include "base/region.h"
 #include "sim/world.h"
 
-/* Each snapshot binds the whole state into the root that members compare: so often, whatever two of them have different, however deep inside,
- * is seen soon after. */
+/* A snapshot commits the whole state to the root, so frequent ones quickly expose any hidden difference between
+ * members. */
 enum { SNAPSHOT_EVERY = 8 };
 
 bool sim_honest(const struct sim_member *body) { return !body->sim->liar[body->number]; }
@@ -39,7 +39,7 @@ void sim_on_timer(struct sim *sim, const struct sim_event *event) {
     sim_after_input(body);
 }
 
-/* It stops by itself, because of its disk or at a write that it was to crash at, and is started again later. */
+/* Stops on a disk failure or a planned crash at a write, and schedules the restart. */
 static void body_stop(struct sim_member *body) {
     uint64_t down_us = body->down_us;
     sim_body_crash(body);
@@ -66,7 +66,7 @@ void sim_after_input(struct sim_member *body) {
     replica_flush(body->replica, sim_time(body));
     const enum replica_memory memory = memory_of(body);
     if (memory == MEMORY_LOST)
-        body->remembers = memory; /* the daemon leaves its marks before the commit, and removes them after it */
+        body->remembers = memory; /* the daemon creates marker files before the commit and removes them after */
     if (body->doomed && body->doom != FAULT_CRASH_SENT) {
         body_stop(body);
         return;
@@ -74,7 +74,7 @@ void sim_after_input(struct sim_member *body) {
     enum status committed = sim->disk->commit(body->disk);
     if (committed != STATUS_OK) {
         sim_trace(sim, "m%u: its disk fails: %s", body->number, status_text(committed));
-        /* The ledger's own refusals are of what an honest member never writes. */
+        /* Any other error means a write that no honest member makes. */
         if (committed != STATUS_IO && committed != STATUS_DISK_FULL && sim_honest(body))
             sim_violation(sim, "a ledger refuses what its own member writes", "member %u: %s", body->number,
                           status_text(committed));
@@ -99,7 +99,7 @@ void sim_after_input(struct sim_member *body) {
     sim_follow_epoch(body);
 }
 
-/* With a flipped bit the member must not start; what it says is to move the ledger away and to come back without. */
+/* Restoring must fail on a flipped bit. The member then discards its ledger and starts without it. */
 static bool restore_flipped(struct sim_member *body, struct replica *replica) {
     const char *what = "nothing";
     enum status restored = body->sim->disk->restore_flipped(body->disk, replica, body->flip, &what);
@@ -143,7 +143,7 @@ static void body_start(struct sim_member *body) {
     } else if (body->flip != 0) {
         body->flip = 0;
     }
-    /* Both ways have to come to the same. */
+    /* Quick and full restores must agree. */
     enum status restored = sim->disk->restore(body->disk, replica, (body->life + body->number) % 3 != 0);
     if (restored != STATUS_OK && sim_honest(body))
         sim_violation(sim, "a ledger that only crashed can't be restored", "member %u: %s", body->number,
@@ -196,7 +196,7 @@ void sim_body_close(struct sim_member *body) {
     body->sim->disk->close(body->disk);
 }
 
-/* What was durable on the old disk alone is nobody's duty any more. */
+/* Data that was only on the old disk need not survive. */
 void sim_body_replace_disk(struct sim_member *body, void *disk) {
     body->sim->disk->close(body->disk);
     give_disk(body, disk);

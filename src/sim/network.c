@@ -1,5 +1,5 @@
-/* The network: frames on their way, loss, duplication, delay. Frames of one link arrive in order, as TCP has it, except for those that are
- * allowed to overtake. A frame that is on its way when its link is cut or its receiver goes down is lost. */
+/* Frames in transit, with loss, duplication and delay. As with TCP, a link delivers in order, unless reordering is
+ * injected. A frame is lost if its link is cut or its receiver crashes before it arrives. */
 #include <stdlib.h>
 
 #include "base/check.h"
@@ -20,7 +20,7 @@ void sim_frame_drop(struct flying *frame) {
     if (frame != NULL && --frame->references == 0) free(frame);
 }
 
-/* What carries a vote, which a planted bug does not hold back. */
+/* Planted bug: votes leave before the commit. */
 static bool leaves_early(const struct sim_member *body, const struct flying *frame) {
     if (!PLANTED_BUG(VOTES_SENT_BEFORE_DURABLE) || body->attacker != NULL || frame->bytes < 2) return false;
     return frame->data[1] == FRAME_VOTE || frame->data[1] == FRAME_PROPOSAL;

@@ -1,8 +1,8 @@
-/* The ports of a simulated member: its disk's, with checkers in between, and crashes at a chosen write.
+/* A simulated member's ports: its disk, wrapped with checkers and crash injection.
  *
- * A crash at a write is a crash of the whole step: nothing that a step hands to `send` leaves before its commit, so what the replica does
- * after the write and before the end of the step reaches nobody. For a torn step the writes up to the chosen one are committed, unless
- * they are part of a height, which the ledger's contract keeps whole; the crash drops the rest. */
+ * A crash at a write takes effect at the end of the step. Sends wait for the commit, so nothing done in between
+ * reaches anyone. A torn step commits the writes up to the chosen one and drops the rest, except that the ledger
+ * never splits a height. */
 #include "base/check.h"
 #include "sim/world.h"
 
@@ -11,7 +11,7 @@ static void after_write(struct sim_member *body) {
     body->doomed = true;
     if (body->doom != FAULT_CRASH_TORN || body->in_height) return;
     enum status committed = body->sim->disk->commit(body->disk);
-    (void)committed; /* a failing disk keeps nothing of the step, which is a crash as well */
+    (void)committed; /* a failed commit just loses the whole step */
 }
 
 static void port_height(void *context, uint64_t height, const struct hash *block_hash, struct slice block,
@@ -144,7 +144,7 @@ static void port_event(void *context, const struct replica_event *event) {
     if (event->kind == EVENT_PEER_IGNORED && sim_honest(body) && !sim->liar[event->member])
         sim_violation(sim, "an honest member is not listened to", "member %u, by member %u", event->member,
                       body->number);
-    /* What a new key signed, or a new member, does not verify for those who are still in the epoch before. */
+    /* Members still in the previous epoch can't verify a new key or member. */
     bool is_early =
         sim->config.changes > 0 && (event->status == STATUS_BAD_SIGNATURE || event->status == STATUS_UNKNOWN_MEMBER);
     if (event->kind == EVENT_PEER_REFUSED && sim->liars == 0 && !is_early)

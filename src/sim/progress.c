@@ -4,11 +4,11 @@
 #include "quorum/quorum.h"
 #include "sim/world.h"
 
-/* A group that is well agrees on everything within so many views, per member: some are led by liars or by members that are behind. */
+/* Views per member allowed for settling, since some are led by liars or lagging members. */
 enum { SETTLE_VIEWS_PER_MEMBER = 12 };
 #define STEP_US UINT64_C(100000)
 #define IDLE_US UINT64_C(20000000)
-/* A level falls half a minute after the heal, and is told. */
+/* Levels fall 30 s after healing and must then commit. */
 #define CALM_US UINT64_C(40000000)
 
 uint64_t sim_newest_view(const struct sim *sim) {
@@ -36,8 +36,8 @@ static void take_down(const struct sim *sim, struct duty *ret_duty) {
         ret_duty->seq[i] = sim_counts(sim, i) ? sim->members[i].acknowledged_seq : 0;
 }
 
-/* Certificates wait for more than a quorum while a partition is agreed on, and liars who are silent look like one
- * (docs/protocol.md 6): then only what the honest members can sign alone is asked for. */
+/* Silent liars look like a partition and can raise the threshold (docs/protocol.md 6). A certificate is required only
+ * if honest members alone can sign it. */
 static bool is_certifiable(const struct sim *sim, const struct checkpoint *newest) {
     uint32_t n = sim_newest_epoch(sim)->heads;
     return n - sim->liars >= quorum_size(n, newest->threshold);
@@ -53,7 +53,7 @@ bool sim_handed_over(struct replica *replica) {
     return true;
 }
 
-/* Without liars nothing at all is left to be done; with them there may always be something. */
+/* Without liars, all work must be finished. With them, there may always be more. */
 static bool member_done(const struct sim *sim, uint32_t member, const struct duty *duty) {
     struct replica *replica = sim->members[member].replica;
     struct replica_status status;
@@ -65,7 +65,7 @@ static bool member_done(const struct sim *sim, uint32_t member, const struct dut
     if (status.certified_height < height && is_certifiable(sim, &status.checkpoint)) return false;
     for (uint32_t lane = 0; lane < sim->config.members; lane++) {
         struct replica_lane held;
-        if (member_set_has(&sim_newest_epoch(sim)->absent, lane)) continue; /* what is left of it is void */
+        if (member_set_has(&sim_newest_epoch(sim)->absent, lane)) continue; /* the rest is void */
         replica_lane(replica, lane, &held);
         if (held.committed_seq < duty->seq[lane]) return false;
         if (sim->liars == 0 && held.tip.seq > held.committed_seq) return false;
@@ -80,15 +80,15 @@ static bool all_done(const struct sim *sim, const struct duty *duty) {
     return true;
 }
 
-/* What was acknowledged is executed, as it was signed. A lane that began again, in another life or with another key, says again what was not executed of the one
- * before, in other batches. */
+/* Acknowledged batches must be executed as signed. Earlier lives and keys are exempt, since their unexecuted items
+ * are resubmitted in new batches. */
 static void progress_check_evidence(struct sim *sim, const struct duty *duty) {
     for (uint32_t i = 0; i < sim->config.members; i++) {
         if (!sim_counts(sim, i) || sim->members[i].replica == NULL) continue;
         for (uint32_t lane = 0; lane < sim->config.members; lane++) {
             struct replica_lane held;
             replica_lane(sim->members[i].replica, lane, &held);
-            /* Only of a member that was removed meanwhile less is executed than was acknowledged. */
+            /* Only a member removed since can have fewer batches executed than acknowledged. */
             uint64_t last = num_min_u64(duty->seq[lane], held.committed_seq);
             for (uint64_t seq = held.begun + 1; seq <= last; seq++) {
                 const struct hash *said = sim_said_batch(sim, lane, seq);
@@ -133,9 +133,8 @@ static void tell_where_they_stand(struct sim *sim) {
     }
 }
 
-/* Whoever lost its ledger votes for nothing before q others have answered, and then in no view in which it may have voted before. Until
- * the others are past those it is one more of those that the group is without; with as many liars as it can bear, the answers and the
- * votes that are missing are theirs to give. */
+/* A member with amnesia counts as absent until q others have replied and the group is past any view it may have voted
+ * in. At the liveness bound, the missing replies and votes would have to come from liars. */
 static bool is_live(const struct sim *sim) {
     uint32_t without = sim->liars;
     if (sim_heals_alone(sim)) return true;
@@ -148,7 +147,7 @@ static bool is_live(const struct sim *sim) {
     return without <= sim_live(sim);
 }
 
-/* The latest time in a batch that an honest member has taken. */
+/* The latest batch date accepted by an honest member. */
 static uint64_t latest_taken_us(const struct sim *sim) {
     uint64_t latest_us = 0;
     for (uint32_t i = 0; i < sim->config.members; i++) {
@@ -162,8 +161,8 @@ static uint64_t latest_taken_us(const struct sim *sim) {
     return latest_us;
 }
 
-/* All clocks of honest members are set to one time, that of the clock that was farthest ahead: batches that it signed, and those of others
- * that it took and refers to, count only when the others' clocks have come there, and this is as if they had. */
+/* Sets all clocks to the fastest honest one. Batches that it signed or depends on are accepted only once the other
+ * clocks catch up, and this skips the wait. */
 static void set_clocks(struct sim *sim) {
     uint64_t latest_us = num_max_u64(SIM_EPOCH_US + sim->now_us, latest_taken_us(sim));
     for (uint32_t i = 0; i < sim->bodies; i++) {
@@ -188,12 +187,12 @@ static void heal_everything(struct sim *sim) {
         body->doomed_write = 0;
         sim_body_restart(body);
     }
-    set_clocks(sim); /* again, with what those who were down have in their ledgers */
+    set_clocks(sim); /* again, now including the restarted members' ledgers */
 }
 
 static void check_views(struct sim *sim, uint64_t before) {
     uint64_t newest = sim_newest_view(sim);
-    /* Views begin anew with an epoch. */
+    /* Views restart with each epoch. */
     sim->report.settled_views = newest >= before ? newest - before : newest;
     uint64_t limit = (uint64_t)SETTLE_VIEWS_PER_MEMBER * sim->config.members;
     if (sim->report.settled_views > limit)
@@ -250,7 +249,7 @@ static bool is_silent(struct sim *sim) {
 bool sim_idle(struct sim *sim) {
     if (sim->liars > 0) return true;
     if (!is_calm(sim) && !sim_run_until(sim, sim->now_us + CALM_US)) return false;
-    /* The counts are of the present second. Batches that only tell the time follow until the last window has passed; votes that were not waited for come in. */
+    /* Counts cover only the current second. First let empty batches pass the last window, and late votes arrive. */
     if (!sim_run_until(sim, sim->now_us + IDLE_US)) return false;
     uint64_t until_us = sim->now_us + IDLE_US;
     while (sim->now_us < until_us && sim_run_until(sim, sim->now_us + STEP_US) && is_silent(sim)) {

@@ -27,7 +27,7 @@ void sim_schedule(struct sim *sim, struct sim_event event) {
     sim->events[at] = event;
 }
 
-/* The earliest child of a place that has one. */
+/* The node must have a child. */
 static size_t earliest_child(const struct sim *sim, size_t at) {
     size_t first = CHILDREN * at + 1, end = num_min_size(first + CHILDREN, sim->events_count), best = first;
     for (size_t child = first + 1; child < end; child++) {

@@ -5,8 +5,8 @@
 #include "sim/world.h"
 
 #define STEP_US UINT64_C(1000000)
-/* What a well group takes at most, and the longest view timer for each liar that may lead in between: liars in a row, who show everybody
- * another block, cost one each. */
+/* Time allowed for a healthy group to settle, plus the longest view timeout per liar, since each equivocating leader
+ * can cost one. */
 #define SETTLE_US       UINT64_C(60000000)
 #define LONGEST_VIEW_US UINT64_C(20000000)
 
@@ -30,7 +30,7 @@ struct shrink {
     uint32_t runs;
 };
 
-/* Whether the schedule without [from, to) ends as badly; then it becomes the schedule. */
+/* Removes faults [from, to) if the same violation occurs without them. */
 static bool shrink_leave_out(struct shrink *shrink, struct sim_fault *faults, uint32_t *which, uint32_t *count,
                              uint32_t from, uint32_t to) {
     struct sim_fault *rest = calloc(*count + 1, sizeof *rest);

@@ -285,7 +285,7 @@ static bool do_settle(struct runner *r) {
     return sim_settle(r->sim, (uint64_t)us);
 }
 
-/* Nothing while all is as it should be. */
+/* Adds nothing when all is normal. */
 static void show_partition(const struct runner *r, struct replica *replica, uint32_t member,
                            struct threshold threshold) {
     struct replica_reach reach;
@@ -341,7 +341,7 @@ static uint64_t least_certified(const struct sim *sim) {
     return lowest == UINT64_MAX ? 0 : lowest;
 }
 
-/* Verdicts of the honest member that has most, that a certificate of this height does not cover. */
+/* The most verdicts at any honest member that this height's certificate does not cover. */
 static uint64_t verdicts_past(const struct sim *sim, uint64_t height) {
     uint64_t size = height == 0 ? 1 : sim->finals[height - 1].size;
     uint64_t most = 0;

@@ -1,7 +1,6 @@
-/* What a trace tells of the agreement, view by view, for scenarios that show a rule of docs/protocol.md 4.
- *
- * Votes and certificates are told when they are written, which is when the rules decide; proposals when they leave, with what they carry.
- * What a liar sends is told for each receiver, because it may differ. Watching changes nothing of a run. */
+/* Traces the agreement view by view, for scenarios that illustrate docs/protocol.md 4. Votes and certificates are
+ * traced when persisted, which is when the rules decide; proposals when sent, with their certificates. A liar's
+ * frames may differ, so they are traced per receiver. Tracing does not affect the run. */
 #include "sim/world.h"
 
 enum { SHORT_BYTES = 4 };
@@ -89,7 +88,7 @@ static void tell_vote(struct sim_member *body, const struct vote *vote, const ch
               vote_name(vote->kind), names ? " " : "", names ? short_of(&vote->block).text : "");
 }
 
-/* An honest member's broadcast is told once, to the first receiver. */
+/* An honest broadcast is traced once, at its first receiver. */
 void sim_watch_sent(struct sim_member *body, uint32_t to, const struct flying *flying) {
     struct frame frame;
     char receiver[16] = "";

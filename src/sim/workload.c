@@ -6,7 +6,7 @@
 #include "belief/question.h"
 #include "sim/world.h"
 
-/* How long everybody can see the same. */
+/* How long an observation is shared. */
 #define SHARED_SIGHT_US UINT64_C(5000000)
 
 static enum status workload_submit(struct sim *sim, uint32_t number, const struct item *item) {
@@ -32,7 +32,7 @@ static struct slice family_of(const struct sim_member *member, char *text, size_
     return slice_of_text(text);
 }
 
-/* A third of the questions are canaries, a third are of a family, which then has canaries too. */
+/* A third of the questions are canaries and, independently, a third belong to a family. */
 static void draw_purpose(struct sim *sim, uint32_t member, struct item_ask *ask, char *family, size_t bytes) {
     struct sim_secret *secret = &sim->members[member].secret;
     for (size_t i = 0; i < COMMITMENT_SALT_BYTES; i++) secret->salt[i] = (uint8_t)prng_next(&sim->workload);
@@ -43,7 +43,7 @@ static void draw_purpose(struct sim *sim, uint32_t member, struct item_ask *ask,
         ask->family = family_of(&sim->members[member], family, bytes);
 }
 
-/* Of eight questions one asks for a number, and two stay open and change their verdicts; where the rules have such. */
+/* If the rules allow, one question in eight asks for a number and two more are standing questions. */
 static void choose_kind(struct sim *sim, struct item_ask *ask) {
     uint32_t turn = sim->questions_count % 8;
     bool is_number = turn == 5;
@@ -82,7 +82,7 @@ enum status sim_ask(struct sim *sim, uint32_t member, const char *title, uint64_
     return status;
 }
 
-/* Opens the commitment of the question that it asked last; its own replica says no before the verdict. */
+/* Opens the commitment of its latest question. The replica refuses that before the verdict. */
 static void workload_reveal(struct sim *sim, uint32_t member) {
     struct sim_secret *secret = &sim->members[member].secret;
     struct item item = {.kind = ITEM_REVEAL};
@@ -116,7 +116,7 @@ static void change_later(struct sim *sim) {
     sim_schedule(sim, (struct sim_event){.at_us = sim->now_us + pause_us, .kind = ON_CHANGE});
 }
 
-/* Whoever is up proposes to end the epoch that it is in. A refusal is an answer, here too. */
+/* Every running honest member proposes to end its epoch. Refusals are expected. */
 void sim_on_change(struct sim *sim) {
     if (sim->quiet) return;
     change_later(sim);
@@ -153,7 +153,7 @@ void sim_on_submit(struct sim *sim, uint32_t member) {
     if (prng_chance(&sim->workload, 1, 8)) workload_reveal(sim, member);
     if (prng_chance(&sim->workload, 1, 80)) workload_close_family(sim, member);
     char text[64];
-    /* Half of what is seen is seen by everybody at that time, so that panels fill; the rest by one member alone. */
+    /* Half the observations are shared by all members, so that panels fill; the rest are private. */
     if (prng_chance(&sim->workload, 1, 2)) {
         snprintf(text, sizeof text, "seen at %llu", (unsigned long long)(sim->now_us / SHARED_SIGHT_US));
     } else {
@@ -163,6 +163,6 @@ void sim_on_submit(struct sim *sim, uint32_t member) {
     bool ask = sim->questions_count == 0 || prng_chance(&sim->workload, 1, 50);
     enum status status = ask ? STATUS_QUESTION_CLOSED : sim_tell(sim, member, text, llr);
     if (status == STATUS_QUESTION_CLOSED) status = sim_ask(sim, member, text, draw_deadline_us(sim));
-    /* A refusal is an answer: the question may not be agreed on yet, the member may be down or busy. */
+    /* Refusals are expected: the question may be uncommitted, or the member down or busy. */
     (void)status;
 }

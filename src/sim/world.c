@@ -1,4 +1,4 @@
-/* The world: opened, run from event to event, closed (sim/sim.h). */
+/* The simulator's setup, event loop and teardown (sim/sim.h). */
 #include "sim/world.h"
 
 #include <stdarg.h>
@@ -22,7 +22,7 @@ void sim_trace(struct sim *sim, const char *format, ...) {
 
 /* --- the run --- */
 
-/* What comes while a turn of a slow member's loop lasts waits for the next one. */
+/* Events during a slow member's turn wait for the next one. */
 static bool world_event_waits(struct sim *sim, const struct sim_event *event) {
     struct sim_member *body = &sim->members[event->body];
     if (event->kind != ON_TIMER && event->kind != ON_ARRIVAL) return false;
@@ -153,7 +153,7 @@ static void draw_liars(struct sim *sim) {
     }
 }
 
-/* A given schedule replaces the drawn one after the dice were thrown, so that everything else stays as the seed has it. */
+/* Faults are drawn even if a schedule replaces them, so the seed's other choices stay the same. */
 static void plan_faults(struct sim *sim) {
     sim_draw_faults(sim);
     sim_draw_accidents(sim);

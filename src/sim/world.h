@@ -1,7 +1,7 @@
-/* The world's own state; private to this room.
+/* The simulator's private state.
  *
- * A body is one running copy of a member: numbers below `members` are the members themselves, those from there on are twins, second
- * copies of a liar with its key. Faults, links and clocks are of members, lives and disks of bodies. */
+ * A body is one running copy of a member. Bodies below `members` are the members themselves; the rest are twins,
+ * which share a liar's key. Faults, links and clocks belong to members, lives and disks to bodies. */
 #ifndef SIM_WORLD_H
 #define SIM_WORLD_H
 
@@ -22,11 +22,11 @@ enum event_kind {
     ON_LINK,
     ON_ATTACK,
     ON_CHANGE,
-    ON_COMING, /* `extra`: the epoch with which it comes, or is gone */
+    ON_COMING, /* `extra`: the epoch in which it joins or is gone */
     ON_GOING
 };
 
-/* Bytes of a frame on its way, shared by all its receivers. */
+/* A frame in transit, shared by all its receivers. */
 struct flying {
     uint32_t references;
     size_t bytes;
@@ -51,7 +51,7 @@ struct sim_outgoing {
 
 struct attacker;
 
-/* Growing arrays of hashes by place, zero where nothing is known: one array for each upper half of a place, because that is the epoch. */
+/* Hashes by position, zero if unknown. A position's upper half is its epoch, and each epoch has a growable array. */
 struct places {
     struct stretch {
         uint64_t epoch;
@@ -61,7 +61,7 @@ struct places {
     size_t count;
 };
 
-/* Everything that a key signed with a place where it may sign one thing only: batches by seq, votes by epoch and view. */
+/* What a key signed wherever it may sign only once: batches by seq, votes by epoch and view. */
 struct said {
     struct places batches;
     struct places notarized;
@@ -80,22 +80,22 @@ struct hashes {
 
 /* What only the asker of a question knows. */
 struct sim_secret {
-    bool is_kept; /* there is one, and it is not told yet */
+    bool is_kept; /* set, and not revealed yet */
     struct question_id question;
     uint8_t salt[COMMITMENT_SALT_BYTES];
     uint32_t hypothesis;
 };
 
-/* An epoch as it is planned, and how it ends. */
+/* A planned epoch and the change that ends it. */
 struct sim_epoch {
     struct threshold base;
     uint32_t heads;
     struct member_set absent;
-    uint32_t generations[MEMBERS_MAX]; /* which of the keys of its place a member has */
+    uint32_t generations[MEMBERS_MAX]; /* index of each place's current key */
     uint8_t keys[MEMBERS_MAX][KEY_BYTES];
-    uint64_t since[MEMBERS_MAX]; /* the epoch with which who is there came */
+    uint64_t since[MEMBERS_MAX]; /* epoch in which each member joined */
     struct reconfigure change;
-    char name[MEMBER_NAME_BYTES_MAX + 1]; /* of who is added */
+    char name[MEMBER_NAME_BYTES_MAX + 1]; /* of the added member */
 };
 
 struct sim_member {
@@ -105,7 +105,7 @@ struct sim_member {
     struct replica *replica; /* NULL: down */
     void *memory;
     void *disk;
-    struct replica_storage storage; /* that of the disk */
+    struct replica_storage storage; /* the disk's */
     void *copy;                     /* an old copy of the disk; NULL: none */
     enum replica_memory copy_remembers;
     uint64_t life;
@@ -115,42 +115,42 @@ struct sim_member {
     struct sim_outgoing *outgoing;
     size_t outgoing_count;
     size_t outgoing_capacity;
-    uint64_t acknowledged_seq; /* own batches that were durable on the present disk */
+    uint64_t acknowledged_seq; /* our newest batch that was durable on this disk */
     uint64_t newest_wall_us;   /* the latest that it signed */
     uint64_t observations;
 
     uint64_t writes;
     uint64_t doomed_write; /* the write at which it crashes; 0: none */
     enum sim_fault_kind doom;
-    bool doomed;                   /* that write was done */
+    bool doomed;                   /* that write has happened */
     bool in_height;                /* writes of a height are under way */
-    bool failing;                  /* its disk takes nothing any more */
+    bool failing;                  /* its disk refuses writes */
     uint64_t down_us;              /* how long it stays down after it stopped by itself */
-    enum sim_start restart;        /* how it comes up again */
-    enum replica_memory remembers; /* the daemon's own marks on its disk */
-    bool is_sure;                  /* the others have told what it signed, in its last life or in this one */
+    enum sim_start restart;        /* how it restarts */
+    enum replica_memory remembers; /* stands in for the daemon's marker files */
+    bool is_sure;                  /* recovery completed, in this life or the last */
     uint32_t generation;           /* of its key, which outlives its disk */
-    uint64_t flip;                 /* dice of a flipped bit; 0: none */
-    uint64_t link_epoch;           /* by whose roster it links */
-    bool is_gone;                  /* nobody is at its place, or only in what others have planned */
+    uint64_t flip;                 /* seed for a bit flip; 0: none */
+    uint64_t link_epoch;           /* whose roster governs its links */
+    bool is_gone;                  /* it has left, or has not joined yet */
     bool *proven;                  /* members that it has a proof against */
     struct said *heard_since;      /* by liar: what it heard in this life */
-    uint64_t votes[VOTE_KINDS];    /* the places of its newest votes (accidents.c) */
-    uint64_t *heard_votes;         /* [member * VOTE_KINDS + kind - 1]: of those of others that it has */
+    uint64_t votes[VOTE_KINDS];    /* positions of its newest votes (accidents.c) */
+    uint64_t *heard_votes;         /* [member * VOTE_KINDS + kind - 1]: the same, as received from peers */
 
-    struct sim_secret secret; /* of the question that it asked last */
+    struct sim_secret secret; /* of its latest question */
     uint32_t families;        /* that it closed */
 
     uint64_t certified_seen; /* the newest certified height that certificates.c looked at */
     uint64_t sampled;        /* the height of its last sample */
     bool *judged;            /* by question: the certificate of its verdict was verified */
     uint64_t judged_count;
-    uint64_t watched_view; /* told last (watch.c), as are the next two */
+    uint64_t watched_view; /* last traced (watch.c), as are the next two */
     uint64_t watched_proposal;
     const struct flying *watched_frame;
 };
 
-/* What was final first at a height, by anybody. */
+/* The first result finalized at a height. */
 struct final_height {
     struct hash block;
     struct hash root;
@@ -160,7 +160,7 @@ struct final_height {
 
 /* One direction of a link; with a bandwidth, one of its two queues. */
 struct sim_queue {
-    uint64_t idle_us;   /* when all that waits there has left */
+    uint64_t idle_us;   /* when the queue will have drained */
     uint64_t arrive_us; /* when the newest frame arrives */
 };
 
@@ -187,20 +187,20 @@ struct sim {
     bool *liar; /* by member */
     uint32_t liars;
     int64_t *clock_us;         /* by member: offset of its wall clock */
-    int64_t *drift;            /* by member: millionths gained since drift_us */
+    int64_t *drift;            /* by member: ppm, since drift_us */
     uint64_t *drift_us;        /* by member */
-    uint8_t *side;             /* of the cut made by hand */
-    uint8_t *blocked;          /* [from * n + to]: how many reasons there are */
+    uint8_t *side;             /* of the manual cut */
+    uint8_t *blocked;          /* [from * n + to]: number of active blocks */
     struct sim_queue *queues;  /* [2 * (from * n + to) + is_bulky] */
     struct sim_fault blackout; /* strikes after `amount` more deferred commits; 0: none waits */
-    uint64_t links_life;       /* a heal voids what was to come back later */
+    uint64_t links_life;       /* incremented by a heal, to cancel scheduled repairs */
     struct sim_fault *faults;
     uint32_t faults_count;
     bool quiet; /* no more faults and submissions */
     struct sim_epoch **epochs;
     uint64_t epochs_count;
     uint64_t newest_epoch;       /* that an honest member is in */
-    uint32_t always_live;        /* so many may be missing in any epoch */
+    uint32_t always_live;        /* absences tolerated in every epoch */
     struct final_height *finals; /* by height - 1 */
     size_t finals_count;
     size_t finals_capacity;
@@ -210,14 +210,14 @@ struct sim {
     struct hashes executed_batches;
     struct hashes executed_items;
     struct question_id questions[64];
-    bool asks_number[64]; /* by the same place */
+    bool asks_number[64]; /* parallel to `questions` */
     uint32_t questions_count;
     uint32_t hearing; /* type of the frame that is being delivered */
     uint64_t busy_us; /* the second that busy_events counts */
     uint64_t busy_events;
-    uint64_t frames_of[32]; /* of honest members in that second, by type */
-    uint16_t *losses;       /* [from * n + to]: bits of the kinds of frames that are lost by hand; NULL: none */
-    struct certificate_room *room; /* where certificate files are made; NULL before the first */
+    uint64_t frames_of[32];        /* of honest members in that second, by type */
+    uint16_t *losses;              /* [from * n + to]: bitmask of frame kinds to drop; NULL: none */
+    struct certificate_room *room; /* certificate buffers, allocated on first use */
     enum sim_watch watch;
 
     struct sim_report report;
@@ -255,7 +255,7 @@ void sim_frame_drop(struct flying *frame);
 /* bandwidth.c */
 /* The queue that the frame waits in. */
 struct sim_queue *sim_queue_of(struct sim *sim, uint32_t from, uint32_t to, const struct flying *frame);
-/* Lets the frame wait for its turn. False: the queue is full, and it is dropped. */
+/* Queues the frame. False if it was dropped because the queue is full. */
 bool sim_enqueue(struct sim *sim, uint32_t from, uint32_t to, const struct flying *frame, uint64_t *ret_wait_us);
 
 /* losses.c */
@@ -288,9 +288,9 @@ void sim_on_fault(struct sim *sim, const struct sim_event *event);
 
 /* accidents.c */
 void sim_draw_accidents(struct sim *sim);
-/* Whether the ledger of this member can't be lost yet, with the start that would follow. */
+/* Whether losing this ledger, then starting as `how`, must be postponed. */
 bool sim_accident_waits(const struct sim_member *body, enum sim_start how);
-/* Whether everybody who forgot has to come back by itself. */
+/* Whether all members with amnesia must recover unaided. */
 bool sim_heals_alone(const struct sim *sim);
 void sim_accidents_voted(struct sim_member *body, const struct vote *vote);
 void sim_accidents_heard(struct sim_member *body, const struct vote *vote);
@@ -345,15 +345,15 @@ bool sim_counts(const struct sim *sim, uint32_t member);
 uint32_t sim_live(const struct sim *sim);
 /* How many may be missing in any epoch. */
 uint32_t sim_always_live(struct sim *sim);
-/* Whether the member goes by a roster in which the other one is. */
+/* Whether the peer is in the member's roster. */
 bool sim_knows(const struct sim *sim, uint32_t member, uint32_t peer);
-/* To be called when it may be in another epoch than before. */
+/* Call whenever its epoch may have changed. */
 void sim_follow_epoch(struct sim_member *body);
 void sim_on_coming_or_going(struct sim *sim, const struct sim_event *event);
 
 /* keys.c */
 void sim_key(uint32_t member, uint32_t generation, uint8_t ret_secret[SECRET_BYTES], uint8_t ret_key[KEY_BYTES]);
-/* Fills in the keys that the body starts with; `room` stays as long as they are looked at. */
+/* Fills in the body's initial keys. `room` must outlive `config`. */
 void sim_configure_keys(const struct sim_member *body, uint8_t room[3][SECRET_BYTES], struct replica_config *config);
 /* Switches to the next key once the roster lists it. */
 void sim_take_key(struct sim_member *body);

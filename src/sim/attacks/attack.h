@@ -1,8 +1,8 @@
 /* An attack uses a liar's key and the frames of the real replica that it runs. One file each, listed in attacks.c.
  *
- * The liar's replica is the daemon's own code and keeps its own ledger; the attack stands between it and the network. It may drop, change,
- * multiply and delay what is sent, send different things to different members, sign anything with its key, and keep what it has seen. All
- * chance comes from the attacker's dice, so runs repeat. */
+ * The liar runs the daemon's code with its own ledger, and the attack sits between it and the network. It may drop,
+ * alter, duplicate, delay or record frames, treat members differently, and sign anything. All randomness comes from
+ * `dice`, so runs are reproducible. */
 #ifndef SIM_ATTACKS_ATTACK_H
 #define SIM_ATTACKS_ATTACK_H
 
@@ -19,9 +19,9 @@ struct attacker {
     uint32_t members;
     const uint8_t *secret;
     struct prng dice;
-    const struct sim_attack *attack; /* the one that is under way */
-    bool mixed;                      /* takes another one now and then */
-    uint64_t until_us;               /* when a mixed one does */
+    const struct sim_attack *attack; /* the current one */
+    bool mixed;                      /* switches attacks periodically */
+    uint64_t until_us;               /* next switch */
     struct flying *kept[KEPT_FRAMES];
     uint32_t kept_next;
     struct hash shadow; /* forked lane: the newest header of the second version */
@@ -30,15 +30,15 @@ struct attacker {
     struct header *header;
     struct block *block;
     uint8_t *buffer; /* FRAME_BYTES_MAX: a frame to be sent */
-    uint8_t *piece;  /* as many: an object inside it */
+    uint8_t *piece;  /* same size: an object inside it */
 };
 
 struct sim_attack {
     const char *name;
     const char *text;
-    /* Its replica sends `bytes` to `to`; a->frame is the same decoded. NULL: it is passed on. */
+    /* Intercepts a frame from the replica, decoded in a->frame. NULL passes it on. */
     void (*on_send)(struct attacker *a, uint32_t to, struct flying *bytes);
-    /* Every tenth of a second; NULL: nothing. */
+    /* Every 100 ms; may be NULL. */
     void (*on_tick)(struct attacker *a);
     bool has_twin; /* a second copy of the member runs beside the first */
 };
@@ -48,7 +48,7 @@ extern const struct sim_attack attack_double_signer, attack_double_voter, attack
     attack_replayer, attack_shouter, attack_silent, attack_skipper, attack_slow_leader, attack_swapper, attack_twins,
     attack_withholder_of_batches, attack_withholder_of_votes;
 
-/* Tools. Each sent frame that the replica itself would not have sent there counts as a lie. */
+/* Helpers. Any deviation from what the replica would have sent counts as a lie. */
 void attack_pass(struct attacker *a, uint32_t to, struct flying *frame);
 void attack_delay(struct attacker *a, uint32_t to, struct flying *frame, uint64_t by_us);
 void attack_withhold(struct attacker *a);
@@ -62,9 +62,9 @@ void attack_send_proposal(struct attacker *a, uint32_t to);
 struct hash attack_random_hash(struct attacker *a);
 uint32_t attack_random_peer(struct attacker *a);
 uint64_t attack_view(const struct attacker *a);
-/* A liar lies where it matters: in the epoch that its replica is in. */
+/* The replica's current epoch, where lies have an effect. */
 uint64_t attack_epoch(const struct attacker *a);
-/* Who leads that view of that epoch. */
+/* The view's leader in that epoch. */
 uint32_t attack_leader(const struct attacker *a, uint64_t view);
 
 #endif

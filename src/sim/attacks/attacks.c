@@ -7,7 +7,7 @@
 #include "base/region.h"
 
 #define TICK_US UINT64_C(100000)
-/* A mixed liar stays with one attack for up to so long. */
+/* Longest time a mixed liar keeps one attack. */
 #define MIX_US UINT64_C(8000000)
 
 static const struct sim_attack *const attacks[] = {
@@ -53,10 +53,10 @@ bool sim_attack_has_twin(const char *name) {
     return attack != NULL && attack->has_twin;
 }
 
-/* --- the attacker's life --- */
+/* --- lifecycle --- */
 
-/* Any attack but a twin's, which needs a second copy from the beginning on. Older rules are known to fall to the
- * double signer, so they meet it only by name. */
+/* Excludes twins, which need a second copy from the start. The double signer is known to break older rules, so there
+ * it runs only if named. */
 static void take_another(struct attacker *a) {
     uint64_t count = a->sim->config.rules >= RULES_UNSIGNED_LEAVES ? ATTACKS : ATTACKS - 1;
     do {

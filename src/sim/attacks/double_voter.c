@@ -1,5 +1,5 @@
-/* Votes for two things at once: half of the members get the vote that the replica cast, the other half another one that must not stand
- * beside it (docs/protocol.md 4, the two Nevers). Now and then somebody gets both. */
+/* Half the members get the replica's vote and half a conflicting one (docs/protocol.md 4, "Never"). Occasionally a
+ * member gets both. */
 #include "sim/attacks/attack.h"
 
 static void vote_otherwise(struct attacker *a, uint32_t to, const struct vote *vote) {

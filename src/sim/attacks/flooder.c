@@ -48,7 +48,7 @@ static void flooder_send_attestations(struct attacker *a, uint32_t to) {
     attack_send_frame(a, to, &frame);
 }
 
-/* Two votes that may stand beside each other, or that an honest member never signed. */
+/* Bogus proofs: votes that don't conflict, or that their member never signed. */
 static void flooder_send_proofs(struct attacker *a, uint32_t to) {
     struct vote votes[2];
     uint8_t bytes[2][VOTE_BYTES_MAX], proof[PROOF_BYTES_MAX];

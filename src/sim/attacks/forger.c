@@ -21,7 +21,7 @@ static void forger_alter_header(struct attacker *a) {
     }
 }
 
-/* Everybody gets the same forgery, so it is no fork: the dice are thrown once for each batch. */
+/* Seeded by the batch, so everyone gets the same forgery and there is no fork. */
 static void forger_on_send(struct attacker *a, uint32_t to, struct flying *bytes) {
     struct hash hash;
     bool own = a->frame->type == FRAME_BATCH &&

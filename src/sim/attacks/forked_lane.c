@@ -2,7 +2,7 @@
  * lanes are valid by themselves (docs/protocol.md 2, fork proofs and seals). */
 #include "sim/attacks/attack.h"
 
-/* Whether a->header can be changed into the second version: the chain of those begins anywhere and has no gaps. */
+/* Turns a->header into the second version, whose chain may start anywhere but has no gaps. */
 static bool second_version(struct attacker *a) {
     struct header *header = a->header;
     if (header->seq == a->shadow_seq + 1 && a->shadow_seq > 0) header->prev = a->shadow;
@@ -21,7 +21,7 @@ static void forked_lane_on_send(struct attacker *a, uint32_t to, struct flying *
     }
     uint64_t seq = a->header->seq;
     attack_send_batch(a, to, &hash);
-    /* The last of the odd receivers moves the chain on. */
+    /* Advance the chain after the last odd receiver. */
     if (to + 2 < a->members) return;
     a->shadow = hash;
     a->shadow_seq = seq;

@@ -14,7 +14,7 @@ static void perjurer_on_tick(struct attacker *a) {
     uint64_t seq;
     uint32_t index;
     struct replica_time now = sim_time(a->body);
-    /* Refused when the replica was faster with the right one. */
+    /* Refused if the replica has already answered correctly. */
     enum status status =
         replica_submit(a->body->replica, now, writer_slice(&writer), slice_of(NULL, 0), &seq, &index);
     if (status == STATUS_OK) a->sim->report.lies++;

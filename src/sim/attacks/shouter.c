@@ -14,7 +14,7 @@ static void shouter_on_tick(struct attacker *a) {
     if (prng_chance(&a->dice, 1, 3)) item.level = (enum level)prng_below(&a->dice, LEVELS);
     item_put(&writer, &item);
     CHECK(writer_status(&writer) == STATUS_OK);
-    /* Refused when it says so already, or while another one is on its way. */
+    /* Refused if the level is unchanged or another is in flight. */
     enum status status =
         replica_submit(a->body->replica, sim_time(a->body), writer_slice(&writer), slice_of(NULL, 0), &seq, &index);
     if (status != STATUS_OK) return;

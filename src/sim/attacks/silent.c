@@ -1,4 +1,4 @@
-/* A member that listens and never says a word: the plainest fault. */
+/* A member that receives but never sends: the simplest fault. */
 #include "sim/attacks/attack.h"
 
 static void silent_on_send(struct attacker *a, uint32_t to, struct flying *bytes) {

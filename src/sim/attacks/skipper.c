@@ -1,5 +1,5 @@
-/* The leader that skips: its block leaves out the one before, which is notarized and may be final any moment, and extends the one before
- * that. Nothing proves that the view between was nullified, because it was not (docs/protocol.md 4, rule 2). */
+/* A leader that skips the previous block, which is notarized and about to be final, and extends its parent. It has no
+ * nullification for the skipped view (docs/protocol.md 4, rule 2). */
 #include "sim/attacks/attack.h"
 
 static const struct hash *final_at(const struct sim *sim, uint64_t height) {

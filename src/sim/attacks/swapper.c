@@ -1,10 +1,10 @@
-/* Swaps the items of its batches on the way to one member: the same length, another text, and in the header the root that goes with it.
- * The signature stays as it was, so all hangs on its covering the root (docs/protocol.md 2). */
+/* For one receiver, replaces a batch's items with others of equal length and updates the header's root. The signature
+ * is unchanged, which tests that it covers the root (docs/protocol.md 2). */
 #include <string.h>
 
 #include "sim/attacks/attack.h"
 
-/* Copies `bytes` to `to`, with `length` bytes changed where they are found first. False: they are not in there. */
+/* Copies `bytes` to `to`, replacing the first `old` with `new`. False if not found. */
 static bool copy_replaced(uint8_t *to, struct slice bytes, const void *old, const void *new, size_t length) {
     memcpy(to, bytes.data, bytes.bytes);
     for (size_t at = 0; at + length <= bytes.bytes; at++) {

@@ -1,5 +1,5 @@
-/* Two correct copies of one key, each with a ledger of its own (Twins, Bano et al. 2020): what a cloned data directory is. Nothing is
- * changed on the way; that each talks with a part of the others, and with another part later, is the links' work (sim/links.c). */
+/* Two correct replicas with one key and separate ledgers, like a cloned data directory (Twins, Bano et al. 2020). No
+ * frame is altered; sim/links.c connects each twin to a changing subset of peers. */
 #include "sim/attacks/attack.h"
 
 const struct sim_attack attack_twins = {
