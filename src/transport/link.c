@@ -251,6 +251,7 @@ static void link_receive(struct link *link) {
         }
         frames_commit(&link->frames, (size_t)result);
         link_deliver(link);
+        if (link->state == LINK_UP && link->pipe.input.bytes == 0 && SSL_has_pending(link->session) == 0) return;
     }
 }
 

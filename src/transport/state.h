@@ -46,9 +46,9 @@ struct transport {
     enum tls_identity identity; /* presented to the next caller */
     uv_tcp_t listener;
     uv_prepare_t flusher;
-    bool unaccepted; /* a connection waits for memory */
-    bool unflushed;  /* something was queued since the last flush */
-    size_t parts;    /* handles and links that libuv still knows; the last one frees the transport */
+    bool unaccepted;    /* a connection waits for memory */
+    uint32_t unflushed; /* frames wait only for members below this number */
+    size_t parts;       /* handles and links that libuv still knows; the last one frees the transport */
     bool closing;
     void (*closed)(void *context);
     void *closed_context;

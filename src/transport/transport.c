@@ -48,7 +48,7 @@ static void transport_on_closed(uv_handle_t *handle) { transport_release(handle-
 static void transport_on_turn_end(uv_prepare_t *flusher) {
     struct transport *transport = flusher->data;
     if (transport->unaccepted && !transport->closing) listener_accept(transport);
-    if (transport->unflushed) transport_flush(transport);
+    transport_flush(transport);
 }
 
 static enum status transport_check_config(const struct transport_config *config, char *ret_detail,
@@ -187,13 +187,14 @@ enum status transport_send(struct transport *transport, uint32_t member, enum tr
     }
     peer->stats.frames_out += 1;
     peer->stats.bytes_out += frame.bytes;
-    transport->unflushed = true;
+    if (peer->number >= transport->unflushed) transport->unflushed = peer->number + 1;
     return STATUS_OK;
 }
 
 void transport_flush(struct transport *transport) {
-    transport->unflushed = false;
-    for (uint32_t number = 0; number < MEMBERS_MAX; number++) {
+    uint32_t count = transport->unflushed;
+    transport->unflushed = 0;
+    for (uint32_t number = 0; number < count; number++) {
         struct link *link = transport->peers[number].link;
         if (link != NULL && link_queued_bytes(link) > 0) link_flush(link);
     }
