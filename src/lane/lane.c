@@ -478,17 +478,14 @@ static void execute_entry(struct lanes *lanes, const struct tip *entry) {
     struct batch *tip = lane->tip;
     uint64_t old_seq = lane->base.seq;
     bool tip_stays = tip != NULL && tip->seq >= entry->seq && lane_ancestor(tip, entry->seq) == batch;
+    if (tip == batch) lane->tip = NULL;
     struct cut_tip base = {entry->seq, entry->hash};
     lane_remember_executed(lane, batch, old_seq);
     lane->base_wall_us = batch->wall_us;
     if (lane->forked) drop_other_versions(lanes, lane, old_seq, &base);
     lane->base = base;
     free_executed(lanes, lane, old_seq, base.seq);
-    if (!tip_stays) {
-        choose_tip(lane, lanes->members);
-    } else if (tip->seq == base.seq) {
-        lane->tip = NULL;
-    }
+    if (!tip_stays) choose_tip(lane, lanes->members);
 }
 
 void lanes_execute(struct lanes *lanes, const struct block *block) {
