@@ -8,8 +8,8 @@
 #include "base/check.h"
 #include "base/num.h"
 
-/* Budget for blocks with proofs: one unvalidated for each view open to proposals, and as many validated. If one is
- * refused (STATUS_BUSY), the leader's next block goes without. */
+/* Budget for blocks with proofs: one unvalidated for each view open to proposals, and as many validated. Further ones
+ * are refused with STATUS_BUSY. */
 enum { LARGE_BLOCKS_MAX = 2 * (VIEWS_AHEAD_MAX + 1) };
 
 static size_t votes_bytes(uint32_t members) { return members * sizeof(struct block_vote); }

@@ -1,6 +1,6 @@
 /* Executes a block (docs/protocol.md 5). The order of leaves is part of the log format: batch headers in execution
  * order, proofs, renewals, verdicts in the questions' creation order, calibrations of closed families, detector
- * alarms, and one state record.
+ * alarms, the next roster if the epoch ends, and one state record.
  *
  * Invariants: questions are evaluated once, at the end of the block and in creation order, so it does not matter how
  * evidence is split among its batches. Every block adds at least one leaf. */

@@ -164,7 +164,7 @@ enum status node_config_write(const struct node_config *config, struct config_de
  *     {"credimus": 1, "name": "indicators", "created": "2026-01-02T03:04:05.000006Z", "threshold": "3/4",
  *      "state_bytes_max": 1073741824, "members": [{"name": "m0", "key": "<64 hex>"}, ...], "vacant": 2, "rules": 2}
  * "vacant" places are for future members (default none), and a group without "rules" begins with rules 1. "created" has
- * exactly six decimals and is in UTC. Unknown keys, duplicate keys and whatever genesis_valid refuses are refused. Also
+ * at most six decimals and is in UTC. Unknown keys, duplicate keys and whatever genesis_valid refuses are refused. Also
  * accepts a group file (node/group_file.h), and takes its genesis. */
 enum status genesis_load(const char *path, struct genesis *ret_genesis, struct config_detail *ret_detail) MUST_USE;
 /* Creates the file, mode 0644. STATUS_CONFLICT when there is one already, STATUS_IO. */

@@ -7,8 +7,7 @@
  *   for the largest share S/h of its threshold that any detector shows. Only the F = floor((n - 1) / 3) most suspicious
  *   members lose weight, the lowest number first among equals. So even when all of them are honest, liars do not
  *   reach half of the weight; and statistics alone never take more than four fifths from anyone.
- * - A proof (fork, vote, wrong answer, false reveal) takes all weight from the next block on, until the members
- *   reinstate.
+ * - A proof (fork, vote, wrong answer, false reveal) takes all weight from the next block on.
  * - A newcomer, or a member with a new key, starts at half weight and earns the rest over 256 blocks.
  *
  * Members can't accuse each other, so slander is impossible. Nor is suspicion reset when too many are suspected,

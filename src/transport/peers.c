@@ -61,7 +61,7 @@ void peers_init(struct transport *transport) {
     }
 }
 
-/* A new or changed member is dialled at once, with its backoff reset. */
+/* Resets the backoff, so that a new or changed member is dialled at once. */
 static void peers_set_one(struct transport_peer *peer, const struct transport_member *member, char *host) {
     bool known_key = peer->known && memcmp(peer->key, member->key, KEY_BYTES) == 0;
     if (peer->known && !known_key) peer->stale = true;

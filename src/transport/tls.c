@@ -13,7 +13,7 @@ static const uint8_t protocol_name[] = "\x0a"
                                        "credimus/1";
 enum { PROTOCOL_NAME_BYTES = sizeof protocol_name - 1 };
 
-/* AES-GCM is usually accelerated in hardware; ChaCha20 is meant for CPUs where it is not. */
+/* Members choose AES-GCM, which is usually accelerated in hardware, unless a peer offers only ChaCha20. */
 static const char cipher_suites[] = "TLS_AES_128_GCM_SHA256:TLS_CHACHA20_POLY1305_SHA256";
 /* Ours takes about 250 bytes. */
 enum { CERTIFICATE_BYTES_MAX = 4096 };

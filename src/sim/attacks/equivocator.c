@@ -1,5 +1,5 @@
 /* The equivocating leader: two blocks in one view, each for one half of the members. The second is as valid as the first: the same parent
- * and the same certificates, but fewer entries. Its own further votes follow the block that the receiver was shown. */
+ * and the same certificates, but fewer entries. */
 #include "base/check.h"
 #include "sim/attacks/attack.h"
 
