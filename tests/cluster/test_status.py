@@ -25,6 +25,10 @@ def main() -> None:
     with Cluster(4) as cluster:
         first, *others = cluster.members
         cluster.wait_until(lambda: all(readiness(m) == (200, []) for m in cluster.members), "all is well")
+        # A member that is still asking the others after its start would pass for one that forgot.
+        for member in cluster.members:
+            member.ask(title=f"Is m{member.number} signing?", hypotheses=["yes", "no"], mode="pool")
+        cluster.settle()
         assert "->" not in cluster.run("status", first.directory, "--cluster")
         for member in others[1:]:
             member.kill()
