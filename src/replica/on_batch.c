@@ -10,7 +10,7 @@ enum status replica_check_batch(struct replica *r, struct slice header_bytes, st
     TRY(header_read(header_bytes, &r->chain, ret_header, ret_hash));
     if (!keyring_has(&r->keyring, ret_header->member)) return STATUS_UNKNOWN_MEMBER;
     if (body.bytes != ret_header->bytes) return STATUS_BAD_HASH;
-    TRY(header_verify(header_bytes, &r->chain, r->keyring.keys[ret_header->member]));
+    TRY(header_verify_member(header_bytes, &r->chain, &r->keyring));
     TRY(items_expect(body, ret_header->count, &ret_header->root));
     return frame_contents_check(contents, body, ret_header->count);
 }

@@ -154,3 +154,12 @@ enum status header_verify(struct slice bytes, const struct hash *chain, const ui
     TRY(form_read(bytes, &object, &header));
     return ed25519_verify(key, header_signed_bytes(&header, object.payload, chain, buffer), object.signature);
 }
+
+enum status header_verify_member(struct slice bytes, const struct hash *chain, const struct keyring *keyring) {
+    struct cose_sign1 object;
+    struct header header;
+    uint8_t buffer[SIGNED_BYTES_MAX];
+    TRY(form_read(bytes, &object, &header));
+    return keyring_verify(keyring, header.member, header_signed_bytes(&header, object.payload, chain, buffer),
+                          object.signature);
+}

@@ -14,6 +14,7 @@
 #include "base/limits.h"
 #include "base/status.h"
 #include "codec/cose.h"
+#include "wire/keyring.h"
 
 /* One entry of a causal frontier or of a cut: batch `seq` of lane `member`, by the hash of its header. */
 struct tip {
@@ -72,6 +73,9 @@ enum status header_read(struct slice bytes, const struct hash *chain, struct hea
 
 /* STATUS_OK when the owner's key signed exactly these bytes under `chain`; reads the form first. */
 enum status header_verify(struct slice bytes, const struct hash *chain, const uint8_t key[KEY_BYTES]) MUST_USE;
+/* The same with the key of the member that the header names; STATUS_UNKNOWN_MEMBER. */
+enum status header_verify_member(struct slice bytes, const struct hash *chain,
+                                 const struct keyring *keyring) MUST_USE;
 
 /* The header with zeros for its signature, written to `buffer`: a batch's leaf from rules 4 on. An author can make many
  * valid signatures of one header, and members agree only on the hash, which determines every other byte. Bytes that are
