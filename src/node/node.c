@@ -279,6 +279,8 @@ static void node_stop(struct node *node, int exit_status) {
 static void node_on_signal(uv_signal_t *handle, int number) {
     struct node *node = handle->data;
     node_log(LOG_INFO, "stopping on signal %d", number);
+    turn_touched(&node->turn); /* commits what was deferred */
+    if (!node->closing) turn_end(&node->turn, node_now(node));
     node_stop(node, 0);
 }
 
