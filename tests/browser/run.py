@@ -54,6 +54,8 @@ def certificates(cluster, told):
     """Certificate files of verdicts, of open questions and of a family."""
     first = cluster.members[world.SHOWN]
     family = first.ask(title="Which of two?", hypotheses=["one", "two"], mode="panel", family="pairs")
+    height = first.status()["height"]
+    cluster.wait_until(lambda: all(m.status()["height"] >= height for m in cluster.members), "all know the question")
     for i, member in enumerate(cluster.members):
         world.tell(member, family, f"look {i}", llr="1.5")
     first.request("POST", "/v1/families/pairs/close?ack=final")
