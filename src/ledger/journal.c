@@ -112,6 +112,7 @@ static void apply_not_waiting(struct memory_ledger *ledger, size_t position) {
     while (gone < list->count && ledger->journal[list->entries[gone]].number < ledger->journal[position].number)
         gone++;
     list->count -= gone;
+    if (gone == 0) return;
     memmove(list->entries, list->entries + gone, list->count * sizeof *list->entries);
 }
 
