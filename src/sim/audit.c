@@ -126,9 +126,22 @@ static bool read_own_vote(const struct sim_member *body, struct slice bytes, str
     return is_vote && ret_vote->member == body->number;
 }
 
+/* The ordering contract (docs/protocol.md 11), written down a second time. */
+static bool audit_may_leave(const struct sim_member *body, const struct vote *vote) {
+    const uint64_t *durable = body->durable_votes;
+    uint64_t place = audit_place_of(vote);
+    if (place <= durable[vote->kind - 1]) return true;
+    return vote->kind == VOTE_NOTARIZE &&
+           (place <= durable[VOTE_NULLIFY - 1] + 1 || place <= durable[VOTE_FINALIZE - 1] + 1);
+}
+
 void sim_audit_sent(struct sim_member *body, struct slice bytes) {
     struct vote vote;
-    if (read_own_vote(body, bytes, &vote) && vote_contradicts(&body->sim->said[body->number], &vote))
+    if (!read_own_vote(body, bytes, &vote)) return;
+    if (!audit_may_leave(body, &vote))
+        sim_violation(body->sim, "a vote leaves before it is durable or reserved", "member %u in view %llu",
+                      body->number, (unsigned long long)vote.view);
+    if (vote_contradicts(&body->sim->said[body->number], &vote))
         sim_violation(body->sim, "an honest member contradicts itself", "member %u in view %llu", body->number,
                       (unsigned long long)vote.view);
 }

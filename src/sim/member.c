@@ -91,6 +91,7 @@ void sim_after_input(struct sim_member *body) {
     replica_lane(body->replica, body->number, &own);
     replica_status(body->replica, &status);
     body->remembers = memory;
+    memcpy(body->durable_votes, body->votes, sizeof body->votes);
     body->is_sure = !status.is_asking;
     body->acknowledged_seq = num_max_u64(body->acknowledged_seq, own.tip.seq);
     body->newest_wall_us = num_max_u64(body->newest_wall_us, own.wall_us);

@@ -122,21 +122,22 @@ struct sim_member {
     uint64_t writes;
     uint64_t doomed_write; /* the write at which it crashes; 0: none */
     enum sim_fault_kind doom;
-    bool doomed;                   /* that write has happened */
-    bool in_height;                /* writes of a height are under way */
-    bool failing;                  /* its disk refuses writes */
-    uint64_t down_us;              /* how long it stays down after it stopped by itself */
-    enum sim_start restart;        /* how it restarts */
-    enum replica_memory remembers; /* stands in for the daemon's marker files */
-    bool is_sure;                  /* recovery completed, in this life or the last */
-    uint32_t generation;           /* of its key, which outlives its disk */
-    uint64_t flip;                 /* seed for a bit flip; 0: none */
-    uint64_t link_epoch;           /* whose roster governs its links */
-    bool is_gone;                  /* it has left, or has not joined yet */
-    bool *proven;                  /* members that it has a proof against */
-    struct said *heard_since;      /* by liar: what it heard in this life */
-    uint64_t votes[VOTE_KINDS];    /* positions of its newest votes (accidents.c) */
-    uint64_t *heard_votes;         /* [member * VOTE_KINDS + kind - 1]: the same, as received from peers */
+    bool doomed;                        /* that write has happened */
+    bool in_height;                     /* writes of a height are under way */
+    bool failing;                       /* its disk refuses writes */
+    uint64_t down_us;                   /* how long it stays down after it stopped by itself */
+    enum sim_start restart;             /* how it restarts */
+    enum replica_memory remembers;      /* stands in for the daemon's marker files */
+    bool is_sure;                       /* recovery completed, in this life or the last */
+    uint32_t generation;                /* of its key, which outlives its disk */
+    uint64_t flip;                      /* seed for a bit flip; 0: none */
+    uint64_t link_epoch;                /* whose roster governs its links */
+    bool is_gone;                       /* it has left, or has not joined yet */
+    bool *proven;                       /* members that it has a proof against */
+    struct said *heard_since;           /* by liar: what it heard in this life */
+    uint64_t votes[VOTE_KINDS];         /* positions of its newest votes (accidents.c) */
+    uint64_t durable_votes[VOTE_KINDS]; /* the same, at the last commit */
+    uint64_t *heard_votes;              /* [member * VOTE_KINDS + kind - 1]: the same, as received from peers */
 
     struct sim_secret secret; /* of its latest question */
     uint32_t families;        /* that it closed */
