@@ -57,17 +57,10 @@ static const struct view *pending_in_turn(struct agreement *a, uint64_t now_us) 
     return view;
 }
 
-static void pending_fetch(struct agreement *a, uint64_t now_us, const struct view *view) {
-    struct hash missing = view->pending.block;
-    struct agreement_block *block = agreement_find_in(view, &missing);
-    enum chain chain = block != NULL ? agreement_chain(a, block, &missing) : CHAIN_MISSING;
-    if (chain == CHAIN_MISSING) agreement_ask_block(a, now_us, ASK_PENDING, &missing);
-    if (chain == CHAIN_HELD) a->host.fetch(a->host.context, &view->pending.block);
-}
-
 void agreement_try_pending(struct agreement *a, uint64_t now_us) {
     for (struct view *view = pending_after(a, 0); view != NULL; view = pending_after(a, view->number))
         if (agreement_is_available(a, view, &view->pending.block)) pending_accept(a, now_us, view);
     const struct view *wanted = pending_in_turn(a, now_us);
-    if (wanted != NULL) pending_fetch(a, now_us, wanted);
+    if (wanted != NULL && agreement_fetch_chain(a, now_us, ASK_PENDING, wanted, &wanted->pending.block) != NULL)
+        a->host.fetch(a->host.context, &wanted->pending.block);
 }

@@ -66,6 +66,15 @@ enum chain agreement_chain(struct agreement *a, struct agreement_block *top, str
     return block->height == a->final_height + 1 ? CHAIN_HELD : CHAIN_BROKEN;
 }
 
+struct agreement_block *agreement_fetch_chain(struct agreement *a, uint64_t now_us, enum ask why,
+                                              const struct view *view, const struct hash *hash) {
+    struct hash missing = *hash;
+    struct agreement_block *block = agreement_find_in(view, hash);
+    enum chain chain = block != NULL ? agreement_chain(a, block, &missing) : CHAIN_MISSING;
+    if (chain == CHAIN_MISSING) agreement_ask_block(a, now_us, why, &missing);
+    return chain == CHAIN_HELD ? block : NULL;
+}
+
 /* Whether `parent` may be extended in `view`: it is notarized at some u < view (or the newest final block), and every
  * view between is nullified. On false `ret_gap` is the newest view whose certificate is missing, 0 when none could
  * help. */
@@ -127,11 +136,8 @@ static const struct view *oldest_finalization(const struct agreement *a) {
 static bool finalize_oldest(struct agreement *a, uint64_t now_us) {
     const struct view *view = oldest_finalization(a);
     const struct view_certificate *finalization = &view->certificates[VOTE_FINALIZE];
-    struct hash missing = finalization->block;
-    struct agreement_block *last = agreement_find_in(view, &missing);
-    enum chain chain = last != NULL ? agreement_chain(a, last, &missing) : CHAIN_MISSING;
-    if (chain == CHAIN_MISSING) agreement_ask_block(a, now_us, ASK_FINAL, &missing);
-    if (chain != CHAIN_HELD) return false;
+    struct agreement_block *last = agreement_fetch_chain(a, now_us, ASK_FINAL, view, &finalization->block);
+    if (last == NULL) return false;
     finalize_up_to(a, last);
     agreement_shorten_timer(a);
     a->final_us = now_us;

@@ -50,11 +50,8 @@ static bool notarized_is_held(struct agreement *a, uint64_t now_us, const struct
                               uint64_t *ret_height) {
     struct hash hash;
     if (!agreement_notarized_hash(view, &hash)) return false;
-    struct hash missing = hash;
-    struct agreement_block *block = agreement_find_in(view, &hash);
-    enum chain chain = block != NULL ? agreement_chain(a, block, &missing) : CHAIN_MISSING;
-    if (chain == CHAIN_MISSING) agreement_ask_block(a, now_us, ASK_OWN, &missing);
-    if (chain != CHAIN_HELD) return false;
+    const struct agreement_block *block = agreement_fetch_chain(a, now_us, ASK_OWN, view, &hash);
+    if (block == NULL) return false;
     *ret_hash = hash;
     *ret_height = block->height;
     return true;

@@ -151,6 +151,10 @@ bool agreement_notarized_as(const struct view *view, const struct hash *hash);
 bool agreement_names(const struct view *view, const struct hash *hash); /* by a pending notarization, too */
 bool agreement_notarized_hash(const struct view *view, struct hash *ret_hash);
 enum chain agreement_chain(struct agreement *a, struct agreement_block *top, struct hash *ret_missing);
+/* The block `hash` of this view if it is held with all its ancestors. Otherwise NULL, and the first missing one is
+ * requested. */
+struct agreement_block *agreement_fetch_chain(struct agreement *a, uint64_t now_us, enum ask why,
+                                              const struct view *view, const struct hash *hash);
 bool agreement_parent_proven(const struct agreement *a, uint64_t view, const struct hash *parent,
                              uint64_t *ret_parent_view, uint64_t *ret_gap);
 bool agreement_unfinalized(const struct agreement *a);
