@@ -1,4 +1,4 @@
-"""One member's CPU time for pages of questions and of TAXII objects, in a group of four with many verdicts.
+"""One member's CPU time and longest pause for pages of questions and of TAXII objects, in a group of four with many verdicts.
 
 usage: python3 bench/lists.py [QUESTIONS]      (default: 100000)
 """
@@ -9,6 +9,7 @@ import sys
 import time
 
 from groups import Cluster, Member, cpu_milliseconds
+from pause import pause_milliseconds
 
 PORTION = 5000
 OBJECTS = "/taxii2/root/collections/verdicts/objects/"
@@ -25,20 +26,27 @@ def fill(cluster: Cluster, count: int) -> None:
     cluster.settle()
 
 
-def milliseconds(member: Member, path: str) -> float:
-    return cpu_milliseconds(member, lambda: member.get(path))
+def measure(member: Member, path: str) -> None:
+    cpu = statistics.median(cpu_milliseconds(member, lambda: member.get(path)) for _ in range(11))
+    pause = statistics.median(pause_milliseconds(member, path) for _ in range(11))
+    print(f"{cpu:8.1f} ms of CPU {pause:6.1f} ms pause  {path}")
 
 
 def main(count: int) -> None:
-    queries = ["order=newest", "text=HOST77", "order=surest&status=decided", f"order=title&offset={count // 2}"]
+    queries = ["order=newest", "text=HOST77", "order=surest&status=decided", "order=title", "limit=1000"]
+    queries += [f"order={order}&offset={count // 2}" for order in ("newest", "title")]
     with Cluster(4, rules=3) as cluster:
         member = cluster.members[0]
         fill(cluster, count)
         began = time.monotonic()
         cluster.wait_until(lambda: member.get(OBJECTS), "the collection is published", 600)
         print(f"{time.monotonic() - began:8.1f} s   first TAXII request")
-        for path in (*(f"/v1/questions?{query}" for query in (*queries, "limit=1000")), OBJECTS):
-            print(f"{statistics.median(milliseconds(member, path) for _ in range(11)):8.1f} ms  {path}")
+        measure(member, "/healthz")
+        for query in queries:
+            measure(member, f"/v1/questions?{query}")
+        version = member.get(OBJECTS)["objects"][-1]["modified"]
+        for query in ("limit=1000", "limit=100", "match[type]=identity", f"limit=100&match[version]={version}"):
+            measure(member, f"{OBJECTS}?{query}")
         for file in (pathlib.Path(member.directory, name) for name in ("history.db", "taxii.db")):
             print(f"{file.stat().st_size / 1e6:8.1f} MB  {file.name}")
 

@@ -9,12 +9,10 @@
 #include "base/num.h"
 #include "crypto/sha256.h"
 
-/* A row's place in an order: by key, then by words if there are any, then newest first. */
-struct catalog_hit {
-    uint64_t key;
-    const char *words;
-    uint32_t index;
-};
+/* Work is counted in comparisons of keys. Comparing words costs several, as does searching them. */
+enum { CATALOG_WORDS_WORK = 4, CATALOG_BYTES_PER_WORK = 16 };
+/* Rows that locate an offset to within a few percent of the list. */
+enum { CATALOG_SAMPLE = 256 };
 
 /* Rows. */
 
@@ -67,19 +65,17 @@ static void catalog_append(struct catalog *catalog, const struct record_belief *
     if (catalog->count == catalog->capacity) {
         catalog->capacity = catalog->capacity == 0 ? 256 : 2 * catalog->capacity;
         struct catalog_row *rows = realloc(catalog->rows, catalog->capacity * sizeof *rows);
-        free(catalog->hits);
-        catalog->hits = malloc(catalog->capacity * sizeof *catalog->hits);
-        CHECK(rows != NULL && catalog->hits != NULL);
+        CHECK(rows != NULL);
         catalog->rows = rows;
+        ranking_reserve(&catalog->ranking, catalog->capacity);
     }
-    catalog->rows[catalog->count++] = (struct catalog_row){.words = catalog_words(belief), .id = belief->question};
+    char *words = catalog_words(belief);
+    catalog->rows[catalog->count++] =
+        (struct catalog_row){.words = words, .words_bytes = (uint32_t)strlen(words), .id = belief->question};
 }
 
-void catalog_note(struct catalog *catalog, uint32_t index, const struct record_belief *belief, bool is_own) {
+static void catalog_update(struct catalog_row *row, const struct record_belief *belief, bool is_own) {
     uint8_t value[ABOUT_VALUE_BYTES_MAX];
-    CHECK(index <= catalog->count);
-    if (index == catalog->count) catalog_append(catalog, belief);
-    struct catalog_row *row = &catalog->rows[index];
     bool has_ended = belief->about.lifetime_us == 0 && belief->status != QUESTION_OPEN;
     row->height = belief->height;
     row->verdict_height = has_ended ? belief->height : belief->verdict_height;
@@ -91,19 +87,10 @@ void catalog_note(struct catalog *catalog, uint32_t index, const struct record_b
     row->is_own = is_own;
 }
 
-void catalog_init(struct catalog *catalog, uint64_t seed) {
-    *catalog = (struct catalog){.pivots = prng_seeded(seed)};
-}
-
-void catalog_free(struct catalog *catalog) {
-    for (uint32_t i = 0; i < catalog->count; i++) free(catalog->rows[i].words);
-    free(catalog->rows);
-    free(catalog->hits);
-}
-
 /* Orders. */
 
-static struct catalog_hit catalog_hit_of(const struct catalog *catalog, uint32_t index, enum catalog_order order) {
+static struct ranking_entry catalog_entry_of(const struct catalog *catalog, uint32_t index) {
+    enum catalog_order order = catalog->search.query.order;
     const struct catalog_row *row = &catalog->rows[index];
     const uint64_t keys[CATALOG_ORDERS] = {
         [CATALOG_OLDEST] = index,
@@ -112,37 +99,7 @@ static struct catalog_hit catalog_hit_of(const struct catalog *catalog, uint32_t
         [CATALOG_UNSUREST] = row->sureness > 0 ? row->sureness : UINT64_MAX,
         [CATALOG_MARGIN] = UINT64_MAX - row->margin,
     };
-    return (struct catalog_hit){keys[order], order == CATALOG_TITLE ? row->words : NULL, index};
-}
-
-static int catalog_compare(const void *first, const void *second) {
-    const struct catalog_hit *a = first, *b = second;
-    if (a->key != b->key) return a->key < b->key ? -1 : 1;
-    int by_words = a->words != NULL && b->words != NULL ? strcmp(a->words, b->words) : 0;
-    return by_words != 0 ? by_words : (a->index < b->index) - (a->index > b->index);
-}
-
-static void catalog_swap(struct catalog_hit *a, struct catalog_hit *b) {
-    struct catalog_hit held = *a;
-    *a = *b;
-    *b = held;
-}
-
-/* Quickselect: rearranges the hits from `low` up to `high` so that those before `border` are the least. */
-static void catalog_split(struct catalog *catalog, uint32_t low, uint32_t border, uint32_t high) {
-    struct catalog_hit *hits = catalog->hits;
-    while (low < border && border < high) {
-        struct catalog_hit *pivot = &hits[high - 1];
-        uint32_t at = low;
-        catalog_swap(pivot, &hits[low + prng_below(&catalog->pivots, high - low)]);
-        for (uint32_t i = low; i < high - 1; i++)
-            if (catalog_compare(&hits[i], pivot) < 0) catalog_swap(&hits[i], &hits[at++]);
-        catalog_swap(pivot, &hits[at]);
-        if (at < border)
-            low = at + 1;
-        else
-            high = at;
-    }
+    return (struct ranking_entry){keys[order], order == CATALOG_TITLE ? row->words : NULL, index};
 }
 
 /* Filters. */
@@ -161,56 +118,142 @@ static bool catalog_is_about(const struct catalog_row *row, const char *subject)
     return strcmp(line != NULL ? line + 1 : row->words, subject) == 0;
 }
 
-/* Leaves what the query matches in `hits`, and counts it. */
-static void catalog_filter(struct catalog *catalog, const struct catalog_query *query, struct catalog_page *page) {
-    char *text = catalog_fold(query->text != NULL ? query->text : "");
-    char *subject = catalog_fold(query->subject != NULL ? query->subject : "");
-    uint64_t outcome = query->outcome != NULL ? catalog_hash(slice_of_text(query->outcome)) : 0;
-    for (uint32_t i = 0; i < catalog->count; i++) {
-        const struct catalog_row *row = &catalog->rows[i];
-        if ((query->is_own && !row->is_own) || (query->outcome != NULL && row->outcome != outcome)) continue;
-        if (!catalog_id_begins(&row->id, text) && strstr(row->words, text) == NULL && !catalog_is_about(row, subject))
-            continue;
-        page->by_status[row->status]++;
-        if (!query->has_status || row->status == query->status)
-            catalog->hits[page->matched++] = catalog_hit_of(catalog, i, query->order);
-    }
-    free(text);
-    free(subject);
+/* Every filter but the status. */
+static bool catalog_passes(const struct catalog_search *search, const struct catalog_row *row) {
+    if ((search->query.is_own && !row->is_own) || (search->has_outcome && row->outcome != search->outcome))
+        return false;
+    return catalog_id_begins(&row->id, search->text) || strstr(row->words, search->text) != NULL ||
+           (search->has_subject && catalog_is_about(row, search->subject));
 }
 
-/* Pages. A cursor is {index, key, 1} of the last hit of the page before. */
-
-/* Moves the hits of earlier pages to the front, and returns how many they are. */
-static uint32_t catalog_skip(struct catalog *catalog, enum catalog_order order, const struct cursor *from,
-                             uint32_t matched) {
-    uint32_t skipped = 0;
-    if (from->least == 0 || from->major >= catalog->count) {
-        skipped = (uint32_t)num_min_u64(from->major, matched);
-        catalog_split(catalog, 0, skipped, matched);
-        return skipped;
-    }
-    struct catalog_hit last = catalog_hit_of(catalog, (uint32_t)from->major, order);
-    last.key = from->minor;
-    for (uint32_t i = 0; i < matched; i++)
-        if (catalog_compare(&catalog->hits[i], &last) <= 0)
-            catalog_swap(&catalog->hits[i], &catalog->hits[skipped++]);
-    return skipped;
+static bool catalog_wants_status(const struct catalog_query *query, unsigned status) {
+    return !query->has_status || status == query->status;
 }
 
-void catalog_select(struct catalog *catalog, const struct catalog_query *query, const struct cursor *from,
-                    uint32_t limit, struct catalog_page *ret_page) {
-    CHECK(limit <= CATALOG_PAGE_MAX);
-    *ret_page = (struct catalog_page){.count = 0};
-    catalog_filter(catalog, query, ret_page);
-    uint32_t first = catalog_skip(catalog, query->order, from, ret_page->matched);
-    uint32_t count = (uint32_t)num_min_u64(limit, ret_page->matched - first);
-    if (count == 0) return;
-    struct catalog_hit *hits = catalog->hits + first;
-    catalog_split(catalog, first, first + count, ret_page->matched);
-    qsort(hits, count, sizeof *hits, catalog_compare);
-    for (uint32_t i = 0; i < count; i++) ret_page->questions[i] = hits[i].index;
-    ret_page->count = count;
-    ret_page->has_next = first + count < ret_page->matched;
-    ret_page->next = (struct cursor){hits[count - 1].index, hits[count - 1].key, 1};
+/* Searches. A cursor is {index, key, 1} of the last entry of the page before. */
+
+enum catalog_tally { CATALOG_WITHDRAW = -1, CATALOG_ENTER = 1 };
+
+/* Enters a row into the search's counts and ranking, or undoes that. */
+static void catalog_tally_row(struct catalog *catalog, uint32_t index, enum catalog_tally tally) {
+    struct catalog_search *search = &catalog->search;
+    const struct catalog_row *row = &catalog->rows[index];
+    if (!catalog_passes(search, row)) return;
+    search->by_status[row->status] += (uint32_t)tally;
+    if (!catalog_wants_status(&search->query, row->status)) return;
+    struct ranking_entry entry = catalog_entry_of(catalog, index);
+    if (search->has_cursor && !ranking_precedes(&search->cursor, &entry)) return;
+    if (tally == CATALOG_ENTER)
+        ranking_add(&catalog->ranking, &entry);
+    else
+        ranking_remove(&catalog->ranking, index);
+}
+
+static void catalog_search_clear(struct catalog *catalog) {
+    free(catalog->search.text);
+    free(catalog->search.subject);
+    catalog->search = (struct catalog_search){.is_running = false};
+    ranking_reset(&catalog->ranking, NULL);
+}
+
+/* Runs the search on a sample, and keeps only the border. A bad estimate costs steps, but changes no result. */
+static void catalog_estimate_border(struct catalog *catalog) {
+    struct catalog_search *search = &catalog->search;
+    uint32_t stride = catalog->count / CATALOG_SAMPLE + 1;
+    if (search->offset < stride) return;
+    for (uint32_t i = 0; i < catalog->count; i += stride) catalog_tally_row(catalog, i, CATALOG_ENTER);
+    while (ranking_seek(&catalog->ranking, search->offset / stride)) continue;
+    ranking_reset(&catalog->ranking, &catalog->ranking.border);
+    memset(search->by_status, 0, sizeof search->by_status);
+}
+
+void catalog_search_begin(struct catalog *catalog, const struct catalog_query *query, const struct cursor *from) {
+    struct catalog_search *search = &catalog->search;
+    catalog_search_clear(catalog);
+    *search = (struct catalog_search){
+        .is_running = true,
+        .query = {.has_status = query->has_status,
+                  .status = query->status,
+                  .is_own = query->is_own,
+                  .order = query->order},
+        .text = catalog_fold(query->text != NULL ? query->text : ""),
+        .subject = catalog_fold(query->subject != NULL ? query->subject : ""),
+        .has_outcome = query->outcome != NULL,
+        .outcome = query->outcome != NULL ? catalog_hash(slice_of_text(query->outcome)) : 0,
+        .has_cursor = from->least != 0 && from->major < catalog->count,
+        .high = catalog->count,
+    };
+    search->has_subject = strstr(search->subject, search->text) == NULL;
+    if (search->has_cursor) {
+        search->cursor = catalog_entry_of(catalog, (uint32_t)from->major);
+        search->cursor.key = from->minor;
+    } else {
+        search->offset = from->major;
+        catalog_estimate_border(catalog);
+    }
+}
+
+/* Rows are visited in the order that breaks ties, since a heap takes sorted entries fastest. Returns the work done
+ * outside the ranking. */
+static uint64_t catalog_visit_next(struct catalog *catalog) {
+    struct catalog_search *search = &catalog->search;
+    uint32_t index = search->query.order == CATALOG_OLDEST ? search->low++ : --search->high;
+    catalog_tally_row(catalog, index, CATALOG_ENTER);
+    bool reads_words = search->text[0] != '\0' || search->query.order == CATALOG_TITLE;
+    return reads_words ? CATALOG_WORDS_WORK + catalog->rows[index].words_bytes / CATALOG_BYTES_PER_WORK : 1;
+}
+
+bool catalog_search_step(struct catalog *catalog, uint64_t work) {
+    const struct catalog_search *search = &catalog->search;
+    struct ranking *ranking = &catalog->ranking;
+    uint64_t before = ranking->comparisons, weight = search->query.order == CATALOG_TITLE ? CATALOG_WORDS_WORK : 1;
+    CHECK(search->is_running);
+    for (uint64_t visits = 0; visits + (ranking->comparisons - before) * weight < work;) {
+        if (search->low < search->high)
+            visits += catalog_visit_next(catalog);
+        else if (!ranking_seek(ranking, search->offset))
+            return true;
+    }
+    return false;
+}
+
+void catalog_search_end(struct catalog *catalog, uint32_t limit, struct catalog_page *ret_page) {
+    const struct catalog_search *search = &catalog->search;
+    CHECK(search->is_running && limit <= CATALOG_PAGE_MAX);
+    *ret_page = (struct catalog_page){.count = (uint32_t)num_min_u64(limit, catalog->ranking.remaining.count)};
+    for (unsigned status = 0; status <= QUESTION_UNDECIDED; status++) {
+        ret_page->by_status[status] = search->by_status[status];
+        if (catalog_wants_status(&search->query, status)) ret_page->matched += search->by_status[status];
+    }
+    for (uint32_t i = 0; i < ret_page->count; i++) {
+        struct ranking_entry entry = ranking_take(&catalog->ranking);
+        ret_page->questions[i] = entry.index;
+        ret_page->next = (struct cursor){entry.index, entry.key, 1};
+    }
+    ret_page->has_next = catalog->ranking.remaining.count > 0;
+    catalog_search_clear(catalog);
+}
+
+/* Changes. */
+
+void catalog_note(struct catalog *catalog, uint32_t index, const struct record_belief *belief, bool is_own) {
+    const struct catalog_search *search = &catalog->search;
+    bool is_tallied = search->is_running && (index < search->low || index >= search->high);
+    CHECK(index <= catalog->count);
+    if (index == catalog->count)
+        catalog_append(catalog, belief);
+    else if (is_tallied)
+        catalog_tally_row(catalog, index, CATALOG_WITHDRAW);
+    catalog_update(&catalog->rows[index], belief, is_own);
+    if (!is_tallied) return;
+    catalog_tally_row(catalog, index, CATALOG_ENTER);
+    /* Make up for this change, so that the search ends however fast the rows change. */
+    if (search->low == search->high) (void)ranking_seek(&catalog->ranking, search->offset);
+}
+
+void catalog_free(struct catalog *catalog) {
+    catalog_search_clear(catalog);
+    ranking_free(&catalog->ranking);
+    for (uint32_t i = 0; i < catalog->count; i++) free(catalog->rows[i].words);
+    free(catalog->rows);
 }

@@ -1,10 +1,12 @@
 /* Catalog: one small row for each question, so that a list can be searched, counted and sorted without decoding a
- * record. A page costs one pass over the rows, whatever its order and wherever it begins. */
+ * record. A search is one pass over the rows, in steps of bounded work.
+ *
+ * Invariant: rows may change between steps, and the page is still exact for the rows as they are at the last step. */
 #ifndef API_CATALOG_H
 #define API_CATALOG_H
 
 #include "api/cursor.h"
-#include "base/prng.h"
+#include "api/ranking.h"
 #include "wire/record.h"
 
 enum { CATALOG_PAGE_MAX = 1000 };
@@ -29,17 +31,10 @@ struct catalog_row {
     uint64_t sureness;       /* grows with the probability of the leading hypothesis; 0 for a number */
     uint64_t outcome;        /* a hash of it */
     uint32_t changes;        /* calls of catalog_note */
+    uint32_t words_bytes;
     uint16_t margin;
     uint8_t status; /* enum question_status */
     bool is_own;
-};
-
-struct catalog {
-    struct catalog_row *rows; /* in the order of creation */
-    struct catalog_hit *hits; /* scratch space, one for each row */
-    uint32_t count;
-    uint32_t capacity;
-    struct prng pivots;
 };
 
 /* All zeros: every question, oldest first. */
@@ -63,13 +58,41 @@ struct catalog_page {
     struct cursor next;
 };
 
-/* No result depends on the seed; it keeps members from choosing titles that are slow to sort. */
-void catalog_init(struct catalog *catalog, uint64_t seed);
+/* Private to catalog.c. */
+struct catalog_search {
+    bool is_running;
+    struct catalog_query query; /* without its texts */
+    char *text;                 /* case-folded */
+    char *subject;              /* case-folded */
+    bool has_subject;           /* it can find rows that the text doesn't */
+    bool has_outcome;
+    uint64_t outcome;
+    bool has_cursor;
+    struct ranking_entry cursor; /* the last entry of the page before */
+    uint64_t offset;
+    uint32_t low, high; /* the rows from `low` up to `high` are still to be visited */
+    uint32_t by_status[QUESTION_UNDECIDED + 1];
+};
+
+/* All zeros is empty. */
+struct catalog {
+    struct catalog_row *rows; /* in the order of creation */
+    uint32_t count;
+    uint32_t capacity;
+    struct catalog_search search;
+    struct ranking ranking; /* the search's matches after its cursor */
+};
+
 void catalog_free(struct catalog *catalog);
 /* A question has changed, or is the next new one (checked). */
 void catalog_note(struct catalog *catalog, uint32_t index, const struct record_belief *belief, bool is_own);
-/* `from` is the `next` of the page before, which new questions don't shift, or just an offset in `major`. */
-void catalog_select(struct catalog *catalog, const struct catalog_query *query, const struct cursor *from,
-                    uint32_t limit, struct catalog_page *ret_page);
+
+/* Replaces any running search. `from` is the `next` of the page before, which new questions don't shift, or just an
+ * offset in `major`. */
+void catalog_search_begin(struct catalog *catalog, const struct catalog_query *query, const struct cursor *from);
+/* Does about `work` row visits and comparisons. True when the page is ready. */
+bool catalog_search_step(struct catalog *catalog, uint64_t work);
+/* Call right after the step that returned true. */
+void catalog_search_end(struct catalog *catalog, uint32_t limit, struct catalog_page *ret_page);
 
 #endif

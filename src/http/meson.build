@@ -14,6 +14,6 @@ http_lib = static_library('http', page_files,
   'history.c', 'listen.c', 'metrics.c', 'origin.c', 'page.c', 'problems.c', 'proofs.c', 'proposals.c', 'publisher.c',
   'questions.c', 'reads.c', 'ready.c', 'recall.c', 'receipts.c', 'remember.c', 'resource.c', 'router.c', 'routes.c',
   'server.c', 'sidecar.c', 'situation.c', 'snapshots.c', 'status.c', 'stream.c', 'taxii.c', 'taxii_head.c', 'timeline.c',
-  'waiting.c', 'writes.c',
+  'portions.c', 'waiting.c', 'writes.c',
   include_directories: source_root, dependencies: http_needs)
 http_dep = declare_dependency(link_with: http_lib, include_directories: source_root, dependencies: http_needs)

@@ -137,7 +137,7 @@ static void metrics_put_http(struct text *text, const struct metrics_http *http)
         {"http_streams", "gauge", "Open event streams.", http->streams},
         {"http_streams_dropped_total", "counter", "Streams closed because the client fell behind.",
          http->streams_dropped},
-        {"http_waiting_requests", "gauge", "Requests waiting for an acknowledgement.", http->waiting},
+        {"http_waiting_requests", "gauge", "Requests waiting for an acknowledgement or a long read.", http->waiting},
         {"http_body_bytes", "gauge", "Bytes of request bodies held in memory.", http->body_bytes},
         {"disk_low", "gauge", "1 while submissions are refused because disk space is low.",
          http->disk != HTTP_DISK_ROOM},

@@ -7,6 +7,9 @@
 #include "http/resource.h"
 #include "http/timeline.h"
 
+/* A few tenths of a millisecond (catalog_search_step). */
+enum { QUESTIONS_PORTION = 16384 };
+
 static void questions_catalog(struct http *http, uint64_t index, const struct record_belief *belief) {
     const struct machine *machine = http_machine(http);
     catalog_note(http_catalog(http), (uint32_t)index, belief,
@@ -32,18 +35,28 @@ void questions_note(struct http *http, const struct record_belief *belief) {
         timeline_thin(http_timeline(http), (uint32_t)index, belief);
 }
 
-void questions_handle_list(struct request *request) {
-    struct http *http = request->http;
-    struct notes notes = http_notes(http);
-    struct catalog_page page;
-    struct text text = {0};
+static void questions_begin_search(const struct request *request) {
     struct catalog_query query = request->questions;
     struct subject subject;
     if (query.text != NULL) {
         subject_of(slice_of_text(query.text), &subject);
         query.subject = subject.text;
     }
-    catalog_select(http_catalog(http), &query, &request->from, (uint32_t)request->limit, &page);
+    catalog_search_begin(http_catalog(request->http), &query, &request->from);
+}
+
+static bool questions_search_portion(struct request *request) {
+    if (!request->has_begun) questions_begin_search(request);
+    return catalog_search_step(http_catalog(request->http), QUESTIONS_PORTION);
+}
+
+void questions_handle_list(struct request *request) {
+    struct http *http = request->http;
+    struct notes notes = http_notes(http);
+    struct catalog_page page;
+    struct text text = {0};
+    if (!portions_run(request, questions_search_portion)) return;
+    catalog_search_end(http_catalog(http), (uint32_t)request->limit, &page);
     text_put_text(&text, "{\"questions\": [");
     for (uint32_t i = 0; i < page.count; i++) {
         struct record_belief belief;

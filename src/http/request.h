@@ -109,7 +109,9 @@ struct request {
 
     /* While it waits. */
     bool is_waiting;
-    bool is_late; /* the time is up: it must be answered now */
+    bool is_late;      /* the time is up: it must be answered now */
+    bool is_long_read; /* it waits for its next portion */
+    bool has_begun;    /* its first portion is done */
     uint64_t deadline_ms;
     struct request *next;
     struct request *previous;
@@ -149,5 +151,9 @@ void access_handle_token(struct request *request);
 
 /* waiting.c: suspends the request until there is news. False if it is late or too many are waiting: answer it now. */
 bool waiting_add(struct request *request, uint64_t wait_ms);
+
+/* portions.c: does one portion of a long read if it is this request's turn; `portion` returns true after the last.
+ * False: the request is refused, or its handler will be called again. */
+bool portions_run(struct request *request, bool (*portion)(struct request *request));
 
 #endif

@@ -235,13 +235,14 @@ static void server_close_handle(struct http *http, uv_handle_t *handle) {
 }
 
 /* The handles whose initialisation can't fail. */
-enum { HANDLES_CERTAIN = 4 };
+enum { HANDLES_CERTAIN = 5 };
 
 static void close_handles(struct http *http) {
     server_close_handle(http, (uv_handle_t *)&http->timer);
     server_close_handle(http, (uv_handle_t *)&http->deadlines);
     server_close_handle(http, (uv_handle_t *)&http->prepare);
     server_close_handle(http, (uv_handle_t *)&http->pulse);
+    server_close_handle(http, (uv_handle_t *)&http->idle);
     if (http->handles > HANDLES_CERTAIN) server_close_handle(http, (uv_handle_t *)&http->poll);
 }
 
@@ -269,9 +270,11 @@ static bool server_open_handles(struct http *http) {
 
 static void init_handles(struct http *http) {
     int failed = uv_timer_init(http->loop, &http->timer) | uv_timer_init(http->loop, &http->deadlines) |
-                 uv_prepare_init(http->loop, &http->prepare) | uv_timer_init(http->loop, &http->pulse);
+                 uv_prepare_init(http->loop, &http->prepare) | uv_timer_init(http->loop, &http->pulse) |
+                 uv_idle_init(http->loop, &http->idle);
     CHECK(failed == 0); /* libuv documents no failure of these */
     http->timer.data = http->deadlines.data = http->prepare.data = http->poll.data = http->pulse.data = http;
+    http->idle.data = http;
     http->handles = HANDLES_CERTAIN;
 }
 
@@ -322,7 +325,6 @@ static struct http *server_create(const struct http_config *config) {
     set_limits(http, config);
     http->metrics.started_us = http_now(http).mono_us;
     events_init(&http->events, http_replica(http), http_now(http).wall_us);
-    catalog_init(&http->catalog, http->metrics.started_us);
     sidecar_init(&http->timeline, &timeline_layout, config->directory);
     questions_load(http);
     publisher_init(http, config->directory);

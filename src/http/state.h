@@ -38,6 +38,8 @@ struct http {
     uv_timer_t deadlines; /* runs while anything waits */
     uv_timer_t pulse;     /* background work: waking streams, closing idle connections, reading back */
     uv_prepare_t prepare; /* answers waiting requests at the end of each turn */
+    uv_idle_t idle;       /* runs while a long read waits */
+    uint64_t yielded_ns;  /* when the last portion of one ended */
     unsigned handles;     /* of the loop, not closed yet */
     bool is_closing;
     void (*closed)(void *context);
@@ -139,6 +141,8 @@ void remember_free(struct http *http);
 
 /* waiting.c */
 void waiting_remove(struct request *request);
+/* Resumes an answered request; the daemon has to run afterwards. */
+void waiting_release(struct request *request);
 /* Rechecks the waiting requests; true if any was answered. */
 bool waiting_settle(struct http *http);
 /* Times out and answers all of them, on shutdown. */

@@ -47,6 +47,11 @@ void waiting_remove(struct request *request) {
     if (http->waiting_count == 0) (void)uv_timer_stop(&http->deadlines);
 }
 
+void waiting_release(struct request *request) {
+    waiting_remove(request);
+    MHD_resume_connection(request->connection);
+}
+
 bool waiting_settle(struct http *http) {
     bool has_news_for_reads = http->has_news_for_reads;
     bool is_any_ready = false;
@@ -56,12 +61,11 @@ bool waiting_settle(struct http *http) {
         next = request->next;
         if (request->route->role > ROLE_READ) {
             writes_resume(request);
-        } else if (has_news_for_reads || request->is_late) {
+        } else if ((has_news_for_reads && !request->is_long_read) || request->is_late) {
             request->route->handle(request);
         }
         if (!request->is_answered) continue;
-        waiting_remove(request);
-        MHD_resume_connection(request->connection);
+        waiting_release(request);
         is_any_ready = true;
     }
     return is_any_ready;

@@ -8,6 +8,7 @@ foreach name, arguments : {
   'kill': [],
   'late': [],
   'learn': [],
+  'long_reads': [],
   'backup': [],
   'behind_proxy': [],
   'bad_input': [],

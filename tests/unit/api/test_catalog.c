@@ -9,7 +9,23 @@
 
 #include <cmocka.h>
 
+#include "base/prng.h"
+
 enum { QUESTIONS = 300 };
+
+static struct prng catalog_test_prng(void) {
+    const char *given = getenv("SEED");
+    uint64_t seed = given != NULL ? strtoull(given, NULL, 10) : 1;
+    print_message("SEED=%" PRIu64 "\n", seed);
+    return prng_seeded(seed);
+}
+
+static void catalog_test_select(struct catalog *catalog, const struct catalog_query *query, const struct cursor *from,
+                                uint32_t limit, struct catalog_page *ret_page) {
+    catalog_search_begin(catalog, query, from);
+    while (!catalog_search_step(catalog, 50)) continue;
+    catalog_search_end(catalog, limit, ret_page);
+}
 
 static struct record_belief catalog_test_belief_of(const char *title) {
     return (struct record_belief){.title = slice_of_text(title),
@@ -58,20 +74,25 @@ static uint32_t naive_list(const struct record_belief *beliefs, const struct cat
     return count;
 }
 
-static void expect_pages(struct catalog *catalog, const struct record_belief *beliefs, struct prng *prng) {
+static struct catalog_query catalog_test_query(struct prng *prng) {
     struct catalog_query query = {.order = (enum catalog_order)prng_below(prng, CATALOG_ORDERS)};
-    struct catalog_page page = {.has_next = true};
-    uint32_t expected[QUESTIONS], seen = 0;
     query.text = prng_chance(prng, 1, 3) ? "RED" : NULL;
     query.outcome = prng_chance(prng, 1, 4) ? "no" : NULL;
     query.is_own = prng_chance(prng, 1, 3);
     query.has_status = prng_chance(prng, 1, 3);
     query.status = (enum question_status)prng_below(prng, 3);
+    return query;
+}
+
+static void expect_pages(struct catalog *catalog, const struct record_belief *beliefs, struct prng *prng) {
+    struct catalog_query query = catalog_test_query(prng);
+    struct catalog_page page = {.has_next = true};
+    uint32_t expected[QUESTIONS], seen = 0;
     uint32_t count = naive_list(beliefs, &query, expected);
     for (; page.has_next; seen += page.count) {
         struct cursor from = prng_chance(prng, 1, 2) ? page.next : (struct cursor){.major = seen};
         uint32_t limit = (uint32_t)prng_between(prng, 1, 60);
-        catalog_select(catalog, &query, &from, limit, &page);
+        catalog_test_select(catalog, &query, &from, limit, &page);
         assert_int_equal(page.matched, count);
         assert_int_equal(page.count, limit < count - seen ? limit : count - seen);
         assert_memory_equal(page.questions, expected + seen, page.count * sizeof *expected);
@@ -81,20 +102,77 @@ static void expect_pages(struct catalog *catalog, const struct record_belief *be
     assert_int_equal(page.by_status[query.status], naive_list(beliefs, &query, expected));
 }
 
+static void catalog_test_change(struct catalog *catalog, struct record_belief *beliefs, uint32_t i,
+                                struct prng *prng) {
+    beliefs[i] = drawn_belief(prng, i);
+    catalog_note(catalog, i, &beliefs[i], i % 2 == 0);
+}
+
 static void any_query_then_the_pages_of_a_naive_sort(void **state) {
     static struct record_belief beliefs[QUESTIONS];
-    const char *given = getenv("SEED");
-    uint64_t seed = given != NULL ? strtoull(given, NULL, 10) : 1;
-    struct prng prng = prng_seeded(seed);
-    struct catalog catalog;
+    struct prng prng = catalog_test_prng();
+    struct catalog catalog = {0};
     (void)state;
-    print_message("SEED=%" PRIu64 "\n", seed);
-    catalog_init(&catalog, seed);
     for (uint32_t step = 0; step < 3 * QUESTIONS; step++) {
-        uint32_t i = step % QUESTIONS;
-        beliefs[i] = drawn_belief(&prng, i);
-        catalog_note(&catalog, i, &beliefs[i], i % 2 == 0);
+        catalog_test_change(&catalog, beliefs, step % QUESTIONS, &prng);
         if (step >= QUESTIONS) expect_pages(&catalog, beliefs, &prng);
+    }
+    catalog_free(&catalog);
+}
+
+/* A search that is never interrupted is the reference; the test above checks that one. */
+static void catalog_test_interrupt(struct catalog *catalog, struct record_belief *beliefs, struct prng *prng) {
+    struct catalog_query query = catalog_test_query(prng);
+    struct cursor from = {.major = prng_below(prng, 1u << prng_below(prng, 9))};
+    struct catalog_page page, expected;
+    catalog_test_select(catalog, &query, &from, 1, &page);
+    if (prng_chance(prng, 1, 2)) from = page.next;
+    catalog_search_begin(catalog, &query, &from);
+    while (!catalog_search_step(catalog, 1 + prng_below(prng, 40))) {
+        catalog_test_change(catalog, beliefs, (uint32_t)prng_below(prng, catalog->count), prng);
+        if (catalog->count < QUESTIONS) catalog_test_change(catalog, beliefs, catalog->count, prng);
+    }
+    catalog_search_end(catalog, 30, &page);
+    catalog_test_select(catalog, &query, &from, 30, &expected);
+    assert_memory_equal(&page, &expected, offsetof(struct catalog_page, has_next));
+    assert_int_equal(page.has_next, expected.has_next);
+    assert_memory_equal(&page.next, &expected.next, sizeof page.next);
+}
+
+static void rows_change_during_a_search_then_the_page_is_current(void **state) {
+    static struct record_belief beliefs[QUESTIONS];
+    struct prng prng = catalog_test_prng();
+    (void)state;
+    for (int round = 0; round < 2000; round++) {
+        struct catalog catalog = {0};
+        uint32_t count = (uint32_t)prng_between(&prng, 1, QUESTIONS);
+        for (uint32_t i = 0; i < count; i++) catalog_test_change(&catalog, beliefs, i, &prng);
+        catalog_search_begin(&catalog, &(struct catalog_query){0}, &(struct cursor){.major = 5});
+        (void)catalog_search_step(&catalog, 100); /* abandoned */
+        catalog_test_interrupt(&catalog, beliefs, &prng);
+        catalog_free(&catalog);
+    }
+}
+
+static void many_questions_then_no_step_exceeds_its_work(void **state) {
+    enum { DEPTH = 14, WORK = 500 };
+    struct prng prng = catalog_test_prng();
+    struct catalog catalog = {0};
+    const struct catalog_search *search = &catalog.search;
+    (void)state;
+    for (uint32_t i = 0; i < 1u << DEPTH; i++) {
+        struct record_belief belief = drawn_belief(&prng, i);
+        catalog_note(&catalog, i, &belief, i % 2 == 0);
+    }
+    for (int round = 0; round < 60; round++) {
+        struct catalog_query query = catalog_test_query(&prng);
+        catalog_search_begin(&catalog, &query, &(struct cursor){.major = prng_below(&prng, catalog.count)});
+        for (bool is_done = false; !is_done;) {
+            uint64_t comparisons = catalog.ranking.comparisons, unvisited = search->high - search->low;
+            is_done = catalog_search_step(&catalog, WORK);
+            uint64_t visits = unvisited - (search->high - search->low);
+            assert_in_range(visits + catalog.ranking.comparisons - comparisons, 0, WORK + 3 * DEPTH);
+        }
     }
     catalog_free(&catalog);
 }
@@ -102,14 +180,13 @@ static void any_query_then_the_pages_of_a_naive_sort(void **state) {
 static void text_in_another_case_or_form_then_found(void **state) {
     static const char *const rows[][2] = {
         {"Straße", "STRASSE"}, {"Москва", "мОСК"}, {"ΟΔΟΣ", "οδος"}, {"Café", "CAFE\xcc\x81"}, {"東京都", "京"}};
-    struct catalog catalog;
+    struct catalog catalog = {0};
     struct catalog_page page;
     (void)state;
-    catalog_init(&catalog, 0);
     for (uint32_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
         struct record_belief belief = catalog_test_belief_of(rows[i][0]);
         catalog_note(&catalog, i, &belief, false);
-        catalog_select(&catalog, &(struct catalog_query){.text = rows[i][1]}, &(struct cursor){0}, 10, &page);
+        catalog_test_select(&catalog, &(struct catalog_query){.text = rows[i][1]}, &(struct cursor){0}, 10, &page);
         assert_int_equal(page.count, 1);
         assert_int_equal(page.questions[0], i);
     }
@@ -119,6 +196,8 @@ static void text_in_another_case_or_form_then_found(void **state) {
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(any_query_then_the_pages_of_a_naive_sort),
+        cmocka_unit_test(rows_change_during_a_search_then_the_page_is_current),
+        cmocka_unit_test(many_questions_then_no_step_exceeds_its_work),
         cmocka_unit_test(text_in_another_case_or_form_then_found),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,43 @@
+"""Reads that take several turns of the loop: others are served meanwhile, and every answer is right."""
+
+import json
+import os
+import signal
+
+from cluster import Cluster, Member
+
+TITLES = [f"host{n * 7919 % 10007}.example" for n in range(5000)]
+
+
+def read_together(member: Member, paths: list[str]) -> list[dict]:
+    """All requests arrive in one turn, between two for the metrics. One of those must see a read under way."""
+    connections = [member.connection() for _ in range(len(paths) + 2)]
+    for connection in connections:
+        member.request("GET", "/healthz", connection=connection)
+    member.process.send_signal(signal.SIGSTOP)
+    os.waitpid(member.process.pid, os.WUNTRACED)
+    for connection, path in zip(connections, ["/metrics", *paths, "/metrics"], strict=True):
+        connection.request("GET", path)
+    member.process.send_signal(signal.SIGCONT)
+    first, *answers, last = (connection.getresponse().read() for connection in connections)
+    assert any(b"\ncredimus_http_waiting_requests 0\n" not in metrics for metrics in (first, last)), "no read yielded"
+    return [json.loads(answer) for answer in answers]
+
+
+def check_lists(member: Member) -> None:
+    expected = {
+        "order=title": sorted(TITLES),
+        "order=title&offset=3000": sorted(TITLES)[3000:],
+        "order=newest&text=HOST7": [title for title in reversed(TITLES) if "host7" in title],
+        "text=example&offset=4990": TITLES[4990:],
+    }
+    pages = read_together(member, [f"/v1/questions?limit=50&{query}" for query in expected])
+    for page, (query, titles) in zip(pages, expected.items(), strict=True):
+        assert [question["title"] for question in page["questions"]] == titles[:50], query
+
+
+with Cluster(4, rules=3) as group:
+    asks = [{"title": title, "hypotheses": ["yes", "no"], "mode": "pool"} for title in TITLES]
+    group.members[0].post("/v1/questions", asks)
+    group.settle()
+    check_lists(group.members[0])
