@@ -125,8 +125,9 @@ static void collection_where_version(sqlite3_str *sql, const char *versions) {
     sqlite3_str_appendall(sql, "))");
 }
 
-/* A filter that few objects pass has an index. The plus keeps SQLite from using one where nearly all pass. */
-static char *collection_query(const struct collection_filter *filter) {
+/* A filter that few objects pass has an index. The plus keeps SQLite from using one where nearly all pass.
+ * The limit lets it stop early where it has to sort; one more row shows whether there are more. */
+static char *collection_query(const struct collection_filter *filter, uint64_t limit) {
     sqlite3_str *sql = sqlite3_str_new(NULL);
     sqlite3_str_appendf(sql, "SELECT added_us, version_us, id, json FROM object WHERE added_us > %lld",
                         (long long)filter->added_after_us);
@@ -134,7 +135,7 @@ static char *collection_query(const struct collection_filter *filter) {
     if (!collection_allows(filter->types, "identity")) sqlite3_str_appendall(sql, " AND +question IS NOT NULL");
     collection_where_id(sql, filter->ids);
     collection_where_version(sql, filter->versions);
-    sqlite3_str_appendall(sql, " ORDER BY added_us");
+    sqlite3_str_appendf(sql, " ORDER BY added_us LIMIT %lld", (long long)limit + 1);
     return sqlite3_str_finish(sql);
 }
 
@@ -142,7 +143,7 @@ bool collection_select(struct sidecar *collection, const struct collection_filte
                        collection_visit *visit, void *context) {
     sqlite3_stmt *row = NULL;
     if (!collection_allows(filter->spec_versions, "2.1")) return false;
-    char *sql = collection_query(filter);
+    char *sql = collection_query(filter, limit);
     CHECK(sql != NULL);
     (void)sidecar_check(collection, sqlite3_prepare_v2(collection->db, sql, -1, &row, NULL));
     sqlite3_free(sql);
