@@ -13,6 +13,8 @@
 enum { CATALOG_WORDS_WORK = 4, CATALOG_BYTES_PER_WORK = 16 };
 /* Rows that locate an offset to within a few percent of the list. */
 enum { CATALOG_SAMPLE = 256 };
+/* Rows that catalog_next_verdict passes over at once. */
+enum { CATALOG_SECTION = 256 };
 
 /* Rows. */
 
@@ -63,12 +65,15 @@ static uint64_t catalog_sureness(const struct record_belief *belief) {
 
 static void catalog_append(struct catalog *catalog, const struct record_belief *belief) {
     if (catalog->count == catalog->capacity) {
-        catalog->capacity = catalog->capacity == 0 ? 256 : 2 * catalog->capacity;
+        catalog->capacity = catalog->capacity == 0 ? CATALOG_SECTION : 2 * catalog->capacity;
         struct catalog_row *rows = realloc(catalog->rows, catalog->capacity * sizeof *rows);
-        CHECK(rows != NULL);
+        uint64_t *heights = realloc(catalog->verdict_heights, catalog->capacity / CATALOG_SECTION * sizeof *heights);
+        CHECK(rows != NULL && heights != NULL);
+        catalog->verdict_heights = heights;
         catalog->rows = rows;
         ranking_reserve(&catalog->ranking, catalog->capacity);
     }
+    if (catalog->count % CATALOG_SECTION == 0) catalog->verdict_heights[catalog->count / CATALOG_SECTION] = 0;
     char *words = catalog_words(belief);
     catalog->rows[catalog->count++] =
         (struct catalog_row){.words = words, .words_bytes = (uint32_t)strlen(words), .id = belief->question};
@@ -245,10 +250,24 @@ void catalog_note(struct catalog *catalog, uint32_t index, const struct record_b
     else if (is_tallied)
         catalog_tally_row(catalog, index, CATALOG_WITHDRAW);
     catalog_update(&catalog->rows[index], belief, is_own);
+    uint64_t *greatest = &catalog->verdict_heights[index / CATALOG_SECTION];
+    *greatest = num_max_u64(*greatest, catalog->rows[index].verdict_height);
     if (!is_tallied) return;
     catalog_tally_row(catalog, index, CATALOG_ENTER);
     /* Make up for this change, so that the search ends however fast the rows change. */
     if (search->low == search->high) (void)ranking_seek(&catalog->ranking, search->offset);
+}
+
+uint32_t catalog_next_verdict(const struct catalog *catalog, uint32_t index, uint64_t height) {
+    while (index < catalog->count) {
+        if (catalog->verdict_heights[index / CATALOG_SECTION] <= height)
+            index += CATALOG_SECTION - index % CATALOG_SECTION;
+        else if (catalog->rows[index].verdict_height <= height)
+            index++;
+        else
+            return index;
+    }
+    return catalog->count;
 }
 
 void catalog_free(struct catalog *catalog) {
@@ -256,4 +275,5 @@ void catalog_free(struct catalog *catalog) {
     ranking_free(&catalog->ranking);
     for (uint32_t i = 0; i < catalog->count; i++) free(catalog->rows[i].words);
     free(catalog->rows);
+    free(catalog->verdict_heights);
 }

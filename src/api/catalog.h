@@ -76,7 +76,8 @@ struct catalog_search {
 
 /* All zeros is empty. */
 struct catalog {
-    struct catalog_row *rows; /* in the order of creation */
+    struct catalog_row *rows;  /* in the order of creation */
+    uint64_t *verdict_heights; /* for each section of the rows, the greatest so far */
     uint32_t count;
     uint32_t capacity;
     struct catalog_search search;
@@ -86,6 +87,8 @@ struct catalog {
 void catalog_free(struct catalog *catalog);
 /* A question has changed, or is the next new one (checked). */
 void catalog_note(struct catalog *catalog, uint32_t index, const struct record_belief *belief, bool is_own);
+/* The first question from `index` on whose verdict_height is above `height`, or `count`. */
+uint32_t catalog_next_verdict(const struct catalog *catalog, uint32_t index, uint64_t height);
 
 /* Replaces any running search. `from` is the `next` of the page before, which new questions don't shift, or just an
  * offset in `major`. */

@@ -100,10 +100,10 @@ static void publisher_portion(struct http *http) {
     struct publisher *publisher = &http->publisher;
     struct record_belief belief;
     if (publisher->next == 0) publisher_begin_pass(http);
-    for (unsigned read = 0; read < PUBLISHER_PORTION && publisher->next < http->catalog.count; publisher->next++) {
+    for (unsigned read = 0; read < PUBLISHER_PORTION; read++, publisher->next++) {
+        publisher->next = catalog_next_verdict(&http->catalog, publisher->next, publisher->done_height);
+        if (publisher->next == http->catalog.count) return;
         uint64_t height = http->catalog.rows[publisher->next].verdict_height;
-        if (height <= publisher->done_height) continue;
-        read++;
         publisher_read_verdict(http, publisher->next, &belief);
         if (belief.height <= http->certified_height)
             publisher_reconcile(http, &belief, height);

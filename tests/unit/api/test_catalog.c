@@ -177,6 +177,27 @@ static void many_questions_then_no_step_exceeds_its_work(void **state) {
     catalog_free(&catalog);
 }
 
+static void verdicts_above_a_height_then_those_of_a_plain_scan(void **state) {
+    enum { ROWS = 3000, VERDICTS = 40 };
+    struct prng prng = catalog_test_prng();
+    struct record_belief belief = catalog_test_belief_of("red");
+    struct catalog catalog = {0};
+    (void)state;
+    for (uint32_t i = 0; i < ROWS; i++) catalog_note(&catalog, i, &belief, false);
+    for (belief.verdict_height = 1; belief.verdict_height <= VERDICTS; belief.verdict_height++)
+        catalog_note(&catalog, (uint32_t)prng_below(&prng, ROWS), &belief, false);
+    for (uint64_t height = 0; height <= VERDICTS; height++) {
+        for (uint32_t i = ROWS, expected = ROWS; i-- > 0;) {
+            if (catalog.rows[i].verdict_height > height) expected = i;
+            assert_int_equal(catalog_next_verdict(&catalog, i, height), expected);
+        }
+    }
+    /* With nothing new, no row is read. */
+    struct catalog without_rows = {.verdict_heights = catalog.verdict_heights, .count = ROWS};
+    assert_int_equal(catalog_next_verdict(&without_rows, 0, VERDICTS), ROWS);
+    catalog_free(&catalog);
+}
+
 static void text_in_another_case_or_form_then_found(void **state) {
     static const char *const rows[][2] = {
         {"Straße", "STRASSE"}, {"Москва", "мОСК"}, {"ΟΔΟΣ", "οδος"}, {"Café", "CAFE\xcc\x81"}, {"東京都", "京"}};
@@ -198,6 +219,7 @@ int main(void) {
         cmocka_unit_test(any_query_then_the_pages_of_a_naive_sort),
         cmocka_unit_test(rows_change_during_a_search_then_the_page_is_current),
         cmocka_unit_test(many_questions_then_no_step_exceeds_its_work),
+        cmocka_unit_test(verdicts_above_a_height_then_those_of_a_plain_scan),
         cmocka_unit_test(text_in_another_case_or_form_then_found),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
