@@ -10,6 +10,7 @@ import sys
 from collections.abc import Callable
 
 from groups import Cluster, cpu_milliseconds
+from pause import pause_milliseconds
 
 PORTION = 4000
 ROUNDS = 21
@@ -18,6 +19,10 @@ serial = itertools.count()
 
 def report(question: str) -> dict[str, str]:
     return {"question": question, "observation": str(next(serial)), "llr": "0.000001"}
+
+
+def evidence(question: str) -> str:
+    return f"/v1/questions/{question}/evidence?limit=10"
 
 
 def filled(cluster: Cluster, count: int) -> str:
@@ -43,7 +48,9 @@ def main(count: int) -> None:
         print(f"{10:9} {count:9}   reports; CPU in ms, median of {ROUNDS}")
         compare("the belief", member.show)
         compare("its certificate", lambda question: member.get(f"/v1/certificates/{question}"))
-        compare("10 of its reports", lambda question: member.get(f"/v1/questions/{question}/evidence?limit=10"))
+        compare("10 of its reports", lambda question: member.get(evidence(question)))
+        pauses = ([pause_milliseconds(member, evidence(question)) for _ in range(ROUNDS)] for question in questions)
+        print(*(f"{statistics.median(each):9.2f}" for each in pauses), "  the longest pause meanwhile")
         compare("one more report, until final", lambda question: member.tell_lines([report(question)], ack="final"))
         for other in cluster.members[2:]:
             other.kill()

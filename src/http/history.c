@@ -11,23 +11,21 @@
 #include "base/check.h"
 #include "http/resource.h"
 
-/* The scan limit per request: about twenty milliseconds of reading. */
+/* The scan limit per request. */
 enum { BATCHES_LOOKED_AT = 2048, HEIGHTS_LOOKED_AT = 512 };
 #define BODY_BYTES_LOOKED_AT ((uint64_t)8 * 1024 * 1024)
+/* A portion ends after this much work, counted in bytes of batches. A batch is verified whole, so it can't be split. */
+enum { HISTORY_PORTION = 64 * 1024, HISTORY_LOOKUP_WORK = 4096 };
 
 /* Evidence. */
 
-struct history_page {
+struct history_portion {
     struct request *request;
-    struct text text;
-    struct cursor at; /* member, seq, index: what comes next */
-    uint64_t put;
-    uint64_t batches;
-    uint64_t bytes;
-    uint64_t wall_us;   /* of the batch that is read */
+    struct history_page *page;
     struct about about; /* of the question */
+    uint64_t work;
+    uint64_t wall_us; /* of the batch that is read */
     bool is_executed;
-    bool is_damaged; /* the next batch is being refetched, so the page ends before it */
 };
 
 static const struct roster *roster_of_request(const struct request *request) {
@@ -80,16 +78,17 @@ static void put_tell(struct text *text, const struct about *about, const struct 
     }
 }
 
-static void history_put_item(struct history_page *page, const struct item *item) {
+static void history_put_item(const struct history_portion *portion, const struct item *item) {
+    struct history_page *page = portion->page;
     struct text *text = &page->text;
     bool is_tell = item->kind == ITEM_TELL;
     text_format(text, "%s{\"member\": %" PRIu64 ", \"name\": ", page->put++ > 0 ? ", " : "", page->at.major);
-    render_name(text, roster_of_request(page->request), (uint32_t)page->at.major);
+    render_name(text, roster_of_request(portion->request), (uint32_t)page->at.major);
     text_format(text, ", \"seq\": %" PRIu64 ", \"index\": %" PRIu64 ", \"wall_us\": %" PRIu64 ", \"executed\": %s",
-                page->at.minor, page->at.least, page->wall_us, page->is_executed ? "true" : "false");
+                page->at.minor, page->at.least, portion->wall_us, portion->is_executed ? "true" : "false");
     text_format(text, ", \"kind\": \"%s\", \"observation\": ", is_tell ? "tell" : "retract");
     text_put_string(text, is_tell ? item->tell.observation : item->retract.observation);
-    if (is_tell) put_tell(text, &page->about, &item->tell);
+    if (is_tell) put_tell(text, &portion->about, &item->tell);
     text_put_text(text, "}");
 }
 
@@ -99,43 +98,57 @@ static bool is_about(const struct item *item, const struct question_id *question
 }
 
 /* The items of one batch from at.least on. False when the page is full: then `at` is the next item to be put. */
-static bool put_batch(struct history_page *page, const struct header *header, struct slice body) {
+static bool put_batch(struct history_portion *portion, const struct header *header, struct slice body) {
+    struct history_page *page = portion->page;
     struct item_cursor cursor;
     struct item item;
     struct slice bytes;
     uint64_t index = 0;
-    page->wall_us = header->wall_us;
+    portion->wall_us = header->wall_us;
     if (items_open(body, header->count, &cursor) != STATUS_OK) return true;
     for (; items_next(&cursor, &item, &bytes) == STATUS_OK; index++) {
-        if (index < page->at.least || !is_about(&item, &page->request->id)) continue;
+        if (index < page->at.least || !is_about(&item, &portion->request->id)) continue;
         page->at.least = index;
-        if (page->put == page->request->limit) return false;
-        history_put_item(page, &item);
+        if (page->put == portion->request->limit) return false;
+        history_put_item(portion, &item);
     }
     return true;
 }
 
-/* The rest of a lane. False when the page ends inside it. */
-static bool put_lane(struct history_page *page) {
-    struct http *http = page->request->http;
+/* Reads the batch at the cursor. False when the page ends before its end. */
+static bool history_read_batch(struct history_portion *portion) {
+    struct history_page *page = portion->page;
+    struct http *http = portion->request->http;
     struct replica_lane lane;
     struct replica_batch batch;
     struct header header;
     uint32_t member = (uint32_t)page->at.major;
+    if (page->batches++ == BATCHES_LOOKED_AT || page->bytes > BODY_BYTES_LOOKED_AT) return false;
     replica_lane(http_replica(http), member, &lane);
-    uint64_t next = replica_next_batch(http_replica(http), member, page->at.minor > 0 ? page->at.minor - 1 : 0);
-    for (; next != 0; next = replica_next_batch(http_replica(http), member, page->at.minor)) {
-        if (next != page->at.minor) page->at.least = 0;
-        page->at.minor = next;
-        if (page->batches++ == BATCHES_LOOKED_AT || page->bytes > BODY_BYTES_LOOKED_AT) return false;
-        enum status read = http_read_batch(http, member, next, &batch, &header);
-        page->is_damaged = read == STATUS_CORRUPT;
-        if (page->is_damaged) return false;
-        if (read != STATUS_OK) continue; /* pruned */
-        page->bytes += batch.body.bytes;
-        page->is_executed = page->at.minor <= lane.committed_seq;
-        if (!put_batch(page, &header, batch.body)) return false;
+    enum status read = http_read_batch(http, member, page->at.minor, &batch, &header);
+    page->is_damaged = read == STATUS_CORRUPT;
+    if (read != STATUS_OK) return !page->is_damaged; /* otherwise pruned */
+    page->bytes += batch.body.bytes;
+    portion->work += batch.body.bytes;
+    portion->is_executed = page->at.minor <= lane.committed_seq;
+    return put_batch(portion, &header, batch.body);
+}
+
+/* Moves the cursor on, within its lane or to the next. False when the page ends. */
+static bool history_advance(struct history_portion *portion) {
+    struct http *http = portion->request->http;
+    struct cursor *at = &portion->page->at;
+    if (at->major >= machine_members(http_machine(http))) return false;
+    uint32_t member = (uint32_t)at->major;
+    uint64_t seq = replica_next_batch(http_replica(http), member, at->minor > 0 ? at->minor - 1 : 0);
+    portion->work += HISTORY_LOOKUP_WORK;
+    if (seq == 0) {
+        *at = (struct cursor){.major = member + 1};
+        return true;
     }
+    if (seq != at->minor) *at = (struct cursor){member, seq, 0};
+    if (!history_read_batch(portion)) return false;
+    *at = (struct cursor){member, seq + 1, 0};
     return true;
 }
 
@@ -170,30 +183,39 @@ static void history_put_counted(struct text *text, const struct machine *machine
     text_put_text(text, "]");
 }
 
-void history_handle_evidence(struct request *request) {
+static void history_begin_page(struct request *request, uint64_t question) {
     const struct machine *machine = http_machine(request->http);
-    struct history_page page = {.request = request, .at = request->from};
+    struct history_page *page = &request->evidence;
+    page->at = request->from;
+    text_put_text(&page->text, "{\"question\": ");
+    text_put_hex(&page->text, request->id.bytes, QUESTION_ID_BYTES);
+    history_put_counted(&page->text, machine, machine_question(machine, question).evidence);
+    text_put_text(&page->text, ", \"evidence\": [");
+}
+
+static bool history_put_portion(struct request *request) {
     struct record_belief belief;
     uint64_t question;
-    if (!questions_find(request, &question, &belief)) return;
-    page.about = belief.about;
-    text_put_text(&page.text, "{\"question\": ");
-    text_put_hex(&page.text, request->id.bytes, QUESTION_ID_BYTES);
-    history_put_counted(&page.text, machine, machine_question(machine, question).evidence);
-    text_put_text(&page.text, ", \"evidence\": [");
-    while (page.at.major < machine_members(machine) && put_lane(&page)) {
-        page.at = (struct cursor){.major = page.at.major + 1};
-    }
-    if (page.is_damaged && page.put == 0) {
-        text_free(&page.text);
+    if (!questions_find(request, &question, &belief)) return true;
+    if (!request->has_begun) history_begin_page(request, question);
+    struct history_portion portion = {.request = request, .page = &request->evidence, .about = belief.about};
+    while (portion.work < HISTORY_PORTION)
+        if (!history_advance(&portion)) return true;
+    return false;
+}
+
+void history_handle_evidence(struct request *request) {
+    struct history_page *page = &request->evidence;
+    if (!portions_run(request, history_put_portion) || request->is_answered) return;
+    if (page->is_damaged && page->put == 0) {
         answer_sentence(request, STATUS_UNAVAILABLE,
                         "this evidence is being fetched from other members; try again in a moment");
         return;
     }
-    text_put_text(&page.text, "], \"next\": ");
-    render_next(&page.text, &page.at, page.at.major < machine_members(machine));
-    text_put_text(&page.text, "}\n");
-    answer_json(request, MHD_HTTP_OK, &page.text);
+    text_put_text(&page->text, "], \"next\": ");
+    render_next(&page->text, &page->at, page->at.major < machine_members(http_machine(request->http)));
+    text_put_text(&page->text, "}\n");
+    answer_json(request, MHD_HTTP_OK, &page->text);
 }
 
 /* Lanes. */

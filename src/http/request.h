@@ -53,6 +53,16 @@ struct submission {
     uint64_t position;
 };
 
+/* A page of evidence, between its portions. */
+struct history_page {
+    struct text text;
+    struct cursor at; /* member, seq, index: what comes next */
+    uint64_t put;
+    uint64_t batches; /* read so far */
+    uint64_t bytes;
+    bool is_damaged; /* the next batch is being refetched, so the page ends before it */
+};
+
 /* http/ready.h says what it may refer to. */
 struct request {
     struct http *http;
@@ -116,6 +126,7 @@ struct request {
     struct request *next;
     struct request *previous;
     struct submission submission;
+    struct history_page evidence;
 };
 
 /* answer.c: each request is answered once. */

@@ -143,6 +143,7 @@ static void server_on_completed(void *context, struct MHD_Connection *connection
     free_body(request);
     text_free(&request->text);
     text_free(&request->submission.asked);
+    text_free(&request->evidence.text);
     ready_release(request->ready);
     free(request);
     *state = NULL;

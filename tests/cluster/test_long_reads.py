@@ -36,8 +36,42 @@ def check_lists(member: Member) -> None:
         assert [question["title"] for question in page["questions"]] == titles[:50], query
 
 
+def tell_many(member: Member, question: str, first: int, count: int) -> list[str]:
+    names = [f"{n:0120}" for n in range(first, first + count)]
+    member.tell_lines([{"question": question, "observation": name, "llr": "0.000001"} for name in names], "committed")
+    return names
+
+
+def read_evidence(member: Member, question: str, limit: int) -> list[list[str]]:
+    """The observations on each page."""
+    pages, cursor = [], ""
+    while cursor is not None:
+        page = member.get(f"/v1/questions/{question}/evidence?limit={limit}{cursor and '&cursor=' + cursor}")
+        pages.append([report["observation"] for report in page["evidence"]])
+        cursor = page["next"]
+    return pages
+
+
+def check_evidence(cluster: Cluster) -> None:
+    """The large question has more evidence than one page may read."""
+    reader = cluster.members[0]
+    small, large = (reader.ask(title=title, hypotheses=["yes", "no"], mode="pool") for title in ("small", "large"))
+    cluster.settle()
+    few, many = [], []
+    for member in cluster.members:
+        for count in (600, 6000, 6000, 6000):
+            many += tell_many(member, large, len(many), count)
+            few += tell_many(member, small, len(few), 1)
+    cluster.settle()
+    for page in read_together(reader, [f"/v1/questions/{large}/evidence?limit=1000"] * 2):
+        assert [report["observation"] for report in page["evidence"]] == many[:1000]
+    assert sum(read_evidence(reader, large, 1000), []) == many
+    assert sum(read_evidence(reader, small, 3), []) == few
+
+
 with Cluster(4, rules=3) as group:
     asks = [{"title": title, "hypotheses": ["yes", "no"], "mode": "pool"} for title in TITLES]
     group.members[0].post("/v1/questions", asks)
     group.settle()
     check_lists(group.members[0])
+    check_evidence(group)
