@@ -48,22 +48,25 @@ enum status number_take_odds(struct json *json, int64_t *ret_quanta) {
     return STATUS_OK;
 }
 
+/* Moves to element `index` of an array of at most `most`; the first call opens it. */
+static enum status number_next_element(struct json *json, uint32_t index, uint32_t most, bool *ret_more) {
+    bool is_first = index == 0;
+    if (is_first) TRY(json_open_array(json));
+    TRY(json_next_element(json, &is_first, ret_more));
+    return *ret_more && index == most ? STATUS_TOO_MANY : STATUS_OK;
+}
+
 enum status number_take_prior(struct json *json, uint32_t most, int64_t *ret_quanta, uint32_t *ret_count) {
     int128 values[HYPOTHESES_MAX];
     int128 sum = 0;
     int128 largest = 0;
     uint32_t count = 0;
-    bool is_first = true;
-    bool more;
-    TRY(json_open_array(json));
-    for (;;) {
-        TRY(json_next_element(json, &is_first, &more));
+    for (bool more;; count++) {
+        TRY(number_next_element(json, count, most < HYPOTHESES_MAX ? most : HYPOTHESES_MAX, &more));
         if (!more) break;
-        if (count == most || count == HYPOTHESES_MAX) return STATUS_TOO_MANY;
         TRY(number_take_probability(json, &values[count]));
         sum += values[count];
         if (values[count] > largest) largest = values[count];
-        count++;
     }
     if (sum < number_one() - number_one() / 100 || sum > number_one() + number_one() / 100) return STATUS_BAD_VALUE;
     for (uint32_t i = 0; i < count; i++) ret_quanta[i] = log_ratio(values[i], largest);
@@ -74,15 +77,10 @@ enum status number_take_prior(struct json *json, uint32_t most, int64_t *ret_qua
 enum status number_take_many(struct json *json, uint32_t scale, uint32_t most, int64_t *ret_values,
                              uint32_t *ret_count) {
     uint32_t count = 0;
-    bool is_first = true;
-    bool more;
-    TRY(json_open_array(json));
-    for (;;) {
-        TRY(json_next_element(json, &is_first, &more));
+    for (bool more;; count++) {
+        TRY(number_next_element(json, count, most, &more));
         if (!more) break;
-        if (count == most) return STATUS_TOO_MANY;
         TRY(number_take(json, scale, INT64_MIN, INT64_MAX, &ret_values[count]));
-        count++;
     }
     *ret_count = count;
     return STATUS_OK;
