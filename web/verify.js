@@ -434,11 +434,11 @@ function strictJson(text) {
 }
 
 function createdUs(text) {
-  const match = typeof text === 'string' && /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)\.(\d{6})Z$/.exec(text);
-  insist(match, 'the genesis needs a creation time with six decimal places');
+  const match = typeof text === 'string' && /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d{1,6}))?Z$/.exec(text);
+  insist(match, 'the genesis needs a creation time in UTC with at most six decimal places');
   const ms = Date.parse(`${match[1]}.000Z`);
   insist(ms >= 0 && new Date(ms).toISOString().startsWith(match[1]), 'the genesis has an invalid creation time');
-  return BigInt(ms) * 1000n + BigInt(match[2]);
+  return BigInt(ms) * 1000n + BigInt((match[2] ?? '').padEnd(6, '0'));
 }
 
 async function memberOf(name, key) {

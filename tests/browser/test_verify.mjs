@@ -128,6 +128,11 @@ test('genesis then the chain id of the group; a changed one then refused or anot
     change(json);
     return JSON.stringify(json);
   };
+  const chainAt = async (seconds) =>
+    (await verify.readGenesis(changed((json) => (json.created = `2026-01-02T03:04:${seconds}Z`)))).chain;
+  assert.equal(await chainAt('05'), await chainAt('05.000000'));
+  for (const seconds of ['05.5', '05.05', '05.123', '05.1234', '05.00001'])
+    assert.equal(await chainAt(seconds), await chainAt(seconds.padEnd(9, '0')), seconds);
   const refused = {
     'no JSON': genesisText.slice(1),
     'a key twice': genesisText.replace('"name"', '"credimus": 1, "name"'),
@@ -143,7 +148,8 @@ test('genesis then the chain id of the group; a changed one then refused or anot
     'two thirds': changed((json) => (json.threshold = '2/3')),
     'more than one': changed((json) => (json.threshold = '5/4')),
     'a zero in front': changed((json) => (json.threshold = '03/4')),
-    'three decimals': changed((json) => (json.created = '2026-01-02T03:04:05.000Z')),
+    'seven decimals': changed((json) => (json.created = '2026-01-02T03:04:05.0000000Z')),
+    'a point without decimals': changed((json) => (json.created = '2026-01-02T03:04:05.Z')),
     'no such day': changed((json) => (json.created = '2026-02-30T03:04:05.000000Z')),
     'a key of small order': changed((json) => (json.members[1].key = '01'.padEnd(64, '0'))),
     'state_bytes_max too small': changed((json) => (json.state_bytes_max = 5)),

@@ -226,6 +226,9 @@ SUCCESSOR = {"credimus": 1, "name": "lighthouses", "created": CREATED, "threshol
 def successor():
     text = json.dumps(SUCCESSOR, ensure_ascii=False)
     read = readers.genesis_of(text)
+    for fraction, micros in (("", 0), (".5", 500000), (".012", 12000), (".00001", 10)):
+        shorter = readers.genesis_of(text.replace(".000006Z", f"{fraction}Z"))
+        assert cbor.decode(shorter["canonical"])[3] == CREATED_US - 6 + micros, fraction
     return {"json": text, "bytes": read["canonical"].hex(), "chain": read["chain"].hex()}
 
 

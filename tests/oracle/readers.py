@@ -71,8 +71,10 @@ def walk(hash_of_leaf, index, size, proof):
 def genesis_of(text):
     """What genesis.json says, and its canonical form."""
     genesis = json.loads(text)
-    moment = re.fullmatch(r"(\d{4})-(\d\d)-(\d\d)T(\d\d):(\d\d):(\d\d)\.(\d{6})Z", genesis["created"])
-    year, month, day, hour, minute, second, micros = map(int, moment.groups())
+    moment = re.fullmatch(r"(\d{4})-(\d\d)-(\d\d)T(\d\d):(\d\d):(\d\d)(?:\.(\d{1,6}))?Z", genesis["created"])
+    demand(moment, "the creation time")
+    year, month, day, hour, minute, second = map(int, moment.groups()[:6])
+    micros = int((moment[7] or "").ljust(6, "0"))
     days = 0
     for y in range(1970, year):
         days += 366 if y % 4 == 0 and (y % 100 != 0 or y % 400 == 0) else 365
