@@ -1,14 +1,16 @@
 /* Reads history from the lanes (docs/protocol.md 2 and 3): a question's evidence, and the newest batches with their
  * dependencies.
  *
- * There is no index. Each request scans a limited number of batches and bytes, so a page may be short or empty and
- * still have a cursor. */
+ * Evidence is looked for only in batches that may have some (api/mentions.h). Each request reads a limited number of
+ * batches and bytes, so a page may be short or empty and still have a cursor. */
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "api/mentions.h"
 #include "api/purpose.h"
 #include "api/render.h"
 #include "base/check.h"
+#include "base/num.h"
 #include "http/resource.h"
 
 /* The scan limit per request. */
@@ -93,8 +95,12 @@ static void history_put_item(const struct history_portion *portion, const struct
 }
 
 static bool is_about(const struct item *item, const struct question_id *question) {
-    if (item->kind == ITEM_TELL) return question_id_equal(&item->tell.question, question);
-    return item->kind == ITEM_RETRACT && question_id_equal(&item->retract.question, question);
+    const struct question_id *mentioned = mentions_question_of(item);
+    return mentioned != NULL && question_id_equal(mentioned, question);
+}
+
+static uint64_t history_skip(const struct request *request, uint32_t member, uint64_t seq) {
+    return mentions_skip(http_mentions(request->http), member, seq, &request->id);
 }
 
 /* The items of one batch from at.least on. False when the page is full: then `at` is the next item to be put. */
@@ -106,6 +112,9 @@ static bool put_batch(struct history_portion *portion, const struct header *head
     uint64_t index = 0;
     portion->wall_us = header->wall_us;
     if (items_open(body, header->count, &cursor) != STATUS_OK) return true;
+    if (portion->is_executed)
+        mentions_note_read(http_mentions(portion->request->http), header->member, header->seq, cursor);
+    if (history_skip(portion->request, header->member, header->seq) > header->seq) return true;
     for (; items_next(&cursor, &item, &bytes) == STATUS_OK; index++) {
         if (index < page->at.least || !is_about(&item, &portion->request->id)) continue;
         page->at.least = index;
@@ -147,8 +156,9 @@ static bool history_advance(struct history_portion *portion) {
         return true;
     }
     if (seq != at->minor) *at = (struct cursor){member, seq, 0};
-    if (!history_read_batch(portion)) return false;
-    *at = (struct cursor){member, seq + 1, 0};
+    uint64_t next = history_skip(portion->request, member, seq);
+    if (next == seq && !history_read_batch(portion)) return false;
+    *at = (struct cursor){member, num_max_u64(next, seq + 1), 0};
     return true;
 }
 

@@ -13,6 +13,9 @@ size_t http_body_bytes_max(const struct http *http) { return http->body_bytes_ma
 struct catalog *http_catalog(struct http *http) {
     return &http->catalog;
 }
+struct mentions *http_mentions(struct http *http) {
+    return &http->mentions;
+}
 struct sidecar *http_timeline(struct http *http) {
     return &http->timeline;
 }

@@ -41,6 +41,7 @@ void http_look(struct http *http, struct situation *ret_situation);
 size_t http_body_bytes_max(const struct http *http);
 const struct metrics_http *http_metrics(struct http *http);
 struct catalog *http_catalog(struct http *http);
+struct mentions *http_mentions(struct http *http);
 struct sidecar *http_timeline(struct http *http);
 struct certified *http_certified(struct http *http);
 struct publisher *http_publisher(struct http *http);

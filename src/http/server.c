@@ -220,6 +220,7 @@ static void server_on_handle_closed(uv_handle_t *handle) {
     if (--http->handles > 0) return;
     events_free(&http->events);
     catalog_free(&http->catalog);
+    mentions_free(&http->mentions);
     sidecar_free(&http->timeline);
     sidecar_free(&http->publisher.collection);
     dedup_free(&http->dedup);

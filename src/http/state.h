@@ -4,6 +4,7 @@
 
 #include "api/dedup.h"
 #include "api/events.h"
+#include "api/mentions.h"
 #include "http/guard.h"
 #include "http/metrics.h"
 #include "http/publisher.h"
@@ -75,6 +76,7 @@ struct http {
     struct events events;
     struct streams streams;
     struct catalog catalog;
+    struct mentions mentions;
     struct sidecar timeline;
     struct publisher publisher;
     struct dedup dedup;

@@ -67,6 +67,13 @@ def check_evidence(cluster: Cluster) -> None:
         assert [report["observation"] for report in page["evidence"]] == many[:1000]
     assert sum(read_evidence(reader, large, 1000), []) == many
     assert sum(read_evidence(reader, small, 3), []) == few
+    reader.kill(signal.SIGTERM)
+    reader.start()
+    cluster.wait_until(lambda: cluster.answers(reader), "it answers")
+    few += tell_many(cluster.members[-1], small, len(few), 1)
+    cluster.settle()
+    assert sum(read_evidence(reader, small, 100), []) == few
+    assert read_evidence(reader, small, 100) == [few], "batches from before the start were read twice"
 
 
 with Cluster(4, rules=3) as group:
