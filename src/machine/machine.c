@@ -219,38 +219,49 @@ static void machine_foresee_run(const struct machine *machine, uint32_t member, 
     }
 }
 
-static void execute_body(struct machine *machine, const struct machine_batch *batch, struct slice body,
-                         const struct machine_ports *ports) {
+struct machine_refusal {
+    uint32_t item;
+    enum status why;
+};
+
+_Static_assert(BATCH_ITEMS_MAX * sizeof(struct machine_refusal) <= SCRATCH_BYTES,
+               "a batch's refusals fit the scratch");
+
+/* Returns the number of refusals. */
+static uint32_t execute_body(struct machine *machine, const struct machine_batch *batch, struct slice body,
+                             const struct machine_ports *ports, struct machine_refusal *ret_refusals) {
     struct item_cursor cursor = open_body(body);
     machine->work += cursor.left + SNAPSHOT_SIGNATURE;
     struct machine_origin origin = {batch->member, batch->seq, batch->wall_us};
     struct hashed_run run;
+    uint32_t refused = 0;
     for (uint32_t first = 0; hashed_run_next(&cursor, &run); first += run.count) {
         machine_foresee_run(machine, batch->member, &run);
         for (uint32_t i = 0; i < run.count; i++) {
             enum status status = execute_item(machine, &origin, &run.hashed[i]);
-            if (status != STATUS_OK && ports->refused != NULL)
-                ports->refused(ports->context, batch->member, batch->seq, first + i, status);
+            if (status != STATUS_OK) ret_refusals[refused++] = (struct machine_refusal){first + i, status};
         }
         if (ports->executed != NULL) ports->executed(ports->context, batch->member, &run);
     }
+    return refused;
 }
 
+/* The body is read in place. The leaf and the refusals come after it, because their ports may invalidate it. */
 static void execute_batch(struct machine *machine, const struct machine_batch *batch,
                           const struct machine_ports *ports) {
+    struct machine_refusal *refusals = (struct machine_refusal *)(void *)machine->scratch;
     struct slice header, body;
     CHECK(batch->member < machine->genesis.members);
     MUST(ports->read_batch(ports->context, &batch->hash, &header, &body));
-    CHECK(body.bytes <= SCRATCH_BYTES);
-    /* Calling another port may invalidate the bytes. */
-    memcpy(machine->scratch, body.data, body.bytes);
     if (roster_has(&machine->membership.roster, batch->member)) {
         watch_batch(&machine->watch, batch, machine->setting.now_us);
         challenge_round_lane_moved(&machine->challenge, batch->member);
     }
     lane_history_add(&machine->history, batch);
+    uint32_t refused = execute_body(machine, batch, body, ports, refusals);
     append_header(machine, ports, header);
-    execute_body(machine, batch, slice_of(machine->scratch, body.bytes), ports);
+    for (uint32_t i = 0; i < refused && ports->refused != NULL; i++)
+        ports->refused(ports->context, batch->member, batch->seq, refusals[i].item, refusals[i].why);
 }
 
 /* `batches` are in execution order, so a lane's last one is its entry in the cut. Time stands still if no lane

@@ -65,7 +65,8 @@ struct machine_ports {
     /* A question's belief after the block, for those that the block touched, in the order of creation. May be NULL.
      */
     void (*changed)(void *context, const struct record_belief *belief);
-    /* These items of the member's lane were executed, whether they were refused or not. May be NULL. */
+    /* These items of the member's lane were executed, whether they were refused or not. Unlike the other ports, it
+     * must leave the batch's bytes valid. May be NULL. */
     void (*executed)(void *context, uint32_t member, const struct hashed_run *run);
 };
 

@@ -69,7 +69,7 @@ struct machine {
     uint8_t state_record[RECORD_STATE_BYTES_MAX];
 
     uint32_t *order; /* scratch of order_batches */
-    /* SCRATCH_BYTES: the body of the batch that is being executed, then a leaf that is being made. */
+    /* SCRATCH_BYTES: the refusals of the batch that is being executed, then a leaf that is being made. */
     uint8_t *scratch;
     struct preview preview;
 };
