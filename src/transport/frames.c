@@ -34,7 +34,7 @@ static enum status frames_grow(struct frames *frames) {
 
 enum status frames_reserve(struct frames *frames, uint8_t **ret_room, size_t *ret_bytes) {
     bool empty = frames->start == frames->end;
-    if (empty && frames->capacity > CAPACITY_KEPT) frames_clear(frames);
+    if (empty && frames->capacity > CAPACITY_KEPT && frames->small_run >= FRAMES_SMALL_RUN) frames_clear(frames);
     if (empty) frames->start = frames->end = 0;
     if (frames->capacity - frames->end < ROOM_BYTES_MIN) frames_move_to_front(frames);
     if (frames->capacity - frames->end < ROOM_BYTES_MIN) TRY(frames_grow(frames));
@@ -57,6 +57,7 @@ enum status frames_next(struct frames *frames, struct slice *ret_frame) {
     struct slice frame;
     if (reader_take(&reader, length, &frame) != STATUS_OK) return STATUS_MISSING;
     frames->start += FRAME_PREFIX_BYTES + length;
+    frames->small_run = length > CAPACITY_KEPT ? 0 : frames->small_run + 1;
     *ret_frame = frame;
     return STATUS_OK;
 }

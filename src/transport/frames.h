@@ -1,10 +1,13 @@
 /* Frames: cuts the decrypted stream of a link into frames. The buffer grows with the bytes that arrive, never with
- * the length that a peer announces: at any time it is below twice what has arrived of the frame, plus a fixed base.
+ * the length that a peer announces: it stays below twice what has arrived of a recent frame, plus a fixed base.
  * Each byte is moved a bounded number of times, however the stream is cut up. */
 #ifndef TRANSPORT_FRAMES_H
 #define TRANSPORT_FRAMES_H
 
 #include "base/bytes.h"
+
+/* A grown buffer is freed after this many small frames in a row. Under load the next batch comes sooner. */
+enum { FRAMES_SMALL_RUN = 32 };
 
 /* All zeros is an empty buffer. */
 struct frames {
@@ -12,6 +15,7 @@ struct frames {
     size_t start;
     size_t end;
     size_t capacity;
+    uint64_t small_run; /* frames since the last one that needed a grown buffer */
 };
 
 /* Room for the next bytes, at least one TLS record's worth. NO_SPACE when there is no memory. Invalidates earlier

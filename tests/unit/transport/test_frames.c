@@ -117,6 +117,11 @@ static void length_announced_then_memory_follows_bytes(void **state) {
     }
     assert_int_equal(frames_next(&frames, &frame), STATUS_OK);
     assert_int_equal(frame.bytes, FRAME_BYTES_MAX);
+    for (int i = 0; i < FRAMES_SMALL_RUN; i++) {
+        feed(&frames, (const uint8_t[]){0, 0, 0, 1, 'x'}, 5);
+        assert_true(frames.capacity > FRAME_BYTES_MAX);
+        assert_int_equal(frames_next(&frames, &frame), STATUS_OK);
+    }
     uint8_t *room;
     size_t room_bytes;
     assert_int_equal(frames_reserve(&frames, &room, &room_bytes), STATUS_OK);
