@@ -112,17 +112,24 @@ void table_clone(const struct table *table, struct holder holder, struct table *
 
 /* Entries. */
 
-/* Mixes the whole key into 32 bits: the multiply-and-fold of wyhash. The order of the bytes in a word differs between
- * machines; only the layout of the index depends on it. */
+/* The multiply-and-fold of wyhash. */
+static uint64_t table_fold(uint64_t a, uint64_t b) {
+    uint128 product = (uint128)(a ^ UINT64_C(0x9e3779b97f4a7c15)) * (b ^ UINT64_C(0xa0761d6478bd642f));
+    return (uint64_t)product ^ (uint64_t)(product >> 64);
+}
+
+static uint64_t table_fold_half(const uint8_t bytes[HASH_BYTES / 2]) {
+    uint64_t a, b;
+    memcpy(&a, bytes, sizeof a);
+    memcpy(&b, bytes + sizeof a, sizeof b);
+    return table_fold(a, b);
+}
+
+/* Mixes the whole key into 32 bits. The order of the bytes in a word differs between machines; only the layout of the
+ * index depends on it. */
 static uint32_t key_hash(const struct hash *observation, uint32_t member) {
-    uint64_t words[HASH_BYTES / sizeof(uint64_t)];
-    uint64_t mixed = UINT64_C(0x9e3779b97f4a7c15) ^ member;
-    memcpy(words, observation->bytes, HASH_BYTES);
-    for (size_t i = 0; i < HASH_BYTES / sizeof(uint64_t); i++) {
-        uint128 product = (uint128)(words[i] ^ mixed) * UINT64_C(0xa0761d6478bd642f);
-        mixed = (uint64_t)product ^ (uint64_t)(product >> 64) ^ (mixed << 1);
-    }
-    return (uint32_t)(mixed ^ (mixed >> 32));
+    return (uint32_t)table_fold(table_fold_half(observation->bytes) ^ member,
+                                table_fold_half(observation->bytes + HASH_BYTES / 2));
 }
 
 struct table_entry *table_entry(const struct table *table, uint32_t number) {
