@@ -7,6 +7,8 @@
 
 /* Beyond this an exponent only says "too large" or "too small", whatever the digits. */
 enum { EXPONENT_MAX = 1000000 };
+/* Any number of this many digits fits an int64_t. */
+enum { DECIMAL_SAFE_DIGITS = 18 };
 
 /* The parts of the text: the value is sign * (the digits of whole and fraction in a row) * 10^(exponent - fraction).
  */
@@ -89,11 +91,16 @@ static enum status push_digits(struct slice digits, int64_t kept, bool is_negati
     return STATUS_OK;
 }
 
+/* How many digits stand before the point once the value is scaled. */
+static int64_t decimal_places(const struct decimal_parts *parts, uint32_t scale) {
+    return (int64_t)parts->whole.bytes + parts->exponent + scale;
+}
+
 enum status decimal_parse_wide(struct slice text, uint32_t scale, int128 *ret_value) {
     CHECK(scale <= DECIMAL_WIDE_SCALE_MAX);
     struct decimal_parts parts;
     TRY(decimal_take_parts(text, &parts));
-    int64_t kept = (int64_t)parts.whole.bytes + parts.exponent + scale;
+    int64_t kept = decimal_places(&parts, scale);
     int128 value = 0;
     TRY(push_digits(parts.whole, kept, parts.is_negative, &value));
     TRY(push_digits(parts.fraction, kept - (int64_t)parts.whole.bytes, parts.is_negative, &value));
@@ -105,8 +112,23 @@ enum status decimal_parse_wide(struct slice text, uint32_t scale, int128 *ret_va
     return STATUS_OK;
 }
 
+/* The usual number has too few digits to overflow or to be too fine. False for any other. */
+static bool decimal_scale_short(const struct decimal_parts *parts, uint32_t scale, int64_t *ret_value) {
+    int64_t places = decimal_places(parts, scale), given = (int64_t)(parts->whole.bytes + parts->fraction.bytes);
+    if (places < given || places > DECIMAL_SAFE_DIGITS) return false;
+    int64_t value = 0;
+    for (size_t i = 0; i < parts->whole.bytes; i++) value = value * 10 + (parts->whole.data[i] - '0');
+    for (size_t i = 0; i < parts->fraction.bytes; i++) value = value * 10 + (parts->fraction.data[i] - '0');
+    for (int64_t i = given; i < places; i++) value *= 10;
+    *ret_value = parts->is_negative ? -value : value;
+    return true;
+}
+
 enum status decimal_parse(struct slice text, uint32_t scale, int64_t *ret_value) {
     CHECK(scale <= DECIMAL_SCALE_MAX);
+    struct decimal_parts parts;
+    TRY(decimal_take_parts(text, &parts));
+    if (decimal_scale_short(&parts, scale, ret_value)) return STATUS_OK;
     int128 value;
     TRY(decimal_parse_wide(text, scale, &value));
     if (value < INT64_MIN || value > INT64_MAX) return STATUS_OVERFLOW;
