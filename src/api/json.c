@@ -1,6 +1,8 @@
 /* Reading JSON in place (RFC 8259). Line breaks can only stand in white space, which is where lines are counted. */
 #include "api/json.h"
 
+#include <endian.h>
+
 #include "base/check.h"
 #include "codec/utf8.h"
 
@@ -93,13 +95,18 @@ static enum status json_take_escape(struct json *json, uint8_t **to) {
     return STATUS_OK;
 }
 
-/* Skips whole words of ASCII without a quote, a backslash or a control character. Each of these sets a top bit in one of the terms. */
+typedef int8_t json_block __attribute__((vector_size(16)));
+
+/* Skips ASCII up to a quote, a backslash or a control character, or until less than a block is left. */
 static uint8_t *json_skip_plain(uint8_t *at, const uint8_t *end) {
-    const uint64_t each = UINT64_C(0x0101010101010101);
-    for (uint64_t word; (size_t)(end - at) >= sizeof word; at += sizeof word) {
-        memcpy(&word, at, sizeof word);
-        uint64_t marks = word | (word - 0x20 * each) | ((word ^ '"' * each) - each) | ((word ^ '\\' * each) - each);
-        if ((marks & 0x80 * each) != 0) break;
+    for (json_block block; (size_t)(end - at) >= sizeof block; at += sizeof block) {
+        uint64_t halves[2];
+        memcpy(&block, at, sizeof block);
+        /* Bytes from 0x80 on are negative here. */
+        json_block marks = (json_block)((block < 0x20) | (block == '"') | (block == '\\'));
+        memcpy(halves, &marks, sizeof halves);
+        if (halves[0] != 0) return at + __builtin_ctzll(le64toh(halves[0])) / 8;
+        if (halves[1] != 0) return at + sizeof halves[0] + __builtin_ctzll(le64toh(halves[1])) / 8;
     }
     return at;
 }
