@@ -14,13 +14,13 @@ static bool has_late_control(struct slice text) {
     return false;
 }
 
-typedef int8_t field_block __attribute__((vector_size(16)));
+typedef uint8_t field_block __attribute__((vector_size(16)));
 
-/* Bytes from 0x80 on are negative here. */
+/* Sets the top bit of each byte outside 0x20 .. 0x7e. */
 static field_block field_unprintable(const uint8_t *bytes) {
     field_block block;
     memcpy(&block, bytes, sizeof block);
-    return (field_block)((block < 0x20) | (block == 0x7f));
+    return (block - 0x20) | (block + 1);
 }
 
 /* Whether a text of at least one block is all printable ASCII. The last block may overlap the one before it. */
@@ -31,7 +31,7 @@ static bool field_is_long_ascii(struct slice text) {
     field_block wrong = field_unprintable(text.data + last);
     for (size_t at = 0; at < last; at += sizeof wrong) wrong |= field_unprintable(text.data + at);
     memcpy(halves, &wrong, sizeof halves);
-    return (halves[0] | halves[1]) == 0;
+    return ((halves[0] | halves[1]) & UINT64_C(0x8080808080808080)) == 0;
 }
 
 bool field_text_valid(struct slice text, size_t max) {
