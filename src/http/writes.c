@@ -95,11 +95,15 @@ static void note_evidence(struct request *request, const struct item *item) {
     if (s->ignored.status == STATUS_OK) (void)late_is_weightless(machine, http->self, &s->ignored);
 }
 
-/* Encodes the item into `writer`, unless it arrived encoded. */
-static struct hashed_item writes_hash(const struct draft *draft, struct writer *writer) {
-    if (draft->encoded.bytes > 0) return hashed_item_of(&draft->item, draft->encoded);
+/* Encodes the item into `writer`, unless it arrived encoded. Meanwhile its table slots are fetched. */
+static struct hashed_item writes_hash(const struct http *http, const struct draft *draft, struct writer *writer) {
+    struct hashed_item hashed = hashed_item_of(&draft->item, draft->encoded);
+    machine_foresee(http_machine(http), http->self, &hashed);
+    dedup_foresee(&http->dedup, &hashed);
+    if (draft->encoded.bytes > 0) return hashed;
     item_put(writer, &draft->item);
-    return hashed_item_of(&draft->item, writer_slice(writer));
+    hashed.bytes = writer_slice(writer);
+    return hashed;
 }
 
 static enum status submit_item(struct request *request, struct replica_time now, const struct draft *draft) {
@@ -108,9 +112,8 @@ static enum status submit_item(struct request *request, struct replica_time now,
     struct writer writer = writer_of(bytes, sizeof bytes);
     uint64_t seq;
     uint32_t index;
-    const struct hashed_item hashed = writes_hash(draft, &writer);
+    const struct hashed_item hashed = writes_hash(request->http, draft, &writer);
     TRY(writer_status(&writer));
-    dedup_foresee(&request->http->dedup, &hashed);
     enum status status =
         replica_submit_hashed(http_replica(request->http), now, &hashed, draft->content, &seq, &index);
     if (status != STATUS_OK) {
@@ -191,7 +194,7 @@ static enum status judge_repeated(struct request *request, const struct draft *d
     uint8_t bytes[ITEM_BYTES_MAX];
     struct writer writer = writer_of(bytes, sizeof bytes);
     struct dedup_place place;
-    const struct hashed_item hashed = writes_hash(draft, &writer);
+    const struct hashed_item hashed = writes_hash(request->http, draft, &writer);
     switch (dedup_find(&request->http->dedup, &hashed, &place)) {
     case DEDUP_SAME:
         if (is_said_again(request->http, place.seq))

@@ -209,14 +209,12 @@ static struct item_cursor open_body(struct slice body) {
     return cursor;
 }
 
-/* In a large question each tell misses the cache. Prefetching a run's slots overlaps those misses. */
-static void machine_foresee_run(const struct machine *machine, uint32_t member, const struct hashed_run *run) {
-    for (uint32_t i = 0, index; i < run->count; i++) {
-        const struct item *item = &run->items[i];
-        if (item->kind != ITEM_TELL || !registry_find(&machine->registry, &item->tell.question, &index)) continue;
-        const struct question *question = machine->registry.entries[index].question;
-        if (question != NULL) question_foresee(question, member, &run->hashed[i].observation);
-    }
+void machine_foresee(const struct machine *machine, uint32_t member, const struct hashed_item *hashed) {
+    const struct item *item = hashed->item;
+    uint32_t index;
+    if (item->kind != ITEM_TELL || !registry_find(&machine->registry, &item->tell.question, &index)) return;
+    const struct question *question = machine->registry.entries[index].question;
+    if (question != NULL) question_foresee(question, member, &hashed->observation);
 }
 
 struct machine_refusal {
@@ -236,7 +234,7 @@ static uint32_t execute_body(struct machine *machine, const struct machine_batch
     struct hashed_run run;
     uint32_t refused = 0;
     for (uint32_t first = 0; hashed_run_next(&cursor, &run); first += run.count) {
-        machine_foresee_run(machine, batch->member, &run);
+        for (uint32_t i = 0; i < run.count; i++) machine_foresee(machine, batch->member, &run.hashed[i]);
         for (uint32_t i = 0; i < run.count; i++) {
             enum status status = execute_item(machine, &origin, &run.hashed[i]);
             if (status != STATUS_OK) ret_refusals[refused++] = (struct machine_refusal){first + i, status};

@@ -154,6 +154,9 @@ enum status machine_check_item(const struct machine *machine, uint32_t member, c
                                struct slice item_bytes) MUST_USE;
 enum status machine_check_hashed(const struct machine *machine, uint32_t member,
                                  const struct hashed_item *hashed) MUST_USE;
+/* Prefetches for an item that is about to be checked or executed: in a large question each tell misses the cache. The
+ * item's encoding is not needed. */
+void machine_foresee(const struct machine *machine, uint32_t member, const struct hashed_item *hashed);
 
 uint64_t machine_questions_count(const struct machine *machine);
 /* By order of creation. Text slices belong to the machine, until the next execution. STATUS_UNKNOWN_QUESTION. */

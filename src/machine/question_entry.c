@@ -201,7 +201,6 @@ enum status entry_check(const struct setting *setting, const struct question_ent
                         const struct hashed_item *hashed) {
     const struct item *item = hashed->item;
     int64_t ratio[2];
-    if (entry->question != NULL) question_foresee(entry->question, member, &hashed->observation);
     TRY(check_outside(setting, entry, member, item));
     if (item->kind == ITEM_CLOSE || item->kind == ITEM_REVEAL) return STATUS_OK;
     if (item->kind == ITEM_RETRACT)
