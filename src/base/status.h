@@ -102,11 +102,12 @@ const char *status_text(enum status status);
 /* The stable name for machines: upper case, underscores ("TOO_FINE"). Static storage, never NULL. */
 const char *status_name(enum status status);
 
-/* Returns from the enclosing function with the status of `expression` unless it is STATUS_OK. */
+/* Returns from the enclosing function with the status of `expression` unless it is STATUS_OK. Without the hint, gcc
+ * takes whatever follows many of these for rare, and compiles it for size. */
 #define TRY(expression)                                                                                              \
     do {                                                                                                             \
         enum status try_status = (expression);                                                                       \
-        if (try_status != STATUS_OK) return try_status;                                                              \
+        if (__builtin_expect(try_status != STATUS_OK, 0)) return try_status;                                         \
     } while (0)
 
 #endif
