@@ -1,6 +1,5 @@
 #include "wire/hashed_item.h"
 
-#include "base/check.h"
 #include "crypto/sha256.h"
 #include "crypto/sha256_pair.h"
 #include "crypto/short_hash.h"
@@ -59,9 +58,7 @@ bool hashed_run_next(struct item_cursor *cursor, struct hashed_run *ret_run) {
     struct slice texts[HASHED_RUN_MAX];
     uint32_t count = 0;
     for (; count < HASHED_RUN_MAX; count++) {
-        enum status status = items_next(cursor, &ret_run->items[count], &ret_run->hashed[count].bytes);
-        if (status == STATUS_NOT_FOUND) break;
-        CHECK(status == STATUS_OK);
+        if (!items_next_checked(cursor, &ret_run->items[count], &ret_run->hashed[count].bytes)) break;
         ret_run->hashed[count].item = &ret_run->items[count];
         texts[count] = hashed_observation_text(&ret_run->items[count]);
     }

@@ -401,9 +401,7 @@ static enum status fields_take(struct reader *reader, bool has_more, struct item
     return STATUS_BAD_VALUE;
 }
 
-/* Flattened, because a reader that goes through memory from call to call stalls the processor at every field. */
-__attribute__((flatten)) static enum status item_decode(struct reader *reader, struct item *ret_item,
-                                                        struct slice *ret_bytes) {
+__attribute__((noinline)) static enum status item_decode_any(struct reader *reader, struct item *ret_item) {
     struct reader after = *reader;
     uint64_t fields;
     uint32_t kind;
@@ -414,8 +412,31 @@ __attribute__((flatten)) static enum status item_decode(struct reader *reader, s
     ret_item->kind = (enum item_kind)kind;
     TRY(fields_take(&after, fields > fields_by_kind[kind], ret_item));
     TRY(item_valid(ret_item));
-    *ret_bytes = slice_of(reader->data, (size_t)(after.data - reader->data));
     *reader = after;
+    return STATUS_OK;
+}
+
+/* The only encoding of a tell's array head and kind. */
+static const uint8_t item_tell_start[] = {CBOR_ARRAY << 5 | TELL_FIELDS, ITEM_TELL};
+
+static enum status item_decode_tell(struct reader *reader, struct item *ret_item) {
+    struct reader after = *reader;
+    cbor_skip(&after, sizeof item_tell_start);
+    ret_item->kind = ITEM_TELL;
+    TRY(tell_take(&after, &ret_item->tell));
+    TRY(tell_valid(&ret_item->tell));
+    *reader = after;
+    return STATUS_OK;
+}
+
+/* Tells have a flattened path of their own. The other kinds pass the reader to other files, and a reader that goes
+ * through memory stalls the processor at every field. */
+__attribute__((flatten)) static enum status item_decode(struct reader *reader, struct item *ret_item,
+                                                        struct slice *ret_bytes) {
+    const uint8_t *start = reader->data;
+    bool is_tell = reader->bytes > TELL_FIELDS && memcmp(start, item_tell_start, sizeof item_tell_start) == 0;
+    TRY(is_tell ? item_decode_tell(reader, ret_item) : item_decode_any(reader, ret_item));
+    *ret_bytes = slice_of(start, (size_t)(reader->data - start));
     return STATUS_OK;
 }
 
@@ -512,6 +533,16 @@ enum status items_next(struct item_cursor *cursor, struct item *ret_item, struct
     TRY(item_take(&cursor->reader, ret_item, ret_bytes));
     cursor->left--;
     return STATUS_OK;
+}
+
+bool items_next_checked(struct item_cursor *cursor, struct item *ret_item, struct slice *ret_bytes) {
+    if (cursor->left == 0) {
+        MUST(reader_end(&cursor->reader));
+        return false;
+    }
+    MUST(item_decode(&cursor->reader, ret_item, ret_bytes));
+    cursor->left--;
+    return true;
 }
 
 enum status items_check(struct slice body, uint32_t count, struct hash *ret_root) {

@@ -160,6 +160,8 @@ struct item_cursor {
 enum status items_open(struct slice body, uint32_t expected_count, struct item_cursor *ret_cursor) MUST_USE;
 /* STATUS_NOT_FOUND at the end; STATUS_TRAILING_BYTES when bytes are left after the last item. */
 enum status items_next(struct item_cursor *cursor, struct item *ret_item, struct slice *ret_bytes) MUST_USE;
+/* The same for a body that items_check has accepted. It can't fail, so it decodes in place. False at the end. */
+bool items_next_checked(struct item_cursor *cursor, struct item *ret_item, struct slice *ret_bytes);
 
 /* Checks a whole body: every item canonical and valid, `count` of them, nothing left; computes the Merkle root of the
  * items. One pass, no memory. */
