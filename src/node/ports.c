@@ -30,8 +30,13 @@ static void outbox_put(void *context, uint32_t to, struct slice frame) {
 
 /* Frames that a full queue or a dead link refuses are dropped: the protocol retries. */
 static void send_to(struct node *node, uint32_t to, struct slice frame) {
-    enum status status = transport_send(
-        node->transport, to, frame_is_bulky(frame_type_of(frame)) ? TRANSPORT_BULK : TRANSPORT_URGENT, frame);
+    enum transport_haste haste = frame_is_bulky(frame_type_of(frame)) ? TRANSPORT_BULK : TRANSPORT_URGENT;
+    uint32_t members = node->config->genesis.members;
+    if (to >= members) {
+        transport_broadcast(node->transport, members, haste, frame);
+        return;
+    }
+    enum status status = transport_send(node->transport, to, haste, frame);
     (void)status;
 }
 
@@ -39,14 +44,7 @@ static void send_to(struct node *node, uint32_t to, struct slice frame) {
 void node_release(struct node *node) {
     for (size_t i = 0; i < node->outbox_count; i++) {
         const struct outbox_frame *out = &node->outbox[i];
-        struct slice frame = slice_of(node->outbox_data + out->offset, out->bytes);
-        if (out->to < node->config->genesis.members) {
-            send_to(node, out->to, frame);
-            continue;
-        }
-        for (uint32_t peer = 0; peer < node->config->genesis.members; peer++) {
-            if (peer != node->config->member) send_to(node, peer, frame);
-        }
+        send_to(node, out->to, slice_of(node->outbox_data + out->offset, out->bytes));
     }
     node->outbox_count = 0;
     node->outbox_bytes = 0;

@@ -1,5 +1,5 @@
 /* Length-prefixed frames awaiting encryption, as a chunked byte stream. Small frames share a chunk, and so a TLS
- * record; a large one gets its own, so that no byte is copied twice. */
+ * record; a large one gets its own, which other queues can share. */
 #ifndef TRANSPORT_QUEUE_H
 #define TRANSPORT_QUEUE_H
 
@@ -21,6 +21,9 @@ struct send_queue {
 /* Copies a frame in. BUSY when it would bring the queue above `bytes_max`, or there is no memory for it. `frame`
  * holds 1 .. FRAME_BYTES_MAX bytes. */
 enum status queue_put(struct send_queue *queue, struct slice frame, size_t bytes_max) MUST_USE;
+/* The same for a frame that was just added to `other`, unless that is NULL. A large one is not copied again. */
+enum status queue_share(struct send_queue *queue, const struct send_queue *other, struct slice frame,
+                        size_t bytes_max) MUST_USE;
 
 /* The contiguous bytes at the front, at most `bytes_max`; empty when the queue is. Valid until queue_drop. */
 struct slice queue_front(const struct send_queue *queue, size_t bytes_max);

@@ -167,20 +167,22 @@ void transport_peer_info(const struct transport *transport, uint32_t member, str
     if (peer->link == NULL && !is_reachable) ret_info->trouble = TROUBLE_NO_ADDRESS;
 }
 
+/* `last` is the queue that last took this frame, or NULL. */
 static enum status transport_queue(struct transport *transport, struct transport_peer *peer,
-                                   enum transport_haste haste, struct slice frame) {
+                                   enum transport_haste haste, struct slice frame, const struct send_queue **last) {
     if (frame.bytes == 0) return STATUS_BAD_VALUE;
     if (frame.bytes > FRAME_BYTES_MAX) return STATUS_TOO_LARGE;
     if (peer->link == NULL) return STATUS_UNAVAILABLE;
-    if (haste == TRANSPORT_URGENT) return queue_put(&peer->link->urgent, frame, TRANSPORT_URGENT_BYTES);
-    return queue_put(&peer->link->bulk, frame, transport->queue_bytes_max);
+    bool is_urgent = haste == TRANSPORT_URGENT;
+    struct send_queue *queue = is_urgent ? &peer->link->urgent : &peer->link->bulk;
+    TRY(queue_share(queue, *last, frame, is_urgent ? TRANSPORT_URGENT_BYTES : transport->queue_bytes_max));
+    *last = queue;
+    return STATUS_OK;
 }
 
-enum status transport_send(struct transport *transport, uint32_t member, enum transport_haste haste,
-                           struct slice frame) {
-    struct transport_peer *peer = peers_find(transport, member);
-    if (peer == NULL) return STATUS_UNKNOWN_MEMBER;
-    enum status status = transport_queue(transport, peer, haste, frame);
+static enum status transport_send_to(struct transport *transport, struct transport_peer *peer,
+                                     enum transport_haste haste, struct slice frame, const struct send_queue **last) {
+    enum status status = transport_queue(transport, peer, haste, frame, last);
     if (status != STATUS_OK) {
         peer->stats.frames_dropped += 1;
         return status;
@@ -189,6 +191,22 @@ enum status transport_send(struct transport *transport, uint32_t member, enum tr
     peer->stats.bytes_out += frame.bytes;
     if (peer->number >= transport->unflushed) transport->unflushed = peer->number + 1;
     return STATUS_OK;
+}
+
+enum status transport_send(struct transport *transport, uint32_t member, enum transport_haste haste,
+                           struct slice frame) {
+    const struct send_queue *last = NULL;
+    struct transport_peer *peer = peers_find(transport, member);
+    return peer != NULL ? transport_send_to(transport, peer, haste, frame, &last) : STATUS_UNKNOWN_MEMBER;
+}
+
+void transport_broadcast(struct transport *transport, uint32_t members, enum transport_haste haste,
+                         struct slice frame) {
+    const struct send_queue *last = NULL;
+    for (uint32_t member = 0; member < members; member++) {
+        struct transport_peer *peer = peers_find(transport, member);
+        if (peer != NULL) (void)transport_send_to(transport, peer, haste, frame, &last);
+    }
 }
 
 void transport_flush(struct transport *transport) {

@@ -163,6 +163,9 @@ enum transport_haste {
  *   UNKNOWN_MEMBER  no such member, or this one itself */
 enum status transport_send(struct transport *transport, uint32_t member, enum transport_haste haste,
                            struct slice frame) MUST_USE;
+/* The same for all peers numbered below `members`, whose queues share one copy of a large frame. Drops are only counted. */
+void transport_broadcast(struct transport *transport, uint32_t members, enum transport_haste haste,
+                         struct slice frame);
 
 /* Encrypts and writes queued frames until the sockets are full; the rest follows later. */
 void transport_flush(struct transport *transport);

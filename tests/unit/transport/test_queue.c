@@ -97,11 +97,38 @@ static void frame_beyond_bound_then_busy_and_nothing_changed(void **state) {
     assert_int_equal(queue_front(&queue, 10).bytes, 0);
 }
 
+static void frame_shared_then_each_queue_sends_it_at_its_own_pace(void **state) {
+    (void)state;
+    enum { QUEUES = 3, LARGE = 40000, ROOM = 2 * LARGE };
+    static uint8_t large[LARGE];
+    const struct slice frames[] = {slice_of(memset(large, 7, LARGE), LARGE), slice_of("small", 5)};
+    struct send_queue queues[QUEUES] = {0}, full = {0};
+    for (size_t f = 0; f < 2; f++) {
+        for (size_t q = 0; q < QUEUES; q++)
+            assert_int_equal(queue_share(&queues[q], q > 0 ? &queues[q - 1] : NULL, frames[f], ROOM), STATUS_OK);
+        assert_int_equal(queue_share(&full, &queues[0], frames[f], frames[f].bytes), STATUS_BUSY);
+    }
+    assert_null(full.head);
+    assert_ptr_equal(queue_front(&queues[0], ROOM).data, queue_front(&queues[2], ROOM).data);
+    queue_drop(&queues[0], 100);
+    queue_clear(&queues[0]);
+    for (size_t q = 1; q < QUEUES; q++) {
+        for (size_t f = 0; f < 2; f++) {
+            struct slice front = queue_front(&queues[q], ROOM);
+            assert_int_equal(front.bytes, FRAME_PREFIX_BYTES + frames[f].bytes);
+            assert_memory_equal(front.data + FRAME_PREFIX_BYTES, frames[f].data, frames[f].bytes);
+            queue_drop(&queues[q], front.bytes);
+        }
+        assert_int_equal(queues[q].bytes, 0);
+    }
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(frames_put_and_taken_at_random_then_same_stream),
         cmocka_unit_test(dropped_in_pieces_then_the_rest_of_a_frame_is_known),
         cmocka_unit_test(frame_beyond_bound_then_busy_and_nothing_changed),
+        cmocka_unit_test(frame_shared_then_each_queue_sends_it_at_its_own_pace),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
