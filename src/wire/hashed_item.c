@@ -54,6 +54,13 @@ uint64_t hashed_item_digest(const struct hashed_item *hashed) {
     return short_hash(&hashed->observation, slice_of(hashed->bytes.data + covered, hashed->bytes.bytes - covered));
 }
 
+/* A body has left the cache by the time it is executed. Hashing leaves time to fetch the next run, part by part. */
+__attribute__((always_inline)) static inline void hashed_foresee_bytes(struct reader rest, size_t part) {
+    enum { LINE_BYTES = 64, PART_BYTES = 6 * LINE_BYTES };
+    for (size_t at = part * PART_BYTES; at < (part + 1) * PART_BYTES && at < rest.bytes; at += LINE_BYTES)
+        __builtin_prefetch(rest.data + at);
+}
+
 bool hashed_run_next(struct item_cursor *cursor, struct hashed_run *ret_run) {
     struct slice texts[HASHED_RUN_MAX];
     uint32_t count = 0;
@@ -64,6 +71,7 @@ bool hashed_run_next(struct item_cursor *cursor, struct hashed_run *ret_run) {
     }
     for (uint32_t i = 0; i + 2 <= count; i += 2) {
         struct hash pair[2];
+        hashed_foresee_bytes(cursor->reader, i / 2);
         sha256_pair(SHA256_NO_PREFIX, &texts[i], pair);
         ret_run->hashed[i].observation = pair[0];
         ret_run->hashed[i + 1].observation = pair[1];
