@@ -9,7 +9,7 @@ import statistics
 import sys
 from collections.abc import Callable
 
-from groups import Cluster, cpu_milliseconds
+from groups import Cluster, Member, cpu_milliseconds
 from pause import pause_milliseconds
 
 PORTION = 4000
@@ -34,6 +34,16 @@ def filled(cluster: Cluster, count: int) -> str:
     return question
 
 
+def read_once(member: Member, question: str, when: str) -> None:
+    pages: list[dict] = []
+
+    def read() -> None:
+        while not pages or pages[-1]["next"]:
+            pages.append(member.get(evidence(question) + (f"&cursor={pages[-1]['next']}" if pages else "")))
+
+    print(f"{cpu_milliseconds(member, read):9.2f} {'':9}   all its reports, {when}; pages: {len(pages)}")
+
+
 def main(count: int) -> None:
     with Cluster(4, rules=3) as cluster:
         member = cluster.members[0]
@@ -48,10 +58,16 @@ def main(count: int) -> None:
         print(f"{10:9} {count:9}   reports; CPU in ms, median of {ROUNDS}")
         compare("the belief", member.show)
         compare("its certificate", lambda question: member.get(f"/v1/certificates/{question}"))
+        read_once(member, questions[0], "the first time")
         compare("10 of its reports", lambda question: member.get(evidence(question)))
         pauses = ([pause_milliseconds(member, evidence(question)) for _ in range(ROUNDS)] for question in questions)
         print(*(f"{statistics.median(each):9.2f}" for each in pauses), "  the longest pause meanwhile")
         compare("one more report, until final", lambda question: member.tell_lines([report(question)], ack="final"))
+        member.kill()
+        member.start()
+        cluster.wait_until(lambda: cluster.answers(member), "it answers")
+        member.tell_lines([report(questions[1])], ack="final")
+        read_once(member, questions[0], "the first time after a restart")
         for other in cluster.members[2:]:
             other.kill()
         member.tell_lines([report(question) for question in questions])

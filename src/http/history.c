@@ -99,6 +99,10 @@ static bool is_about(const struct item *item, const struct question_id *question
     return mentioned != NULL && question_id_equal(mentioned, question);
 }
 
+void http_on_executed(struct http *http, uint32_t member, uint64_t seq, const struct item *items, uint32_t count) {
+    mentions_note_executed(http_mentions(http), member, seq, items, count);
+}
+
 static uint64_t history_skip(const struct request *request, uint32_t member, uint64_t seq) {
     return mentions_skip(http_mentions(request->http), member, seq, &request->id);
 }

@@ -184,6 +184,8 @@ void http_close(struct http *http, void (*closed)(void *context), void *context)
 /* Every event of the replica goes through here; borrowed for the time of the call. Answers are sent later, by
  * http_committed or at the end of the turn of the loop. */
 void http_on_event(struct http *http, const struct replica_event *event);
+/* For the replica's port `executed`. Without it, pages of evidence read each batch once to learn the same. */
+void http_on_executed(struct http *http, uint32_t member, uint64_t seq, const struct item *items, uint32_t count);
 
 /* Call after each ledger commit: this member's lane is now durable up to `own` (replica_kept), which never decreases,
  * and so is its newest certificate. Only a committed certificate makes an answer final. */

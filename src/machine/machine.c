@@ -233,14 +233,17 @@ static uint32_t execute_body(struct machine *machine, const struct machine_batch
     struct machine_origin origin = {batch->member, batch->seq, batch->wall_us};
     struct hashed_run run;
     uint32_t refused = 0;
-    for (uint32_t first = 0; hashed_run_next(&cursor, &run); first += run.count) {
+    uint32_t first = 0;
+    do {
+        (void)hashed_run_next(&cursor, &run);
         for (uint32_t i = 0; i < run.count; i++) machine_foresee(machine, batch->member, &run.hashed[i]);
         for (uint32_t i = 0; i < run.count; i++) {
             enum status status = execute_item(machine, &origin, &run.hashed[i]);
             if (status != STATUS_OK) ret_refusals[refused++] = (struct machine_refusal){first + i, status};
         }
-        if (ports->executed != NULL) ports->executed(ports->context, batch->member, &run);
-    }
+        if (ports->executed != NULL) ports->executed(ports->context, batch, &run);
+        first += run.count;
+    } while (cursor.left > 0);
     return refused;
 }
 

@@ -65,9 +65,9 @@ struct machine_ports {
     /* A question's belief after the block, for those that the block touched, in the order of creation. May be NULL.
      */
     void (*changed)(void *context, const struct record_belief *belief);
-    /* These items of the member's lane were executed, whether they were refused or not. Unlike the other ports, it
-     * must leave the batch's bytes valid. May be NULL. */
-    void (*executed)(void *context, uint32_t member, const struct hashed_run *run);
+    /* These items of the batch were executed, whether they were refused or not; an empty batch has one empty run.
+     * Unlike the other ports, it must leave the batch's bytes valid. May be NULL. */
+    void (*executed)(void *context, const struct machine_batch *batch, const struct hashed_run *run);
 };
 
 /* Executes one block. `batches` are all newly included batches in any order; they are sorted here: topologically by

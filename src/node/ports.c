@@ -138,11 +138,18 @@ static void on_event(void *context, const struct replica_event *event) {
     if (node->http != NULL) http_on_event(node->http, event);
 }
 
+static void ports_on_executed(void *context, uint32_t member, uint64_t seq, const struct item *items,
+                              uint32_t count) {
+    struct node *node = context;
+    if (node->http != NULL) http_on_executed(node->http, member, seq, items, count);
+}
+
 struct replica_ports node_ports(struct node *node) {
     struct replica_ports ports = {.storage = ledger_storage(node->ledger),
                                   .context = node,
                                   .send = outbox_put,
                                   .event = on_event,
+                                  .executed = ports_on_executed,
                                   .trace = node_trace};
     if (node->takes_snapshots && node->config->genesis.engine == ENGINE_NATIVE) {
         ports.arrives = node_arrives;

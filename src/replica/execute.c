@@ -124,10 +124,12 @@ static void execute_add_batch(void *context, const struct batch *batch) {
                                                             .deps_count = batch->deps_count};
 }
 
-/* Our executed items are no longer in flight. */
-static void execute_forget_own(void *context, uint32_t member, const struct hashed_run *run) {
+static void execute_on_run(void *context, const struct machine_batch *batch, const struct hashed_run *run) {
     struct replica *r = ((struct execution *)context)->replica;
-    if (member == r->self && r->own.keys_count > 0) own_forget(&r->own, run);
+    /* Our executed items are no longer in flight. */
+    if (batch->member == r->self && r->own.keys_count > 0) own_forget(&r->own, run);
+    if (r->ports.executed != NULL)
+        r->ports.executed(r->ports.context, batch->member, batch->seq, run->items, run->count);
 }
 
 static void after_batch(void *context, const struct batch *batch) {
@@ -257,7 +259,7 @@ bool replica_execute_next(struct replica *r) {
                                   .read_leaf = execute_read_leaf,
                                   .refused = execute_on_refused,
                                   .changed = execute_on_changed,
-                                  .executed = execute_forget_own};
+                                  .executed = execute_on_run};
     struct checkpoint checkpoint;
     machine_execute(r->machine, r->block, &queued->hash, r->batches, r->batches_count, &ports, &checkpoint);
     execute_finish_height(r, queued, &checkpoint);

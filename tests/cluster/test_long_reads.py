@@ -63,6 +63,7 @@ def check_evidence(cluster: Cluster) -> None:
             many += tell_many(member, large, len(many), count)
             few += tell_many(member, small, len(few), 1)
     cluster.settle()
+    assert read_evidence(reader, small, 100) == [few], "batches without the question were read"
     for page in read_together(reader, [f"/v1/questions/{large}/evidence?limit=1000"] * 2):
         assert [report["observation"] for report in page["evidence"]] == many[:1000]
     assert sum(read_evidence(reader, large, 1000), []) == many
