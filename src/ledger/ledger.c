@@ -16,6 +16,7 @@
 #include "ledger/detail.h"
 #include "ledger/fold.h"
 #include "ledger/folder.h"
+#include "ledger/gather.h"
 #include "ledger/mend.h"
 #include "ledger/reach.h"
 #include "ledger/tree.h"
@@ -60,7 +61,7 @@ static enum status open_lock(struct ledger *ledger, const char *path, const stru
 }
 
 static enum status connect_database(struct ledger *ledger, const char *path, const struct detail *detail) {
-    int code = sqlite3_open_v2(path, &ledger->database, SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX, NULL);
+    int code = sqlite3_open_v2(path, &ledger->database, SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX, gather_vfs());
     if (ledger->database == NULL) return detail_explain(detail, STATUS_IO, "opening the ledger", "out of memory");
     (void)sqlite3_extended_result_codes(ledger->database, 1);
     (void)sqlite3_busy_timeout(ledger->database, BUSY_TIMEOUT_MS);

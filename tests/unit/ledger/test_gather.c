@@ -1,0 +1,91 @@
+/* The gathering VFS: few writes for a commit, and the same data whatever SQLite does with its log in between. */
+#include "ledger/gather.h"
+
+#include <errno.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include <cmocka.h>
+
+#include "bench.h"
+#include "ledger/database.h"
+
+/* About a page a row, so several times what is gathered at once. */
+static const char FILL[] = "WITH n(i) AS (VALUES (1) UNION ALL SELECT i + 1 FROM n WHERE i < 200) "
+                           "INSERT INTO meta SELECT 'row ' || i, printf('%4000d', i) FROM n";
+enum { FILL_SUM = 200 * 201 / 2 };
+
+static unsigned writes, failing_write;
+
+static ssize_t gather_test_write(int file, const void *data, size_t bytes, off_t at) {
+    if (++writes != failing_write) return syscall(SYS_pwrite64, file, data, bytes, at);
+    errno = ENOSPC;
+    return -1;
+}
+
+static void gather_test_watch(unsigned failing) {
+    sqlite3_vfs *vfs = sqlite3_vfs_find(NULL);
+    assert_int_equal(vfs->xSetSystemCall(vfs, "pwrite", (sqlite3_syscall_ptr)gather_test_write), SQLITE_OK);
+    assert_int_equal(vfs->xSetSystemCall(vfs, "pwrite64", (sqlite3_syscall_ptr)gather_test_write), SQLITE_OK);
+    writes = 0;
+    failing_write = failing;
+}
+
+static uint64_t gather_test_sum_after_kill(struct ledger_bench *bench) {
+    uint64_t sum = 0;
+    gather_test_watch(0);
+    file_kill(bench->path, bench->ledger);
+    bench->ledger = files_open_ledger(bench->path, &bench->sample.chain);
+    assert_string_equal(ledger_doubt(bench->ledger), "");
+    assert_int_equal(
+        database_number(bench->ledger->database, "SELECT total(value) FROM meta WHERE key LIKE 'row %'", &sum),
+        STATUS_OK);
+    return sum;
+}
+
+static void small_commit_then_one_write(void **state) {
+    struct ledger_bench *bench = *state;
+    struct sample_batch batch;
+    sample_batch(&bench->sample, 2, &batch);
+    sample_persist_batch(&bench->storage, &batch);
+    gather_test_watch(0);
+    assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
+    assert_int_equal(writes, 1);
+}
+
+static void any_write_of_a_large_commit_fails_then_none_of_it_stays(void **state) {
+    struct ledger_bench *bench = *state;
+    unsigned failing = 1;
+    for (;; failing++) {
+        gather_test_watch(failing);
+        enum status status = database_execute(bench->ledger->database, FILL);
+        if (writes < failing) break;
+        assert_int_equal(status, STATUS_DISK_FULL);
+        assert_int_equal(gather_test_sum_after_kill(bench), 0);
+    }
+    assert_in_range(failing, 5, 12);
+    assert_int_equal(gather_test_sum_after_kill(bench), FILL_SUM);
+}
+
+static void pages_read_back_and_rewritten_before_the_commit_then_whole(void **state) {
+    struct ledger_bench *bench = *state;
+    const char *const steps[] = {"PRAGMA cache_size = 5; PRAGMA cache_spill = ON; BEGIN", FILL,
+                                 "UPDATE meta SET value = printf('%4000d', 2 * value) WHERE key LIKE 'row %'",
+                                 "COMMIT"};
+    for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++)
+        assert_int_equal(database_execute(bench->ledger->database, steps[i]), STATUS_OK);
+    assert_int_equal(gather_test_sum_after_kill(bench), 2 * FILL_SUM);
+}
+
+int main(void) {
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(small_commit_then_one_write, set_up_empty, bench_tear_down),
+        cmocka_unit_test_setup_teardown(any_write_of_a_large_commit_fails_then_none_of_it_stays, set_up_empty,
+                                        bench_tear_down),
+        cmocka_unit_test_setup_teardown(pages_read_back_and_rewritten_before_the_commit_then_whole, set_up_empty,
+                                        bench_tear_down),
+    };
+    return cmocka_run_group_tests_name("gather", tests, NULL, NULL);
+}
