@@ -7,6 +7,7 @@
 #include "base/prng.h"
 #include "crypto/ed25519.h"
 #include "crypto/ed25519_tables.h"
+#include "crypto/limbs.h"
 #include "crypto/merkle.h"
 #include "measure.h"
 #include "wire/item.h"
@@ -117,7 +118,7 @@ int main(void) {
     measure("Ed25519 verify (libsodium)", micro_verify, NULL, 5000);
     void *tables = calloc(1, ed25519_tables_bytes(1));
     if (tables == NULL) abort();
-    measure("Ed25519 verify (tables)", verify_by_tables, tables, 5000);
+    if (limbs_are_supported()) measure("Ed25519 verify (tables)", verify_by_tables, tables, 5000);
     free(tables);
     measure("items_check, per item (decode, leaf, append)", micro_check_items, NULL, 500000);
     return 0;

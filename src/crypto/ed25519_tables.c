@@ -13,9 +13,9 @@ _Static_assert((DIGITS * DIGIT_BITS) > 254, "the digits hold a reduced scalar an
 static const struct residue CURVE_ZERO = {{0}}, CURVE_ONE = {{1}};
 /* -121665 / 121666. */
 static const struct residue CURVE_D = {
-    {0x34dca135978a3, 0x1a8283b156ebd, 0x5e7a26001c029, 0x739c663a03cbb, 0x52036cee2b6ff}};
+    {0x75eb4dca135978a3, 0x700a4d4141d8ab, 0x8cc740797779e898, 0x52036cee2b6ffe73}};
 
-/* Extended coordinates, all tight: x = X/Z, y = Y/Z, xy = T/Z. */
+/* Extended coordinates: x = X/Z, y = Y/Z, xy = T/Z. */
 struct curve_point {
     struct residue x, y, z, t;
 };
@@ -72,8 +72,7 @@ static struct curve_point curve_decode(const uint8_t bytes[KEY_BYTES]) {
     struct residue y = residue_read(bytes), yy = residue_multiply(y, y);
     struct residue below = residue_add(residue_multiply(CURVE_D, yy), CURVE_ONE);
     struct residue x = residue_square_root(residue_multiply(residue_subtract(yy, CURVE_ONE), residue_invert(below)));
-    if (residue_is_odd(x) != (bytes[KEY_BYTES - 1] >= 0x80))
-        x = residue_multiply(x, residue_subtract(CURVE_ZERO, CURVE_ONE));
+    if (residue_is_odd(x) != (bytes[KEY_BYTES - 1] >= 0x80)) x = residue_subtract(CURVE_ZERO, x);
     return (struct curve_point){x, y, CURVE_ONE, residue_multiply(x, y)};
 }
 
@@ -108,7 +107,7 @@ static struct curve_point key_table_fill_row(struct curve_point point, struct cu
 static bool key_table_prepare(struct key_table *table, const uint8_t key[KEY_BYTES]) {
     if (memcmp(table->key, key, KEY_BYTES) == 0) return table->is_built;
     memcpy(table->key, key, KEY_BYTES);
-    table->is_built = ed25519_key_check(key) == STATUS_OK;
+    table->is_built = limbs_are_supported() && ed25519_key_check(key) == STATUS_OK;
     if (!table->is_built) return false;
     struct curve_point point = curve_decode(key);
     for (int row = 0; row < DIGITS; row++) point = key_table_fill_row(point, table->rows[row]);
@@ -128,8 +127,8 @@ static void key_table_add(const struct key_table *table, const uint8_t scalar[SC
         addends[row] = digit > 0 ? &table->rows[row][digit - 1] : NULL;
         if (digit == 0) continue;
         __builtin_prefetch(&addends[row]->sum);
-        __builtin_prefetch(&addends[row]->difference.limbs[2]);
-        __builtin_prefetch(&addends[row]->product.limbs[4]);
+        __builtin_prefetch(&addends[row]->product);
+        __builtin_prefetch(&addends[row]->product.limbs[LIMBS - 1]);
     }
     for (int row = 0; row < DIGITS; row++)
         if (addends[row] != NULL) curve_add(point, addends[row], is_negated[row]);

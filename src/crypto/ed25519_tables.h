@@ -13,7 +13,7 @@
 
 struct ed25519_tables;
 
-/* Size of the tables, which start as zeroed, 8-byte aligned memory: 161 KiB per place, touched on first use. */
+/* Size of the tables, which start as zeroed, 8-byte aligned memory: 129 KiB per place, touched on first use. */
 size_t ed25519_tables_bytes(uint32_t places);
 
 /* True: the signature is valid. False: ask ed25519_verify. `place` is below the count of places; its table is built

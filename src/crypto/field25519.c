@@ -2,51 +2,35 @@
 
 #include <string.h>
 
+static const struct residue PRIME = {
+    {0xffffffffffffffed, 0xffffffffffffffff, 0xffffffffffffffff, 0x7fffffffffffffff}};
 /* 2^((p - 1) / 4). */
 static const struct residue ROOT_OF_MINUS_ONE = {
-    {0x61b274a0ea0b0, 0xd5a5fc8f189d, 0x7ef5e9cbd0c60, 0x78595a6804c9e, 0x2b8324804fc1d}};
+    {0xc4ee1b274a0ea0b0, 0x2f431806ad2fe478, 0x2b4d00993dfbd7a7, 0x2b8324804fc1df0b}};
 
 struct residue residue_read(const uint8_t bytes[RESIDUE_BYTES]) {
     struct residue a = {{0}};
-    for (int bit = 0; bit < RESIDUE_LIMBS * RESIDUE_LIMB_BITS; bit++)
-        a.limbs[bit / RESIDUE_LIMB_BITS] |= (uint64_t)(bytes[bit / 8] >> bit % 8 & 1) << bit % RESIDUE_LIMB_BITS;
+    for (int i = 0; i < RESIDUE_BYTES; i++) a.limbs[i / 8] |= (uint64_t)bytes[i] << i % 8 * 8;
+    a.limbs[LIMBS - 1] &= INT64_MAX;
     return a;
 }
 
-/* A tight residue is below 2p, and it is p or more exactly when adding 19 reaches 2^255. */
+/* The representative below p; at most two subtractions away. */
+static struct residue residue_least(struct residue a) {
+    for (struct residue less = a; limbs_subtract(less.limbs, PRIME.limbs) == 0;) a = less;
+    return a;
+}
+
 void residue_write(struct residue a, uint8_t ret_bytes[RESIDUE_BYTES]) {
-    a = residue_multiply(a, (struct residue){{1}});
-    uint64_t over = 19;
-    for (int i = 0; i < RESIDUE_LIMBS; i++) over = (a.limbs[i] + over) >> RESIDUE_LIMB_BITS;
-    uint64_t pending = 19 * over;
-    int bits = 0, at = 0;
-    for (int i = 0; i < RESIDUE_LIMBS; i++) {
-        pending += a.limbs[i] << bits;
-        for (bits += RESIDUE_LIMB_BITS; bits >= 8; bits -= 8, pending >>= 8) ret_bytes[at++] = (uint8_t)pending;
-    }
-    ret_bytes[at] = (uint8_t)(pending & 0x7f);
+    a = residue_least(a);
+    for (int i = 0; i < RESIDUE_BYTES; i++) ret_bytes[i] = (uint8_t)(a.limbs[i / 8] >> i % 8 * 8);
 }
 
-bool residue_is_odd(struct residue a) {
-    uint8_t bytes[RESIDUE_BYTES];
-    residue_write(a, bytes);
-    return (bytes[0] & 1) != 0;
-}
+bool residue_is_odd(struct residue a) { return (residue_least(a).limbs[0] & 1) != 0; }
 
-/* a^(2^squarings) * b. A square needs each mixed product only once. */
+/* a^(2^squarings) * b. */
 static struct residue residue_square_and_multiply(struct residue a, int squarings, struct residue b) {
-    while (squarings-- > 0) {
-        const uint64_t *x = a.limbs;
-        const uint64_t twice[] = {2 * x[0], 2 * x[1], 2 * x[2], 2 * x[3]}, wrapped3 = 19 * x[3], wrapped4 = 19 * x[4];
-        uint128 columns[RESIDUE_LIMBS] = {
-            (uint128)x[0] * x[0] + (uint128)twice[1] * wrapped4 + (uint128)twice[2] * wrapped3,
-            (uint128)twice[0] * x[1] + (uint128)twice[2] * wrapped4 + (uint128)x[3] * wrapped3,
-            (uint128)twice[0] * x[2] + (uint128)x[1] * x[1] + (uint128)twice[3] * wrapped4,
-            (uint128)twice[0] * x[3] + (uint128)twice[1] * x[2] + (uint128)x[4] * wrapped4,
-            (uint128)twice[0] * x[4] + (uint128)twice[1] * x[3] + (uint128)x[2] * x[2],
-        };
-        a = residue_of_columns(columns);
-    }
+    while (squarings-- > 0) a = residue_multiply(a, a);
     return residue_multiply(a, b);
 }
 

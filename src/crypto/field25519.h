@@ -1,63 +1,42 @@
-/* Arithmetic modulo p = 2^255 - 19, in five limbs of 51 bits (Bernstein et al., "High-speed high-security signatures",
- * section 3). For public values only: nothing here promises constant time. Inside this room only.
- *
- * A residue is *tight* when its limbs are below 2^51 + 2^14: products are, and what is read from bytes. Sums and
- * differences don't carry; a factor's limbs must stay below 2^54, which allows any sum or difference of three tight
- * residues. */
+/* Arithmetic modulo p = 2^255 - 19, in four limbs of 64 bits. Any 256-bit number stands for its residue; what overflows
+ * comes back in as 2^256 = 38. For public values only: nothing here promises constant time. Needs
+ * limbs_are_supported. Inside this room only. */
 #ifndef CRYPTO_FIELD25519_H
 #define CRYPTO_FIELD25519_H
 
-#include <stdbool.h>
-#include <stdint.h>
+#include "crypto/limbs.h"
 
-#include "base/num.h"
-
-enum { RESIDUE_LIMBS = 5, RESIDUE_LIMB_BITS = 51, RESIDUE_BYTES = 32 };
-#define RESIDUE_LIMB_MASK ((UINT64_C(1) << RESIDUE_LIMB_BITS) - 1)
+enum { RESIDUE_BYTES = 32, RESIDUE_WRAP = 38 };
 
 struct residue {
-    uint64_t limbs[RESIDUE_LIMBS];
+    uint64_t limbs[LIMBS];
 };
 
-static inline struct residue residue_add(struct residue a, struct residue b) {
-    for (int i = 0; i < RESIDUE_LIMBS; i++) a.limbs[i] += b.limbs[i];
+/* a + over * 2^256, for `over` below 2^57. After a second overflow the lowest limb is too small for a third. */
+LIMBS_INLINE struct residue residue_wrap(struct residue a, uint64_t over) {
+    over = limbs_add(a.limbs, (const uint64_t[LIMBS]){over * RESIDUE_WRAP});
+    if (__builtin_expect(over != 0, 0)) a.limbs[0] += RESIDUE_WRAP;
     return a;
 }
 
-/* `b` is tight. Adding 2p keeps every limb positive. */
-static inline struct residue residue_subtract(struct residue a, struct residue b) {
-    for (int i = 0; i < RESIDUE_LIMBS; i++) a.limbs[i] += 2 * (RESIDUE_LIMB_MASK - (i == 0 ? 18 : 0)) - b.limbs[i];
+LIMBS_INLINE struct residue residue_add(struct residue a, struct residue b) {
+    uint64_t over = limbs_add(a.limbs, b.limbs);
+    return residue_wrap(a, over);
+}
+
+LIMBS_INLINE struct residue residue_subtract(struct residue a, struct residue b) {
+    uint64_t under = limbs_subtract(a.limbs, b.limbs);
+    under = limbs_subtract(a.limbs, (const uint64_t[LIMBS]){under * RESIDUE_WRAP});
+    if (__builtin_expect(under != 0, 0)) a.limbs[0] -= RESIDUE_WRAP;
     return a;
 }
 
-/* Carries the five columns of a product; 2^255 is 19. */
-static inline struct residue residue_of_columns(uint128 columns[RESIDUE_LIMBS]) {
-    struct residue tight;
-    uint64_t carry = 0;
-    for (int i = 0; i < RESIDUE_LIMBS; i++) {
-        columns[i] += carry;
-        tight.limbs[i] = (uint64_t)columns[i] & RESIDUE_LIMB_MASK;
-        carry = (uint64_t)(columns[i] >> RESIDUE_LIMB_BITS);
-    }
-    tight.limbs[0] += 19 * carry;
-    tight.limbs[1] += tight.limbs[0] >> RESIDUE_LIMB_BITS;
-    tight.limbs[0] &= RESIDUE_LIMB_MASK;
-    return tight;
-}
-
-__attribute__((always_inline)) static inline struct residue residue_multiply(struct residue a, struct residue b) {
-    uint128 columns[RESIDUE_LIMBS];
-#pragma GCC unroll 5
-    for (int k = 0; k < RESIDUE_LIMBS; k++) {
-        uint128 sum = 0;
-#pragma GCC unroll 5
-        for (int i = 0; i < RESIDUE_LIMBS; i++) {
-            uint64_t factor = i <= k ? b.limbs[k - i] : 19 * b.limbs[k + RESIDUE_LIMBS - i];
-            sum += (uint128)a.limbs[i] * factor;
-        }
-        columns[k] = sum;
-    }
-    return residue_of_columns(columns);
+LIMBS_INLINE struct residue residue_multiply(struct residue a, struct residue b) {
+    uint64_t wide[2 * LIMBS] = {0};
+#pragma GCC unroll 4
+    for (int i = 0; i < LIMBS; i++) wide[LIMBS + i] = limbs_add_product(wide + i, a.limbs, b.limbs[i]);
+    uint64_t over = limbs_add_product(wide, wide + LIMBS, RESIDUE_WRAP);
+    return residue_wrap((struct residue){{wide[0], wide[1], wide[2], wide[3]}}, over);
 }
 
 /* Little-endian; the top bit is ignored. */

@@ -5,15 +5,17 @@
 #include <sodium.h>
 
 #include "crypto/ed25519_tables.h"
+#include "crypto/limbs.h"
 #include "seeded.h"
 
 /* The library's verdict. Tables have to confirm exactly what it accepts under a key of prime order. */
 static enum status verify_both_ways(const uint8_t *key, struct slice message, const uint8_t *signature) {
-    static uint64_t memory[1 << 16];
+    static uint64_t memory[1 << 18];
     assert_true(ed25519_tables_bytes(2) <= sizeof memory);
     enum status status = ed25519_verify(key, message, signature);
     bool is_confirmed = ed25519_tables_confirm((void *)memory, key[0] % 2, key, message, signature);
-    assert_int_equal(is_confirmed, status == STATUS_OK && ed25519_key_check(key) == STATUS_OK);
+    assert_int_equal(is_confirmed,
+                     limbs_are_supported() && status == STATUS_OK && ed25519_key_check(key) == STATUS_OK);
     return status;
 }
 

@@ -5,14 +5,14 @@
 
 #include "seeded.h"
 
-static struct residue edgy_residue(struct prng *prng, int bits, BIGNUM *ret_number) {
+static struct residue edgy_residue(struct prng *prng, BIGNUM *ret_number) {
     struct residue a;
     BN_zero(ret_number);
-    for (int i = RESIDUE_LIMBS - 1; i >= 0; i--) {
-        const uint64_t most = (UINT64_C(1) << bits) - 1, little = prng_below(prng, 24);
-        const uint64_t choices[] = {0, little, most, most, most, most - little, prng_next(prng) & most};
+    for (int i = LIMBS - 1; i >= 0; i--) {
+        const uint64_t most = UINT64_MAX, little = prng_below(prng, 80);
+        const uint64_t choices[] = {0, little, most, most, most, most - little, most / 2, prng_next(prng)};
         a.limbs[i] = choices[prng_below(prng, sizeof choices / sizeof choices[0])];
-        assert_true(BN_lshift(ret_number, ret_number, RESIDUE_LIMB_BITS) && BN_add_word(ret_number, a.limbs[i]));
+        assert_true(BN_lshift(ret_number, ret_number, 64) && BN_add_word(ret_number, a.limbs[i]));
     }
     return a;
 }
@@ -28,20 +28,23 @@ static void assert_residue(struct residue a, const BIGNUM *number) {
 
 static void limbs_at_their_bounds_then_the_results_of_big_numbers(void **state) {
     (void)state;
+    if (!limbs_are_supported()) skip();
     struct prng prng = seeded_prng();
     BN_CTX *context = BN_CTX_new();
     BN_CTX_start(context);
     BIGNUM *p = BN_CTX_get(context), *x = BN_CTX_get(context), *y = BN_CTX_get(context), *z = BN_CTX_get(context);
     assert_true(BN_set_bit(p, 255) && BN_sub_word(p, 19));
     for (int round = 0; round < 10000; round++) {
-        struct residue a = edgy_residue(&prng, 54, x), b = edgy_residue(&prng, 54, y);
+        struct residue a = edgy_residue(&prng, x), b = edgy_residue(&prng, y);
         assert_true(BN_mod_mul(z, x, y, p, context));
         assert_residue(residue_multiply(a, b), z);
-        if (BN_mod_inverse(z, x, p, context) != NULL) assert_residue(residue_invert(a), z);
-        a = edgy_residue(&prng, 51, x);
-        b = edgy_residue(&prng, 51, y);
+        if (BN_mod_inverse(z, x, p, context) == NULL) BN_zero(z);
+        assert_residue(residue_invert(a), z);
+        assert_true(BN_mod_add(z, x, y, p, context));
+        assert_residue(residue_add(a, b), z);
         assert_true(BN_nnmod(z, x, p, context));
         assert_residue(a, z);
+        assert_int_equal(residue_is_odd(a), BN_is_odd(z));
         assert_true(BN_mod_sub(z, x, y, p, context));
         assert_residue(residue_subtract(a, b), z);
         b = residue_square_root(residue_multiply(a, a));
