@@ -72,7 +72,7 @@ static struct curve_point curve_decode(const uint8_t bytes[KEY_BYTES]) {
     struct residue y = residue_read(bytes), yy = residue_multiply(y, y);
     struct residue below = residue_add(residue_multiply(CURVE_D, yy), CURVE_ONE);
     struct residue x = residue_square_root(residue_multiply(residue_subtract(yy, CURVE_ONE), residue_invert(below)));
-    if (residue_is_odd(x) != (bytes[KEY_BYTES - 1] >= 0x80)) x = residue_subtract(CURVE_ZERO, x);
+    if (residue_is_odd(x) != (bytes[KEY_BYTES - 1] >= 0x80)) x = residue_negate(x);
     return (struct curve_point){x, y, CURVE_ONE, residue_multiply(x, y)};
 }
 

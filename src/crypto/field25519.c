@@ -44,12 +44,6 @@ static struct residue residue_power_of_ones(struct residue a) {
     return power;
 }
 
-/* Fermat: p - 2 is 250 ones and then 01011. */
-struct residue residue_invert(struct residue a) {
-    struct residue eleventh = residue_square_and_multiply(residue_square_and_multiply(a, 2, a), 1, a);
-    return residue_square_and_multiply(residue_power_of_ones(a), 5, eleventh);
-}
-
 /* RFC 8032, section 5.1.1: (p + 3) / 8 is 250 ones and then 10. */
 struct residue residue_square_root(struct residue square) {
     uint8_t wanted[RESIDUE_BYTES], found[RESIDUE_BYTES];

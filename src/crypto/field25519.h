@@ -31,6 +31,8 @@ LIMBS_INLINE struct residue residue_subtract(struct residue a, struct residue b)
     return a;
 }
 
+LIMBS_INLINE struct residue residue_negate(struct residue a) { return residue_subtract((struct residue){{0}}, a); }
+
 LIMBS_INLINE struct residue residue_multiply(struct residue a, struct residue b) {
     uint64_t wide[2 * LIMBS] = {0};
 #pragma GCC unroll 4
