@@ -1,5 +1,5 @@
-/* RFC 8032, section 5.1.7, without the cofactor. A scalar is cut into signed digits of six bits, and row i of a table
- * holds 1 .. 32 times 64^i times its point. Only public values pass through here. */
+/* RFC 8032, section 5.1.7, without the cofactor. A scalar is cut into signed bytes, and row i of a table
+ * holds 1 .. 128 times 256^i times its point. Only public values pass through here. */
 #include "crypto/ed25519_tables.h"
 
 #include <sodium.h>
@@ -7,8 +7,8 @@
 #include "crypto/ed25519.h"
 #include "crypto/field25519.h"
 
-enum { SCALAR_BYTES = 32, DIGIT_BITS = 6, DIGIT_MAX = 1 << (DIGIT_BITS - 1), DIGITS = 43 };
-_Static_assert((DIGITS * DIGIT_BITS) > 254, "the digits hold a reduced scalar and its last carry");
+/* A reduced scalar has 253 bits, so its last digit never carries. */
+enum { SCALAR_BYTES = 32, DIGITS = SCALAR_BYTES, DIGIT_MAX = 128 };
 
 static const struct residue CURVE_ZERO = {{0}}, CURVE_ONE = {{1}};
 /* -121665 / 121666. */
@@ -120,8 +120,7 @@ static void key_table_add(const struct key_table *table, const uint8_t scalar[SC
     const struct curve_addend *addends[DIGITS];
     bool is_negated[DIGITS], carry = false;
     for (int row = 0; row < DIGITS; row++) {
-        int at = row * DIGIT_BITS / 8, two_bytes = scalar[at] | (at + 1 < SCALAR_BYTES ? scalar[at + 1] << 8 : 0);
-        int digit = (two_bytes >> row * DIGIT_BITS % 8) % (2 * DIGIT_MAX) + carry;
+        int digit = scalar[row] + carry;
         is_negated[row] = carry = digit > DIGIT_MAX;
         if (carry) digit = 2 * DIGIT_MAX - digit;
         addends[row] = digit > 0 ? &table->rows[row][digit - 1] : NULL;

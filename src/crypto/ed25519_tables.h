@@ -1,4 +1,4 @@
-/* Faster verification for keys that sign again and again. With the multiples of a key at hand, [S]B - [h]A takes 86
+/* Faster verification for keys that sign again and again. With the multiples of a key at hand, [S]B - [h]A takes 64
  * additions and no doubling.
  *
  * Invariant: the tables only ever confirm, and only what ed25519_verify accepts: the same equation, compared as the
@@ -13,11 +13,11 @@
 
 struct ed25519_tables;
 
-/* Size of the tables, which start as zeroed, 8-byte aligned memory: 129 KiB per place, touched on first use. */
+/* Size of the tables, which start as zeroed, 8-byte aligned memory: 384 KiB per place, touched on first use. */
 size_t ed25519_tables_bytes(uint32_t places);
 
 /* True: the signature is valid. False: ask ed25519_verify. `place` is below the count of places; its table is built
- * when it meets a new key, which costs about ten verifications. */
+ * when it meets a new key, which costs about a millisecond. */
 bool ed25519_tables_confirm(struct ed25519_tables *tables, uint32_t place, const uint8_t key[KEY_BYTES],
                             struct slice message, const uint8_t signature[SIGNATURE_BYTES]);
 
