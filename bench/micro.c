@@ -64,11 +64,18 @@ static void micro_verify(void *context, uint64_t count) {
     }
 }
 
-static void verify_by_tables(void *tables, uint64_t count) {
-    for (uint64_t i = 0; i < count; i++) {
-        if (!ed25519_tables_confirm(tables, 0, key, slice_of(message, 120), signature)) abort();
+enum { QUORUM_OF_25 = 19 };
+
+static void verify_in_batches(void *tables, uint64_t count, uint32_t at_once) {
+    struct ed25519_claim claims[QUORUM_OF_25];
+    for (uint32_t i = 0; i < at_once; i++) claims[i] = (struct ed25519_claim){0, key, signature};
+    for (uint64_t i = 0; i < count; i += at_once) {
+        if (ed25519_tables_confirm(tables, slice_of(message, 120), claims, at_once) != at_once) abort();
     }
 }
+
+static void verify_by_tables(void *tables, uint64_t count) { verify_in_batches(tables, count, 1); }
+static void verify_by_quorums(void *tables, uint64_t count) { verify_in_batches(tables, count, QUORUM_OF_25); }
 
 static uint8_t body[BATCH_BYTES_MAX];
 static size_t body_bytes;
@@ -118,7 +125,10 @@ int main(void) {
     measure("Ed25519 verify (libsodium)", micro_verify, NULL, 5000);
     void *tables = calloc(1, ed25519_tables_bytes(1));
     if (tables == NULL) abort();
-    if (limbs_are_supported()) measure("Ed25519 verify (tables)", verify_by_tables, tables, 5000);
+    if (limbs_are_supported()) {
+        measure("Ed25519 verify (tables)", verify_by_tables, tables, 5700);
+        measure("Ed25519 verify (tables, 19 in a batch)", verify_by_quorums, tables, 5700);
+    }
     free(tables);
     measure("items_check, per item (decode, leaf, append)", micro_check_items, NULL, 500000);
     return 0;

@@ -9,6 +9,8 @@
 
 /* A reduced scalar has 253 bits, so its last digit never carries. */
 enum { SCALAR_BYTES = 32, DIGITS = SCALAR_BYTES, DIGIT_MAX = 128 };
+/* Signatures that share an inversion. More would gain little, and waste more work after a forged one. */
+enum { CLAIMS_AT_ONCE = 16 };
 
 static const struct residue CURVE_ZERO = {{0}}, CURVE_ONE = {{1}};
 /* -121665 / 121666. */
@@ -76,31 +78,41 @@ static struct curve_point curve_decode(const uint8_t bytes[KEY_BYTES]) {
     return (struct curve_point){x, y, CURVE_ONE, residue_multiply(x, y)};
 }
 
-static void curve_encode(const struct curve_point *point, uint8_t ret_bytes[KEY_BYTES]) {
-    struct residue inverse = residue_invert(point->z);
-    residue_write(residue_multiply(point->y, inverse), ret_bytes);
-    if (residue_is_odd(residue_multiply(point->x, inverse))) ret_bytes[KEY_BYTES - 1] |= 0x80;
+/* Divides x and y of all points by their z, with one inversion in all (Montgomery's trick). Spoils z and t. */
+static void curve_normalize(struct curve_point *points, uint32_t count) {
+    struct residue all = CURVE_ONE;
+    for (uint32_t i = 0; i < count; i++) {
+        points[i].t = all;
+        all = residue_multiply(all, points[i].z);
+    }
+    all = residue_invert(all);
+    for (uint32_t i = count; i-- > 0;) {
+        struct residue inverse = residue_multiply(all, points[i].t);
+        points[i].x = residue_multiply(points[i].x, inverse);
+        points[i].y = residue_multiply(points[i].y, inverse);
+        all = residue_multiply(all, points[i].z);
+    }
+}
+
+static bool curve_encodes_as(const struct curve_point *normalized, const uint8_t bytes[KEY_BYTES]) {
+    uint8_t found[KEY_BYTES];
+    residue_write(normalized->y, found);
+    if (residue_is_odd(normalized->x)) found[KEY_BYTES - 1] |= 0x80;
+    return memcmp(found, bytes, KEY_BYTES) == 0;
 }
 
 /* --- tables --- */
 
-/* Returns the point of the next row. One inversion serves the whole row (Montgomery's trick). */
+/* Returns the point of the next row. */
 static struct curve_point key_table_fill_row(struct curve_point point, struct curve_addend ret_row[DIGIT_MAX]) {
     struct curve_point multiples[DIGIT_MAX];
-    struct residue before[DIGIT_MAX], all = CURVE_ONE;
-    for (int i = 0; i < DIGIT_MAX; i++) {
-        multiples[i] = i == 0 ? point : curve_sum(multiples[i - 1], &point);
-        before[i] = all;
-        all = residue_multiply(all, multiples[i].z);
-    }
-    all = residue_invert(all);
-    for (int i = DIGIT_MAX - 1; i >= 0; i--) {
-        struct residue inverse = residue_multiply(all, before[i]);
-        struct residue x = residue_multiply(multiples[i].x, inverse), y = residue_multiply(multiples[i].y, inverse);
-        ret_row[i] = curve_addend_of(x, y, residue_multiply(x, y));
-        all = residue_multiply(all, multiples[i].z);
-    }
-    return curve_sum(multiples[DIGIT_MAX - 1], &multiples[DIGIT_MAX - 1]);
+    for (int i = 0; i < DIGIT_MAX; i++) multiples[i] = i == 0 ? point : curve_sum(multiples[i - 1], &point);
+    struct curve_point next = curve_sum(multiples[DIGIT_MAX - 1], &multiples[DIGIT_MAX - 1]);
+    curve_normalize(multiples, DIGIT_MAX);
+    for (int i = 0; i < DIGIT_MAX; i++)
+        ret_row[i] =
+            curve_addend_of(multiples[i].x, multiples[i].y, residue_multiply(multiples[i].x, multiples[i].y));
+    return next;
 }
 
 /* An empty table is right for the key of zeros, which has order four. */
@@ -156,21 +168,38 @@ static void scalar_of_challenge(const uint8_t r[KEY_BYTES], const uint8_t key[KE
     crypto_core_ed25519_scalar_negate(ret_scalar, reduced);
 }
 
-/* The sum lies in the subgroup of prime order, where the neutral point is the only R of small order. */
-bool ed25519_tables_confirm(struct ed25519_tables *tables, uint32_t place, const uint8_t key[KEY_BYTES],
-                            struct slice message, const uint8_t signature[SIGNATURE_BYTES]) {
+/* [S]B - [h]A, which should be R. It lies in the subgroup of prime order, where only the neutral point has small order. */
+static bool key_tables_sum(struct ed25519_tables *tables, struct slice message, const struct ed25519_claim *claim,
+                           struct curve_point *ret_point) {
     static const uint8_t neutral[KEY_BYTES] = {1};
     static const uint8_t base[KEY_BYTES] = {0x58, 0x66, 0x66, 0x66, 0x66, 0x66, 0x66, 0x66, 0x66, 0x66, 0x66,
                                             0x66, 0x66, 0x66, 0x66, 0x66, 0x66, 0x66, 0x66, 0x66, 0x66, 0x66,
                                             0x66, 0x66, 0x66, 0x66, 0x66, 0x66, 0x66, 0x66, 0x66, 0x66};
-    const uint8_t *r = signature, *s = signature + KEY_BYTES;
-    uint8_t challenge[SCALAR_BYTES], found[KEY_BYTES];
-    struct curve_point point = {CURVE_ZERO, CURVE_ONE, CURVE_ONE, CURVE_ZERO};
+    const uint8_t *r = claim->signature, *s = claim->signature + KEY_BYTES;
+    struct key_table *table = &tables->places[claim->place];
+    uint8_t challenge[SCALAR_BYTES];
     if (!scalar_is_reduced(s) || memcmp(r, neutral, KEY_BYTES) == 0) return false;
-    if (!key_table_prepare(&tables->base, base) || !key_table_prepare(&tables->places[place], key)) return false;
-    scalar_of_challenge(r, key, message, challenge);
-    key_table_add(&tables->base, s, &point);
-    key_table_add(&tables->places[place], challenge, &point);
-    curve_encode(&point, found);
-    return memcmp(found, r, KEY_BYTES) == 0;
+    if (!key_table_prepare(&tables->base, base) || !key_table_prepare(table, claim->key)) return false;
+    scalar_of_challenge(r, claim->key, message, challenge);
+    *ret_point = (struct curve_point){CURVE_ZERO, CURVE_ONE, CURVE_ONE, CURVE_ZERO};
+    key_table_add(&tables->base, s, ret_point);
+    key_table_add(table, challenge, ret_point);
+    return true;
+}
+
+uint32_t ed25519_tables_confirm(struct ed25519_tables *tables, struct slice message,
+                                const struct ed25519_claim *claims, uint32_t count) {
+    uint32_t confirmed = 0;
+    while (confirmed < count) {
+        struct curve_point points[CLAIMS_AT_ONCE];
+        uint32_t summed = 0;
+        while (summed < CLAIMS_AT_ONCE && confirmed + summed < count &&
+               key_tables_sum(tables, message, &claims[confirmed + summed], &points[summed]))
+            summed++;
+        if (summed == 0) break;
+        curve_normalize(points, summed);
+        for (uint32_t i = 0; i < summed; i++, confirmed++)
+            if (!curve_encodes_as(&points[i], claims[confirmed].signature)) return confirmed;
+    }
+    return confirmed;
 }

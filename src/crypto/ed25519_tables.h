@@ -16,9 +16,15 @@ struct ed25519_tables;
 /* Size of the tables, which start as zeroed, 8-byte aligned memory: 384 KiB per place, touched on first use. */
 size_t ed25519_tables_bytes(uint32_t places);
 
-/* True: the signature is valid. False: ask ed25519_verify. `place` is below the count of places; its table is built
- * when it meets a new key, which costs about a millisecond. */
-bool ed25519_tables_confirm(struct ed25519_tables *tables, uint32_t place, const uint8_t key[KEY_BYTES],
-                            struct slice message, const uint8_t signature[SIGNATURE_BYTES]);
+struct ed25519_claim {
+    uint32_t place; /* its table is built when it meets a new key, which takes about a millisecond */
+    const uint8_t *key;
+    const uint8_t *signature;
+};
+
+/* Checks a batch of signatures over one message, each by its own equation. Returns how many, from the first on, are
+ * valid; ask ed25519_verify about the rest. */
+uint32_t ed25519_tables_confirm(struct ed25519_tables *tables, struct slice message,
+                                const struct ed25519_claim *claims, uint32_t count);
 
 #endif

@@ -22,14 +22,21 @@ static inline uint32_t keyring_heads(const struct keyring *keyring) {
     return keyring->members - member_set_count(&keyring->absent);
 }
 
+/* STATUS_BAD_SIGNATURE unless ed25519_verify accepts every claim. Their places are those of members. */
+MUST_USE static inline enum status keyring_verify_batch(const struct keyring *keyring, struct slice message,
+                                                        const struct ed25519_claim *claims, uint32_t count) {
+    uint32_t confirmed =
+        keyring->tables != NULL ? ed25519_tables_confirm(keyring->tables, message, claims, count) : 0;
+    for (uint32_t i = confirmed; i < count; i++) TRY(ed25519_verify(claims[i].key, message, claims[i].signature));
+    return STATUS_OK;
+}
+
 /* STATUS_UNKNOWN_MEMBER, or the result of ed25519_verify with the member's key. */
 MUST_USE static inline enum status keyring_verify(const struct keyring *keyring, uint32_t member,
                                                   struct slice message, const uint8_t signature[SIGNATURE_BYTES]) {
     if (!keyring_has(keyring, member)) return STATUS_UNKNOWN_MEMBER;
-    const uint8_t *key = keyring->keys[member];
-    if (keyring->tables != NULL && ed25519_tables_confirm(keyring->tables, member, key, message, signature))
-        return STATUS_OK;
-    return ed25519_verify(key, message, signature);
+    return keyring_verify_batch(keyring, message, &(struct ed25519_claim){member, keyring->keys[member], signature},
+                                1);
 }
 
 #endif

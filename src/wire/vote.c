@@ -184,11 +184,12 @@ enum status vote_certificate_verify(const struct vote_certificate *certificate, 
     struct vote_subject subject = vote_certificate_subject(certificate);
     uint8_t bytes[SIGNED_BYTES];
     vote_signed_bytes(&subject, chain, bytes);
+    struct ed25519_claim claims[MEMBERS_MAX];
     for (uint32_t i = 0; i < certificate->count; i++) {
         const struct vote_signature *vote = &certificate->votes[i];
-        TRY(keyring_verify(keyring, vote->member, slice_of(bytes, sizeof bytes), vote->signature));
+        claims[i] = (struct ed25519_claim){vote->member, keyring->keys[vote->member], vote->signature};
     }
-    return STATUS_OK;
+    return keyring_verify_batch(keyring, slice_of(bytes, sizeof bytes), claims, certificate->count);
 }
 
 bool vote_conflicts(const struct vote *a, const struct vote *b) {

@@ -13,7 +13,8 @@ static enum status verify_both_ways(const uint8_t *key, struct slice message, co
     static uint64_t memory[1 << 18];
     assert_true(ed25519_tables_bytes(2) <= sizeof memory);
     enum status status = ed25519_verify(key, message, signature);
-    bool is_confirmed = ed25519_tables_confirm((void *)memory, key[0] % 2, key, message, signature);
+    bool is_confirmed =
+        ed25519_tables_confirm((void *)memory, message, &(struct ed25519_claim){key[0] % 2, key, signature}, 1) == 1;
     assert_int_equal(is_confirmed,
                      limbs_are_supported() && status == STATUS_OK && ed25519_key_check(key) == STATUS_OK);
     return status;
@@ -209,6 +210,33 @@ static void neutral_r_under_a_good_key_then_refused(void **state) {
     assert_int_equal(verify_both_ways(r_and_key + KEY_BYTES, slice_of(NULL, 0), signature), STATUS_BAD_SIGNATURE);
 }
 
+static void one_bad_signature_in_a_batch_then_exactly_those_before_it_are_confirmed(void **state) {
+    (void)state;
+    if (!limbs_are_supported()) skip();
+    enum { COUNT = 35 };
+    struct prng prng = seeded_prng();
+    uint8_t seed[ED25519_SEED_BYTES], secret[SECRET_BYTES], keys[COUNT][KEY_BYTES],
+        signatures[COUNT][SIGNATURE_BYTES];
+    struct ed25519_claim claims[COUNT];
+    const struct slice message = slice_of_text("a vote");
+    struct ed25519_tables *tables = test_calloc(1, ed25519_tables_bytes(COUNT));
+    for (uint32_t i = 0; i < COUNT; i++) {
+        seeded_fill(&prng, seed, sizeof seed);
+        ed25519_from_seed(seed, secret, keys[i]);
+        ed25519_sign(secret, message, signatures[i]);
+        claims[i] = (struct ed25519_claim){i, keys[i], signatures[i]};
+        assert_int_equal(ed25519_tables_confirm(tables, message, claims, i + 1), i + 1);
+    }
+    /* The bytes change R, its sign, S, and S to beyond the group's order. */
+    for (uint32_t bad = 0; bad < COUNT; bad++)
+        for (size_t at = 15; at < SIGNATURE_BYTES; at += 16) {
+            signatures[bad][at] ^= 0x80;
+            assert_int_equal(ed25519_tables_confirm(tables, message, claims, COUNT), bad);
+            signatures[bad][at] ^= 0x80;
+        }
+    test_free(tables);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(rfc_8032_seed_then_published_key_and_signature),
@@ -218,6 +246,7 @@ int main(void) {
         cmocka_unit_test(cctv_cases_then_the_pinned_verdicts),
         cmocka_unit_test(unusable_key_then_refused),
         cmocka_unit_test(random_keys_and_messages_then_tables_and_library_agree),
+        cmocka_unit_test(one_bad_signature_in_a_batch_then_exactly_those_before_it_are_confirmed),
         cmocka_unit_test(neutral_r_under_a_good_key_then_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
