@@ -117,6 +117,9 @@ enum status agreement_on_proposal(struct agreement *agreement, uint64_t now_us, 
                                   const struct frame *frame) MUST_USE;
 enum status agreement_on_vote(struct agreement *agreement, uint64_t now_us, uint32_t from,
                               const struct vote *vote) MUST_USE;
+/* Keeps a notarize vote beyond the quorum without verifying it, until a proof or a reminder needs it. False: this one
+ * matters now, so pass it to agreement_on_vote. */
+bool agreement_shelve_vote(struct agreement *agreement, uint32_t from, const struct vote *vote) MUST_USE;
 enum status agreement_on_certificate(struct agreement *agreement, uint64_t now_us, uint32_t from,
                                      struct slice certificate) MUST_USE;
 enum status agreement_on_block(struct agreement *agreement, uint64_t now_us, struct slice block) MUST_USE;

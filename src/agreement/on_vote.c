@@ -13,6 +13,35 @@ static struct vote kept_vote(const struct agreement *a, const struct view *view,
     return vote;
 }
 
+static bool votes_hold(const struct view_votes *votes, uint32_t member, const struct hash *block) {
+    return member_set_has(&votes->from, member) && hash_equal(&votes->votes[member].block, block);
+}
+
+/* Only a member itself can fill its place on the shelf, so a forgery hides nobody else's vote. */
+bool agreement_shelve_vote(struct agreement *a, uint32_t from, const struct vote *vote) {
+    if (vote->kind != VOTE_NOTARIZE || vote->epoch != a->config.epoch || vote->member != from) return false;
+    if (from >= a->config.members || from == a->config.self) return false;
+    struct view *view = agreement_view_at(a, vote->view);
+    if (view == NULL || agreement_certificate_of(view, VOTE_NOTARIZE) == NULL) return false;
+    struct view_votes *votes = &view->votes[VOTE_NOTARIZE];
+    bool is_first = !member_set_has(&votes->from, from) && !member_set_has(&votes->unread, from);
+    /* If the leader showed us another block, show_other_block has to answer. */
+    if (!is_first || !votes_hold(votes, agreement_leader(a, vote->view), &vote->block)) return false;
+    member_set_add(&votes->unread, from);
+    votes->votes[from].block = vote->block;
+    memcpy(votes->votes[from].signature, vote->signature, SIGNATURE_BYTES);
+    return true;
+}
+
+/* Verifies the member's shelved vote, if it has one; a forged one is forgotten. */
+static void votes_read_shelved(const struct agreement *a, struct view *view, enum vote_kind kind, uint32_t member) {
+    struct view_votes *votes = &view->votes[kind];
+    if (!member_set_has(&votes->unread, member)) return;
+    member_set_remove(&votes->unread, member);
+    const struct vote vote = kept_vote(a, view, kind, member);
+    if (vote_verify(&vote, &a->config.chain, &a->config.keyring) == STATUS_OK) member_set_add(&votes->from, member);
+}
+
 /* Reports the first kept vote of the same member and view that conflicts with this (verified) one. */
 static void report_conflict(struct agreement *a, const struct view *view, const struct vote *vote) {
     for (int kind = VOTE_NOTARIZE; kind < KINDS; kind++) {
@@ -30,6 +59,7 @@ enum status agreement_keep_vote(struct agreement *a, const struct vote *vote) {
     struct view *view = agreement_view_open(a, vote->view);
     if (view == NULL) return STATUS_TOO_MANY;
     struct view_votes *votes = agreement_votes_open(a, view, vote->kind);
+    votes_read_shelved(a, view, vote->kind, vote->member);
     struct block_vote *kept = &votes->votes[vote->member];
     bool known = member_set_has(&votes->from, vote->member);
     if (known && hash_equal(&kept->block, &vote->block)) return STATUS_DUPLICATE;
@@ -117,8 +147,9 @@ void agreement_send_own_vote(struct agreement *a, uint32_t to, const struct view
 void agreement_remind(struct agreement *a, uint32_t member) {
     if (a->final_finalization.bytes > 0) agreement_send_certificate(a, member, a->final_finalization);
     for (uint64_t number = a->final_view + 1; number <= agreement_horizon(a); number++) {
-        const struct view *view = agreement_view_at(a, number);
+        struct view *view = agreement_view_at(a, number);
         if (view == NULL) continue;
+        votes_read_shelved(a, view, VOTE_NOTARIZE, member);
         for (int kind = VOTE_NOTARIZE; kind < KINDS; kind++)
             send_vote_of(a, member, member, view, (enum vote_kind)kind);
     }
@@ -168,9 +199,9 @@ enum status agreement_on_vote(struct agreement *a, uint64_t now_us, uint32_t fro
         return STATUS_STALE;
     }
     if (!agreement_in_window(a, vote->view)) return STATUS_TOO_MANY;
-    const struct view *view = agreement_view_at(a, vote->view);
-    if (view != NULL && member_set_has(&view->votes[vote->kind].from, vote->member) &&
-        hash_equal(&view->votes[vote->kind].votes[vote->member].block, &vote->block)) {
+    struct view *view = agreement_view_at(a, vote->view);
+    if (view != NULL) votes_read_shelved(a, view, vote->kind, vote->member);
+    if (view != NULL && votes_hold(&view->votes[vote->kind], vote->member, &vote->block)) {
         if (from == vote->member) help_stuck(a, now_us, from, view);
         return STATUS_DUPLICATE;
     }

@@ -15,7 +15,8 @@ struct block_vote {
 
 /* Each member's first vote of one kind in one view. */
 struct view_votes {
-    struct member_set from;
+    struct member_set from;   /* verified */
+    struct member_set unread; /* kept by agreement_shelve_vote; never sent or counted */
     struct block_vote *votes; /* one per member, allocated on the first vote */
 };
 

@@ -75,6 +75,8 @@ static enum status frame_on_proposal(struct replica *r, uint32_t from, const str
 
 static enum status frame_on_vote(struct replica *r, uint32_t from, const struct frame *frame) {
     const uint32_t member = frame->vote.member;
+    /* What we relay must be verified, or the forgery would count as ours. */
+    if (replica_own_word(r, from) == 0 && agreement_shelve_vote(r->agreement, from, &frame->vote)) return STATUS_OK;
     enum status status = agreement_on_vote(r->agreement, r->now.mono_us, from, &frame->vote);
     if (status == STATUS_OK && member != from && member != r->self) replica_was_carried(r, member);
     return status;

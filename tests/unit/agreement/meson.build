@@ -1,4 +1,4 @@
-foreach name : ['available', 'faults', 'network', 'random', 'rules']
+foreach name : ['available', 'faults', 'network', 'random', 'rules', 'shelved']
   test('agreement ' + name,
     executable('test_agreement_' + name, 'test_' + name + '.c', 'net.c',
       include_directories: source_root,

@@ -385,7 +385,8 @@ static void net_deliver(struct net *net, const struct net_message *message) {
     assert_int_equal(frame_read(net_of(message->frame), &f), STATUS_OK);
     enum status status = STATUS_OK;
     if (f.type == FRAME_PROPOSAL) status = agreement_on_proposal(m->a, net->now_us, message->from, &f);
-    if (f.type == FRAME_VOTE) status = agreement_on_vote(m->a, net->now_us, message->from, &f.vote);
+    if (f.type == FRAME_VOTE && !agreement_shelve_vote(m->a, message->from, &f.vote))
+        status = agreement_on_vote(m->a, net->now_us, message->from, &f.vote);
     if (f.type == FRAME_CERTIFICATE)
         status = agreement_on_certificate(m->a, net->now_us, message->from, f.certificate);
     if (f.type == FRAME_BLOCK) status = agreement_on_block(m->a, net->now_us, f.block);

@@ -89,10 +89,40 @@ static void forged_words_then_not_passed_on(void **state) {
     cluster_free(cluster);
 }
 
+/* Keeps the view notarized but not final, and takes SPEAKER's vote away. */
+static bool relay_test_takes_vote(void *context, uint32_t from, uint32_t to, const struct frame *frame) {
+    if (frame->type != FRAME_VOTE) return from != SPEAKER || to != DEAF;
+    if (from == SPEAKER && frame->vote.kind == VOTE_NOTARIZE) *(struct vote *)context = frame->vote;
+    return from != SPEAKER && frame->vote.kind != VOTE_FINALIZE;
+}
+
+static void forged_vote_beyond_the_quorum_then_not_passed_on_unread(void **state) {
+    (void)state;
+    struct relay_test_watch watch = {.is_cut = true};
+    struct question_id question;
+    struct test_cluster *cluster = with_watch(&watch, &question);
+    struct frame late = {.type = FRAME_VOTE};
+    cluster_run(cluster, 2000000);
+    cluster->context = &late.vote;
+    cluster->carries = relay_test_takes_vote;
+    assert_int_equal(cluster_tell(cluster, 0, question, "seen"), STATUS_OK);
+    cluster_run(cluster, 50000);
+    assert_in_range(late.vote.view, 1, cluster_status(cluster, 0).view - 1);
+    late.vote.signature[0] ^= 1;
+    for (uint32_t m = 0; m < DEAF; m++)
+        if (m != SPEAKER) cluster_inject(cluster, m, SPEAKER, &late);
+    cluster->carries = NULL;
+    cluster_run(cluster, 50000);
+    assert_int_equal(cluster->nodes[0].last[EVENT_PEER_REFUSED].status, STATUS_BAD_SIGNATURE);
+    assert_int_equal(cluster->nodes[DEAF].events[EVENT_PEER_REFUSED], 0);
+    cluster_free(cluster);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(member_is_not_heard_then_each_of_its_words_comes_once_over_others),
         cmocka_unit_test(everybody_is_heard_then_nothing_is_passed_on),
+        cmocka_unit_test(forged_vote_beyond_the_quorum_then_not_passed_on_unread),
         cmocka_unit_test(forged_words_then_not_passed_on),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
