@@ -1,4 +1,4 @@
-"""One member's CPU time and longest pause for pages of questions and of TAXII objects, in a group of four with many verdicts.
+"""One member's CPU time and longest pause for pages of questions and of TAXII objects, among many verdicts.
 
 usage: python3 bench/lists.py [QUESTIONS]      (default: 100000)
 """
