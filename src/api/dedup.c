@@ -8,6 +8,7 @@
 #include "base/check.h"
 #include "base/limits.h"
 #include "base/probe.h"
+#include "base/region.h"
 
 _Static_assert(BATCH_ITEMS_MAX <= 1 << 16, "an index fits the low bits of a place");
 
@@ -38,15 +39,22 @@ static const struct dedup_entry *dedup_find_entry(const struct dedup_table *tabl
     return entry->key == key ? entry : NULL;
 }
 
+static size_t dedup_table_bytes(const struct dedup_table *table) { return table->slots * sizeof *table->entries; }
+
+static void dedup_free_table(const struct dedup_table *table) {
+    region_give(table->entries, dedup_table_bytes(table));
+}
+
 /* False when memory runs out: then nothing more is remembered. */
 static bool dedup_make_room(struct dedup_table *table) {
     if (table->count < table->slots / 2) return true;
     struct dedup_table wider = {.slots = table->slots == 0 ? SLOTS_FIRST : 2 * table->slots};
-    wider.entries = calloc(wider.slots, sizeof *wider.entries);
+    wider.entries = region_take(dedup_table_bytes(&wider));
     if (wider.entries == NULL) return false;
+    region_populate(wider.entries, dedup_table_bytes(&wider));
     probe_copy_all(dedup_slots(table), dedup_slots(&wider));
     wider.count = table->count;
-    free(table->entries);
+    dedup_free_table(table);
     *table = wider;
     return true;
 }
@@ -58,7 +66,7 @@ static void dedup_erase_key(struct dedup_table *table, uint64_t key) {
 }
 
 static void grow_old(struct dedup *dedup) {
-    free(dedup->old.entries);
+    dedup_free_table(&dedup->old);
     dedup->old = dedup->young;
     dedup->young = (struct dedup_table){0};
 }
@@ -131,8 +139,8 @@ enum dedup_answer dedup_find(const struct dedup *dedup, const struct hashed_item
 }
 
 void dedup_free(struct dedup *dedup) {
-    free(dedup->young.entries);
-    free(dedup->old.entries);
+    dedup_free_table(&dedup->young);
+    dedup_free_table(&dedup->old);
     free(dedup->journal);
     *dedup = (struct dedup){0};
 }

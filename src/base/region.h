@@ -25,6 +25,16 @@ static inline void region_expect_much(void *region, size_t bytes) {
 #endif
 }
 
+/* Maps pages that are about to be written in one call, if the kernel can, instead of one fault each. */
+static inline void region_populate(void *pages, size_t bytes) {
+#ifdef MADV_POPULATE_WRITE
+    (void)madvise(pages, bytes, MADV_POPULATE_WRITE);
+#else
+    (void)pages;
+    (void)bytes;
+#endif
+}
+
 /* `bytes` must match region_take. NULL is ignored. */
 static inline void region_give(void *region, size_t bytes) {
     if (region != NULL) (void)munmap(region, bytes);
