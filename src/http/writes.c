@@ -99,6 +99,7 @@ static void note_evidence(struct request *request, const struct item *item) {
 static struct hashed_item writes_hash(const struct http *http, const struct draft *draft, struct writer *writer) {
     struct hashed_item hashed = hashed_item_of(&draft->item, draft->encoded);
     machine_foresee(http_machine(http), http->self, &hashed);
+    if (draft->item.kind == ITEM_TELL) hashed.key = hashed_item_key(&hashed);
     dedup_foresee(&http->dedup, &hashed);
     if (draft->encoded.bytes > 0) return hashed;
     item_put(writer, &draft->item);

@@ -34,6 +34,7 @@ uint64_t hashed_key_of_number(enum item_kind kind, uint64_t number) {
 
 uint64_t hashed_item_key(const struct hashed_item *hashed) {
     const struct item *item = hashed->item;
+    if (hashed->key != 0) return hashed->key;
     switch (item->kind) {
     case ITEM_TELL: return hashed_key_of(item->kind, &item->tell.question, &hashed->observation);
     case ITEM_RETRACT: return hashed_key_of(item->kind, &item->retract.question, &hashed->observation);
@@ -67,6 +68,7 @@ bool hashed_run_next(struct item_cursor *cursor, struct hashed_run *ret_run) {
     for (; count < HASHED_RUN_MAX; count++) {
         if (!items_next_checked(cursor, &ret_run->items[count], &ret_run->hashed[count].bytes)) break;
         ret_run->hashed[count].item = &ret_run->items[count];
+        ret_run->hashed[count].key = 0;
         texts[count] = hashed_observation_text(&ret_run->items[count]);
     }
     for (uint32_t i = 0; i + 2 <= count; i += 2) {

@@ -8,6 +8,7 @@ struct hashed_item {
     const struct item *item; /* valid; borrowed */
     struct slice bytes;      /* its encoding; borrowed */
     struct hash observation; /* SHA-256 of the observation of a tell or retract, otherwise of nothing */
+    uint64_t key;            /* hashed_item_key if it is known already, otherwise 0 */
 };
 
 struct hashed_item hashed_item_of(const struct item *item, struct slice bytes);
