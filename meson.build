@@ -9,7 +9,7 @@ compiler = meson.get_compiler('c')
 add_project_arguments(compiler.get_supported_arguments([
     '-Wconversion', '-Wshadow', '-Wstrict-prototypes', '-Wmissing-prototypes', '-Wpointer-arith', '-Wcast-qual',
     '-Wvla', '-Wundef', '-Wwrite-strings', '-fno-common', '-fstack-protector-strong', '-fstack-clash-protection',
-    '-fcf-protection', '-fno-strict-aliasing', '-D_GNU_SOURCE']),
+    '-fcf-protection', '-fno-strict-aliasing', '-fno-semantic-interposition', '-D_GNU_SOURCE']),
   language: 'c')
 if get_option('buildtype') == 'release' and get_option('b_sanitize') == 'none'
   add_project_arguments('-U_FORTIFY_SOURCE', '-D_FORTIFY_SOURCE=2', language: 'c')
