@@ -142,6 +142,17 @@ void world_free(struct world *world) {
     free(world);
 }
 
+/* The body that was read last. As with a ledger, a leaf or a refusal invalidates it. */
+static struct {
+    uint8_t data[BATCH_BYTES_MAX];
+    size_t bytes;
+} world_lent;
+
+static void world_spoil_lent(void) {
+    memset(world_lent.data, 0xff, world_lent.bytes);
+    world_lent.bytes = 0;
+}
+
 static enum status world_read_batch(void *context, const struct hash *hash, struct slice *ret_header,
                                     struct slice *ret_body) {
     const struct world *world = context;
@@ -149,7 +160,8 @@ static enum status world_read_batch(void *context, const struct hash *hash, stru
         const struct world_made *made = &world->book->made[i];
         if (!hash_equal(&made->batch.hash, hash)) continue;
         *ret_header = slice_of(made->header, made->header_bytes);
-        *ret_body = slice_of(made->body, made->body_bytes);
+        world_lent.bytes = made->body_bytes;
+        *ret_body = slice_of(memcpy(world_lent.data, made->body, made->body_bytes), made->body_bytes);
         return STATUS_OK;
     }
     return STATUS_NOT_FOUND;
@@ -186,6 +198,7 @@ static void world_keep_leaf(void *context, uint64_t index, struct slice bytes, c
     assert_memory_equal(hash.bytes, leaf_hash->bytes, HASH_BYTES);
     assert_int_equal(index, world->first_leaf + world->leaves_count);
     world_keep_bytes(world, bytes, leaf_hash);
+    world_spoil_lent();
 }
 
 static void keep_refusal(void *context, uint32_t member, uint64_t seq, uint32_t item, enum status why) {
@@ -196,6 +209,7 @@ static void keep_refusal(void *context, uint32_t member, uint64_t seq, uint32_t 
         assert_non_null(world->refusals);
     }
     world->refusals[world->refusals_count++] = (struct world_refused_item){member, seq, item, why};
+    world_spoil_lent();
 }
 
 static void count_changed(void *context, const struct record_belief *belief) {
