@@ -20,10 +20,12 @@ enum { LEDGER_ERROR_BYTES = 256 };
 
 /* The log's position. A second copy is kept for rollback. */
 struct ledger_position {
-    uint64_t height; /* executed */
-    uint64_t base;   /* first stored height; 0 if none */
+    uint64_t height;      /* executed */
+    uint64_t epoch, view; /* of that block; 0 if unknown */
+    uint64_t base;        /* first stored height; 0 if none */
     struct merkle_frontier frontier;
     struct ledger_reach reach; /* except its height */
+    uint32_t rows_until_prune; /* of ledger/round.h; a run's first commit prunes */
     bool has_waiting;          /* the table */
     bool has_segments;         /* this run has set the schema version for them */
 };

@@ -35,9 +35,9 @@ enum status pending_add(struct pending *pending, const struct write *write, cons
     return STATUS_OK;
 }
 
-enum status pending_apply(const struct pending *pending, struct ledger *ledger) {
+enum status pending_each(const struct pending *pending, pending_step *step, struct ledger *ledger) {
     for (const struct pending_write *each = pending->first; each != NULL; each = each->next)
-        TRY(write_apply(ledger, &each->write));
+        TRY(step(ledger, &each->write));
     return STATUS_OK;
 }
 

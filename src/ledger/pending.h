@@ -15,8 +15,9 @@ struct pending {
 
 /* Appends a deep copy of a write, valid until pending_clear. STATUS_NO_SPACE: no memory, nothing changed. */
 enum status pending_add(struct pending *pending, const struct write *write, const struct write **ret_copy) MUST_USE;
-/* Applies the writes in order, stopping at the first error. */
-enum status pending_apply(const struct pending *pending, struct ledger *ledger) MUST_USE;
+typedef enum status pending_step(struct ledger *ledger, const struct write *write);
+/* Passes the writes to `step` in order, stopping at the first error. */
+enum status pending_each(const struct pending *pending, pending_step *step, struct ledger *ledger) MUST_USE;
 void pending_clear(struct pending *pending);
 /* Keeps a copy that pending_add made beyond pending_clear, until it is released. */
 void pending_retain(const struct write *copy);

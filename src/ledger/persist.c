@@ -11,6 +11,7 @@
 #include "base/check.h"
 #include "ledger/damage.h"
 #include "ledger/fold.h"
+#include "ledger/round.h"
 #include "ledger/snapshot.h"
 #include "ledger/write.h"
 
@@ -278,7 +279,7 @@ static enum status put_back(struct ledger *ledger) {
     ledger_say(ledger, STATUS_DISK_FULL, "committing");
     roll_back(ledger);
     enum status status = ledger_begin_transaction(ledger);
-    if (status == STATUS_OK) status = pending_apply(&ledger->pending, ledger);
+    if (status == STATUS_OK) status = pending_each(&ledger->pending, write_apply, ledger);
     if (status == STATUS_OK) return STATUS_DISK_FULL;
     ledger_fail(ledger, status, "putting a step back that found no room on the disk");
     return ledger->failure;
@@ -286,7 +287,9 @@ static enum status put_back(struct ledger *ledger) {
 
 static enum status try_commit(struct ledger *ledger) {
     CHECK(!ledger->height_begun);
-    enum status status = segment_sync(&ledger->segment);
+    enum status status = round_settle(ledger);
+    if (status == STATUS_OK) status = round_prune(ledger);
+    if (status == STATUS_OK) status = segment_sync(&ledger->segment);
     if (status == STATUS_OK) status = database_run(ledger->statements[STATEMENT_COMMIT]);
     if (status == STATUS_DISK_FULL && !sync_failed(ledger)) return put_back(ledger);
     if (status != STATUS_OK) ledger_fail(ledger, status, "committing");

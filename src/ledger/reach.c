@@ -1,6 +1,7 @@
 #include "ledger/reach.h"
 
 #include "ledger/database.h"
+#include "ledger/round.h"
 
 enum { ALL_VOTES = 1 << VOTE_NOTARIZE | 1 << VOTE_NULLIFY | 1 << VOTE_FINALIZE };
 
@@ -18,10 +19,6 @@ void reach_batch(struct ledger_reach *reach, uint64_t own_seq) {
 
 void reach_vote(struct ledger_reach *reach, const struct vote *vote) {
     reach_note_vote(reach, vote->epoch, vote->view, UINT32_C(1) << vote->kind);
-}
-
-void reach_block(struct ledger_reach *reach, const struct block *block) {
-    reach_note_vote(reach, block->epoch, block->view, ALL_VOTES);
 }
 
 void ledger_reach_executed(struct ledger_reach *reach, uint64_t epoch, uint64_t view) {
@@ -51,7 +48,7 @@ static enum status reach_load_block(struct ledger *ledger) {
     struct hash hash;
     enum status status = ledger_read_height(ledger, ledger->now.height, &bytes, &finalization);
     if (status == STATUS_OK && block_read(bytes, &ledger->chain, &block, &hash) == STATUS_OK)
-        reach_block(&ledger->now.reach, &block);
+        round_executed(ledger, &block);
     ledger_release(ledger);
     if (status == STATUS_CORRUPT && ledger->damages.count > 0) {
         ledger_raise_doubt(ledger, "its newest block is damaged");

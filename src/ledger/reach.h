@@ -10,7 +10,5 @@ enum status reach_load(struct ledger *ledger) MUST_USE;
 /* Call after each write. */
 void reach_batch(struct ledger_reach *reach, uint64_t own_seq);
 void reach_vote(struct ledger_reach *reach, const struct vote *vote);
-/* An executed block: there is nothing left to vote for in its view and before. */
-void reach_block(struct ledger_reach *reach, const struct block *block);
 
 #endif

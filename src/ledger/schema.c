@@ -266,9 +266,10 @@ const char VISIT_BATCHES[] = "SELECT b.id, d.header, " SEGMENT_ITEMS
                              ", b.hash, b.prefix, b.member, b.seq FROM batch b INDEXED BY batch_pending "
                              "LEFT JOIN body d ON d.batch = b.id WHERE b.height IS NULL ORDER BY b.id";
 const char VISIT_WAITING[] = "SELECT id, hash, item, content FROM waiting ORDER BY id";
-const char VISIT_BLOCKS[] = "SELECT hash, bytes FROM block ORDER BY epoch, view";
-const char VISIT_CERTIFICATES[] = "SELECT bytes FROM certificate ORDER BY epoch, view, kind";
-const char VISIT_VOTES[] = "SELECT bytes, epoch FROM vote ORDER BY epoch, view, kind";
+const char VISIT_BLOCKS[] = "SELECT hash, bytes FROM block WHERE (epoch, view) > (?1, ?2) ORDER BY epoch, view";
+const char VISIT_CERTIFICATES[] =
+    "SELECT bytes FROM certificate WHERE (epoch, view) > (?1, ?2) ORDER BY epoch, view, kind";
+const char VISIT_VOTES[] = "SELECT bytes, epoch, view FROM vote ORDER BY epoch, view, kind";
 const char VISIT_PROOFS[] = "SELECT bytes FROM proof ORDER BY member, n";
 const char VISIT_NOTES[] = "SELECT CAST(substr(key, 6) AS INTEGER), value FROM meta "
                            "WHERE key > 'note ' AND key < 'note!' AND typeof(value) = 'blob'";

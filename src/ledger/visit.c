@@ -3,6 +3,7 @@
 #include "crypto/sha256.h"
 #include "ledger/database.h"
 #include "ledger/ledger.h"
+#include "ledger/round.h"
 #include "wire/header.h"
 
 #include <stdlib.h>
@@ -17,11 +18,13 @@ struct visit {
 /* Passes the current row to the visitor. */
 typedef enum status visit_row(struct visit *visit, sqlite3_stmt *statement);
 
+/* A query takes no parameter, or `from`, or the executed epoch and view. */
 static enum status visit_rows(struct visit *visit, const char *text, uint64_t from, visit_row *row) {
     sqlite3 *database = visit->ledger->database;
     sqlite3_stmt *statement = NULL;
     TRY(database_status(database, sqlite3_prepare_v2(database, text, -1, &statement, NULL)));
-    if (sqlite3_bind_parameter_count(statement) > 0) database_bind_number(statement, 1, from);
+    if (sqlite3_bind_parameter_count(statement) == 1) database_bind_number(statement, 1, from);
+    if (sqlite3_bind_parameter_count(statement) == 2) round_bind_executed(visit->ledger, statement);
     enum status status;
     while ((status = database_row(statement)) == STATUS_OK) {
         status = row(visit, statement);
@@ -98,7 +101,7 @@ static enum status visit_certificate(struct visit *visit, sqlite3_stmt *statemen
     return visit->visitor->certificate(visit->visitor->context, column_bytes(statement, 0));
 }
 
-/* Votes of old epochs are skipped unverified, so check the epoch against its column. */
+/* Obsolete votes and those of old epochs are skipped unverified, so neither the bytes nor the columns decide that alone. */
 static enum status visit_vote_row(struct visit *visit, sqlite3_stmt *statement) {
     struct reader reader = reader_of(column_bytes(statement, 0));
     struct vote vote;
@@ -107,6 +110,8 @@ static enum status visit_vote_row(struct visit *visit, sqlite3_stmt *statement) 
         ledger_raise_doubt(visit->ledger, "an own vote is damaged");
         return STATUS_OK;
     }
+    if (vote.view == column_number(statement, 2) && round_is_obsolete(visit->ledger, vote.epoch, vote.view))
+        return STATUS_OK;
     return visit->visitor->vote(visit->visitor->context, &vote);
 }
 
@@ -142,6 +147,7 @@ enum status ledger_visit_from(struct ledger *ledger, uint64_t from, const struct
     if (status != STATUS_OK) return status;
     if (visitor->waiting != NULL && ledger->now.has_waiting)
         TRY(visit_rows(&visit, VISIT_WAITING, 0, visit_waiting_row));
+    if (ledger->failure == STATUS_OK) TRY(round_settle(ledger));
     if (visitor->block != NULL) TRY(visit_rows(&visit, VISIT_BLOCKS, 0, visit_block));
     if (visitor->certificate != NULL) TRY(visit_rows(&visit, VISIT_CERTIFICATES, 0, visit_certificate));
     if (visitor->vote != NULL) TRY(visit_rows(&visit, VISIT_VOTES, 0, visit_vote_row));

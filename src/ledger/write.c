@@ -8,6 +8,7 @@
 #include "ledger/ledger.h"
 #include "ledger/reach.h"
 #include "ledger/repair.h"
+#include "ledger/round.h"
 #include "ledger/snapshot.h"
 #include "ledger/tree.h"
 #include "wire/frame.h"
@@ -137,64 +138,6 @@ static enum status write_forget_waiting(struct ledger *ledger, const struct writ
     return database_run(forget);
 }
 
-/* A repeated vote of one kind and view must equal the first, so a conflicting one can never be sent. */
-static enum status same_vote(struct ledger *ledger, const struct vote *vote) {
-    sqlite3_stmt *statement = ledger->statements[STATEMENT_FIND_VOTE];
-    database_bind_number(statement, 1, vote->epoch);
-    database_bind_number(statement, 2, vote->view);
-    database_bind_number(statement, 3, (uint64_t)vote->kind);
-    TRY(ledger_row(ledger, STATEMENT_FIND_VOTE));
-    struct hash block;
-    enum status status = column_hash(statement, 0, &block);
-    ledger_release(ledger);
-    if (status != STATUS_OK) return status;
-    return hash_equal(&block, &vote->block) ? STATUS_OK : STATUS_CONFLICT;
-}
-
-static enum status keep_vote(struct ledger *ledger, const struct write *write) {
-    const struct vote *vote = &write->vote;
-    uint8_t bytes[VOTE_BYTES_MAX];
-    struct writer writer = writer_of(bytes, sizeof bytes);
-    vote_put(&writer, vote);
-    TRY(writer_status(&writer));
-    sqlite3_stmt *statement = ledger->statements[STATEMENT_ADD_VOTE];
-    database_bind_number(statement, 1, vote->epoch);
-    database_bind_number(statement, 2, vote->view);
-    database_bind_number(statement, 3, (uint64_t)vote->kind);
-    database_bind_hash(statement, 4, &vote->block);
-    database_bind_bytes(statement, 5, writer_slice(&writer));
-    TRY(database_run(statement));
-    reach_vote(&ledger->now.reach, vote);
-    return sqlite3_changes(ledger->database) == 1 ? STATUS_OK : same_vote(ledger, vote);
-}
-
-static enum status write_certificate_row(struct ledger *ledger, const struct write *write) {
-    struct vote_certificate certificate;
-    struct reader reader = reader_of(write->pieces[0]);
-    TRY(vote_certificate_take(&reader, &certificate));
-    if (certificate.view != write->certificate.view || certificate.kind != write->certificate.kind)
-        return STATUS_CONFLICT;
-    sqlite3_stmt *statement = ledger->statements[STATEMENT_ADD_CERTIFICATE];
-    database_bind_number(statement, 1, certificate.epoch);
-    database_bind_number(statement, 2, certificate.view);
-    database_bind_number(statement, 3, (uint64_t)certificate.kind);
-    database_bind_bytes(statement, 4, write->pieces[0]);
-    return database_run(statement);
-}
-
-static enum status keep_block(struct ledger *ledger, const struct write *write) {
-    struct block block;
-    struct hash found;
-    TRY(block_read(write->pieces[0], &ledger->chain, &block, &found));
-    if (block.view != write->block.view || !hash_equal(&found, &write->block.hash)) return STATUS_CONFLICT;
-    sqlite3_stmt *statement = ledger->statements[STATEMENT_ADD_BLOCK];
-    database_bind_hash(statement, 1, &write->block.hash);
-    database_bind_number(statement, 2, block.epoch);
-    database_bind_number(statement, 3, block.view);
-    database_bind_bytes(statement, 4, write->pieces[0]);
-    return database_run(statement);
-}
-
 static enum status write_add_leaf(struct ledger *ledger, const struct write *write) {
     sqlite3_stmt *leaf = ledger->statements[STATEMENT_ADD_LEAF];
     database_bind_number(leaf, 1, write->leaf.index);
@@ -255,19 +198,6 @@ static enum status keep_executed(struct ledger *ledger, const struct write *writ
     return STATUS_OK;
 }
 
-/* Drops the agreement state of views up to the executed block's. */
-static enum status write_prune_views(struct ledger *ledger, const struct block *block) {
-    static const enum statement STATEMENTS[] = {STATEMENT_PRUNE_VOTES, STATEMENT_PRUNE_CERTIFICATES,
-                                                STATEMENT_PRUNE_BLOCKS};
-    for (size_t i = 0; i < sizeof STATEMENTS / sizeof STATEMENTS[0]; i++) {
-        sqlite3_stmt *statement = ledger->statements[STATEMENTS[i]];
-        database_bind_number(statement, 1, block->epoch);
-        database_bind_number(statement, 2, block->view);
-        TRY(database_run(statement));
-    }
-    return STATUS_OK;
-}
-
 /* The stored log must match the checkpoint. */
 static enum status write_height_fits(const struct ledger *ledger, const struct write_height *fields) {
     const struct checkpoint *checkpoint = &fields->checkpoint;
@@ -316,8 +246,8 @@ static enum status keep_height(struct ledger *ledger, const struct write *write)
     if (ledger->now.base == 0) ledger->now.base = fields->height;
     ledger->now.height = fields->height;
     ledger->height_begun = false;
-    reach_block(&ledger->now.reach, &block);
-    return write_prune_views(ledger, &block);
+    round_executed(ledger, &block);
+    return STATUS_OK;
 }
 
 /* Whether the stored certificate is newer, or equally new with at least as many signers. */
@@ -493,9 +423,9 @@ static enum status keep_note(struct ledger *ledger, const struct write *write) {
 enum status write_apply(struct ledger *ledger, const struct write *write) {
     static enum status (*const KEEP[WRITE_KINDS])(struct ledger * ledger, const struct write *write) = {
         [WRITE_BATCH] = keep_batch,
-        [WRITE_VOTE] = keep_vote,
-        [WRITE_CERTIFICATE] = write_certificate_row,
-        [WRITE_BLOCK] = keep_block,
+        [WRITE_VOTE] = round_keep_vote,
+        [WRITE_CERTIFICATE] = round_keep_certificate,
+        [WRITE_BLOCK] = round_keep_block,
         [WRITE_LEAF] = write_leaf_row,
         [WRITE_EXECUTED] = keep_executed,
         [WRITE_HEIGHT] = keep_height,
