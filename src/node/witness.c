@@ -108,23 +108,32 @@ enum status witness_open(const char *directory, const struct witness_record *rec
 }
 
 /* A failure just leaves an older witness, which is still true; the commit will detect a failing disk. */
-static void write_place(const struct witness *witness) {
+static void write_place(const struct witness *witness, bool is_urgent) {
     uint8_t bytes[RECORD_BYTES];
     struct writer writer = writer_of(bytes, sizeof bytes);
     off_t at = (off_t)(witness->last.count % PLACES * PLACE_BYTES);
     witness_put_record(&writer, &witness->last);
-    if (pwrite(witness->file, bytes, sizeof bytes, at) == (ssize_t)sizeof bytes)
+    if (pwrite(witness->file, bytes, sizeof bytes, at) == (ssize_t)sizeof bytes && is_urgent)
         (void)sync_file_range(witness->file, at, PLACE_BYTES, SYNC_FILE_RANGE_WRITE);
+}
+
+/* Whether the step reaches no new vote or batch: it only executed the view that this member had voted to finalize. */
+static bool witness_only_executed(const struct ledger_reach *last, const struct ledger_reach *reach) {
+    const uint32_t both = 1 << VOTE_NOTARIZE | 1 << VOTE_FINALIZE;
+    return (last->votes & both) == both && reach->epoch == last->epoch && reach->view == last->view &&
+           reach->seq == last->seq;
 }
 
 void witness_note(struct witness *witness, const uint8_t key[KEY_BYTES], const struct ledger_reach *reach) {
     struct witness_record *last = &witness->last;
     if (witness->file < 0) return;
-    if (ledger_reach_equal(&last->reach, reach) && memcmp(last->key, key, KEY_BYTES) == 0) return;
+    bool is_same_key = memcmp(last->key, key, KEY_BYTES) == 0;
+    if (is_same_key && ledger_reach_equal(&last->reach, reach)) return;
+    bool is_urgent = !is_same_key || !witness_only_executed(&last->reach, reach);
     memcpy(last->key, key, KEY_BYTES);
     last->reach = *reach;
     last->count += 1;
-    write_place(witness);
+    write_place(witness, is_urgent);
 }
 
 void witness_close(struct witness *witness) {

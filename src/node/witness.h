@@ -4,8 +4,8 @@
  * It is written after each commit and before that step's output is sent, so it never claims more than is durable, and
  * an intact ledger is never behind it. To avoid a second sync per step, it is not synced:
  * - If the process is killed, the kernel still has the latest record.
- * - Writeback starts at once, and is durable with the disk's next sync. So a power loss usually costs the last step or
- *   two, which matters only if the WAL is also damaged in some other way.
+ * - After a new vote or batch, writeback starts at once, and is durable with the disk's next sync. So a power loss
+ *   usually costs the last step or two, which matters only if the WAL is also damaged in some other way.
  *
  * The file has two one-page slots, written alternately so that one is always intact. Fields are big-endian:
  *     "credimus/witness/1" || chain (32) || key (32) || count (8) || epoch (8) || view (8) || votes (4) || seq (8) ||

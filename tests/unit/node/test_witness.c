@@ -1,5 +1,6 @@
 #include "node/witness.h"
 
+#include <fcntl.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -171,6 +172,42 @@ static void no_place_for_a_file_then_refused_and_notes_are_no_harm(void **state)
     witness_close(&witness);
 }
 
+static unsigned writebacks;
+
+int sync_file_range(int file, off64_t at, off64_t bytes, unsigned flags) {
+    (void)file;
+    (void)at;
+    (void)bytes;
+    writebacks += flags == SYNC_FILE_RANGE_WRITE;
+    return 0;
+}
+
+static void new_vote_or_batch_then_written_back_at_once(void **state) {
+    (void)state;
+    enum { FIRST = 1 << VOTE_NOTARIZE, BOTH = FIRST | 1 << VOTE_FINALIZE, EXECUTED = BOTH | 1 << VOTE_NULLIFY };
+    static const struct {
+        struct ledger_reach reach;
+        unsigned writebacks;
+    } steps[] = {
+        {{.view = 1, .votes = FIRST}, 1},
+        {{.view = 1, .votes = EXECUTED, .height = 1}, 1}, /* may hide a finalize vote */
+        {{.view = 2, .votes = BOTH, .height = 1}, 1},
+        {{.view = 2, .votes = EXECUTED, .height = 2}, 0},
+        {{.view = 2, .votes = EXECUTED, .height = 2, .seq = 1}, 1},
+        {{.epoch = 1, .view = 2, .votes = BOTH, .height = 2, .seq = 1}, 1},
+    };
+    struct witness witness = witness_test_begin(0, 0);
+    for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++) {
+        struct witness_record record;
+        writebacks = 0;
+        witness_note(&witness, key, &steps[i].reach);
+        assert_int_equal(writebacks, steps[i].writebacks);
+        assert_int_equal(witness_read(folder.path, &record), STATUS_OK);
+        assert_true(ledger_reach_equal(&record.reach, &steps[i].reach));
+    }
+    witness_close(&witness);
+}
+
 #define CASE(name) cmocka_unit_test_setup_teardown(name, witness_test_set_up, witness_test_tear_down)
 
 int main(void) {
@@ -182,6 +219,7 @@ int main(void) {
         CASE(newer_place_damaged_anywhere_then_the_older_one_counts),
         CASE(both_places_damaged_or_missing_then_refused),
         CASE(another_key_with_the_same_reach_then_noted),
+        CASE(new_vote_or_batch_then_written_back_at_once),
         CASE(no_place_for_a_file_then_refused_and_notes_are_no_harm),
     };
     return cmocka_run_group_tests_name("the witness", tests, NULL, NULL);
