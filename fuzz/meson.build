@@ -8,6 +8,7 @@ fuzz_targets = {
   'fuzz_note': {'sources': [], 'dependencies': [codec_dep]},
   'fuzz_block': {'sources': [], 'dependencies': [wire_dep]},
   'fuzz_certificate': {'sources': fuzz_samples, 'dependencies': [verifier_dep]},
+  'fuzz_ed25519': {'sources': [], 'dependencies': [crypto_dep]},
   'fuzz_envelope': {'sources': [], 'dependencies': [exchange_dep]},
   'fuzz_frame': {'sources': [], 'dependencies': [wire_dep]},
   'fuzz_founding': {'sources': [], 'dependencies': [cmd_dep]},
