@@ -90,8 +90,9 @@ static int gather_open(sqlite3_vfs *vfs, const char *name, sqlite3_file *file, i
 }
 
 static void gather_register(void) {
+    const size_t alignment = _Alignof(struct gather);
     plain_vfs = sqlite3_vfs_find(NULL);
-    CHECK(plain_vfs != NULL && (size_t)plain_vfs->szOsFile % _Alignof(struct gather) == 0);
+    CHECK(plain_vfs != NULL && (size_t)plain_vfs->szOsFile % alignment == 0);
     gathering_vfs = *plain_vfs;
     gathering_vfs.zName = "credimus";
     gathering_vfs.szOsFile += (int)sizeof(struct gather);
