@@ -29,6 +29,8 @@ static inline bool limbs_are_supported(void) {
 #endif
 }
 
+// NOLINTBEGIN(readability-non-const-parameter): the assembly writes through `a`.
+
 /* a += b; returns the carry. */
 LIMBS_INLINE uint64_t limbs_add(uint64_t a[LIMBS], const uint64_t b[LIMBS]) {
     bool carry = false;
@@ -86,5 +88,7 @@ LIMBS_INLINE uint64_t limbs_add_product(uint64_t a[LIMBS], const uint64_t b[LIMB
 #endif
     return top;
 }
+
+// NOLINTEND(readability-non-const-parameter)
 
 #endif
