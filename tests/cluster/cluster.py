@@ -1,4 +1,5 @@
 """A cluster of real members on this machine: what the cluster tests and the benchmarks share. Standard library only."""
+import contextlib
 import http.client
 import json
 import os
@@ -166,6 +167,7 @@ class Cluster:
         for member in self.members:
             member.start()
         self.wait_until(lambda: all(self.answers(m) for m in self.members), "every member answers")
+        self.await_links(self.members)
         return self
 
     def __exit__(self, kind, value, trace):
@@ -224,6 +226,14 @@ class Cluster:
                 pass
             time.sleep(0.05)
         raise AssertionError(f"waited {seconds} s in vain: {what}")
+
+    def await_links(self, members: list[Member]) -> None:
+        """A member that is still dialling misses the first blocks, and answers as if they had not happened. Some tests
+        keep members apart on purpose, so this gives up quietly."""
+        def linked(member: Member) -> bool:
+            return sum(peer["link"] for peer in member.status()["peers"]) >= len(members) - 1
+        with contextlib.suppress(AssertionError):
+            self.wait_until(lambda: all(map(linked, members)), "the members are linked", seconds=5)
 
     def settle(self):
         """Waits until all members stand at one height with one root, and it is certified. Returns the root."""

@@ -24,6 +24,7 @@ def start(cluster: Cluster, members: list[Member]) -> None:
     for member in members:
         member.start()
     cluster.wait_until(lambda: all(cluster.answers(member) for member in members), "the members answer")
+    cluster.await_links(members)
 
 
 def tell(member: Member, question: str, observation: str, ack: str = "committed") -> dict:
@@ -33,6 +34,7 @@ def tell(member: Member, question: str, observation: str, ack: str = "committed"
 def told_alone(cluster: Cluster, question: str) -> None:
     """The last member tells while nobody else is there; the others decide while it is away, and it comes back."""
     *others, alone = cluster.members
+    cluster.settle()
     kill(others)
     for number in range(6):
         assert tell(alone, question, f"alone {number}", "local")["ack"] == "local"
@@ -41,7 +43,7 @@ def told_alone(cluster: Cluster, question: str) -> None:
     for member in others:
         if member.show(question)["status"] == "open":
             tell(member, question, "seen")
-    assert others[0].show(question)["status"] == "decided"
+    cluster.wait_until(lambda: others[0].show(question)["status"] == "decided", "the others have decided")
     start(cluster, [alone])
     cluster.settle()
 
@@ -74,13 +76,15 @@ def check_panel(cluster: Cluster) -> None:
     """Reports that wait are told apart from none, and from those that came to nothing."""
     first, second, third, _ = cluster.members
     question = first.ask(title="did it fire?", hypotheses=["yes", "no"], mode="panel", window=3)
+    cluster.settle()
     tell(first, question, "the alarm of 3:15")
     tell(second, question, "the alarm of 3:15")
-    said = cluster.run("show", first.directory, question)
+    said = cluster.run("show", second.directory, question)
     assert "2 pieces of evidence; none of it counts so far: an observation counts once 3 of 4 members" in said, said
-    own = first.show(question)["notes"][1]
+    own = second.show(question)["notes"][1]
     assert own["kind"] == "void" or own["text"] == "2 of 4 members have reported, and the quorum is 3", own
     cluster.wait_until(lambda: first.show(question)["notes"][1]["kind"] == "void", "the observation is void")
+    cluster.settle()
     late = refusal_of(lambda: tell(third, question, "the alarm of 3:15"))
     assert late["error"] == "SEALED" and "void, because fewer than 3 members had reported" in late["detail"], late
     again = tell(first, question, "the alarm of 3:15")
