@@ -58,7 +58,7 @@ def is_python(block: str) -> bool:
 
 
 def as_typed(block, base):
-    """The block with the ports of this run; a group is left running, and its table is printed when it is there."""
+    """The block with the ports of this run; a group is left running, and its table is printed once it is there and linked."""
     if is_python(block):
         return f"'{PYTHON}' - <<'END'\n{block}END\n"
     up = UP.fullmatch(block)
@@ -66,7 +66,8 @@ def as_typed(block, base):
         block = block.replace(f"127.0.0.1:{FIRST_API + 500}", f"127.0.0.1:{base + 1500}")
         return block.replace(f"127.0.0.1:{FIRST_API}", f"127.0.0.1:{base + 1000}").replace("pgrep -f", "pgrep -P $up -f")
     return (f": >up.log\ncredimus testnet up {up[1]}{up[2]} --base-port {base} >up.log 2>&1 &\nup=$!\n"
-            "until grep -q running up.log || ! kill -0 $up 2>/dev/null; do sleep 0.1; done\ncat up.log\n")
+            "until grep -q running up.log || ! kill -0 $up 2>/dev/null; do sleep 0.1; done\n"
+            f"curl -s http://127.0.0.1:{base + 1000}/v1/status | grep -o '\"link\": false' || cat up.log\n")
 
 
 def as_printed(text, base):

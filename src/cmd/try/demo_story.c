@@ -114,7 +114,7 @@ static json_t *story_status_of(struct demo *demo, uint32_t member) {
 static bool story_is_ready(const struct demo *demo, uint32_t place) {
     char directory[CONFIG_PATH_BYTES];
     demo_directory(demo, place, directory);
-    return processes_is_ready(demo->invocation, directory, &demo->chain, place);
+    return processes_stage(demo->invocation, directory, &demo->chain, place) != PROCESS_SILENT;
 }
 
 static bool all_are_ready(struct demo *demo) {

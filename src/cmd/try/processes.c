@@ -154,8 +154,15 @@ void processes_print_log_end(const char *directory) {
     (void)fclose(file);
 }
 
-bool processes_is_ready(const struct invocation *invocation, const char *directory, const struct hash *chain,
-                        uint32_t member) {
+static bool processes_has_all_links(const json_t *status) {
+    const json_t *peers = json_object_get(status, "peers");
+    for (size_t i = 0; i < json_array_size(peers); i++)
+        if (!json_is_true(json_object_get(json_array_get(peers, i), "link"))) return false;
+    return true;
+}
+
+enum process_stage processes_stage(const struct invocation *invocation, const char *directory,
+                                   const struct hash *chain, uint32_t member) {
     char hex[2 * HASH_BYTES + 1];
     struct client *client = NULL;
     struct reply reply = {0};
@@ -168,7 +175,9 @@ bool processes_is_ready(const struct invocation *invocation, const char *directo
     bytes_to_hex(chain->bytes, HASH_BYTES, hex);
     bool ready = status == STATUS_OK && strcmp(reply_text(reply.json, "chain", ""), hex) == 0 &&
                  reply_whole(reply.json, "member") == (long long)member;
+    enum process_stage stage = PROCESS_SILENT;
+    if (ready) stage = processes_has_all_links(reply.json) ? PROCESS_LINKED : PROCESS_ANSWERS;
     reply_free(&reply);
     client_close(client);
-    return ready;
+    return stage;
 }

@@ -54,9 +54,9 @@ void processes_stop_all(struct processes *processes);
 
 /* Prints the end of a member's log on standard error. */
 void processes_print_log_end(const char *directory);
-/* Whether the server at the member's address really is `member` of this group, and not something else on that
- * port. */
-bool processes_is_ready(const struct invocation *invocation, const char *directory, const struct hash *chain,
-                        uint32_t member);
+enum process_stage { PROCESS_SILENT, PROCESS_ANSWERS, PROCESS_LINKED };
+/* How far `member` of this group has started; linked means to all its peers. Anything else on its port counts as silence. */
+enum process_stage processes_stage(const struct invocation *invocation, const char *directory,
+                                   const struct hash *chain, uint32_t member);
 
 #endif

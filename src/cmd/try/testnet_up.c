@@ -85,18 +85,18 @@ static bool testnet_up_reap(struct testnet *net, bool report) {
     return any;
 }
 
-static bool testnet_up_is_ready(const struct testnet *net, uint32_t member) {
+static bool testnet_up_is_ready(const struct testnet *net, uint32_t member, enum process_stage wanted) {
     char directory[CONFIG_PATH_BYTES];
     MUST(testnet_member_directory(net->directory, member, directory, sizeof directory));
     if (net->genesis.engine == ENGINE_COMETBFT && !cometbft_program_serves(net->rpcs[member], &net->chain))
         return false;
-    return processes_is_ready(net->invocation, directory, &net->chain, member);
+    return processes_stage(net->invocation, directory, &net->chain, member) >= wanted;
 }
 
-static bool all_ready(struct testnet *net) {
+static bool all_ready(struct testnet *net, enum process_stage wanted) {
     bool all = true;
     for (uint32_t i = 0; i < net->members; i++) {
-        if (!net->ready[i]) net->ready[i] = testnet_up_is_ready(net, i);
+        if (!net->ready[i]) net->ready[i] = testnet_up_is_ready(net, i, wanted);
         all = all && net->ready[i];
     }
     return all;
@@ -114,10 +114,14 @@ static int give_up(struct testnet *net, const char *why) {
                           "%s; the others were stopped, and the logs are in %s/m*/log", why, net->directory);
 }
 
+/* A member that is still dialling would not know what a script has just asked another. The wait for links is short,
+ * because a peer that joined later may not be running. */
+enum { LINK_ROUNDS = 3000 / ROUND_MS };
+
 static int wait_until_ready(struct testnet *net) {
     for (int round = 0; round < READY_ROUNDS; round++) {
         if (testnet_up_reap(net, true)) return give_up(net, "a member exited before it was ready");
-        if (all_ready(net)) return COMMAND_DONE;
+        if (all_ready(net, round < LINK_ROUNDS ? PROCESS_LINKED : PROCESS_ANSWERS)) return COMMAND_DONE;
         int taken = processes_next_signal(&net->processes, ROUND_MS);
         if (taken != 0 && taken != SIGCHLD) return give_up(net, "interrupted");
     }
