@@ -33,10 +33,12 @@ static enum status memory_start_load_snapshot(struct memory_ledger *ledger, stru
 enum status memory_ledger_start(struct memory_ledger *ledger, struct replica *replica, uint64_t *ret_height) {
     const struct replica_storage storage = memory_ledger_storage(ledger);
     const struct ledger_visitor visitor = ledger_restorer(replica);
-    const struct checkpoint *certified = &ledger->journal[ledger->state.certified].checkpoint;
     struct record_snapshot record = {.height = 0};
     enum status status = STATUS_NOT_FOUND;
-    if (ledger->state.has_certified) status = snapshot_to_start(&storage, &ledger->chain, certified->height, &record);
+    if (ledger->state.has_certified) {
+        uint64_t certified = ledger->journal[ledger->state.certified].checkpoint.height;
+        status = snapshot_to_start(&storage, &ledger->chain, certified, &record);
+    }
     if (status == STATUS_OK) TRY(memory_start_load_snapshot(ledger, replica, &record));
     *ret_height = status == STATUS_OK ? record.height : 0;
     return memory_ledger_visit_from(ledger, *ret_height + 1, &visitor);
