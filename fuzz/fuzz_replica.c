@@ -100,7 +100,8 @@ static void check_proposal(const struct frame *frame) {
     static struct block block;
     struct hash hash;
     require(block_read(frame->proposal.block, &run.world->chain, &block, &hash) == STATUS_OK);
-    check_said(block.view, VOTE_NOTARIZE, &hash);
+    /* Other leaders' proposals are only relayed. */
+    if (agreement_leader(run.replica->agreement, block.view) == VICTIM) check_said(block.view, VOTE_NOTARIZE, &hash);
 }
 
 static void fuzz_replica_check_batch(const struct frame *frame) {
