@@ -11,6 +11,7 @@ struct flying *sim_frame_new(struct slice bytes) {
     struct flying *frame = malloc(sizeof *frame + bytes.bytes);
     CHECK(frame != NULL);
     frame->references = 1;
+    frame->is_traced = false;
     frame->bytes = bytes.bytes;
     memcpy(frame->data, bytes.data, bytes.bytes);
     return frame;

@@ -89,12 +89,12 @@ static void tell_vote(struct sim_member *body, const struct vote *vote, const ch
 }
 
 /* An honest broadcast is traced once, at its first receiver. */
-void sim_watch_sent(struct sim_member *body, uint32_t to, const struct flying *flying) {
+void sim_watch_sent(struct sim_member *body, uint32_t to, struct flying *flying) {
     struct frame frame;
     char receiver[16] = "";
     if (body->sim->watch == WATCH_NOTHING) return;
-    if (sim_honest(body) && flying == body->watched_frame) return;
-    body->watched_frame = flying;
+    if (sim_honest(body) && flying->is_traced) return;
+    flying->is_traced = true;
     if (!sim_honest(body)) snprintf(receiver, sizeof receiver, " to m%u", to);
     if (frame_read(slice_of(flying->data, flying->bytes), &frame) != STATUS_OK) return;
     if (frame.type == FRAME_PROPOSAL) tell_proposal(body, &frame, receiver);

@@ -29,6 +29,7 @@ enum event_kind {
 /* A frame in transit, shared by all its receivers. */
 struct flying {
     uint32_t references;
+    bool is_traced;
     size_t bytes;
     uint8_t data[];
 };
@@ -148,7 +149,6 @@ struct sim_member {
     uint64_t judged_count;
     uint64_t watched_view; /* last traced (watch.c), as are the next two */
     uint64_t watched_proposal;
-    const struct flying *watched_frame;
 };
 
 /* The first result finalized at a height. */
@@ -266,7 +266,7 @@ bool sim_loses(const struct sim *sim, uint32_t from, uint32_t to, const struct f
 void sim_watch_vote(const struct sim_member *body, const struct vote *vote);
 void sim_watch_certificate(const struct sim_member *body, uint64_t view, enum vote_kind kind, struct slice bytes);
 void sim_watch_view(struct sim_member *body, uint64_t view);
-void sim_watch_sent(struct sim_member *body, uint32_t to, const struct flying *flying);
+void sim_watch_sent(struct sim_member *body, uint32_t to, struct flying *flying);
 
 /* delays.c */
 uint64_t sim_delay_us(struct sim *sim, uint32_t from, uint32_t to);
