@@ -47,6 +47,8 @@ microhttpd = dependency('libmicrohttpd', version: '>=0.9.75')
 curl = dependency('libcurl')
 idn2 = dependency('libidn2', version: '>=2.0.5')
 unistring = compiler.find_library('unistring')
+zlib = dependency('zlib')
+psl = dependency('libpsl')
 cmocka = dependency('cmocka', required: get_option('tests'))
 threads = dependency('threads')
 
