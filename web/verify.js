@@ -14,7 +14,7 @@ const INT_MIN = -(2n ** 63n);
 const INT_MAX = 2n ** 63n - 1n;
 const UINT_MAX = 2n ** 64n - 1n;
 const APART_FROM = 2n; // the level "major"
-const RULES_NEWEST = 4;
+const RULES_NEWEST = 5;
 const VALUE_MAX = 2n ** 53n - 1n;
 
 /** Why something does not hold. */

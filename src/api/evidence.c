@@ -164,6 +164,7 @@ enum status form_take_tell(struct json *json, struct draft *draft, struct refusa
     uint32_t present;
     draft->item.kind = ITEM_TELL;
     draft->content = draft->value = draft->unit = slice_of(NULL, 0);
+    tell->subject = (struct item_subject){.topic.bytes = 0};
     tell->observed_us = 0;
     tell->is_value = false;
     TRY(json_take_object(json, tell_fields, TELL_FIELDS, draft, &present, ret_refusal));
@@ -218,6 +219,7 @@ enum status form_take_retract(struct json *json, struct draft *draft, struct ref
     };
     uint32_t present;
     draft->item.kind = ITEM_RETRACT;
+    draft->item.retract.subject = (struct item_subject){.topic.bytes = 0};
     draft->content = slice_of(NULL, 0);
     TRY(json_take_object(json, fields, sizeof fields / sizeof fields[0], draft, &present, ret_refusal));
     return evidence_check_item(&draft->item, ret_refusal);

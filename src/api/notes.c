@@ -54,7 +54,7 @@ static void put_uncounted(struct note_list *list, const struct machine *machine,
 /* Whether this member has a report on it that can still be retracted. */
 static enum status notes_standing_of(const struct machine *machine, const struct question_id *id, uint32_t member,
                                      struct slice observation) {
-    struct item retract = {.kind = ITEM_RETRACT, .retract = {*id, observation}};
+    struct item retract = {.kind = ITEM_RETRACT, .retract = {.question = *id, .observation = observation}};
     return machine_check_item(machine, member, &retract, slice_of(NULL, 0));
 }
 

@@ -26,6 +26,7 @@ static const uint16_t codes[STATUS_COUNT] = {
     [STATUS_UNKNOWN_QUESTION] = 404,
     [STATUS_UNKNOWN_OBSERVATION] = 404,
     [STATUS_UNKNOWN_FAMILY] = 404,
+    [STATUS_UNKNOWN_TOPIC] = 404,
     [STATUS_NOT_FOUND] = 404,
     /* at odds with what is held */
     [STATUS_DUPLICATE] = 409,

@@ -20,6 +20,16 @@
 /* A subject must fit in a title. Longer texts are truncated and their hash is appended (exchange/subject.h). */
 #define SUBJECT_BYTES_MAX 400
 
+/* A topic's name is part of every report on it, and of the names of firewall sets. */
+#define TOPIC_NAME_BYTES_MAX 32
+/* Topics at a time; each takes a quorum's vote, and one that ends makes room. */
+#define TOPICS_MAX 64
+/* A member's waiting proposals about topics; a further one replaces its oldest. */
+#define TOPIC_PROPOSALS_MAX 8
+/* The values that a member's reports on one subject may hold, k - 1 in each; then a new report replaces its weakest.
+ * This bounds the work that one item causes. */
+#define SUBJECT_VALUES_MAX 1024
+
 /* A numeric value counts units of its last decimal place, and is exact in every JSON parser. */
 #define UNIT_BYTES_MAX 32
 #define DECIMALS_MAX   15

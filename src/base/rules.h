@@ -7,6 +7,7 @@
  *   (calibration/README.md), which also learns from void observations.
  * - Rules 3: subjects, standing questions and numbers (wire/about.h); COSE algorithm -19.
  * - Rules 4: a batch's leaf omits the header's signature (wire/header.h).
+ * - Rules 5: the features named below.
  *
  * Any change to what members compute needs a new or still unreleased number. Older behaviour stays, in functions named
  * after it, until no group uses it. */
@@ -16,7 +17,15 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-enum { RULES_FIRST = 1, RULES_UNSIGNED_LEAVES = 4, RULES_NEWEST = 4 };
+enum { RULES_FIRST = 1, RULES_NEWEST = 5 };
+
+/* The first rules with each feature. */
+enum {
+    RULES_SUBJECTS = 3,
+    RULES_UNSIGNED_LEAVES = 4,
+    RULES_TERMS = 5,  /* records carry their terms and their support, and questions can decide by support */
+    RULES_TOPICS = 5, /* terms that a quorum adopts, with their subjects and lists under tries */
+};
 
 /* Whether this release supports them. */
 static inline bool rules_known(uint32_t rules) { return rules >= RULES_FIRST && rules <= RULES_NEWEST; }

@@ -85,7 +85,8 @@
     X(OLDER_RELEASE, "not every member is known to run a release that supports these rules")                         \
     X(OLDER_RULES, "this needs newer rules than the group uses: its members can vote to raise them")                 \
     X(WANTS_NUMBER, "this question takes a number, not evidence for a hypothesis")                                   \
-    X(WANTS_HYPOTHESES, "this question takes evidence for a hypothesis, not a number")
+    X(WANTS_HYPOTHESES, "this question takes evidence for a hypothesis, not a number")                               \
+    X(UNKNOWN_TOPIC, "no such topic")
 
 enum status {
 #define STATUS_ENUM(code, text) STATUS_##code,

@@ -159,6 +159,13 @@ static void weigh_losses(const struct contest *contest, int64_t shared, struct l
     heap_build(ret_losses->heap, ret_losses->count, sizeof *ret_losses->heap, loss_less);
 }
 
+/* What the member adds to the surplus over u; `shared` is u * rho. */
+static int128 capped_term(const struct contest *contest, int64_t shared, uint32_t member) {
+    const struct capped_pool *crowd = contest->crowd;
+    return crowd->context->weights[member] *
+           ((int128)contest->support[member] * crowd->unit - (int128)shared * crowd->strength[member]);
+}
+
 /* The fewest members who can bring the lead below `wanted`, or n + 1 if none can. */
 static uint32_t least_coalition(const struct contest *contest, int64_t wanted) {
     const struct capped_pool *crowd = contest->crowd;
@@ -168,9 +175,7 @@ static uint32_t least_coalition(const struct contest *contest, int64_t wanted) {
     if (shared >= crowd->unit) return 0;
     if (shared <= -crowd->unit) return context->heads + 1;
     int128 held = -(int128)wanted * HUBER_WEIGHT_ONE * crowd->unit;
-    for (uint32_t i = 0; i < context->members; i++)
-        held +=
-            context->weights[i] * ((int128)contest->support[i] * crowd->unit - (int128)shared * crowd->strength[i]);
+    for (uint32_t i = 0; i < context->members; i++) held += capped_term(contest, shared, i);
     if (held < 0) return 0;
     struct losses losses;
     weigh_losses(contest, shared, &losses);
@@ -179,6 +184,26 @@ static uint32_t least_coalition(const struct contest *contest, int64_t wanted) {
         if (held < 0) return size;
     }
     return context->heads + 1;
+}
+
+/* The fewest members without whom the lead is below `wanted`, or UINT32_MAX. Leaving one out removes its term. */
+static uint32_t least_left_out(const struct contest *contest, int64_t wanted) {
+    const struct capped_pool *crowd = contest->crowd;
+    int64_t shared = wanted * crowd->question->parameters.rho_thousandths;
+    if (shared >= crowd->unit) return 0;
+    if (shared <= -crowd->unit) return UINT32_MAX;
+    int128 held = -(int128)wanted * HUBER_WEIGHT_ONE * crowd->unit;
+    struct losses losses;
+    uint32_t size = 0;
+    losses.count = 0;
+    for (uint32_t i = 0; i < crowd->context->members; i++) {
+        int128 term = capped_term(contest, shared, i);
+        held += term;
+        if (term > 0) losses.heap[losses.count++] = (struct loss){term, i};
+    }
+    heap_build(losses.heap, losses.count, sizeof *losses.heap, loss_less);
+    for (; held >= 0 && losses.count > 0; size++) held -= take_largest(&losses).size;
+    return held < 0 ? size : UINT32_MAX;
 }
 
 /* A lead without the prior: support / evidence. */
@@ -231,12 +256,15 @@ static void find_bounds(const struct capped_pool *crowd, struct question_result 
     int64_t lows[] = {INT64_MAX, INT64_MAX}, decide_at = crowd->question->parameters.decide_at;
     uint32_t top = result->top;
     result->flip_margin = UINT32_MAX;
+    result->support = result->contributors;
     for (uint32_t j = 0; j < result->hypotheses; j++) {
         if (j == top) continue;
         struct contest contest = contest_of(crowd, top, j);
         int64_t prior = capped_prior_lead(crowd, top, j);
         uint32_t least = least_coalition(&contest, decide_at - prior);
         if (least < result->flip_margin) result->flip_margin = least;
+        least = least_left_out(&contest, decide_at - prior);
+        if (least < result->support) result->support = least;
         for (int i = 0; i < 2; i++) lows[i] = capped_min(lows[i], prior + least_lead(&contest, intervals[i]->turned));
     }
     struct contest contest = contest_of(crowd, result->runner_up, top);
@@ -259,7 +287,7 @@ void capped_evaluate(const struct question *question, const struct question_cont
     struct capped_pool crowd = {.question = question, .context = context};
     capped_add_members(&crowd);
     capped_posterior(&crowd, result);
-    find_bounds(&crowd, result);
     result->contributors = count_contributors(question, context);
+    find_bounds(&crowd, result);
     result->margin_is_exact = true;
 }

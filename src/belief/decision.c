@@ -109,8 +109,12 @@ static void evaluate_locations(const struct question *question, const struct que
 }
 
 uint32_t question_margin_wanted(const struct question_parameters *parameters, uint32_t heads) {
-    if (parameters->min_margin > 0) return parameters->min_margin;
+    if (parameters->min_margin > 0 || parameters->min_support > 0) return parameters->min_margin;
     return parameters->mode == QUESTION_POOL ? heads / 6 + 1 : heads / 3 + 1;
+}
+
+uint32_t question_contributors_wanted(const struct question_parameters *parameters, uint32_t quorum) {
+    return parameters->min_contributors > 0 ? parameters->min_contributors : quorum;
 }
 
 void question_evaluate(const struct question *question, const struct question_context *context,
@@ -132,8 +136,9 @@ void question_evaluate(const struct question *question, const struct question_co
     else
         evaluate_locations(question, context, ret_result);
     bool leads = question_is_number(parameters) || ret_result->lead >= lead_wanted(question);
-    ret_result->decided =
-        leads && ret_result->contributors >= q && ret_result->flip_margin >= question_margin_wanted(parameters, n);
+    ret_result->decided = leads && ret_result->contributors >= question_contributors_wanted(parameters, q) &&
+                          ret_result->support >= parameters->min_support &&
+                          ret_result->flip_margin >= question_margin_wanted(parameters, n);
 }
 
 bool question_keeps(const struct question *question, const struct question_context *context,

@@ -181,6 +181,18 @@ enum status pooling_retract(struct question *question, uint32_t member, const st
     return STATUS_OK;
 }
 
+void question_each_report(const struct question *question, question_report_visit *visit, void *context) {
+    CHECK(question_is_pool(&question->parameters) && question_is_standing(question));
+    for (uint32_t i = question->counting.oldest; i != TABLE_NONE; i = queue_wait(&question->table, i)->newer) {
+        const struct pooled_item *item = pooling_item_at(question, i);
+        uint64_t due_us = queue_wait(&question->table, i)->until_us;
+        int64_t y[HYPOTHESES_MAX];
+        said_by(question, item, y);
+        visit(context, item->entry.member, &item->entry.observation, y,
+              due_us - num_min_u64(due_us, question->parameters.lifetime_us));
+    }
+}
+
 static void forget_all(struct question *question, uint32_t member) {
     for (uint32_t i = question->counting.oldest; i != TABLE_NONE;) {
         uint32_t newer = queue_wait(&question->table, i)->newer;

@@ -66,6 +66,8 @@ struct question_parameters {
     uint64_t deadline_us;     /* counted from the question's creation; 0: none */
     /* Of evidence, up to QUESTION_DURATION_MAX_US; 0: the question isn't a standing one. */
     uint64_t lifetime_us;
+    uint32_t min_support;      /* members, at most MEMBERS_MAX; if it is set, min_margin has no default */
+    uint32_t min_contributors; /* only in a topic; 0: a quorum */
 };
 
 static inline bool question_is_number(const struct question_parameters *parameters) {
@@ -84,6 +86,9 @@ struct question_parameters question_parameters_default(uint32_t hypotheses, uint
 enum status question_parameters_check(const struct question_parameters *parameters) MUST_USE;
 /* The flip margin that a verdict needs in a group of `heads` members. */
 uint32_t question_margin_wanted(const struct question_parameters *parameters, uint32_t heads);
+
+/* The contributors that it needs. */
+uint32_t question_contributors_wanted(const struct question_parameters *parameters, uint32_t quorum);
 
 /* A member's report on an observation, and its position in the lane. */
 struct question_evidence {
@@ -208,6 +213,11 @@ int64_t question_scaled_cap(const struct question *question);
  * weight on sealed observations and, except in QUESTION_PANEL_1, on void ones. Valid until the question changes. */
 const int64_t *question_told_by(const struct question *question, uint32_t member);
 
+/* Visits the reports of a standing pool (checked), oldest first. `y` is centred, at scale k. */
+typedef void question_report_visit(void *context, uint32_t member, const struct hash *observation, const int64_t *y,
+                                   uint64_t told_us);
+void question_each_report(const struct question *question, question_report_visit *visit, void *context);
+
 struct question_counts {
     uint64_t told; /* accepted tells */
     /* In a standing or numeric question, also includes tells that no longer count. */
@@ -264,6 +274,8 @@ struct question_result {
      * can block a verdict that its worst lie could not. */
     uint32_t flip_margin;
     bool margin_is_exact;
+    /* The fewest members without whose reports lead < k * decide_at; 0 if it already is. At most the contributors. */
+    uint32_t support;
     struct question_interval live; /* over n - q members */
     struct question_interval safe; /* over 2q - n - 1 members */
     bool decided;                  /* lead >= k * decide_at, a quorum of contributors, flip_margin >= min_margin */

@@ -6,7 +6,7 @@
 #include "belief/save.h"
 #include "base/check.h"
 
-OUTLET_COVERS(struct question_parameters, 8 + 8 * HYPOTHESES_MAX + 48);
+OUTLET_COVERS(struct question_parameters, 8 + 8 * HYPOTHESES_MAX + 56);
 OUTLET_COVERS(struct table, 48);
 OUTLET_COVERS(struct expiry_queue, 12);
 OUTLET_COVERS(struct wait, 16);

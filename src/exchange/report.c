@@ -29,8 +29,6 @@ enum status report_kind_find(struct slice name, enum report_kind *ret_kind) {
     return STATUS_NOT_FOUND;
 }
 
-const char *const marking_names[MARKINGS + 1] = {"green", "amber", "amber+strict", "red", NULL};
-
 enum marking marking_find(struct slice text) {
     if (text.bytes < 4 || strncasecmp((const char *)text.data, "tlp:", 4) != 0) return MARKING_GREEN;
     struct slice name = slice_of(text.data + 4, text.bytes - 4);

@@ -8,6 +8,7 @@
 #define EXCHANGE_REPORT_H
 
 #include "exchange/tokens.h"
+#include "wire/terms.h"
 
 /* Four times the largest public feeds; as much as fits into a file of TOKENS_BYTES_MAX. */
 #define REPORTS_MAX (1u << 20)
@@ -47,11 +48,6 @@ enum status report_kind_find(struct slice name, enum report_kind *ret_kind) MUST
 
 enum { CONFIDENCE_FULL = 100 };
 
-/* How widely a report may be shared (FIRST Traffic Light Protocol 2.0). A group is a community, so anything
- * restricted to one organisation, or to it and its clients, is not for the group. */
-enum marking { MARKING_GREEN, MARKING_AMBER, MARKING_AMBER_STRICT, MARKING_RED, MARKINGS };
-/* "green", "amber", "amber+strict", "red". */
-extern const char *const marking_names[MARKINGS + 1];
 static inline enum marking marking_stricter(enum marking a, enum marking b) { return a > b ? a : b; }
 /* Of "TLP:RED", "tlp:amber+strict" and the like; MARKING_GREEN for any other text. */
 enum marking marking_find(struct slice text);

@@ -163,6 +163,7 @@ static enum status execute_item(struct machine *machine, const struct machine_or
         return membership_propose(&machine->membership, origin->member, &item->reconfigure, machine->setting.height);
     case ITEM_CLOSE_FAMILY:
         return families_close(&machine->families, &machine->registry, origin->member, item->close_family.family);
+    case ITEM_TOPIC: return STATUS_UNKNOWN_TOPIC;
     case ITEM_TELL:
     case ITEM_RETRACT:
     case ITEM_CLOSE:
@@ -188,6 +189,7 @@ enum status machine_check_hashed(const struct machine *machine, uint32_t member,
         return machine_check_ask(machine, &machine->setting, member, &item->ask);
     }
     if (item->kind == ITEM_ANSWER) return challenge_round_check(&machine->challenge, member, item->answer.height);
+    if (item->kind == ITEM_TOPIC) return STATUS_UNKNOWN_TOPIC;
     if (item->kind == ITEM_LEVEL) return levels_check(machine, member, item->level);
     if (item->kind == ITEM_RECONFIGURE) return membership_check(&machine->membership, member, &item->reconfigure);
     if (item->kind == ITEM_CLOSE_FAMILY)

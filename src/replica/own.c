@@ -46,6 +46,7 @@ static enum status said_twice(enum item_kind kind) {
     case ITEM_RETRACT: return STATUS_UNKNOWN_OBSERVATION;
     case ITEM_CLOSE: return STATUS_QUESTION_CLOSED;
     case ITEM_ANSWER:
+    case ITEM_TOPIC:
     case ITEM_RECONFIGURE:
     case ITEM_LEVEL: return STATUS_DUPLICATE;
     case ITEM_REVEAL: return STATUS_OPENED;

@@ -108,6 +108,7 @@ enum status replica_restore_waiting(struct replica *r, uint64_t number, const st
 }
 
 static enum status submit_check_rules(const struct replica *r, const struct item *item) {
+    if (item_rules(item) > r->roster.rules) return STATUS_OLDER_RULES;
     if (item->kind != ITEM_RECONFIGURE || item->reconfigure.change != CHANGE_RULES) return STATUS_OK;
     if (!rules_known(item->reconfigure.rules)) return STATUS_NEWER_RULES;
     struct member_set unready = replica_unready(r, item->reconfigure.rules);

@@ -24,6 +24,7 @@ enum {
     RECONFIGURE_FIELDS = 7,
     REVEAL_FIELDS = 4,
     CLOSE_FAMILY_FIELDS = 2,
+    TOPIC_FIELDS = 3,
 };
 
 static const uint8_t fields_by_kind[] = {
@@ -36,7 +37,9 @@ static const uint8_t fields_by_kind[] = {
     [ITEM_RECONFIGURE] = RECONFIGURE_FIELDS,
     [ITEM_REVEAL] = REVEAL_FIELDS,
     [ITEM_CLOSE_FAMILY] = CLOSE_FAMILY_FIELDS,
+    [ITEM_TOPIC] = TOPIC_FIELDS,
 };
+static const uint8_t optional_by_kind[sizeof fields_by_kind] = {[ITEM_ASK] = 2, [ITEM_TELL] = 1, [ITEM_RETRACT] = 1};
 
 const char *question_mode_name(enum question_mode mode) {
     static const char *const names[] = {[MODE_PANEL] = "panel", [MODE_POOL] = "pool", [MODE_NUMBER] = "number"};
@@ -77,7 +80,7 @@ static enum status ask_valid(const struct item_ask *ask) {
     if (!item_in_range(ask->cap, 1, PARAMETER_LIMIT_QUANTA)) return STATUS_BAD_VALUE;
     if (!item_in_range(ask->decide_at, 1, PARAMETER_LIMIT_QUANTA)) return STATUS_BAD_VALUE;
     if (ask->rho_thousandths > 1000 || ask->min_margin > MEMBERS_MAX) return STATUS_BAD_VALUE;
-    return ask->window_us >= 1 ? STATUS_OK : STATUS_BAD_VALUE;
+    return ask->window_us >= 1 && ask->min_support <= MEMBERS_MAX ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
 /* The difference of two int64 always fits a uint64, and unsigned subtraction gives it exactly. */
@@ -93,7 +96,14 @@ static enum status logliks_valid(const int64_t *loglik, uint32_t count) {
     return (uint64_t)high - (uint64_t)low <= (uint64_t)ITEM_LIMIT_QUANTA ? STATUS_OK : STATUS_OVER_ITEM_LIMIT;
 }
 
+static enum status item_subject_valid(const struct item_subject *subject) {
+    if (subject->topic.bytes == 0 && subject->text.bytes == 0) return STATUS_OK;
+    bool is_valid = topic_name_valid(subject->topic) && field_text_valid(subject->text, SUBJECT_BYTES_MAX);
+    return is_valid ? STATUS_OK : STATUS_BAD_FORMAT;
+}
+
 static enum status tell_valid(const struct item_tell *tell) {
+    TRY(item_subject_valid(&tell->subject));
     if (!field_text_valid(tell->observation, OBSERVATION_BYTES_MAX)) return STATUS_BAD_FORMAT;
     if (tell->loglik_count == 0) return STATUS_WRONG_HYPOTHESES;
     if (tell->is_value && tell->loglik_count != 1) return STATUS_WRONG_HYPOTHESES;
@@ -133,6 +143,7 @@ enum status item_valid(const struct item *item) {
     case ITEM_ASK: return ask_valid(&item->ask);
     case ITEM_TELL: return tell_valid(&item->tell);
     case ITEM_RETRACT:
+        TRY(item_subject_valid(&item->retract.subject));
         return field_text_valid(item->retract.observation, OBSERVATION_BYTES_MAX) ? STATUS_OK : STATUS_BAD_FORMAT;
     case ITEM_CLOSE:
     case ITEM_ANSWER: return STATUS_OK;
@@ -141,6 +152,9 @@ enum status item_valid(const struct item *item) {
     case ITEM_REVEAL: return item_opening_valid(item->reveal.hypothesis) ? STATUS_OK : STATUS_BAD_VALUE;
     case ITEM_CLOSE_FAMILY:
         return field_text_valid(item->close_family.family, FAMILY_BYTES_MAX) ? STATUS_OK : STATUS_BAD_FORMAT;
+    case ITEM_TOPIC:
+        if (!topic_name_valid(item->topic.name)) return STATUS_BAD_FORMAT;
+        return item->topic.is_end ? STATUS_OK : topic_terms_valid(&item->topic.terms);
     }
     return STATUS_BAD_VALUE;
 }
@@ -175,8 +189,13 @@ static void item_put_about(struct writer *writer, const struct item_ask *ask) {
     about_put_measure(writer, about);
 }
 
-static void ask_put(struct writer *writer, const struct item_ask *ask) {
-    cbor_put_text(writer, ask->title);
+static uint32_t ask_optional_fields(const struct item_ask *ask) {
+    return ask->min_support > 0 ? 2 : !about_is_plain(&ask->about);
+}
+
+static void ask_put(struct writer *writer, const struct item_ask *ask, struct slice title,
+                    const struct hash *commitment) {
+    cbor_put_text(writer, title);
     cbor_put_array(writer, ask->hypotheses_count);
     for (uint32_t i = 0; i < ask->hypotheses_count; i++) cbor_put_text(writer, ask->hypotheses[i]);
     cbor_put_uint(writer, ask->mode);
@@ -187,9 +206,25 @@ static void ask_put(struct writer *writer, const struct item_ask *ask) {
     cbor_put_uint(writer, ask->min_margin);
     cbor_put_uint(writer, ask->window_us);
     cbor_put_uint(writer, ask->deadline_us);
-    field_put_hash(writer, &ask->commitment);
+    field_put_hash(writer, commitment);
     field_put_optional_text(writer, ask->family);
-    if (!about_is_plain(&ask->about)) item_put_about(writer, ask);
+    if (ask_optional_fields(ask) > 0) item_put_about(writer, ask);
+    if (ask->min_support > 0) cbor_put_uint(writer, ask->min_support);
+}
+
+static void item_put_subject(struct writer *writer, const struct item_subject *subject) {
+    if (subject->topic.bytes == 0) return;
+    cbor_put_array(writer, 2);
+    cbor_put_text(writer, subject->topic);
+    cbor_put_text(writer, subject->text);
+}
+
+static void item_put_topic(struct writer *writer, const struct item_topic *topic) {
+    cbor_put_text(writer, topic->name);
+    if (topic->is_end)
+        cbor_put_null(writer);
+    else
+        topic_terms_put(writer, &topic->terms);
 }
 
 static void tell_put(struct writer *writer, const struct item_tell *tell) {
@@ -205,6 +240,7 @@ static void tell_put(struct writer *writer, const struct item_tell *tell) {
         cbor_put_null(writer);
     }
     cbor_put_uint(writer, tell->observed_us);
+    item_put_subject(writer, &tell->subject);
 }
 
 static void item_put_reveal(struct writer *writer, const struct item *item) {
@@ -237,21 +273,21 @@ static void item_put_reconfigure(struct writer *writer, const struct reconfigure
     }
 }
 
-static uint64_t fields_of(const struct item *item) {
-    bool has_about = item->kind == ITEM_ASK && !about_is_plain(&item->ask.about);
-    return (uint64_t)fields_by_kind[item->kind] + has_about;
+static uint32_t item_optional_fields(const struct item *item) {
+    return item->kind == ITEM_ASK ? ask_optional_fields(&item->ask) : item_subject_of(item) != NULL;
 }
 
 void item_put(struct writer *writer, const struct item *item) {
     CHECK(item_valid(item) == STATUS_OK);
-    cbor_put_array(writer, fields_of(item));
+    cbor_put_array(writer, fields_by_kind[item->kind] + item_optional_fields(item));
     cbor_put_uint(writer, item->kind);
     switch (item->kind) {
-    case ITEM_ASK: ask_put(writer, &item->ask); break;
+    case ITEM_ASK: ask_put(writer, &item->ask, item->ask.title, &item->ask.commitment); break;
     case ITEM_TELL: tell_put(writer, &item->tell); break;
     case ITEM_RETRACT:
         item_put_question(writer, &item->retract.question);
         cbor_put_text(writer, item->retract.observation);
+        item_put_subject(writer, &item->retract.subject);
         break;
     case ITEM_CLOSE: item_put_question(writer, &item->close.question); break;
     case ITEM_ANSWER:
@@ -262,6 +298,7 @@ void item_put(struct writer *writer, const struct item *item) {
     case ITEM_RECONFIGURE: item_put_reconfigure(writer, &item->reconfigure); break;
     case ITEM_REVEAL: item_put_reveal(writer, item); break;
     case ITEM_CLOSE_FAMILY: cbor_put_text(writer, item->close_family.family); break;
+    case ITEM_TOPIC: item_put_topic(writer, &item->topic); break;
     }
 }
 
@@ -301,10 +338,10 @@ static enum status item_take_about(struct reader *reader, struct item_ask *ret_a
         TRY(cbor_take_array_exactly(reader, 2));
         TRY(about_take_measure(reader, about));
     }
-    return about_is_plain(about) ? STATUS_NOT_CANONICAL : STATUS_OK;
+    return STATUS_OK;
 }
 
-static enum status ask_take(struct reader *reader, bool has_about, struct item_ask *ret_ask) {
+static enum status ask_take(struct reader *reader, uint64_t optional, struct item_ask *ret_ask) {
     TRY(field_take_text(reader, &ret_ask->title));
     TRY(field_take_count(reader, HYPOTHESES_MAX, &ret_ask->hypotheses_count));
     for (uint32_t i = 0; i < ret_ask->hypotheses_count; i++) TRY(field_take_text(reader, &ret_ask->hypotheses[i]));
@@ -320,8 +357,23 @@ static enum status ask_take(struct reader *reader, bool has_about, struct item_a
     TRY(cbor_take_hash(reader, &ret_ask->commitment));
     TRY(field_take_optional_text(reader, &ret_ask->family));
     ret_ask->about = (struct about){.lifetime_us = 0};
-    ret_ask->round = 0;
-    return has_about ? item_take_about(reader, ret_ask) : STATUS_OK;
+    ret_ask->round = ret_ask->min_support = 0;
+    if (optional > 0) TRY(item_take_about(reader, ret_ask));
+    return optional > 1 ? field_take_u32(reader, UINT32_MAX, &ret_ask->min_support) : STATUS_OK;
+}
+
+static enum status item_take_subject(struct reader *reader, uint64_t optional, struct item_subject *ret_subject) {
+    *ret_subject = (struct item_subject){.topic.bytes = 0};
+    if (optional == 0) return STATUS_OK;
+    TRY(cbor_take_array_exactly(reader, 2));
+    TRY(field_take_text(reader, &ret_subject->topic));
+    return field_take_text(reader, &ret_subject->text);
+}
+
+static enum status item_take_topic(struct reader *reader, struct item_topic *ret_topic) {
+    TRY(field_take_text(reader, &ret_topic->name));
+    ret_topic->is_end = cbor_next_is_null(reader);
+    return ret_topic->is_end ? cbor_take_null(reader) : topic_terms_take(reader, &ret_topic->terms);
 }
 
 /* A list of log-likelihoods, or a bare numeric value. */
@@ -333,7 +385,7 @@ static enum status item_take_said(struct reader *reader, struct item_tell *ret_t
     return item_take_ints(reader, ret_tell->loglik_count, ret_tell->loglik);
 }
 
-static enum status tell_take(struct reader *reader, struct item_tell *ret_tell) {
+static enum status tell_take(struct reader *reader, uint64_t optional, struct item_tell *ret_tell) {
     TRY(item_take_question(reader, &ret_tell->question));
     TRY(field_take_text(reader, &ret_tell->observation));
     TRY(item_take_said(reader, ret_tell));
@@ -344,7 +396,8 @@ static enum status tell_take(struct reader *reader, struct item_tell *ret_tell) 
         TRY(cbor_take_null(reader));
         ret_tell->content = (struct hash){{0}};
     }
-    return cbor_take_uint(reader, &ret_tell->observed_us);
+    TRY(cbor_take_uint(reader, &ret_tell->observed_us));
+    return item_take_subject(reader, optional, &ret_tell->subject);
 }
 
 static enum status reveal_take(struct reader *reader, struct item *ret_item) {
@@ -381,14 +434,14 @@ static enum status reconfigure_take(struct reader *reader, struct reconfigure *r
     return field_take_threshold(reader, &ret_reconfigure->threshold);
 }
 
-static enum status fields_take(struct reader *reader, bool has_more, struct item *ret_item) {
-    if (has_more && ret_item->kind != ITEM_ASK) return STATUS_BAD_VALUE;
+static enum status fields_take(struct reader *reader, uint64_t optional, struct item *ret_item) {
     switch (ret_item->kind) {
-    case ITEM_ASK: return ask_take(reader, has_more, &ret_item->ask);
-    case ITEM_TELL: return tell_take(reader, &ret_item->tell);
+    case ITEM_ASK: return ask_take(reader, optional, &ret_item->ask);
+    case ITEM_TELL: return tell_take(reader, optional, &ret_item->tell);
     case ITEM_RETRACT:
         TRY(item_take_question(reader, &ret_item->retract.question));
-        return field_take_text(reader, &ret_item->retract.observation);
+        TRY(field_take_text(reader, &ret_item->retract.observation));
+        return item_take_subject(reader, optional, &ret_item->retract.subject);
     case ITEM_CLOSE: return item_take_question(reader, &ret_item->close.question);
     case ITEM_ANSWER:
         TRY(cbor_take_uint(reader, &ret_item->answer.height));
@@ -397,6 +450,7 @@ static enum status fields_take(struct reader *reader, bool has_more, struct item
     case ITEM_RECONFIGURE: return reconfigure_take(reader, &ret_item->reconfigure);
     case ITEM_REVEAL: return reveal_take(reader, ret_item);
     case ITEM_CLOSE_FAMILY: return field_take_text(reader, &ret_item->close_family.family);
+    case ITEM_TOPIC: return item_take_topic(reader, &ret_item->topic);
     }
     return STATUS_BAD_VALUE;
 }
@@ -406,11 +460,13 @@ __attribute__((noinline)) static enum status item_decode_any(struct reader *read
     uint64_t fields;
     uint32_t kind;
     TRY(cbor_take_array(&after, &fields));
-    TRY(field_take_u32(&after, ITEM_CLOSE_FAMILY, &kind));
-    if (kind < ITEM_ASK || fields < fields_by_kind[kind] || fields > fields_by_kind[kind] + 1u)
-        return STATUS_BAD_VALUE;
+    TRY(field_take_u32(&after, ITEM_TOPIC, &kind));
+    if (kind < ITEM_ASK || fields < fields_by_kind[kind]) return STATUS_BAD_VALUE;
+    uint64_t optional = fields - fields_by_kind[kind];
+    if (optional > optional_by_kind[kind]) return STATUS_BAD_VALUE;
     ret_item->kind = (enum item_kind)kind;
-    TRY(fields_take(&after, fields > fields_by_kind[kind], ret_item));
+    TRY(fields_take(&after, optional, ret_item));
+    if (optional != item_optional_fields(ret_item)) return STATUS_NOT_CANONICAL;
     TRY(item_valid(ret_item));
     *reader = after;
     return STATUS_OK;
@@ -423,7 +479,7 @@ static enum status item_decode_tell(struct reader *reader, struct item *ret_item
     struct reader after = *reader;
     cbor_skip(&after, sizeof item_tell_start);
     ret_item->kind = ITEM_TELL;
-    TRY(tell_take(&after, &ret_item->tell));
+    TRY(tell_take(&after, 0, &ret_item->tell));
     TRY(tell_valid(&ret_item->tell));
     *reader = after;
     return STATUS_OK;
@@ -465,19 +521,25 @@ static bool has_about(struct slice ask_bytes) {
     return cbor_take_array(&reader, &fields) == STATUS_OK && fields > ASK_FIELDS;
 }
 
-/* False if the ask has no subject. The asker, title and commitment don't affect a shared question's id. */
-static bool item_put_shared_ask(struct writer *writer, struct slice ask_bytes) {
+/* The asker, title and commitment don't affect a shared question's id. */
+void item_shared_id(const struct item_ask *ask, struct question_id *ret_id) {
+    static const char prefix[] = "credimus/question/2";
+    uint8_t bytes[ITEM_BYTES_MAX + sizeof prefix];
+    struct writer writer = writer_of(bytes, sizeof bytes);
+    struct hash hash = {{0}};
+    writer_put(&writer, prefix, sizeof prefix - 1);
+    ask_put(&writer, ask, slice_of(NULL, 0), &hash);
+    CHECK(writer_status(&writer) == STATUS_OK);
+    sha256_of(writer_slice(&writer), &hash);
+    memcpy(ret_id->bytes, hash.bytes, QUESTION_ID_BYTES);
+}
+
+static bool item_read_shared_ask(struct slice ask_bytes, struct item *ret_item) {
     struct reader reader = reader_of(ask_bytes);
-    struct item item;
     if (!has_about(ask_bytes)) return false;
-    MUST(item_take(&reader, &item, NULL));
-    CHECK(item.kind == ITEM_ASK);
-    if (item.ask.about.subject.bytes == 0) return false;
-    item.ask.title = slice_of(NULL, 0);
-    item.ask.commitment = (struct hash){{0}};
-    ask_put(writer, &item.ask);
-    CHECK(writer_status(writer) == STATUS_OK);
-    return true;
+    MUST(item_take(&reader, ret_item, NULL));
+    CHECK(ret_item->kind == ITEM_ASK);
+    return ret_item->ask.about.subject.bytes > 0;
 }
 
 static void own_question_id(uint32_t member, struct slice ask_bytes, struct hash *ret_hash) {
@@ -494,15 +556,13 @@ static void own_question_id(uint32_t member, struct slice ask_bytes, struct hash
 }
 
 void item_question_id(uint32_t member, struct slice ask_bytes, struct question_id *ret_id) {
-    static const char prefix[] = "credimus/question/2";
-    uint8_t bytes[ITEM_BYTES_MAX + sizeof prefix];
-    struct writer writer = writer_of(bytes, sizeof bytes);
+    struct item item;
     struct hash hash;
-    writer_put(&writer, prefix, sizeof prefix - 1);
-    if (item_put_shared_ask(&writer, ask_bytes))
-        sha256_of(writer_slice(&writer), &hash);
-    else
-        own_question_id(member, ask_bytes, &hash);
+    if (item_read_shared_ask(ask_bytes, &item)) {
+        item_shared_id(&item.ask, ret_id);
+        return;
+    }
+    own_question_id(member, ask_bytes, &hash);
     memcpy(ret_id->bytes, hash.bytes, QUESTION_ID_BYTES);
 }
 
@@ -570,14 +630,19 @@ enum status items_expect(struct slice body, uint32_t count, const struct hash *r
     return hash_equal(&found, root) ? STATUS_OK : STATUS_BAD_HASH;
 }
 
+uint32_t item_rules(const struct item *item) {
+    if (item->kind == ITEM_ASK && item->ask.min_support > 0) return RULES_TERMS;
+    if (item->kind == ITEM_ASK) return about_is_plain(&item->ask.about) ? RULES_FIRST : RULES_SUBJECTS;
+    if (item->kind == ITEM_TOPIC || item_subject_of(item) != NULL) return RULES_TOPICS;
+    return item->kind == ITEM_TELL && item->tell.is_value ? RULES_SUBJECTS : RULES_FIRST;
+}
+
 bool items_fit(struct slice body, uint32_t count, uint32_t rules) {
     struct item_cursor cursor;
     struct item item;
-    if (rules >= 3) return true;
+    if (rules >= RULES_NEWEST) return true;
     if (items_open(body, count, &cursor) != STATUS_OK) return false;
-    while (items_next(&cursor, &item, NULL) == STATUS_OK) {
-        if (item.kind == ITEM_ASK && !about_is_plain(&item.ask.about)) return false;
-        if (item.kind == ITEM_TELL && item.tell.is_value) return false;
-    }
+    while (items_next(&cursor, &item, NULL) == STATUS_OK)
+        if (item_rules(&item) > rules) return false;
     return true;
 }

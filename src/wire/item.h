@@ -3,14 +3,17 @@
  *               deadline_us, commitment, family or null]
  *              plus, from rules 3 on, an optional field:
  *               [[subject, round] or null, lifetime_us, [unit or null, decimals] or null]
+ *              and after that, from rules 5 on, min_support unless it is 0
  *     tell     [2, question, observation, [log-likelihood ...] or value, content hash or null, observed_us]
  *     retract  [3, question, observation]
+ *              from rules 5 on, both may end with [topic, subject]
  *     close    [4, question]
  *     answer   [5, height, answer]
  *     level    [6, level]
  *     reconfigure [7, epoch, change, place, name or null, key or null, [numerator, denominator], rules or null]
  *     reveal   [8, question, salt, hypothesis or null]
  *     close_family [9, family]
+ *     topic    [10, name, topic terms or null]
  * Log-likelihoods, priors, cap and decide_at are int64 counts of quanta (1e-9 nat). A reconfigure sets only those of
  * its last three fields that its change needs (docs/protocol.md 8).
  *
@@ -26,6 +29,7 @@
 #include "base/status.h"
 #include "quorum/level.h"
 #include "wire/about.h"
+#include "wire/terms.h"
 
 enum item_kind {
     ITEM_ASK = 1,
@@ -37,6 +41,7 @@ enum item_kind {
     ITEM_RECONFIGURE = 7,
     ITEM_REVEAL = 8,
     ITEM_CLOSE_FAMILY = 9,
+    ITEM_TOPIC = 10,
 };
 
 enum { COMMITMENT_SALT_BYTES = 32 };
@@ -54,7 +59,6 @@ struct question_id {
     uint8_t bytes[QUESTION_ID_BYTES];
 };
 
-enum question_mode { MODE_PANEL = 0, MODE_POOL = 1, MODE_NUMBER = 2 };
 /* "panel", "pool", "number". */
 const char *question_mode_name(enum question_mode mode);
 
@@ -70,6 +74,7 @@ struct item_ask {
     uint32_t rho_thousandths; /* 0 .. 1000 */
     int64_t decide_at;        /* range and unit as for cap; for a number, the tolerance */
     uint32_t min_margin;      /* members; 0: over a third, or in a pool over a sixth */
+    uint32_t min_support;     /* members; 0: the margin decides */
     uint64_t window_us;       /* panel: how long an observation stays open, >= 1 */
     uint64_t deadline_us;     /* after the block time of the ask; 0: none */
     struct hash commitment;   /* see commitment_of */
@@ -78,8 +83,15 @@ struct item_ask {
     uint32_t round; /* counts earlier, ended questions like this on the subject */
 };
 
+/* Names the subject that an item's question id stands for. A tell with it needs no ask before it. */
+struct item_subject {
+    struct slice topic; /* empty: none, and so is the text */
+    struct slice text;  /* as in struct about */
+};
+
 struct item_tell {
     struct question_id question;
+    struct item_subject subject;
     struct slice observation; /* UTF-8, 1 .. OBSERVATION_BYTES_MAX, no control characters */
     bool is_value;            /* loglik[0] is a number within +-VALUE_MAX, not a log-likelihood */
     bool has_content;
@@ -105,6 +117,13 @@ struct reconfigure {
     uint32_t rules;             /* 0, or new rules from 2 up, even if unsupported here */
 };
 
+/* A vote to adopt, change or end a topic. */
+struct item_topic {
+    struct slice name;
+    bool is_end;
+    struct topic_terms terms; /* unless it ends */
+};
+
 struct item {
     enum item_kind kind;
     union {
@@ -113,6 +132,7 @@ struct item {
         struct {
             struct question_id question;
             struct slice observation;
+            struct item_subject subject;
         } retract;
         struct {
             struct question_id question;
@@ -131,6 +151,7 @@ struct item {
         struct {
             struct slice family;
         } close_family;
+        struct item_topic topic;
     };
 };
 
@@ -147,6 +168,9 @@ enum status item_valid(const struct item *item) MUST_USE;
 
 /* The id of the question created by a valid encoded ask from `member`. */
 void item_question_id(uint32_t member, struct slice ask_bytes, struct question_id *ret_id);
+
+/* The same for a valid ask with a subject. */
+void item_shared_id(const struct item_ask *ask, struct question_id *ret_id);
 
 /* SHA-256("credimus/commitment/1" || salt || hypothesis, 4 bytes big-endian): hiding as long as the salt is secret
  * and has 32 bytes of entropy, binding because SHA-256 is collision resistant. */
@@ -169,9 +193,18 @@ enum status items_check(struct slice body, uint32_t count, struct hash *ret_root
 /* Likewise, but returns STATUS_BAD_HASH unless the root matches. */
 enum status items_expect(struct slice body, uint32_t count, const struct hash *root) MUST_USE;
 
+/* The first rules that know the item's form. */
+uint32_t item_rules(const struct item *item);
 /* Whether every release supporting these rules (base/rules.h) can read a body that items_check accepted. A proposal of
  * newer rules always fits: there is no other way to reach them. */
 bool items_fit(struct slice body, uint32_t count, uint32_t rules);
+
+/* The subject that a tell or retract names, or NULL. */
+static inline const struct item_subject *item_subject_of(const struct item *item) {
+    if (item->kind != ITEM_TELL && item->kind != ITEM_RETRACT) return NULL;
+    const struct item_subject *subject = item->kind == ITEM_TELL ? &item->tell.subject : &item->retract.subject;
+    return subject->topic.bytes > 0 ? subject : NULL;
+}
 
 static inline bool question_id_equal(const struct question_id *a, const struct question_id *b) {
     return memcmp(a->bytes, b->bytes, QUESTION_ID_BYTES) == 0;

@@ -10,10 +10,12 @@
 
 enum {
     BELIEF_FIELDS = 19, /* plus an optional one (wire/about.h) */
+    BELIEF_TERMS_FIELDS = 24,
     ABOUT_FIELDS = 3,
     STANDING_FIELDS = 4,
     NUMBER_FIELDS = 5,
     STATE_FIELDS = 7,
+    STATE_TOPICS_FIELDS = 10,
     MEMBER_FIELDS = 10,
     SUSPICION_FIELDS = 6,
     PARAMETERS_FIELDS = 5,
@@ -71,6 +73,13 @@ static enum status record_purpose_valid(const struct record_belief *belief) {
     return belief->verdict_height <= belief->height ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
+static enum status record_terms_valid(const struct record_belief *belief) {
+    bool has_topic = belief->topic.bytes > 0;
+    if (has_topic && (!topic_name_valid(belief->topic) || belief->about.subject.bytes == 0)) return STATUS_BAD_FORMAT;
+    if (belief->is_disputed && (!has_topic || belief->status != QUESTION_OPEN)) return STATUS_BAD_VALUE;
+    return belief->support <= MEMBERS_MAX ? terms_valid(&belief->terms, belief->hypotheses_count) : STATUS_BAD_VALUE;
+}
+
 static enum status belief_valid(const struct record_belief *belief) {
     if (belief->about.is_number ? belief->hypotheses_count > 0 : belief->hypotheses_count < HYPOTHESES_MIN)
         return STATUS_BAD_VALUE;
@@ -83,6 +92,7 @@ static enum status belief_valid(const struct record_belief *belief) {
     if (!interval_valid(&belief->live) || !interval_valid(&belief->safe)) return STATUS_BAD_VALUE;
     if (belief->family.bytes > 0 && !field_text_valid(belief->family, FAMILY_BYTES_MAX)) return STATUS_BAD_FORMAT;
     if (!record_opening_valid(belief)) return STATUS_BAD_VALUE;
+    if (belief->has_terms) TRY(record_terms_valid(belief));
     return threshold_check(belief->threshold);
 }
 
@@ -138,10 +148,23 @@ static void record_put_about(struct writer *writer, const struct record_belief *
     cbor_put_int(writer, belief->verdict);
 }
 
+static void record_put_terms(struct writer *writer, const struct record_belief *belief) {
+    terms_put(writer, &belief->terms, belief->hypotheses_count);
+    cbor_put_uint(writer, belief->support);
+    field_put_optional_text(writer, belief->topic);
+    cbor_put_uint(writer, belief->is_disputed ? 1 : 0);
+    later_put(writer, &belief->later);
+}
+
+static uint32_t record_belief_fields(const struct record_belief *belief) {
+    if (belief->has_terms) return BELIEF_TERMS_FIELDS + belief->later.count;
+    return BELIEF_FIELDS + !about_is_plain(&belief->about);
+}
+
 void record_belief_put(struct writer *writer, enum record_kind kind, const struct record_belief *belief) {
     CHECK(kind == RECORD_VERDICT || kind == RECORD_QUESTION);
     CHECK(belief_valid(belief) == STATUS_OK);
-    field_put_kind(writer, BELIEF_FIELDS + !about_is_plain(&belief->about), kind);
+    field_put_kind(writer, record_belief_fields(belief), kind);
     cbor_put_bytes(writer, slice_of(belief->question.bytes, QUESTION_ID_BYTES));
     cbor_put_text(writer, belief->title);
     cbor_put_array(writer, belief->hypotheses_count);
@@ -161,7 +184,8 @@ void record_belief_put(struct writer *writer, enum record_kind kind, const struc
     field_put_threshold(writer, belief->threshold);
     cbor_put_uint(writer, belief->height);
     record_put_purpose(writer, belief);
-    if (!about_is_plain(&belief->about)) record_put_about(writer, belief);
+    if (record_belief_fields(belief) > BELIEF_FIELDS) record_put_about(writer, belief);
+    if (belief->has_terms) record_put_terms(writer, belief);
 }
 
 static enum status record_take_interval(struct reader *reader, struct record_interval *ret_interval) {
@@ -224,13 +248,6 @@ static enum status record_take_purpose(struct reader *reader, struct record_beli
     return field_take_optional_text(reader, &ret_belief->family);
 }
 
-static void clear_about(struct record_belief *ret_belief) {
-    ret_belief->about = (struct about){.lifetime_us = 0};
-    ret_belief->is_closed = false;
-    ret_belief->verdict_height = ret_belief->verdict_time_us = 0;
-    ret_belief->tolerance = ret_belief->value = ret_belief->verdict = 0;
-}
-
 static enum status record_take_standing(struct reader *reader, struct record_belief *ret_belief) {
     uint32_t is_closed;
     if (cbor_next_is_null(reader)) return cbor_take_null(reader);
@@ -256,25 +273,35 @@ static enum status record_take_about(struct reader *reader, struct record_belief
     TRY(cbor_take_array_exactly(reader, ABOUT_FIELDS));
     TRY(field_take_optional_text(reader, &ret_belief->about.subject));
     TRY(record_take_standing(reader, ret_belief));
-    TRY(record_take_number(reader, ret_belief));
-    return about_is_plain(&ret_belief->about) ? STATUS_NOT_CANONICAL : STATUS_OK;
+    return record_take_number(reader, ret_belief);
+}
+
+static enum status record_take_terms(struct reader *reader, uint64_t later_count, struct record_belief *ret_belief) {
+    uint32_t is_disputed;
+    TRY(terms_take(reader, ret_belief->hypotheses_count, &ret_belief->terms));
+    TRY(field_take_u32(reader, MEMBERS_MAX, &ret_belief->support));
+    TRY(field_take_optional_text(reader, &ret_belief->topic));
+    TRY(field_take_u32(reader, 1, &is_disputed));
+    ret_belief->is_disputed = is_disputed == 1;
+    return later_take(reader, later_count, &ret_belief->later);
 }
 
 enum status record_belief_read(struct slice bytes, enum record_kind *ret_kind, struct record_belief *ret_belief) {
     if (bytes.bytes > RECORD_BELIEF_BYTES_MAX) return STATUS_TOO_LARGE;
     struct reader reader = reader_of(bytes);
-    struct record_belief belief;
     uint64_t kind, fields;
     TRY(cbor_take_array(&reader, &fields));
-    if (fields != BELIEF_FIELDS && fields != BELIEF_FIELDS + 1) return STATUS_BAD_VALUE;
+    struct record_belief belief = {.has_terms = fields >= BELIEF_TERMS_FIELDS};
+    if (!belief.has_terms && fields != BELIEF_FIELDS && fields != BELIEF_FIELDS + 1) return STATUS_BAD_VALUE;
     TRY(cbor_take_uint(&reader, &kind));
     if (kind != RECORD_VERDICT && kind != RECORD_QUESTION) return STATUS_BAD_VALUE;
     TRY(record_take_question(&reader, &belief));
     TRY(record_take_outcome(&reader, &belief));
     TRY(record_take_certainty(&reader, &belief));
     TRY(record_take_purpose(&reader, &belief));
-    clear_about(&belief);
     if (fields > BELIEF_FIELDS) TRY(record_take_about(&reader, &belief));
+    if (belief.has_terms) TRY(record_take_terms(&reader, fields - BELIEF_TERMS_FIELDS, &belief));
+    if (fields != record_belief_fields(&belief)) return STATUS_NOT_CANONICAL;
     TRY(reader_end(&reader));
     TRY(belief_valid(&belief));
     *ret_kind = (enum record_kind)kind;
@@ -285,25 +312,43 @@ enum status record_belief_read(struct slice bytes, enum record_kind *ret_kind, s
 /* The state of a height. */
 
 void record_state_put(struct writer *writer, const struct record_state *state) {
-    field_put_kind(writer, STATE_FIELDS, RECORD_STATE);
+    field_put_kind(writer, state->has_topics ? STATE_TOPICS_FIELDS + state->later.count : STATE_FIELDS, RECORD_STATE);
     cbor_put_uint(writer, state->height);
     field_put_hash(writer, &state->block);
     cbor_put_uint(writer, state->time_us);
     field_put_hash(writer, &state->questions);
     field_put_hash(writer, &state->members);
     field_put_hash(writer, &state->parameters);
+    if (!state->has_topics) return;
+    field_put_hash(writer, &state->subjects);
+    field_put_hash(writer, &state->topics);
+    cbor_put_uint(writer, state->settled_us);
+    later_put(writer, &state->later);
+}
+
+static enum status record_take_tries(struct reader *reader, uint64_t later_count, struct record_state *ret_state) {
+    TRY(cbor_take_hash(reader, &ret_state->subjects));
+    TRY(cbor_take_hash(reader, &ret_state->topics));
+    TRY(cbor_take_uint_max(reader, ret_state->time_us, &ret_state->settled_us));
+    return later_take(reader, later_count, &ret_state->later);
 }
 
 enum status record_state_read(struct slice bytes, struct record_state *ret_state) {
     struct reader reader = reader_of(bytes);
-    struct record_state state;
-    TRY(field_take_kind(&reader, STATE_FIELDS, RECORD_STATE));
+    uint64_t kind, fields;
+    if (bytes.bytes > RECORD_STATE_BYTES_MAX) return STATUS_TOO_LARGE;
+    TRY(cbor_take_array(&reader, &fields));
+    struct record_state state = {.has_topics = fields >= STATE_TOPICS_FIELDS};
+    if (!state.has_topics && fields != STATE_FIELDS) return STATUS_BAD_VALUE;
+    TRY(cbor_take_uint(&reader, &kind));
+    if (kind != RECORD_STATE) return STATUS_BAD_VALUE;
     TRY(cbor_take_uint(&reader, &state.height));
     TRY(cbor_take_hash(&reader, &state.block));
     TRY(cbor_take_uint(&reader, &state.time_us));
     TRY(cbor_take_hash(&reader, &state.questions));
     TRY(cbor_take_hash(&reader, &state.members));
     TRY(cbor_take_hash(&reader, &state.parameters));
+    if (state.has_topics) TRY(record_take_tries(&reader, fields - STATE_TOPICS_FIELDS, &state));
     TRY(reader_end(&reader));
     *ret_state = state;
     return STATUS_OK;

@@ -10,8 +10,11 @@
  *                [numerator, denominator], height, commitment, opening, family, and optionally (wire/about.h):
  *                [subject or null, [lifetime_us, is_closed (0 or 1), height, time_us] or null,
  *                 [unit or null, decimals, tolerance, value, verdict] or null]]
+ *               from rules 5 on always with that, and then: terms (wire/terms.h), support, topic or null,
+ *               is_disputed (0 or 1), later fields (wire/later.h)
  *     roster    [20, ...]                      last but one of the last block of an epoch (wire/roster.h)
  *     state     [13, height, block hash, time_us, questions root, members root, parameters root]
+ *               from rules 5 on also: subjects root, topics root (wire/topic.h), settled_us, later fields
  *                                              last of every block
  * Leaves of the state trees:
  *     question  [14, ...the fields of a verdict...]      questions tree, in the order of creation
@@ -29,6 +32,7 @@
 #include "wire/about.h"
 #include "wire/genesis.h"
 #include "wire/item.h"
+#include "wire/later.h"
 
 enum record_kind {
     RECORD_GENESIS = 0,
@@ -44,6 +48,7 @@ enum record_kind {
     RECORD_EPOCH = 20,    /* in wire/roster.h */
     RECORD_HANDOVER = 21, /* in wire/handover.h; not a leaf */
     RECORD_RENEWAL = 22,  /* in wire/renewal.h */
+    RECORD_TOPIC = 23,    /* in wire/topic.h */
 };
 
 /* A standing question is decided while it has a verdict, otherwise open; undecided if it ends without one. */
@@ -88,6 +93,13 @@ struct record_belief {
     int64_t value; /* the fused value; 0 without contributors */
     /* 0 unless it is decided: a standing question keeps its number while it is within the tolerance. */
     int64_t verdict;
+    /* The rest is zero in a record that was last evaluated before rules 5. */
+    bool has_terms;
+    struct terms terms;
+    uint32_t support;   /* the fewest members without whose reports the lead would not suffice */
+    struct slice topic; /* empty: none */
+    bool is_disputed;   /* as in struct list_entry */
+    struct later_fields later;
 };
 
 /* Whether it takes evidence. */
@@ -103,7 +115,8 @@ struct slice record_outcome(const struct record_belief *belief, uint8_t value[AB
 #define OPENING_NONE (UINT32_MAX - 1)
 
 #define RECORD_BELIEF_BYTES_MAX                                                                                      \
-    (TITLE_BYTES_MAX + SUBJECT_BYTES_MAX + HYPOTHESES_MAX * (HYPOTHESIS_BYTES_MAX + 16) + 512)
+    (TITLE_BYTES_MAX + SUBJECT_BYTES_MAX + HYPOTHESES_MAX * (HYPOTHESIS_BYTES_MAX + 16) + 576 + TERMS_BYTES_MAX +    \
+     LATER_BYTES_MAX)
 
 /* `kind` is RECORD_VERDICT or RECORD_QUESTION. The belief must be one that record_belief_read accepts: hypotheses 2
  * .. HYPOTHESES_MAX, distinct; title and hypotheses as in an ask; log_odds[top] 0 and none above; counts of members
@@ -119,8 +132,16 @@ struct record_state {
     struct hash questions;
     struct hash members;
     struct hash parameters;
+    /* The rest is zero before rules 5. */
+    bool has_topics;
+    struct hash subjects;
+    struct hash topics;
+    /* Expiry and changes of weight up to this time have reached every subject. Normally time_us. */
+    uint64_t settled_us;
+    struct later_fields later;
 };
-#define RECORD_STATE_BYTES_MAX 192
+/* Half of it is room for later fields. */
+#define RECORD_STATE_BYTES_MAX 512
 void record_state_put(struct writer *writer, const struct record_state *state);
 enum status record_state_read(struct slice bytes, struct record_state *ret_state) MUST_USE;
 

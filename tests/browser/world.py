@@ -10,7 +10,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 from cluster import Cluster, Member, Refused, free_base_port  # noqa: E402 (its folder has to be named first)
 
 MEMBERS = 8
-RULES = 4
+RULES = 5
 LIAR = 0  # the member with the lower number dials, so both copies of this one reach everybody
 SHOWN = 1  # whose page the tests look at
 LIFETIME_S = 2  # of evidence, where it is to age

@@ -19,9 +19,6 @@
 #include "cmd/terminal/screen.h"
 #include "exchange/exchange.h"
 
-/* The first rules with subjects and standing questions (docs/formats.md). */
-enum { RULES_SUBJECTS = 3 };
-
 struct work {
     const struct convert *convert;
     struct tokens *tokens;

@@ -133,6 +133,15 @@ void describe_print_item(FILE *out, uint32_t member, const struct item *item, st
         (void)fputs("close family ", out);
         describe_print_text(out, item->close_family.family);
         break;
+    case ITEM_TOPIC:
+        (void)fputs(item->topic.is_end ? "proposes to end topic " : "proposes terms for topic ", out);
+        describe_print_text(out, item->topic.name);
+        break;
+    }
+    const struct item_subject *subject = item_subject_of(item);
+    if (subject != NULL) {
+        (void)fprintf(out, "  in %.*s: ", (int)subject->topic.bytes, (const char *)subject->topic.data);
+        describe_print_text(out, subject->text);
     }
     (void)fputc('\n', out);
 }
@@ -238,13 +247,20 @@ static json_t *item_json(uint32_t member, const struct item *item, struct slice 
     case ITEM_REVEAL: return reveal_json(item);
     case ITEM_CLOSE_FAMILY:
         return json_pack("{s:s, s:o}", "kind", "close_family", "family", text_json(item->close_family.family));
+    case ITEM_TOPIC:
+        return json_pack("{s:s, s:o, s:b}", "kind", "topic", "topic", text_json(item->topic.name), "end",
+                         item->topic.is_end);
     }
     return NULL;
 }
 
 json_t *describe_item(uint32_t member, const struct item *item, struct slice bytes) {
     json_t *json = item_json(member, item, bytes);
+    const struct item_subject *subject = item_subject_of(item);
     CHECK(json != NULL);
+    if (subject == NULL) return json;
+    MUST(json_object_set_new(json, "topic", text_json(subject->topic)));
+    MUST(json_object_set_new(json, "subject", text_json(subject->text)));
     return json;
 }
 

@@ -218,9 +218,25 @@ static void sample_reconfigure(struct prng *prng, struct sample_texts *texts, st
     ret_reconfigure->name = slice_of(texts->bytes[0], bytes);
 }
 
+static void sample_topic(struct prng *prng, struct item_topic *ret_topic) {
+    *ret_topic = (struct item_topic){.name = slice_of_text("a-topic-1"), .is_end = prng_chance(prng, 1, 4)};
+    topic_terms_threats(&ret_topic->terms);
+    ret_topic->terms.marking = (enum marking)prng_below(prng, MARKINGS);
+    ret_topic->terms.terms.prior[1] = sample_quanta(prng, -PARAMETER_LIMIT_QUANTA, PARAMETER_LIMIT_QUANTA);
+    ret_topic->terms.terms.min_contributors = (uint32_t)prng_between(prng, 0, MEMBERS_MAX);
+}
+
+static void sample_optional_fields(struct prng *prng, struct sample_texts *texts, struct item *item) {
+    if (item->kind == ITEM_ASK) item->ask.min_support = (uint32_t)prng_between(prng, 1, MEMBERS_MAX);
+    if (item->kind != ITEM_TELL && item->kind != ITEM_RETRACT) return;
+    struct item_subject *subject = item->kind == ITEM_TELL ? &item->tell.subject : &item->retract.subject;
+    *subject =
+        (struct item_subject){slice_of_text(TOPIC_THREATS), sample_text(prng, texts->bytes[1], SUBJECT_BYTES_MAX)};
+}
+
 void sample_item(struct prng *prng, struct sample_texts *texts, struct item *ret_item) {
-    static const enum item_kind kinds[] = {ITEM_ASK,   ITEM_TELL,        ITEM_RETRACT, ITEM_CLOSE,       ITEM_ANSWER,
-                                           ITEM_LEVEL, ITEM_RECONFIGURE, ITEM_REVEAL,  ITEM_CLOSE_FAMILY};
+    static const enum item_kind kinds[] = {ITEM_ASK,   ITEM_TELL,        ITEM_RETRACT, ITEM_CLOSE,        ITEM_ANSWER,
+                                           ITEM_LEVEL, ITEM_RECONFIGURE, ITEM_REVEAL,  ITEM_CLOSE_FAMILY, ITEM_TOPIC};
     *ret_item = (struct item){.kind = kinds[prng_below(prng, sizeof kinds / sizeof kinds[0])]};
     switch (ret_item->kind) {
     case ITEM_ASK: sample_ask(prng, texts, &ret_item->ask); break;
@@ -240,7 +256,9 @@ void sample_item(struct prng *prng, struct sample_texts *texts, struct item *ret
     case ITEM_CLOSE_FAMILY:
         ret_item->close_family.family = sample_text(prng, texts->bytes[0], FAMILY_BYTES_MAX);
         break;
+    case ITEM_TOPIC: sample_topic(prng, &ret_item->topic); break;
     }
+    if (prng_chance(prng, 1, 3)) sample_optional_fields(prng, texts, ret_item);
 }
 
 void sample_vote(struct prng *prng, struct vote *ret_vote) {

@@ -72,8 +72,12 @@ static void other_records_then_strict(void **state) {
     struct prng prng = sample_prng();
     uint8_t buffer[RECORD_STATE_BYTES_MAX];
     struct writer writer = writer_of(buffer, sizeof buffer);
-    struct record_state record = {UINT64_MAX,         sample_hash(&prng), UINT64_MAX,
-                                  sample_hash(&prng), sample_hash(&prng), sample_hash(&prng)};
+    struct record_state record = {.height = UINT64_MAX,
+                                  .block = sample_hash(&prng),
+                                  .time_us = UINT64_MAX,
+                                  .questions = sample_hash(&prng),
+                                  .members = sample_hash(&prng),
+                                  .parameters = sample_hash(&prng)};
     record_state_put(&writer, &record);
     sample_check_strict(writer_slice(&writer), rewrite_state, NULL);
     struct record_member member = {.number = 255,

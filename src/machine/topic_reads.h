@@ -1,0 +1,72 @@
+/* Reads of topics, their subjects and their lists, at the last executed height (docs/protocol.md 5).
+ *
+ * A subject is also a question: machine_find_question gives an index for its id, which machine_belief_at and
+ * machine_question accept. Such an index is beyond machine_questions_count, and is valid only until the next
+ * execution, as are all texts. */
+#ifndef MACHINE_TOPIC_READS_H
+#define MACHINE_TOPIC_READS_H
+
+#include "crypto/trie_proof.h"
+#include "machine/machine.h"
+#include "wire/topic.h"
+
+struct machine_topic {
+    struct record_topic record;
+    uint64_t subjects;
+    uint64_t listed; /* decided for the first hypothesis */
+    uint64_t disputed;
+};
+/* In the order of their names; `after` is empty before the first. False after the last. */
+bool machine_topic_next(const struct machine *machine, struct slice after, struct machine_topic *ret_topic);
+/* STATUS_OLDER_RULES or STATUS_UNKNOWN_TOPIC, as for every function here that takes a topic's name. */
+enum status machine_find_topic(const struct machine *machine, struct slice name,
+                               struct machine_topic *ret_topic) MUST_USE;
+/* The member's waiting proposals, oldest first, each with its encoding. False past the last. */
+bool machine_topic_proposal(const struct machine *machine, uint32_t member, uint32_t i, struct item *ret_item,
+                            struct slice *ret_bytes);
+
+/* The id of a valid subject, whether or not anybody reports on it. */
+enum status machine_subject_id(const struct machine *machine, const struct item_subject *subject,
+                               struct question_id *ret_id) MUST_USE;
+/* Whether the ask has the terms that imports had before topics, so that it stands for a subject of TOPIC_THREATS. */
+bool machine_ask_is_subject(const struct machine *machine, const struct item_ask *ask);
+bool machine_is_subject(uint64_t index);
+/* Over all topics. */
+uint64_t machine_subjects_count(const struct machine *machine);
+/* The subject of any topic with the next id; from the start if `after` is NULL. False after the last. */
+bool machine_subject_next(const struct machine *machine, const struct question_id *after, uint64_t *ret_index);
+
+struct machine_subject {
+    struct question_id id;
+    struct item_subject name;
+    uint32_t reports;
+};
+struct machine_subject machine_subject(const struct machine *machine, uint64_t index);
+
+/* The state keeps this much of the SHA-256 of a report's observation. It only has to tell one member's apart. */
+enum { OBSERVATION_TAG_BYTES = 8 };
+struct machine_report {
+    uint32_t member;
+    uint8_t tag[OBSERVATION_TAG_BYTES];
+    uint64_t told_us;                   /* block time; it expires one lifetime later */
+    int64_t ratios[HYPOTHESES_MAX - 1]; /* k - 1 log-likelihood ratios against the last hypothesis */
+};
+/* Ascending by member, then by tag. */
+void machine_subject_report(const struct machine *machine, uint64_t index, uint32_t i,
+                            struct machine_report *ret_report);
+
+/* Visits a topic's list in the order of its keys. */
+typedef void machine_list_visit(void *context, const struct list_entry *entry, const struct question_id *id);
+enum status machine_list_each(const struct machine *machine, struct slice topic, machine_list_visit *visit,
+                              void *context) MUST_USE;
+
+/* A subject's question record under the subjects root, and a topic's record under the topics root. */
+enum status machine_subject_proof(const struct machine *machine, uint64_t index, struct writer *ret_record,
+                                  struct trie_path *ret_path) MUST_USE;
+enum status machine_topic_proof(const struct machine *machine, struct slice topic, struct writer *ret_record,
+                                struct trie_path *ret_path) MUST_USE;
+/* That the topic's list has no entry for the subject. STATUS_CONFLICT if it has one. */
+enum status machine_absence_proof(const struct machine *machine, const struct item_subject *subject,
+                                  struct trie_absence *ret_absence) MUST_USE;
+
+#endif
