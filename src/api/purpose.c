@@ -75,7 +75,9 @@ static void purpose_put_standing(struct text *text, const struct record_belief *
 }
 
 void purpose_put(struct text *text, const struct record_belief *belief) {
-    text_put_text(text, ", \"subject\": ");
+    text_put_text(text, ", \"topic\": ");
+    purpose_put_string_or_null(text, belief->topic);
+    text_format(text, ", \"disputed\": %s, \"subject\": ", belief->is_disputed ? "true" : "false");
     purpose_put_string_or_null(text, belief->about.subject);
     text_put_text(text, ", \"standing\": ");
     if (belief->about.lifetime_us > 0)

@@ -9,7 +9,7 @@
 void purpose_put_value(struct text *text, const struct about *about, int64_t value);
 /* The outcome: a hypothesis, or the number, as a string; null without a verdict. */
 void purpose_put_outcome(struct text *text, const struct record_belief *belief);
-/* Further fields: subject, standing, number; null where there is none. */
+/* Further fields: topic, disputed, subject, standing, number; null where there is none. */
 void purpose_put(struct text *text, const struct record_belief *belief);
 /* , "readings": [{"member", "name", "value"} ...] for an open numeric question. Otherwise null, as it is when the
  * belief is not the machine's. */

@@ -7,8 +7,10 @@
 
 #include "api/purpose.h"
 #include "api/shortfall.h"
+#include "api/terms.h"
 #include "base/check.h"
 #include "base/num.h"
+#include "belief/reach.h"
 #include "codec/base64.h"
 #include "wire/proof.h"
 
@@ -123,13 +125,38 @@ static void render_put_calibrated(struct text *text, const struct machine *machi
     text_format(text, ", \"decided\": %s, \"version\": %" PRIu32 "}", result.decided ? "true" : "false", version);
 }
 
-/* Neither is known of a question that is not committed yet. */
-static void render_asker_and_shortfall(struct text *text, const struct machine *machine,
-                                       const struct record_belief *belief) {
-    struct machine_question question = {.asker = MEMBERS_MAX};
+/* Nothing is known of a question that is not committed yet. */
+static struct machine_question render_find_question(const struct machine *machine,
+                                                    const struct record_belief *belief) {
     uint64_t index;
     if (machine_find_question(machine, &belief->question, &index) == STATUS_OK)
-        question = machine_question(machine, index);
+        return machine_question(machine, index);
+    return (struct machine_question){.asker = MEMBERS_MAX};
+}
+
+/* A record from before rules 5 has no terms, but the machine knows them while the question is open. */
+static void render_put_terms(struct text *text, const struct notes *notes, const struct record_belief *belief) {
+    const struct question *evidence = NULL;
+    struct terms terms = belief->terms;
+    if (!belief->has_terms && notes != NULL) evidence = render_find_question(notes->machine, belief).evidence;
+    if (evidence != NULL) question_terms(question_parameters(evidence), &terms);
+    text_put_text(text, ", \"terms\": ");
+    if (belief->has_terms || evidence != NULL)
+        terms_render(text, &terms, belief->hypotheses_count, &belief->about);
+    else
+        text_put_text(text, "null");
+}
+
+static void render_put_support(struct text *text, const struct record_belief *belief) {
+    if (belief->has_terms)
+        text_format(text, ", \"support\": %" PRIu32, belief->support);
+    else
+        text_put_text(text, ", \"support\": null");
+}
+
+static void render_asker_and_shortfall(struct text *text, const struct machine *machine,
+                                       const struct record_belief *belief) {
+    struct machine_question question = render_find_question(machine, belief);
     text_put_text(text, ", \"asker\": ");
     if (question.asker < MEMBERS_MAX)
         render_name(text, render_roster(machine), question.asker);
@@ -160,6 +187,8 @@ void render_belief(struct text *text, const struct notes *notes, const struct re
     text_format(text, "}, \"contributors\": %" PRIu32 ", \"items\": %" PRIu64, belief->contributors, belief->items);
     text_format(text, ", \"height\": %" PRIu64 ", \"threshold\": \"%" PRIu32 "/%" PRIu32 "\"", belief->height,
                 belief->threshold.numerator, belief->threshold.denominator);
+    render_put_support(text, belief);
+    render_put_terms(text, notes, belief);
     purpose_put(text, belief);
     if (notes != NULL) {
         render_asker_and_shortfall(text, notes->machine, belief);

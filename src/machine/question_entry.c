@@ -1,6 +1,8 @@
 #include "machine/question_entry.h"
 
 #include "base/check.h"
+#include "base/rules.h"
+#include "belief/reach.h"
 #include "machine/opinions.h"
 
 /* Budget. */
@@ -25,14 +27,19 @@ static bool has_room_to_tell(const struct setting *setting, const struct questio
     return entry_has_room(setting, question_charge(question) + growth_bytes(setting->context.members, k));
 }
 
+static bool entry_has_terms(const struct setting *setting) { return setting->rules >= RULES_TERMS; }
+
+/* What terms and support add to a record. */
+static uint32_t record_terms_bytes(uint32_t hypotheses) { return 64 + 9 * hypotheses; }
+
 /* A fixed size that fits the question's record for any belief. */
-static uint32_t record_capacity(const struct item_ask *ask) {
+static uint32_t record_capacity(const struct item_ask *ask, bool has_terms) {
     enum { FIXED_BYTES = 256, BYTES_PER_HYPOTHESIS = 16, ABOUT_BYTES = 96 };
     size_t bytes = FIXED_BYTES + ask->title.bytes;
     for (uint32_t i = 0; i < ask->hypotheses_count; i++) bytes += BYTES_PER_HYPOTHESIS + ask->hypotheses[i].bytes;
     bytes += ask->family.bytes;
     if (!about_is_plain(&ask->about)) bytes += ABOUT_BYTES + ask->about.subject.bytes + ask->about.unit.bytes;
-    return (uint32_t)bytes;
+    return (uint32_t)bytes + (has_terms ? record_terms_bytes(ask->hypotheses_count) : 0);
 }
 
 /* Asking. */
@@ -56,6 +63,7 @@ static struct question_parameters parameters_of(const struct setting *setting, c
         .window_us = ask->window_us,
         .deadline_us = ask->deadline_us,
         .lifetime_us = ask->about.lifetime_us,
+        .min_support = ask->min_support,
     };
     memcpy(parameters.prior, ask->prior, ask->hypotheses_count * sizeof ask->prior[0]);
     return parameters;
@@ -64,8 +72,9 @@ static struct question_parameters parameters_of(const struct setting *setting, c
 enum status entry_check_ask(const struct setting *setting, const struct item_ask *ask) {
     struct question_parameters parameters = parameters_of(setting, ask);
     if (setting->rules < 3 && !about_is_plain(&ask->about)) return STATUS_OLDER_RULES;
+    if (!entry_has_terms(setting) && ask->min_support > 0) return STATUS_OLDER_RULES;
     TRY(question_parameters_check(&parameters));
-    uint64_t fixed = ENTRY_CHARGE + pool_rounded(record_capacity(ask));
+    uint64_t fixed = ENTRY_CHARGE + pool_rounded(record_capacity(ask, entry_has_terms(setting)));
     bool fits = entry_has_room(setting, fixed + growth_bytes(setting->context.members, parameters.hypotheses));
     return fits ? STATUS_OK : STATUS_STATE_FULL;
 }
@@ -96,7 +105,9 @@ static void write_first_record(const struct setting *setting, struct question_en
         .family = ask->family,
         .about = ask->about,
         .tolerance = ask->about.is_number ? ask->decide_at : 0,
+        .has_terms = entry_has_terms(setting),
     };
+    if (belief.has_terms) question_terms(question_parameters(entry->question), &belief.terms);
     memcpy(belief.hypotheses, ask->hypotheses, ask->hypotheses_count * sizeof ask->hypotheses[0]);
     write_record(entry, &belief);
 }
@@ -108,7 +119,7 @@ enum status entry_ask(struct setting *setting, uint32_t member, const struct que
     struct question_entry entry = {
         .id = *id,
         .asker = member,
-        .record_capacity = record_capacity(ask),
+        .record_capacity = record_capacity(ask, entry_has_terms(setting)),
         .commitment = ask->commitment,
         .opening = OPENING_NONE,
         .family = ENTRY_NO_FAMILY,
@@ -286,8 +297,8 @@ static struct record_interval entry_interval_of(const struct question_interval *
     return record;
 }
 
-static void fill_numbers(const struct setting *setting, const struct question *question,
-                         const struct question_result *result, struct record_belief *belief) {
+void entry_fill_numbers(const struct setting *setting, const struct question *question,
+                        const struct question_result *result, struct record_belief *belief) {
     uint32_t heads = setting->context.heads;
     struct question_counts counts = question_counts(question);
     uint32_t scale = belief->about.is_number ? 1 : result->hypotheses;
@@ -302,6 +313,10 @@ static void fill_numbers(const struct setting *setting, const struct question *q
     belief->margin_exact = result->margin_is_exact && !is_beyond;
     belief->live = entry_interval_of(&result->live, scale);
     belief->safe = entry_interval_of(&result->safe, scale);
+    if (!entry_has_terms(setting)) return;
+    belief->has_terms = true;
+    question_terms(question_parameters(question), &belief->terms);
+    belief->support = result->support;
 }
 
 /* Closed by its asker, or with its family, or past its deadline. */
@@ -376,6 +391,21 @@ static void give_back_evidence(struct setting *setting, struct question_entry *e
     entry->question = NULL;
 }
 
+/* For a question from before RULES_TERMS. This may overdraw the budget, once, because a full group has to be able to
+ * move: the record grows by less than its question is charged, and the pool holds twice the budget. */
+static void entry_make_room_for_terms(struct setting *setting, struct question_entry *entry,
+                                      struct record_belief *belief) {
+    uint32_t capacity = entry->record_capacity + record_terms_bytes(belief->hypotheses_count);
+    uint8_t *record = pool_take(setting->pool, capacity);
+    CHECK(record != NULL);
+    memcpy(record, entry->record, entry->record_bytes);
+    pool_give(setting->pool, entry->record, entry->record_capacity);
+    setting->charged += pool_rounded(capacity) - pool_rounded(entry->record_capacity);
+    entry->record = record;
+    entry->record_capacity = capacity;
+    entry_belief(entry, belief);
+}
+
 void entry_settle(struct setting *setting, struct question_entry *entry, struct record_belief *ret_belief) {
     struct question_result result;
     size_t before = question_charge(entry->question);
@@ -385,7 +415,8 @@ void entry_settle(struct setting *setting, struct question_entry *entry, struct 
     setting->charged = setting->charged - before + question_charge(entry->question);
     question_evaluate(entry->question, &setting->context, &result);
     entry_belief(entry, ret_belief);
-    fill_numbers(setting, entry->question, &result, ret_belief);
+    if (entry_has_terms(setting) && !ret_belief->has_terms) entry_make_room_for_terms(setting, entry, ret_belief);
+    entry_fill_numbers(setting, entry->question, &result, ret_belief);
     fill_verdict(setting, entry, &result, ret_belief);
     ret_belief->threshold = setting->threshold;
     ret_belief->height = setting->height;
@@ -473,8 +504,10 @@ static enum status entry_load_record(struct setting *setting, struct reader *rea
     TRY(reader_take(reader, count, &bytes));
     TRY(record_belief_read(bytes, &kind, ret_belief));
     if (kind != RECORD_QUESTION || ret_belief->height > setting->height) return STATUS_BAD_VALUE;
+    if (ret_belief->has_terms && !entry_has_terms(setting)) return STATUS_BAD_VALUE;
+    if (ret_belief->topic.bytes > 0 || ret_belief->later.count > 0) return STATUS_BAD_VALUE;
     entry_ask_of(ret_belief, ret_ask);
-    entry->record_capacity = record_capacity(ret_ask);
+    entry->record_capacity = record_capacity(ret_ask, ret_belief->has_terms);
     if (count > entry->record_capacity) return STATUS_TOO_LARGE;
     entry->record = pool_take(setting->pool, entry->record_capacity);
     if (entry->record == NULL) return STATUS_STATE_FULL;

@@ -78,6 +78,10 @@ enum status entry_check(const struct setting *setting, const struct question_ent
 enum status entry_apply(struct setting *setting, struct question_entry *entry, const struct machine_origin *origin,
                         const struct hashed_item *hashed, bool *ret_changed) MUST_USE;
 
+/* Puts an evaluation of `question` into a record that has its hypotheses and `about`: top, log-odds, value, counts,
+ * margin and intervals, and from RULES_TERMS on its terms and support. */
+void entry_fill_numbers(const struct setting *setting, const struct question *question,
+                        const struct question_result *result, struct record_belief *belief);
 /* Settles a touched question at the end of a block: seals what is due, evaluates it, sets any verdict and writes the
  * record. Frees the evidence if the question ends. `ret_belief` borrows its texts from the entry. */
 void entry_settle(struct setting *setting, struct question_entry *entry, struct record_belief *ret_belief);

@@ -1,0 +1,18 @@
+/* The terms of a question or topic as JSON, and a warning about terms that can't be met. */
+#ifndef API_TERMS_H
+#define API_TERMS_H
+
+#include "api/refusal.h"
+#include "wire/about.h"
+#include "wire/terms.h"
+
+/* {"prior", "prior_quanta", "cap", "rho", "decide_at", "min_margin", "min_support", "min_contributors", "window",
+ * "deadline"}, in the units of an ask. `about` matters only for a number, and may be NULL. */
+void terms_render(struct text *text, const struct terms *terms, uint32_t hypotheses_count, const struct about *about);
+
+/* True if no evidence from `heads` members can reach a verdict under these valid terms. The warning's detail then
+ * says what would work. */
+bool terms_warning(const struct terms *terms, uint32_t hypotheses_count, enum question_mode mode, uint32_t heads,
+                   struct refusal *ret_warning);
+
+#endif
