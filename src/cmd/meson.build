@@ -27,6 +27,8 @@ cmd_library_sources = files(
   # Fetch certificates and proofs, and verify them offline.
   'verify/certificate.c', 'verify/pinned.c', 'verify/proof.c', 'verify/roster.c', 'verify/signers.c',
   'verify/verify.c',
+  # Write block lists, and compare their sources.
+  'lists/list_output.c',
   # Read, back up, restore and refound a ledger.
   'recover/backup.c', 'recover/copying.c', 'recover/describe.c', 'recover/erase.c', 'recover/last_state.c',
   'recover/leftovers.c', 'recover/log.c', 'recover/refound.c', 'recover/restore.c', 'recover/snapshot_case.c',

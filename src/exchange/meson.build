@@ -1,4 +1,6 @@
-exchange_deps = [base_dep, crypto_dep, codec_dep, wire_dep, idn2, jansson, unistring]
+exchange_deps = [base_dep, crypto_dep, codec_dep, wire_dep, idn2, jansson, psl, unistring]
 exchange_lib = static_library('exchange', 'amount.c', 'csv.c', 'envelope.c', 'grammar.c', 'host.c', 'indicator.c', 'logarithm.c', 'misp.c', 'misp_value.c', 'model.c', 'moment.c', 'pattern.c', 'plain.c', 'report.c', 'sheet.c', 'sniff.c', 'stix.c',
-  'subject.c', 'table.c', 'tokens.c', 'url.c', 'value.c', 'words.c', include_directories: source_root, dependencies: exchange_deps)
+  'subject.c', 'table.c', 'tokens.c', 'url.c', 'value.c', 'words.c',
+  'allowlist.c', 'blocklist.c', 'blocklist_syntax.c', 'prefix.c',
+  include_directories: source_root, dependencies: exchange_deps)
 exchange_dep = declare_dependency(link_with: exchange_lib, include_directories: source_root, dependencies: exchange_deps)

@@ -1,0 +1,180 @@
+#include "cmd/lists/list_output.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+
+#include "base/check.h"
+#include "cmd/import/upload.h"
+#include "cmd/options.h"
+#include "cmd/terminal/output.h"
+#include "cmd/terminal/screen.h"
+#include "node/config.h"
+
+static const struct {
+    const char *key;
+    const char *words;
+} list_output_fates[BLOCKLIST_FATES] = {
+    [BLOCKLIST_DISPUTED] = {"disputed", "disputed (see --disputed)"},
+    [BLOCKLIST_WEAK] = {"low_support", "with too little support"},
+    [BLOCKLIST_OTHER_TYPE] = {"other_type", "of another type (see --type)"},
+    [BLOCKLIST_UNFIT] = {"unfit", "not canonical, or not expressible in this format"},
+    [BLOCKLIST_RESERVED] = {"reserved", "private, loopback, link-local or multicast"},
+    [BLOCKLIST_HUGE] = {"huge", "too wide a network"},
+    [BLOCKLIST_SUFFIX] = {"public_suffix", "on the Public Suffix List"},
+    [BLOCKLIST_ALLOWED] = {"allowed", "allowed"},
+};
+
+/* Options. */
+
+static uint32_t list_output_option(const struct invocation *invocation, const char *name) {
+    for (uint32_t i = 0;; i++) {
+        CHECK(invocation->command->options[i].name != NULL);
+        if (strcmp(invocation->command->options[i].name, name) == 0) return i;
+    }
+}
+
+static const char *list_output_value(const struct invocation *invocation, const char *name) {
+    return option_text(invocation, list_output_option(invocation, name), NULL);
+}
+
+int list_output_refuse_options(const struct invocation *invocation) {
+    static const struct option_spec own[] = {LIST_OUTPUT_OPTIONS};
+    for (size_t i = 0; i < sizeof own / sizeof own[0]; i++)
+        if (list_output_value(invocation, own[i].name) != NULL)
+            return command_misuse(invocation, "--%s needs --format " LIST_OUTPUT_FORMATS, own[i].name);
+    return COMMAND_DONE;
+}
+
+static int list_output_choose(const struct invocation *invocation, struct blocklist_choice *choice) {
+    const char *format, *type = NULL;
+    uint64_t support = 0;
+    int code =
+        option_word(invocation, list_output_option(invocation, "format"), blocklist_format_names, "list", &format);
+    if (code == COMMAND_DONE)
+        code = option_word(invocation, list_output_option(invocation, "type"), blocklist_type_names, NULL, &type);
+    if (code == COMMAND_DONE)
+        code = option_number(invocation, list_output_option(invocation, "min-support"), 0, MEMBERS_MAX, 0, &support);
+    if (code != COMMAND_DONE) return code;
+    choice->min_support = (uint32_t)support;
+    choice->takes_disputed = list_output_value(invocation, "disputed") != NULL;
+    (void)blocklist_choose_format(choice, format);
+    if (type == NULL || (blocklist_choose_type(choice, type) && blocklist_types(choice) != 0)) return COMMAND_DONE;
+    return command_misuse(invocation, "--format %s can't hold --type %s; --format list holds every type", format,
+                          type);
+}
+
+/* Allow lists. */
+
+static int list_output_allow_file(struct list_output *output, const char *path) {
+    char error[ALLOWLIST_ERROR_BYTES], *text;
+    size_t bytes;
+    int code = upload_read_file(output->invocation, path, &text, &bytes);
+    if (code != COMMAND_DONE) return code;
+    enum status status = allowlist_read(&output->allowed, slice_of(text, bytes), error);
+    free(text);
+    if (status == STATUS_OK) return COMMAND_DONE;
+    screen_clean(error);
+    return command_refuse(output->invocation, status_name(status), "%s: %s", path, error);
+}
+
+static int list_output_allow(struct list_output *output, const char *path) {
+    char inner[CONFIG_PATH_BYTES + NAME_MAX + 2];
+    struct dirent **names;
+    if (!options_is_directory(path)) return list_output_allow_file(output, path);
+    int code = COMMAND_DONE, count = scandir(path, &names, NULL, alphasort);
+    if (count < 0)
+        return command_refuse(output->invocation, status_name(STATUS_IO), "%s can't be read: %s", path,
+                              strerror(errno));
+    for (int i = 0; i < count; i++) {
+        (void)snprintf(inner, sizeof inner, "%s/%s", path, names[i]->d_name);
+        if (code == COMMAND_DONE && names[i]->d_name[0] != '.') code = list_output_allow_file(output, inner);
+        free(names[i]);
+    }
+    free(names);
+    return code;
+}
+
+int list_output_open(const struct invocation *invocation, struct list_output *ret_output) {
+    struct blocklist_choice choice = {0};
+    const char *allow = list_output_value(invocation, "allow");
+    *ret_output = (struct list_output){.invocation = invocation};
+    int code = list_output_choose(invocation, &choice);
+    ret_output->allowed.takes_text = choice.types == BLOCKLIST_TEXT;
+    if (code == COMMAND_DONE && allow != NULL) code = list_output_allow(ret_output, allow);
+    allowlist_settle(&ret_output->allowed);
+    blocklist_begin(&ret_output->list, &choice, &ret_output->allowed);
+    return code;
+}
+
+void list_output_close(struct list_output *output) {
+    blocklist_free(&output->list);
+    allowlist_free(&output->allowed);
+}
+
+/* Writing. */
+
+/* Secondary servers fetch a zone only when its serial has risen, so it counts on from the file that is replaced. */
+static uint32_t list_output_serial(struct blocklist *list, struct blocklist_label label, const char *path) {
+    struct stat about;
+    char *old = NULL;
+    size_t room = 0, bytes;
+    FILE *file = stat(path, &about) == 0 && S_ISREG(about.st_mode) ? fopen(path, "re") : NULL;
+    if (file == NULL) return label.serial;
+    const char *soa = getdelim(&old, &room, '\0', file) > 0 ? strstr(old, BLOCKLIST_SOA) : NULL;
+    (void)fclose(file);
+    if (soa != NULL) {
+        label.serial = (uint32_t)strtoul(soa + strlen(BLOCKLIST_SOA), NULL, 10);
+        char *text = blocklist_text(list, &label, &bytes);
+        label.serial += strcmp(text, old) != 0;
+        free(text);
+    }
+    free(old);
+    return label.serial;
+}
+
+static void list_output_print_summary(const struct list_output *output, enum marking marking) {
+    const struct blocklist *list = &output->list;
+    (void)fprintf(stderr, "credimus %s: %llu listed", output->invocation->command->name,
+                  (unsigned long long)list->counts[BLOCKLIST_LISTED]);
+    if (list->cut > 0)
+        (void)fprintf(stderr, ", %llu with allowed or private addresses cut out", (unsigned long long)list->cut);
+    if (marking != MARKINGS) (void)fprintf(stderr, ", %s", blocklist_marking(marking));
+    (void)fputc('\n', stderr);
+    for (unsigned fate = BLOCKLIST_LISTED + 1; fate < BLOCKLIST_FATES; fate++)
+        if (list->counts[fate] > 0)
+            (void)fprintf(stderr, "  left out: %llu %s\n", (unsigned long long)list->counts[fate],
+                          list_output_fates[fate].words);
+}
+
+static void list_output_print_json(const struct blocklist *list, const struct blocklist_label *label) {
+    json_t *left_out = json_object();
+    for (unsigned fate = BLOCKLIST_LISTED + 1; fate < BLOCKLIST_FATES; fate++)
+        MUST(
+            json_object_set_new(left_out, list_output_fates[fate].key, json_integer((json_int_t)list->counts[fate])));
+    command_print_json(json_pack("{s:s%, s:s?, s:I, s:I, s:o}", "topic", label->topic.data, label->topic.bytes,
+                                 "marking", marking_names[label->marking], "listed",
+                                 (json_int_t)list->counts[BLOCKLIST_LISTED], "cut", (json_int_t)list->cut, "left_out",
+                                 left_out),
+                       0);
+}
+
+int list_output_write(struct list_output *output, struct slice topic, enum marking marking) {
+    struct blocklist_label label = {topic, marking, 1};
+    const char *path = list_output_value(output->invocation, "output");
+    size_t bytes;
+    if (path != NULL && output->list.choice.format == BLOCKLIST_RPZ)
+        label.serial = list_output_serial(&output->list, label, path);
+    char *text = blocklist_text(&output->list, &label, &bytes);
+    int code = path != NULL ? output_write(output->invocation, path, slice_of(text, bytes)) : COMMAND_DONE;
+    /* main says why standard output failed. */
+    if (path == NULL && (fwrite(text, 1, bytes, stdout) != bytes || fflush(stdout) != 0)) code = COMMAND_REFUSED;
+    free(text);
+    if (code != COMMAND_DONE) return code;
+    if (path != NULL && output->invocation->json)
+        list_output_print_json(&output->list, &label);
+    else
+        list_output_print_summary(output, marking);
+    return COMMAND_DONE;
+}
