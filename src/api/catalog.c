@@ -15,6 +15,8 @@ enum { CATALOG_WORDS_WORK = 4, CATALOG_BYTES_PER_WORK = 16 };
 enum { CATALOG_SAMPLE = 256 };
 /* Rows that catalog_next_verdict passes over at once. */
 enum { CATALOG_SECTION = 256 };
+/* Rows that are gone are removed once they are this share of all. */
+enum { CATALOG_GONE_SHARE = 8 };
 
 /* Rows. */
 
@@ -63,7 +65,8 @@ static uint64_t catalog_sureness(const struct record_belief *belief) {
     return (uint64_t)((log(HYPOTHESES_MAX) - rest) * (double)QUANTA_PER_NAT);
 }
 
-static void catalog_append(struct catalog *catalog, const struct record_belief *belief) {
+static void catalog_append(struct catalog *catalog, uint64_t number, const struct record_belief *belief) {
+    catalog->next_number = number + 1;
     if (catalog->count == catalog->capacity) {
         catalog->capacity = catalog->capacity == 0 ? CATALOG_SECTION : 2 * catalog->capacity;
         struct catalog_row *rows = realloc(catalog->rows, catalog->capacity * sizeof *rows);
@@ -75,8 +78,25 @@ static void catalog_append(struct catalog *catalog, const struct record_belief *
     }
     if (catalog->count % CATALOG_SECTION == 0) catalog->verdict_heights[catalog->count / CATALOG_SECTION] = 0;
     char *words = catalog_words(belief);
-    catalog->rows[catalog->count++] =
-        (struct catalog_row){.words = words, .words_bytes = (uint32_t)strlen(words), .id = belief->question};
+    catalog->rows[catalog->count++] = (struct catalog_row){
+        .words = words, .words_bytes = (uint16_t)strlen(words), .id = belief->question, .number = number};
+}
+
+uint32_t catalog_seek(const struct catalog *catalog, uint64_t number) {
+    uint32_t low = number < catalog->next_number ? 0 : catalog->count, high = catalog->count;
+    while (low < high) {
+        uint32_t middle = low + (high - low) / 2;
+        if (catalog->rows[middle].number < number)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
+static void catalog_note_verdict(struct catalog *catalog, uint32_t index) {
+    uint64_t *greatest = &catalog->verdict_heights[index / CATALOG_SECTION];
+    *greatest = num_max_u64(*greatest, catalog->rows[index].verdict_height);
 }
 
 static void catalog_update(struct catalog_row *row, const struct record_belief *belief, bool is_own) {
@@ -94,15 +114,23 @@ static void catalog_update(struct catalog_row *row, const struct record_belief *
 
 /* Orders. */
 
+/* The first bytes, in the order of the words. */
+static uint64_t catalog_initials(const struct catalog_row *row) {
+    uint64_t key = 0;
+    for (size_t i = 0; i < sizeof key; i++) key = key << 8 | (i < row->words_bytes ? (uint8_t)row->words[i] : 0u);
+    return key;
+}
+
 static struct ranking_entry catalog_entry_of(const struct catalog *catalog, uint32_t index) {
     enum catalog_order order = catalog->search.query.order;
     const struct catalog_row *row = &catalog->rows[index];
     const uint64_t keys[CATALOG_ORDERS] = {
-        [CATALOG_OLDEST] = index,
+        [CATALOG_OLDEST] = row->number,
         [CATALOG_CHANGED] = UINT64_MAX - row->height,
         [CATALOG_SUREST] = UINT64_MAX - row->sureness,
         [CATALOG_UNSUREST] = row->sureness > 0 ? row->sureness : UINT64_MAX,
         [CATALOG_MARGIN] = UINT64_MAX - row->margin,
+        [CATALOG_TITLE] = order == CATALOG_TITLE ? catalog_initials(row) : 0,
     };
     return (struct ranking_entry){keys[order], order == CATALOG_TITLE ? row->words : NULL, index};
 }
@@ -135,7 +163,7 @@ static bool catalog_wants_status(const struct catalog_query *query, unsigned sta
     return !query->has_status || status == query->status;
 }
 
-/* Searches. A cursor is {index, key, 1} of the last entry of the page before. */
+/* Searches. A cursor is {number, key, 1} of the last entry of the page before. */
 
 enum catalog_tally { CATALOG_WITHDRAW = -1, CATALOG_ENTER = 1 };
 
@@ -143,7 +171,7 @@ enum catalog_tally { CATALOG_WITHDRAW = -1, CATALOG_ENTER = 1 };
 static void catalog_tally_row(struct catalog *catalog, uint32_t index, enum catalog_tally tally) {
     struct catalog_search *search = &catalog->search;
     const struct catalog_row *row = &catalog->rows[index];
-    if (!catalog_passes(search, row)) return;
+    if (row->is_gone || !catalog_passes(search, row)) return;
     search->by_status[row->status] += (uint32_t)tally;
     if (!catalog_wants_status(&search->query, row->status)) return;
     struct ranking_entry entry = catalog_entry_of(catalog, index);
@@ -172,6 +200,24 @@ static void catalog_estimate_border(struct catalog *catalog) {
     memset(search->by_status, 0, sizeof search->by_status);
 }
 
+/* If the cursor's row is removed, the order by title goes on from its initials: it may repeat rows, but skips none. */
+static void catalog_search_rewind(struct catalog *catalog) {
+    struct catalog_search *search = &catalog->search;
+    search->low = 0;
+    search->high = catalog->count;
+    memset(search->by_status, 0, sizeof search->by_status);
+    ranking_reset(&catalog->ranking, NULL);
+    if (!search->has_cursor) {
+        search->offset = search->from.major;
+        catalog_estimate_border(catalog);
+        return;
+    }
+    uint32_t index = catalog_seek(catalog, search->from.major);
+    bool is_there = index < catalog->count && catalog->rows[index].number == search->from.major;
+    search->cursor = (struct ranking_entry){search->from.minor, NULL, index};
+    if (search->query.order == CATALOG_TITLE) search->cursor.words = is_there ? catalog->rows[index].words : "";
+}
+
 void catalog_search_begin(struct catalog *catalog, const struct catalog_query *query, const struct cursor *from) {
     struct catalog_search *search = &catalog->search;
     catalog_search_clear(catalog);
@@ -185,17 +231,11 @@ void catalog_search_begin(struct catalog *catalog, const struct catalog_query *q
         .subject = catalog_fold(query->subject != NULL ? query->subject : ""),
         .has_outcome = query->outcome != NULL,
         .outcome = query->outcome != NULL ? catalog_hash(slice_of_text(query->outcome)) : 0,
-        .has_cursor = from->least != 0 && from->major < catalog->count,
-        .high = catalog->count,
+        .has_cursor = from->least != 0 && from->major < catalog->next_number,
+        .from = *from,
     };
     search->has_subject = strstr(search->subject, search->text) == NULL;
-    if (search->has_cursor) {
-        search->cursor = catalog_entry_of(catalog, (uint32_t)from->major);
-        search->cursor.key = from->minor;
-    } else {
-        search->offset = from->major;
-        catalog_estimate_border(catalog);
-    }
+    catalog_search_rewind(catalog);
 }
 
 /* Rows are visited in the order that breaks ties, since a heap takes sorted entries fastest. Returns the work done
@@ -233,7 +273,7 @@ void catalog_search_end(struct catalog *catalog, uint32_t limit, struct catalog_
     for (uint32_t i = 0; i < ret_page->count; i++) {
         struct ranking_entry entry = ranking_take(&catalog->ranking);
         ret_page->questions[i] = entry.index;
-        ret_page->next = (struct cursor){entry.index, entry.key, 1};
+        ret_page->next = (struct cursor){catalog->rows[entry.index].number, entry.key, 1};
     }
     ret_page->has_next = catalog->ranking.remaining.count > 0;
     catalog_search_clear(catalog);
@@ -241,21 +281,48 @@ void catalog_search_end(struct catalog *catalog, uint32_t limit, struct catalog_
 
 /* Changes. */
 
-void catalog_note(struct catalog *catalog, uint32_t index, const struct record_belief *belief, bool is_own) {
+static bool catalog_is_tallied(const struct catalog_search *search, uint32_t index) {
+    return search->is_running && (index < search->low || index >= search->high);
+}
+
+uint32_t catalog_note(struct catalog *catalog, uint64_t number, const struct record_belief *belief, bool is_own) {
     const struct catalog_search *search = &catalog->search;
-    bool is_tallied = search->is_running && (index < search->low || index >= search->high);
-    CHECK(index <= catalog->count);
+    uint32_t index = catalog_seek(catalog, number);
+    bool is_tallied = catalog_is_tallied(search, index);
     if (index == catalog->count)
-        catalog_append(catalog, belief);
+        catalog_append(catalog, number, belief);
     else if (is_tallied)
         catalog_tally_row(catalog, index, CATALOG_WITHDRAW);
+    CHECK(catalog->rows[index].number == number);
     catalog_update(&catalog->rows[index], belief, is_own);
-    uint64_t *greatest = &catalog->verdict_heights[index / CATALOG_SECTION];
-    *greatest = num_max_u64(*greatest, catalog->rows[index].verdict_height);
-    if (!is_tallied) return;
+    catalog_note_verdict(catalog, index);
+    if (!is_tallied) return index;
     catalog_tally_row(catalog, index, CATALOG_ENTER);
     /* Make up for this change, so that the search ends however fast the rows change. */
     if (search->low == search->high) (void)ranking_seek(&catalog->ranking, search->offset);
+    return index;
+}
+
+static void catalog_compact(struct catalog *catalog) {
+    uint32_t count = catalog->count;
+    catalog->count = catalog->gone = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        if (catalog->rows[i].is_gone) {
+            free(catalog->rows[i].words);
+            continue;
+        }
+        catalog->rows[catalog->count] = catalog->rows[i];
+        catalog_note_verdict(catalog, catalog->count++);
+    }
+    if (catalog->search.is_running) catalog_search_rewind(catalog);
+}
+
+void catalog_forget(struct catalog *catalog, uint32_t index) {
+    CHECK(index < catalog->count && !catalog->rows[index].is_gone);
+    if (catalog_is_tallied(&catalog->search, index)) catalog_tally_row(catalog, index, CATALOG_WITHDRAW);
+    catalog->rows[index].is_gone = true;
+    catalog->rows[index].verdict_height = 0;
+    if (++catalog->gone > CATALOG_SECTION + catalog->count / CATALOG_GONE_SHARE) catalog_compact(catalog);
 }
 
 uint32_t catalog_next_verdict(const struct catalog *catalog, uint32_t index, uint64_t height) {

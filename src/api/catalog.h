@@ -26,15 +26,17 @@ enum catalog_order {
 struct catalog_row {
     char *words; /* case-folded: the title, a newline, the subject */
     struct question_id id;
+    uint64_t number;         /* as in struct machine_question */
     uint64_t height;         /* of the last change */
     uint64_t verdict_height; /* since when the verdict, or its lapse, is as it is; 0: there never was one */
     uint64_t sureness;       /* grows with the probability of the leading hypothesis; 0 for a number */
     uint64_t outcome;        /* a hash of it */
-    uint32_t changes;        /* calls of catalog_note */
-    uint32_t words_bytes;
+    uint16_t words_bytes;
     uint16_t margin;
-    uint8_t status; /* enum question_status */
+    uint8_t changes; /* calls of catalog_note, modulo 256 */
+    uint8_t status;  /* enum question_status */
     bool is_own;
+    bool is_gone;
 };
 
 /* All zeros: every question, oldest first. */
@@ -50,7 +52,7 @@ struct catalog_query {
 };
 
 struct catalog_page {
-    uint32_t questions[CATALOG_PAGE_MAX];
+    uint32_t questions[CATALOG_PAGE_MAX]; /* indexes of rows */
     uint32_t count;
     uint32_t matched;                           /* on all pages */
     uint32_t by_status[QUESTION_UNDECIDED + 1]; /* those that pass every filter but the status */
@@ -67,6 +69,7 @@ struct catalog_search {
     bool has_subject;           /* it can find rows that the text doesn't */
     bool has_outcome;
     uint64_t outcome;
+    struct cursor from;
     bool has_cursor;
     struct ranking_entry cursor; /* the last entry of the page before */
     uint64_t offset;
@@ -80,13 +83,19 @@ struct catalog {
     uint64_t *verdict_heights; /* for each section of the rows, the greatest so far */
     uint32_t count;
     uint32_t capacity;
+    uint32_t gone; /* rows that wait to be removed */
+    uint64_t next_number;
     struct catalog_search search;
     struct ranking ranking; /* the search's matches after its cursor */
 };
 
 void catalog_free(struct catalog *catalog);
-/* A question has changed, or is the next new one (checked). */
-void catalog_note(struct catalog *catalog, uint32_t index, const struct record_belief *belief, bool is_own);
+/* A question has changed, or is newer than all others (checked). Returns its row's index. */
+uint32_t catalog_note(struct catalog *catalog, uint64_t number, const struct record_belief *belief, bool is_own);
+/* The question has left the state. Other rows may get other indexes. */
+void catalog_forget(struct catalog *catalog, uint32_t index);
+/* The index of the first row whose number is not less, or `count`. */
+uint32_t catalog_seek(const struct catalog *catalog, uint64_t number);
 /* The first question from `index` on whose verdict_height is above `height`, or `count`. */
 uint32_t catalog_next_verdict(const struct catalog *catalog, uint32_t index, uint64_t height);
 

@@ -1,12 +1,13 @@
 /* Storing and finding the objects of the TAXII collection (http/collection.h). */
 #include "http/collection.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "base/check.h"
 #include "codec/rfc3339.h"
 
-enum { COLLECTION_INSERT, COLLECTION_SUPERSEDE, COLLECTION_LATEST };
+enum { COLLECTION_INSERT, COLLECTION_SUPERSEDE, COLLECTION_LATEST, COLLECTION_NEXT_LIVE };
 
 /* Commits are synced: an indicator that was served and then forgotten would never be revoked. */
 const struct sidecar_layout collection_layout = {
@@ -23,6 +24,8 @@ const struct sidecar_layout collection_layout = {
                                    "NOT EXISTS (SELECT 1 FROM object WHERE id = ?1), 1, ?3, ?4, ?5)"),
             [COLLECTION_SUPERSEDE] = "UPDATE object SET is_last = 0 WHERE id = ?1 AND version_us < ?2",
             [COLLECTION_LATEST] = "SELECT json, height FROM object WHERE question = ? ORDER BY added_us DESC LIMIT 1",
+            [COLLECTION_NEXT_LIVE] = ("SELECT question FROM object WHERE question > ? AND is_first AND is_last "
+                                      "ORDER BY question LIMIT 1"),
         },
 };
 
@@ -57,6 +60,19 @@ void collection_add(struct sidecar *collection, const json_t *object, struct col
     (void)sqlite3_bind_int64(insert, 6, (int64_t)now_us);
     (void)sidecar_step(collection, insert);
     free(json);
+}
+
+/* An indicator's only second version is its revocation. */
+bool collection_next_live(struct sidecar *collection, char question[COLLECTION_QUESTION_BYTES]) {
+    sqlite3_stmt *row = collection->statements[COLLECTION_NEXT_LIVE];
+    char after[COLLECTION_QUESTION_BYTES];
+    memcpy(after, question, sizeof after);
+    (void)sqlite3_bind_text(row, 1, after, -1, SQLITE_STATIC);
+    if (!sidecar_step(collection, row)) return false;
+    struct slice next = collection_text(row, 0);
+    (void)snprintf(question, COLLECTION_QUESTION_BYTES, "%.*s", (int)next.bytes, (const char *)next.data);
+    (void)sqlite3_reset(row);
+    return strcmp(question, after) > 0;
 }
 
 json_t *collection_latest(struct sidecar *collection, const char *question, uint64_t *ret_height) {

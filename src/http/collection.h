@@ -14,6 +14,8 @@ extern const struct sidecar_layout collection_layout;
 
 /* Everything below runs inside a transaction (sidecar_begin), and leaves its failure in the sidecar. */
 
+enum { COLLECTION_QUESTION_BYTES = 33 };
+
 /* Where an object comes from. */
 struct collection_origin {
     const char *question; /* in hex; NULL for the group's identity */
@@ -25,6 +27,8 @@ void collection_add(struct sidecar *collection, const json_t *object, struct col
                     uint64_t now_us);
 /* The object last added for a question, as a new reference, with its height. NULL: there is none. */
 json_t *collection_latest(struct sidecar *collection, const char *question, uint64_t *ret_height);
+/* Moves `question` on to the next one, in hex, that has an indicator in force. Empty: from the start. False at the end. */
+bool collection_next_live(struct sidecar *collection, char question[COLLECTION_QUESTION_BYTES]);
 /* The object's "modified". */
 uint64_t collection_version_us(const json_t *object);
 

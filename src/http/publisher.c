@@ -19,9 +19,12 @@ static const struct indicator_options publisher_options;
 
 /* The verdict as the log has it, which is the same at every member however the evidence has moved since. A member
  * that started from a snapshot may lack that leaf, and takes the current belief. */
-static void publisher_read_verdict(struct http *http, uint32_t index, struct record_belief *ret_belief) {
+static void publisher_read_verdict(struct http *http, const struct question_id *id,
+                                   struct record_belief *ret_belief) {
     const struct machine *machine = http_machine(http);
     const struct http_backend *backend = &http->backend;
+    uint64_t index;
+    MUST(machine_find_question(machine, id, &index));
     struct machine_question question = machine_question(machine, index);
     enum record_kind kind;
     struct slice leaf;
@@ -78,7 +81,8 @@ static void publisher_reconcile(struct http *http, const struct record_belief *b
     publisher_describe(belief, &verdict);
     json_t *published = collection_latest(&publisher->collection, question, &published_height);
     bool is_live = published != NULL && !json_is_true(json_object_get(published, "revoked"));
-    if (height > published_height && is_live != (indicator_judge(&verdict, &publisher_options) == INDICATOR_FITS)) {
+    bool fits = verdict.is_decided && indicator_judge(&verdict, &publisher_options) == INDICATOR_FITS;
+    if (height > published_height && is_live != fits) {
         json_t *object = is_live ? publisher_revocation(published, belief) : publisher_indicator(&verdict, belief);
         collection_add(&publisher->collection, object, (struct collection_origin){question, height},
                        http_now(http).wall_us);
@@ -93,23 +97,58 @@ static void publisher_begin_pass(struct http *http) {
     collection_add(&publisher->collection, identity, (struct collection_origin){0}, http_now(http).wall_us);
     json_decref(identity);
     publisher->pass_height = http->certified_height;
+    publisher->is_in_pass = true;
+    publisher->next = 0;
+    publisher->live[0] = '\0';
 }
 
-/* A verdict without a certificate is left for a later pass. */
-static void publisher_portion(struct http *http) {
+/* A verdict without a certificate is left for a later pass. True at the end. */
+static bool publisher_visit_verdicts(struct http *http) {
     struct publisher *publisher = &http->publisher;
     struct record_belief belief;
-    if (publisher->next == 0) publisher_begin_pass(http);
-    for (unsigned read = 0; read < PUBLISHER_PORTION; read++, publisher->next++) {
-        publisher->next = catalog_next_verdict(&http->catalog, publisher->next, publisher->done_height);
-        if (publisher->next == http->catalog.count) return;
-        uint64_t height = http->catalog.rows[publisher->next].verdict_height;
-        publisher_read_verdict(http, publisher->next, &belief);
+    for (unsigned read = 0; read < PUBLISHER_PORTION; read++) {
+        uint32_t at = catalog_next_verdict(&http->catalog, catalog_seek(&http->catalog, publisher->next),
+                                           publisher->done_height);
+        if (at == http->catalog.count) return true;
+        const struct catalog_row *row = &http->catalog.rows[at];
+        publisher->next = row->number + 1;
+        publisher_read_verdict(http, &row->id, &belief);
         if (belief.height <= http->certified_height)
-            publisher_reconcile(http, &belief, height);
+            publisher_reconcile(http, &belief, row->verdict_height);
         else
-            publisher->pass_height = num_min_u64(publisher->pass_height, height - 1);
+            publisher->pass_height = num_min_u64(publisher->pass_height, row->verdict_height - 1);
     }
+    return false;
+}
+
+/* A subject that was forgotten may be back, knowing nothing of its verdict. */
+static bool publisher_is_forgotten(const struct machine *machine, const struct question_id *id) {
+    struct record_belief belief;
+    uint64_t index;
+    if (machine_find_question(machine, id, &index) != STATUS_OK) return true;
+    MUST(machine_belief_at(machine, index, &belief));
+    return belief.topic.bytes > 0 && belief.verdict_height == 0;
+}
+
+/* Revokes the indicators of subjects that have left the state, once that is certified. True at the end. */
+static bool publisher_visit_published(struct http *http) {
+    struct publisher *publisher = &http->publisher;
+    const struct machine *machine = http_machine(http);
+    uint64_t height = publisher->forgotten_height;
+    struct record_belief lapse = {.verdict_height = height, .verdict_time_us = machine_time_us(machine)};
+    if (height <= publisher->done_height || height > http->certified_height) return true;
+    for (unsigned read = 0; read < PUBLISHER_PORTION; read++) {
+        if (!collection_next_live(&publisher->collection, publisher->live)) return true;
+        if (form_read_question(slice_of_text(publisher->live), &lapse.question) == STATUS_OK &&
+            publisher_is_forgotten(machine, &lapse.question))
+            publisher_reconcile(http, &lapse, height);
+    }
+    return false;
+}
+
+static bool publisher_portion(struct http *http) {
+    if (!http->publisher.is_in_pass) publisher_begin_pass(http);
+    return publisher_visit_verdicts(http) && publisher_visit_published(http);
 }
 
 bool publisher_step(struct http *http) {
@@ -117,10 +156,10 @@ bool publisher_step(struct http *http) {
     if (publisher->passes == publisher->passes_wanted) return false;
     /* Leave the remaining disk space to the ledger. */
     if (http_disk(http) != HTTP_DISK_ROOM) (void)sidecar_check(&publisher->collection, SQLITE_FULL);
-    if (sidecar_begin(&publisher->collection)) publisher_portion(http);
+    bool is_done = sidecar_begin(&publisher->collection) && publisher_portion(http);
     bool is_kept = sidecar_commit(&publisher->collection);
-    if (is_kept && publisher->next < http->catalog.count) return true;
-    publisher->next = 0;
+    if (is_kept && !is_done) return true;
+    publisher->is_in_pass = false;
     publisher->done_height = publisher->pass_height;
     publisher->passes = is_kept ? publisher->passes + 1 : publisher->passes_wanted;
     http->has_news = http->has_news_for_reads = true;
@@ -132,14 +171,16 @@ uint64_t publisher_request(struct publisher *publisher) {
     if (publisher->collection.error != SQLITE_OK) {
         sidecar_close(&publisher->collection);
         publisher->done_height = 0;
-        publisher->next = 0;
+        publisher->is_in_pass = false;
     }
     publisher->passes_wanted =
-        num_max_u64(publisher->passes_wanted, publisher->passes + (publisher->next == 0 ? 1 : 2));
+        num_max_u64(publisher->passes_wanted, publisher->passes + (publisher->is_in_pass ? 2 : 1));
     return publisher->passes_wanted;
 }
 
 void publisher_init(struct http *http, const char *directory) {
     sidecar_init(&http->publisher.collection, &collection_layout, directory);
+    if (machine_roster(http_machine(http))->rules >= RULES_TOPICS)
+        http->publisher.forgotten_height = machine_height(http_machine(http));
     bytes_to_hex(machine_chain(http_machine(http))->bytes, HASH_BYTES, http->publisher.chain);
 }

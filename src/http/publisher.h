@@ -15,9 +15,12 @@ struct publisher {
     char chain[2 * HASH_BYTES + 1];
     uint64_t passes; /* finished since the start */
     uint64_t passes_wanted;
-    uint64_t done_height; /* verdicts up to here need no second look */
-    uint64_t pass_height; /* the same, once the current pass is finished */
-    uint32_t next;        /* question; 0 between passes */
+    uint64_t done_height;      /* verdicts up to here need no second look */
+    uint64_t pass_height;      /* the same, once the current pass is finished */
+    uint64_t forgotten_height; /* when a subject that once had a verdict last left the state, at the latest */
+    bool is_in_pass;
+    uint64_t next;                        /* the number of a question */
+    char live[COLLECTION_QUESTION_BYTES]; /* the last published question that this pass has looked for in the state */
 };
 
 void publisher_init(struct http *http, const char *directory);

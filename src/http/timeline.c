@@ -6,7 +6,7 @@
 #include "api/purpose.h"
 #include "api/render.h"
 
-enum { TIMELINE_INSERT, TIMELINE_SELECT, TIMELINE_DELETE };
+enum { TIMELINE_INSERT, TIMELINE_SELECT, TIMELINE_DELETE, TIMELINE_FORGET };
 enum { POINT_HEIGHT, POINT_TIME, POINT_STATUS, POINT_MARGIN, POINT_CONTRIBUTORS, POINT_VALUE, POINT_LOG_ODDS };
 /* A restart postpones thinning, so a question can have more points than one round adds. */
 enum { TIMELINE_THINNED_MAX = 1024 };
@@ -22,27 +22,28 @@ const struct sidecar_layout timeline_layout = {
             [TIMELINE_SELECT] = ("SELECT height, time_us, status, flip_margin, contributors, value, log_odds "
                                  "FROM point WHERE question = ? AND height <= ? ORDER BY height"),
             [TIMELINE_DELETE] = "DELETE FROM point WHERE question = ? AND height = ?",
+            [TIMELINE_FORGET] = "DELETE FROM point WHERE question = ? AND height <= ?",
         },
 };
 
-/* With question and height bound. The index keeps new questions together on the disk; some bytes of the id keep the
+/* With question and height bound. The number keeps new questions together on the disk; some bytes of the id keep the
  * file of another group from being believed. */
-static sqlite3_stmt *timeline_statement(struct sidecar *timeline, int name, uint32_t index,
+static sqlite3_stmt *timeline_statement(struct sidecar *timeline, int name, uint64_t number,
                                         const struct record_belief *belief) {
     sqlite3_stmt *statement = timeline->statements[name];
-    uint64_t key = index;
+    uint64_t key = number;
     for (int i = 0; i < 3; i++) key = key << 8 | belief->question.bytes[i];
     (void)sqlite3_bind_int64(statement, 1, (int64_t)key);
     (void)sqlite3_bind_int64(statement, 2, (int64_t)belief->height);
     return statement;
 }
 
-void timeline_add(struct sidecar *timeline, uint32_t index, const struct record_belief *belief, uint64_t time_us) {
+void timeline_add(struct sidecar *timeline, uint64_t number, const struct record_belief *belief, uint64_t time_us) {
     uint8_t odds[sizeof belief->log_odds];
     struct writer writer = writer_of(odds, sizeof odds);
     if (!sidecar_begin(timeline)) return;
     for (uint32_t h = 0; h < belief->hypotheses_count; h++) writer_put_u64(&writer, (uint64_t)belief->log_odds[h]);
-    sqlite3_stmt *insert = timeline_statement(timeline, TIMELINE_INSERT, index, belief);
+    sqlite3_stmt *insert = timeline_statement(timeline, TIMELINE_INSERT, number, belief);
     (void)sqlite3_bind_int64(insert, 3, (int64_t)time_us);
     (void)sqlite3_bind_int64(insert, 4, belief->status);
     (void)sqlite3_bind_int64(insert, 5, belief->flip_margin);
@@ -50,6 +51,11 @@ void timeline_add(struct sidecar *timeline, uint32_t index, const struct record_
     (void)sqlite3_bind_int64(insert, 7, belief->value);
     (void)sqlite3_bind_blob(insert, 8, odds, (int)writer.bytes, SQLITE_STATIC);
     (void)sidecar_step(timeline, insert);
+}
+
+void timeline_forget(struct sidecar *timeline, uint64_t number, const struct record_belief *belief) {
+    if (sidecar_begin(timeline))
+        (void)sidecar_step(timeline, timeline_statement(timeline, TIMELINE_FORGET, number, belief));
 }
 
 void timeline_flush(struct sidecar *timeline) {
@@ -82,17 +88,17 @@ static size_t timeline_least_missed(const struct timeline_mark *marks, size_t co
     return least;
 }
 
-void timeline_thin(struct sidecar *timeline, uint32_t index, const struct record_belief *belief) {
+void timeline_thin(struct sidecar *timeline, uint64_t number, const struct record_belief *belief) {
     struct timeline_mark marks[TIMELINE_THINNED_MAX];
     size_t count = 0;
     if (!sidecar_begin(timeline)) return;
-    sqlite3_stmt *row = timeline_statement(timeline, TIMELINE_SELECT, index, belief);
+    sqlite3_stmt *row = timeline_statement(timeline, TIMELINE_SELECT, number, belief);
     while (count < TIMELINE_THINNED_MAX && sidecar_step(timeline, row))
         marks[count++] = (struct timeline_mark){sqlite3_column_int64(row, POINT_HEIGHT),
                                                 (uint64_t)sqlite3_column_int64(row, POINT_TIME),
                                                 sqlite3_column_int(row, POINT_STATUS)};
     (void)sqlite3_reset(row);
-    sqlite3_stmt *drop = timeline_statement(timeline, TIMELINE_DELETE, index, belief);
+    sqlite3_stmt *drop = timeline_statement(timeline, TIMELINE_DELETE, number, belief);
     for (; count > TIMELINE_POINTS; count--) {
         size_t at = timeline_least_missed(marks, count);
         (void)sqlite3_bind_int64(drop, 2, marks[at].height);
@@ -143,12 +149,12 @@ static void timeline_put_point(struct text *text, const struct record_belief *po
 }
 
 /* Puts the points before `belief`, and returns the time of its own. */
-static uint64_t timeline_put_past(struct sidecar *timeline, uint32_t index, const struct record_belief *belief,
+static uint64_t timeline_put_past(struct sidecar *timeline, uint64_t number, const struct record_belief *belief,
                                   struct text *text) {
     struct record_belief point = *belief;
     uint64_t present_us = 0;
     if (!sidecar_begin(timeline)) return 0;
-    sqlite3_stmt *row = timeline_statement(timeline, TIMELINE_SELECT, index, belief);
+    sqlite3_stmt *row = timeline_statement(timeline, TIMELINE_SELECT, number, belief);
     while (sidecar_step(timeline, row)) {
         uint64_t time_us = (uint64_t)sqlite3_column_int64(row, POINT_TIME);
         if (!timeline_read_point(row, &point)) continue;
@@ -162,9 +168,9 @@ static uint64_t timeline_put_past(struct sidecar *timeline, uint32_t index, cons
     return present_us;
 }
 
-void timeline_put(struct sidecar *timeline, uint32_t index, const struct record_belief *belief, struct text *text) {
-    timeline_thin(timeline, index, belief);
+void timeline_put(struct sidecar *timeline, uint64_t number, const struct record_belief *belief, struct text *text) {
+    timeline_thin(timeline, number, belief);
     text_put_text(text, "[");
-    timeline_put_point(text, belief, timeline_put_past(timeline, index, belief, text));
+    timeline_put_point(text, belief, timeline_put_past(timeline, number, belief, text));
     text_put_text(text, "]");
 }

@@ -14,13 +14,14 @@ enum { TIMELINE_POINTS = 192, TIMELINE_THIN_EVERY = 128 };
 
 extern const struct sidecar_layout timeline_layout;
 
-/* `index` is the question's place in the order of creation. */
-void timeline_add(struct sidecar *timeline, uint32_t index, const struct record_belief *belief, uint64_t time_us);
+/* `number` is the question's place in the order of creation. */
+void timeline_add(struct sidecar *timeline, uint64_t number, const struct record_belief *belief, uint64_t time_us);
 /* Drops points where they are closest in time. The first and the last stay; changes of status go last. */
-void timeline_thin(struct sidecar *timeline, uint32_t index, const struct record_belief *belief);
+void timeline_thin(struct sidecar *timeline, uint64_t number, const struct record_belief *belief);
+void timeline_forget(struct sidecar *timeline, uint64_t number, const struct record_belief *belief);
 /* Commits, and recovers from a failure: a damaged file is replaced by an empty one. */
 void timeline_flush(struct sidecar *timeline);
 /* A JSON array of points, oldest first. The last one is always `belief`. */
-void timeline_put(struct sidecar *timeline, uint32_t index, const struct record_belief *belief, struct text *text);
+void timeline_put(struct sidecar *timeline, uint64_t number, const struct record_belief *belief, struct text *text);
 
 #endif

@@ -27,6 +27,7 @@ static void epoch_remove_member(struct machine *machine, uint32_t member) {
     challenge_round_excuse(&machine->challenge, member);
     machine->levels[member] = LEVEL_CONNECTED;
     machine->asked[member] = (struct machine_asked){0};
+    subjects_depart(machine, member);
     for (uint32_t i = 0; i < machine->registry.count; i++)
         entry_depart(&machine->registry.entries[i], machine->genesis.members, member);
 }
@@ -44,12 +45,14 @@ static void settle_place(struct machine *machine, const struct roster *before, u
     if (was_there && !is_there) epoch_remove_member(machine, member);
     if (!was_there && is_there) epoch_add_member(machine, member, height);
     bool has_other_key = memcmp(before->keys[member], after->keys[member], KEY_BYTES) != 0;
+    if (has_other_key || !is_there) topic_table_silence(&machine->topics, member);
     if (is_there && has_other_key) lane_history_reopen(&machine->history, member, after->epoch);
     if (was_there && is_there && has_other_key) standing_admit(machine->standing, member, height);
 }
 
 /* Open questions are re-evaluated with the new n and q. */
 static void touch_open(struct machine *machine) {
+    subjects_start_sweep(machine);
     for (uint32_t i = 0; i < machine->registry.count; i++)
         if (machine->registry.entries[i].question != NULL) bitset_set(&machine->registry.touched, i);
 }
@@ -67,6 +70,7 @@ void epoch_refound(struct machine *machine, const struct genesis *heir) {
         if (was_there && is_there && memcmp(before.keys[m], heir->keys[m], KEY_BYTES) != 0)
             standing_admit(machine->standing, m, height);
         machine->levels[m] = LEVEL_CONNECTED;
+        topic_table_silence(&machine->topics, m);
     }
     machine->raised_us = 0;
     machine->challenge.height = 0;
@@ -75,6 +79,8 @@ void epoch_refound(struct machine *machine, const struct genesis *heir) {
     for (uint32_t i = 0; i < machine->registry.count; i++)
         if (machine->registry.entries[i].question != NULL) question_restart(machine->registry.entries[i].question);
     epoch_resume(machine);
+    subjects_start_sweep(machine);
+    subjects_convert(machine);
     levels_settle(machine);
 }
 
@@ -93,6 +99,7 @@ void epoch_begin(struct machine *machine, const struct block *block) {
         machine->is_relisted = true;
         epoch_resume(machine);
         touch_open(machine);
+        subjects_convert(machine);
     }
     CHECK(block->epoch == machine->membership.roster.epoch);
 }

@@ -99,10 +99,7 @@ static uint32_t families_create(struct families *families, uint32_t member, cons
     return families->count++;
 }
 
-uint32_t families_add(struct families *families, struct registry *registry, uint32_t index, uint32_t member,
-                      const struct item_ask *ask) {
-    uint32_t number = families_find(families, ask->family);
-    if (number == FAMILIES_NONE) number = families_create(families, member, ask);
+static void families_link(struct families *families, struct registry *registry, uint32_t index, uint32_t number) {
     struct families_family *family = &families->families[number];
     registry->entries[index].family = number;
     registry->entries[index].next_of_family = FAMILIES_NONE;
@@ -114,7 +111,24 @@ uint32_t families_add(struct families *families, struct registry *registry, uint
     }
     family->last = index;
     family->questions++;
+}
+
+uint32_t families_add(struct families *families, struct registry *registry, uint32_t index, uint32_t member,
+                      const struct item_ask *ask) {
+    uint32_t number = families_find(families, ask->family);
+    if (number == FAMILIES_NONE) number = families_create(families, member, ask);
+    families_link(families, registry, index, number);
     return number;
+}
+
+void families_relink(struct families *families, struct registry *registry) {
+    for (uint32_t number = 0; number < families->count; number++) {
+        families->families[number].last = FAMILIES_NONE;
+        families->families[number].questions = 0;
+    }
+    for (uint32_t i = 0; i < registry->count; i++)
+        if (registry->entries[i].family != ENTRY_NO_FAMILY)
+            families_link(families, registry, i, registry->entries[i].family);
 }
 
 /* Closing. */

@@ -65,6 +65,8 @@ enum status families_check_ask(const struct families *families, uint32_t member,
 /* Adds question `index` of the registry, which was asked by `ask`; returns its family. */
 uint32_t families_add(struct families *families, struct registry *registry, uint32_t index, uint32_t member,
                       const struct item_ask *ask);
+/* Call after registry_sift, which must have kept all questions of families. */
+void families_relink(struct families *families, struct registry *registry);
 
 /* STATUS_UNKNOWN_FAMILY, STATUS_NOT_ALLOWED, STATUS_FAMILY_CLOSED. */
 enum status families_check_close(const struct families *families, uint32_t member, struct slice name) MUST_USE;

@@ -1,5 +1,5 @@
 /* Executes a block (docs/protocol.md 5). The order of leaves is part of the log format: batch headers in execution
- * order, proofs, renewals, verdicts in the questions' creation order, calibrations of closed families, detector
+ * order, proofs, renewals, verdicts in the questions' creation order, those of subjects, calibrations of closed families, detector
  * alarms, the next roster if the epoch ends, and one state record.
  *
  * Invariants: questions are evaluated once, at the end of the block and in creation order, so it does not matter how
@@ -91,13 +91,14 @@ static uint32_t detectors_of(const struct question_entry *entry) {
     return entry->family == ENTRY_NO_FAMILY ? 0 : 1 + entry->family % (STANDING_FAMILIES_MAX - 1);
 }
 
-static enum status execute_ask(struct machine *machine, uint32_t member, const struct item_ask *ask,
-                               struct slice bytes) {
+static enum status execute_ask(struct machine *machine, uint32_t member, const struct hashed_item *hashed) {
+    const struct item_ask *ask = &hashed->item->ask;
     struct question_id id;
     struct question_entry entry;
-    uint32_t index;
-    item_question_id(member, bytes, &id);
-    if (registry_find(&machine->registry, &id, &index)) return STATUS_QUESTION_EXISTS;
+    uint64_t index;
+    item_question_id(member, hashed->bytes, &id);
+    if (machine_find_question(machine, &id, &index) == STATUS_OK) return STATUS_QUESTION_EXISTS;
+    if (machine_ask_is_subject(machine, ask)) return subjects_execute(machine, &id, member, hashed);
     TRY(machine_check_ask(machine, &machine->setting, member, ask));
     uint64_t charge = families_charge(&machine->families, ask);
     TRY(entry_ask(&machine->setting, member, &id, ask, &entry));
@@ -134,12 +135,18 @@ static enum status execute_reveal(struct machine *machine, const struct machine_
     return status;
 }
 
+/* False if the item is about a subject, or about nothing. */
+static bool machine_find_entry(const struct machine *machine, const struct item *item, uint32_t *ret_index) {
+    return item_subject_of(item) == NULL && registry_find(&machine->registry, entry_of_item(item), ret_index);
+}
+
 static enum status execute_about_question(struct machine *machine, const struct machine_origin *origin,
                                           const struct hashed_item *hashed) {
     const struct item *item = hashed->item;
     uint32_t index;
     bool is_changed = true;
-    if (!registry_find(&machine->registry, entry_of_item(item), &index)) return STATUS_UNKNOWN_QUESTION;
+    if (!machine_find_entry(machine, item, &index))
+        return subjects_execute(machine, entry_of_item(item), origin->member, hashed);
     struct question_entry *entry = &machine->registry.entries[index];
     machine->watch.family = detectors_of(entry);
     enum status status = item->kind == ITEM_REVEAL
@@ -154,7 +161,7 @@ static enum status execute_item(struct machine *machine, const struct machine_or
     const struct item *item = hashed->item;
     if (!roster_has(&machine->membership.roster, origin->member)) return STATUS_UNKNOWN_MEMBER;
     switch (item->kind) {
-    case ITEM_ASK: return execute_ask(machine, origin->member, &item->ask, hashed->bytes);
+    case ITEM_ASK: return execute_ask(machine, origin->member, hashed);
     case ITEM_ANSWER:
         return challenge_round_answer(&machine->challenge, machine->standing, origin->member, item->answer.height,
                                       &item->answer.digest);
@@ -163,7 +170,7 @@ static enum status execute_item(struct machine *machine, const struct machine_or
         return membership_propose(&machine->membership, origin->member, &item->reconfigure, machine->setting.height);
     case ITEM_CLOSE_FAMILY:
         return families_close(&machine->families, &machine->registry, origin->member, item->close_family.family);
-    case ITEM_TOPIC: return STATUS_UNKNOWN_TOPIC;
+    case ITEM_TOPIC: return topic_table_propose(&machine->topics, &machine->setting, origin->member, hashed);
     case ITEM_TELL:
     case ITEM_RETRACT:
     case ITEM_CLOSE:
@@ -178,23 +185,31 @@ enum status machine_check_item(const struct machine *machine, uint32_t member, c
     return machine_check_hashed(machine, member, &hashed);
 }
 
+static enum status machine_check_asking(const struct machine *machine, uint32_t member,
+                                        const struct hashed_item *hashed) {
+    struct question_id id;
+    uint64_t index;
+    item_question_id(member, hashed->bytes, &id);
+    if (machine_find_question(machine, &id, &index) == STATUS_OK) return STATUS_QUESTION_EXISTS;
+    if (machine_ask_is_subject(machine, &hashed->item->ask))
+        return subjects_check(machine, NULL, &id, member, hashed);
+    return machine_check_ask(machine, &machine->setting, member, &hashed->item->ask);
+}
+
 enum status machine_check_hashed(const struct machine *machine, uint32_t member, const struct hashed_item *hashed) {
     const struct item *item = hashed->item;
-    struct question_id id;
     uint32_t index;
     if (!roster_has(membership_coming(&machine->membership), member)) return STATUS_UNKNOWN_MEMBER;
-    if (item->kind == ITEM_ASK) {
-        item_question_id(member, hashed->bytes, &id);
-        if (registry_find(&machine->registry, &id, &index)) return STATUS_QUESTION_EXISTS;
-        return machine_check_ask(machine, &machine->setting, member, &item->ask);
-    }
+    if (item->kind == ITEM_ASK) return machine_check_asking(machine, member, hashed);
     if (item->kind == ITEM_ANSWER) return challenge_round_check(&machine->challenge, member, item->answer.height);
-    if (item->kind == ITEM_TOPIC) return STATUS_UNKNOWN_TOPIC;
+    if (item->kind == ITEM_TOPIC) return topic_table_check(&machine->topics, &item->topic);
     if (item->kind == ITEM_LEVEL) return levels_check(machine, member, item->level);
     if (item->kind == ITEM_RECONFIGURE) return membership_check(&machine->membership, member, &item->reconfigure);
     if (item->kind == ITEM_CLOSE_FAMILY)
         return families_check_close(&machine->families, member, item->close_family.family);
-    if (!registry_find(&machine->registry, entry_of_item(item), &index)) return STATUS_UNKNOWN_QUESTION;
+    const struct question_id *id = entry_of_item(item);
+    if (!machine_find_entry(machine, item, &index))
+        return subjects_check(machine, subjects_find(machine, id), id, member, hashed);
     return entry_check(&machine->setting, &machine->registry.entries[index], member, hashed);
 }
 
@@ -214,7 +229,7 @@ static struct item_cursor open_body(struct slice body) {
 void machine_foresee(const struct machine *machine, uint32_t member, const struct hashed_item *hashed) {
     const struct item *item = hashed->item;
     uint32_t index;
-    if (item->kind != ITEM_TELL || !registry_find(&machine->registry, &item->tell.question, &index)) return;
+    if (item->kind != ITEM_TELL || !machine_find_entry(machine, item, &index)) return;
     const struct question *question = machine->registry.entries[index].question;
     if (question != NULL) question_foresee(question, member, &hashed->observation);
 }
@@ -287,12 +302,17 @@ static uint64_t block_time_us(const struct machine *machine, const struct block 
 
 /* The end of a block. */
 
-static void append_verdict(struct machine *machine, struct question_entry *entry, const struct record_belief *belief,
-                           const struct machine_ports *ports) {
+uint64_t machine_append_verdict(struct machine *machine, const struct record_belief *belief,
+                                const struct machine_ports *ports) {
     struct writer writer = writer_of(machine->scratch, SCRATCH_BYTES);
     record_belief_put(&writer, RECORD_VERDICT, belief);
     CHECK(writer_status(&writer) == STATUS_OK);
-    entry->verdict = append_leaf(machine, ports, writer_slice(&writer));
+    return append_leaf(machine, ports, writer_slice(&writer));
+}
+
+static void append_verdict(struct machine *machine, struct question_entry *entry, const struct record_belief *belief,
+                           const struct machine_ports *ports) {
+    entry->verdict = machine_append_verdict(machine, belief, ports);
     if (!entry->is_orphan && entry->question == NULL) machine->asked[entry->asker].closed++;
 }
 
@@ -371,6 +391,7 @@ static void settle_members(struct machine *machine, const struct hash *block_has
     standing_end_block(machine->standing, machine->setting.height, is_enhanced);
     append_alarms(machine, ports);
     members_update(machine);
+    subjects_watch_weights(machine);
 }
 
 /* Logs the next epoch's roster. */
@@ -390,6 +411,10 @@ static void machine_finish_log(struct machine *machine) {
         .block = machine->block,
         .time_us = machine->setting.now_us,
         .parameters = machine->parameters,
+        .has_topics = machine->setting.rules >= RULES_TOPICS,
+        .subjects = trie_root(&machine->subjects.trie),
+        .topics = trie_root(&machine->topics.trie),
+        .settled_us = subjects_settled_us(machine),
     };
     struct writer writer = writer_of(machine->state_record, sizeof machine->state_record);
     struct hash leaf;
@@ -446,6 +471,7 @@ void machine_execute(struct machine *machine, const struct block *block, const s
     append_renewals(machine, block, ports);
     levels_settle(machine);
     settle_questions(machine, ports);
+    subjects_settle(machine, ports);
     close_families(machine, ports);
     settle_members(machine, block_hash, size, ports);
     append_roster(machine, ports);

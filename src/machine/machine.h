@@ -62,8 +62,7 @@ struct machine_ports {
     enum status (*read_leaf)(void *context, uint64_t index, struct slice *ret_bytes);
     /* Reports a refused item and the reason, for the lane's owner. May be NULL. */
     void (*refused)(void *context, uint32_t member, uint64_t seq, uint32_t item, enum status why);
-    /* A question's belief after the block, for those that the block touched, in the order of creation. May be NULL.
-     */
+    /* A question's belief after the block, for those that the block touched; new ones in the order of creation. May be NULL. */
     void (*changed)(void *context, const struct record_belief *belief);
     /* These items of the batch were executed, whether they were refused or not; an empty batch has one empty run.
      * Unlike the other ports, it must leave the batch's bytes valid. May be NULL. */
@@ -158,6 +157,7 @@ enum status machine_check_hashed(const struct machine *machine, uint32_t member,
  * item's encoding is not needed. */
 void machine_foresee(const struct machine *machine, uint32_t member, const struct hashed_item *hashed);
 
+/* Asked ones; machine/topic_reads.h has the subjects of topics. */
 uint64_t machine_questions_count(const struct machine *machine);
 /* By order of creation. Text slices belong to the machine, until the next execution. STATUS_UNKNOWN_QUESTION. */
 enum status machine_belief_at(const struct machine *machine, uint64_t index,
@@ -166,9 +166,13 @@ enum status machine_find_question(const struct machine *machine, const struct qu
                                   uint64_t *ret_index) MUST_USE;
 /* A question's state that is not in its record. */
 struct machine_question {
-    uint32_t asker;                  /* MEMBERS_MAX: no longer a member */
-    const struct question *evidence; /* NULL once it has ended; valid until the next execution */
-    uint32_t contributors_wanted;    /* for a verdict; these two are 0 once it has ended */
+    /* Its place in the order of creation, subjects included. Before rules 5, its index. */
+    uint64_t number;
+    bool is_forgotten; /* seen from the port `changed`: a subject, which now leaves the state */
+    uint32_t asker;    /* MEMBERS_MAX: no longer a member, or none */
+    /* NULL once it has ended. Valid until the next execution; a subject's, until the next call. */
+    const struct question *evidence;
+    uint32_t contributors_wanted; /* for a verdict; these two are 0 once it has ended */
     uint32_t margin_wanted;
     uint64_t verdict_leaf; /* its newest verdict in the log; 0: none */
     uint64_t ended_us;     /* block time; 0 while it takes evidence */

@@ -14,6 +14,7 @@ enum { TRANSIENT_BYTES = 1 << 21 };
 struct sizes {
     size_t machine;
     size_t registry;
+    size_t topics;
     size_t families;
     size_t standing;
     size_t watch;
@@ -37,6 +38,7 @@ static struct sizes sizes_of(const struct genesis *genesis) {
     return (struct sizes){
         .machine = arena_rounded(sizeof(struct machine)),
         .registry = registry_bytes(questions_capacity(genesis)),
+        .topics = topic_table_bytes(genesis->members) + subjects_bytes(genesis->state_bytes_max),
         .families = families_bytes(genesis->members, questions_capacity(genesis)),
         .standing = arena_rounded(standing_bytes(genesis->members)),
         .watch = watch_bytes(genesis->members),
@@ -53,8 +55,8 @@ static struct sizes sizes_of(const struct genesis *genesis) {
 
 size_t machine_bytes(const struct genesis *genesis) {
     struct sizes sizes = sizes_of(genesis);
-    return sizes.machine + sizes.registry + sizes.families + sizes.standing + sizes.watch + sizes.history +
-           sizes.members + sizes.order + sizes.scratch + sizes.pool + sizes.preview + sizes.pages;
+    return sizes.machine + sizes.registry + sizes.topics + sizes.families + sizes.standing + sizes.watch +
+           sizes.history + sizes.members + sizes.order + sizes.scratch + sizes.pool + sizes.preview + sizes.pages;
 }
 
 static void init_setting(struct machine *machine) {
@@ -74,6 +76,7 @@ static void init_setting(struct machine *machine) {
 
 static void init_trees(struct machine *machine) {
     epoch_init(machine);
+    subjects_start_sweep(machine);
     members_list(machine);
     levels_settle(machine);
     levels_update_parameters(machine);
@@ -106,6 +109,9 @@ struct machine *machine_init(void *memory, size_t bytes, const struct genesis *g
     machine->snapshot_work = SNAPSHOT_WORK;
     genesis_chain(genesis, &machine->chain);
     registry_init(&machine->registry, &arena, questions_capacity(genesis));
+    topic_table_init(&machine->topics, &arena, genesis->members);
+    if (genesis->rules >= RULES_TOPICS) topic_table_adopt_threats(&machine->topics, 0);
+    subjects_init(&machine->subjects, &arena, genesis->state_bytes_max);
     families_init(&machine->families, &arena, genesis->members, questions_capacity(genesis));
     machine->standing = standing_init(arena_need(&arena, sizes.standing), sizes.standing, genesis->members);
     watch_init(&machine->watch, &arena, machine->standing, genesis->members);

@@ -11,6 +11,10 @@ static void preview_copy_once(struct preview *preview) {
     preview->committed = NULL;
 }
 
+static struct row_home preview_home(struct preview *preview) {
+    return (struct row_home){&preview->pool, &preview->rows, &preview->setting.charged};
+}
+
 void machine_preview_begin(struct machine *machine, const struct question_id *id) {
     struct preview *preview = &machine->preview;
     uint32_t index;
@@ -26,13 +30,31 @@ void machine_preview_begin(struct machine *machine, const struct question_id *id
     preview->setting.context.had_seen = NULL;
     preview->is_known = registry_find(&machine->registry, id, &index);
     preview->committed = preview->is_known ? &machine->registry.entries[index] : NULL;
+    const struct row *row = subjects_find(machine, id);
+    preview->rows = (struct trie){.top = NULL};
+    preview->row = row != NULL ? row_clone(preview_home(preview), row) : NULL;
 }
 
-static void apply_ask(struct machine *machine, uint32_t member, const struct item_ask *ask, struct slice bytes) {
+static void preview_apply_to_subject(struct machine *machine, uint32_t member, const struct item *item,
+                                     struct slice bytes) {
+    struct preview *preview = &machine->preview;
+    const struct hashed_item hashed = hashed_item_of(item, bytes);
+    if (preview->setting.charged > machine->setting.charged + machine->setting.budget) return;
+    if (subjects_check(machine, preview->row, &preview->id, member, &hashed) != STATUS_OK) return;
+    preview->row = subjects_apply(machine, preview_home(preview), preview->row, &preview->id, member, &hashed);
+    preview->is_changed = true;
+}
+
+static void apply_ask(struct machine *machine, uint32_t member, const struct item *item, struct slice bytes) {
+    const struct item_ask *ask = &item->ask;
     struct preview *preview = &machine->preview;
     struct question_id id;
     item_question_id(member, bytes, &id);
     if (preview->is_known || !question_id_equal(&id, &preview->id)) return;
+    if (machine_ask_is_subject(machine, ask)) {
+        preview_apply_to_subject(machine, member, item, bytes);
+        return;
+    }
     if (machine_check_ask(machine, &preview->setting, member, ask) != STATUS_OK) return;
     if (entry_ask(&preview->setting, member, &id, ask, &preview->entry) != STATUS_OK) return;
     preview->is_known = true;
@@ -50,11 +72,15 @@ void machine_preview_apply(struct machine *machine, const struct machine_origin 
     CHECK(preview->is_open);
     if (!roster_has(&machine->membership.roster, origin->member)) return;
     if (item->kind == ITEM_ASK) {
-        apply_ask(machine, origin->member, &item->ask, item_bytes);
+        apply_ask(machine, origin->member, item, item_bytes);
         return;
     }
     if (!is_about_question(item->kind)) return;
-    if (!preview->is_known || !question_id_equal(entry_of_item(item), &preview->id)) return;
+    if (!question_id_equal(entry_of_item(item), &preview->id)) return;
+    if (!preview->is_known || item_subject_of(item) != NULL) {
+        preview_apply_to_subject(machine, origin->member, item, item_bytes);
+        return;
+    }
     preview_copy_once(preview);
     const struct hashed_item hashed = hashed_item_of(item, item_bytes);
     enum status status = entry_apply(&preview->setting, &preview->entry, origin, &hashed, &is_changed);
@@ -74,6 +100,12 @@ enum status machine_preview_end(struct machine *machine, struct record_belief *r
     struct preview *preview = &machine->preview;
     CHECK(preview->is_open);
     preview->is_open = false;
+    if (preview->row != NULL) {
+        struct row_extra extra;
+        row_belief(preview->row, subjects_topic(machine, preview->row), ret_belief, &extra);
+        if (preview->is_changed) (void)subjects_evaluate(machine, preview->row, ret_belief, &extra);
+        return STATUS_OK;
+    }
     if (!preview->is_known) return STATUS_UNKNOWN_QUESTION;
     if (preview->is_changed) {
         preview_settle(preview, ret_belief);

@@ -125,36 +125,53 @@ enum status machine_state_record(const struct machine *machine, struct slice *re
     return STATUS_OK;
 }
 
-uint64_t machine_next_due_us(const struct machine *machine) { return due_next_us(&machine->registry.due); }
+uint64_t machine_next_due_us(const struct machine *machine) {
+    return num_min_u64(due_next_us(&machine->registry.due), subjects_next_due_us(machine));
+}
 
 uint64_t machine_questions_count(const struct machine *machine) { return machine->registry.count; }
 
 enum status machine_find_question(const struct machine *machine, const struct question_id *id, uint64_t *ret_index) {
     uint32_t index;
-    if (!registry_find(&machine->registry, id, &index)) return STATUS_UNKNOWN_QUESTION;
-    *ret_index = index;
+    if (registry_find(&machine->registry, id, &index)) {
+        *ret_index = index;
+        return STATUS_OK;
+    }
+    const struct row *row = subjects_find(machine, id);
+    if (row == NULL) return STATUS_UNKNOWN_QUESTION;
+    *ret_index = subjects_index(machine, row);
     return STATUS_OK;
 }
 
 enum status machine_belief_at(const struct machine *machine, uint64_t index, struct record_belief *ret_belief) {
+    if (machine_is_subject(index)) {
+        subjects_belief_at(machine, index, ret_belief);
+        return STATUS_OK;
+    }
     if (index >= machine->registry.count) return STATUS_UNKNOWN_QUESTION;
     entry_belief(&machine->registry.entries[index], ret_belief);
     return STATUS_OK;
 }
 
-struct machine_question machine_question(const struct machine *machine, uint64_t index) {
+static struct machine_question machine_asked_question(const struct machine *machine, uint64_t index) {
     CHECK(index < machine->registry.count);
     const struct question_entry *entry = &machine->registry.entries[index];
-    const struct question_context *context = &machine->setting.context;
-    struct machine_question question = {.asker = entry->is_orphan ? MEMBERS_MAX : entry->asker,
+    struct machine_question question = {.number = machine->registry.numbers[index],
+                                        .asker = entry->is_orphan ? MEMBERS_MAX : entry->asker,
                                         .evidence = entry->question,
                                         .verdict_leaf = entry->verdict};
-    if (entry->question == NULL) {
-        question.ended_us = entry->opening_until_us - OPENING_WINDOW_US;
-        return question;
-    }
-    question.contributors_wanted = context->quorum;
-    question.margin_wanted = question_margin_wanted(question_parameters(entry->question), context->heads);
+    if (entry->question == NULL) question.ended_us = entry->opening_until_us - OPENING_WINDOW_US;
+    return question;
+}
+
+struct machine_question machine_question(const struct machine *machine, uint64_t index) {
+    const struct question_context *context = &machine->setting.context;
+    struct machine_question question =
+        machine_is_subject(index) ? subjects_question_at(machine, index) : machine_asked_question(machine, index);
+    if (question.evidence == NULL) return question;
+    const struct question_parameters *parameters = question_parameters(question.evidence);
+    question.contributors_wanted = question_contributors_wanted(parameters, context->quorum);
+    question.margin_wanted = question_margin_wanted(parameters, context->heads);
     return question;
 }
 
@@ -183,6 +200,7 @@ enum status machine_question_proof(const struct machine *machine, uint64_t index
 }
 
 enum status machine_verdict_index(const struct machine *machine, uint64_t question, uint64_t *ret_leaf) {
+    if (machine_is_subject(question)) return STATUS_NOT_FOUND;
     if (question >= machine->registry.count) return STATUS_UNKNOWN_QUESTION;
     const struct question_entry *entry = &machine->registry.entries[question];
     if (entry->question != NULL || entry->verdict == 0) return STATUS_NOT_FOUND;

@@ -25,6 +25,8 @@ struct registry {
     struct due due;
     struct bitset touched;
     struct merkle_tree tree;
+    uint64_t *numbers; /* by entry, as in struct machine_question */
+    uint64_t next_number;
 };
 
 /* Arena bytes that registry_init needs. `capacity` is 1 .. QUESTIONS_MAX. */
@@ -37,6 +39,10 @@ bool registry_find(const struct registry *registry, const struct question_id *id
 /* Adds an entry whose id is not there, marked as touched. There must be room (checked): see registry_is_full. */
 void registry_add(struct registry *registry, const struct question_entry *entry);
 static inline bool registry_is_full(const struct registry *registry) { return registry->count == registry->capacity; }
+
+/* Removes the entries for which `release` returns true. The others move up, and are marked as touched. */
+void registry_sift(struct registry *registry, bool (*release)(void *context, struct question_entry *entry),
+                   void *context);
 
 /* Marks every entry that is due by `now_us`. */
 void registry_touch_due(struct registry *registry, uint64_t now_us);

@@ -13,16 +13,17 @@
 #include "machine/state.h"
 
 OUTLET_COVERS(struct setting, sizeof(struct question_context) + 64);
-OUTLET_COVERS(struct registry, 32 + sizeof(struct due) + sizeof(struct bitset) + sizeof(struct merkle_tree));
+OUTLET_COVERS(struct registry, 48 + sizeof(struct due) + sizeof(struct bitset) + sizeof(struct merkle_tree));
 OUTLET_COVERS(struct machine_asked, 16);
 OUTLET_COVERS(struct machine, sizeof(struct genesis) + sizeof(struct membership) + sizeof(struct pool) +
                                   sizeof(struct setting) + sizeof(struct registry) + sizeof(struct families) +
-                                  sizeof(struct watch) + sizeof(struct challenge_round) +
-                                  MEMBERS_MAX * sizeof(enum level) + sizeof(struct lane_history) +
-                                  MEMBERS_MAX * sizeof(struct machine_asked) + sizeof(struct fixed_tables) +
-                                  sizeof(struct merkle_tree) + MEMBERS_MAX * sizeof(struct machine_member) +
-                                  sizeof(struct record_snapshot) + 3 * sizeof(struct merkle_frontier) +
-                                  sizeof(struct checkpoint) + RECORD_STATE_BYTES_MAX + sizeof(struct preview) + 240);
+                                  sizeof(struct topic_table) + sizeof(struct subjects) + sizeof(struct watch) +
+                                  sizeof(struct challenge_round) + MEMBERS_MAX * sizeof(enum level) +
+                                  sizeof(struct lane_history) + MEMBERS_MAX * sizeof(struct machine_asked) +
+                                  sizeof(struct fixed_tables) + sizeof(struct merkle_tree) +
+                                  MEMBERS_MAX * sizeof(struct machine_member) + sizeof(struct record_snapshot) +
+                                  3 * sizeof(struct merkle_frontier) + sizeof(struct checkpoint) +
+                                  RECORD_STATE_BYTES_MAX + sizeof(struct preview) + 240);
 
 /* Saving. */
 
@@ -112,6 +113,7 @@ static void save_rest(const struct machine *machine, bool is_finished, struct ou
     challenge_round_save(&machine->challenge, machine->genesis.members, machine->setting.rules, outlet);
     save_registry(machine, outlet);
     families_save(&machine->families, outlet);
+    subjects_save(machine, outlet);
     fill_chunk(machine, outlet);
 }
 
@@ -305,6 +307,7 @@ static enum status load_parts(struct machine *machine, const struct hash *chain,
     TRY(challenge_round_load(&machine->challenge, members, &now, reader));
     TRY(load_registry(machine, reader, is_paged(machine) ? &pages : NULL));
     TRY(families_load(&machine->families, &machine->registry, &machine->pool, machine->log.count, reader));
+    TRY(subjects_load(machine, reader));
     TRY(load_end(reader, &pages, had_pages));
     return settle_registry(machine);
 }
@@ -394,6 +397,7 @@ void machine_refound(struct machine *machine, const struct genesis *heir) {
     machine->chain = machine->block = no_chain;
     machine->view = 0;
     machine->setting.height++;
+    subjects_settle(machine, NULL);
     machine->snapshot = (struct record_snapshot){.height = machine->setting.height};
     machine->before_log = machine->log;
 }

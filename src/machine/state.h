@@ -9,6 +9,7 @@
 #include "machine/membership.h"
 #include "machine/pages.h"
 #include "machine/registry.h"
+#include "machine/subjects.h"
 #include "machine/watch.h"
 
 /* One question in memory of its own, with uncommitted items on top. */
@@ -23,6 +24,8 @@ struct preview {
     struct setting setting;
     const struct question_entry *committed; /* in the state, until `entry` is a copy of it */
     struct question_entry entry;
+    struct row *row;  /* instead, a copy of a subject; else NULL */
+    struct trie rows; /* of that one */
 };
 
 struct machine {
@@ -33,6 +36,8 @@ struct machine {
     struct pool pool;
     struct setting setting; /* with the height and the time of the last executed block */
     struct registry registry;
+    struct topic_table topics;
+    struct subjects subjects;
     struct families families;
     struct standing *standing;
     struct watch watch;
@@ -110,7 +115,10 @@ void epoch_refound(struct machine *machine, const struct genesis *heir);
 /* memory.c: appends the genesis to the log; a successor's follows the old leaves. */
 void machine_append_genesis(struct machine *machine);
 
-/* machine.c: the last step of a block. Appends the state record and computes the checkpoint. */
+/* machine.c: returns the index of the leaf. */
+uint64_t machine_append_verdict(struct machine *machine, const struct record_belief *belief,
+                                const struct machine_ports *ports);
+/* The last step of a block. Appends the state record and computes the checkpoint. */
 void machine_finish_block(struct machine *machine);
 
 /* snapshot.c: if a snapshot is due, hashes the state before machine_finish_block and names it in the parameters

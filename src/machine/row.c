@@ -1,0 +1,341 @@
+/* A report is its member in one byte, its tag, and its time and ratios in eight bytes each, big-endian. The belief is a
+ * sequence of CBOR integers. Both are the same in memory and in snapshots. */
+#include "machine/row.h"
+
+#include "base/check.h"
+#include "wire/field.h"
+
+enum { ROW_KEY_BYTES = 1 + OBSERVATION_TAG_BYTES, ROW_BELIEF_BYTES_MAX = 9 * (HYPOTHESES_MAX + 24) };
+
+_Static_assert(MEMBERS_MAX <= 256 && TOPICS_MAX <= 256 && HYPOTHESES_MAX < 256, "they fit a byte");
+
+/* Memory. */
+
+size_t row_report_bytes(uint32_t hypotheses) { return ROW_KEY_BYTES + 8 * (size_t)hypotheses; }
+
+uint64_t row_charge(uint32_t hypotheses, size_t subject_bytes, uint32_t reports) {
+    return ROW_CHARGE + 8 * (uint64_t)hypotheses + subject_bytes + reports * (uint64_t)row_report_bytes(hypotheses);
+}
+
+/* Within the data. The belief follows the last report. */
+static size_t row_offset(const struct row *row, uint32_t report) {
+    return row->subject_bytes + report * row_report_bytes(row->hypotheses);
+}
+
+static size_t row_bytes(const struct row *row) {
+    return offsetof(struct row, data) + row_offset(row, row->reports) + row->belief_bytes;
+}
+
+static struct row *row_copy(struct row_home home, const struct row *row, size_t copied_bytes, size_t bytes) {
+    struct row *copy = pool_take_raw(home.pool, bytes);
+    CHECK(copy != NULL);
+    memcpy(copy, row, copied_bytes);
+    trie_put(home.trie, home.pool, &copy->leaf);
+    return copy;
+}
+
+/* Replaces `removed` bytes of the data with others. The caller then corrects the counts. */
+static struct row *row_splice(struct row_home home, struct row *row, size_t at, size_t removed, struct slice added) {
+    size_t before = row_bytes(row), after = before - removed + added.bytes, head = offsetof(struct row, data) + at;
+    struct row *to = pool_rounded(before) == pool_rounded(after) ? row : row_copy(home, row, head, after);
+    if (to != row || removed != added.bytes)
+        memmove(to->data + at + added.bytes, row->data + at + removed, before - head - removed);
+    if (added.bytes > 0) memcpy(to->data + at, added.data, added.bytes);
+    if (to != row) pool_give(home.pool, row, before);
+    return to;
+}
+
+/* Replaces the reports from `first` up to `end`. */
+static struct row *row_replace(struct row_home home, struct row *row, uint32_t first, uint32_t end,
+                               struct slice reports) {
+    size_t each = row_report_bytes(row->hypotheses), removed = (end - first) * each;
+    if (removed == 0 && reports.bytes == 0) return row;
+    row = row_splice(home, row, row_offset(row, first), removed, reports);
+    row->reports = row->reports - (end - first) + (uint32_t)(reports.bytes / each);
+    row->flags |= ROW_CHANGED;
+    *home.charged = *home.charged - removed + reports.bytes;
+    return row;
+}
+
+struct row *row_create(struct row_home home, const struct question_id *id, uint32_t topic, uint32_t hypotheses,
+                       struct slice subject) {
+    struct hash key = topic_key_of_question(id);
+    const struct row head = {.leaf = trie_leaf_new(&key),
+                             .subject_bytes = (uint16_t)subject.bytes,
+                             .hypotheses = (uint8_t)hypotheses,
+                             .topic = (uint8_t)topic,
+                             .flags = ROW_CHANGED};
+    struct row *row = row_copy(home, &head, offsetof(struct row, data), row_bytes(&head));
+    memcpy(row->data, subject.data, subject.bytes);
+    *home.charged += row_charge(hypotheses, subject.bytes, 0);
+    return row;
+}
+
+struct row *row_clone(struct row_home home, const struct row *row) {
+    return row_copy(home, row, row_bytes(row), row_bytes(row));
+}
+
+void row_delete(struct row_home home, struct row *row) {
+    *home.charged -= row_charge(row->hypotheses, row->subject_bytes, row->reports);
+    trie_remove(home.trie, home.pool, &row->leaf.key);
+    pool_give(home.pool, row, row_bytes(row));
+}
+
+struct question_id row_id(const struct row *row) {
+    struct question_id id;
+    memcpy(id.bytes, row->leaf.key.bytes, QUESTION_ID_BYTES);
+    return id;
+}
+
+/* Reports. */
+
+/* Word 0 is the time, and the ratios follow. */
+static uint64_t row_word(const struct row *row, uint32_t report, size_t word) {
+    uint64_t bytes;
+    memcpy(&bytes, row->data + row_offset(row, report) + ROW_KEY_BYTES + 8 * word, sizeof bytes);
+    return cbor_big_endian(bytes);
+}
+
+void row_report(const struct row *row, uint32_t i, struct machine_report *ret_report) {
+    CHECK(i < row->reports);
+    const uint8_t *key = row->data + row_offset(row, i);
+    ret_report->member = key[0];
+    memcpy(ret_report->tag, key + 1, OBSERVATION_TAG_BYTES);
+    ret_report->told_us = row_word(row, i, 0);
+    for (uint32_t j = 1; j < row->hypotheses; j++) ret_report->ratios[j - 1] = (int64_t)row_word(row, i, j);
+}
+
+static int row_compare(const struct row *row, uint32_t report, uint32_t member, const uint8_t *tag) {
+    const uint8_t *key = row->data + row_offset(row, report);
+    if (key[0] != member) return key[0] < member ? -1 : 1;
+    return memcmp(key + 1, tag, OBSERVATION_TAG_BYTES);
+}
+
+/* The first report that is not less. */
+static uint32_t row_seek(const struct row *row, uint32_t member, const uint8_t *tag) {
+    uint32_t low = 0, high = row->reports;
+    while (low < high) {
+        uint32_t middle = low + (high - low) / 2;
+        if (row_compare(row, middle, member, tag) < 0)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
+static uint32_t row_first_of(const struct row *row, uint32_t member) {
+    static const uint8_t least[OBSERVATION_TAG_BYTES];
+    return row_seek(row, member, least);
+}
+
+bool row_has_report(const struct row *row, uint32_t member, const uint8_t tag[OBSERVATION_TAG_BYTES]) {
+    uint32_t at = row_seek(row, member, tag);
+    return at < row->reports && row_compare(row, at, member, tag) == 0;
+}
+
+/* The largest difference between two of the report's log-likelihoods. */
+static uint64_t row_strength(const struct row *row, uint32_t report) {
+    int64_t least = 0, most = 0;
+    for (uint32_t j = 1; j < row->hypotheses; j++) {
+        int64_t ratio = (int64_t)row_word(row, report, j);
+        if (ratio < least) least = ratio;
+        if (ratio > most) most = ratio;
+    }
+    return (uint64_t)most - (uint64_t)least;
+}
+
+static uint32_t row_reports_max(const struct row *row) { return SUBJECT_VALUES_MAX / (row->hypotheses - 1u); }
+
+/* Among equally weak reports, the oldest goes. */
+static struct row *row_make_room(struct row_home home, struct row *row, uint32_t member) {
+    uint32_t first = row_first_of(row, member), end = row_first_of(row, member + 1), weakest = first;
+    uint128 least = ~(uint128)0;
+    if (end - first < row_reports_max(row)) return row;
+    for (uint32_t i = first; i < end; i++) {
+        uint128 worth = (uint128)row_strength(row, i) << 64 | row_word(row, i, 0);
+        if (worth >= least) continue;
+        least = worth;
+        weakest = i;
+    }
+    return row_replace(home, row, weakest, weakest + 1, slice_of(NULL, 0));
+}
+
+struct row *row_tell(struct row_home home, struct row *row, const struct machine_report *report) {
+    uint8_t bytes[ROW_KEY_BYTES + 8 * HYPOTHESES_MAX];
+    struct writer writer = writer_of(bytes, sizeof bytes);
+    writer_put_u8(&writer, (uint8_t)report->member);
+    writer_put(&writer, report->tag, OBSERVATION_TAG_BYTES);
+    writer_put_u64(&writer, report->told_us);
+    for (uint32_t j = 1; j < row->hypotheses; j++) writer_put_u64(&writer, (uint64_t)report->ratios[j - 1]);
+    bool is_known = row_has_report(row, report->member, report->tag);
+    if (!is_known) row = row_make_room(home, row, report->member);
+    uint32_t at = row_seek(row, report->member, report->tag);
+    return row_replace(home, row, at, at + is_known, writer_slice(&writer));
+}
+
+struct row *row_retract(struct row_home home, struct row *row, uint32_t member,
+                        const uint8_t tag[OBSERVATION_TAG_BYTES]) {
+    CHECK(row_has_report(row, member, tag));
+    uint32_t at = row_seek(row, member, tag);
+    return row_replace(home, row, at, at + 1, slice_of(NULL, 0));
+}
+
+struct row *row_depart(struct row_home home, struct row *row, uint32_t member) {
+    return row_replace(home, row, row_first_of(row, member), row_first_of(row, member + 1), slice_of(NULL, 0));
+}
+
+struct row *row_expire(struct row_home home, struct row *row, uint64_t told_us) {
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < row->reports; i++) {
+        if (row_word(row, i, 0) <= told_us) continue;
+        if (kept < i)
+            memcpy(row->data + row_offset(row, kept), row->data + row_offset(row, i),
+                   row_report_bytes(row->hypotheses));
+        kept++;
+    }
+    return row_replace(home, row, kept, row->reports, slice_of(NULL, 0));
+}
+
+uint64_t row_oldest_us(const struct row *row) {
+    uint64_t oldest_us = UINT64_MAX;
+    for (uint32_t i = 0; i < row->reports; i++) oldest_us = num_min_u64(oldest_us, row_word(row, i, 0));
+    return oldest_us;
+}
+
+/* The belief. */
+
+enum { ROW_OPEN, ROW_DECIDED, ROW_DISPUTED };
+
+static struct slice row_pack(const struct record_belief *belief, const struct row_extra *extra,
+                             uint8_t bytes[ROW_BELIEF_BYTES_MAX]) {
+    struct writer writer = writer_of(bytes, ROW_BELIEF_BYTES_MAX);
+    uint64_t undecided = belief->is_disputed ? ROW_DISPUTED : ROW_OPEN;
+    const uint64_t numbers[] = {extra->number,
+                                extra->verdict_leaf,
+                                extra->kept_until_us,
+                                belief->height,
+                                belief->verdict_height,
+                                belief->verdict_time_us,
+                                extra->list_support,
+                                belief->support,
+                                belief->contributors,
+                                belief->flip_margin,
+                                belief->live.members,
+                                belief->safe.members,
+                                belief->margin_exact,
+                                belief->status == QUESTION_DECIDED ? ROW_DECIDED : undecided,
+                                belief->top};
+    const int64_t ends[] = {belief->live.low, belief->live.high, belief->safe.low, belief->safe.high};
+    for (size_t i = 0; i < sizeof numbers / sizeof *numbers; i++) cbor_put_uint(&writer, numbers[i]);
+    for (size_t i = 0; i < sizeof ends / sizeof *ends; i++) cbor_put_int(&writer, ends[i]);
+    for (uint32_t j = 0; j < belief->hypotheses_count; j++) cbor_put_int(&writer, belief->log_odds[j]);
+    field_put_threshold(&writer, belief->threshold);
+    CHECK(writer_status(&writer) == STATUS_OK);
+    return writer_slice(&writer);
+}
+
+/* Accepts only numbers that a record can have. */
+static enum status row_unpack(struct slice bytes, struct record_belief *belief, struct row_extra *extra) {
+    struct reader reader = reader_of(bytes);
+    uint64_t *const numbers[] = {&extra->number,  &extra->verdict_leaf,    &extra->kept_until_us,
+                                 &belief->height, &belief->verdict_height, &belief->verdict_time_us};
+    uint32_t *const counts[] = {&extra->list_support, &belief->support,      &belief->contributors,
+                                &belief->flip_margin, &belief->live.members, &belief->safe.members};
+    int64_t *const ends[] = {&belief->live.low, &belief->live.high, &belief->safe.low, &belief->safe.high};
+    uint32_t is_exact, state;
+    for (size_t i = 0; i < sizeof numbers / sizeof *numbers; i++) TRY(cbor_take_uint(&reader, numbers[i]));
+    for (size_t i = 0; i < sizeof counts / sizeof *counts; i++) TRY(field_take_u32(&reader, MEMBERS_MAX, counts[i]));
+    TRY(field_take_u32(&reader, 1, &is_exact));
+    TRY(field_take_u32(&reader, ROW_DISPUTED, &state));
+    TRY(field_take_u32(&reader, belief->hypotheses_count - 1, &belief->top));
+    for (size_t i = 0; i < sizeof ends / sizeof *ends; i++) TRY(cbor_take_int(&reader, ends[i]));
+    for (uint32_t j = 0; j < belief->hypotheses_count; j++) {
+        TRY(cbor_take_int(&reader, &belief->log_odds[j]));
+        if (j == belief->top ? belief->log_odds[j] != 0 : belief->log_odds[j] > 0) return STATUS_BAD_VALUE;
+    }
+    TRY(field_take_threshold(&reader, &belief->threshold));
+    belief->margin_exact = is_exact == 1;
+    belief->status = state == ROW_DECIDED ? QUESTION_DECIDED : QUESTION_OPEN;
+    belief->is_disputed = state == ROW_DISPUTED;
+    if (belief->live.low > belief->live.high || belief->safe.low > belief->safe.high) return STATUS_BAD_VALUE;
+    return belief->verdict_height <= belief->height ? reader_end(&reader) : STATUS_BAD_VALUE;
+}
+
+static struct slice row_packed(const struct row *row) {
+    return slice_of(row->data + row_offset(row, row->reports), row->belief_bytes);
+}
+
+static struct row *row_set_packed(struct row_home home, struct row *row, struct slice packed) {
+    row = row_splice(home, row, row_offset(row, row->reports), row->belief_bytes, packed);
+    row->belief_bytes = (uint16_t)packed.bytes;
+    return row;
+}
+
+void row_belief(const struct row *row, const struct record_topic *topic, struct record_belief *ret_belief,
+                struct row_extra *ret_extra) {
+    const struct topic_terms *terms = &topic->terms;
+    *ret_extra = (struct row_extra){.number = 0};
+    *ret_belief = (struct record_belief){
+        .hypotheses_count = terms->hypotheses_count, .mode = terms->mode, .opening = OPENING_NONE, .has_terms = true};
+    ret_belief->question = row_id(row);
+    ret_belief->title = ret_belief->about.subject = row_subject(row);
+    ret_belief->about.lifetime_us = terms->lifetime_us;
+    ret_belief->items = row->reports;
+    ret_belief->terms = terms->terms;
+    ret_belief->topic = topic->name;
+    memcpy(ret_belief->hypotheses, terms->hypotheses, terms->hypotheses_count * sizeof terms->hypotheses[0]);
+    if (row->belief_bytes > 0) MUST(row_unpack(row_packed(row), ret_belief, ret_extra));
+}
+
+bool row_belief_differs(const struct row *row, const struct record_belief *belief, const struct row_extra *extra) {
+    uint8_t bytes[ROW_BELIEF_BYTES_MAX];
+    return !slice_equal(row_pack(belief, extra, bytes), row_packed(row));
+}
+
+struct row *row_set_belief(struct row_home home, struct row *row, struct record_belief *belief,
+                           const struct row_extra *extra) {
+    uint8_t bytes[ROW_BELIEF_BYTES_MAX];
+    row = row_set_packed(home, row, row_pack(belief, extra, bytes));
+    belief->title = belief->about.subject = row_subject(row);
+    return row;
+}
+
+/* Snapshots. */
+
+void row_save(const struct row *row, struct outlet *outlet) {
+    outlet_put_u32(outlet, row->reports);
+    outlet_put_u16(outlet, row->belief_bytes);
+    outlet_put(outlet, row->data + row->subject_bytes,
+               row->reports * row_report_bytes(row->hypotheses) + row->belief_bytes);
+}
+
+static enum status row_check_reports(const struct row *row, const struct roster *roster, uint64_t now_us) {
+    uint32_t most = row_reports_max(row);
+    for (uint32_t i = 0; i < row->reports; i++) {
+        const uint8_t *key = row->data + row_offset(row, i);
+        if (i > 0 && row_compare(row, i - 1, key[0], key + 1) >= 0) return STATUS_NOT_CANONICAL;
+        if (i >= most && row->data[row_offset(row, i - most)] == key[0]) return STATUS_OVER_TOTAL_LIMIT;
+        if (!roster_has(roster, key[0]) || row_word(row, i, 0) > now_us) return STATUS_BAD_VALUE;
+        if (row_strength(row, i) > (uint64_t)ITEM_LIMIT_QUANTA) return STATUS_BAD_VALUE;
+    }
+    return STATUS_OK;
+}
+
+enum status row_load(struct row_home home, struct row **row, const struct roster *roster, uint64_t now_us,
+                     uint64_t room_bytes, struct reader *reader) {
+    struct record_belief belief = {.hypotheses_count = (*row)->hypotheses};
+    struct row_extra extra;
+    struct slice reports, packed;
+    uint32_t count;
+    uint16_t belief_bytes;
+    TRY(reader_u32_to(reader, roster->members * row_reports_max(*row), &count));
+    TRY(reader_u16(reader, &belief_bytes));
+    TRY(reader_take(reader, count * row_report_bytes((*row)->hypotheses), &reports));
+    TRY(reader_take(reader, belief_bytes, &packed));
+    TRY(row_unpack(packed, &belief, &extra));
+    if (reports.bytes > room_bytes) return STATUS_STATE_FULL;
+    *row = row_set_packed(home, row_replace(home, *row, 0, 0, reports), packed);
+    (*row)->flags = 0;
+    return row_check_reports(*row, roster, now_us);
+}

@@ -1,0 +1,89 @@
+/* A row: one subject of a topic with its reports and its belief, packed into one allocation. Nothing in it is sized by
+ * the number of members, and what all subjects share is in the topic.
+ *
+ * Invariant: reports ascend strictly by member and tag. */
+#ifndef MACHINE_ROW_H
+#define MACHINE_ROW_H
+
+#include "crypto/trie.h"
+#include "machine/topic_reads.h"
+
+/* Covers the head, the packed belief, the trie's node and an entry in the list. */
+#define ROW_CHARGE 320u
+
+/* Set only while a block is executed. */
+enum row_flag {
+    ROW_TOUCHED = 1, /* to be evaluated */
+    ROW_CHANGED = 2, /* its reports or terms */
+    ROW_KEPT = 4,    /* a client knows it only by its id */
+};
+
+struct row {
+    struct trie_leaf leaf;
+    uint32_t reports;
+    uint16_t subject_bytes;
+    uint16_t belief_bytes; /* 0 before its first evaluation */
+    uint8_t hypotheses;
+    uint8_t topic; /* its slot */
+    uint8_t flags;
+    uint8_t data[]; /* subject, reports, belief */
+};
+
+/* Rows move as they grow and shrink. Functions that take a home return the new address, and keep the trie and the total
+ * charge up to date. The pool must have room (checked). */
+struct row_home {
+    struct pool *pool;
+    struct trie *trie;
+    uint64_t *charged;
+};
+
+uint64_t row_charge(uint32_t hypotheses, size_t subject_bytes, uint32_t reports);
+size_t row_report_bytes(uint32_t hypotheses);
+
+struct row *row_create(struct row_home home, const struct question_id *id, uint32_t topic, uint32_t hypotheses,
+                       struct slice subject);
+/* Into another home, which has been charged for it. */
+struct row *row_clone(struct row_home home, const struct row *row);
+void row_delete(struct row_home home, struct row *row);
+
+struct question_id row_id(const struct row *row);
+static inline struct slice row_subject(const struct row *row) { return slice_of(row->data, row->subject_bytes); }
+
+void row_report(const struct row *row, uint32_t i, struct machine_report *ret_report);
+bool row_has_report(const struct row *row, uint32_t member, const uint8_t tag[OBSERVATION_TAG_BYTES]);
+/* Replaces the member's report with that tag or, if it has all that it may have, its weakest. */
+struct row *row_tell(struct row_home home, struct row *row, const struct machine_report *report);
+/* The report must be there (checked). */
+struct row *row_retract(struct row_home home, struct row *row, uint32_t member,
+                        const uint8_t tag[OBSERVATION_TAG_BYTES]);
+/* Drops all reports of a member. */
+struct row *row_depart(struct row_home home, struct row *row, uint32_t member);
+/* Drops those told at that time or before. */
+struct row *row_expire(struct row_home home, struct row *row, uint64_t told_us);
+/* UINT64_MAX without reports. */
+uint64_t row_oldest_us(const struct row *row);
+
+/* What a row knows besides its record. */
+struct row_extra {
+    uint64_t number;        /* as in struct machine_question */
+    uint64_t verdict_leaf;  /* likewise */
+    uint64_t kept_until_us; /* while it has no reports */
+    uint32_t list_support;  /* as in struct list_entry */
+};
+
+/* Texts are borrowed from the row and the topic. */
+void row_belief(const struct row *row, const struct record_topic *topic, struct record_belief *ret_belief,
+                struct row_extra *ret_extra);
+/* Whether row_set_belief would change anything. */
+bool row_belief_differs(const struct row *row, const struct record_belief *belief, const struct row_extra *extra);
+/* Keeps the belief's numbers, and points its texts at the row's new address. */
+struct row *row_set_belief(struct row_home home, struct row *row, struct record_belief *belief,
+                           const struct row_extra *extra);
+
+/* Reports and belief, for snapshots. Loading fills a row that was just created, and refuses reports of other members
+ * than the roster's or from after `now_us`, and more of them than `room_bytes`. */
+void row_save(const struct row *row, struct outlet *outlet);
+enum status row_load(struct row_home home, struct row **row, const struct roster *roster, uint64_t now_us,
+                     uint64_t room_bytes, struct reader *reader) MUST_USE;
+
+#endif

@@ -1,0 +1,185 @@
+/* The ids of subjects, and what items do to their rows. */
+#include "machine/subjects.h"
+
+#include "base/check.h"
+#include "crypto/sha256.h"
+#include "machine/state.h"
+
+/* Ended questions that the search for an id passes over. */
+enum { SUBJECT_ROUNDS_MAX = 16 };
+
+size_t subjects_bytes(uint64_t budget) {
+    return arena_rounded((size_t)(budget / ROW_CHARGE) * sizeof(struct question_id)) + arena_rounded(listing_bytes());
+}
+
+void subjects_init(struct subjects *subjects, struct arena *arena, uint64_t budget) {
+    *subjects = (struct subjects){.due_us = TRIE_NEVER, .capacity = budget / ROW_CHARGE};
+    subjects->touched = arena_need(arena, (size_t)subjects->capacity * sizeof *subjects->touched);
+    subjects->listing = arena_need(arena, listing_bytes());
+}
+
+struct row_home subjects_home(struct machine *machine) {
+    return (struct row_home){&machine->pool, &machine->subjects.trie, &machine->setting.charged};
+}
+
+struct row *subjects_find(const struct machine *machine, const struct question_id *id) {
+    struct hash key = topic_key_of_question(id);
+    return (struct row *)trie_find(&machine->subjects.trie, &key);
+}
+
+void subjects_touch(struct machine *machine, struct row *row) {
+    struct subjects *subjects = &machine->subjects;
+    if (row->flags & ROW_TOUCHED) return;
+    CHECK(subjects->touched_count < subjects->capacity);
+    row->flags |= ROW_TOUCHED;
+    subjects->touched[subjects->touched_count++] = row_id(row);
+}
+
+/* Ids. */
+
+/* The id that an import got before there were topics: that of the first round that has not ended. */
+static bool subjects_import_id(const struct registry *registry, struct slice subject, struct question_id *ret_id) {
+    struct item_ask ask = {.hypotheses_count = 2,
+                           .hypotheses = {slice_of_text("malicious"), slice_of_text("benign")},
+                           .mode = MODE_POOL,
+                           .cap = question_pool_cap(QUESTION_DECIDE_AT_DEFAULT),
+                           .rho_thousandths = 200,
+                           .decide_at = QUESTION_DECIDE_AT_DEFAULT,
+                           .window_us = QUESTION_WINDOW_DEFAULT_US,
+                           .about = {.subject = subject, .lifetime_us = UINT64_C(180) * 86400 * 1000000}};
+    for (; ask.round < SUBJECT_ROUNDS_MAX; ask.round++) {
+        uint32_t index;
+        item_shared_id(&ask, ret_id);
+        if (!registry_find(registry, ret_id, &index) || registry->entries[index].question != NULL) return true;
+    }
+    return false;
+}
+
+void subjects_id(const struct machine *machine, uint32_t topic, struct slice subject, struct question_id *ret_id) {
+    static const char prefix[] = "credimus/question/3";
+    struct slice name = machine->topics.slots[topic].shown.record.name;
+    struct sha256 sha;
+    struct hash hash;
+    if (topic == 0 && subjects_import_id(&machine->registry, subject, ret_id)) return;
+    sha256_begin(&sha);
+    sha256_add(&sha, prefix, sizeof prefix - 1);
+    sha256_add(&sha, name.data, name.bytes);
+    sha256_add(&sha, "\n", 1);
+    sha256_add(&sha, subject.data, subject.bytes);
+    sha256_end(&sha, &hash);
+    memcpy(ret_id->bytes, hash.bytes, QUESTION_ID_BYTES);
+}
+
+bool machine_ask_is_subject(const struct machine *machine, const struct item_ask *ask) {
+    struct question_id asked, id;
+    if (machine->setting.rules < RULES_TOPICS || ask->about.subject.bytes == 0) return false;
+    item_shared_id(ask, &asked);
+    subjects_id(machine, 0, ask->about.subject, &id);
+    return question_id_equal(&asked, &id);
+}
+
+/* Items. */
+
+struct subjects_target {
+    uint32_t topic;
+    uint32_t hypotheses;
+    struct slice subject;
+};
+
+static enum status subjects_target_of(const struct machine *machine, const struct row *row, const struct item *item,
+                                      struct subjects_target *ret_target) {
+    const struct item_subject *named = item_subject_of(item);
+    struct subjects_target target = {.topic = 0};
+    if (named != NULL) {
+        TRY(topic_table_find(&machine->topics, named->topic, &target.topic));
+        target.subject = named->text;
+    } else if (item->kind == ITEM_ASK) {
+        target.subject = item->ask.about.subject;
+    } else if (row != NULL) {
+        target = (struct subjects_target){.topic = row->topic, .subject = row_subject(row)};
+    } else {
+        return STATUS_UNKNOWN_QUESTION;
+    }
+    const struct topic_slot *topic = &machine->topics.slots[target.topic];
+    if (topic->is_ending) return STATUS_UNKNOWN_TOPIC;
+    target.hypotheses = topic->shown.record.terms.hypotheses_count;
+    *ret_target = target;
+    return STATUS_OK;
+}
+
+static bool subjects_id_fits(const struct machine *machine, const struct row *row, const struct question_id *id,
+                             const struct subjects_target *target) {
+    struct question_id own;
+    uint32_t index;
+    if (row != NULL) return row->topic == target->topic && slice_equal(row_subject(row), target->subject);
+    subjects_id(machine, target->topic, target->subject, &own);
+    return question_id_equal(&own, id) && !registry_find(&machine->registry, id, &index);
+}
+
+static enum status subjects_check_room(const struct machine *machine, uint64_t bytes) {
+    return machine->setting.charged + bytes <= machine->setting.budget ? STATUS_OK : STATUS_STATE_FULL;
+}
+
+static enum status subjects_check_values(const struct item_tell *tell, uint32_t hypotheses) {
+    if (tell->is_value) return STATUS_WANTS_HYPOTHESES;
+    bool is_ratio = tell->loglik_count == 1 && hypotheses == 2;
+    return is_ratio || tell->loglik_count == hypotheses ? STATUS_OK : STATUS_WRONG_HYPOTHESES;
+}
+
+enum status subjects_check(const struct machine *machine, const struct row *row, const struct question_id *id,
+                           uint32_t member, const struct hashed_item *hashed) {
+    const struct item *item = hashed->item;
+    struct subjects_target target;
+    TRY(subjects_target_of(machine, row, item, &target));
+    if (!subjects_id_fits(machine, row, id, &target)) return STATUS_BAD_HASH;
+    uint64_t charge = row == NULL ? row_charge(target.hypotheses, target.subject.bytes, 0) : 0;
+    bool is_known = row != NULL && row_has_report(row, member, hashed->observation.bytes);
+    switch (item->kind) {
+    case ITEM_ASK: return row != NULL ? STATUS_QUESTION_EXISTS : subjects_check_room(machine, charge);
+    case ITEM_TELL:
+        TRY(subjects_check_values(&item->tell, target.hypotheses));
+        return is_known ? STATUS_OK : subjects_check_room(machine, charge + row_report_bytes(target.hypotheses));
+    case ITEM_RETRACT: return is_known ? STATUS_OK : STATUS_UNKNOWN_OBSERVATION;
+    default: return STATUS_NOT_ALLOWED;
+    }
+}
+
+static struct row *subjects_tell(struct row_home home, struct row *row, uint32_t member, uint64_t now_us,
+                                 const struct hashed_item *hashed) {
+    const struct item_tell *tell = &hashed->item->tell;
+    struct machine_report report = {.member = member, .told_us = now_us};
+    int64_t last = tell->loglik_count > 1 ? tell->loglik[tell->loglik_count - 1] : 0;
+    memcpy(report.tag, hashed->observation.bytes, OBSERVATION_TAG_BYTES);
+    for (uint32_t j = 0; j + 1 < row->hypotheses; j++) report.ratios[j] = tell->loglik[j] - last;
+    return row_tell(home, row, &report);
+}
+
+struct row *subjects_apply(const struct machine *machine, struct row_home home, struct row *row,
+                           const struct question_id *id, uint32_t member, const struct hashed_item *hashed) {
+    const struct item *item = hashed->item;
+    if (row == NULL) {
+        struct subjects_target target;
+        MUST(subjects_target_of(machine, NULL, item, &target));
+        row = row_create(home, id, target.topic, target.hypotheses, target.subject);
+    }
+    if (item->kind == ITEM_TELL) return subjects_tell(home, row, member, machine->setting.now_us, hashed);
+    if (item_subject_of(item) == NULL) row->flags |= ROW_KEPT;
+    return item->kind == ITEM_RETRACT ? row_retract(home, row, member, hashed->observation.bytes) : row;
+}
+
+enum status subjects_execute(struct machine *machine, const struct question_id *id, uint32_t member,
+                             const struct hashed_item *hashed) {
+    struct row *row = subjects_find(machine, id);
+    TRY(subjects_check(machine, row, id, member, hashed));
+    subjects_touch(machine, subjects_apply(machine, subjects_home(machine), row, id, member, hashed));
+    return STATUS_OK;
+}
+
+void subjects_depart(struct machine *machine, uint32_t member) {
+    const struct trie *trie = &machine->subjects.trie;
+    for (struct trie_leaf *leaf = trie_next(trie, NULL); leaf != NULL;) {
+        struct row *row = row_depart(subjects_home(machine), (struct row *)leaf, member);
+        if (row->flags & ROW_CHANGED) subjects_touch(machine, row);
+        leaf = trie_next(trie, &row->leaf.key);
+    }
+}

@@ -1,0 +1,95 @@
+/* Topics and subjects in a snapshot (docs/formats.md). Ids, lists and hashes are derived, and are computed again. */
+#include "machine/state.h"
+#include "wire/field.h"
+
+OUTLET_COVERS(struct subjects_sweep, 64 + 4 * MEMBERS_MAX);
+OUTLET_COVERS(struct subjects, sizeof(struct trie) + sizeof(struct subjects_sweep) + 40);
+
+static void subjects_save_sweep(const struct subjects_sweep *sweep, uint32_t members, struct outlet *outlet) {
+    outlet_put_u32s(outlet, sweep->weights, members);
+    outlet_put_u32(outlet, sweep->passes);
+    outlet_put_u64s(outlet, sweep->since_us, sweep->passes);
+    outlet_put_flag(outlet, sweep->has_begun);
+    if (sweep->has_begun) outlet_put_hash(outlet, &sweep->after);
+}
+
+static bool subjects_save_row(void *context, struct trie_leaf *leaf) {
+    const struct row *row = (const struct row *)leaf;
+    outlet_put_u8(context, row->topic);
+    outlet_put_u16(context, row->subject_bytes);
+    outlet_put(context, row->data, row->subject_bytes);
+    row_save(row, context);
+    return true;
+}
+
+void subjects_save(const struct machine *machine, struct outlet *outlet) {
+    if (machine->setting.rules < RULES_TOPICS) return;
+    outlet_put_u64(outlet, machine->registry.next_number);
+    outlet_put_u64s(outlet, machine->registry.numbers, machine->registry.count);
+    topic_table_save(&machine->topics, outlet);
+    subjects_save_sweep(&machine->subjects.sweep, machine->genesis.members, outlet);
+    outlet_put_u64(outlet, machine->subjects.trie.count);
+    trie_each(&machine->subjects.trie, TRIE_NEVER, subjects_save_row, outlet);
+}
+
+static enum status subjects_load_numbers(struct registry *registry, struct reader *reader) {
+    TRY(reader_u64_to(reader, INT64_MAX, &registry->next_number));
+    if (registry->next_number < registry->count) return STATUS_BAD_VALUE;
+    return reader_u64s(reader, registry->next_number - 1, registry->numbers, registry->count);
+}
+
+static enum status subjects_load_sweep(struct machine *machine, struct reader *reader) {
+    struct subjects_sweep *sweep = &machine->subjects.sweep;
+    for (uint32_t m = 0; m < machine->genesis.members; m++) TRY(reader_u32(reader, &sweep->weights[m]));
+    TRY(reader_u32_to(reader, 2, &sweep->passes));
+    TRY(reader_u64s(reader, machine->setting.now_us, sweep->since_us, sweep->passes));
+    TRY(reader_flag(reader, &sweep->has_begun));
+    if (!sweep->has_begun) return STATUS_OK;
+    return sweep->passes > 0 ? reader_hash(reader, &sweep->after) : STATUS_BAD_VALUE;
+}
+
+static enum status subjects_check_loaded(const struct machine *machine, const struct row *row) {
+    struct record_belief belief;
+    struct row_extra extra;
+    row_belief(row, subjects_topic(machine, row), &belief, &extra);
+    if (belief.height > machine->setting.height || extra.verdict_leaf >= machine->log.count) return STATUS_BAD_VALUE;
+    if ((row->reports == 0) != (extra.kept_until_us > 0)) return STATUS_BAD_VALUE;
+    return extra.number < machine->registry.next_number ? STATUS_OK : STATUS_BAD_VALUE;
+}
+
+/* `charged_max` bounds the total charge. */
+static enum status subjects_load_row(struct machine *machine, uint64_t charged_max, struct reader *reader) {
+    const struct setting *setting = &machine->setting;
+    struct question_id id;
+    struct slice subject;
+    uint64_t index;
+    uint16_t subject_bytes;
+    uint8_t topic;
+    TRY(reader_u8(reader, &topic));
+    TRY(reader_u16(reader, &subject_bytes));
+    TRY(reader_take(reader, subject_bytes, &subject));
+    if (!topic_table_has(&machine->topics, topic) || !field_text_valid(subject, SUBJECT_BYTES_MAX))
+        return STATUS_BAD_VALUE;
+    subjects_id(machine, topic, subject, &id);
+    if (machine_find_question(machine, &id, &index) == STATUS_OK) return STATUS_DUPLICATE;
+    uint32_t hypotheses = machine->topics.slots[topic].shown.record.terms.hypotheses_count;
+    struct row *row = row_create(subjects_home(machine), &id, topic, hypotheses, subject);
+    if (setting->charged > charged_max) return STATUS_STATE_FULL;
+    TRY(row_load(subjects_home(machine), &row, machine_roster(machine), setting->now_us,
+                 charged_max - setting->charged, reader));
+    TRY(subjects_check_loaded(machine, row));
+    subjects_admit(machine, row);
+    return STATUS_OK;
+}
+
+enum status subjects_load(struct machine *machine, struct reader *reader) {
+    uint64_t count, charged_max = machine->setting.charged + machine->setting.budget;
+    if (machine->setting.rules < RULES_TOPICS) return machine->topics.used == 0 ? STATUS_OK : STATUS_CONFLICT;
+    TRY(subjects_load_numbers(&machine->registry, reader));
+    TRY(topic_table_load(&machine->topics, &machine->setting, machine_roster(machine), reader));
+    TRY(subjects_load_sweep(machine, reader));
+    TRY(reader_u64_to(reader, machine->subjects.capacity, &count));
+    for (uint64_t i = 0; i < count; i++) TRY(subjects_load_row(machine, charged_max, reader));
+    subjects_seal(machine);
+    return STATUS_OK;
+}

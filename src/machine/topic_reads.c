@@ -1,0 +1,178 @@
+#include "machine/topic_reads.h"
+
+#include "base/check.h"
+#include "crypto/sha256.h"
+#include "machine/state.h"
+
+/* Topics. */
+
+static bool topic_name_precedes(struct slice a, struct slice b) {
+    size_t bytes = num_min_size(a.bytes, b.bytes);
+    int order = bytes > 0 ? memcmp(a.data, b.data, bytes) : 0;
+    return order != 0 ? order < 0 : a.bytes < b.bytes;
+}
+
+bool machine_topic_next(const struct machine *machine, struct slice after, struct machine_topic *ret_topic) {
+    const struct machine_topic *next = NULL;
+    for (uint32_t slot = 0; slot < TOPICS_MAX; slot++) {
+        const struct machine_topic *topic = &machine->topics.slots[slot].shown;
+        if (!topic_table_has(&machine->topics, slot) || !topic_name_precedes(after, topic->record.name)) continue;
+        if (next == NULL || topic_name_precedes(topic->record.name, next->record.name)) next = topic;
+    }
+    if (next != NULL) *ret_topic = *next;
+    return next != NULL;
+}
+
+enum status machine_find_topic(const struct machine *machine, struct slice name, struct machine_topic *ret_topic) {
+    uint32_t slot;
+    TRY(topic_table_find(&machine->topics, name, &slot));
+    *ret_topic = machine->topics.slots[slot].shown;
+    return STATUS_OK;
+}
+
+bool machine_topic_proposal(const struct machine *machine, uint32_t member, uint32_t i, struct item *ret_item,
+                            struct slice *ret_bytes) {
+    if (member >= machine->topics.members || i >= machine->topics.voters[member].count) return false;
+    const struct topic_proposal *proposal = &machine->topics.voters[member].proposals[i];
+    struct reader reader = reader_of(slice_of(proposal->item, proposal->item_bytes));
+    MUST(item_take(&reader, ret_item, ret_bytes));
+    return true;
+}
+
+/* Subjects. An index is a mark and the row's offset in the pool. */
+
+enum { SUBJECT_INDEX_BIT = 62 };
+
+bool machine_is_subject(uint64_t index) { return index >> SUBJECT_INDEX_BIT == 1; }
+
+uint64_t subjects_index(const struct machine *machine, const struct row *row) {
+    return UINT64_C(1) << SUBJECT_INDEX_BIT | (uint64_t)((const uint8_t *)row - machine->pool.region);
+}
+
+static const struct row *subjects_row_at(const struct machine *machine, uint64_t index) {
+    uint64_t offset = index ^ UINT64_C(1) << SUBJECT_INDEX_BIT;
+    CHECK(offset < machine->pool.used);
+    return (const struct row *)(const void *)(machine->pool.region + offset);
+}
+
+void subjects_belief_at(const struct machine *machine, uint64_t index, struct record_belief *ret_belief) {
+    const struct row *row = subjects_row_at(machine, index);
+    struct row_extra extra;
+    row_belief(row, subjects_topic(machine, row), ret_belief, &extra);
+}
+
+struct machine_question subjects_question_at(const struct machine *machine, uint64_t index) {
+    const struct row *row = subjects_row_at(machine, index);
+    struct record_belief belief;
+    struct row_extra extra;
+    row_belief(row, subjects_topic(machine, row), &belief, &extra);
+    return (struct machine_question){.number = extra.number,
+                                     .is_forgotten = row->reports == 0 && extra.kept_until_us == 0,
+                                     .asker = MEMBERS_MAX,
+                                     .evidence = listing_question(subjects_unpack(machine, row)),
+                                     .verdict_leaf = extra.verdict_leaf};
+}
+
+enum status machine_subject_id(const struct machine *machine, const struct item_subject *subject,
+                               struct question_id *ret_id) {
+    uint32_t slot;
+    TRY(topic_table_find(&machine->topics, subject->topic, &slot));
+    subjects_id(machine, slot, subject->text, ret_id);
+    return STATUS_OK;
+}
+
+uint64_t machine_subjects_count(const struct machine *machine) { return machine->subjects.trie.count; }
+
+bool machine_subject_next(const struct machine *machine, const struct question_id *after, uint64_t *ret_index) {
+    struct hash key = after != NULL ? topic_key_of_question(after) : (struct hash){{0}};
+    const struct trie_leaf *leaf = trie_next(&machine->subjects.trie, after != NULL ? &key : NULL);
+    if (leaf != NULL) *ret_index = subjects_index(machine, (const struct row *)leaf);
+    return leaf != NULL;
+}
+
+struct machine_subject machine_subject(const struct machine *machine, uint64_t index) {
+    const struct row *row = subjects_row_at(machine, index);
+    return (struct machine_subject){
+        row_id(row), {subjects_topic(machine, row)->name, row_subject(row)}, row->reports};
+}
+
+void machine_subject_report(const struct machine *machine, uint64_t index, uint32_t i,
+                            struct machine_report *ret_report) {
+    row_report(subjects_row_at(machine, index), i, ret_report);
+}
+
+/* Lists. */
+
+static struct list_entry topic_entry_at(const struct machine *machine, const struct trie_leaf *leaf) {
+    const struct row *row = subjects_find(machine, &((const struct topic_listed *)leaf)->id);
+    struct record_belief belief;
+    struct row_extra extra;
+    struct list_entry buffer;
+    row_belief(row, subjects_topic(machine, row), &belief, &extra);
+    const struct list_entry *entry = subjects_entry(&belief, &extra, &buffer);
+    CHECK(entry != NULL);
+    return *entry;
+}
+
+struct topic_walk {
+    const struct machine *machine;
+    machine_list_visit *visit;
+    void *context;
+};
+
+static bool topic_walk_leaf(void *context, struct trie_leaf *leaf) {
+    const struct topic_walk *walk = context;
+    struct list_entry entry = topic_entry_at(walk->machine, leaf);
+    walk->visit(walk->context, &entry, &((const struct topic_listed *)leaf)->id);
+    return true;
+}
+
+enum status machine_list_each(const struct machine *machine, struct slice topic, machine_list_visit *visit,
+                              void *context) {
+    struct topic_walk walk = {machine, visit, context};
+    uint32_t slot;
+    TRY(topic_table_find(&machine->topics, topic, &slot));
+    trie_each(&machine->topics.slots[slot].list, TRIE_NEVER, topic_walk_leaf, &walk);
+    return STATUS_OK;
+}
+
+/* Proofs. */
+
+enum status machine_subject_proof(const struct machine *machine, uint64_t index, struct writer *ret_record,
+                                  struct trie_path *ret_path) {
+    struct record_belief belief;
+    if (!machine_is_subject(index)) return STATUS_UNKNOWN_QUESTION;
+    subjects_belief_at(machine, index, &belief);
+    record_belief_put(ret_record, RECORD_QUESTION, &belief);
+    (void)trie_prove(&machine->subjects.trie, &subjects_row_at(machine, index)->leaf.key, ret_path);
+    return writer_status(ret_record);
+}
+
+enum status machine_topic_proof(const struct machine *machine, struct slice topic, struct writer *ret_record,
+                                struct trie_path *ret_path) {
+    uint32_t slot;
+    TRY(topic_table_find(&machine->topics, topic, &slot));
+    if (machine->setting.height == 0) return STATUS_NOT_FINAL;
+    record_topic_put(ret_record, &machine->topics.slots[slot].shown.record);
+    (void)trie_prove(&machine->topics.trie, &machine->topics.slots[slot].leaf.key, ret_path);
+    return writer_status(ret_record);
+}
+
+enum status machine_absence_proof(const struct machine *machine, const struct item_subject *subject,
+                                  struct trie_absence *ret_absence) {
+    uint8_t line[LIST_ENTRY_BYTES_MAX];
+    struct writer writer = writer_of(line, sizeof line);
+    struct hash key = topic_key_of_text(subject->text);
+    uint32_t slot;
+    TRY(topic_table_find(&machine->topics, subject->topic, &slot));
+    const struct trie *list = &machine->topics.slots[slot].list;
+    if (trie_find(list, &key) != NULL) return STATUS_CONFLICT;
+    const struct trie_leaf *neighbour = trie_prove(list, &key, &ret_absence->path);
+    ret_absence->key = ret_absence->value = (struct hash){{0}};
+    if (neighbour == NULL) return STATUS_OK;
+    struct list_entry entry = topic_entry_at(machine, neighbour);
+    list_entry_put(&writer, &entry);
+    ret_absence->key = neighbour->key;
+    sha256_of(writer_slice(&writer), &ret_absence->value);
+    return STATUS_OK;
+}

@@ -1,0 +1,295 @@
+#include "machine/topics.h"
+
+#include "base/check.h"
+#include "belief/listing.h"
+#include "crypto/sha256.h"
+
+size_t topic_table_bytes(uint32_t members) {
+    return arena_rounded(TOPICS_MAX * sizeof(struct topic_slot)) +
+           arena_rounded(members * sizeof(struct topic_voter)) +
+           (size_t)members * TOPIC_PROPOSALS_MAX * arena_rounded(TOPIC_ITEM_BYTES_MAX);
+}
+
+void topic_table_init(struct topic_table *table, struct arena *arena, uint32_t members) {
+    *table = (struct topic_table){.members = members};
+    table->slots = arena_need(arena, TOPICS_MAX * sizeof *table->slots);
+    table->voters = arena_need(arena, members * sizeof *table->voters);
+    for (uint32_t m = 0; m < members; m++)
+        for (uint32_t i = 0; i < TOPIC_PROPOSALS_MAX; i++)
+            table->voters[m].proposals[i].item = arena_need(arena, TOPIC_ITEM_BYTES_MAX);
+}
+
+/* Topics. */
+
+static void topic_adopt(struct topic_table *table, uint32_t slot, struct slice bytes, uint64_t height) {
+    struct topic_slot *topic = &table->slots[slot];
+    struct reader reader = reader_of(slice_of(topic->item, bytes.bytes));
+    struct item item;
+    CHECK(bytes.bytes <= sizeof topic->item);
+    memcpy(topic->item, bytes.data, bytes.bytes);
+    topic->item_bytes = (uint32_t)bytes.bytes;
+    MUST(item_take(&reader, &item, NULL));
+    struct hash key = topic_key_of_text(item.topic.name);
+    topic->shown.record.name = item.topic.name;
+    topic->shown.record.terms = item.topic.terms;
+    topic->shown.record.height = height;
+    topic->leaf = trie_leaf_new(&key);
+    topic->is_stale = true;
+    topic->is_revised = topic_table_has(table, slot);
+    table->used |= UINT64_C(1) << slot;
+}
+
+void topic_table_adopt_threats(struct topic_table *table, uint64_t height) {
+    uint8_t bytes[TOPIC_ITEM_BYTES_MAX];
+    struct writer writer = writer_of(bytes, sizeof bytes);
+    struct item item = {.kind = ITEM_TOPIC, .topic.name = slice_of_text(TOPIC_THREATS)};
+    topic_terms_threats(&item.topic.terms);
+    item_put(&writer, &item);
+    topic_adopt(table, 0, writer_slice(&writer), height);
+}
+
+enum status topic_table_find(const struct topic_table *table, struct slice name, uint32_t *ret_slot) {
+    for (uint32_t slot = 0; slot < TOPICS_MAX; slot++) {
+        if (!topic_table_has(table, slot) || !slice_equal(table->slots[slot].shown.record.name, name)) continue;
+        *ret_slot = slot;
+        return STATUS_OK;
+    }
+    return table->used == 0 ? STATUS_OLDER_RULES : STATUS_UNKNOWN_TOPIC;
+}
+
+/* Proposals. */
+
+/* Reports stay, so they must keep their meaning and their audience. */
+static enum status topic_check_change(const struct topic_terms *before, const struct topic_terms *after) {
+    if (before->hypotheses_count != after->hypotheses_count) return STATUS_WRONG_HYPOTHESES;
+    for (uint32_t j = 0; j < before->hypotheses_count; j++)
+        if (!slice_equal(before->hypotheses[j], after->hypotheses[j])) return STATUS_WRONG_HYPOTHESES;
+    return after->marking >= before->marking ? STATUS_OK : STATUS_NOT_ALLOWED;
+}
+
+enum status topic_table_check(const struct topic_table *table, const struct item_topic *proposal) {
+    uint32_t slot;
+    enum status found = topic_table_find(table, proposal->name, &slot);
+    if (found == STATUS_OLDER_RULES) return found;
+    if (proposal->is_end) return found == STATUS_OK && slot == 0 ? STATUS_NOT_ALLOWED : STATUS_OK;
+    TRY(listing_check(&proposal->terms));
+    if (found != STATUS_OK) return table->used == UINT64_MAX ? STATUS_TOO_MANY : STATUS_OK;
+    const struct topic_slot *topic = &table->slots[slot];
+    return topic->is_ending ? STATUS_CONFLICT : topic_check_change(&topic->shown.record.terms, &proposal->terms);
+}
+
+static void topic_voter_drop(struct topic_voter *voter, uint32_t i) {
+    struct topic_proposal spare = voter->proposals[i];
+    for (voter->count--; i < voter->count; i++) voter->proposals[i] = voter->proposals[i + 1];
+    voter->proposals[voter->count] = spare;
+}
+
+static void topic_voter_withdraw(struct topic_voter *voter, const struct hash *name) {
+    for (uint32_t i = voter->count; i > 0; i--)
+        if (hash_equal(&voter->proposals[i - 1].name, name)) topic_voter_drop(voter, i - 1);
+}
+
+static const struct topic_proposal *topic_voter_add(struct topic_voter *voter, const struct hash *name,
+                                                    struct slice bytes, uint64_t made_us) {
+    CHECK(bytes.bytes <= TOPIC_ITEM_BYTES_MAX);
+    topic_voter_withdraw(voter, name);
+    if (voter->count == TOPIC_PROPOSALS_MAX) topic_voter_drop(voter, 0);
+    struct topic_proposal *proposal = &voter->proposals[voter->count++];
+    proposal->name = *name;
+    proposal->made_us = made_us;
+    proposal->item_bytes = (uint32_t)bytes.bytes;
+    memcpy(proposal->item, bytes.data, bytes.bytes);
+    sha256_of(bytes, &proposal->digest);
+    return proposal;
+}
+
+static bool topic_has_lapsed(const struct topic_proposal *proposal, uint64_t now_us) {
+    return now_us - proposal->made_us >= TOPIC_PROPOSAL_LIFETIME_US;
+}
+
+static uint32_t topic_count_votes(const struct topic_table *table, const struct topic_proposal *newest) {
+    uint32_t votes = 0;
+    for (uint32_t m = 0; m < table->members; m++) {
+        for (uint32_t i = 0; i < table->voters[m].count; i++) {
+            const struct topic_proposal *other = &table->voters[m].proposals[i];
+            votes += hash_equal(&other->digest, &newest->digest) && !topic_has_lapsed(other, newest->made_us);
+        }
+    }
+    return votes;
+}
+
+static bool topic_holds_already(const struct topic_table *table, const struct hashed_item *hashed) {
+    uint32_t slot;
+    if (topic_table_find(table, hashed->item->topic.name, &slot) != STATUS_OK || table->slots[slot].is_ending)
+        return hashed->item->topic.is_end;
+    return slice_equal(hashed->bytes, slice_of(table->slots[slot].item, table->slots[slot].item_bytes));
+}
+
+static void topic_carry_out(struct topic_table *table, const struct hashed_item *hashed, uint64_t height) {
+    uint32_t slot;
+    if (topic_table_find(table, hashed->item->topic.name, &slot) != STATUS_OK)
+        slot = (uint32_t)__builtin_ctzll(~table->used);
+    if (hashed->item->topic.is_end)
+        table->slots[slot].is_ending = table->slots[slot].is_revised = true;
+    else
+        topic_adopt(table, slot, hashed->bytes, height);
+}
+
+enum status topic_table_propose(struct topic_table *table, const struct setting *setting, uint32_t member,
+                                const struct hashed_item *hashed) {
+    TRY(topic_table_check(table, &hashed->item->topic));
+    struct hash name = topic_key_of_text(hashed->item->topic.name);
+    if (topic_holds_already(table, hashed)) {
+        topic_voter_withdraw(&table->voters[member], &name);
+        return STATUS_OK;
+    }
+    const struct topic_proposal *made =
+        topic_voter_add(&table->voters[member], &name, hashed->bytes, setting->now_us);
+    if (topic_count_votes(table, made) < setting->context.quorum) return STATUS_OK;
+    for (uint32_t m = 0; m < table->members; m++) topic_voter_withdraw(&table->voters[m], &name);
+    topic_carry_out(table, hashed, setting->height);
+    return STATUS_OK;
+}
+
+void topic_table_silence(struct topic_table *table, uint32_t member) { table->voters[member].count = 0; }
+
+/* Lists. */
+
+static void topic_unlist(struct topic_slot *topic, struct pool *pool, const struct list_entry *entry) {
+    struct hash key = topic_key_of_text(entry->subject);
+    struct trie_leaf *leaf = trie_find(&topic->list, &key);
+    trie_remove(&topic->list, pool, &key);
+    pool_give(pool, leaf, sizeof(struct topic_listed));
+    topic->shown.disputed -= entry->is_disputed;
+    topic->shown.listed -= !entry->is_disputed && entry->outcome == 0;
+}
+
+static void topic_enlist(struct topic_slot *topic, struct pool *pool, const struct question_id *id,
+                         const struct list_entry *entry) {
+    uint8_t line[LIST_ENTRY_BYTES_MAX];
+    struct writer writer = writer_of(line, sizeof line);
+    struct hash key = topic_key_of_text(entry->subject);
+    struct topic_listed *listed = pool_take_raw(pool, sizeof *listed);
+    CHECK(listed != NULL);
+    *listed = (struct topic_listed){trie_leaf_new(&key), *id};
+    list_entry_put(&writer, entry);
+    trie_leaf_set(&listed->leaf, writer_slice(&writer), TRIE_NEVER);
+    trie_put(&topic->list, pool, &listed->leaf);
+    topic->shown.disputed += entry->is_disputed;
+    topic->shown.listed += !entry->is_disputed && entry->outcome == 0;
+}
+
+static bool topic_entries_equal(const struct list_entry *a, const struct list_entry *b) {
+    if (a == NULL || b == NULL) return a == b;
+    return a->outcome == b->outcome && a->support == b->support && a->is_disputed == b->is_disputed;
+}
+
+void topic_relist(struct topic_slot *topic, struct pool *pool, const struct question_id *id,
+                  const struct list_entry *before, const struct list_entry *after) {
+    if (topic_entries_equal(before, after)) return;
+    if (before != NULL) topic_unlist(topic, pool, before);
+    if (after != NULL) topic_enlist(topic, pool, id, after);
+    topic->is_stale = true;
+}
+
+static void topic_update_leaf(struct topic_table *table, struct pool *pool, struct topic_slot *topic) {
+    uint8_t bytes[RECORD_TOPIC_BYTES_MAX];
+    struct writer writer = writer_of(bytes, sizeof bytes);
+    trie_seal(&topic->list);
+    topic->shown.record.list = trie_root(&topic->list);
+    topic->shown.record.entries = topic->list.count;
+    record_topic_put(&writer, &topic->shown.record);
+    CHECK(writer_status(&writer) == STATUS_OK);
+    trie_leaf_set(&topic->leaf, writer_slice(&writer), TRIE_NEVER);
+    trie_put(&table->trie, pool, &topic->leaf);
+}
+
+static void topic_seal(struct topic_table *table, struct pool *pool, uint32_t slot) {
+    struct topic_slot *topic = &table->slots[slot];
+    if (topic->is_stale) topic_update_leaf(table, pool, topic);
+    if (topic->is_ending) {
+        CHECK(topic->shown.subjects == 0 && topic->list.count == 0);
+        trie_remove(&table->trie, pool, &topic->leaf.key);
+        table->used &= ~(UINT64_C(1) << slot);
+    }
+    topic->is_stale = topic->is_revised = topic->is_ending = false;
+}
+
+void topic_table_seal(struct topic_table *table, const struct setting *setting) {
+    for (uint32_t slot = 0; slot < TOPICS_MAX; slot++)
+        if (topic_table_has(table, slot)) topic_seal(table, setting->pool, slot);
+    trie_seal(&table->trie);
+    for (struct topic_voter *voter = table->voters; voter < table->voters + table->members; voter++)
+        while (voter->count > 0 && topic_has_lapsed(&voter->proposals[0], setting->now_us))
+            topic_voter_drop(voter, 0);
+}
+
+/* Snapshots. Each item follows a height or a time. */
+
+OUTLET_COVERS(struct topic_table, 32 + sizeof(struct trie));
+OUTLET_COVERS(struct topic_proposal, 88);
+
+void topic_table_save(const struct topic_table *table, struct outlet *outlet) {
+    outlet_put_u64(outlet, table->used);
+    for (uint32_t slot = 0; slot < TOPICS_MAX; slot++) {
+        if (!topic_table_has(table, slot)) continue;
+        outlet_put_u64(outlet, table->slots[slot].shown.record.height);
+        outlet_put(outlet, table->slots[slot].item, table->slots[slot].item_bytes);
+    }
+    for (const struct topic_voter *voter = table->voters; voter < table->voters + table->members; voter++) {
+        outlet_put_u32(outlet, voter->count);
+        for (uint32_t i = 0; i < voter->count; i++) {
+            outlet_put_u64(outlet, voter->proposals[i].made_us);
+            outlet_put(outlet, voter->proposals[i].item, voter->proposals[i].item_bytes);
+        }
+    }
+}
+
+static enum status topic_load_item(struct reader *reader, struct item *ret_item, struct slice *ret_bytes) {
+    TRY(item_take(reader, ret_item, ret_bytes));
+    if (ret_item->kind != ITEM_TOPIC) return STATUS_BAD_VALUE;
+    return ret_item->topic.is_end ? STATUS_OK : listing_check(&ret_item->topic.terms);
+}
+
+static enum status topic_load(struct topic_table *table, uint32_t slot, uint64_t height, struct reader *reader) {
+    struct item item;
+    struct slice bytes;
+    uint32_t other;
+    TRY(reader_u64_to(reader, height, &height));
+    TRY(topic_load_item(reader, &item, &bytes));
+    if (item.topic.is_end || (slot == 0) != slice_equal(item.topic.name, slice_of_text(TOPIC_THREATS)))
+        return STATUS_BAD_VALUE;
+    if (topic_table_find(table, item.topic.name, &other) == STATUS_OK) return STATUS_DUPLICATE;
+    topic_adopt(table, slot, bytes, height);
+    return STATUS_OK;
+}
+
+static enum status topic_voter_load(struct topic_voter *voter, uint32_t most, uint64_t now_us,
+                                    struct reader *reader) {
+    uint32_t count;
+    TRY(reader_u32_to(reader, most, &count));
+    for (uint32_t i = 0; i < count; i++) {
+        struct item item;
+        struct slice bytes;
+        uint64_t made_us;
+        TRY(reader_u64_to(reader, now_us, &made_us));
+        TRY(topic_load_item(reader, &item, &bytes));
+        struct hash name = topic_key_of_text(item.topic.name);
+        (void)topic_voter_add(voter, &name, bytes, made_us);
+    }
+    return STATUS_OK;
+}
+
+enum status topic_table_load(struct topic_table *table, const struct setting *setting, const struct roster *roster,
+                             struct reader *reader) {
+    uint64_t used;
+    TRY(reader_u64(reader, &used));
+    if (used % 2 == 0) return STATUS_BAD_VALUE;
+    table->used = 0;
+    for (uint32_t slot = 0; slot < TOPICS_MAX; slot++)
+        if (used >> slot & 1) TRY(topic_load(table, slot, setting->height, reader));
+    for (uint32_t m = 0; m < table->members; m++)
+        TRY(topic_voter_load(&table->voters[m], roster_has(roster, m) ? TOPIC_PROPOSALS_MAX : 0, setting->now_us,
+                             reader));
+    return STATUS_OK;
+}

@@ -1,0 +1,89 @@
+/* The topics that a quorum has adopted, each with its list, and the proposals that wait for one (docs/protocol.md 5).
+ *
+ * Invariants: from rules 5 on, slot 0 holds TOPIC_THREATS. A topic keeps its hypotheses, and its marking never gets
+ * weaker. Topics and proposals have memory of their own, so a full group can still vote. */
+#ifndef MACHINE_TOPICS_H
+#define MACHINE_TOPICS_H
+
+#include "base/arena.h"
+#include "crypto/trie.h"
+#include "machine/question_entry.h"
+#include "machine/topic_reads.h"
+
+/* A vote is for the situation in which it was cast: it lapses after 30 days. */
+#define TOPIC_PROPOSAL_LIFETIME_US (UINT64_C(30) * 86400 * 1000000)
+enum { TOPIC_ITEM_BYTES_MAX = TOPIC_TERMS_BYTES_MAX + TOPIC_NAME_BYTES_MAX + 8 };
+
+struct topic_slot {
+    struct trie_leaf leaf;
+    struct machine_topic shown; /* its texts are borrowed from `item` */
+    struct trie list;
+    bool is_stale;   /* its leaf is out of date */
+    bool is_revised; /* in the block that is being executed: its terms changed, or it ends */
+    bool is_ending;
+    uint32_t item_bytes;
+    uint8_t item[TOPIC_ITEM_BYTES_MAX]; /* the proposal that was adopted */
+};
+
+/* A leaf of a list. Its entry follows from the subject's row. */
+struct topic_listed {
+    struct trie_leaf leaf;
+    struct question_id id;
+};
+
+struct topic_proposal {
+    struct hash name; /* SHA-256 */
+    struct hash digest;
+    uint64_t made_us;
+    uint32_t item_bytes;
+    uint8_t *item;
+};
+
+struct topic_voter {
+    uint32_t count;
+    struct topic_proposal proposals[TOPIC_PROPOSALS_MAX]; /* oldest first; the unused ones hold the spare buffers */
+};
+
+struct topic_table {
+    struct topic_slot *slots;
+    uint64_t used; /* a bit for each slot */
+    struct topic_voter *voters;
+    uint32_t members;
+    struct trie trie;
+};
+
+_Static_assert(TOPICS_MAX == 64, "a word has a bit for each slot");
+
+static inline bool topic_table_has(const struct topic_table *table, uint32_t slot) {
+    return slot < TOPICS_MAX && (table->used >> slot & 1) != 0;
+}
+
+size_t topic_table_bytes(uint32_t members);
+/* Without any topic. The arena must be zeroed and large enough (checked). */
+void topic_table_init(struct topic_table *table, struct arena *arena, uint32_t members);
+void topic_table_adopt_threats(struct topic_table *table, uint64_t height);
+/* STATUS_OLDER_RULES, STATUS_UNKNOWN_TOPIC. */
+enum status topic_table_find(const struct topic_table *table, struct slice name, uint32_t *ret_slot) MUST_USE;
+
+/* STATUS_OLDER_RULES; STATUS_BAD_VALUE for terms that no list can have; STATUS_TOO_MANY topics;
+ * STATUS_WRONG_HYPOTHESES; STATUS_NOT_ALLOWED to weaken a marking or to end TOPIC_THREATS; STATUS_CONFLICT in the
+ * block in which the topic ends. */
+enum status topic_table_check(const struct topic_table *table, const struct item_topic *proposal) MUST_USE;
+/* With the same refusals. It replaces the member's proposal about that name; proposing what holds already only
+ * withdraws that. Once a quorum proposes the same, it holds, and all proposals about the name lapse. */
+enum status topic_table_propose(struct topic_table *table, const struct setting *setting, uint32_t member,
+                                const struct hashed_item *hashed) MUST_USE;
+void topic_table_silence(struct topic_table *table, uint32_t member);
+
+/* Replaces one entry of a subject with another; NULL stands for none. */
+void topic_relist(struct topic_slot *topic, struct pool *pool, const struct question_id *id,
+                  const struct list_entry *before, const struct list_entry *after);
+/* The end of a block: drops ended topics, which must be empty (checked), and old proposals, and updates the roots. */
+void topic_table_seal(struct topic_table *table, const struct setting *setting);
+
+/* Lists are not saved: they follow from the rows. */
+void topic_table_save(const struct topic_table *table, struct outlet *outlet);
+enum status topic_table_load(struct topic_table *table, const struct setting *setting, const struct roster *roster,
+                             struct reader *reader) MUST_USE;
+
+#endif
