@@ -28,20 +28,23 @@ static enum status take_title(struct json *json, void *form) {
     return ask_form_take_text(json, TITLE_BYTES_MAX, &ask_form_item(form)->title);
 }
 
-static enum status ask_form_take_hypotheses(struct json *json, void *form) {
-    struct item_ask *ask = ask_form_item(form);
+enum status form_take_hypotheses(struct json *json, struct slice *ret_hypotheses, uint32_t *ret_count) {
     bool is_first = true;
     bool more;
-    ask->hypotheses_count = 0;
+    *ret_count = 0;
     TRY(json_open_array(json));
     for (;;) {
         TRY(json_next_element(json, &is_first, &more));
         if (!more) break;
-        if (ask->hypotheses_count == HYPOTHESES_MAX) return STATUS_TOO_MANY;
-        TRY(ask_form_take_text(json, HYPOTHESIS_BYTES_MAX, &ask->hypotheses[ask->hypotheses_count]));
-        ask->hypotheses_count++;
+        if (*ret_count == HYPOTHESES_MAX) return STATUS_TOO_MANY;
+        TRY(ask_form_take_text(json, HYPOTHESIS_BYTES_MAX, &ret_hypotheses[*ret_count]));
+        ++*ret_count;
     }
-    return ask->hypotheses_count >= HYPOTHESES_MIN ? STATUS_OK : STATUS_WRONG_HYPOTHESES;
+    return *ret_count >= HYPOTHESES_MIN ? STATUS_OK : STATUS_WRONG_HYPOTHESES;
+}
+
+static enum status ask_form_take_hypotheses(struct json *json, void *form) {
+    return form_take_hypotheses(json, ask_form_item(form)->hypotheses, &ask_form_item(form)->hypotheses_count);
 }
 
 static enum status ask_form_take_mode(struct json *json, void *form) {
@@ -115,7 +118,7 @@ static enum status take_min_margin(struct json *json, void *form) {
     return STATUS_OK;
 }
 
-static enum status take_seconds(struct json *json, int64_t low, uint64_t *ret_us) {
+enum status form_take_seconds(struct json *json, int64_t low, uint64_t *ret_us) {
     int64_t us;
     enum status status = number_take(json, 6, low, (int64_t)QUESTION_DURATION_MAX_US, &us);
     if (status != STATUS_OK) return status == STATUS_TOO_FINE ? STATUS_BAD_VALUE : status;
@@ -124,15 +127,15 @@ static enum status take_seconds(struct json *json, int64_t low, uint64_t *ret_us
 }
 
 static enum status take_window(struct json *json, void *form) {
-    return take_seconds(json, 1, &ask_form_item(form)->window_us);
+    return form_take_seconds(json, 1, &ask_form_item(form)->window_us);
 }
 
 static enum status take_deadline(struct json *json, void *form) {
-    return take_seconds(json, 0, &ask_form_item(form)->deadline_us);
+    return form_take_seconds(json, 0, &ask_form_item(form)->deadline_us);
 }
 
 static enum status take_lifetime(struct json *json, void *form) {
-    return take_seconds(json, 1, &ask_form_item(form)->about.lifetime_us);
+    return form_take_seconds(json, 1, &ask_form_item(form)->about.lifetime_us);
 }
 
 static enum status take_canary(struct json *json, void *form) {

@@ -102,6 +102,34 @@ static enum status evidence_form_take_observed_at(struct json *json, void *form)
     return number_take_time(json, &((struct draft *)form)->item.tell.observed_us);
 }
 
+static struct item_subject *evidence_form_subject(struct draft *draft) {
+    return draft->item.kind == ITEM_TELL ? &draft->item.tell.subject : &draft->item.retract.subject;
+}
+
+static enum status evidence_form_take_topic(struct json *json, void *form) {
+    struct slice *topic = &evidence_form_subject(form)->topic;
+    TRY(json_take_string(json, topic));
+    return topic_name_valid(*topic) ? STATUS_OK : STATUS_BAD_VALUE;
+}
+
+static enum status evidence_form_take_subject(struct json *json, void *form) {
+    struct draft *draft = form;
+    struct slice *text = &evidence_form_subject(draft)->text;
+    TRY(json_take_string(json, text));
+    if (text->bytes > 8 * SUBJECT_BYTES_MAX) return STATUS_TOO_LARGE;
+    if (draft->spell != NULL) *text = slice_of(draft->subject, draft->spell(*text, draft->subject));
+    return text->bytes > 0 ? STATUS_OK : STATUS_BAD_VALUE;
+}
+
+/* Either an id, or a topic and a subject. */
+static enum status evidence_form_check_target(struct draft *draft, bool has_id, struct refusal *ret_refusal) {
+    const struct item_subject *subject = evidence_form_subject(draft);
+    int named = (subject->topic.bytes > 0) + (subject->text.bytes > 0);
+    if (named == (has_id ? 0 : 2)) return STATUS_OK;
+    if (named == 0) return refusal_say(ret_refusal, STATUS_MISSING, "question: the field is missing");
+    return refusal_say(ret_refusal, STATUS_BAD_VALUE, "give either question, or both topic and subject");
+}
+
 enum {
     QUESTION,
     OBSERVATION,
@@ -113,11 +141,13 @@ enum {
     CONTENT,
     CONTENT_BASE64,
     OBSERVED_AT,
+    TOPIC,
+    SUBJECT,
     TELL_FIELDS
 };
 
 static const struct json_field tell_fields[TELL_FIELDS] = {
-    [QUESTION] = {"question", evidence_form_take_question, true, "expected 32 hexadecimal digits"},
+    [QUESTION] = {"question", evidence_form_take_question, false, "expected 32 hexadecimal digits"},
     [OBSERVATION] = {"observation", evidence_form_take_observation, true, "expected text of 1 to 128 bytes"},
     [LLR] = {"llr", evidence_form_take_llr, false, NULL},
     [LOGLIK] = {"loglik", evidence_form_take_loglik, false, "expected a list with one number for each hypothesis"},
@@ -129,6 +159,8 @@ static const struct json_field tell_fields[TELL_FIELDS] = {
                         "expected 1 to 65536 bytes in padded base64"},
     [OBSERVED_AT] = {"observed_at", evidence_form_take_observed_at, false,
                      "expected an RFC 3339 time, or microseconds since 1970"},
+    [TOPIC] = {"topic", evidence_form_take_topic, false, "expected the name of a topic"},
+    [SUBJECT] = {"subject", evidence_form_take_subject, false, "expected text that is not blank"},
 };
 
 /* How many of the fields in `mask` are there. */
@@ -165,9 +197,11 @@ enum status form_take_tell(struct json *json, struct draft *draft, struct refusa
     draft->item.kind = ITEM_TELL;
     draft->content = draft->value = draft->unit = slice_of(NULL, 0);
     tell->subject = (struct item_subject){.topic.bytes = 0};
+    tell->question = (struct question_id){{0}};
     tell->observed_us = 0;
     tell->is_value = false;
     TRY(json_take_object(json, tell_fields, TELL_FIELDS, draft, &present, ret_refusal));
+    TRY(evidence_form_check_target(draft, present >> QUESTION & 1, ret_refusal));
     tell->has_content = draft->content.bytes > 0;
     tell->content = (struct hash){{0}};
     TRY(evidence_form_check_tell(draft, present, ret_refusal));
@@ -214,14 +248,18 @@ static enum status evidence_form_take_retract_observation(struct json *json, voi
 
 enum status form_take_retract(struct json *json, struct draft *draft, struct refusal *ret_refusal) {
     static const struct json_field fields[] = {
-        {"question", evidence_form_take_retract_question, true, "expected 32 hexadecimal digits"},
+        {"question", evidence_form_take_retract_question, false, "expected 32 hexadecimal digits"},
         {"observation", evidence_form_take_retract_observation, true, "expected text of 1 to 128 bytes"},
+        {"topic", evidence_form_take_topic, false, "expected the name of a topic"},
+        {"subject", evidence_form_take_subject, false, "expected text that is not blank"},
     };
     uint32_t present;
     draft->item.kind = ITEM_RETRACT;
+    draft->item.retract.question = (struct question_id){{0}};
     draft->item.retract.subject = (struct item_subject){.topic.bytes = 0};
     draft->content = slice_of(NULL, 0);
     TRY(json_take_object(json, fields, sizeof fields / sizeof fields[0], draft, &present, ret_refusal));
+    TRY(evidence_form_check_target(draft, present >> QUESTION & 1, ret_refusal));
     return evidence_check_item(&draft->item, ret_refusal);
 }
 

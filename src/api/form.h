@@ -7,6 +7,7 @@
  *     retract  {question, observation}
  *     close    {question}
  *
+ * A tell or retract may have {topic, subject} in place of its question, whose id is then left at zeros.
  * Amounts are in nats, durations in seconds. Invariant: a draft that comes back with STATUS_OK satisfies item_valid;
  * the replica does the checks that need the state, such as whether the question exists. */
 #ifndef API_FORM_H
@@ -41,6 +42,10 @@ enum status form_take_tell(struct json *json, struct draft *draft, struct refusa
 enum status form_settle_value(struct draft *draft, const struct about *about, struct refusal *ret_refusal) MUST_USE;
 enum status form_take_retract(struct json *json, struct draft *draft, struct refusal *ret_refusal) MUST_USE;
 enum status form_take_close(struct json *json, struct draft *draft, struct refusal *ret_refusal) MUST_USE;
+
+/* Single values: 2 .. HYPOTHESES_MAX texts; a duration of at least `low` microseconds. */
+enum status form_take_hypotheses(struct json *json, struct slice *ret_hypotheses, uint32_t *ret_count) MUST_USE;
+enum status form_take_seconds(struct json *json, int64_t low, uint64_t *ret_us) MUST_USE;
 
 /* 32 hex characters; STATUS_BAD_FORMAT. */
 enum status form_read_question(struct slice text, struct question_id *ret_question) MUST_USE;

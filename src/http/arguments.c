@@ -21,6 +21,16 @@ enum status key_family(struct request *request, struct slice key, struct refusal
     return STATUS_OK;
 }
 
+enum status key_topic(struct request *request, struct slice key, struct refusal *ret_refusal) {
+    if (!topic_name_valid(key))
+        return refusal_say(ret_refusal, STATUS_BAD_FORMAT,
+                           "a topic's name is a lower-case letter, then up to %d such letters, digits and hyphens",
+                           TOPIC_NAME_BYTES_MAX - 1);
+    memcpy(request->topic, key.data, key.bytes);
+    request->topic[key.bytes] = '\0';
+    return STATUS_OK;
+}
+
 /* "2-0". */
 static enum status argument_take_proof(struct slice key, struct request *request) {
     const uint8_t *hyphen = memchr(key.data, '-', key.bytes);
@@ -176,6 +186,11 @@ static enum status argument_take_order(struct request *request, const char *valu
     return STATUS_OK;
 }
 
+static enum status argument_take_subject(struct request *request, const char *value) {
+    request->subject = value;
+    return utf8_valid(slice_of_text(value)) ? STATUS_OK : STATUS_BAD_FORMAT;
+}
+
 static enum status argument_take_text(struct request *request, const char *value) {
     request->questions.text = value;
     return utf8_valid(slice_of_text(value)) ? STATUS_OK : STATUS_BAD_FORMAT;
@@ -215,6 +230,7 @@ const struct argument_kind argument_own = {argument_take_own, "true or false"};
 const struct argument_kind argument_question = {argument_take_question, "a question id of 32 hexadecimal digits"};
 const struct argument_kind argument_read = {argument_take_read, "local, committed or final"};
 const struct argument_kind argument_status = {argument_take_status, "open, decided or undecided"};
+const struct argument_kind argument_subject = {argument_take_subject, "UTF-8 text"};
 const struct argument_kind argument_text = {argument_take_text, "UTF-8 text"};
 const struct argument_kind argument_types = {argument_take_types,
                                              "event types separated by commas, such as posterior,verdict"};

@@ -46,6 +46,7 @@ void questions_load(struct http *http) {
         struct record_belief belief;
         MUST(machine_belief_at(machine, places[i].index, &belief));
         (void)catalog_note(http_catalog(http), places[i].number, &belief, places[i].is_own);
+        lookup_note(http_prefixes(http), &belief);
     }
     free(places);
 }
@@ -56,6 +57,7 @@ void questions_note(struct http *http, const struct record_belief *belief) {
     MUST(machine_find_question(machine, &belief->question, &index));
     struct machine_question question = machine_question(machine, index);
     uint32_t row = catalog_note(http_catalog(http), question.number, belief, question.asker == http_self(http));
+    lookup_note(http_prefixes(http), belief);
     if (question.is_forgotten) {
         catalog_forget(http_catalog(http), row);
         if (belief->verdict_height > 0) http_publisher(http)->forgotten_height = belief->height;

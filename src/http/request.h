@@ -7,6 +7,7 @@
 #include "api/catalog.h"
 #include "api/cursor.h"
 #include "http/http.h"
+#include "http/lookup.h"
 #include "http/page.h"
 #include "http/ready.h"
 #include "http/receipts.h"
@@ -71,12 +72,14 @@ struct request {
     struct question_id id;            /* of routes with a question */
     uint8_t family[FAMILY_BYTES_MAX]; /* of routes with a family: its name */
     uint32_t family_bytes;
-    bool is_proxied;      /* it came through a proxy (http/origin.h) */
-    bool ends_connection; /* it is answered without reading the body */
-    uint32_t member;      /* of routes with a proof: against whom, */
-    uint32_t proof;       /* and which one */
-    enum status problem;  /* of routes with a kind of problem */
-    uint64_t epoch;       /* of routes with an epoch */
+    char topic[TOPIC_NAME_BYTES_MAX + 1]; /* of routes with a topic */
+    const char *subject;                  /* as the client spelled it; NULL: none */
+    bool is_proxied;                      /* it came through a proxy (http/origin.h) */
+    bool ends_connection;                 /* it is answered without reading the body */
+    uint32_t member;                      /* of routes with a proof: against whom, */
+    uint32_t proof;                       /* and which one */
+    enum status problem;                  /* of routes with a kind of problem */
+    uint64_t epoch;                       /* of routes with an epoch */
     /* Of routes with a file of the page. */
     const struct page_file *page_file;
     bool is_packed;                 /* the answer, by gzip */
@@ -127,6 +130,7 @@ struct request {
     struct request *previous;
     struct submission submission;
     struct history_page evidence;
+    struct lookup_run lookup;
 };
 
 /* answer.c: each request is answered once. */

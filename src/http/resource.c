@@ -13,6 +13,10 @@ size_t http_body_bytes_max(const struct http *http) { return http->body_bytes_ma
 struct catalog *http_catalog(struct http *http) {
     return &http->catalog;
 }
+struct lookup_prefixes *http_prefixes(struct http *http) {
+    return &http->prefixes;
+}
+
 struct mentions *http_mentions(struct http *http) {
     return &http->mentions;
 }

@@ -6,6 +6,7 @@
 #include "api/notes.h"
 #include "http/causes.h"
 #include "http/request.h"
+#include "machine/topic_reads.h"
 
 /* Batches of each lane that one answer shows at most. */
 enum { HISTORY_BATCHES_MAX = 64 };
@@ -41,6 +42,7 @@ void http_look(struct http *http, struct situation *ret_situation);
 size_t http_body_bytes_max(const struct http *http);
 const struct metrics_http *http_metrics(struct http *http);
 struct catalog *http_catalog(struct http *http);
+struct lookup_prefixes *http_prefixes(struct http *http);
 struct mentions *http_mentions(struct http *http);
 struct sidecar *http_timeline(struct http *http);
 struct certified *http_certified(struct http *http);
@@ -70,6 +72,13 @@ void questions_note(struct http *http, const struct record_belief *belief);
 bool questions_find(struct request *request, uint64_t *ret_index, struct record_belief *ret_belief);
 void questions_handle_list(struct request *request);
 void questions_handle_history(struct request *request);
+
+/* topics.c, lookup.c */
+/* The topic that the path names. False: there is none, and the request is answered. */
+bool topics_find_named(struct request *request, struct machine_topic *ret_topic);
+void topics_handle_list(struct request *request);
+void topics_handle_one(struct request *request);
+void lookup_handle(struct request *request);
 
 /* reads.c */
 void reads_handle_question(struct request *request);

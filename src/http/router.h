@@ -32,10 +32,11 @@ struct route {
     const char *method; /* GET answers HEAD as well */
     /* {name} is one segment; {+name} may contain slashes (RFC 6570); a final slash is optional. */
     const char *path;
-    enum role role;                          /* the least that is needed; only routes above ROLE_READ keep a body */
+    enum role role;                          /* the least that is needed */
     void (*handle)(struct request *request); /* answers it or lets it wait; a waiting read is handled again */
     route_key *keys[ROUTE_KEYS_MAX];
     struct route_argument arguments[ROUTE_ARGUMENTS_MAX];
+    bool has_body;    /* a read that keeps its body, as every write does */
     bool is_volatile; /* its answers get no ETag */
     bool is_probe;    /* for monitoring: never rate-limited, and open to the services of this machine */
 };

@@ -46,6 +46,16 @@ const struct route routes[] = {
     {"GET", "/v1/events", ROLE_READ, .handle = stream_handle, .is_volatile = true,
         .arguments = {{"types", &argument_types, NULL}, {"question", &argument_question, NULL}}},
 
+    /* Topics. */
+    {"GET", "/v1/topics", ROLE_READ, .handle = topics_handle_list},
+    {"GET", "/v1/topics/{topic}", ROLE_READ, .handle = topics_handle_one, .keys = {key_topic}},
+    {"POST", "/v1/topics/{topic}/proposals", ROLE_ADMIN, .handle = writes_handle_proposal,
+        .keys = {key_topic}, .arguments = {ROUTE_ACK("committed")}},
+    {"GET", "/v1/topics/{topic}/lookup", ROLE_READ, .handle = lookup_handle,
+        .keys = {key_topic}, .arguments = {{"subject", &argument_subject, NULL}}},
+    {"POST", "/v1/topics/{topic}/lookup", ROLE_READ, .handle = lookup_handle, .has_body = true, .is_volatile = true,
+        .keys = {key_topic}},
+
     /* What can be verified offline. */
     {"GET", "/v1/certificates", ROLE_READ, .handle = certificates_handle_list, .arguments = {ROUTE_PAGED("100")}},
     {"GET", "/v1/certificates/{question}", ROLE_READ, .handle = certificates_handle_question, .keys = {key_question}},

@@ -57,7 +57,7 @@ static enum status reserve_body(struct request *request, size_t bytes) {
 /* Takes a piece of the body. MHD_NO drops the connection after too much unwanted data. */
 static enum MHD_Result take_body(struct request *request, const char *data, size_t bytes) {
     struct refusal refusal;
-    bool is_wanted = !request->is_answered && request->route->role > ROLE_READ;
+    bool is_wanted = !request->is_answered && (request->route->role > ROLE_READ || request->route->has_body);
     if (is_wanted) {
         enum status status = reserve_body(request, bytes);
         if (status == STATUS_OK) {
@@ -144,6 +144,7 @@ static void server_on_completed(void *context, struct MHD_Connection *connection
     text_free(&request->text);
     text_free(&request->submission.asked);
     text_free(&request->evidence.text);
+    text_free(&request->lookup.text);
     ready_release(request->ready);
     free(request);
     *state = NULL;

@@ -76,6 +76,7 @@ struct http {
     struct events events;
     struct streams streams;
     struct catalog catalog;
+    struct lookup_prefixes prefixes;
     struct mentions mentions;
     struct sidecar timeline;
     struct publisher publisher;

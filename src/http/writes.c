@@ -6,6 +6,8 @@
 
 #include "api/late.h"
 #include "api/proposal.h"
+#include "api/terms.h"
+#include "api/topic.h"
 #include "base/check.h"
 #include "crypto/secret.h"
 #include "exchange/subject.h"
@@ -24,8 +26,11 @@ static enum status refuse_item(const struct request *request, enum item_kind kin
         {ITEM_TELL, STATUS_BAD_HASH, "content: it does not match the SHA-256 in the item before it"},
         {ITEM_ASK, STATUS_NOT_ALLOWED,
          "the family belongs to the member that asked its first question: choose another name"},
+        {ITEM_ASK, STATUS_CONFLICT,
+         "canary: with the terms of an import this is a topic's subject, which can't be one"},
         {ITEM_ASK, STATUS_FAMILY_CLOSED, "the family is already closed: choose another name"},
-        {ITEM_CLOSE, STATUS_NOT_ALLOWED, "only the member that asked the question can close it"},
+        {ITEM_CLOSE, STATUS_NOT_ALLOWED,
+         "only the member that asked the question can close it, and nobody a topic's subject"},
         {ITEM_CLOSE_FAMILY, STATUS_NOT_ALLOWED, "only the member that asked its first question can close a family"},
         {ITEM_REVEAL, STATUS_NOT_ALLOWED,
          "only the member that asked the question can reveal whether it was a canary"},
@@ -266,6 +271,12 @@ static enum status submit_ask(struct request *request, struct draft *draft) {
     struct item_ask *ask = &draft->item.ask;
     request->http->backend.commit(request->http->backend.context, ask, draft->opening, &ask->commitment);
     s->existed = find_open_question(request, &draft->item);
+    if (machine_ask_is_subject(http_machine(request->http), ask)) {
+        if (draft->opening != OPENING_ORDINARY) return STATUS_CONFLICT;
+        (void)refusal_say(&s->ignored, STATUS_CONFLICT,
+                          "these are the terms of an import, so this is a subject of the topic \"" TOPIC_THREATS
+                          "\": it has the topic's terms, and no title or asker");
+    }
     if (s->existed) return STATUS_OK;
     enum status status = submit_item(request, http_now(request->http), draft);
     s->existed = status == STATUS_QUESTION_EXISTS; /* on its way already */
@@ -298,11 +309,29 @@ static enum status settle_tell(const struct request *request, uint64_t wall_us, 
     bool may_be_early = tell->observed_us > wall_us + FUTURE_US;
     bool is_value_text = tell->is_value && draft->encoded.bytes == 0;
     if (!is_value_text && !may_be_early) return STATUS_OK;
-    if (!find_belief(request, &tell->question, &belief)) return STATUS_OK; /* and so it will be refused */
+    if (tell->subject.topic.bytes > 0)
+        belief.about = (struct about){.subject = tell->subject.text};
+    else if (!find_belief(request, &tell->question, &belief))
+        return STATUS_OK; /* and so it will be refused */
     if (may_be_early && !about_is_plain(&belief.about))
         return refusal_say(ret_refusal, STATUS_BAD_VALUE,
                            "observed_at: this is in the future by this member's clock");
     return is_value_text && belief.about.is_number ? form_settle_value(draft, &belief.about, ret_refusal) : STATUS_OK;
+}
+
+/* Gives the id to an item that names its subject, whatever id and spelling an encoded one came with. */
+static enum status settle_subject_id(const struct request *request, struct draft *draft,
+                                     struct refusal *ret_refusal) {
+    struct item *item = &draft->item;
+    bool is_tell = item->kind == ITEM_TELL;
+    struct item_subject *subject = is_tell ? &item->tell.subject : &item->retract.subject;
+    if (draft->encoded.bytes > 0)
+        subject->text = slice_of(draft->subject, writes_spell(subject->text, draft->subject));
+    draft->encoded = slice_of(NULL, 0);
+    if (item_valid(item) != STATUS_OK) return refusal_of(ret_refusal, STATUS_BAD_VALUE, "subject");
+    enum status status = machine_subject_id(http_machine(request->http), subject,
+                                            is_tell ? &item->tell.question : &item->retract.question);
+    return status == STATUS_OK ? STATUS_OK : topic_explain(subject->topic, status, ret_refusal);
 }
 
 /* Until the end of the list (STATUS_NOT_FOUND) or the first item that is refused. */
@@ -312,6 +341,7 @@ static enum status submit_all(struct request *request, struct form_list *list, s
     for (;;) {
         TRY(form_list_next(list, &draft, ret_refusal));
         bool is_ask = draft.item.kind == ITEM_ASK;
+        if (item_subject_of(&draft.item) != NULL) TRY(settle_subject_id(request, &draft, ret_refusal));
         if (draft.item.kind == ITEM_TELL) TRY(settle_tell(request, now.wall_us, &draft, ret_refusal));
         enum status status = is_ask ? submit_listed_ask(request, &draft) : submit_item(request, now, &draft);
         if (!is_ask && may_be_repeated(status)) {
@@ -513,9 +543,28 @@ static enum status submit_proposal(struct request *request, struct refusal *ret_
     return proposals_explain(request->http, &draft.item.reconfigure, status, ret_refusal);
 }
 
+static enum status submit_topic(struct request *request, struct refusal *ret_refusal) {
+    const struct machine *machine = http_machine(request->http);
+    struct json json = json_of(request->body, request->body_bytes);
+    struct slice name = slice_of_text(request->topic);
+    struct draft draft = {.scratch = NULL};
+    const struct topic_terms *terms = &draft.item.topic.terms;
+    TRY(topic_form_take(&json, machine, name, &draft.item, ret_refusal));
+    enum status status = machine_check_item(machine, request->http->self, &draft.item, slice_of(NULL, 0));
+    if (status != STATUS_OK) return topic_explain(name, status, ret_refusal);
+    if (!draft.item.topic.is_end)
+        (void)terms_warning(&terms->terms, terms->hypotheses_count, terms->mode, machine_heads(machine),
+                            &request->submission.ignored);
+    status = submit_item(request, http_now(request->http), &draft);
+    if (status == STATUS_DUPLICATE)
+        return refusal_say(ret_refusal, STATUS_BUSY, "the same proposal is on its way; try again in a moment");
+    return status == STATUS_OK ? STATUS_OK : refuse_item(request, ITEM_TOPIC, status, ret_refusal);
+}
+
+/* About a topic if the path names one, otherwise about the members. */
 void writes_handle_proposal(struct request *request) {
     struct refusal refusal;
-    if (submit_proposal(request, &refusal) != STATUS_OK) {
+    if ((request->topic[0] != '\0' ? submit_topic : submit_proposal)(request, &refusal) != STATUS_OK) {
         answer_refusal(request, &refusal);
         return;
     }

@@ -1,0 +1,26 @@
+/* Exact look-up of a topic's subjects, with the listed networks that contain an address (docs/topics.md). */
+#ifndef HTTP_LOOKUP_H
+#define HTTP_LOOKUP_H
+
+#include "api/text.h"
+#include "wire/record.h"
+
+/* Lines in one request. Their answers fit TEXT_BYTES_MAX unless most subjects are very long. */
+enum { LOOKUP_LINES_MAX = 131072 };
+
+enum { LOOKUP_PREFIX_BITS = 128 };
+
+/* The prefix lengths of the networks that have been on a list since the start, for IPv4 and IPv6. Only these are tried. */
+struct lookup_prefixes {
+    bool is_used[2][LOOKUP_PREFIX_BITS];
+};
+void lookup_note(struct lookup_prefixes *prefixes, const struct record_belief *belief);
+
+/* A request, between its portions. */
+struct lookup_run {
+    struct text text;
+    struct slice rest;
+    uint64_t count;
+};
+
+#endif
