@@ -2,7 +2,7 @@
 #include "exchange/csv.h"
 
 struct csv csv_of(char *text, size_t bytes) {
-    struct csv csv = {text, text + bytes, 1, ','};
+    struct csv csv = {text, text + bytes, 1, ',', false};
     if (bytes >= 3 && memcmp(text, "\xef\xbb\xbf", 3) == 0) csv.at += 3;
     return csv;
 }
@@ -65,8 +65,10 @@ enum status csv_next(struct csv *csv, struct csv_record *ret_record) {
     for (;;) {
         if (record.count == CSV_FIELDS_MAX) return STATUS_TOO_MANY;
         struct slice *field = &record.fields[record.count++];
-        bool quoted = at < csv->end && *at == '"';
-        if (quoted) at++;
+        char *quote = at;
+        while (csv->is_padded && quote < csv->end && *quote == ' ') quote++;
+        bool quoted = quote < csv->end && *quote == '"';
+        if (quoted) at = quote + 1;
         TRY(quoted ? csv_take_quoted(&at, csv->end, csv->separator, &lines, field)
                    : take_bare(&at, csv->end, csv->separator, field));
         if (at == csv->end || *at != csv->separator) break;

@@ -19,6 +19,7 @@ struct csv {
     char *end;
     uint64_t line;  /* of the next record, from 1 */
     char separator; /* a comma, unless changed before reading */
+    bool is_padded; /* if set, spaces may come before an opening quote */
 };
 
 struct csv_record {

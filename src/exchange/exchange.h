@@ -6,6 +6,7 @@
 #define EXCHANGE_EXCHANGE_H
 
 #include "exchange/report.h"
+#include "exchange/sniff.h"
 
 /* Each fills and orders `reports`, which must start empty and always needs reports_free. On failure `tokens->blame`
  * says where and why. Besides the statuses of tokens_next: BAD_TYPE, BAD_VALUE, BAD_FORMAT, MISSING, VERSION,
@@ -22,7 +23,15 @@ enum status exchange_read_misp(struct tokens *tokens, struct reports *reports) M
 
 /* A table from a logger or an indicator list, with the columns subject, source, report, time, count, confidence and
  * id, or their aliases (exchange/table.c). Only a subject or a report column is required. `text` is UTF-8 and is
- * modified. */
+ * modified. Without a header it is read as a list. */
 enum status exchange_read_table(char *text, size_t bytes, struct reports *reports, struct blame *ret_blame) MUST_USE;
+
+/* Block lists, as lines and in JSON. These leave the reports unordered, and set `is_list`. */
+enum status exchange_read_list(struct slice text, struct reports *reports, struct blame *ret_blame) MUST_USE;
+enum status exchange_read_json_list(struct tokens *tokens, struct reports *reports) MUST_USE;
+
+/* Any of the above. `text` may be modified. */
+enum status exchange_read(enum sniffed format, char *text, size_t bytes, struct reports *reports,
+                          struct blame *ret_blame) MUST_USE;
 
 #endif

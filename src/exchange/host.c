@@ -122,8 +122,45 @@ static bool host_is_whole(const struct address *address) {
     return address->bits == (address->family == AF_INET ? 8 * V4_BYTES : 8 * V6_BYTES);
 }
 
+static void host_put_v4(const uint8_t *bytes, char *at) {
+    for (size_t i = 0; i < V4_BYTES; i++) {
+        if (bytes[i] >= 100) *at++ = (char)('0' + bytes[i] / 100);
+        if (bytes[i] >= 10) *at++ = (char)('0' + bytes[i] / 10 % 10);
+        *at++ = (char)('0' + bytes[i] % 10);
+        *at++ = i + 1 < V4_BYTES ? '.' : '\0';
+    }
+}
+
+/* The first of the longest runs of two or more zero groups becomes "::" (RFC 5952, 4.2). */
+static void host_put_v6(const uint8_t *bytes, char *at) {
+    enum { GROUPS = V6_BYTES / 2 };
+    unsigned groups[GROUPS];
+    size_t gap = GROUPS;
+    size_t gap_count = 1;
+    for (size_t i = 0, run = 0; i < GROUPS; i++) {
+        groups[i] = (unsigned)bytes[2 * i] << 8 | bytes[2 * i + 1];
+        run = groups[i] == 0 ? run + 1 : 0;
+        if (run <= gap_count) continue;
+        gap_count = run;
+        gap = i + 1 - run;
+    }
+    for (size_t i = 0; i < GROUPS; i += i == gap ? gap_count : 1) {
+        if (i > 0 || i == gap) *at++ = ':';
+        for (int shift = 12; shift >= 0 && i != gap; shift -= 4)
+            if (shift == 0 || groups[i] >> shift != 0) *at++ = "0123456789abcdef"[groups[i] >> shift & 15];
+    }
+    if (gap + gap_count == GROUPS) *at++ = ':';
+    *at = '\0';
+}
+
+/* inet_ntop calls sprintf for every group, which would be most of the time that reading a list takes. It is left with
+ * the IPv6 addresses that may end in dotted form. */
 static bool host_put_address(const struct address *address, char ret_host[HOST_BYTES_MAX + 1]) {
-    return inet_ntop(address->family, address->bytes, ret_host, HOST_BYTES_MAX + 1) != NULL;
+    static const uint8_t zeros[10];
+    if (address->family == AF_INET6 && memcmp(address->bytes, zeros, sizeof zeros) == 0)
+        return inet_ntop(address->family, address->bytes, ret_host, HOST_BYTES_MAX + 1) != NULL;
+    (address->family == AF_INET ? host_put_v4 : host_put_v6)(address->bytes, ret_host);
+    return true;
 }
 
 bool host_address(struct slice text, char ret_host[HOST_BYTES_MAX + 1]) {

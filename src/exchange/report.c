@@ -94,6 +94,22 @@ enum status reports_tolerate(struct reports *reports, enum status status, const 
     return STATUS_OK;
 }
 
+void reports_note_bad(struct reports *reports, uint64_t line, struct slice text) {
+    enum { SHOWN_BYTES = 60 };
+    if (reports->bad < REPORTS_BAD_NAMED)
+        (void)blame_line(&reports->bad_lines[reports->bad], line, STATUS_BAD_VALUE,
+                         "\"%.*s\" is not an indicator, or a rule that blocks one",
+                         (int)num_min_size(text.bytes, SHOWN_BYTES), (const char *)text.data);
+    reports->bad++;
+}
+
+enum status reports_judge_bad(const struct reports *reports, uint32_t good, struct blame *ret_blame) {
+    if (reports->bad == 0 || reports->bad < good) return STATUS_OK;
+    return blame_line(ret_blame, reports->bad_lines[0].line, STATUS_MISSING,
+                      "%s; with %u of %u lines like that, this is neither a list nor a table with a subject column",
+                      reports->bad_lines[0].text, reports->bad, reports->bad + good);
+}
+
 /* Order. */
 
 static int compare_texts(const struct reports *reports, struct report_text a, struct report_text b) {

@@ -55,6 +55,12 @@ enum marking marking_find(struct slice text);
 /* The prefix of names that are local to one server, such as attribute numbers. */
 #define REPORT_LOCAL "attribute-"
 
+/* The source of a row that names none, and the id of every entry of a list. */
+#define REPORT_NO_SOURCE "unknown"
+#define REPORT_LISTED    REPORT_NO_SOURCE "/published"
+
+enum { REPORTS_BAD_NAMED = 10, REPORTS_NAMES_BYTES = 256 };
+
 /* A text in the list's own store. */
 struct report_text {
     uint32_t at;
@@ -115,8 +121,15 @@ struct reports {
     uint32_t kept_back[MARKINGS]; /* reports that are not for the group */
     uint32_t invalid;             /* objects of a page that were skipped */
     struct blame first_invalid;
-    bool has_more;     /* the file is one page of several */
-    char further[256]; /* ignored table columns, separated by commas */
+    bool has_more; /* the file is one page of several */
+    /* The reports are the entries of a block list. They differ only in subject and marking, and are not ordered yet. */
+    bool is_list;
+    uint32_t exceptions; /* lines that exempt something */
+    uint32_t narrower;   /* rules that block less than a whole subject */
+    uint32_t bad;        /* lines that were skipped */
+    struct blame bad_lines[REPORTS_BAD_NAMED];
+    char found[REPORTS_NAMES_BYTES];   /* the column of subjects, if it was found by its values */
+    char further[REPORTS_NAMES_BYTES]; /* ignored table columns, separated by commas */
     char *text;
     uint32_t text_bytes;
     uint32_t text_capacity;
@@ -134,6 +147,11 @@ enum status reports_add_subject(struct reports *reports, const struct report_sub
 
 /* Takes the status of one object. In a page, a refusal is counted and becomes STATUS_OK. */
 enum status reports_tolerate(struct reports *reports, enum status status, const struct blame *blame) MUST_USE;
+
+/* Counts a line that is skipped because it is no indicator. */
+void reports_note_bad(struct reports *reports, uint64_t line, struct slice text);
+/* STATUS_MISSING unless there are no bad lines, or more good ones. */
+enum status reports_judge_bad(const struct reports *reports, uint32_t good, struct blame *ret_blame) MUST_USE;
 
 /* Resolves one of the file's ids, or returns NULL. Call after reports_order. */
 const struct report_subject *reports_find_subject(const struct reports *reports, struct slice id);

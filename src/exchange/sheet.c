@@ -1,29 +1,16 @@
 /* Sheets (exchange/sheet.h). */
 #include "exchange/sheet.h"
 
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "base/check.h"
 #include "base/num.h"
 #include "codec/utf8.h"
+#include "exchange/scan.h"
 #include "exchange/words.h"
 
 enum { HEADER_LINES_MAX = 100, HEADER_BYTES_MAX = 65536, SHOWN_BYTES = 40 };
-
-static enum status blame_row(struct blame *blame, uint64_t line, enum status status, const char *format, ...)
-    __attribute__((format(printf, 4, 5)));
-static enum status blame_row(struct blame *blame, uint64_t line, enum status status, const char *format, ...) {
-    va_list arguments;
-    *blame = (struct blame){.line = line};
-    va_start(arguments, format);
-    (void)vsnprintf(blame->text, sizeof blame->text, format, arguments);
-    va_end(arguments);
-    for (char *at = blame->text; *at != '\0'; at++)
-        if (*at < ' ' || *at > 126) *at = '?';
-    return status;
-}
 
 /* Without spaces and no-break spaces around it. */
 static struct slice sheet_trim(struct slice text) {
@@ -67,6 +54,12 @@ struct sheet_header {
     uint32_t found;
 };
 
+/* The length of the mark before a header in a comment, if its names are in quotes. */
+static size_t sheet_mark_bytes(const char *line, size_t bytes) {
+    struct slice rest = slice_of(line, bytes);
+    return scan_prefix(&rest, "#\"") || scan_prefix(&rest, "# \"") ? bytes - rest.bytes - 1 : 0;
+}
+
 /* Counts the wanted names in a line, using this separator. */
 static uint32_t count_names(const struct sheet *sheet, char separator, char *line, size_t bytes) {
     struct csv_record record;
@@ -74,9 +67,10 @@ static uint32_t count_names(const struct sheet *sheet, char separator, char *lin
     uint32_t found = 0;
     size_t rank;
     csv.separator = separator;
+    csv.is_padded = true;
     if (csv_next(&csv, &record) != STATUS_OK) return 0;
     for (uint32_t i = 0; i < record.count; i++) found += find_column(sheet, record.fields[i], &rank) >= 0;
-    return found;
+    return sheet->judge != NULL ? sheet->judge(&record, found) : found;
 }
 
 static bool sheet_is_blank(const char *line, size_t bytes) {
@@ -95,6 +89,7 @@ static struct sheet_header sheet_find_header(const struct sheet *sheet, const ch
     CHECK(copy != NULL);
     uint64_t line = 1;
     for (const char *at = text; at < end && line <= HEADER_LINES_MAX; line++) {
+        at += sheet_mark_bytes(at, (size_t)(end - at));
         const char *newline = memchr(at, '\n', (size_t)(end - at));
         size_t line_bytes = (size_t)((newline != NULL ? newline : end) - at);
         size_t looked_at = num_min_size(line_bytes, HEADER_BYTES_MAX);
@@ -110,7 +105,7 @@ static struct sheet_header sheet_find_header(const struct sheet *sheet, const ch
     return best;
 }
 
-static void add_further(struct sheet *sheet, struct slice name) {
+void sheet_add_further(struct sheet *sheet, struct slice name) {
     size_t used = strlen(sheet->further);
     name = sheet_trim(name);
     if (name.bytes == 0 || !utf8_valid(name)) return;
@@ -136,12 +131,12 @@ static enum status take_header(struct sheet *sheet, const struct csv_record *rec
         sheet->place[i] = (int8_t)column;
         bool is_second = column >= 0 && sheet->has[column];
         if (is_second && ranks[column] == rank)
-            return blame_row(ret_blame, record->line, STATUS_BAD_VALUE, "column \"%.*s\" appears twice",
-                             (int)num_min_size(name.bytes, SHOWN_BYTES), (const char *)name.data);
+            return blame_line(ret_blame, record->line, STATUS_BAD_VALUE, "column \"%.*s\" appears twice",
+                              (int)num_min_size(name.bytes, SHOWN_BYTES), (const char *)name.data);
         uint32_t loser = is_second && ranks[column] > rank ? places[column] : i;
         if (column < 0 || is_second) {
             sheet->place[loser] = -1;
-            add_further(sheet, record->fields[loser]);
+            sheet_add_further(sheet, record->fields[loser]);
         }
         if (column < 0 || (is_second && loser == i)) continue;
         ranks[column] = rank;
@@ -157,7 +152,7 @@ static enum status refuse_record(const struct sheet *sheet, enum status status, 
                       : status == STATUS_TOO_MANY
                           ? "more than 256 fields"
                           : "misplaced quote; enclose the whole field in quotes and double any quotes inside it";
-    return blame_row(ret_blame, sheet->csv.line, status, "%s", why);
+    return blame_line(ret_blame, sheet->csv.line, status, "%s", why);
 }
 
 static enum status refuse_header(const struct sheet *sheet, const char *text, size_t bytes, struct blame *ret_blame) {
@@ -168,9 +163,9 @@ static enum status refuse_header(const struct sheet *sheet, const char *text, si
     for (uint32_t i = 0; i < sheet->count && used < sizeof names; i++)
         used += (size_t)snprintf(names + used, sizeof names - used, "%s%s", i > 0 ? ", " : "",
                                  sheet->columns[i].names[0]);
-    return blame_row(ret_blame, 1, STATUS_MISSING,
-                     "no header row with any of the columns %s; the first row is \"%.*s\"", names,
-                     (int)num_min_size(first, SHOWN_BYTES), text);
+    return blame_line(ret_blame, 1, STATUS_MISSING,
+                      "no header row with any of the columns %s; the first row is \"%.*s\"", names,
+                      (int)num_min_size(first, SHOWN_BYTES), text);
 }
 
 /* Old programs on Macs end lines with a carriage return alone. */
@@ -181,19 +176,24 @@ static void end_lines(char *text, size_t bytes) {
 
 enum status sheet_open(char *text, size_t bytes, const struct sheet_column *columns, uint32_t count,
                        struct sheet *ret_sheet, struct blame *ret_blame) {
-    struct csv_record record;
+    return sheet_open_judged(text, bytes, columns, count, NULL, ret_sheet, ret_blame);
+}
+
+enum status sheet_open_judged(char *text, size_t bytes, const struct sheet_column *columns, uint32_t count,
+                              sheet_judge *judge, struct sheet *ret_sheet, struct blame *ret_blame) {
     CHECK(count <= SHEET_COLUMNS_MAX);
     if (bytes > 0) end_lines(text, bytes);
-    *ret_sheet = (struct sheet){.csv = csv_of(text, bytes), .columns = columns, .count = count};
+    *ret_sheet = (struct sheet){.csv = csv_of(text, bytes), .columns = columns, .count = count, .judge = judge};
     struct sheet_header header = sheet_find_header(ret_sheet, text, bytes);
     if (header.found == 0) return refuse_header(ret_sheet, text, bytes, ret_blame);
     ret_sheet->titles = header.titles;
     ret_sheet->csv.separator = header.separator;
     ret_sheet->csv.at = text + (header.at - text);
+    ret_sheet->csv.is_padded = true;
     ret_sheet->csv.line = header.line;
-    enum status status = csv_next(&ret_sheet->csv, &record);
+    enum status status = csv_next(&ret_sheet->csv, &ret_sheet->header);
     if (status != STATUS_OK) return refuse_record(ret_sheet, status, ret_blame);
-    return take_header(ret_sheet, &record, ret_blame);
+    return take_header(ret_sheet, &ret_sheet->header, ret_blame);
 }
 
 /* Rows. */
@@ -236,25 +236,25 @@ static enum status check_width(const struct sheet *sheet, const struct csv_recor
     uint32_t count = record->count;
     while (count > sheet->width && sheet_trim(record->fields[count - 1]).bytes == 0) count--;
     if (count == sheet->width) return STATUS_OK;
-    return blame_row(ret_blame, record->line, STATUS_BAD_FORMAT, "%u fields, but the header has %u",
-                     (unsigned)record->count, (unsigned)sheet->width);
+    return blame_line(ret_blame, record->line, STATUS_BAD_FORMAT, "%u fields, but the header has %u",
+                      (unsigned)record->count, (unsigned)sheet->width);
 }
 
 enum status sheet_next(struct sheet *sheet, struct sheet_row *ret_row, struct blame *ret_blame) {
-    struct csv_record record;
+    struct csv_record *record = &sheet->record;
     for (;;) {
-        enum status status = csv_next(&sheet->csv, &record);
+        enum status status = csv_next(&sheet->csv, record);
         if (status == STATUS_NOT_FOUND) return status;
         if (status != STATUS_OK) return refuse_record(sheet, status, ret_blame);
-        struct slice first = first_field(&record);
+        struct slice first = first_field(record);
         if (first.bytes == 0) continue;
-        if (first.data[0] == '#' && record.count != sheet->width) continue; /* a comment */
+        if (first.data[0] == '#' && record->count != sheet->width) continue; /* a comment */
         if (!is_total_word(first) || !only_totals_follow(sheet)) break;
         sheet->totals++;
     }
-    TRY(check_width(sheet, &record, ret_blame));
-    *ret_row = (struct sheet_row){.line = record.line};
+    TRY(check_width(sheet, record, ret_blame));
+    *ret_row = (struct sheet_row){.line = record->line};
     for (uint32_t i = 0; i < sheet->width; i++)
-        if (sheet->place[i] >= 0) ret_row->fields[sheet->place[i]] = sheet_trim(record.fields[i]);
+        if (sheet->place[i] >= 0) ret_row->fields[sheet->place[i]] = sheet_trim(record->fields[i]);
     return STATUS_OK;
 }

@@ -8,14 +8,20 @@
 #include "exchange/csv.h"
 #include "exchange/tokens.h"
 
-enum { SHEET_COLUMNS_MAX = 16, SHEET_ALIASES_MAX = 10, SHEET_NAMES_BYTES = 256 };
+enum { SHEET_COLUMNS_MAX = 16, SHEET_ALIASES_MAX = 20, SHEET_NAMES_BYTES = 256 };
 
 /* A wanted column's name and then its aliases, in lower case with underscores; ends with NULL. */
 struct sheet_column {
     const char *names[SHEET_ALIASES_MAX];
 };
 
+/* How much a row with `found` wanted names looks like the header; 0: it is none. */
+typedef uint32_t sheet_judge(const struct csv_record *record, uint32_t found);
+
 struct sheet {
+    sheet_judge *judge; /* may be NULL */
+    struct csv_record header;
+    struct csv_record record; /* all fields of the row that was read last */
     struct csv csv;
     const struct sheet_column *columns;
     uint32_t count;
@@ -37,6 +43,10 @@ struct sheet_row {
  * STATUS_BAD_VALUE, STATUS_TRUNCATED, STATUS_TOO_MANY, or STATUS_MISSING if there is no header. */
 enum status sheet_open(char *text, size_t bytes, const struct sheet_column *columns, uint32_t count,
                        struct sheet *ret_sheet, struct blame *ret_blame) MUST_USE;
+enum status sheet_open_judged(char *text, size_t bytes, const struct sheet_column *columns, uint32_t count,
+                              sheet_judge *judge, struct sheet *ret_sheet, struct blame *ret_blame) MUST_USE;
+/* Appends a name to `further`. */
+void sheet_add_further(struct sheet *sheet, struct slice name);
 /* STATUS_NOT_FOUND at the end. */
 enum status sheet_next(struct sheet *sheet, struct sheet_row *ret_row, struct blame *ret_blame) MUST_USE;
 

@@ -4,6 +4,8 @@
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "base/num.h"
+#include "exchange/scan.h"
 #include "exchange/tokens.h"
 
 /* Keys unique to one format; the first one found decides. */
@@ -27,13 +29,33 @@ static enum sniffed look_at_keys(struct tokens *tokens) {
         for (size_t i = 0; token == TOKEN_KEY && i < sizeof keys / sizeof keys[0]; i++)
             if (tokens_text_is(tokens, keys[i].key)) return keys[i].format;
     }
-    return SNIFFED_EVIDENCE;
+    return SNIFFED_JSON;
+}
+
+/* "[Adblock Plus]", "[2001:db8::1]:80" and STIX patterns begin like an array. */
+static bool sniff_is_json(struct slice text) {
+    if (!scan_prefix(&text, "[")) return scan_begins(text, "{");
+    text = scan_trim(text);
+    return text.bytes == 0 || scan_begins(text, "{[]\"");
+}
+
+const char *sniff_refusal(enum sniffed format) {
+    static const char *const refusals[] = {
+        [SNIFFED_XML] = "this is XML; convert STIX 1 with: pip install stix2-elevator; stix2_elevator FILE",
+        [SNIFFED_HTML] = "this is an HTML page, perhaps a server's error message or login form",
+        [SNIFFED_SPREADSHEET] =
+            "this is a spreadsheet or a ZIP archive; save the sheet as CSV, or unpack the archive",
+        [SNIFFED_COMPRESSED] = "this is compressed, and not just with gzip; unpack it first"};
+    return refusals[format];
 }
 
 enum sniffed sniff_format(struct slice beginning) {
-    struct slice rest = beginning;
+    struct slice rest = slice_of(beginning.data, num_min_size(beginning.bytes, SNIFF_BYTES));
+    if (rest.bytes == 0) return SNIFFED_EVIDENCE;
     if (rest.bytes >= 4 && memcmp(rest.data, "PK\x03\x04", 4) == 0) return SNIFFED_SPREADSHEET;
-    if (rest.bytes >= 2 && memcmp(rest.data, "\x1f\x8b", 2) == 0) return SNIFFED_COMPRESSED;
+    if (scan_prefix(&rest, "\x1f\x8b") || scan_prefix(&rest, "\3757zXZ") || scan_prefix(&rest, "\x28\xb5\x2f\xfd") ||
+        scan_prefix(&rest, "BZh91AY&"))
+        return SNIFFED_COMPRESSED;
     size_t at = 0;
     /* Marks, blanks, and the zeros of UTF-16. */
     while (at < rest.bytes &&
@@ -46,9 +68,11 @@ enum sniffed sniff_format(struct slice beginning) {
         rest = slice_of(rest.data + at, rest.bytes - at);
         at = 0;
     }
-    uint8_t first = at < rest.bytes ? rest.data[at] : '{';
-    if (first == '<') return SNIFFED_XML;
-    if (first != '{' && first != '[') return SNIFFED_TABLE;
+    struct slice text = slice_of(rest.data + at, rest.bytes - at);
+    if (scan_begins(text, "<"))
+        return scan_has(text, "<html") || scan_has(text, "<!doctype html") || scan_has(text, "<h1") ? SNIFFED_HTML
+                                                                                                    : SNIFFED_XML;
+    if (!sniff_is_json(text)) return SNIFFED_TABLE;
     struct tokens *tokens = malloc(sizeof *tokens);
     CHECK(tokens != NULL);
     tokens_init(tokens, source_of_slice(&rest));

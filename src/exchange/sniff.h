@@ -5,17 +5,21 @@
 #include "base/bytes.h"
 
 enum sniffed {
-    SNIFFED_EVIDENCE, /* JSON that is neither of the next two */
+    SNIFFED_EVIDENCE, /* in JSON; also an empty file */
     SNIFFED_STIX,
     SNIFFED_MISP,
+    SNIFFED_JSON,  /* any other, such as a list */
     SNIFFED_TABLE, /* any other text */
     SNIFFED_XML,
+    SNIFFED_HTML,
     SNIFFED_SPREADSHEET, /* XLSX, ODS: an archive */
     SNIFFED_COMPRESSED,
 };
 
-/* How much to read; pass less only if the file is shorter. */
+/* How much of a file is looked at. */
 enum { SNIFF_BYTES = 65536 };
 enum sniffed sniff_format(struct slice beginning);
+/* What to do about a format that has no reader; NULL for the others. */
+const char *sniff_refusal(enum sniffed format);
 
 #endif

@@ -44,6 +44,7 @@ static void subject_set(enum subject_kind kind, struct slice text, struct subjec
 /* Kinds. */
 
 static bool read_url(struct slice text, struct subject *ret_subject) {
+    if (text.bytes == 0 || memchr(text.data, ':', text.bytes) == NULL) return false;
     struct writer writer = writer_of(malloc(url_room(text)), url_room(text));
     CHECK(writer.data != NULL);
     bool is_url = url_put(&writer, text);
@@ -134,7 +135,7 @@ static struct slice subject_refang(char *text) {
     size_t kept = 0;
     if (strncasecmp(text, "hxxp", 4) == 0) memcpy(text, "http", 4);
     for (size_t at = 0; text[at] != '\0';) {
-        size_t i = 0;
+        size_t i = strchr("[({", text[at]) != NULL ? 0 : sizeof written / sizeof written[0];
         while (i < sizeof written / sizeof written[0] && strncasecmp(text + at, written[i], strlen(written[i])) != 0)
             i++;
         bool is_plain = i == sizeof written / sizeof written[0];
@@ -147,19 +148,32 @@ static struct slice subject_refang(char *text) {
     return slice_of(text, kept);
 }
 
-void subject_of(struct slice text, struct subject *ret_subject) {
+/* Printable ASCII without blanks needs no normalising. */
+static bool subject_is_word(struct slice text) {
+    for (size_t i = 0; i < text.bytes; i++)
+        if (text.data[i] <= ' ' || text.data[i] > '~') return false;
+    return text.bytes > 0 && text.data[0] != '[' && text.data[0] != '(';
+}
+
+bool subject_of_indicator(struct slice text, struct subject *ret_subject) {
+    if (subject_is_word(text) && read_any(text, ret_subject)) return true;
     size_t bytes;
     char *plain = plain_text(text, &bytes);
     struct slice whole = slice_of(plain, bytes);
     bool is_pattern = bytes > 0 && strchr("[(", plain[0]) != NULL && read_pattern(whole, ret_subject);
-    if (!is_pattern && !read_any(whole, ret_subject)) {
+    bool is_indicator = is_pattern || read_any(whole, ret_subject);
+    if (!is_indicator) {
         char *copy = strdup(plain);
         CHECK(copy != NULL);
-        if (!read_any(subject_refang(copy), ret_subject)) subject_set(SUBJECT_TEXT, whole, ret_subject);
+        is_indicator = read_any(subject_refang(copy), ret_subject);
+        if (!is_indicator) subject_set(SUBJECT_TEXT, whole, ret_subject);
         free(copy);
     }
     free(plain);
+    return is_indicator;
 }
+
+void subject_of(struct slice text, struct subject *ret_subject) { (void)subject_of_indicator(text, ret_subject); }
 
 void subject_of_property(const char *property, struct slice value, struct subject *ret_subject) {
     size_t room = strlen(property) + 2 * value.bytes + 16;

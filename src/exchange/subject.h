@@ -41,6 +41,8 @@ const char *subject_kind_name(enum subject_kind kind);
 
 /* Normalises free text, dropping a host's port and any defanging. */
 void subject_of(struct slice text, struct subject *ret_subject);
+/* The same, and whether it is more than free text. A URL that had to be shortened is. */
+bool subject_of_indicator(struct slice text, struct subject *ret_subject);
 /* Reads a text of a given kind, other than text or pattern. Returns false, setting nothing, if it is invalid. */
 bool subject_read(enum subject_kind kind, struct slice text, struct subject *ret_subject);
 /* The value of an object that has no kind here, as STIX names its property: "mutex:name". */

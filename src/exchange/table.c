@@ -7,31 +7,17 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "base/check.h"
 #include "base/decimal.h"
 #include "base/limits.h"
 #include "base/num.h"
 #include "codec/utf8.h"
 #include "exchange/moment.h"
 #include "exchange/plain.h"
-#include "exchange/sheet.h"
-#include "exchange/subject.h"
+#include "exchange/scan.h"
+#include "exchange/table_layout.h"
 #include "exchange/words.h"
 
 enum { SHOWN_BYTES = 40, SOURCE_BYTES_MAX = 80 };
-
-enum table_column { SUBJECT, SOURCE, REPORT, TIME, COUNT, CONFIDENCE, OBSERVATION, ID, COLUMNS };
-
-static const struct sheet_column columns[COLUMNS] = {
-    [SUBJECT] = {{"subject", "thing", "indicator", "ioc", "value", "domain", "ip", "url", "hash"}},
-    [SOURCE] = {{"source", "sensor", "station", "device", "reporter", "organisation", "organization"}},
-    [REPORT] = {{"report", "kind", "state", "event", "alarm"}},
-    [TIME] = {{"time", "timestamp", "date", "datetime", "observed_at", "first_seen", "dateadded", "date_added"}},
-    [COUNT] = {{"count", "times"}},
-    [CONFIDENCE] = {{"confidence"}},
-    [OBSERVATION] = {{"observation"}},
-    [ID] = {{"id", "uuid"}},
-};
 
 /* The words that loggers use for each kind of report. */
 static const struct {
@@ -58,6 +44,7 @@ static const struct {
 
 struct report_table {
     struct sheet sheet;
+    struct table_layout layout;
     struct sheet_row row;
     struct reports *reports;
     struct blame *blame;
@@ -67,7 +54,7 @@ static enum status table_refuse(struct report_table *table, enum table_column co
                                 const char *why) {
     struct slice value = table->row.fields[column];
     *table->blame = (struct blame){.line = table->row.line};
-    (void)snprintf(table->blame->path, sizeof table->blame->path, "%s", columns[column].names[0]);
+    (void)snprintf(table->blame->path, sizeof table->blame->path, "%s", table->sheet.columns[column].names[0]);
     (void)snprintf(table->blame->text, sizeof table->blame->text, "\"%.*s\" %s",
                    (int)num_min_size(value.bytes, SHOWN_BYTES), (const char *)value.data, why);
     for (char *at = table->blame->text; *at != '\0'; at++)
@@ -126,15 +113,29 @@ static enum status table_take_whole(struct report_table *table, enum table_colum
                         column == COUNT ? "is not a count of 1 or more" : "is not a confidence from 0 to 100");
 }
 
-static enum status table_take_subject(struct report_table *table, struct report *report) {
-    struct subject *subject = malloc(sizeof *subject);
-    CHECK(subject != NULL);
-    subject_of(table->row.fields[SUBJECT], subject);
-    enum status status = table_keep_text(table, SUBJECT, subject_text(subject), &report->subject);
-    free(subject);
-    report->about = report->subject;
-    report->is_unexplained = report->subject.bytes == 0;
-    return status;
+static enum status table_take_meaning(struct report_table *table, struct meaning *meaning) {
+    const struct sheet *sheet = &table->sheet;
+    for (uint32_t i = 0; i < sheet->width; i++) {
+        struct slice name = sheet->header.fields[i];
+        struct slice value = sheet->record.fields[i];
+        if (meaning_add(meaning, table->layout.roles[i], value, table->reports->now_us)) continue;
+        return blame_line(table->blame, table->row.line, STATUS_BAD_VALUE,
+                          "the column \"%.*s\" decides whether a row counts, but \"%.*s\" is not %s", (int)name.bytes,
+                          (const char *)name.data, (int)num_min_size(value.bytes, SHOWN_BYTES),
+                          (const char *)value.data,
+                          table->layout.roles[i] == MEANING_EXPIRY ? "a time" : "yes or no");
+    }
+    return STATUS_OK;
+}
+
+/* The id stays what it would be without the meaning, so that the row replaces its earlier version. */
+static void table_apply_meaning(struct report_table *table, struct meaning meaning, struct report *report) {
+    report->marking = meaning.marking;
+    report->is_withdrawn = meaning.is_withdrawn || (meaning.is_benign && report->kind == REPORT_SEEN);
+    if (meaning.is_benign && report->kind == REPORT_PUBLISHED) report->kind = REPORT_BENIGN;
+    table->reports->exceptions += report->is_withdrawn;
+    /* Of rows with one id, the most cautious counts. */
+    report->version_us = 3 * (uint64_t)meaning.marking + (meaning.is_withdrawn ? 1 : meaning.is_benign ? 2 : 0);
 }
 
 static enum status table_take_name(struct report_table *table, enum table_column column, size_t most,
@@ -193,14 +194,25 @@ static enum status table_take_row(struct report_table *table) {
     struct report report = {.line = table->row.line};
     int64_t count = 1;
     int64_t confidence = CONFIDENCE_FULL;
+    struct meaning meaning = {0};
+    struct subject subject;
+    if (table->layout.has_indicators && scan_begins(table->sheet.record.fields[0], "#")) return STATUS_OK;
     TRY(table_check_texts(table));
+    if (!table_layout_subject(table->row.fields[SUBJECT], &subject) && table->layout.has_indicators) {
+        reports_note_bad(table->reports, report.line, table->row.fields[SUBJECT]);
+        return STATUS_OK;
+    }
+    TRY(table_take_meaning(table, &meaning));
     TRY(table_take_kind(table, &report.kind));
     TRY(table_take_time(table, &report.at_us));
     TRY(table_take_whole(table, COUNT, 1, (int64_t)REPORT_COUNT_MAX, &count));
     TRY(table_take_whole(table, CONFIDENCE, 0, CONFIDENCE_FULL, &confidence));
-    TRY(table_take_subject(table, &report));
-    TRY(table_take_name(table, SOURCE, SOURCE_BYTES_MAX, "unknown", &report.source));
+    TRY(table_keep_text(table, SUBJECT, subject_text(&subject), &report.subject));
+    TRY(table_take_name(table, SOURCE, SOURCE_BYTES_MAX, REPORT_NO_SOURCE, &report.source));
     TRY(table_take_id(table, &report));
+    table_apply_meaning(table, meaning, &report);
+    report.about = report.subject;
+    report.is_unexplained = report.subject.bytes == 0;
     report.count = (uint64_t)count;
     report.confidence = (uint32_t)confidence;
     enum status status = reports_add(table->reports, &report);
@@ -216,68 +228,21 @@ static enum status table_take_rows(struct report_table *table) {
     }
 }
 
-/* Lists. */
-
-/* A line of a list without a header, without its comment. */
-static struct slice table_take_line(char **at, const char *end) {
-    char *newline = memchr(*at, '\n', (size_t)(end - *at));
-    struct slice line = slice_of(*at, (size_t)((newline != NULL ? newline : end) - *at));
-    const uint8_t *comment = line.bytes > 0 ? memchr(line.data, '#', line.bytes) : NULL;
-    bool is_comment = comment != NULL && (comment == line.data || comment[-1] == ' ' || comment[-1] == '\t');
-    *at += line.bytes + 1;
-    if (is_comment) line.bytes = (size_t)(comment - line.data);
-    while (line.bytes > 0 && line.data[line.bytes - 1] <= ' ') line.bytes--;
-    while (line.bytes > 0 && line.data[0] <= ' ') line = slice_of(line.data + 1, line.bytes - 1);
-    return line;
-}
-
-/* Reads a blocklist. Every line must be a domain, an address or similar, or the file is not a list. */
-static enum status table_take_list(struct report_table *table, char *text, size_t bytes) {
-    const char *end = text + bytes;
-    struct subject subject;
-    table->row = (struct sheet_row){.line = 0};
-    for (char *at = text; at < end;) {
-        struct slice line = table_take_line(&at, end);
-        table->row.line++;
-        if (line.bytes == 0) continue;
-        subject_of(line, &subject);
-        if (subject.kind == SUBJECT_TEXT) return STATUS_MISSING;
-        table->row.fields[SUBJECT] = line;
-        TRY(table_take_row(table));
-    }
+static enum status table_take_table(struct report_table *table) {
+    struct reports *reports = table->reports;
+    uint64_t line = 0;
+    TRY(table_take_rows(table));
+    TRY(reports_judge_bad(reports, reports->count, table->blame));
+    if (reports->count == 0) return blame_line(table->blame, 0, STATUS_NOT_FOUND, "the table has no rows");
+    enum status status = reports_order(reports, &line);
+    if (status != STATUS_OK)
+        return blame_line(table->blame, line, status, "an earlier row has the same id but different content");
     return STATUS_OK;
 }
 
-static enum status table_take_table(struct report_table *table, char *text, size_t bytes) {
-    struct blame header;
-    enum status status = sheet_open(text, bytes, columns, COLUMNS, &table->sheet, &header);
-    if (status == STATUS_MISSING) {
-        status = table_take_list(table, text, bytes);
-        if (status == STATUS_MISSING) *table->blame = header;
-        return status;
-    }
-    *table->blame = header;
-    TRY(status);
-    if (table->sheet.has[SUBJECT] || table->sheet.has[REPORT]) return table_take_rows(table);
-    *table->blame =
-        (struct blame){.line = table->sheet.line, .text = "the table needs a subject column or a report column"};
-    return STATUS_MISSING;
-}
-
 enum status exchange_read_table(char *text, size_t bytes, struct reports *reports, struct blame *ret_blame) {
-    struct report_table *table = calloc(1, sizeof *table);
-    uint64_t line = 0;
-    CHECK(table != NULL);
-    table->reports = reports;
-    table->blame = ret_blame;
-    enum status status = table_take_table(table, text, bytes);
-    (void)snprintf(reports->further, sizeof reports->further, "%s", table->sheet.further);
-    free(table);
-    TRY(status);
-    *ret_blame = (struct blame){.text = "the table has no rows"};
-    if (reports->count == 0) return STATUS_NOT_FOUND;
-    status = reports_order(reports, &line);
-    if (status != STATUS_OK)
-        *ret_blame = (struct blame){.line = line, .text = "an earlier row has the same id but different content"};
-    return status;
+    struct report_table table = {.reports = reports, .blame = ret_blame};
+    enum status status = table_layout_open(text, bytes, reports, &table.sheet, &table.layout, ret_blame);
+    if (status == STATUS_NOT_FOUND) return exchange_read_list(slice_of(text, bytes), reports, ret_blame);
+    return status == STATUS_OK ? table_take_table(&table) : status;
 }

@@ -455,3 +455,14 @@ static enum status tokens_read_slice(void *context, uint8_t *data, size_t capaci
 struct byte_source source_of_slice(struct slice *rest) {
     return (struct byte_source){tokens_read_slice, rest};
 }
+
+enum status blame_line(struct blame *ret_blame, uint64_t line, enum status status, const char *format, ...) {
+    va_list arguments;
+    *ret_blame = (struct blame){.line = line};
+    va_start(arguments, format);
+    (void)vsnprintf(ret_blame->text, sizeof ret_blame->text, format, arguments);
+    va_end(arguments);
+    for (char *at = ret_blame->text; *at != '\0'; at++)
+        if (*at < ' ' || *at > 126) *at = '?';
+    return status;
+}

@@ -111,6 +111,9 @@ bool tokens_text_is(const struct tokens *tokens, const char *word);
 /* Refuses what was read last: fills the blame with the place and the sentence, and returns `status`. */
 enum status tokens_blame(struct tokens *tokens, enum status status, const char *format, ...) MUST_USE
     __attribute__((format(printf, 3, 4)));
+/* The same for a file that is not JSON. */
+enum status blame_line(struct blame *ret_blame, uint64_t line, enum status status, const char *format, ...)
+    __attribute__((format(printf, 4, 5)));
 /* Appends ".name" to a blame's path, and corrects its line. */
 void blame_in(struct blame *blame, const char *name, uint64_t line);
 

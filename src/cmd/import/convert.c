@@ -1,27 +1,21 @@
 /* Converts files from sharing platforms to evidence. */
 #include "cmd/import/convert.h"
 
-#include <errno.h>
-#include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <time.h>
-#include <unistd.h>
 
 #include "base/check.h"
 #include "cmd/client/evidence.h"
+#include "cmd/import/input.h"
 #include "cmd/import/telling.h"
-#include "cmd/import/upload.h"
 #include "cmd/options.h"
-#include "cmd/terminal/screen.h"
 #include "exchange/exchange.h"
 
 struct work {
     const struct convert *convert;
-    struct tokens *tokens;
     struct model *model;
     struct reports reports;
     struct past *past;
@@ -34,86 +28,26 @@ struct work {
 
 /* Files. */
 
-struct file {
-    int descriptor;
-    struct progress progress;
-};
-
-static enum status read_file(void *context, uint8_t *data, size_t capacity, size_t *ret_bytes) {
-    struct file *file = context;
-    ssize_t bytes;
-    do {
-        bytes = read(file->descriptor, data, capacity);
-    } while (bytes < 0 && errno == EINTR);
-    if (bytes < 0) return STATUS_IO;
-    progress_step(&file->progress, (size_t)bytes);
-    *ret_bytes = (size_t)bytes;
-    return STATUS_OK;
-}
-
-static int convert_refuse(const struct invocation *invocation, const char *file, enum status status,
+static int convert_refuse(const struct convert *convert, const char *name, enum status status,
                           const struct blame *blame) {
-    char line[32] = "";
-    const char *colon = blame->path[0] != '\0' ? ": " : "";
-    if (blame->line > 0) (void)snprintf(line, sizeof line, ":%llu", (unsigned long long)blame->line);
-    return command_refuse(invocation, status_name(status), "%s%s: %s%s%s; nothing was submitted", file, line,
-                          blame->path, colon, blame->text);
+    return input_refuse(convert->invocation, name, status, blame, "; nothing was submitted");
 }
 
-typedef enum status reading(struct work *work);
-
-/* Runs `read` with the file as the source of tokens. */
-static int read_with(struct work *work, const char *path, const char *what, reading *read) {
-    const struct invocation *invocation = work->convert->invocation;
-    struct stat about = {0};
-    struct file file = {.descriptor = open(path, O_RDONLY | O_CLOEXEC)};
-    if (file.descriptor < 0 || fstat(file.descriptor, &about) != 0 || S_ISDIR(about.st_mode)) {
-        int error = file.descriptor >= 0 && S_ISDIR(about.st_mode) ? EISDIR : errno;
-        if (file.descriptor >= 0) (void)close(file.descriptor);
-        return command_refuse(invocation, status_name(error == ENOENT ? STATUS_NOT_FOUND : STATUS_IO), "%s: %s", path,
-                              strerror(error));
-    }
-    if (about.st_size > 0 && (uint64_t)about.st_size > TOKENS_BYTES_MAX) {
-        (void)close(file.descriptor);
-        return command_refuse(invocation, status_name(STATUS_TOO_LARGE),
-                              "%s is larger than 256 MiB; split it; nothing was submitted", path);
-    }
-    file.progress = progress_begin(what, about.st_size > 0 ? (size_t)about.st_size : 0);
-    tokens_init(work->tokens, (struct byte_source){read_file, &file});
-    enum status status = read(work);
-    progress_end(&file.progress);
-    (void)close(file.descriptor);
-    return status == STATUS_OK ? COMMAND_DONE : convert_refuse(invocation, path, status, &work->tokens->blame);
-}
-
-static enum status read_model(struct work *work) { return model_read(work->tokens, work->model); }
-
-static enum status read_reports(struct work *work) {
-    if (strcmp(work->convert->format, "misp") == 0) return exchange_read_misp(work->tokens, &work->reports);
-    return exchange_read_stix(work->tokens, &work->reports);
-}
-
-/* Tables are read whole, since the delimiter is detected from the header. */
-static int read_table(struct work *work) {
-    const struct convert *convert = work->convert;
-    char *text;
-    size_t bytes;
-    int code = upload_read_file(convert->invocation, convert->file, &text, &bytes);
+static int convert_read_model(const struct convert *convert, struct model *ret_model) {
+    struct input input;
+    model_default(ret_model);
+    if (convert->model == NULL) return COMMAND_DONE;
+    int code = input_load(convert->invocation, convert->model, &input);
     if (code != COMMAND_DONE) return code;
-    enum status status = exchange_read_table(text, bytes, &work->reports, &work->tokens->blame);
-    free(text);
-    return status == STATUS_OK ? COMMAND_DONE
-                               : convert_refuse(convert->invocation, convert->file, status, &work->tokens->blame);
-}
-
-static int convert_read_page(struct work *work) {
-    const struct convert *convert = work->convert;
-    struct slice rest = convert->page;
-    work->reports.is_page = true;
-    tokens_init(work->tokens, source_of_slice(&rest));
-    enum status status = read_reports(work);
-    return status == STATUS_OK ? COMMAND_DONE
-                               : convert_refuse(convert->invocation, convert->file, status, &work->tokens->blame);
+    struct slice rest = slice_of(input.text, input.bytes);
+    struct tokens *tokens = malloc(sizeof *tokens);
+    CHECK(tokens != NULL);
+    tokens_init(tokens, source_of_slice(&rest));
+    enum status status = model_read(tokens, ret_model);
+    if (status != STATUS_OK) code = convert_refuse(convert, input.name, status, &tokens->blame);
+    free(tokens);
+    free(input.text);
+    return code;
 }
 
 static bool convert_recall_subject(void *context, struct slice id, char *ret_subject,
@@ -123,20 +57,17 @@ static bool convert_recall_subject(void *context, struct slice id, char *ret_sub
 
 static int convert_read_all(struct work *work) {
     const struct convert *convert = work->convert;
-    int code = COMMAND_DONE;
+    struct blame blame = {0};
+    work->reports.is_page = convert->is_page;
     work->reports.now_us = (uint64_t)work->now_s * 1000000;
     work->reports.widest = convert->widest;
     work->reports.explain = convert_recall_subject;
     work->reports.explain_context = work->past;
-    if (convert->model == NULL) {
-        model_default(work->model);
-    } else {
-        code = read_with(work, convert->model, "reading the model", read_model);
-    }
+    int code = convert_read_model(convert, work->model);
     if (code != COMMAND_DONE) return code;
-    if (convert->page.bytes > 0) return convert_read_page(work);
-    return strcmp(convert->format, "csv") == 0 ? read_table(work)
-                                               : read_with(work, convert->file, "reading", read_reports);
+    enum status status = exchange_read(convert->format, convert->text, convert->bytes, &work->reports, &blame);
+    if (status == STATUS_OK && work->reports.is_list) status = reports_order(&work->reports, &blame.line);
+    return status == STATUS_OK ? COMMAND_DONE : convert_refuse(convert, convert->file, status, &blame);
 }
 
 /* Sightings in a later file may give only the id. */
@@ -232,10 +163,8 @@ static void convert_sum_up(struct work *work) {
     tally->counts[TALLY_RETRACTED] = work->telling.taken_count;
     for (uint32_t i = 0; i < work->telling.count; i++)
         tally->counts[TALLY_ITEMS] += !work->telling.list[i].is_dropped;
+    input_print_notes(work->convert->invocation, work->convert->file, reports);
     if (work->convert->invocation->json || reports->is_page) return;
-    screen_clean(reports->further);
-    if (reports->further[0] != '\0')
-        (void)fprintf(stderr, "credimus import: ignored columns: %s\n", reports->further);
     if (reports->has_more)
         (void)fputs("credimus import: this is one page, and the server has more; `credimus feed` fetches them all\n",
                     stderr);
@@ -338,7 +267,9 @@ static int convert_run_steps(struct work *work) {
                                    .past = work->past,
                                    .knows_subjects = work->rules >= RULES_SUBJECTS};
     work->telling = (struct telling){.file = convert->file,
-                                     .format = convert->format,
+                                     .format = convert->format == SNIFFED_STIX   ? "stix"
+                                               : convert->format == SNIFFED_MISP ? "misp"
+                                                                                 : "csv",
                                      .topics = &work->topics,
                                      .reports = &work->reports,
                                      .model = work->model,
@@ -383,9 +314,8 @@ int convert_open_past(const struct convert *convert, struct past **ret_past) {
 
 int convert_page(const struct convert *convert, struct tally *tally) {
     struct work work = {.convert = convert};
-    work.tokens = malloc(sizeof *work.tokens);
     work.model = malloc(sizeof *work.model);
-    CHECK(work.tokens != NULL && work.model != NULL);
+    CHECK(work.model != NULL);
     int code = convert_open_past(convert, &work.past);
     if (code == COMMAND_DONE) code = convert_run_steps(&work);
     if (code == COMMAND_DONE) tally_add(tally, &work.telling.tally);
@@ -394,7 +324,6 @@ int convert_page(const struct convert *convert, struct tally *tally) {
     reports_free(&work.reports);
     free(work.topics.list);
     free(work.model);
-    free(work.tokens);
     return code;
 }
 

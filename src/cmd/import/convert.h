@@ -9,13 +9,15 @@
 #include "cmd/import/tally.h"
 #include "cmd/import/topics.h"
 #include "exchange/report.h"
-#include "exchange/tokens.h"
+#include "exchange/sniff.h"
 
 struct convert {
     const struct invocation *invocation;
     struct client *client;
     const char *file;
-    const char *format;   /* "stix", "misp", or "csv": a table of reports */
+    char *text; /* of the file; reading may modify it */
+    size_t bytes;
+    enum sniffed format;
     const char *model;    /* its file; NULL: the default model */
     const char *question; /* for everything in the file; NULL: by subject */
     const char *ack;
@@ -24,7 +26,7 @@ struct convert {
     bool is_dry;             /* prints what it would tell */
     enum marking widest;     /* the strictest marking that is shared */
     struct topics_wish wish; /* of questions that it asks */
-    struct slice page;       /* a feed page to read instead of the file, or empty */
+    bool is_page;            /* of a feed */
     /* NULL, or an object. If the page refers to indicators that nobody has described, their ids become its keys and nothing is imported. */
     json_t *unknown;
 };

@@ -156,7 +156,7 @@ static bool misp_read(struct feed_run *run) {
 }
 
 const struct feed_protocol feed_misp = {
-    .format = "misp",
+    .format = SNIFFED_MISP,
     .dialect = {.headers = {"Accept: application/json", "Content-Type: application/json"},
                 .scheme = "",
                 .read = envelope_read_misp},

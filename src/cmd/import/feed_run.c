@@ -60,7 +60,9 @@ bool feed_admit(struct feed_run *run, const struct feed_page *page) {
 
 bool feed_import(struct feed_run *run, const struct feed_page *page, json_t *unknown) {
     struct convert convert = run->feed->convert;
-    convert.page = slice_of(page->text, page->bytes);
+    convert.text = page->text;
+    convert.bytes = page->bytes;
+    convert.is_page = true;
     convert.unknown = unknown;
     return page->envelope.count == 0 || convert_page(&convert, &run->tally) == COMMAND_DONE;
 }

@@ -13,7 +13,7 @@
 struct feed_run;
 
 struct feed_protocol {
-    const char *format; /* of its pages, for convert */
+    enum sniffed format; /* of its pages, for convert */
     struct feed_dialect dialect;
     /* Reads from the bookmark to the end. False: it stopped, with the reason in run->failure or already printed. */
     bool (*read)(struct feed_run *run);

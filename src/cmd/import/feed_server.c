@@ -15,6 +15,7 @@
 #include "cmd/terminal/interrupt.h"
 #include "cmd/terminal/screen.h"
 #include "crypto/secret.h"
+#include "exchange/unpack.h"
 #include "node/keys.h"
 
 enum {
@@ -22,7 +23,8 @@ enum {
     FEED_HEADER_BYTES_MAX = 1 << 16, /* older libcurl keeps any amount */
     FEED_DOUBLINGS_MAX = 6,          /* pauses grow from 1 s to 64 s */
     FEED_PAUSE_S_MAX = 300,          /* a longer Retry-After ends the run */
-    FEED_QUOTED_BYTES = 200,         /* of the server's own error message */
+    FEED_REDIRECTS_MAX = 5,
+    FEED_QUOTED_BYTES = 200, /* of the server's own error message */
 };
 
 struct feed_server {
@@ -37,18 +39,24 @@ struct feed_server {
 
 /* Receiving. */
 
+static bool feed_serves_files(const struct feed_server *server) { return server->dialect->read == NULL; }
+
+static size_t feed_bytes_max(const struct feed_server *server) {
+    return feed_serves_files(server) ? TOKENS_BYTES_MAX : FEED_PAGE_BYTES_MAX;
+}
+
 static size_t feed_take_body(char *data, size_t size, size_t count, void *context) {
     struct feed_page *page = context;
-    return reply_append(&page->text, &page->bytes, FEED_PAGE_BYTES_MAX, slice_of(data, size * count));
+    return reply_append(&page->text, &page->bytes, page->bytes_max, slice_of(data, size * count));
 }
 
 /* Copies the value if the line is the header `name`, which includes the colon. */
-static bool feed_copy_header(struct slice line, const char *name, char ret_value[FEED_TIME_BYTES]) {
+static bool feed_copy_header(struct slice line, const char *name, char *ret_value, size_t capacity) {
     size_t from = strlen(name);
     if (line.bytes < from || strncasecmp((const char *)line.data, name, from) != 0) return false;
     while (from < line.bytes && line.data[from] <= ' ') from++;
     while (from < line.bytes && line.data[line.bytes - 1] <= ' ') line.bytes--;
-    (void)snprintf(ret_value, FEED_TIME_BYTES, "%.*s", (int)(line.bytes - from), (const char *)line.data + from);
+    (void)snprintf(ret_value, capacity, "%.*s", (int)(line.bytes - from), (const char *)line.data + from);
     return true;
 }
 
@@ -56,9 +64,11 @@ static size_t feed_take_header(char *data, size_t size, size_t count, void *cont
     struct feed_page *page = context;
     struct slice line = slice_of(data, size * count);
     char date[FEED_TIME_BYTES];
-    time_t date_s = feed_copy_header(line, "Date:", date) ? curl_getdate(date, NULL) : 0;
+    time_t date_s = feed_copy_header(line, "Date:", date, sizeof date) ? curl_getdate(date, NULL) : 0;
     if (date_s > 0 && date_s < page->date_s) page->date_s = date_s;
-    (void)feed_copy_header(line, "X-TAXII-Date-Added-Last:", page->added_last);
+    (void)feed_copy_header(line, "X-TAXII-Date-Added-Last:", page->added_last, sizeof page->added_last);
+    (void)feed_copy_header(line, "ETag:", page->tag, sizeof page->tag);
+    (void)feed_copy_header(line, "Last-Modified:", page->modified, sizeof page->modified);
     page->header_bytes += line.bytes;
     return page->header_bytes <= FEED_HEADER_BYTES_MAX ? line.bytes : 0;
 }
@@ -119,7 +129,9 @@ static void feed_configure(struct feed_server *server) {
     (void)curl_easy_setopt(curl, CURLOPT_ACCEPT_ENCODING, "gzip");
     (void)curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
     (void)curl_easy_setopt(curl, CURLOPT_TIMEOUT, (long)server->access->timeout_s);
-    (void)curl_easy_setopt(curl, CURLOPT_MAXFILESIZE_LARGE, (curl_off_t)FEED_PAGE_BYTES_MAX);
+    (void)curl_easy_setopt(curl, CURLOPT_MAXFILESIZE_LARGE, (curl_off_t)feed_bytes_max(server));
+    /* libcurl doesn't notice that a gzip stream is cut off, and a list has no closing bracket to show it. */
+    (void)curl_easy_setopt(curl, CURLOPT_HTTP_CONTENT_DECODING, (long)!feed_serves_files(server));
     (void)curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, server->error);
     (void)curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, feed_take_body);
     (void)curl_easy_setopt(curl, CURLOPT_HEADERFUNCTION, feed_take_header);
@@ -150,7 +162,6 @@ int feed_server_open(const struct invocation *invocation, const struct feed_dial
         feed_server_close(server);
         return code;
     }
-    (void)curl_easy_setopt(server->curl, CURLOPT_HTTPHEADER, server->headers);
     *ret_server = server;
     return COMMAND_DONE;
 }
@@ -179,9 +190,9 @@ static bool feed_judge_transfer(const struct feed_server *server, CURLcode code,
     const char *error = server->error[0] != '\0' ? server->error : curl_easy_strerror(code);
     if (code == CURLE_OK) return true;
     if (code == CURLE_WRITE_ERROR || code == CURLE_FILESIZE_EXCEEDED)
-        return feed_fail(failure, STATUS_TOO_LARGE,
-                         "the answer is too large (the limit is %zu MiB); try a smaller --page-size",
-                         FEED_PAGE_BYTES_MAX >> 20);
+        return feed_fail(failure, STATUS_TOO_LARGE, "the answer is too large (the limit is %zu MiB)%s",
+                         feed_bytes_max(server) >> 20,
+                         feed_serves_files(server) ? "" : "; try a smaller --page-size");
     if (code == CURLE_PEER_FAILED_VERIFICATION)
         return feed_fail(failure, STATUS_BAD_KEY,
                          "the server's certificate is not trusted (%s); a private CA needs --ca", error);
@@ -221,10 +232,18 @@ static bool feed_judge_status(const struct feed_server *server, const struct fee
                      page->bytes > 0 ? page->text : "no reason given");
 }
 
+static bool feed_judge_file(struct feed_page *page, struct feed_failure *failure) {
+    struct blame blame;
+    enum status status = unpack_text(&page->text, &page->bytes, &blame);
+    return status == STATUS_OK ||
+           feed_fail(failure, status == STATUS_TRUNCATED ? STATUS_UNAVAILABLE : status, "%s", blame.text);
+}
+
 static bool feed_judge_body(struct feed_server *server, struct feed_page *page, struct feed_failure *failure) {
     const struct blame *blame = &server->tokens.blame;
     struct slice rest = slice_of(page->text, page->bytes);
     if (page->bytes == 0) return feed_fail(failure, STATUS_UNAVAILABLE, "the answer is empty");
+    if (feed_serves_files(server)) return feed_judge_file(page, failure);
     tokens_init(&server->tokens, source_of_slice(&rest));
     enum status status = server->dialect->read(&server->tokens, &page->envelope);
     if (status == STATUS_OK) return true;
@@ -235,13 +254,47 @@ static bool feed_judge_body(struct feed_server *server, struct feed_page *page, 
 
 /* Fetching. */
 
-static bool feed_attempt(struct feed_server *server, struct feed_page *ret_page, struct feed_failure *ret_failure) {
-    struct feed_page page = {.date_s = time(NULL)};
+/* Where a public file has moved, unless that is a step down from HTTPS. */
+static const char *feed_moved_to(const struct feed_server *server, const char *url) {
+    char *location = NULL;
+    if (!feed_serves_files(server) || server->access->secret_file != NULL || server->access->certificate_file != NULL)
+        return NULL;
+    if (curl_easy_getinfo(server->curl, CURLINFO_REDIRECT_URL, &location) != CURLE_OK || location == NULL)
+        return NULL;
+    bool is_plain = strncmp(url, "http://", 7) == 0 && strncmp(location, "http://", 7) == 0;
+    return is_plain || strncmp(location, "https://", 8) == 0 ? location : NULL;
+}
+
+static CURLcode feed_transfer(struct feed_server *server, const struct feed_request *request,
+                              struct feed_page *page) {
+    struct curl_slist conditional = {request->condition, server->headers};
+    const char *url = request->url;
+    CURLcode code = CURLE_OK;
+    long status = 0;
+    (void)curl_easy_setopt(server->curl, CURLOPT_HTTPHEADER,
+                           request->condition != NULL ? &conditional : server->headers);
+    (void)curl_easy_setopt(server->curl, CURLOPT_WRITEDATA, page);
+    (void)curl_easy_setopt(server->curl, CURLOPT_HEADERDATA, page);
+    for (unsigned moves = 0; url != NULL && code == CURLE_OK && moves <= FEED_REDIRECTS_MAX; moves++) {
+        free(page->text);
+        *page = (struct feed_page){.date_s = time(NULL), .bytes_max = feed_bytes_max(server)};
+        (void)curl_easy_setopt(server->curl, CURLOPT_URL, url);
+        code = curl_easy_perform(server->curl);
+        url = feed_moved_to(server, request->url);
+    }
+    (void)curl_easy_getinfo(server->curl, CURLINFO_RESPONSE_CODE, &status);
+    page->is_unchanged = status == 304 && request->condition != NULL;
+    return code;
+}
+
+static bool feed_attempt(struct feed_server *server, const struct feed_request *request, struct feed_page *ret_page,
+                         struct feed_failure *ret_failure) {
+    struct feed_page page = {0};
     *ret_failure = (struct feed_failure){0};
-    (void)curl_easy_setopt(server->curl, CURLOPT_WRITEDATA, &page);
-    (void)curl_easy_setopt(server->curl, CURLOPT_HEADERDATA, &page);
-    if (!feed_judge_transfer(server, curl_easy_perform(server->curl), ret_failure) ||
-        !feed_judge_status(server, &page, ret_failure) || !feed_judge_body(server, &page, ret_failure)) {
+    bool is_good = feed_judge_transfer(server, feed_transfer(server, request, &page), ret_failure) &&
+                   (page.is_unchanged ||
+                    (feed_judge_status(server, &page, ret_failure) && feed_judge_body(server, &page, ret_failure)));
+    if (!is_good) {
         free(page.text);
         return false;
     }
@@ -251,10 +304,9 @@ static bool feed_attempt(struct feed_server *server, struct feed_page *ret_page,
 
 bool feed_server_fetch(struct feed_server *server, const struct feed_request *request, struct feed_page *ret_page,
                        struct feed_failure *ret_failure) {
-    (void)curl_easy_setopt(server->curl, CURLOPT_URL, request->url);
     (void)curl_easy_setopt(server->curl, CURLOPT_HTTPGET, 1L);
     if (request->body != NULL) (void)curl_easy_setopt(server->curl, CURLOPT_POSTFIELDS, request->body);
-    for (uint64_t retried = 0; !feed_attempt(server, ret_page, ret_failure); retried++) {
+    for (uint64_t retried = 0; !feed_attempt(server, request, ret_page, ret_failure); retried++) {
         bool may_repeat = ret_failure->status == STATUS_TOO_OFTEN ||
                           (ret_failure->status == STATUS_UNAVAILABLE && !request->is_single_use);
         if (!may_repeat || !feed_server_back_off(server, ret_failure, retried)) return false;

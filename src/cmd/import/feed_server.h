@@ -1,7 +1,8 @@
 /* The server of a feed, over libcurl: credentials, TLS, limits and back-off.
  *
- * Invariants: credentials go to the given URL's host only, because no redirect is followed. A page that is handed out
- * arrived whole, in time and within the size limit, and is a well-formed envelope. */
+ * Invariants: credentials go to the given URL's host only, because only a file that is fetched without any may be
+ * redirected. A page that is handed out arrived whole, in time and within the size limit, and is a well-formed envelope
+ * or an unpacked file. */
 #ifndef CMD_FEED_SERVER_H
 #define CMD_FEED_SERVER_H
 
@@ -11,13 +12,13 @@
 /* After decompression. A thousand objects take 1 to 5 MiB. */
 #define FEED_PAGE_BYTES_MAX ((size_t)32 << 20)
 
-enum { FEED_TIME_BYTES = 48, FEED_WHY_BYTES = 1024 };
+enum { FEED_TIME_BYTES = 48, FEED_TAG_BYTES = 128, FEED_WHY_BYTES = 1024 };
 
 /* How to talk to one kind of server. */
 struct feed_dialect {
     const char *headers[3]; /* up to a NULL */
     const char *scheme;     /* precedes a token in the Authorization header */
-    envelope_reader *read;
+    envelope_reader *read;  /* NULL: it serves whole files */
 };
 
 /* Texts that are NULL were not given. */
@@ -33,6 +34,7 @@ struct feed_access {
 struct feed_request {
     const char *url;
     const char *body;   /* JSON to post; NULL: GET */
+    char *condition;    /* a header such as If-None-Match, or NULL */
     bool is_single_use; /* the server may move on when it answers, so it is repeated only after a 429 */
 };
 
@@ -40,6 +42,10 @@ struct feed_page {
     char *text;
     size_t bytes;
     size_t header_bytes;
+    bool is_unchanged;              /* by the request's condition; there is no text */
+    char tag[FEED_TAG_BYTES];       /* ETag; empty: none */
+    char modified[FEED_TIME_BYTES]; /* Last-Modified; empty: none */
+    size_t bytes_max;
     struct envelope envelope;
     int64_t date_s;                   /* the server's clock; ours if it sends none or is ahead */
     char added_last[FEED_TIME_BYTES]; /* X-TAXII-Date-Added-Last; empty: none */

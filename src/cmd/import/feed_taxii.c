@@ -124,7 +124,7 @@ static bool taxii_read(struct feed_run *run) {
 }
 
 const struct feed_protocol feed_taxii = {
-    .format = "stix",
+    .format = SNIFFED_STIX,
     .dialect = {.headers = {"Accept: application/taxii+json;version=2.1"},
                 .scheme = "Bearer ",
                 .read = envelope_read_taxii},

@@ -1,11 +1,8 @@
 /* credimus import: submits a file of evidence, atomically by default. */
-#include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include "api/form.h"
 #include "base/check.h"
@@ -14,11 +11,11 @@
 #include "cmd/command.h"
 #include "cmd/import/convert_options.h"
 #include "cmd/import/deliver.h"
+#include "cmd/import/input.h"
 #include "cmd/import/upload.h"
 #include "cmd/options.h"
 #include "cmd/terminal/progress.h"
 #include "cmd/terminal/screen.h"
-#include "codec/encoding.h"
 #include "exchange/sniff.h"
 #include "http/http.h"
 #include "node/keys.h"
@@ -55,11 +52,12 @@ static const struct option_spec options[] = {
 
 struct import {
     const struct invocation *invocation;
-    const char *file;
+    struct input input;
+    enum sniffed sniffed;
     const char *ack;
     bool atomic;
     bool is_dry;
-    bool is_converted; /* STIX or MISP */
+    bool is_converted; /* reports, which a model weighs */
     struct upload upload;
     struct client *client;
     json_t *asked; /* the question that was looked up last; may be NULL */
@@ -83,10 +81,10 @@ static int import_refuse(struct import *import, const struct reply *reply, size_
                        (unsigned long long)accepted);
     }
     if (line <= 0) {
-        return command_refuse(import->invocation, reply_error(reply), "%s: %s%s", import->file, reply_detail(reply),
-                              kept);
+        return command_refuse(import->invocation, reply_error(reply), "%s: %s%s", import->input.name,
+                              reply_detail(reply), kept);
     }
-    return command_refuse(import->invocation, reply_error(reply), "%s:%llu: %s%s", import->file,
+    return command_refuse(import->invocation, reply_error(reply), "%s:%llu: %s%s", import->input.name,
                           (unsigned long long)file_line(import, from, line), reply_detail(reply), kept);
 }
 
@@ -112,7 +110,7 @@ static int refuse_size(const struct import *import, size_t bytes) {
     return command_refuse(import->invocation, status_name(STATUS_TOO_LARGE),
                           "%s is %zu bytes, but an atomic import is limited to %zu; "
                           "split it, or use --no-atomic; nothing was submitted",
-                          import->file, bytes, HTTP_BODY_BYTES_MAX);
+                          import->input.name, bytes, HTTP_BODY_BYTES_MAX);
 }
 
 static int send_all(struct import *import) {
@@ -165,35 +163,30 @@ static void say_passed(const struct import *import, struct upload_reading *readi
 }
 
 static int read_lines(struct import *import, const char *format, const char *question) {
-    char *text = NULL;
-    size_t bytes = 0;
+    char *text = import->input.text;
+    size_t bytes = import->input.bytes;
     struct blame blame = {.line = 1};
     struct upload_reading reading = {.question = question,
                                      .certain = option_text(import->invocation, OPTION_CERTAIN, CERTAIN_DEFAULT),
                                      .hypotheses = find_hypotheses,
                                      .context = import};
-    struct stat about;
-    /* Converting from UTF-16 at most halves a file, and lines only grow after that. */
-    if (import->atomic && !import->is_dry && stat(import->file, &about) == 0 &&
-        about.st_size / 2 > (off_t)HTTP_BODY_BYTES_MAX)
-        return refuse_size(import, (size_t)about.st_size);
-    int code = upload_read_file(import->invocation, import->file, &text, &bytes);
-    if (code != COMMAND_DONE) return code;
+    /* Far too much is refused unread; the limit is on the lines that are sent. */
+    if (import->atomic && !import->is_dry && bytes / 2 > HTTP_BODY_BYTES_MAX) return refuse_size(import, bytes);
     bool is_csv = strcmp(format, "csv") == 0;
     enum status status = is_csv ? upload_from_csv(text, bytes, &reading, &import->upload, &blame)
                                 : upload_from_json(text, bytes, &reading, &import->upload, &blame);
-    free(text);
     if (status != STATUS_OK) {
         const char *colon = blame.path[0] != '\0' ? ": " : "";
         bool has_other_columns =
             is_csv && (status == STATUS_MISSING || status == STATUS_BAD_VALUE) && colon[0] == '\0';
         return command_refuse(import->invocation, status_name(status), "%s:%llu: %s%s%s%s; nothing was submitted",
-                              import->file, (unsigned long long)blame.line, blame.path, colon, blame.text,
-                              has_other_columns ? "; a table of reports needs --model or --ask" : "");
+                              import->input.name, (unsigned long long)blame.line, blame.path, colon, blame.text,
+                              has_other_columns ? "; a list or a table of reports needs --model or --ask" : "");
     }
     say_passed(import, &reading);
     if (import->upload.count > 0) return COMMAND_DONE;
-    return command_refuse(import->invocation, status_name(STATUS_NOT_FOUND), "%s holds no evidence", import->file);
+    return command_refuse(import->invocation, status_name(STATUS_NOT_FOUND), "%s holds no evidence",
+                          import->input.name);
 }
 
 /* --- Dry run --- */
@@ -214,8 +207,9 @@ static int judge_lines(const struct import *import) {
     }
     free(copy);
     if (status == STATUS_NOT_FOUND) return COMMAND_DONE;
-    return command_refuse(import->invocation, status_name(status), "%s:%llu: %s; nothing was submitted", import->file,
-                          (unsigned long long)file_line(import, 0, (long long)list.line), refusal.detail);
+    return command_refuse(import->invocation, status_name(status), "%s:%llu: %s; nothing was submitted",
+                          import->input.name, (unsigned long long)file_line(import, 0, (long long)list.line),
+                          refusal.detail);
 }
 
 static int import_print_dry(const struct import *import) {
@@ -257,42 +251,33 @@ static int run_dry(struct import *import) {
 
 /* --- The command --- */
 
-/* Detects the format. Pipes are left alone, because reading consumes them. */
-static enum sniffed sniff_file(const char *path) {
-    uint8_t *beginning = malloc(SNIFF_BYTES);
-    struct stat about;
-    ssize_t bytes = 0;
-    CHECK(beginning != NULL);
-    int file = stat(path, &about) == 0 && S_ISREG(about.st_mode) ? open(path, O_RDONLY | O_CLOEXEC) : -1;
-    if (file >= 0) {
-        bytes = read(file, beginning, SNIFF_BYTES);
-        (void)close(file);
-    }
-    enum sniffed sniffed = sniff_format(slice_of(beginning, bytes > 0 ? (size_t)bytes : 0));
-    free(beginning);
-    return sniffed;
-}
-
 /* Takes the format from --format or the file's content. For an unsupported file, says how to convert it. */
-static int find_format(const struct import *import, const char **ret_format) {
-    static const char *const formats[] = {"jsonl", "csv", "stix", "misp", NULL};
-    static const char *const found[] = {
-        [SNIFFED_EVIDENCE] = "jsonl", [SNIFFED_STIX] = "stix", [SNIFFED_MISP] = "misp", [SNIFFED_TABLE] = "csv"};
-    static const char *const ways_out[] = {
-        [SNIFFED_XML] = "this is XML; convert STIX 1 with: pip install stix2-elevator; stix2_elevator FILE",
-        [SNIFFED_SPREADSHEET] = "this is a spreadsheet or a ZIP archive; save the sheet as CSV",
-        [SNIFFED_COMPRESSED] = "this is compressed; unpack it with gunzip"};
-    struct stat about;
-    bool is_empty = stat(import->file, &about) == 0 && S_ISREG(about.st_mode) && about.st_size == 0;
-    if (is_empty && !option_given(import->invocation, OPTION_FORMAT) && option_given(import->invocation, CONVERT_ASK))
-        return command_refuse(import->invocation, status_name(STATUS_TRUNCATED), "%s is empty", import->file);
-    enum sniffed sniffed = sniff_file(import->file);
-    if (sniffed >= SNIFFED_XML)
-        return command_refuse(import->invocation, status_name(STATUS_BAD_FORMAT), "%s: %s; nothing was submitted",
-                              import->file, ways_out[sniffed]);
-    const char *dot = strrchr(import->file, '.');
-    bool is_table = dot != NULL && strcmp(dot, ".csv") == 0;
-    return option_word(import->invocation, OPTION_FORMAT, formats, is_table ? "csv" : found[sniffed], ret_format);
+static int find_format(struct import *import, const char **format) {
+    static const char *const found[] = {[SNIFFED_EVIDENCE] = "jsonl",
+                                        [SNIFFED_STIX] = "stix",
+                                        [SNIFFED_MISP] = "misp",
+                                        [SNIFFED_JSON] = "jsonl",
+                                        [SNIFFED_TABLE] = "csv"};
+    const struct invocation *invocation = import->invocation;
+    const struct input *input = &import->input;
+    const char *dot = strrchr(input->name, '.');
+    bool wants_reports = option_given(invocation, CONVERT_MODEL) || option_given(invocation, CONVERT_ASK);
+    if (input->bytes == 0 && !option_given(invocation, OPTION_FORMAT) && option_given(invocation, CONVERT_ASK))
+        return command_refuse(invocation, status_name(STATUS_TRUNCATED), "%s is empty", input->name);
+    enum sniffed sniffed = sniff_format(slice_of(input->text, input->bytes));
+    if (sniff_refusal(sniffed) != NULL)
+        return command_refuse(invocation, status_name(STATUS_BAD_FORMAT), "%s: %s; nothing was submitted",
+                              input->name, sniff_refusal(sniffed));
+    if (option_given(invocation, OPTION_FORMAT)) {
+        for (sniffed = SNIFFED_EVIDENCE; sniffed < SNIFFED_TABLE && strcmp(found[sniffed], *format) != 0;) sniffed++;
+    } else if ((dot != NULL && strcmp(dot, ".csv") == 0) || (input->bytes == 0 && wants_reports)) {
+        sniffed = SNIFFED_TABLE;
+    }
+    *format = found[sniffed];
+    import->sniffed = sniffed;
+    import->is_converted =
+        sniffed == SNIFFED_STIX || sniffed == SNIFFED_MISP || (sniffed != SNIFFED_EVIDENCE && wants_reports);
+    return COMMAND_DONE;
 }
 
 /* Refuses options that don't apply to the format. */
@@ -322,14 +307,16 @@ static int check_options(const struct import *import, const char *format) {
     return COMMAND_DONE;
 }
 
-static int import_convert(struct import *import, const char *format, const char *question) {
+static int import_convert(struct import *import, const char *question) {
     const struct invocation *invocation = import->invocation;
     struct convert convert;
     int code = convert_options_read(invocation, &convert);
     if (code == COMMAND_DONE) code = client_open(invocation, invocation->arguments[0], true, &import->client);
     if (code != COMMAND_DONE) return code;
-    convert.file = import->file;
-    convert.format = format;
+    convert.file = import->input.name;
+    convert.text = import->input.text;
+    convert.bytes = import->input.bytes;
+    convert.format = import->sniffed;
     convert.question = question;
     convert.ack = import->ack;
     convert.skips = option_given(invocation, OPTION_SKIP_UNKNOWN);
@@ -349,28 +336,30 @@ static int tell_lines(struct import *import, const char *format, const char *que
 }
 
 static int run_with(struct import *import, const char *format, const char *question) {
-    int code = check_options(import, format);
-    if (code == COMMAND_DONE) code = (import->is_converted ? import_convert : tell_lines)(import, format, question);
+    int code = input_load(import->invocation, import->invocation->arguments[1], &import->input);
+    if (code == COMMAND_DONE) code = find_format(import, &format);
+    if (code == COMMAND_DONE) code = check_options(import, format);
+    if (code == COMMAND_DONE)
+        code = import->is_converted ? import_convert(import, question) : tell_lines(import, format, question);
     client_close(import->client);
     json_decref(import->asked);
     upload_free(&import->upload);
+    free(import->input.text);
     return code;
 }
 
 static int import_run(const struct invocation *invocation) {
-    struct import import = {.invocation = invocation, .file = invocation->arguments[1]};
+    static const char *const formats[] = {"jsonl", "csv", "stix", "misp", NULL};
+    struct import import = {.invocation = invocation};
     char question[QUESTION_TEXT_BYTES];
     const char *format = "";
     const char *asked = option_text(invocation, OPTION_QUESTION, NULL);
     import.atomic = !option_given(invocation, OPTION_NO_ATOMIC);
     import.is_dry = option_given(invocation, CONVERT_DRY_RUN);
-    int code = find_format(&import, &format);
+    int code = option_word(invocation, OPTION_FORMAT, formats, formats[0], &format);
     if (code == COMMAND_DONE) code = option_word(invocation, OPTION_ACK, evidence_acks, "local", &import.ack);
     if (code == COMMAND_DONE && asked != NULL) code = question_parse(invocation, asked, question);
     if (code != COMMAND_DONE) return code;
-    import.is_converted = strcmp(format, "stix") == 0 || strcmp(format, "misp") == 0 ||
-                          (strcmp(format, "csv") == 0 &&
-                           (option_given(invocation, CONVERT_MODEL) || option_given(invocation, CONVERT_ASK)));
     return run_with(&import, format, asked != NULL ? question : NULL);
 }
 

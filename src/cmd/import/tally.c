@@ -12,6 +12,9 @@ static const struct {
     [TALLY_ITEMS] = {"items", NULL, NULL},
     [TALLY_ASKED] = {"asked", NULL, NULL},
     [TALLY_INVALID] = {"invalid", "object", "skipped: invalid"},
+    [TALLY_BAD] = {"bad_lines", "bad line", "skipped"},
+    [TALLY_EXCEPTIONS] = {"exceptions", "line", "not listed: an exception, switched off or expired"},
+    [TALLY_NARROWER] = {"narrower", "rule", "skipped: not about a whole address, domain or URL"},
     [TALLY_IGNORED] = {"ignored", "object", "skipped: not evidence"},
     [TALLY_EXPIRED] = {"expired", "indicator", "skipped: expired"},
     [TALLY_AMBER] = {"tlp_amber", "report", "withheld: TLP:amber (share with --tlp amber)"},
@@ -32,6 +35,9 @@ static const struct {
 void tally_add_reports(struct tally *tally, const struct reports *reports) {
     struct tally left_out = {.first_invalid = reports->first_invalid};
     left_out.counts[TALLY_INVALID] = reports->invalid;
+    left_out.counts[TALLY_BAD] = reports->bad;
+    left_out.counts[TALLY_EXCEPTIONS] = reports->exceptions;
+    left_out.counts[TALLY_NARROWER] = reports->narrower;
     left_out.counts[TALLY_IGNORED] = reports->ignored;
     left_out.counts[TALLY_EXPIRED] = reports->expired;
     left_out.counts[TALLY_AMBER] = reports->kept_back[MARKING_AMBER];

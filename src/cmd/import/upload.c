@@ -4,13 +4,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #include "base/check.h"
 #include "base/num.h"
 #include "cmd/import/evidence_row.h"
-#include "codec/encoding.h"
-#include "node/keys.h"
 
 static void upload_append(struct upload *upload, const void *data, size_t bytes) {
     if (upload->bytes + bytes > upload->capacity) {
@@ -55,35 +52,6 @@ size_t upload_chunk(const struct upload *upload, size_t from, size_t bytes, size
     size_t to = from + 1;
     while (to < upload->count && to - from < count && upload->lines[to].end - begin <= bytes) to++;
     return to;
-}
-
-/* Files. */
-
-int upload_read_file(const struct invocation *invocation, const char *path, char **ret_text, size_t *ret_bytes) {
-    struct stat about;
-    struct config_detail detail;
-    size_t capacity = 1;
-    size_t raw_bytes = 0;
-    if (stat(path, &about) == 0 && about.st_size > 0) capacity = (size_t)about.st_size;
-    if (capacity > UPLOAD_FILE_BYTES_MAX)
-        return command_refuse(invocation, status_name(STATUS_TOO_LARGE), "%s is larger than 256 MiB; split it", path);
-    char *raw = malloc(capacity);
-    CHECK(raw != NULL);
-    enum status status = file_read(path, false, raw, capacity, &raw_bytes, &detail);
-    size_t text_capacity = raw_bytes + raw_bytes / 2 + 1;
-    char *text = malloc(text_capacity);
-    CHECK(text != NULL);
-    if (status == STATUS_OK) {
-        status = encoding_decode_all(slice_of(raw, raw_bytes), text, text_capacity, ret_bytes);
-        if (status != STATUS_OK) config_detail_set(&detail, "%s: the text is neither UTF-8 nor UTF-16", path);
-    }
-    free(raw);
-    if (status == STATUS_OK) {
-        *ret_text = text;
-        return COMMAND_DONE;
-    }
-    free(text);
-    return command_refuse(invocation, status_name(status), "%s", detail.text);
 }
 
 /* JSON. */

@@ -26,11 +26,6 @@ struct upload {
     size_t lines_capacity;
 };
 
-enum { UPLOAD_FILE_BYTES_MAX = 256 << 20 };
-/* Reads a whole file as UTF-8; the caller frees the text. Returns COMMAND_DONE, or prints the error and returns the
- * exit status. */
-int upload_read_file(const struct invocation *invocation, const char *path, char **ret_text, size_t *ret_bytes);
-
 /* How to read a file, and what was skipped. */
 struct upload_reading {
     const char *question; /* for lines that name none; may be NULL */

@@ -6,7 +6,7 @@
 #include <sys/stat.h>
 
 #include "base/check.h"
-#include "cmd/import/upload.h"
+#include "cmd/import/input.h"
 #include "cmd/options.h"
 #include "cmd/terminal/output.h"
 #include "cmd/terminal/screen.h"
@@ -68,12 +68,12 @@ static int list_output_choose(const struct invocation *invocation, struct blockl
 /* Allow lists. */
 
 static int list_output_allow_file(struct list_output *output, const char *path) {
-    char error[ALLOWLIST_ERROR_BYTES], *text;
-    size_t bytes;
-    int code = upload_read_file(output->invocation, path, &text, &bytes);
+    char error[ALLOWLIST_ERROR_BYTES];
+    struct input input;
+    int code = input_load(output->invocation, path, &input);
     if (code != COMMAND_DONE) return code;
-    enum status status = allowlist_read(&output->allowed, slice_of(text, bytes), error);
-    free(text);
+    enum status status = allowlist_read(&output->allowed, slice_of(input.text, input.bytes), error);
+    free(input.text);
     if (status == STATUS_OK) return COMMAND_DONE;
     screen_clean(error);
     return command_refuse(output->invocation, status_name(status), "%s: %s", path, error);

@@ -8,7 +8,7 @@
 
 #include "base/check.h"
 #include "base/num.h"
-#include "cmd/import/upload.h"
+#include "cmd/import/input.h"
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
 #include "exchange/plain.h"
@@ -103,12 +103,12 @@ static int refuse_sheet(const struct labels_table *table, enum status status, co
 static int labels_open_table(struct labels_table *table, const struct sheet_column *names,
                              const bool needed[COLUMNS]) {
     struct blame blame;
-    char *text;
+    struct input input;
     size_t bytes;
-    int code = upload_read_file(table->invocation, table->path, &text, &bytes);
+    int code = input_load(table->invocation, table->path, &input);
     if (code != COMMAND_DONE) return code;
-    table->text = plain_composed(slice_of(text, bytes), &bytes);
-    free(text);
+    table->text = plain_composed(slice_of(input.text, input.bytes), &bytes);
+    free(input.text);
     enum status status = sheet_open(table->text, bytes, names, COLUMNS, &table->sheet, &blame);
     if (status != STATUS_OK) return refuse_sheet(table, status, &blame);
     table->row.line = table->sheet.line;

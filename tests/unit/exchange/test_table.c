@@ -61,6 +61,7 @@ static void lists_to_be_blocked_are_taken(void **state) {
     assert_int_equal(
         table_test_read_text("# blocked\n\nShop.example\n198.51.100.0/24 # a network\nhttp://a.example/#top\n"),
         STATUS_OK);
+    assert_int_equal(reports_order(&reports, &blame.line), STATUS_OK);
     assert_int_equal(reports.count, 3);
     assert_true(text_is(reports.list[0].subject, "198.51.100.0/24") &&
                 text_is(reports.list[1].subject, "http://a.example/#top"));
