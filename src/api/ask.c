@@ -4,6 +4,7 @@
 #include "api/number.h"
 #include "base/decimal.h"
 #include "base/num.h"
+#include "base/rules.h"
 #include "belief/question.h"
 #include "codec/utf8.h"
 
@@ -110,12 +111,20 @@ static enum status take_decide_at(struct json *json, void *form) {
     return number_take(json, 9, 1, PARAMETER_LIMIT_QUANTA, &ask_form_item(form)->decide_at);
 }
 
-static enum status take_min_margin(struct json *json, void *form) {
+static enum status ask_form_take_members(struct json *json, uint32_t *ret_members) {
     int64_t members;
     enum status status = number_take(json, 0, 0, MEMBERS_MAX, &members);
     if (status != STATUS_OK) return status == STATUS_TOO_FINE ? STATUS_BAD_VALUE : status;
-    ask_form_item(form)->min_margin = (uint32_t)members;
+    *ret_members = (uint32_t)members;
     return STATUS_OK;
+}
+
+static enum status take_min_margin(struct json *json, void *form) {
+    return ask_form_take_members(json, &ask_form_item(form)->min_margin);
+}
+
+static enum status ask_form_take_min_support(struct json *json, void *form) {
+    return ask_form_take_members(json, &ask_form_item(form)->min_support);
 }
 
 enum status form_take_seconds(struct json *json, int64_t low, uint64_t *ret_us) {
@@ -159,6 +168,7 @@ enum {
     RHO,
     DECIDE_AT,
     MIN_MARGIN,
+    MIN_SUPPORT,
     WINDOW,
     DEADLINE,
     CANARY,
@@ -183,6 +193,7 @@ static const struct json_field ask_fields[ASK_FIELDS] = {
     [RHO] = {"rho", take_rho, false, "expected a number from 0 to 1, with at most 3 decimals"},
     [DECIDE_AT] = {"decide_at", take_decide_at, false, "expected nats above 0, up to 50000"},
     [MIN_MARGIN] = {"min_margin", take_min_margin, false, "expected a whole number from 0 to 256"},
+    [MIN_SUPPORT] = {"min_support", ask_form_take_min_support, false, "expected a whole number from 0 to 256"},
     [WINDOW] = {"window", take_window, false, "expected seconds above 0, with at most 6 decimals"},
     [DEADLINE] = {"deadline", take_deadline, false, "expected seconds, or 0 for none"},
     [CANARY] = {"canary", take_canary, false, NULL},
@@ -224,6 +235,11 @@ static enum status check_ask(const struct draft *draft, uint32_t present, uint32
     if (has_both) return refusal_say(ret_refusal, STATUS_DUPLICATE, "give either prior or prior_quanta, not both");
     if (has_prior && prior_count != draft->item.ask.hypotheses_count)
         return refusal_say(ret_refusal, STATUS_WRONG_HYPOTHESES, "prior: expected one number for each hypothesis");
+    if (draft->item.ask.min_support > 0 && draft->rules < RULES_TERMS)
+        return refusal_say(
+            ret_refusal, STATUS_OLDER_RULES,
+            "min_support: the group has to move to rules %d first (credimus member propose DIR rules %d)",
+            RULES_TERMS, RULES_TERMS);
     enum status status = item_valid(&draft->item);
     if (status == STATUS_OK && has_blank(&draft->item.ask))
         return refusal_say(ret_refusal, STATUS_BAD_FORMAT, "the title, a hypothesis or the family is blank");

@@ -9,6 +9,7 @@ enum { SHORTFALL_NATS_MAX = 700 };
 
 /* Leaves the entry open inside its sentence. */
 static void shortfall_open(struct text *text, const char *what, double has, double needs) {
+    if (text->bytes > 0 && text->data[text->bytes - 1] != '[') text_put_text(text, ", ");
     text_format(text, "{\"what\": \"%s\", \"has\": %.9g, \"needs\": %.9g, \"detail\": \"", what, has, needs);
 }
 
@@ -38,9 +39,10 @@ static void shortfall_put_lead(struct text *text, double has, double needs) {
                 has < 10 ? floor(has * 10) / 10 : floor(has), round(needs * 100) / 100);
 }
 
-static void shortfall_put_margin(struct text *text, uint32_t has, uint32_t needs) {
-    shortfall_open(text, "margin", has, needs);
-    text_format(text, "the margin is %" PRIu32 " and has to reach %" PRIu32 "\"}", has, needs);
+static void shortfall_put_members(struct text *text, const char *what, uint32_t has, uint32_t needs) {
+    if (has >= needs) return;
+    shortfall_open(text, what, has, needs);
+    text_format(text, "the %s is %" PRIu32 " and has to reach %" PRIu32 "\"}", what, has, needs);
 }
 
 /* Over the runner-up, in quanta. A number has no rival, and so all the lead it could need. */
@@ -51,18 +53,34 @@ static int64_t shortfall_lead(const struct record_belief *belief) {
     return -runner_up;
 }
 
-/* Without the lead the margin is 0 by definition, so only one of the two is named. */
+/* The same without the prior. */
+static int64_t shortfall_lead_of_reports(const struct record_belief *belief, const int64_t *prior) {
+    int128 least = INT64_MAX;
+    for (uint32_t h = 0; h < belief->hypotheses_count; h++) {
+        int128 lead = -(int128)belief->log_odds[h] - (prior[belief->top] - prior[h]);
+        if (h != belief->top && lead < least) least = lead;
+    }
+    return (int64_t)least;
+}
+
+/* Without the lead, margin and support are 0 by definition, so they are not named as well. */
 static void shortfall_put_all(struct text *text, const struct machine_question *question, uint32_t heads,
                               const struct record_belief *belief) {
-    int64_t lead = shortfall_lead(belief), lead_wanted = question_parameters(question->evidence)->decide_at;
-    bool shortfall_reports = belief->contributors < question->contributors_wanted;
-    if (shortfall_reports) shortfall_put_reports(text, question, heads, belief->contributors);
-    if (belief->contributors == 0 || belief->flip_margin >= question->margin_wanted) return;
-    if (shortfall_reports) text_put_text(text, ", ");
-    if (lead < lead_wanted)
-        shortfall_put_lead(text, shortfall_odds(lead), shortfall_odds(lead_wanted));
-    else
-        shortfall_put_margin(text, belief->flip_margin, question->margin_wanted);
+    const struct question_parameters *parameters = question_parameters(question->evidence);
+    int64_t lead = shortfall_lead(belief), lead_of_reports = shortfall_lead_of_reports(belief, parameters->prior);
+    if (belief->contributors < question->contributors_wanted)
+        shortfall_put_reports(text, question, heads, belief->contributors);
+    if (belief->contributors == 0) return;
+    if (lead < parameters->decide_at) {
+        shortfall_put_lead(text, shortfall_odds(lead), shortfall_odds(parameters->decide_at));
+    } else if (belief->flip_margin == 0 && lead_of_reports <= 0) {
+        shortfall_open(text, "evidence", shortfall_odds(lead_of_reports), 1);
+        text_put_text(text,
+                      "the lead comes from the asker's prior, and the reports have to favour the same answer\"}");
+    } else {
+        shortfall_put_members(text, "margin", belief->flip_margin, question->margin_wanted);
+        shortfall_put_members(text, "support", belief->support, parameters->min_support);
+    }
 }
 
 void shortfall_put(struct text *text, const struct machine_question *question, uint32_t heads,

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <math.h>
 
+#include "base/rules.h"
 #include "belief/reach.h"
 
 enum { TERMS_NAT_DECIMALS = 9, TERMS_SECOND_DECIMALS = 6, TERMS_RHO_DECIMALS = 3 };
@@ -64,11 +65,11 @@ static bool terms_are_met(const struct terms *terms, struct reach reach) {
 }
 
 /* The largest decide_at that a pool can meet with its other terms, cut to three digits; 0 if there is none. */
-static int64_t terms_highest_bar(struct terms terms, uint32_t hypotheses_count, uint32_t heads) {
+static int64_t terms_highest_bar(struct terms terms, struct reach_setting setting) {
     int64_t met = 0, missed = terms.decide_at, unit = 1;
     while (missed - met > 1) {
         terms.decide_at = met + (missed - met) / 2;
-        if (terms_are_met(&terms, reach_of(&terms, hypotheses_count, MODE_POOL, heads)))
+        if (terms_are_met(&terms, reach_of(&terms, setting)))
             met = terms.decide_at;
         else
             missed = terms.decide_at;
@@ -92,32 +93,61 @@ static void terms_lower_counts(struct text *advice, struct reach reach, uint32_t
 }
 
 /* Gives up as little protection as it can: counts are lowered only as far as no decide_at can make up for. */
-static void terms_advise(struct text *advice, struct terms terms, uint32_t hypotheses_count, enum question_mode mode,
-                         uint32_t heads) {
+static void terms_advise(struct text *advice, struct terms terms, struct reach_setting setting) {
     struct terms easiest = terms;
     easiest.decide_at = 1;
-    struct reach reach = reach_of(&easiest, hypotheses_count, mode, heads);
+    struct reach reach = reach_of(&easiest, setting);
     if (reach.margin == 0) {
         text_put_text(advice, "a larger cap");
         return;
     }
-    terms_lower_counts(advice, reach, heads, &terms);
-    if (terms_are_met(&terms, reach_of(&terms, hypotheses_count, mode, heads))) return;
-    struct terms_decimal bar =
-        terms_decimal_of(terms_highest_bar(terms, hypotheses_count, heads), TERMS_NAT_DECIMALS);
-    text_format(advice, "%sdecide-at %s (or a larger cap)", advice->bytes > 0 ? " and " : "", bar.text);
+    terms_lower_counts(advice, reach, setting.heads, &terms);
+    if (terms_are_met(&terms, reach_of(&terms, setting))) return;
+    struct terms_decimal bar = terms_decimal_of(terms_highest_bar(terms, setting), TERMS_NAT_DECIMALS);
+    /* The cap is named because its default would shrink with decide_at. */
+    struct terms_decimal cap = terms_decimal_of(terms.cap, TERMS_NAT_DECIMALS);
+    text_format(advice, "%sdecide-at %s with cap %s", advice->bytes > 0 ? " and " : "", bar.text, cap.text);
+}
+
+static bool terms_are_hopeless(const struct terms *terms, struct reach_setting setting, struct refusal *ret_warning) {
+    struct reach reach = reach_of(terms, setting);
+    struct text advice = {0};
+    if (terms->min_contributors <= setting.heads && terms_are_met(terms, reach)) return false;
+    terms_advise(&advice, *terms, setting);
+    (void)refusal_say(ret_warning, STATUS_BAD_VALUE,
+                      "nothing can ever be decided under these terms, even if all %" PRIu32
+                      " members are certain; %.*s would work",
+                      setting.heads, (int)advice.bytes, advice.bytes > 0 ? advice.data : "");
+    text_free(&advice);
+    return true;
 }
 
 bool terms_warning(const struct terms *terms, uint32_t hypotheses_count, enum question_mode mode, uint32_t heads,
                    struct refusal *ret_warning) {
-    struct reach reach = reach_of(terms, hypotheses_count, mode, heads);
-    struct text advice = {0};
-    if (terms->min_contributors <= heads && terms_are_met(terms, reach)) return false;
-    terms_advise(&advice, *terms, hypotheses_count, mode, heads);
-    (void)refusal_say(ret_warning, STATUS_BAD_VALUE,
-                      "nothing can ever be decided under these terms, even if all %" PRIu32
-                      " members are certain; %.*s would work",
-                      heads, (int)advice.bytes, advice.bytes > 0 ? advice.data : "");
-    text_free(&advice);
-    return true;
+    return terms_are_hopeless(terms, (struct reach_setting){hypotheses_count, heads, mode == MODE_POOL, false},
+                              ret_warning);
+}
+
+/* These are accepted because they always were, and they are part of the question's id. */
+static const char *terms_without_effect(const struct item_ask *ask) {
+    bool has_window = ask->window_us != QUESTION_WINDOW_DEFAULT_US && ask->window_us != ask->about.lifetime_us;
+    if (ask->mode == MODE_POOL && has_window) return "the window has no effect: a pool counts each report at once";
+    if (ask->mode == MODE_PANEL && ask->rho_thousandths > 0)
+        return "rho has no effect: a panel counts each observation once";
+    return NULL;
+}
+
+bool terms_warning_of_ask(const struct item_ask *ask, uint32_t rules, uint32_t heads, struct refusal *ret_warning) {
+    struct reach_setting setting = {ask->hypotheses_count, heads, ask->mode == MODE_POOL && rules > RULES_FIRST,
+                                    rules >= RULES_REPORTS_LEAD};
+    struct terms terms = {.cap = ask->cap,
+                          .decide_at = ask->decide_at,
+                          .rho_thousandths = ask->rho_thousandths,
+                          .min_margin = ask->min_margin,
+                          .min_support = ask->min_support};
+    memcpy(terms.prior, ask->prior, ask->hypotheses_count * sizeof ask->prior[0]);
+    if (terms_are_hopeless(&terms, setting, ret_warning)) return true;
+    const char *idle = terms_without_effect(ask);
+    if (idle != NULL) (void)refusal_say(ret_warning, STATUS_BAD_VALUE, "%s", idle);
+    return idle != NULL;
 }

@@ -3,8 +3,7 @@
 #define API_TERMS_H
 
 #include "api/refusal.h"
-#include "wire/about.h"
-#include "wire/terms.h"
+#include "wire/item.h"
 
 /* {"prior", "prior_quanta", "cap", "rho", "decide_at", "min_margin", "min_support", "min_contributors", "window",
  * "deadline"}, in the units of an ask. `about` matters only for a number, and may be NULL. */
@@ -14,5 +13,7 @@ void terms_render(struct text *text, const struct terms *terms, uint32_t hypothe
  * says what would work. */
 bool terms_warning(const struct terms *terms, uint32_t hypotheses_count, enum question_mode mode, uint32_t heads,
                    struct refusal *ret_warning);
+/* The same for a question that is asked under these rules. It also warns of a term that has no effect in its mode. */
+bool terms_warning_of_ask(const struct item_ask *ask, uint32_t rules, uint32_t heads, struct refusal *ret_warning);
 
 #endif

@@ -23,8 +23,10 @@ enum { RULES_FIRST = 1, RULES_NEWEST = 5 };
 enum {
     RULES_SUBJECTS = 3,
     RULES_UNSIGNED_LEAVES = 4,
-    RULES_TERMS = 5,  /* records carry their terms and their support, and questions can decide by support */
-    RULES_TOPICS = 5, /* terms that a quorum adopts, with their subjects and lists under tries */
+    RULES_TERMS = 5,         /* records carry their terms and their support, and questions can decide by support */
+    RULES_REPORTS_LEAD = 5,  /* an asker's prior can't decide against the reports */
+    RULES_FEW_PENALTIES = 5, /* all penalties without proof fall on fewer than a third, and leave each a fifth */
+    RULES_TOPICS = 5,        /* terms that a quorum adopts, with their subjects and lists under tries */
 };
 
 /* Whether this release supports them. */

@@ -14,7 +14,7 @@
  *
  * Bounds: cap < 2^46, total weight <= 2^24, rho < 2^10. With `unit` = 1000 * cap, no product exceeds 2^126. */
 #include "base/check.h"
-#include "belief/heap.h"
+#include "base/heap.h"
 #include "belief/huber.h"
 #include "belief/state.h"
 
@@ -253,7 +253,7 @@ static int64_t capped_prior_lead(const struct capped_pool *crowd, uint32_t a, ui
 /* Takes the worst case over all rivals, each with its own coalition. */
 static void find_bounds(const struct capped_pool *crowd, struct question_result *result) {
     struct question_interval *const intervals[] = {&result->live, &result->safe};
-    int64_t lows[] = {INT64_MAX, INT64_MAX}, decide_at = crowd->question->parameters.decide_at;
+    int64_t lows[] = {INT64_MAX, INT64_MAX};
     uint32_t top = result->top;
     result->flip_margin = UINT32_MAX;
     result->support = result->contributors;
@@ -261,9 +261,10 @@ static void find_bounds(const struct capped_pool *crowd, struct question_result 
         if (j == top) continue;
         struct contest contest = contest_of(crowd, top, j);
         int64_t prior = capped_prior_lead(crowd, top, j);
-        uint32_t least = least_coalition(&contest, decide_at - prior);
+        int64_t owed = question_lead_owed(crowd->question, crowd->context, top, j);
+        uint32_t least = least_coalition(&contest, owed);
         if (least < result->flip_margin) result->flip_margin = least;
-        least = least_left_out(&contest, decide_at - prior);
+        least = least_left_out(&contest, owed);
         if (least < result->support) result->support = least;
         for (int i = 0; i < 2; i++) lows[i] = capped_min(lows[i], prior + least_lead(&contest, intervals[i]->turned));
     }

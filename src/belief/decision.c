@@ -1,5 +1,5 @@
 /* Decision: the belief of a question, whether it is enough, and how many liars it would take to undo it
- * (docs/belief.md, "Decision" and "Flip margin").
+ * (docs/belief.md, "Decision", "Flip margin" and "Support").
  *
  * The bounds treat hypotheses separately: over every coalition of m members the lead of a over b is at least
  * k * (prior_a - prior_b) + low_a(m) - high_b(m). This bound may not be tight. */
@@ -32,34 +32,52 @@ static struct span span_of(const struct question *question, const struct questio
     return pooling_span(question, context, turned, hypothesis);
 }
 
+static struct span decision_span_without(const struct question *question, const struct question_context *context,
+                                         uint32_t left_out, uint32_t hypothesis) {
+    if (question_is_panel(&question->parameters)) return panel_span_without(question, left_out, hypothesis);
+    return pooling_span_without(question, context, left_out, hypothesis);
+}
+
 static int128 decision_prior_lead(const struct question *question, uint32_t a, uint32_t b) {
     const struct question_parameters *parameters = &question->parameters;
     return (int128)parameters->hypotheses * (parameters->prior[a] - parameters->prior[b]);
 }
 
-/* Whether `turned` members might bring the lead of the top over some rival below what is wanted. */
-static bool may_flip(const struct question *question, const struct question_context *context, uint32_t top,
-                     uint32_t turned) {
-    struct span own = span_of(question, context, turned, top);
+int64_t question_lead_owed(const struct question *question, const struct question_context *context, uint32_t top,
+                           uint32_t rival) {
+    const struct question_parameters *parameters = &question->parameters;
+    int64_t owed = parameters->decide_at - (parameters->prior[top] - parameters->prior[rival]);
+    return context->reports_must_lead && owed < 1 ? 1 : owed;
+}
+
+/* What some number of members can do to a hypothesis: span_of by lying, decision_span_without by being left out. */
+typedef struct span decision_spanner(const struct question *question, const struct question_context *context,
+                                     uint32_t size, uint32_t hypothesis);
+
+/* Whether `size` members might bring the lead of the top over some rival below what is wanted. */
+static bool may_flip(const struct question *question, const struct question_context *context, decision_spanner *span,
+                     uint32_t top, uint32_t size) {
+    uint32_t k = question->parameters.hypotheses;
+    struct span own = span(question, context, size, top);
     if (own.low_unbounded) return true;
-    for (uint32_t j = 0; j < question->parameters.hypotheses; j++) {
+    for (uint32_t j = 0; j < k; j++) {
         if (j == top) continue;
-        struct span rival = span_of(question, context, turned, j);
+        struct span rival = span(question, context, size, j);
         if (rival.high_unbounded) return true;
-        if (decision_prior_lead(question, top, j) + own.low - rival.high < lead_wanted(question)) return true;
+        if (own.low - rival.high < (int128)k * question_lead_owed(question, context, top, j)) return true;
     }
     return false;
 }
 
 /* Bisects for the smallest size that may flip, since the bounds widen with size. Returns `most` + 1 if there is
  * none. */
-static uint32_t least_flip(const struct question *question, const struct question_context *context, uint32_t top,
-                           uint32_t most) {
+static uint32_t least_flip(const struct question *question, const struct question_context *context,
+                           decision_spanner *span, uint32_t top, uint32_t most) {
     uint32_t low = 1;
     uint32_t high = most + 1;
     while (low < high) {
         uint32_t middle = low + (high - low) / 2;
-        if (may_flip(question, context, top, middle))
+        if (may_flip(question, context, span, top, middle))
             high = middle;
         else
             low = middle + 1;
@@ -67,16 +85,17 @@ static uint32_t least_flip(const struct question *question, const struct questio
     return low;
 }
 
-static void find_margin(const struct question *question, const struct question_context *context,
-                        struct question_result *result) {
+static void decision_find_margin_and_support(const struct question *question, const struct question_context *context,
+                                             struct question_result *result) {
     result->margin_is_exact = question->parameters.mode == QUESTION_POOL_1 && result->hypotheses == 2;
-    result->flip_margin = 0;
     if (result->lead < lead_wanted(question) || result->contributors == 0) return;
+    if (context->reports_must_lead && may_flip(question, context, span_of, result->top, 0)) return;
+    result->support = least_flip(question, context, decision_span_without, result->top, result->contributors - 1);
     if (result->margin_is_exact) {
         result->flip_margin = pooling_flip(question, context, result->top);
         return;
     }
-    uint32_t margin = least_flip(question, context, result->top, (context->heads - 1) / 2);
+    uint32_t margin = least_flip(question, context, span_of, result->top, (context->heads - 1) / 2);
     result->flip_margin = margin < result->contributors ? margin : result->contributors;
 }
 
@@ -103,7 +122,7 @@ static void evaluate_locations(const struct question *question, const struct que
     else
         pooling_posterior(question, context, result);
     question_rank(result);
-    find_margin(question, context, result);
+    decision_find_margin_and_support(question, context, result);
     result->live = decision_interval(question, context, result, result->live.turned);
     result->safe = decision_interval(question, context, result, result->safe.turned);
 }
@@ -141,13 +160,28 @@ void question_evaluate(const struct question *question, const struct question_co
                           ret_result->flip_margin >= question_margin_wanted(parameters, n);
 }
 
+/* Whether half of the lead is owed neither to a few members nor, where that is ruled out, to the prior. */
+static bool decision_half_is_supported(const struct question *question, const struct question_context *context,
+                                       const struct question_result *result) {
+    uint32_t wanted = question->parameters.min_support;
+    if (wanted == 0 && context->reports_must_lead) wanted = 1;
+    if (result->support >= wanted) return true;
+    struct question halved = *question; /* shares the evidence, which is only read */
+    struct question_result easier;
+    halved.parameters.decide_at -= halved.parameters.decide_at / 2;
+    question_evaluate(&halved, context, &easier);
+    return easier.support >= wanted;
+}
+
 bool question_keeps(const struct question *question, const struct question_context *context,
                     const struct question_result *result, uint32_t top, int64_t value) {
     if (result->contributors <= context->heads - context->quorum) return false;
     if (!question_is_number(&question->parameters))
-        return result->top == top && 2 * result->lead >= lead_wanted(question);
+        return result->top == top && 2 * result->lead >= lead_wanted(question) &&
+               decision_half_is_supported(question, context, result);
     int64_t tolerance = question->parameters.decide_at;
-    return result->value >= value - tolerance && result->value <= value + tolerance;
+    return result->value >= value - tolerance && result->value <= value + tolerance &&
+           reading_support(question, value) >= question->parameters.min_support;
 }
 
 static int64_t decision_saturate(int128 value) {

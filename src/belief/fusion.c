@@ -74,6 +74,34 @@ static void add_for_now(struct question *question, const struct fusion_ends *end
         panel->unbounded[level] += (uint32_t)sign;
 }
 
+/* The lowest location without up to m reports, into ret_lows[m - 1]. Without all of them the observation adds 0. */
+static void fusion_lows_without(const struct huber_sample *sample, uint32_t most, int64_t *ret_lows) {
+    int64_t least = sample->points[0].value;
+    struct ratio low = {sample->points[sample->count - 1].value, 1};
+    for (uint32_t m = 1; m <= most; m++) {
+        if (m >= sample->count)
+            low = (struct ratio){least < 0 ? least : 0, 1};
+        else if (ratio_compare(low, (struct ratio){least, 1}) > 0)
+            low = margin_low_without(sample, m, &low);
+        ret_lows[m - 1] = (int64_t)ratio_round(low, 1, 1);
+    }
+}
+
+/* No term is larger than a report, so these sums fit wherever the belief does. */
+static void fusion_add_without(struct question *question, struct huber_sample *sample, uint32_t j, int sign) {
+    uint32_t members = question->panel.members;
+    int64_t lows[MEMBERS_MAX];
+    for (int end = 0; end < 2; end++) {
+        fusion_lows_without(sample, members, lows);
+        for (uint32_t m = 1; m <= members; m++) {
+            int64_t term = sign * (end == 0 ? lows[m - 1] : -lows[m - 1]);
+            panel_without_at(question, m, j)[end] += term;
+            if (question->parameters.hypotheses == 2) panel_without_at(question, m, 1)[1 - end] -= term;
+        }
+        huber_sample_mirror(sample);
+    }
+}
+
 /* For k = 2 the second hypothesis is the mirror image of the first. */
 static void fusion_fuse_hypotheses(struct question *question, const struct voices *voices, int sign,
                                    int64_t *ret_location) {
@@ -89,6 +117,7 @@ static void fusion_fuse_hypotheses(struct question *question, const struct voice
         bool has_zeros = huber_zeros(&sample, NULL, &zeros);
         CHECK(has_zeros);
         ret_location[j] = (int64_t)ratio_round(huber_midpoint(&zeros), 1, 1);
+        if (question->parameters.tracks_support) fusion_add_without(question, &sample, j, sign);
         find_ends(&sample, question->panel.levels, &ends);
         if (panel_lets_go(question))
             add_for_now(question, &ends, j, sign);
@@ -134,4 +163,12 @@ struct span panel_span(const struct question *question, uint32_t turned, uint32_
     if (!span.low_unbounded) span.low = panel->low[at];
     if (!span.high_unbounded) span.high = panel->high[at];
     return span;
+}
+
+/* A report that is left out moves a location no further than the worst lie in its place. */
+struct span panel_span_without(const struct question *question, uint32_t left_out, uint32_t hypothesis) {
+    if (left_out == 0 || !question->parameters.tracks_support) return panel_span(question, left_out, hypothesis);
+    CHECK(left_out <= question->panel.members);
+    const int64_t *ends = panel_without_at(question, left_out, hypothesis);
+    return (struct span){.low = ends[0], .high = ends[1]};
 }

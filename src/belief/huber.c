@@ -1,7 +1,7 @@
 #include "belief/huber.h"
 
 #include "base/check.h"
-#include "belief/heap.h"
+#include "base/heap.h"
 
 int ratio_compare(struct ratio a, struct ratio b) {
     int128 left = a.numerator * b.denominator;

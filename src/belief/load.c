@@ -22,7 +22,8 @@ static enum status load_parameters(struct reader *reader, struct question_parame
     TRY(reader_u8(reader, &mode));
     if (hypotheses > HYPOTHESES_MAX) return STATUS_BAD_VALUE;
     p.hypotheses = hypotheses;
-    p.mode = mode & ~(uint32_t)SAVED_STANDING;
+    p.mode = mode & ~(uint32_t)(SAVED_STANDING | SAVED_SUPPORT);
+    p.tracks_support = (mode & SAVED_SUPPORT) != 0;
     TRY(reader_i64s(reader, INT64_MIN, INT64_MAX, p.prior, hypotheses));
     TRY(reader_i64s(reader, INT64_MIN, INT64_MAX, &p.cap, 1));
     TRY(reader_i64s(reader, INT64_MIN, INT64_MAX, &p.decide_at, 1));
@@ -32,6 +33,7 @@ static enum status load_parameters(struct reader *reader, struct question_parame
     TRY(reader_u64(reader, &p.deadline_us));
     if ((mode & SAVED_STANDING) != 0) TRY(reader_u64(reader, &p.lifetime_us));
     if ((mode & SAVED_STANDING) != 0 && p.lifetime_us == 0) return STATUS_NOT_CANONICAL;
+    if (p.tracks_support) TRY(reader_u32(reader, &p.min_support));
     TRY(question_parameters_check(&p));
     *ret_parameters = p;
     return STATUS_OK;
@@ -270,7 +272,10 @@ static enum status load_check_sums(const struct load *load) {
     uint32_t k = question->parameters.hypotheses;
     uint64_t room = (UINT64_C(1) << 62) / (uint64_t)load->y_max;
     if (panel_heard(question) + question->counts.open > room) return STATUS_OVER_TOTAL_LIMIT;
-    if (!all_within(panel->sum, k, load->y_max * (int64_t)question->counts.sealed)) return STATUS_BAD_VALUE;
+    int64_t sum_max = load->y_max * (int64_t)question->counts.sealed;
+    if (!all_within(panel->sum, k, sum_max)) return STATUS_BAD_VALUE;
+    if (!all_within(panel->without, (uint32_t)panel_without_count(question, panel->members), sum_max))
+        return STATUS_BAD_VALUE;
     int64_t most = load->y_max * (int64_t)panel_heard(question);
     for (uint32_t m = 0; m < panel->members; m++)
         if (!all_within(panel->told + (size_t)m * k, k, most)) return STATUS_BAD_VALUE;
@@ -298,6 +303,8 @@ static enum status load_panel(const struct load *load) {
     if (question_is_queued(question)) return load_queues(load);
     TRY(reader_i64s(load->reader, INT64_MIN, INT64_MAX, panel->sum, k));
     TRY(load_bounds(load));
+    TRY(reader_i64s(load->reader, INT64_MIN, INT64_MAX, panel->without,
+                    panel_without_count(question, panel->members)));
     TRY(load_member_set(load->reader, load->members, &panel->contributors));
     TRY(load_tellers(load));
     for (uint32_t m = 0; m < load->members; m++)

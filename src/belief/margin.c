@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "base/check.h"
-#include "belief/heap.h"
+#include "base/heap.h"
 
 /* How much turning a point lowers F at some t, with t's denominator multiplied out. */
 struct gain {
@@ -116,9 +116,13 @@ uint32_t margin_flip(const struct huber_sample *sample, const struct margin_boun
     return sample->count;
 }
 
-/* Marks the coalition of `size` that pulls F lowest at t, and among equals the one that pulls it lowest just left of
- * t: there the gain of a point grows with its weight if the point is on the slope. */
-static void turn_worst(const struct huber_sample *sample, uint32_t size, struct ratio t, uint8_t *ret_turned) {
+/* What becomes of a coalition's points. */
+enum margin_fate { MARGIN_TURNED, MARGIN_LEFT_OUT };
+
+/* Marks the coalition of up to `size` that pulls F lowest at t, and among equals the one that pulls it lowest just
+ * left of t: there the gain of a point grows with its weight if the point is on the slope. */
+static void turn_worst(const struct huber_sample *sample, enum margin_fate fate, uint32_t size, struct ratio t,
+                       uint8_t *ret_turned) {
     struct gain gains[MEMBERS_MAX];
     int128 full = (int128)sample->cap * t.denominator;
     for (uint32_t i = 0; i < sample->count; i++) {
@@ -126,23 +130,39 @@ static void turn_worst(const struct huber_sample *sample, uint32_t size, struct 
         int128 offset = (int128)point->value * t.denominator - t.numerator;
         int128 residual = residual_at(point->value, sample->cap, t);
         bool on_slope = offset >= -full && offset < full;
-        gains[i] = (struct gain){point->weight * (residual + full), on_slope ? point->weight : 0, i};
+        gains[i] = (struct gain){point->weight * (fate == MARGIN_TURNED ? residual + full : residual),
+                                 on_slope ? point->weight : 0, i};
     }
     gain_select(gains, sample->count, size);
     memset(ret_turned, 0, sample->count);
-    for (uint32_t i = 0; i < size; i++) ret_turned[gains[i].index] = 1;
+    for (uint32_t i = 0; i < size; i++) ret_turned[gains[i].index] = gains[i].key >= 0;
+}
+
+/* The zeros of F without the marked points, which must not be all. */
+static bool margin_zeros_without(const struct huber_sample *sample, const uint8_t *left_out,
+                                 struct huber_zeros *ret_zeros) {
+    struct huber_point points[MEMBERS_MAX];
+    struct huber_sample rest = {.points = points, .cap = sample->cap};
+    for (uint32_t i = 0; i < sample->count; i++) {
+        if (left_out[i] != 0) continue;
+        points[rest.count++] = sample->points[i];
+        rest.weight += sample->points[i].weight;
+    }
+    return huber_zeros(&rest, NULL, ret_zeros);
 }
 
 /* The left end of the zeros of H(t) = min over coalitions S of F_S(t), from any t with H(t) <= 0. The worst coalition
  * at t has its first zero at or left of t, and H is not above 0 there either; a coalition that comes up again at a t
  * left of its own first zero would have F_S > 0 >= H there, so each comes up once and the steps end. They end at t
  * with F_S(t) = 0 = H(t) and F_S > 0 just left of it for the S that is lowest there: so H > 0 left of t. */
-static struct ratio margin_descend(const struct huber_sample *sample, uint32_t turned, struct ratio t) {
+static struct ratio margin_descend(const struct huber_sample *sample, enum margin_fate fate, uint32_t turned,
+                                   struct ratio t) {
     uint8_t coalition[MEMBERS_MAX];
     for (;;) {
         struct huber_zeros zeros;
-        turn_worst(sample, turned, t, coalition);
-        bool has_zeros = huber_zeros(sample, coalition, &zeros);
+        turn_worst(sample, fate, turned, t, coalition);
+        bool has_zeros = fate == MARGIN_TURNED ? huber_zeros(sample, coalition, &zeros)
+                                               : margin_zeros_without(sample, coalition, &zeros);
         CHECK(has_zeros);
         if (ratio_compare(zeros.left, t) >= 0) return t;
         t = zeros.left;
@@ -190,7 +210,7 @@ uint32_t margin_lows(const struct huber_sample *sample, uint32_t most, struct ra
     if (most < bounded) bounded = most;
     struct ratio low = zeros.left;
     for (uint32_t size = 1; size <= bounded; size++) {
-        low = margin_descend(sample, size, low);
+        low = margin_descend(sample, MARGIN_TURNED, size, low);
         ret_lows[size - 1] = low;
     }
     return bounded;
@@ -203,6 +223,22 @@ bool margin_low(const struct huber_sample *sample, uint32_t turned, struct ratio
     if (turned > bounded_sizes(sample)) return false;
     bool has_zeros = huber_zeros(sample, NULL, &zeros);
     CHECK(has_zeros);
-    *ret_low = turned == 0 ? huber_midpoint(&zeros) : margin_descend(sample, turned, zeros.left);
+    *ret_low = turned == 0 ? huber_midpoint(&zeros) : margin_descend(sample, MARGIN_TURNED, turned, zeros.left);
     return true;
+}
+
+/* With equal weights the largest values go, as in low_of_equals. */
+struct ratio margin_low_without(const struct huber_sample *sample, uint32_t left_out, const struct ratio *fewer) {
+    CHECK(left_out < sample->count);
+    if (!sample->equal_weights && left_out > 0) {
+        struct ratio largest = {sample->points[sample->count - 1].value, 1};
+        return margin_descend(sample, MARGIN_LEFT_OUT, left_out, fewer != NULL ? *fewer : largest);
+    }
+    struct huber_sample rest = *sample;
+    struct huber_zeros zeros;
+    rest.count -= left_out;
+    rest.weight -= (uint64_t)left_out * sample->points[0].weight;
+    bool has_zeros = huber_zeros(&rest, NULL, &zeros);
+    CHECK(has_zeros);
+    return huber_midpoint(&zeros);
 }

@@ -38,4 +38,8 @@ bool margin_low(const struct huber_sample *sample, uint32_t turned, struct ratio
  * are bounded; all larger ones are unbounded. */
 uint32_t margin_lows(const struct huber_sample *sample, uint32_t most, struct ratio *ret_lows);
 
+/* A lower bound on the location over all ways to leave out up to `left_out` < count points, as exact as margin_low and
+ * never below the least value. `fewer` is NULL, or the bound for a smaller number, which saves rounds. */
+struct ratio margin_low_without(const struct huber_sample *sample, uint32_t left_out, const struct ratio *fewer);
+
 #endif

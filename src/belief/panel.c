@@ -22,6 +22,10 @@ static size_t told_bytes(const struct question *question, uint32_t members) {
     return levels_bytes(question, members);
 }
 
+static size_t panel_without_bytes(const struct question *question, uint32_t members) {
+    return panel_without_count(question, members) * sizeof(int64_t);
+}
+
 enum status panel_create(struct question *question, struct holder holder) {
     question->panel.open = QUEUE_EMPTY;
     question->panel.answer = TABLE_NONE;
@@ -57,6 +61,7 @@ void panel_free(struct question *question, struct holder holder) {
     holder_give(holder, panel->unbounded, panel->levels * sizeof *panel->unbounded);
     holder_give(holder, panel->told, told_bytes(question, panel->members));
     holder_give(holder, panel->heard, panel->members * sizeof *panel->heard);
+    holder_give(holder, panel->without, panel_without_bytes(question, panel->members));
     *panel = (struct panel){.open = QUEUE_EMPTY, .answer = TABLE_NONE};
 }
 
@@ -109,13 +114,20 @@ enum status panel_widen_told(struct question *question, struct holder holder, ui
     size_t each = panel_lets_go(question) ? sizeof *panel->heard : 0;
     int64_t *told = panel_widened(holder, panel->told, told_bytes(question, old), told_bytes(question, members));
     uint32_t *heard = panel_widened(holder, panel->heard, old * each, members * each);
-    bool is_full = told == NULL || (each > 0 && heard == NULL);
+    size_t row = panel_without_bytes(question, 1);
+    int64_t *without = panel_widened(holder, panel->without, old * row, members * row);
+    bool is_full = told == NULL || (each > 0 && heard == NULL) || (row > 0 && without == NULL);
+    holder_give(holder, is_full ? without : panel->without, (is_full ? members : old) * row);
     holder_give(holder, is_full ? told : panel->told, told_bytes(question, is_full ? members : old));
     holder_give(holder, is_full ? heard : panel->heard, (is_full ? members : old) * each);
     if (is_full) return STATUS_STATE_FULL;
     panel->told = told;
     panel->heard = heard;
+    panel->without = without;
     panel->members = members;
+    /* The last row already leaves out everybody who has reported. */
+    for (uint32_t m = old + 1; old > 0 && row > 0 && m <= members; m++)
+        memcpy(panel_without_at(question, m, 0), panel_without_at(question, old, 0), row);
     return STATUS_OK;
 }
 
@@ -147,6 +159,7 @@ static enum status clone_sums(const struct question *question, struct holder hol
     TRY(panel_widen_told(copy, holder, from->members));
     if (from->members > 0) memcpy(to->told, from->told, told_bytes(question, from->members));
     if (from->heard != NULL) memcpy(to->heard, from->heard, from->members * sizeof *from->heard);
+    if (from->without != NULL) memcpy(to->without, from->without, panel_without_bytes(question, from->members));
     TRY(panel_widen_levels(copy, holder, from->levels));
     if (from->levels > 0) memcpy(to->low, from->low, levels_bytes(question, from->levels));
     if (from->levels > 0) memcpy(to->high, from->high, levels_bytes(question, from->levels));

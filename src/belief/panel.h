@@ -66,6 +66,16 @@ static inline struct panel_report *report_at(const struct question *question, st
     return (struct panel_report *)(void *)(rows + index * report_bytes(question->parameters.hypotheses));
 }
 
+/* The number of values in `without` for this many members. */
+static inline size_t panel_without_count(const struct question *question, uint32_t members) {
+    return question->parameters.tracks_support ? (size_t)members * question->parameters.hypotheses * 2 : 0;
+}
+
+/* The lowest and the highest sum. */
+static inline int64_t *panel_without_at(const struct question *question, uint32_t left_out, uint32_t hypothesis) {
+    return question->panel.without + ((size_t)(left_out - 1) * question->parameters.hypotheses + hypothesis) * 2;
+}
+
 /* Whether sealed observations can stop counting: by expiring in a standing question, or when a newer reading replaces
  * them. */
 static inline bool panel_lets_go(const struct question *question) {

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "base/heap.h"
 #include "belief/huber.h"
 #include "belief/margin.h"
 #include "belief/state.h"
@@ -301,6 +302,32 @@ struct span pooling_span(const struct question *question, const struct question_
     return span;
 }
 
+static bool pooling_weight_less(const void *a, const void *b) { return *(const uint32_t *)a < *(const uint32_t *)b; }
+
+/* Fewer members also multiply the location by less, which is the worse case only if it is positive. */
+static int128 pooling_low_without(const struct question *question, const struct huber_sample *sample,
+                                  uint32_t left_out, uint64_t least_weight) {
+    struct ratio low = margin_low_without(sample, left_out, NULL);
+    struct effective members = effective_members(question, low.numerator > 0 ? least_weight : sample->weight);
+    return ratio_round(low, members.multiplier, members.divisor);
+}
+
+struct span pooling_span_without(const struct question *question, const struct question_context *context,
+                                 uint32_t left_out, uint32_t hypothesis) {
+    struct contributors contributors;
+    struct huber_point points[MEMBERS_MAX];
+    uint64_t least_weight = 0;
+    pooling_sample(question, context, hypothesis, &contributors);
+    struct huber_sample sample = huber_sample_of(contributors.x, contributors.weights, contributors.count,
+                                                 question_scaled_cap(question), points);
+    heap_sort(contributors.weights, contributors.count, sizeof *contributors.weights, pooling_weight_less);
+    for (uint32_t i = 0; i + left_out < contributors.count; i++) least_weight += contributors.weights[i];
+    struct span span = {.low = pooling_low_without(question, &sample, left_out, least_weight)};
+    huber_sample_mirror(&sample);
+    span.high = -pooling_low_without(question, &sample, left_out, least_weight);
+    return span;
+}
+
 /* With two hypotheses T_b = -T_a, so L_a - L_b = 2 * (p + R(E * T_a)) with p the difference of the priors, E the
  * effective number of members and R the rounding. Decided means R(E * T_a) >= B with the integer B = decide_at - p,
  * and R being to nearest with ties to even that is E * T_a > B - 1/2, or E * T_a = B - 1/2 with B even. */
@@ -313,7 +340,7 @@ uint32_t pooling_flip(const struct question *question, const struct question_con
     struct effective members = effective_members(question, contributors.weight);
     struct huber_sample sample = huber_sample_of(contributors.x, contributors.weights, contributors.count,
                                                  question_scaled_cap(question), points);
-    int64_t bound = parameters->decide_at - (parameters->prior[top] - parameters->prior[1 - top]);
+    int64_t bound = question_lead_owed(question, context, top, 1 - top);
     struct margin_boundary boundary = {
         .at = {(int128)(2 * bound - 1) * members.divisor, 2 * members.multiplier},
         .holds_at = bound % 2 == 0,

@@ -68,6 +68,8 @@ struct question_parameters {
     uint64_t lifetime_us;
     uint32_t min_support;      /* members, at most MEMBERS_MAX; if it is set, min_margin has no default */
     uint32_t min_contributors; /* only in a topic; 0: a quorum */
+    /* A panel keeps the sums that its support is read from. Without them, its flip margin stands in for it. */
+    bool tracks_support;
 };
 
 static inline bool question_is_number(const struct question_parameters *parameters) {
@@ -135,6 +137,9 @@ struct question_context {
     /* Whether the batch of `member` that is being executed had seen batch `seq` of `other`; NULL: never. */
     bool (*had_seen)(void *user, uint32_t member, uint32_t other, uint64_t seq);
     void *user;
+    /* One member chose the terms: whatever the prior, a lead counts only while the reports alone favour the top over
+     * every rival. */
+    bool reports_must_lead;
 };
 
 struct question;
@@ -274,12 +279,13 @@ struct question_result {
      * can block a verdict that its worst lie could not. */
     uint32_t flip_margin;
     bool margin_is_exact;
-    /* The fewest members without whose reports lead < k * decide_at; 0 if it already is. At most the contributors. */
+    /* The fewest members without whose reports lead < k * decide_at; 0 if it already is. At most the contributors.
+     * Exact for QUESTION_POOL, otherwise a lower bound. */
     uint32_t support;
     struct question_interval live; /* over n - q members */
     struct question_interval safe; /* over 2q - n - 1 members */
-    bool decided;                  /* lead >= k * decide_at, a quorum of contributors, flip_margin >= min_margin */
-    /* For a number, which has no posterior. The intervals bound this value, and the margin refers to moving it by
+    bool decided;                  /* lead, contributors, flip margin and support are all as wanted */
+    /* For a number, which has no posterior. The intervals bound this value, and margin and support refer to moving it by
      * more than the tolerance. */
     int64_t value;
 };
@@ -290,7 +296,8 @@ void question_evaluate(const struct question *question, const struct question_co
                        struct question_result *ret_result);
 
 /* Whether an earlier verdict, for `top` or for the number `value`, still holds. That takes only half of the lead, and
- * more contributors than may be lying, so at least one honest one. */
+ * more contributors than may be lying, so at least one honest one. With min_support, that half, or the number, must
+ * have this support. */
 bool question_keeps(const struct question *question, const struct question_context *context,
                     const struct question_result *result, uint32_t top, int64_t value);
 

@@ -26,8 +26,8 @@ static void reach_narrow_prior(const struct terms *terms, uint32_t hypotheses_co
     ret_prior[1] = terms->prior[ranked.runner_up];
 }
 
-static struct reach reach_of_pool(const struct question_parameters *parameters, uint32_t heads) {
-    uint32_t weights[MEMBERS_MAX], live[MEMBERS_MAX];
+static struct reach reach_of_pool(const struct question_parameters *parameters, struct reach_setting setting) {
+    uint32_t heads = setting.heads, weights[MEMBERS_MAX], live[MEMBERS_MAX];
     int64_t totals[2 * MEMBERS_MAX];
     struct question_result result;
     for (size_t m = 0; m < heads; m++) {
@@ -37,15 +37,20 @@ static struct reach reach_of_pool(const struct question_parameters *parameters, 
         totals[2 * m + 1] = -parameters->cap;
     }
     const struct question question = {.parameters = *parameters, .pooling = {totals, live, heads}};
-    const struct question_context context = {.members = heads, .heads = heads, .quorum = heads, .weights = weights};
+    const struct question_context context = {.members = heads,
+                                             .heads = heads,
+                                             .quorum = heads,
+                                             .weights = weights,
+                                             .reports_must_lead = setting.reports_must_lead};
     question_evaluate(&question, &context, &result);
     return (struct reach){result.flip_margin, result.support, question_margin_wanted(parameters, heads)};
 }
 
-struct reach reach_of(const struct terms *terms, uint32_t hypotheses_count, enum question_mode mode, uint32_t heads) {
+struct reach reach_of(const struct terms *terms, struct reach_setting setting) {
+    uint32_t heads = setting.heads;
     struct question_parameters parameters = {
         .hypotheses = 2,
-        .mode = mode == MODE_POOL ? QUESTION_POOL : QUESTION_PANEL,
+        .mode = setting.is_capped ? QUESTION_POOL : QUESTION_PANEL,
         .cap = terms->cap,
         .decide_at = terms->decide_at,
         .min_margin = terms->min_margin,
@@ -53,8 +58,8 @@ struct reach reach_of(const struct terms *terms, uint32_t hypotheses_count, enum
         .min_support = terms->min_support,
     };
     /* Half of the members can move a location anywhere. */
-    if (mode != MODE_POOL)
+    if (!setting.is_capped)
         return (struct reach){(heads - 1) / 2 + 1, heads, question_margin_wanted(&parameters, heads)};
-    reach_narrow_prior(terms, hypotheses_count, parameters.prior);
-    return reach_of_pool(&parameters, heads);
+    reach_narrow_prior(terms, setting.hypotheses_count, parameters.prior);
+    return reach_of_pool(&parameters, setting);
 }

@@ -14,7 +14,15 @@ struct reach {
     uint32_t margin_wanted; /* min_margin, or its default */
 };
 
-/* `terms` must be valid, and `heads` from 1 to MEMBERS_MAX. A pool is a capped one, as from rules 2 on. */
-struct reach reach_of(const struct terms *terms, uint32_t hypotheses_count, enum question_mode mode, uint32_t heads);
+/* What matters besides the terms. */
+struct reach_setting {
+    uint32_t hypotheses_count;
+    uint32_t heads; /* 1 .. MEMBERS_MAX */
+    bool is_capped; /* QUESTION_POOL; every other mode takes a location, which has no limit */
+    bool reports_must_lead;
+};
+
+/* `terms` must be valid. */
+struct reach reach_of(const struct terms *terms, struct reach_setting setting);
 
 #endif

@@ -6,12 +6,12 @@
 #include "belief/save.h"
 #include "base/check.h"
 
-OUTLET_COVERS(struct question_parameters, 8 + 8 * HYPOTHESES_MAX + 56);
+OUTLET_COVERS(struct question_parameters, 8 + 8 * HYPOTHESES_MAX + 64);
 OUTLET_COVERS(struct table, 48);
 OUTLET_COVERS(struct expiry_queue, 12);
 OUTLET_COVERS(struct wait, 16);
 OUTLET_COVERS(struct panel, 3 * sizeof(void *) + 8 + sizeof(void *) + 8 + 2 * sizeof(struct member_set) +
-                                sizeof(struct expiry_queue) + 4 + 2 * sizeof(void *) + 16);
+                                sizeof(struct expiry_queue) + 4 + 3 * sizeof(void *) + 16);
 OUTLET_COVERS(struct pooling, 3 * sizeof(void *));
 OUTLET_COVERS(struct question_counts, 40);
 OUTLET_COVERS(struct question, sizeof(struct question_parameters) + 32 + sizeof(struct question_counts) +
@@ -23,7 +23,8 @@ OUTLET_COVERS(struct panel_reports, sizeof(struct member_set) + 8);
 
 static void save_parameters(const struct question_parameters *p, struct outlet *outlet) {
     outlet_put_u8(outlet, (uint8_t)p->hypotheses);
-    outlet_put_u8(outlet, (uint8_t)(p->mode | (p->lifetime_us > 0 ? SAVED_STANDING : 0)));
+    outlet_put_u8(outlet, (uint8_t)(p->mode | (p->lifetime_us > 0 ? SAVED_STANDING : 0) |
+                                    (p->tracks_support ? SAVED_SUPPORT : 0)));
     outlet_put_i64s(outlet, p->prior, p->hypotheses);
     outlet_put_u64(outlet, (uint64_t)p->cap);
     outlet_put_u64(outlet, (uint64_t)p->decide_at);
@@ -32,6 +33,7 @@ static void save_parameters(const struct question_parameters *p, struct outlet *
     outlet_put_u64(outlet, p->window_us);
     outlet_put_u64(outlet, p->deadline_us);
     if (p->lifetime_us > 0) outlet_put_u64(outlet, p->lifetime_us);
+    if (p->tracks_support) outlet_put_u32(outlet, p->min_support);
 }
 
 static void save_report(const struct panel_report *report, uint32_t hypotheses, struct outlet *outlet) {
@@ -132,6 +134,7 @@ static void save_panel(const struct question *question, struct outlet *outlet) {
     outlet_put_i64s(outlet, panel->sum, k);
     outlet_put_i64s(outlet, panel->low, (size_t)panel->levels * k);
     outlet_put_i64s(outlet, panel->high, (size_t)panel->levels * k);
+    outlet_put_i64s(outlet, panel->without, panel_without_count(question, panel->members));
     outlet_put_u64s(outlet, panel->contributors.words, MEMBER_SET_WORDS);
     if (panel_hears_few(question)) outlet_put_u64s(outlet, panel->tellers.words, MEMBER_SET_WORDS);
     for (uint32_t m = 0; m < panel->members; m++)
@@ -141,6 +144,7 @@ static void save_panel(const struct question *question, struct outlet *outlet) {
 void question_save(const struct question *question, bool is_paged, struct outlet *outlet) {
     uint32_t pages = is_paged ? question_pages(question) : 0;
     CHECK(!question->closed);
+    CHECK(question->parameters.tracks_support || question->parameters.min_support == 0);
     save_parameters(&question->parameters, outlet);
     outlet_put_u64(outlet, question->now_us);
     if (question->parameters.deadline_us > 0) outlet_put_u64(outlet, question->deadline_us);

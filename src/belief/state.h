@@ -18,7 +18,7 @@ struct panel {
     int64_t *high;
     uint32_t levels;                /* m runs from 1 to this */
     int64_t *told;                  /* told[member * k + j]: the member's reports, summed over those observations */
-    uint32_t members;               /* capacity of `told` */
+    uint32_t members;               /* capacity of `told` and `without` */
     struct member_set contributors; /* of positive weight in a sealed observation */
     struct member_set tellers;      /* in a void one, too; QUESTION_PANEL_1: the contributors */
     struct expiry_queue open;       /* observations, by the ends of their windows */
@@ -29,6 +29,9 @@ struct panel {
     uint32_t answer;     /* for a number: the observation that counts, or TABLE_NONE */
     /* The scheduled end of its window, so that an older reading can't replace it. */
     uint64_t answer_us;
+    /* If tracks_support: without[((m - 1) * k + j) * 2] is the lowest sum when up to m reports are left out of each
+     * observation, for m from 1 to `members`. The highest one follows it. */
+    int64_t *without;
 };
 
 struct pooling {
@@ -105,6 +108,8 @@ void panel_free(struct question *question, struct holder holder);
 void panel_posterior(const struct question *question, struct question_result *result);
 const int64_t *panel_told_by(const struct question *question, uint32_t member);
 struct span panel_span(const struct question *question, uint32_t turned, uint32_t hypothesis);
+/* Over all ways to leave out up to `left_out` members, fewer than the contributors. */
+struct span panel_span_without(const struct question *question, uint32_t left_out, uint32_t hypothesis);
 
 /* pooling.c */
 enum { ITEM_LIVE = 0, ITEM_RETRACTED = 1 };
@@ -140,15 +145,23 @@ void pooling_age(struct question *question);
 const int64_t *pooling_told_by(const struct question *question, uint32_t member);
 struct span pooling_span(const struct question *question, const struct question_context *context, uint32_t turned,
                          uint32_t hypothesis);
+/* As panel_span_without. */
+struct span pooling_span_without(const struct question *question, const struct question_context *context,
+                                 uint32_t left_out, uint32_t hypothesis);
 /* For k = 2 and at least one contributor: the exact flip margin of `top`; 0 when it is not decided anyway. */
 uint32_t pooling_flip(const struct question *question, const struct question_context *context, uint32_t top);
 
 /* decision.c: fills top, runner_up and lead from the posterior. */
 void question_rank(struct question_result *result);
+/* The lead of `top` over `rival` that the reports have to supply, in quanta. */
+int64_t question_lead_owed(const struct question *question, const struct question_context *context, uint32_t top,
+                           uint32_t rival);
 
 /* reading.c: evaluates a number. */
 void reading_evaluate(const struct question *question, const struct question_context *context,
                       struct question_result *result);
+/* The fewest members without whom the number could be further than the tolerance from `value`. */
+uint32_t reading_support(const struct question *question, int64_t value);
 
 /* capped.c: fills everything but `decided`; the caller sets the coalition sizes. */
 void capped_evaluate(const struct question *question, const struct question_context *context,

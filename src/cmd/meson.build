@@ -19,7 +19,7 @@ cmd_library_sources = files(
   'cometbft/home.c', 'cometbft/program.c', 'cometbft/settings.c', 'cometbft/supervisor.c',
   # Ask, tell, and read the answers.
   'ask/ask.c', 'ask/close.c', 'ask/family.c', 'ask/members.c', 'ask/number_view.c', 'ask/questions.c',
-  'ask/retract.c', 'ask/reveal.c', 'ask/show.c', 'ask/tell.c', 'ask/undecided.c',
+  'ask/retract.c', 'ask/reveal.c', 'ask/show.c', 'ask/tell.c', 'ask/terms_view.c', 'ask/undecided.c',
   # Import files, follow feeds, export.
   'import/convert.c', 'import/convert_options.c', 'import/deliver.c', 'import/evidence_row.c', 'import/export.c',
   'import/feed.c', 'import/feed_misp.c', 'import/feed_run.c', 'import/feed_server.c', 'import/feed_taxii.c',

@@ -277,6 +277,8 @@ static enum status submit_ask(struct request *request, struct draft *draft) {
                           "these are the terms of an import, so this is a subject of the topic \"" TOPIC_THREATS
                           "\": it has the topic's terms, and no title or asker");
     }
+    if (s->ignored.status == STATUS_OK)
+        (void)terms_warning_of_ask(ask, draft->rules, machine_heads(http_machine(request->http)), &s->ignored);
     if (s->existed) return STATUS_OK;
     enum status status = submit_item(request, http_now(request->http), draft);
     s->existed = status == STATUS_QUESTION_EXISTS; /* on its way already */
@@ -699,6 +701,7 @@ static void answer_question(struct request *request, enum ack ack) {
     text_put_hex(&text, s->question.bytes, QUESTION_ID_BYTES);
     if (s->accepted > 0) text_format(&text, ", \"seq\": %" PRIu64 ", \"index\": %" PRIu32, s->seq, s->index);
     put_ack(&text, ack);
+    put_warning(&text, s);
     const char *existed = s->existed ? "true" : "false";
     text_format(&text, ", \"exists\": %s, \"duplicate\": %s}\n", existed, existed);
     answer_json(request, ack >= request->ack ? code : MHD_HTTP_ACCEPTED, &text);

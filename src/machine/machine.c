@@ -193,7 +193,10 @@ static enum status machine_check_asking(const struct machine *machine, uint32_t 
     if (machine_find_question(machine, &id, &index) == STATUS_OK) return STATUS_QUESTION_EXISTS;
     if (machine_ask_is_subject(machine, &hashed->item->ask))
         return subjects_check(machine, NULL, &id, member, hashed);
-    return machine_check_ask(machine, &machine->setting, member, &hashed->item->ask);
+    /* Between two epochs, the next block has the new rules. */
+    struct setting coming = machine->setting;
+    coming.rules = membership_coming(&machine->membership)->rules;
+    return machine_check_ask(machine, &coming, member, &hashed->item->ask);
 }
 
 enum status machine_check_hashed(const struct machine *machine, uint32_t member, const struct hashed_item *hashed) {

@@ -8,12 +8,13 @@
 /* Budget. */
 
 /* What a new question, or one tell beyond the doubling of its tables, can add at most: sums and reports of n members
- * with k values, bounds for n / 2 coalitions, a chunk of the table of what was told; each may be rounded up by a
+ * with k values, bounds for n / 2 coalitions and for n numbers of members left out, a chunk of the table of what was told; each may be rounded up by a
  * half. */
-static uint64_t growth_bytes(uint32_t members, uint32_t hypotheses) {
+static uint64_t growth_bytes(uint32_t members, const struct question_parameters *parameters) {
     uint64_t n = members;
-    uint64_t k = hypotheses;
-    return 36 * n * k + 48 * n + 256 * k + 4096;
+    uint64_t k = parameters->hypotheses;
+    uint64_t support = parameters->tracks_support && question_is_panel(parameters) ? 24 * n * k : 0;
+    return support + 36 * n * k + 48 * n + 256 * k + 4096;
 }
 
 static bool entry_has_room(const struct setting *setting, uint64_t bytes) {
@@ -23,8 +24,8 @@ static bool entry_has_room(const struct setting *setting, uint64_t bytes) {
 
 /* Tables double when they are full, so a tell may double the charge, rarely as that happens. */
 static bool has_room_to_tell(const struct setting *setting, const struct question *question) {
-    uint32_t k = question_parameters(question)->hypotheses;
-    return entry_has_room(setting, question_charge(question) + growth_bytes(setting->context.members, k));
+    return entry_has_room(setting, question_charge(question) +
+                                       growth_bytes(setting->context.members, question_parameters(question)));
 }
 
 static bool entry_has_terms(const struct setting *setting) { return setting->rules >= RULES_TERMS; }
@@ -64,6 +65,7 @@ static struct question_parameters parameters_of(const struct setting *setting, c
         .deadline_us = ask->deadline_us,
         .lifetime_us = ask->about.lifetime_us,
         .min_support = ask->min_support,
+        .tracks_support = entry_has_terms(setting),
     };
     memcpy(parameters.prior, ask->prior, ask->hypotheses_count * sizeof ask->prior[0]);
     return parameters;
@@ -75,7 +77,7 @@ enum status entry_check_ask(const struct setting *setting, const struct item_ask
     if (!entry_has_terms(setting) && ask->min_support > 0) return STATUS_OLDER_RULES;
     TRY(question_parameters_check(&parameters));
     uint64_t fixed = ENTRY_CHARGE + pool_rounded(record_capacity(ask, entry_has_terms(setting)));
-    bool fits = entry_has_room(setting, fixed + growth_bytes(setting->context.members, parameters.hypotheses));
+    bool fits = entry_has_room(setting, fixed + growth_bytes(setting->context.members, &parameters));
     return fits ? STATUS_OK : STATUS_STATE_FULL;
 }
 
@@ -324,11 +326,19 @@ static bool entry_is_over(const struct setting *setting, const struct question_e
     return entry->is_closing || question_deadline_us(entry->question) <= setting->now_us;
 }
 
+/* Unlike a topic's, these terms are one member's choice. */
+static struct question_context entry_judging_context(const struct setting *setting) {
+    struct question_context context = setting->context;
+    context.reports_must_lead = setting->rules >= RULES_REPORTS_LEAD;
+    return context;
+}
+
 /* A standing question's verdict is easier to keep than to reach. `before` is its previous belief. */
 static bool entry_verdict_stands(const struct setting *setting, const struct question_entry *entry,
                                  const struct question_result *result, const struct record_belief *before) {
     if (before->about.lifetime_us == 0 || before->status != QUESTION_DECIDED) return false;
-    return question_keeps(entry->question, &setting->context, result, before->top, before->verdict);
+    struct question_context context = entry_judging_context(setting);
+    return question_keeps(entry->question, &context, result, before->top, before->verdict);
 }
 
 /* While a verdict holds, its number is kept, so readers see no flicker. */
@@ -413,7 +423,8 @@ void entry_settle(struct setting *setting, struct question_entry *entry, struct 
     /* Ending a question ends its windows: observations with a quorum count. */
     if (entry_is_over(setting, entry)) question_conclude(entry->question, setting->pool, &setting->context);
     setting->charged = setting->charged - before + question_charge(entry->question);
-    question_evaluate(entry->question, &setting->context, &result);
+    struct question_context context = entry_judging_context(setting);
+    question_evaluate(entry->question, &context, &result);
     entry_belief(entry, ret_belief);
     if (entry_has_terms(setting) && !ret_belief->has_terms) entry_make_room_for_terms(setting, entry, ret_belief);
     entry_fill_numbers(setting, entry->question, &result, ret_belief);
@@ -533,6 +544,7 @@ static bool question_fits(const struct setting *setting, const struct question_p
                           const struct record_belief *belief) {
     uint32_t hypotheses = belief->about.is_number ? 2 : belief->hypotheses_count;
     if (setting->rules < 3 && !about_is_plain(&belief->about)) return false;
+    if (parameters->tracks_support && !belief->has_terms) return false;
     if (belief->about.is_number && belief->tolerance != parameters->decide_at) return false;
     return parameters->hypotheses == hypotheses && parameters->lifetime_us == belief->about.lifetime_us &&
            mode_fits(setting, parameters->mode, belief->mode);

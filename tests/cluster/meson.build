@@ -33,6 +33,7 @@ foreach name, arguments : {
   'rot': [],
   'snapshot': [],
   'status': [],
+  'support': [],
   'reading': [],
   'taxii': [],
   'lab': [meson.project_source_root() / '..' / 'shared' / 'data' / 'bluebird'],

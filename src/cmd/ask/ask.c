@@ -6,6 +6,7 @@
 #include "cmd/client/evidence.h"
 #include "cmd/command.h"
 #include "cmd/options.h"
+#include "cmd/terminal/screen.h"
 
 enum {
     OPTION_TITLE,
@@ -17,6 +18,7 @@ enum {
     OPTION_RHO,
     OPTION_DECIDE_AT,
     OPTION_MIN_MARGIN,
+    OPTION_MIN_SUPPORT,
     OPTION_WINDOW,
     OPTION_DEADLINE,
     OPTION_CANARY,
@@ -42,6 +44,9 @@ static const struct option_spec options[] = {
     {"decide-at", "NATS", "the lead needed for a decision (default 4.595, or 99 to 1)", 0},
     {"min-margin", "M",
      "the margin needed for a decision (default: more than a third of the members; with own evidence, a sixth)", 0},
+    {"min-support", "N",
+     "decide once the answer holds without the reports of any N - 1 members; the default margin then does not apply",
+     0},
     {"window", "TIME", "with the same evidence: how long an observation stays open (default 1h)", 0},
     {"deadline", "TIME", "close the question after this long, decided or not, like 2h (default: never)", 0},
     {"canary", "HYPOTHESIS", "test the members: the answer you know to be true, kept secret until `credimus reveal`",
@@ -86,6 +91,7 @@ static json_t *question_of(const struct invocation *invocation) {
         {OPTION_RHO, "rho"},
         {OPTION_DECIDE_AT, "decide_at"},
         {OPTION_MIN_MARGIN, "min_margin"},
+        {OPTION_MIN_SUPPORT, "min_support"},
         {OPTION_CANARY, "canary"},
         {OPTION_FAMILY, "family"},
         {OPTION_ABOUT, "subject"},
@@ -109,6 +115,13 @@ static json_t *question_of(const struct invocation *invocation) {
     return question;
 }
 
+static void ask_print_warning(const json_t *answer) {
+    char text[512];
+    const char *warning = reply_text(answer, "warning", NULL);
+    if (warning != NULL)
+        (void)fprintf(stderr, "credimus ask: warning: %s\n", screen_cleaned(warning, text, sizeof text));
+}
+
 /* Prints only the id on standard output, for scripts; everything else goes to standard error. */
 static int print_asked(const struct invocation *invocation, const struct reply *reply, const char *ack) {
     const char *reached = reply_text(reply->json, "ack", "local");
@@ -120,6 +133,7 @@ static int print_asked(const struct invocation *invocation, const struct reply *
         if (json_is_true(json_object_get(reply->json, "exists"))) {
             (void)fprintf(stderr, "credimus ask: this question has already been asked; nothing changed\n");
         }
+        ask_print_warning(reply->json);
         if (!enough)
             (void)fprintf(stderr,
                           "credimus ask: the question is saved but not %s yet; there is no need to ask again\n", ack);

@@ -93,8 +93,7 @@ void number_view_print(const json_t *belief, unsigned members) {
     print_far(belief);
 }
 
-/* Uses the largest unit that is exact: "30 days", "90 seconds". */
-static void print_duration(double seconds) {
+void number_view_print_duration(double seconds) {
     static const struct {
         long long seconds;
         const char *name;
@@ -125,7 +124,7 @@ void number_view_print_life(const json_t *belief) {
     }
     if (json_is_number(lifetime)) {
         (void)printf("; evidence counts for ");
-        print_duration(json_number_value(lifetime));
+        number_view_print_duration(json_number_value(lifetime));
     }
     (void)printf(".\n");
 }

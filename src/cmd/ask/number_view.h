@@ -14,5 +14,7 @@ bool number_view_text(const json_t *belief, char *ret_text, size_t bytes);
 void number_view_print(const json_t *belief, unsigned members);
 /* For a standing question, prints the age of its verdict and how long evidence counts. */
 void number_view_print_life(const json_t *belief);
+/* Uses the largest unit that is exact: "30 days", "90 seconds". */
+void number_view_print_duration(double seconds);
 
 #endif

@@ -7,11 +7,13 @@
 #include "base/check.h"
 #include "cmd/ask/number_view.h"
 #include "cmd/ask/questions.h"
+#include "cmd/ask/terms_view.h"
 #include "cmd/ask/undecided.h"
 #include "cmd/client/client.h"
 #include "cmd/command.h"
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
+#include "verifier/support.h"
 
 enum {
     OPTION_READ,
@@ -198,10 +200,21 @@ static void show_print_answer(const json_t *belief, uint32_t members) {
     if (reply_whole(belief, "contributors") > 0) show_print_intervals(belief);
 }
 
+/* A disputed subject's support is that of a verdict which it does not have. */
+static void show_print_support(const json_t *belief) {
+    char sentence[SUPPORT_SENTENCE_BYTES];
+    long long support = reply_whole(belief, "support");
+    if (json_is_true(json_object_get(belief, "disputed")))
+        (void)printf("  Disputed: it would be listed without the members who object.\n");
+    else if (support > 0)
+        (void)printf("  Support %lld. %s\n", support, support_sentence((uint32_t)support, sentence));
+}
+
 static void show_print_subject(const json_t *belief) {
     char text[1024];
-    const char *subject = reply_text(belief, "subject", NULL);
+    const char *subject = reply_text(belief, "subject", NULL), *topic = reply_text(belief, "topic", NULL);
     if (subject != NULL) (void)printf("  about %s\n", screen_cleaned(subject, text, sizeof text));
+    if (topic != NULL) (void)printf("  in the topic %s\n", screen_cleaned(topic, text, sizeof text));
 }
 
 static void show_print_belief(const json_t *belief, uint32_t members) {
@@ -215,10 +228,12 @@ static void show_print_belief(const json_t *belief, uint32_t members) {
     (void)putchar('\n');
     show_print_answer(belief, members);
     number_view_print_life(belief);
+    show_print_support(belief);
     show_print_evidence(belief, members);
     show_print_notes(belief);
     show_print_family(belief);
     show_print_opening(belief);
+    terms_view_print(belief);
     (void)printf("  %s at threshold %s, height %lld.\n", finality_text(reply_text(belief, "finality", "?")),
                  reply_text(belief, "threshold", "?"), reply_whole(belief, "height"));
 }

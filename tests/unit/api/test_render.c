@@ -51,7 +51,8 @@ static void decided_belief_then_all_its_fields(void **state) {
         "\"posterior\": [0.010000000001332443, 0.9899999999986676], \"log_odds_quanta\": [-4595119850, 0], "
         "\"flip_margin\": 2, \"intervals\": {\"live\": {\"members\": 1, \"low\": -5, \"high\": 9007199254740993}, "
         "\"safe\": {\"members\": 1, \"low\": null, \"high\": null}}, \"contributors\": 3, \"items\": 12, "
-        "\"height\": 7, \"threshold\": \"3/4\", \"subject\": null, \"standing\": null, \"number\": null}");
+        "\"height\": 7, \"threshold\": \"3/4\", \"support\": null, \"terms\": null, \"topic\": null, "
+        "\"disputed\": false, \"subject\": null, \"standing\": null, \"number\": null}");
 }
 
 static void number_that_stays_open_then_its_values_as_text(void **state) {

@@ -159,16 +159,21 @@ static void largest_group_then_one_block_decides(void **state) {
 }
 
 /* Records hold no more liars than the largest group has members. */
-static void prior_that_nobody_can_outweigh_then_the_margin_is_everybody(void **state) {
+static void a_prior_alone_has_a_margin_only_under_older_rules(void **state) {
     (void)state;
-    struct book *book;
-    struct world *world = new_world(MEMBERS_MAX, &book);
-    struct item ask = make_ask("pool", 2, MODE_POOL);
-    ask.ask.prior[0] = 10000 * NAT;
-    execute_one(world, book, 0, 100, ask);
-    assert_int_equal(execute_test_belief_at(world, 0).flip_margin, MEMBERS_MAX);
-    assert_int_equal(execute_test_belief_at(world, 0).status, QUESTION_OPEN);
-    end_world(world, book);
+    for (uint32_t rules = RULES_REPORTS_LEAD - 1; rules <= RULES_REPORTS_LEAD; rules++) {
+        struct genesis genesis;
+        world_genesis(MEMBERS_MAX, STATE_BYTES_MIN * 4, &genesis);
+        genesis.rules = rules;
+        struct book *book = book_new();
+        struct world *world = world_new(&genesis, book);
+        struct item ask = make_ask("pool", 2, MODE_POOL);
+        ask.ask.prior[0] = 10000 * NAT;
+        execute_one(world, book, 0, 100, ask);
+        assert_int_equal(execute_test_belief_at(world, 0).flip_margin, rules < RULES_REPORTS_LEAD ? MEMBERS_MAX : 0);
+        assert_int_equal(execute_test_belief_at(world, 0).status, QUESTION_OPEN);
+        end_world(world, book);
+    }
 }
 
 /* Order and determinism. */
@@ -619,7 +624,7 @@ int main(void) {
         cmocka_unit_test(empty_block_then_only_a_state_record),
         cmocka_unit_test(state_record_then_members_and_parameters_are_proven),
         cmocka_unit_test(largest_group_then_one_block_decides),
-        cmocka_unit_test(prior_that_nobody_can_outweigh_then_the_margin_is_everybody),
+        cmocka_unit_test(a_prior_alone_has_a_margin_only_under_older_rules),
         cmocka_unit_test(batches_in_any_order_then_the_same_root),
         cmocka_unit_test(another_split_into_blocks_then_the_same_belief),
         cmocka_unit_test(lanes_disagree_about_time_then_the_median),

@@ -10,6 +10,7 @@
 
 #include "base/prng.h"
 #include "base/region.h"
+#include "base/rules.h"
 
 static uint32_t weights[MEMBERS_MAX];
 
@@ -109,6 +110,7 @@ static void any_evidence_then_the_charge_is_what_is_alive_and_within_budget(void
         for (int round = 0; round < 4; round++) {
             struct entry_test_stage stage;
             stage_init(&stage, sizes[s], UINT64_C(20000) << prng_below(&prng, 6));
+            stage.setting.rules = round % 2 == 0 ? RULES_FIRST : RULES_NEWEST;
             for (int step = 0; step < 1500; step++) {
                 if (stage.count < ENTRIES_MAX && prng_chance(&prng, 1, 100)) entry_test_ask(&stage, &prng);
                 if (stage.count > 0) entry_test_tell(&stage, &prng);
@@ -122,9 +124,51 @@ static void any_evidence_then_the_charge_is_what_is_alive_and_within_budget(void
     }
 }
 
+static void entry_test_append(void *writer, struct slice piece) { writer_put(writer, piece.data, piece.bytes); }
+
+static uint64_t entry_test_charge_after_loading(const struct entry_test_stage *stage) {
+    static uint8_t bytes[1 << 20];
+    struct setting setting = stage->setting;
+    setting.charged = 0;
+    for (uint32_t i = 0; i < stage->count; i++) {
+        uint8_t piece[64];
+        struct writer writer = writer_of(bytes, sizeof bytes);
+        struct outlet outlet;
+        struct question_entry entry;
+        struct item_ask ask;
+        outlet_open(&outlet, piece, sizeof piece, entry_test_append, &writer);
+        entry_save(&stage->entries[i], setting.context.members, false, &outlet);
+        outlet_close(&outlet);
+        struct reader reader = reader_of(writer_slice(&writer));
+        assert_int_equal(entry_load(&setting, 1, &reader, NULL, &entry, &ask), STATUS_OK);
+    }
+    return setting.charged;
+}
+
+static void a_full_group_gets_terms_and_its_snapshots_charge_the_same(void **state) {
+    (void)state;
+    struct prng prng = prng_seeded(1);
+    struct entry_test_stage stage;
+    stage_init(&stage, 4, 1 << 20);
+    stage.setting.rules = RULES_TERMS - 1;
+    while (stage.count < ENTRIES_MAX) entry_test_ask(&stage, &prng);
+    for (int i = 0; i < 500; i++) entry_test_tell(&stage, &prng);
+    stage.setting.budget = stage.setting.charged;
+    stage.setting.rules = RULES_TERMS;
+    for (uint32_t i = 0; i < 2 * ENTRIES_MAX; i++) {
+        struct record_belief belief;
+        entry_settle(&stage.setting, &stage.entries[i % ENTRIES_MAX], &belief);
+        assert_true(belief.has_terms && belief.terms.cap == 1000);
+        assert_int_equal(entry_test_charge_after_loading(&stage), stage.setting.charged);
+    }
+    assert_in_range(stage.setting.charged, stage.setting.budget + 1, 2 * stage.setting.budget);
+    region_give(stage.region, REGION_BYTES);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(any_evidence_then_the_charge_is_what_is_alive_and_within_budget),
+        cmocka_unit_test(a_full_group_gets_terms_and_its_snapshots_charge_the_same),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -83,6 +83,7 @@ static void workload_ask(struct workload *w, uint32_t member) {
     if (chance(w, 1, 3)) item.ask.deadline_us = 500 + below(w, 40000);
     if (chance(w, 1, 3)) item.ask.prior[1] = -NAT / (1 + below(w, 9));
     if (is_panel && chance(w, 1, 2)) item.ask.family = slice_of_text(families[member % 3]);
+    if (w->rules >= RULES_TERMS) item.ask.min_support = w->questions_count % 4;
     if (chance(w, 1, 3)) give_purpose(w, &item.ask);
     *question = (struct workload_question){
         .asker = member, .hypotheses = hypotheses, .is_panel = is_panel, .is_number = item.ask.about.is_number};
@@ -281,6 +282,7 @@ static void turn(struct workload *w, const struct machine *machine) {
 }
 
 void workload_next(struct workload *w, const struct machine *machine, const struct genesis *genesis) {
+    w->rules = machine_roster(machine)->rules;
     struct hash chain;
     genesis_chain(genesis, &chain);
     memcpy(w->proof, chain.bytes, HASH_BYTES);

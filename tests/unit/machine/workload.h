@@ -22,6 +22,7 @@ struct workload {
     struct prng prng;
     struct book *book;
     uint32_t members;
+    uint32_t rules;
     uint64_t now_us;
     uint64_t named[MEMBERS_MAX][MEMBERS_MAX]; /* the newest batch of the other that a lane refers to */
     struct workload_question questions[WORKLOAD_QUESTIONS_MAX];

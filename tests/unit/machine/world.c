@@ -357,7 +357,10 @@ size_t world_count_leaves(const struct world *world, enum record_kind kind, uint
     size_t count = 0;
     for (size_t i = 0; i < world->leaves_count; i++) {
         const struct leaf *leaf = &world->leaves[i];
-        if (leaf->bytes_count < 2 || leaf->bytes[0] >> 5 != CBOR_ARRAY || leaf->bytes[1] != kind) continue;
+        struct reader reader = reader_of(slice_of(leaf->bytes, leaf->bytes_count));
+        uint64_t fields, first;
+        if (cbor_take_array(&reader, &fields) != STATUS_OK || cbor_take_uint(&reader, &first) != STATUS_OK) continue;
+        if (first != kind) continue;
         if (ret_index != NULL) *ret_index = i;
         count++;
     }

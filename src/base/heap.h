@@ -1,7 +1,7 @@
 /* A binary max-heap and heapsort over an array of any type: in place, O(n log n) for every input, and with the same
  * order on every platform, none of which qsort promises. Always inlined, so that each use is compiled for its type. */
-#ifndef BELIEF_HEAP_H
-#define BELIEF_HEAP_H
+#ifndef BASE_HEAP_H
+#define BASE_HEAP_H
 
 #include <stdbool.h>
 #include <stddef.h>

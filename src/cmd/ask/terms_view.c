@@ -1,0 +1,55 @@
+#include "cmd/ask/terms_view.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "cmd/ask/number_view.h"
+#include "cmd/client/client.h"
+
+static double terms_view_value(const json_t *terms, const char *name) {
+    return json_number_value(json_object_get(terms, name));
+}
+
+static void terms_view_print_prior(const json_t *terms) {
+    const json_t *quanta = json_object_get(terms, "prior_quanta"), *prior = json_object_get(terms, "prior");
+    bool is_uniform = true;
+    for (size_t i = 1; i < json_array_size(quanta); i++)
+        is_uniform = is_uniform && json_equal(json_array_get(quanta, 0), json_array_get(quanta, i));
+    (void)printf(is_uniform ? "uniform prior" : "prior ");
+    for (size_t i = 0; !is_uniform && i < json_array_size(prior); i++)
+        (void)printf("%s%g", i > 0 ? " : " : "", json_number_value(json_array_get(prior, i)));
+}
+
+static void terms_view_print_amount(const char *label, double value) {
+    if (value > 0) (void)printf(", %s %g", label, value);
+}
+
+static void terms_view_print_time(const char *label, double seconds) {
+    if (seconds <= 0) return;
+    (void)printf(", %s ", label);
+    number_view_print_duration(seconds);
+}
+
+void terms_view_print(const json_t *owner) {
+    const json_t *terms = json_object_get(owner, "terms");
+    const char *mode = reply_text(owner, "mode", "");
+    double cap = terms_view_value(terms, "cap"), decide_at = terms_view_value(terms, "decide_at");
+    double margin = terms_view_value(terms, "min_margin"), support = terms_view_value(terms, "min_support");
+    bool is_pool = strcmp(mode, "pool") == 0;
+    if (!json_is_object(terms)) return;
+    (void)printf("  Terms: ");
+    if (strcmp(mode, "number") == 0) {
+        (void)printf("tolerance %.15g, cap %.15g", decide_at, cap);
+    } else {
+        terms_view_print_prior(terms);
+        (void)printf(", cap %.4g nats, decide-at %.4g nats", cap, decide_at);
+    }
+    if (is_pool) terms_view_print_amount("rho", terms_view_value(terms, "rho"));
+    if (margin <= 0 && support <= 0) (void)printf(", default min-margin");
+    terms_view_print_amount("min-margin", margin);
+    terms_view_print_amount("min-support", support);
+    terms_view_print_amount("min-contributors", terms_view_value(terms, "min_contributors"));
+    if (!is_pool) terms_view_print_time("window", terms_view_value(terms, "window"));
+    terms_view_print_time("deadline", terms_view_value(terms, "deadline"));
+    (void)printf(".\n");
+}
