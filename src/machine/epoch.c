@@ -11,6 +11,7 @@ void epoch_resume(struct machine *machine) {
     machine->setting.rules = roster->rules;
     machine->setting.context.heads = roster_heads(roster);
     machine->setting.context.quorum = quorum_size(roster_heads(roster), roster->threshold);
+    standing_begin_epoch(machine->standing, roster->rules);
 }
 
 void epoch_init(struct machine *machine) {

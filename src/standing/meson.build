@@ -1,5 +1,5 @@
 standing_lib = static_library('standing',
-  'challenge.c', 'collusion.c', 'copying.c', 'drift.c', 'omission.c', 'pairs.c', 'reputation.c', 'sign.c', 'standing.c',
+  'challenge.c', 'collusion.c', 'copying.c', 'drift.c', 'omission.c', 'pairs.c', 'penalties.c', 'reputation.c', 'sign.c', 'standing.c',
   'timing.c',
   include_directories: source_root,
   dependencies: [base_dep, crypto_dep, quorum_dep])

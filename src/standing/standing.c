@@ -3,10 +3,12 @@
 #include "base/arena.h"
 #include "base/check.h"
 #include "base/num.h"
+#include "base/rules.h"
 #include "standing/collusion.h"
 #include "standing/copying.h"
 #include "standing/drift.h"
 #include "standing/omission.h"
+#include "standing/penalties.h"
 #include "standing/sign.h"
 #include "standing/timing.h"
 
@@ -47,7 +49,8 @@ struct standing {
     uint32_t heads;   /* occupied places */
     bool resized;     /* since the last block */
     bool enhanced;
-    uint32_t alarms; /* fresh bits */
+    bool has_few_penalties; /* RULES_FEW_PENALTIES */
+    uint32_t alarms;        /* fresh bits */
     uint32_t weights[MEMBERS_MAX];
     struct member member[MEMBERS_MAX];
     uint8_t *memory[STANDING_FAMILIES_MAX];
@@ -207,12 +210,16 @@ void standing_admit(struct standing *standing, uint32_t member, uint64_t height)
     member_at(standing, member)->probation_end = height + STANDING_PROBATION_BLOCKS;
 }
 
+/* Half of `weight` in the first block of the probation. */
+static uint32_t standing_earned(const struct member *its, uint64_t weight) {
+    uint64_t earned = 2 * STANDING_PROBATION_BLOCKS - its->probation_left;
+    return (uint32_t)(weight * earned / (2 * STANDING_PROBATION_BLOCKS));
+}
+
 static uint32_t standing_weight_of(const struct member *its) {
     if (its->is_absent || its->proof != STANDING_PROOF_NONE) return 0;
     uint64_t weight = (uint64_t)reputation_value(&its->reputation) * ((uint32_t)STANDING_ONE - its->suspicion) >> 16;
-    /* Half a member in the first block of the probation. */
-    uint64_t earned = 2 * STANDING_PROBATION_BLOCKS - its->probation_left;
-    return (uint32_t)(weight * earned / (2 * STANDING_PROBATION_BLOCKS));
+    return standing_earned(its, weight);
 }
 
 static void standing_resize_detectors(struct standing *standing, uint32_t heads) {
@@ -337,6 +344,39 @@ static void standing_update_suspicion(struct standing *standing) {
     }
 }
 
+/* Up to rules 4, a low reputation can cost any number of members nearly all their weight. */
+static void standing_weigh_4(struct standing *standing) {
+    standing_update_suspicion(standing);
+    for (uint32_t i = 0; i < standing->members; i++) standing->weights[i] = standing_weight_of(&standing->member[i]);
+}
+
+static void standing_weigh(struct standing *standing) {
+    struct penalty_case cases[MEMBERS_MAX];
+    uint32_t count = 0;
+    if (!standing->has_few_penalties) {
+        standing_weigh_4(standing);
+        return;
+    }
+    for (uint32_t i = 0; i < standing->members; i++) {
+        struct member *its = &standing->member[i];
+        standing->weights[i] = its->suspicion = 0;
+        if (its->is_absent || its->proof != STANDING_PROOF_NONE) continue;
+        cases[count++] =
+            (struct penalty_case){i, standing_earned(its, STANDING_ONE), reputation_value(&its->reputation),
+                                  standing_suspicion_of(its->ratio), its->ratio};
+    }
+    penalties_apply(cases, count, standing->heads);
+    for (uint32_t c = 0; c < count; c++) {
+        standing->weights[cases[c].member] = cases[c].weight;
+        standing->member[cases[c].member].suspicion = cases[c].suspicion;
+    }
+}
+
+void standing_begin_epoch(struct standing *standing, uint32_t rules) {
+    standing->has_few_penalties = rules >= RULES_FEW_PENALTIES;
+    if (standing->has_few_penalties) standing_weigh(standing);
+}
+
 static void forget_alarms(struct standing *standing) {
     if (standing->alarms == 0) return;
     for (uint32_t i = 0; i < standing->members; i++) {
@@ -376,8 +416,7 @@ void standing_end_block(struct standing *standing, uint64_t height, bool enhance
         its->probation_left = probation_left(its, height);
         if (renewed) renew_ratio(standing, i);
     }
-    standing_update_suspicion(standing);
-    for (uint32_t i = 0; i < standing->members; i++) standing->weights[i] = standing_weight_of(&standing->member[i]);
+    standing_weigh(standing);
 }
 
 uint32_t standing_weight(const struct standing *standing, uint32_t member) {
@@ -531,7 +570,6 @@ enum status standing_load(struct standing *standing, struct reader *reader, uint
         renew_ratio(standing, i);
         if (its->is_absent && its->ratio > 0) return STATUS_BAD_VALUE; /* vacant places have no state */
     }
-    standing_update_suspicion(standing);
-    for (uint32_t i = 0; i < standing->members; i++) standing->weights[i] = standing_weight_of(&standing->member[i]);
+    standing_weigh(standing);
     return STATUS_OK;
 }

@@ -7,6 +7,7 @@
  *   for the largest share S/h of its threshold that any detector shows. Only the F = floor((n - 1) / 3) most suspicious
  *   members lose weight, the lowest number first among equals. So even when all of them are honest, liars do not
  *   reach half of the weight; and statistics alone never take more than four fifths from anyone.
+ * - From RULES_FEW_PENALTIES on, these limits hold for reputation and suspicion together (standing/penalties.h).
  * - A proof (fork, vote, wrong answer, false reveal) takes all weight from the next block on.
  * - A newcomer, or a member with a new key, starts at half weight and earns the rest over 256 blocks.
  *
@@ -15,7 +16,7 @@
  *
  * Members are identified by place. Vacant places are ignored, and n counts the occupied ones.
  *
- * Weights are constant within a block. They change only in standing_end_block, or when a place is vacated or filled
+ * Weights are constant within a block. They change only in standing_end_block, or when an epoch begins
  * before a block. All members make the same calls in execution order, and the result is a pure integer function of
  * those calls.
  *
@@ -101,6 +102,10 @@ void standing_admit(struct standing *standing, uint32_t member, uint64_t height)
 void standing_vacate(struct standing *standing, uint32_t member);
 /* Fills a vacant place (checked) from this height on. The new member has no history and starts at half weight. */
 void standing_fill(struct standing *standing, uint32_t member, uint64_t height);
+
+/* Call once the epoch's places are vacated and filled, and before standing_load. A smaller group has room for fewer
+ * penalties, from its first block on. Until the first call, the rules are the first. */
+void standing_begin_epoch(struct standing *standing, uint32_t rules);
 
 /* Call after executing a block. Updates reputation every STANDING_REPUTATION_INTERVAL blocks, then suspicion and the
  * next block's weights. `enhanced` monitoring uses an in-control run length of 10^4 panels instead of 10^6. Drops the
