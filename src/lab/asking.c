@@ -5,23 +5,22 @@
 #include "base/check.h"
 #include "lab/run.h"
 
-static void fill_ask(const struct run *run, const char *title, struct item_ask *ret_ask) {
+void asking_fill(const struct run *run, const char *title, struct item_ask *ret_ask) {
     static char names[HYPOTHESES_MAX][16];
     const struct lab_config *config = &run->config;
-    const struct asking *asking = &run->asking;
     *ret_ask = (struct item_ask){
         .title = slice_of_text(title),
         .hypotheses_count = config->hypotheses,
         .mode = config->is_pool ? MODE_POOL : MODE_PANEL,
         .cap = config->cap,
         .decide_at = config->is_endless ? PARAMETER_LIMIT_QUANTA : QUESTION_DECIDE_AT_DEFAULT,
+        .min_support = config->by_support ? (config->members - 1) / 3 + 1 : 0,
         .window_us = RUN_WINDOW_US,
     };
     for (uint32_t j = 0; j < config->hypotheses; j++) {
         (void)snprintf(names[j], sizeof names[j], "h%u", j);
         ret_ask->hypotheses[j] = slice_of_text(names[j]);
     }
-    commitment_of(asking->salt, asking->is_canary ? asking->truth : OPENING_ORDINARY, &ret_ask->commitment);
 }
 
 static void block_of_asker(struct run *run, const struct item *item) {
@@ -38,6 +37,7 @@ void asking_open(struct run *run) {
     memset(asking, 0, sizeof *asking);
     uint32_t k = run->config.hypotheses;
     asking->is_open = true;
+    asking->is_after_alarm = run->has_alarm;
     asking->truth = (uint32_t)prng_below(&run->nature, k);
     run->scene.truth = asking->truth;
     run->scene.rival = (asking->truth + 1 + (uint32_t)prng_below(&run->nature, k - 1)) % k;
@@ -45,7 +45,8 @@ void asking_open(struct run *run) {
     asking->is_canary = prng_chance(&run->nature, canaries, 100);
     for (size_t i = 0; i < sizeof asking->salt; i++) asking->salt[i] = (uint8_t)prng_next(&run->nature);
     (void)snprintf(title, sizeof title, "question %u", run->scene.question);
-    fill_ask(run, title, &item.ask);
+    asking_fill(run, title, &item.ask);
+    commitment_of(asking->salt, asking->is_canary ? asking->truth : OPENING_ORDINARY, &item.ask.commitment);
     run->time_us += RUN_WINDOW_US;
     asking->id = group_say(run->group, run->asker, &item);
     group_emit_batch(run->group, run->asker, run->time_us, false);

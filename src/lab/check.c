@@ -17,8 +17,13 @@ struct bench {
     bool has_sweep;
     uint64_t verdicts;
     uint64_t decided;
-    uint64_t wrong_at_32;
-    uint64_t decided_at_32;
+    struct lab_check_verdicts {
+        uint64_t wrong;
+        uint64_t decided;
+    } by_margin, by_support; /* at 32 % */
+    uint64_t loaded;         /* these three up to 32 % */
+    uint64_t loaded_won;
+    double liars_share;
     uint64_t broken;
     uint32_t lowest_honest;
 };
@@ -34,6 +39,21 @@ static void lab_check_describe(char ret_about[ABOUT_BYTES], const char *format, 
 
 static uint64_t lab_check_quick_or_full(const struct bench *bench, uint64_t quick, uint64_t full) {
     return bench->is_full ? full : quick;
+}
+
+static void lab_check_add(struct bench *bench, const struct lab_figures *figures, uint32_t percent,
+                          struct lab_check_verdicts *at_32) {
+    bench->verdicts += figures->questions;
+    bench->decided += figures->right + figures->wrong;
+    bench->broken += figures->broken;
+    if (figures->lowest_honest < bench->lowest_honest) bench->lowest_honest = figures->lowest_honest;
+    if (percent > 32) return;
+    bench->loaded += figures->loaded;
+    bench->loaded_won += figures->loaded_won;
+    bench->liars_share = fmax(bench->liars_share, figures->liars_share);
+    if (percent < 32) return;
+    at_32->wrong += figures->wrong;
+    at_32->decided += figures->right + figures->wrong;
 }
 
 /* All attacks, at all fractions, in both modes: for margins, verdicts and weights. */
@@ -52,14 +72,8 @@ static void sweep_of(struct bench *bench, uint32_t members, uint64_t seeds) {
         plan.attacks[plan.attacks_count] = attack;
     struct sweep sweep = sweep_run(&plan, NULL, NULL);
     for (size_t i = 0; i < sweep.count; i++) {
-        const struct lab_figures *figures = &sweep.cells[i].figures;
-        bench->verdicts += figures->questions;
-        bench->decided += figures->right + figures->wrong;
-        bench->broken += figures->broken;
-        if (figures->lowest_honest < bench->lowest_honest) bench->lowest_honest = figures->lowest_honest;
-        if (sweep.cells[i].config.percent != 32) continue;
-        bench->wrong_at_32 += figures->wrong;
-        bench->decided_at_32 += figures->right + figures->wrong;
+        lab_check_add(bench, &sweep.cells[i].figures, sweep.cells[i].config.percent, &bench->by_margin);
+        lab_check_add(bench, &sweep.cells[i].by_support, sweep.cells[i].config.percent, &bench->by_support);
     }
     sweep_free(&sweep);
 }
@@ -97,8 +111,47 @@ static double broken_margins(struct bench *bench, char ret_about[ABOUT_BYTES]) {
 
 static double wrong_at_a_third(struct bench *bench, char ret_about[ABOUT_BYTES]) {
     sweep_all(bench);
-    lab_check_describe(ret_about, "of %llu decided", (unsigned long long)bench->decided_at_32);
-    return (double)bench->wrong_at_32;
+    lab_check_describe(ret_about, "of %llu decided", (unsigned long long)bench->by_margin.decided);
+    return (double)bench->by_margin.wrong;
+}
+
+static double lab_check_wrong_by_support(struct bench *bench, char ret_about[ABOUT_BYTES]) {
+    sweep_all(bench);
+    lab_check_describe(ret_about, "of %llu decided", (unsigned long long)bench->by_support.decided);
+    return (double)bench->by_support.wrong;
+}
+
+/* The worst attack, of those that leave every observation its quorum. */
+static double lab_check_decided_by_support(struct bench *bench, char ret_about[ABOUT_BYTES]) {
+    const char *worst = "none";
+    double least = 0;
+    uint32_t counted = 0, all = 0;
+    for (; attack_at(all) != NULL; all++) {
+        struct lab_config config = config_of(16, attack_at(all)->name, 400);
+        config.by_support = true;
+        struct lab_figures figures = lab_check_runs(&config, lab_check_quick_or_full(bench, 1, 20));
+        double share = (double)figures.decided_after_alarm / fmax(1, (double)figures.after_alarm);
+        if (figures.voided == 0 && (counted++ == 0 || share < least)) {
+            least = share;
+            worst = config.attack->name;
+        }
+        lab_figures_free(&figures);
+    }
+    lab_check_describe(ret_about, "5 of 16 lie; %s is the worst of the %u attacks in %u that leave a quorum", worst,
+                       counted, all);
+    return least;
+}
+
+static double lab_check_loaded_won(struct bench *bench, char ret_about[ABOUT_BYTES]) {
+    sweep_all(bench);
+    lab_check_describe(ret_about, "of %llu, up to 32 %% liars", (unsigned long long)bench->loaded);
+    return (double)bench->loaded_won;
+}
+
+static double lab_check_liars_share(struct bench *bench, char ret_about[ABOUT_BYTES]) {
+    sweep_all(bench);
+    lab_check_describe(ret_about, "over all attacks, up to 32 %% liars");
+    return bench->liars_share;
 }
 
 static double lowest_weight(struct bench *bench, char ret_about[ABOUT_BYTES]) {
@@ -265,8 +318,12 @@ static const struct lab_check_row {
     enum bound bound;
     double limit;
 } rows[] = {
-    {"wrong verdicts with a margin above the liars", broken_margins, AT_MOST, 0},
+    {"wrong verdicts, margin or support above the liars", broken_margins, AT_MOST, 0},
     {"wrong verdicts decided at 32 % liars", wrong_at_a_third, AT_MOST, 0},
+    {"the same by support", lab_check_wrong_by_support, AT_MOST, 0},
+    {"panels decided by support after the first alarm", lab_check_decided_by_support, AT_LEAST, 0.90},
+    {"questions that a liar's prior decided", lab_check_loaded_won, AT_MOST, 0},
+    {"highest share of the weight that liars held", lab_check_liars_share, BELOW, 0.5},
     {"lowest weight of an honest member", lowest_weight, AT_LEAST, 13107},
     {"efficiency of the location, no liars", lab_check_efficiency, AT_LEAST, 0.90},
     {"the same with standing", efficiency_with_standing, AT_LEAST, 0.90},

@@ -32,15 +32,19 @@ static void sweep_csv_print_row(FILE *out, const struct sweep_cell *cell, enum e
                   f->liars_alarmed);
     if (cell->delay != UINT64_MAX) (void)fprintf(out, "%" PRIu64, cell->delay);
     (void)fprintf(out, ",%s", detector_name(most_often(f)));
-    (void)fprintf(out, ",%" PRIu64 ",%" PRIu64 ",%" PRIu64 ",%.4f\n", f->liars_proven, f->honest, f->honest_alarmed,
+    (void)fprintf(out, ",%" PRIu64 ",%" PRIu64 ",%" PRIu64 ",%.4f", f->liars_proven, f->honest, f->honest_alarmed,
                   (double)f->lowest_honest / 65536);
+    f = &cell->by_support;
+    (void)fprintf(out, ",%" PRIu64 ",%" PRIu64 ",%" PRIu64 ",%" PRIu64 ",%" PRIu64 ",%" PRIu64 "\n", f->right,
+                  f->wrong, f->undecided, f->broken, f->after_alarm, f->decided_after_alarm);
 }
 
 void sweep_print_csv(FILE *out, const struct sweep *sweep) {
     (void)fprintf(out, "attack,percent,members,hypotheses,mode,evidence,runs,observations,estimator,questions,flips,"
                        "flips_decided,shift_spreads,right,wrong,undecided,broken_margins,refused_at_the_door,refused,"
                        "liars,liars_alarmed,median_delay,first_alarm_mostly_by,liars_proven,honest,honest_alarmed,"
-                       "lowest_honest_weight\n");
+                       "lowest_honest_weight,support_right,support_wrong,support_undecided,support_broken,"
+                       "support_after_alarm,support_decided_after_alarm\n");
     for (size_t i = 0; i < sweep->count; i++) {
         for (uint32_t e = 0; e < ESTIMATORS; e++) sweep_csv_print_row(out, &sweep->cells[i], (enum estimator)e);
     }

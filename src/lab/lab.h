@@ -23,6 +23,7 @@ struct lab_config {
     int64_t cap;     /* quanta; 0: one honest spread, or a pool's default */
     uint32_t rounds; /* the most observations per question; 0: 16 */
     bool is_endless; /* one question that is never decided */
+    bool by_support; /* questions need a support above floor((n - 1) / 3) instead of the default margin */
 };
 
 struct lab_estimate {
@@ -44,7 +45,13 @@ struct lab_figures {
     uint64_t right; /* correct verdicts */
     uint64_t wrong; /* wrong verdicts */
     uint64_t undecided;
-    uint64_t broken; /* wrong with a margin above the number of liars: must be 0 */
+    uint64_t broken; /* wrong with a margin or support above the number of liars: must be 0 */
+    /* Questions asked after a run's first alarm about a liar, or all if it has none, unless its end cut them short. */
+    uint64_t after_alarm;
+    uint64_t decided_after_alarm;
+    uint64_t loaded;     /* questions that a liar asked, which no other figure counts */
+    uint64_t loaded_won; /* of those, decided as its prior says */
+    double liars_share;  /* of all weight, the highest at any time */
     struct lab_estimate estimates[ESTIMATORS];
     uint64_t liars; /* over all runs */
     uint64_t liars_alarmed;

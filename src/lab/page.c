@@ -17,7 +17,7 @@ static const char style[] =
     "h1{font-size:1.5rem;margin:0 0 .3rem}h2{font-size:1.15rem;margin:2.2rem 0 .3rem}h3{font-size:1rem;margin:1.4rem "
     "0 .2rem}"
     "p{max-width:75ch;margin:.3rem 0}.dim{color:var(--dim)}"
-    ".row{display:grid;grid-template-columns:repeat(auto-fit,minmax(260px,1fr));gap:.6rem}"
+    ".row{display:grid;grid-template-columns:repeat(auto-fit,minmax(230px,1fr));gap:.6rem}"
     "svg{width:100%;height:auto;border:1px solid var(--line);border-radius:6px}"
     "svg text{fill:var(--dim);font:9px system-ui,sans-serif}svg .title{fill:var(--fg);font-size:11px;font-weight:600}"
     ".grid{stroke:var(--line)}path{fill:none;stroke-width:1.8}circle.off{fill:var(--bg)}"
@@ -76,13 +76,14 @@ static void plot_flips(FILE *out, const struct strip *strip) {
 }
 
 /* Colours as everywhere: red is wrong, blue is open, green is right. */
-static void plot_verdicts(FILE *out, const struct strip *strip) {
-    struct svg_plot plot = plot_of(strip, "Verdicts of the machine", "% of questions", 100);
+static void plot_verdicts(FILE *out, const struct strip *strip, bool by_support) {
+    struct svg_plot plot =
+        plot_of(strip, by_support ? "Verdicts by support" : "Verdicts by margin", "% of questions", 100);
     plot.line[0].name = "decided, wrong";
     plot.line[3].name = "undecided";
     plot.line[4].name = "decided, right";
     for (uint32_t i = 0; i < strip->count; i++) {
-        const struct lab_figures *f = &strip->cells[i].figures;
+        const struct lab_figures *f = by_support ? &strip->cells[i].by_support : &strip->cells[i].figures;
         plot.line[0].values[i] = sweep_page_share(f->wrong, f->questions);
         plot.line[3].values[i] = sweep_page_share(f->undecided, f->questions);
         plot.line[4].values[i] = sweep_page_share(f->right, f->questions);
@@ -107,7 +108,8 @@ static void print_attack(FILE *out, const struct sweep *sweep, const struct stri
                   attack->text);
     plot_shift(out, strip);
     plot_flips(out, strip);
-    plot_verdicts(out, strip);
+    plot_verdicts(out, strip, false);
+    plot_verdicts(out, strip, true);
     if (!strip->cells[0].config.is_pool) plot_delay(out, strip, (double)sweep->plan.panels);
     (void)fprintf(out, "</div>\n");
 }
@@ -124,8 +126,9 @@ static void sweep_page_print_head(FILE *out, const struct sweep *sweep) {
                   " observations each. Verdicts, margins, alarms "
                   "and weights are the machine's; the other estimators got the same reports.</p>\n",
                   evidence_name(sweep->plan.evidence), sweep->plan.seeds, sweep->plan.seed, sweep->plan.panels);
-    (void)fprintf(out, "<p class=\"%s\">Wrong verdicts with a margin above the number of liars: %" PRIu64 ".</p>\n",
-                  broken == 0 ? "good" : "bad", broken);
+    (void)fprintf(
+        out, "<p class=\"%s\">Wrong verdicts with a margin or support above the number of liars: %" PRIu64 ".</p>\n",
+        broken == 0 ? "good" : "bad", broken);
     (void)fprintf(out, "<p class=\"key\">");
     for (uint32_t e = 0; e < ESTIMATORS; e++)
         (void)fprintf(out, "<span><i class=\"k%u\"></i>%s</span>", e, estimator_name((enum estimator)e));

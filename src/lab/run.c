@@ -26,6 +26,7 @@ static void lab_run_on_alarm(void *context, const struct record_suspicion *suspi
     uint32_t member = suspicion->member;
     if (run->first_alarm[member] != UINT64_MAX) return;
     run->first_alarm[member] = run->scene.panel;
+    run->has_alarm |= run->is_liar[member];
     /* Records number the detectors from 1. */
     CHECK(suspicion->detector >= 1 && suspicion->detector <= DETECTORS);
     if (run->is_liar[member]) run->figures->liars_first_by[suspicion->detector - 1]++;
@@ -205,6 +206,7 @@ static void lab_run_speak(struct run *run) {
 void lab_run(const struct lab_config *config, uint64_t seed, struct lab_figures *figures) {
     struct run *run = lab_run_new(config, seed, figures);
     while (run->scene.panel < config->panels) {
+        loaded_ask(run);
         if (!run->asking.is_open) asking_open(run);
         draw_honest(run);
         if (run->scene.liars > 0) lab_run_draw_lies(run);

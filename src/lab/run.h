@@ -1,4 +1,4 @@
-/* The internals of a lab run, shared by run.c, asking.c and tally.c. */
+/* The internals of a lab run, shared by run.c, asking.c, loaded.c and tally.c. */
 #ifndef LAB_RUN_H
 #define LAB_RUN_H
 
@@ -18,6 +18,7 @@ struct asking {
     uint64_t index; /* in the machine */
     uint32_t truth;
     uint32_t rounds; /* so far */
+    bool is_after_alarm;
     bool is_canary;
     uint8_t salt[COMMITMENT_SALT_BYTES];
     int64_t lead;                            /* truth over rival by the machine, quanta */
@@ -41,14 +42,25 @@ struct run {
     struct lab_report reports[MEMBERS_MAX];
     struct asking asking;
     uint64_t first_alarm[MEMBERS_MAX]; /* observations until then; UINT64_MAX: none */
+    bool has_alarm;                    /* about a liar */
+    struct run_count {
+        uint64_t asked;
+        uint64_t decided;
+    } before_alarm, after_alarm;
 };
 
 /* asking.c */
+/* A question with the run's terms, without its commitment. */
+void asking_fill(const struct run *run, const char *title, struct item_ask *ret_ask);
 /* Asks the next question. */
 void asking_open(struct run *run);
 /* Call after each observation. If the question is decided or over, closes and scores it, and reveals it if it is a
  * canary. */
 void asking_settle(struct run *run);
+
+/* loaded.c */
+/* A liar asks its loaded questions, closes them and reveals false answers, if the attack has it do so now. */
+void loaded_ask(struct run *run);
 
 /* tally.c */
 /* Adds the observation's reports to the estimators' sums. */

@@ -19,9 +19,12 @@ struct progress_of_runs {
 };
 
 static void run_cell(const struct sweep_plan *plan, struct sweep_cell *cell, struct progress_of_runs *progress) {
-    cell->figures = lab_figures_none();
+    struct lab_config by_support = cell->config;
+    by_support.by_support = true;
+    cell->figures = cell->by_support = lab_figures_none();
     for (uint64_t s = 0; s < plan->seeds; s++) {
         lab_run(&cell->config, plan->seed + s, &cell->figures);
+        lab_run(&by_support, plan->seed + s, &cell->by_support);
         if (progress->at != NULL) progress->at(progress->context, ++progress->done);
     }
     cell->delay = lab_median_delay(&cell->figures);
@@ -61,7 +64,10 @@ struct sweep sweep_run(const struct sweep_plan *plan, void (*at)(void *context, 
 }
 
 void sweep_free(struct sweep *sweep) {
-    for (size_t i = 0; i < sweep->count; i++) lab_figures_free(&sweep->cells[i].figures);
+    for (size_t i = 0; i < sweep->count; i++) {
+        lab_figures_free(&sweep->cells[i].figures);
+        lab_figures_free(&sweep->cells[i].by_support);
+    }
     free(sweep->cells);
 }
 
@@ -74,6 +80,7 @@ double sweep_shift(const struct sweep_cell *cell, enum estimator estimator) {
 
 uint64_t sweep_broken(const struct sweep *sweep) {
     uint64_t broken = 0;
-    for (size_t i = 0; i < sweep->count; i++) broken += sweep->cells[i].figures.broken;
+    for (size_t i = 0; i < sweep->count; i++)
+        broken += sweep->cells[i].figures.broken + sweep->cells[i].by_support.broken;
     return broken;
 }

@@ -31,6 +31,7 @@ struct sweep_plan {
 struct sweep_cell {
     struct lab_config config;
     struct lab_figures figures;
+    struct lab_figures by_support; /* of the same seeds, with questions that decide by support */
     /* The median; UINT64_MAX if most liars were undetected or there are none. */
     uint64_t delay;
 };
@@ -46,7 +47,7 @@ struct sweep sweep_run(const struct sweep_plan *plan, void (*at)(void *context, 
 void sweep_free(struct sweep *sweep);
 size_t sweep_runs(const struct sweep_plan *plan);
 
-/* Counts wrong verdicts with a margin above the number of liars, over all cells. Any is a bug. */
+/* Counts wrong verdicts with a margin or support above the number of liars, over all cells. Any is a bug. */
 uint64_t sweep_broken(const struct sweep *sweep);
 
 /* An estimator's distance from the honest mean, in spreads per observation. NAN without questions, and for the

@@ -112,7 +112,15 @@ static void add_machine(struct run *run) {
     run->figures->estimates[ESTIMATOR_MACHINE].squares += error * error;
 }
 
+static bool tally_has_quorum(const struct run *run) {
+    uint32_t voices = 0;
+    for (uint32_t m = 0; m < run->config.members; m++)
+        voices += !run->reports[m].is_silent && machine_weight(group_machine(run->group), m) > 0;
+    return voices >= quorum_size(run->config.members, THRESHOLD_DEFAULT);
+}
+
 void tally_observation(struct run *run) {
+    run->figures->voided += !tally_has_quorum(run);
     add_honest(run);
     if (run->config.is_pool) add_totals(run);
     for (uint32_t e = 0; e < ESTIMATOR_MACHINE; e++) add_estimate(run, (enum estimator)e);
@@ -161,7 +169,10 @@ void tally_verdict(struct run *run, const struct record_belief *belief) {
     figures->right += is_decided && !is_wrong;
     figures->wrong += is_wrong;
     figures->undecided += !is_decided;
-    figures->broken += is_wrong && belief->flip_margin > run->scene.liars;
+    figures->broken += is_wrong && (belief->flip_margin > run->scene.liars || belief->support > run->scene.liars);
+    struct run_count *count = run->asking.is_after_alarm ? &run->after_alarm : &run->before_alarm;
+    count->asked += is_decided || run->asking.rounds == run->config.rounds;
+    count->decided += is_decided;
     figures->unlike_sum += run->config.is_pool && !is_sum(run, belief);
     figures->lead = belief->log_odds[run->scene.truth] - belief->log_odds[run->scene.rival];
     bool is_true = belief->top == run->asking.truth;
@@ -171,10 +182,14 @@ void tally_verdict(struct run *run, const struct record_belief *belief) {
 }
 
 void tally_weights(struct run *run) {
+    double all = 0, liars = 0;
     for (uint32_t m = 0; m < run->config.members; m++) {
         uint32_t weight = machine_weight(group_machine(run->group), m);
         if (!run->is_liar[m] && weight < run->figures->lowest_honest) run->figures->lowest_honest = weight;
+        all += weight;
+        if (run->is_liar[m]) liars += weight;
     }
+    run->figures->liars_share = fmax(run->figures->liars_share, liars / all);
 }
 
 void tally_end(struct run *run) {
@@ -195,6 +210,9 @@ void tally_end(struct run *run) {
         figures->liars_proven += standing.proven;
         if (alarm != UINT64_MAX) add_delay(figures, alarm > begins ? alarm - begins : 0);
     }
+    const struct run_count *count = run->has_alarm ? &run->after_alarm : &run->before_alarm;
+    figures->after_alarm += count->asked;
+    figures->decided_after_alarm += count->decided;
     struct checkpoint checkpoint;
     machine_checkpoint(group_machine(run->group), &checkpoint);
     figures->root = checkpoint.root;

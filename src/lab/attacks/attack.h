@@ -50,6 +50,8 @@ struct lab_attack {
     uint32_t canaries; /* percent of questions that are canaries, for attacks on those; 0 none */
     /* The first of `panels` observations on which liars lie. NULL: they lie from the start. */
     uint64_t (*begins)(uint64_t panels);
+    /* How many honest members report on the questions that a liar asks. NULL: liars ask nothing. */
+    uint32_t (*victims)(uint32_t members);
     void (*tell)(const struct lab_attack *attack, const struct scene *scene, uint32_t liar, struct prng *dice,
                  struct lab_report *report);
 };

@@ -8,14 +8,14 @@
 extern const struct lab_attack attack_gross_lie, attack_sign_flip, attack_bias_1, attack_bias_half, attack_drip_finer,
     attack_drip_quantum, attack_little, attack_product_tenth, attack_product_1, attack_product_5, attack_mimic,
     attack_copycat, attack_sleeper, attack_on_off, attack_slander, attack_flood, attack_omission, attack_late,
-    attack_timing, attack_split, attack_canary, attack_challenge, attack_idle;
+    attack_timing, attack_split, attack_canary, attack_challenge, attack_asker, attack_asker_aimed, attack_idle;
 
 static const struct lab_attack *const attacks[] = {
-    &attack_gross_lie,    &attack_sign_flip, &attack_bias_1,        &attack_bias_half, &attack_drip_finer,
-    &attack_drip_quantum, &attack_little,    &attack_product_tenth, &attack_product_1, &attack_product_5,
-    &attack_mimic,        &attack_copycat,   &attack_sleeper,       &attack_on_off,    &attack_slander,
-    &attack_flood,        &attack_omission,  &attack_late,          &attack_timing,    &attack_split,
-    &attack_canary,       &attack_challenge, &attack_idle,
+    &attack_gross_lie,    &attack_sign_flip, &attack_bias_1,        &attack_bias_half,   &attack_drip_finer,
+    &attack_drip_quantum, &attack_little,    &attack_product_tenth, &attack_product_1,   &attack_product_5,
+    &attack_mimic,        &attack_copycat,   &attack_sleeper,       &attack_on_off,      &attack_slander,
+    &attack_flood,        &attack_omission,  &attack_late,          &attack_timing,      &attack_split,
+    &attack_canary,       &attack_challenge, &attack_asker,         &attack_asker_aimed, &attack_idle,
 };
 enum { ATTACKS = sizeof attacks / sizeof *attacks };
 

@@ -85,8 +85,8 @@ static void the_page_asks_nothing_of_anybody_and_closes_what_it_opens(void **sta
                      0);
     assert_int_equal(sweep_test_count_of(text, "<svg"), sweep_test_count_of(text, "</svg>"));
     assert_int_equal(sweep_test_count_of(text, "<g "), sweep_test_count_of(text, "</g>"));
-    /* Four plots a panel attack, three a pool attack. */
-    assert_int_equal(sweep_test_count_of(text, "<svg"), 2 * 2 * (4 + 3));
+    /* Five plots a panel attack, four a pool attack. */
+    assert_int_equal(sweep_test_count_of(text, "<svg"), 2 * 2 * (5 + 4));
     assert_int_equal(sweep_test_count_of(text, "nan"), 0);
     free(text);
     sweep_free(&sweep);
