@@ -110,6 +110,7 @@ static void catalog_update(struct catalog_row *row, const struct record_belief *
     row->margin = (uint16_t)belief->flip_margin;
     row->status = (uint8_t)belief->status;
     row->is_own = is_own;
+    row->is_in_topic = belief->topic.bytes > 0;
 }
 
 /* Orders. */
@@ -153,7 +154,8 @@ static bool catalog_is_about(const struct catalog_row *row, const char *subject)
 
 /* Every filter but the status. */
 static bool catalog_passes(const struct catalog_search *search, const struct catalog_row *row) {
-    if ((search->query.is_own && !row->is_own) || (search->has_outcome && row->outcome != search->outcome))
+    if ((search->query.is_own && !row->is_own) || (search->query.skips_topics && row->is_in_topic) ||
+        (search->has_outcome && row->outcome != search->outcome))
         return false;
     return catalog_id_begins(&row->id, search->text) || strstr(row->words, search->text) != NULL ||
            (search->has_subject && catalog_is_about(row, search->subject));
@@ -226,6 +228,7 @@ void catalog_search_begin(struct catalog *catalog, const struct catalog_query *q
         .query = {.has_status = query->has_status,
                   .status = query->status,
                   .is_own = query->is_own,
+                  .skips_topics = query->skips_topics,
                   .order = query->order},
         .text = catalog_fold(query->text != NULL ? query->text : ""),
         .subject = catalog_fold(query->subject != NULL ? query->subject : ""),

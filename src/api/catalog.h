@@ -36,6 +36,7 @@ struct catalog_row {
     uint8_t changes; /* calls of catalog_note, modulo 256 */
     uint8_t status;  /* enum question_status */
     bool is_own;
+    bool is_in_topic;
     bool is_gone;
 };
 
@@ -48,6 +49,7 @@ struct catalog_query {
     bool has_status;
     enum question_status status;
     bool is_own;
+    bool skips_topics;
     enum catalog_order order;
 };
 

@@ -23,8 +23,9 @@ cmd_library_sources = files(
   # Import files, follow feeds, export.
   'import/convert.c', 'import/convert_options.c', 'import/deliver.c', 'import/evidence_row.c', 'import/export.c',
   'import/feed.c', 'import/feed_misp.c', 'import/feed_run.c', 'import/feed_server.c', 'import/feed_taxii.c',
-  'import/input.c',
-  'import/import.c', 'import/past.c', 'import/tally.c', 'import/telling.c', 'import/topics.c', 'import/upload.c',
+  'import/destination.c', 'import/dossiers.c', 'import/dossiers_topic.c', 'import/feed_list.c', 'import/held.c',
+  'import/input.c', 'import/source.c',
+  'import/import.c', 'import/past.c', 'import/tally.c', 'import/telling.c', 'import/upload.c',
   # Fetch certificates and proofs, and verify them offline.
   'verify/certificate.c', 'verify/pinned.c', 'verify/proof.c', 'verify/roster.c', 'verify/signers.c',
   'verify/verify.c',

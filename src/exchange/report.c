@@ -200,19 +200,34 @@ static void order_subjects(struct reports *reports) {
     reports->subjects_count = kept;
 }
 
+struct reports_key {
+    const struct reports *reports;
+    struct slice text;
+};
+
+static int reports_compare_key(const struct reports_key *key, struct report_text text) {
+    int order = memcmp(key->text.data, key->reports->text + text.at, num_min_size(key->text.bytes, text.bytes));
+    return order != 0 ? order : compare_numbers(key->text.bytes, text.bytes);
+}
+
+static int reports_key_to_id(const void *key, const void *row) {
+    return reports_compare_key(key, ((const struct report_subject *)row)->id);
+}
+
+static int reports_key_to_subject(const void *key, const void *row) {
+    return reports_compare_key(key, ((const struct report *)row)->subject);
+}
+
 const struct report_subject *reports_find_subject(const struct reports *reports, struct slice id) {
-    uint32_t low = 0;
-    uint32_t high = reports->subjects_count;
-    while (low < high) {
-        uint32_t middle = low + (high - low) / 2;
-        struct slice found = reports_text(reports, reports->subjects[middle].id);
-        int order = memcmp(found.data, id.data, num_min_size(found.bytes, id.bytes));
-        if (order == 0 && found.bytes == id.bytes) return &reports->subjects[middle];
-        bool is_before = order < 0 || (order == 0 && found.bytes < id.bytes);
-        low = is_before ? middle + 1 : low;
-        high = is_before ? high : middle;
-    }
-    return NULL;
+    const struct reports_key key = {reports, id};
+    if (reports->subjects_count == 0) return NULL;
+    return bsearch(&key, reports->subjects, reports->subjects_count, sizeof *reports->subjects, reports_key_to_id);
+}
+
+bool reports_mention(const struct reports *reports, struct slice subject) {
+    const struct reports_key key = {reports, subject};
+    return reports->count > 0 &&
+           bsearch(&key, reports->list, reports->count, sizeof *reports->list, reports_key_to_subject) != NULL;
 }
 
 /* An opinion refers to an object's claim (STIX 2.1, 4.15), so agreeing that something is benign is evidence for

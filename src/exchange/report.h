@@ -156,6 +156,9 @@ enum status reports_judge_bad(const struct reports *reports, uint32_t good, stru
 /* Resolves one of the file's ids, or returns NULL. Call after reports_order. */
 const struct report_subject *reports_find_subject(const struct reports *reports, struct slice id);
 
+/* Whether any report is about the subject. Call after reports_order. */
+bool reports_mention(const struct reports *reports, struct slice subject);
+
 /* Call once all reports are added. Resolves subjects (an undefined id stands for itself); drops restricted reports,
  * old versions, duplicates and redundant summaries; sorts by subject, source, kind, time and id; and fills `before`.
  * STATUS_CONFLICT if two reports with one id and version differ, with the second one's line in `ret_line`. O(n log

@@ -228,6 +228,23 @@ static enum status table_take_rows(struct report_table *table) {
     }
 }
 
+/* The newest revocation by a source withdraws what it has published on the subject until then; one without a time
+ * withdraws all. In the ordered list, revocations follow the publications. */
+static void table_apply_revocations(struct reports *reports) {
+    const struct report *revocation = NULL;
+    for (uint32_t i = reports->count; i-- > 0;) {
+        struct report *report = &reports->list[i];
+        bool applies =
+            revocation != NULL &&
+            slice_equal(reports_text(reports, report->subject), reports_text(reports, revocation->subject)) &&
+            slice_equal(reports_text(reports, report->source), reports_text(reports, revocation->source));
+        if (!applies && report->kind == REPORT_REVOKED) revocation = report;
+        if (applies && report->kind == REPORT_PUBLISHED &&
+            (revocation->at_us == 0 || report->at_us <= revocation->at_us))
+            report->is_withdrawn = true;
+    }
+}
+
 static enum status table_take_table(struct report_table *table) {
     struct reports *reports = table->reports;
     uint64_t line = 0;
@@ -237,6 +254,7 @@ static enum status table_take_table(struct report_table *table) {
     enum status status = reports_order(reports, &line);
     if (status != STATUS_OK)
         return blame_line(table->blame, line, status, "an earlier row has the same id but different content");
+    table_apply_revocations(reports);
     return STATUS_OK;
 }
 

@@ -205,6 +205,18 @@ static enum status argument_take_own(struct request *request, const char *value)
     return argument_take_bool(value, &request->questions.is_own);
 }
 
+static enum status argument_take_topics(struct request *request, const char *value) {
+    bool has_topics;
+    TRY(argument_take_bool(value, &has_topics));
+    request->questions.skips_topics = !has_topics;
+    return STATUS_OK;
+}
+
+static enum status argument_take_observation(struct request *request, const char *value) {
+    request->observation = value;
+    return utf8_valid(slice_of_text(value)) ? STATUS_OK : STATUS_BAD_FORMAT;
+}
+
 static enum status argument_take_limit(struct request *request, const char *value) {
     TRY(argument_take_count(value, CATALOG_PAGE_MAX, &request->limit));
     return request->limit > 0 ? STATUS_OK : STATUS_BAD_VALUE;
@@ -223,6 +235,7 @@ const struct argument_kind argument_cursor = {argument_take_cursor, "the \"next\
 const struct argument_kind argument_dry_run = {argument_take_dry_run, "true or false"};
 const struct argument_kind argument_from = {argument_take_from, "a whole number, 0 or more"};
 const struct argument_kind argument_limit = {argument_take_limit, "a whole number from 1 to 1000"};
+const struct argument_kind argument_observation = {argument_take_observation, "UTF-8 text"};
 const struct argument_kind argument_order = {argument_take_order,
                                              "oldest, newest, changed, surest, unsurest, margin or title"};
 const struct argument_kind argument_outcome = {argument_take_outcome, "UTF-8 text"};
@@ -232,5 +245,6 @@ const struct argument_kind argument_read = {argument_take_read, "local, committe
 const struct argument_kind argument_status = {argument_take_status, "open, decided or undecided"};
 const struct argument_kind argument_subject = {argument_take_subject, "UTF-8 text"};
 const struct argument_kind argument_text = {argument_take_text, "UTF-8 text"};
+const struct argument_kind argument_topics = {argument_take_topics, "true or false"};
 const struct argument_kind argument_types = {argument_take_types,
                                              "event types separated by commas, such as posterior,verdict"};

@@ -13,6 +13,7 @@ http_lib = static_library('http', page_files,
   'access.c', 'answer.c', 'arguments.c', 'cache.c', 'causes.c', 'certificates.c', 'collection.c', 'guard.c', 'head.c',
   'history.c', 'listen.c', 'metrics.c', 'origin.c', 'page.c', 'problems.c', 'proofs.c', 'proposals.c', 'publisher.c',
   'questions.c', 'reads.c', 'ready.c', 'recall.c', 'receipts.c', 'remember.c', 'resource.c', 'router.c', 'routes.c',
+  'own_reports.c',
   'server.c', 'sidecar.c', 'situation.c', 'snapshots.c', 'status.c', 'stream.c', 'taxii.c', 'taxii_head.c', 'timeline.c', 'topics.c', 'lookup.c',
   'portions.c', 'waiting.c', 'writes.c',
   include_directories: source_root, dependencies: http_needs)

@@ -92,7 +92,8 @@ struct request {
     bool may_be_partial; /* items before a refused one are kept */
     bool is_dry;         /* check as usual, but keep nothing */
     bool is_lines;
-    bool is_binary; /* the body is a CBOR sequence */
+    bool is_binary;          /* the body is a CBOR sequence */
+    const char *observation; /* NULL: any */
     struct cursor from;
     uint64_t limit;
     struct catalog_query questions;

@@ -105,6 +105,10 @@ void page_handle(struct request *request);
 void page_handle_file(struct request *request);
 void page_handle_genesis(struct request *request);
 
+/* own_reports.c */
+void own_reports_handle_all(struct request *request);
+void own_reports_handle_named(struct request *request);
+
 /* proposals.c */
 /* The change that the body asks for. */
 enum status proposals_draft(struct request *request, struct draft *draft, struct refusal *ret_refusal) MUST_USE;

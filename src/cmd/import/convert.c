@@ -10,34 +10,32 @@
 #include "base/check.h"
 #include "cmd/client/evidence.h"
 #include "cmd/import/input.h"
+#include "cmd/import/source.h"
 #include "cmd/import/telling.h"
 #include "cmd/options.h"
 #include "exchange/exchange.h"
 
 struct work {
     const struct convert *convert;
-    struct model *model;
     struct reports reports;
     struct past *past;
     int64_t now_s;
-    struct topics topics;
+    struct dossiers dossiers;
     struct telling telling;
-    uint32_t asks;   /* questions to be asked */
-    long long rules; /* that the group goes by */
+    uint32_t asks; /* questions to be asked */
 };
 
 /* Files. */
 
-static int convert_refuse(const struct convert *convert, const char *name, enum status status,
-                          const struct blame *blame) {
+int convert_refuse(const struct convert *convert, const char *name, enum status status, const struct blame *blame) {
     return input_refuse(convert->invocation, name, status, blame, "; nothing was submitted");
 }
 
 static int convert_read_model(const struct convert *convert, struct model *ret_model) {
     struct input input;
     model_default(ret_model);
-    if (convert->model == NULL) return COMMAND_DONE;
-    int code = input_load(convert->invocation, convert->model, &input);
+    if (convert->model_file == NULL) return COMMAND_DONE;
+    int code = input_load(convert->invocation, convert->model_file, &input);
     if (code != COMMAND_DONE) return code;
     struct slice rest = slice_of(input.text, input.bytes);
     struct tokens *tokens = malloc(sizeof *tokens);
@@ -58,15 +56,15 @@ static bool convert_recall_subject(void *context, struct slice id, char *ret_sub
 static int convert_read_all(struct work *work) {
     const struct convert *convert = work->convert;
     struct blame blame = {0};
-    work->reports.is_page = convert->is_page;
+    work->reports.is_page = convert->is_page && convert->source == NULL;
     work->reports.now_us = (uint64_t)work->now_s * 1000000;
-    work->reports.widest = convert->widest;
+    work->reports.widest = convert->wish.widest;
     work->reports.explain = convert_recall_subject;
     work->reports.explain_context = work->past;
-    int code = convert_read_model(convert, work->model);
-    if (code != COMMAND_DONE) return code;
     enum status status = exchange_read(convert->format, convert->text, convert->bytes, &work->reports, &blame);
-    if (status == STATUS_OK && work->reports.is_list) status = reports_order(&work->reports, &blame.line);
+    if (status == STATUS_NOT_FOUND && convert->replaces) return COMMAND_DONE;
+    if (status == STATUS_OK && work->reports.is_list && convert->source == NULL)
+        status = reports_order(&work->reports, &blame.line);
     return status == STATUS_OK ? COMMAND_DONE : convert_refuse(convert, convert->file, status, &blame);
 }
 
@@ -81,71 +79,61 @@ static void remember_things(struct work *work) {
 
 /* Questions. */
 
-/* If the file has nothing new, the question used last time is kept without a search. */
-static bool is_all_known(struct work *work) {
-    bool is_all = true;
-    for (uint32_t i = 0; i < work->topics.count; i++) {
-        struct topic *topic = &work->topics.list[i];
-        topic->is_known =
-            past_question(work->past, topic->subject, topic->question) && telling_is_known(&work->telling, topic);
-        if (!topic->is_known) topic->question[0] = '\0';
-        is_all = is_all && topic->is_known;
-    }
-    return is_all;
-}
-
 static int find_questions(struct work *work) {
-    if (work->convert->question != NULL) return topics_use_question(&work->topics, work->convert->question);
-    if (work->model->questions_count > 0) {
-        int code = topics_use_model(&work->topics);
-        return code == COMMAND_DONE ? topics_use_titles(&work->topics) : code;
-    }
-    return is_all_known(work) ? COMMAND_DONE : topics_use_titles(&work->topics);
+    if (work->convert->question != NULL) return dossiers_use_question(&work->dossiers, work->convert->question);
+    int code = dossiers_use_model(&work->dossiers);
+    if (code == COMMAND_DONE && work->convert->destination.topic != NULL) code = dossiers_use_topic(&work->dossiers);
+    return code == COMMAND_DONE && work->convert->wish.topic == NULL ? dossiers_use_titles(&work->dossiers) : code;
 }
 
 /* An unresolved id would mean nothing to other members. */
-static bool is_explained(const struct work *work, const struct topic *topic) {
-    return !work->reports.list[topic->from].is_unexplained;
+static bool is_explained(const struct work *work, const struct dossier *dossier) {
+    return !work->reports.list[dossier->from].is_unexplained;
 }
 
-static int refuse_topic(const struct work *work, const struct topic *topic) {
-    const struct report *report = &work->reports.list[topic->from];
+static int refuse_dossier(const struct work *work, const struct dossier *dossier) {
+    const struct report *report = &work->reports.list[dossier->from];
     char why[200] = "there is no question about this; "
                     "create one with --ask, name one with --question, or use --skip-unknown";
-    if (!is_explained(work, topic))
+    if (!is_explained(work, dossier))
         (void)snprintf(why, sizeof why,
                        "unknown id; import the indicator or attribute first, or use --question or --skip-unknown");
-    if (topic->other[0] != '\0')
+    if (dossier->foreign[0] != '\0')
+        (void)snprintf(
+            why, sizeof why,
+            "another member chose the terms of question %s; read them with `credimus show` and name it with --question, or use --ask",
+            dossier->foreign);
+    if (dossier->other[0] != '\0')
         (void)snprintf(why, sizeof why,
                        "the hypotheses of question %s don't match the model; use --ask or another --model",
-                       topic->other);
+                       dossier->other);
     return command_refuse(work->convert->invocation,
-                          status_name(topic->other[0] != '\0' ? STATUS_WRONG_HYPOTHESES : STATUS_UNKNOWN_QUESTION),
+                          status_name(dossier->other[0] != '\0' ? STATUS_WRONG_HYPOTHESES : STATUS_UNKNOWN_QUESTION),
                           "%s:%llu: %.*s: %s; nothing was submitted", work->convert->file,
-                          (unsigned long long)report->line, (int)topic->subject.bytes,
-                          (const char *)topic->subject.data, why);
+                          (unsigned long long)report->line, (int)dossier->subject.bytes,
+                          (const char *)dossier->subject.data, why);
 }
 
-/* Unless every topic has a question, will get one, or is skipped, nothing is asked at all. */
-static int convert_resolve_topics(struct work *work) {
+/* Unless every dossier has a question, will get one, or is skipped, nothing is asked at all. */
+static int convert_resolve_dossiers(struct work *work) {
     uint64_t *counts = work->telling.tally.counts;
-    for (uint32_t i = 0; i < work->topics.count; i++) {
-        struct topic *topic = &work->topics.list[i];
-        uint32_t reports = topic->to - topic->from;
-        if (topic->question[0] != '\0') continue;
-        topic->is_skipped = true;
-        if (topic->is_closed) {
+    for (uint32_t i = 0; i < work->dossiers.count; i++) {
+        struct dossier *dossier = &work->dossiers.list[i];
+        uint32_t reports = dossier->to - dossier->from;
+        if (dossier->question[0] != '\0') continue;
+        dossier->is_skipped = true;
+        if (dossier->is_closed) {
             counts[TALLY_CLOSED] += reports;
-        } else if (!telling_says_something(&work->telling, topic)) {
+        } else if (!telling_says_something(&work->telling, dossier)) {
             continue;
-        } else if (work->convert->asks && is_explained(work, topic)) {
-            topic->is_skipped = false;
-            topic->is_new = true;
+        } else if (work->convert->wish.asks && is_explained(work, dossier)) {
+            dossier->is_skipped = false;
+            dossier->is_new = true;
             work->asks++;
         } else if (work->convert->skips) {
-            counts[is_explained(work, topic) ? TALLY_UNASKED : TALLY_UNEXPLAINED] += reports;
+            counts[is_explained(work, dossier) ? TALLY_UNASKED : TALLY_UNEXPLAINED] += reports;
         } else {
-            return refuse_topic(work, topic);
+            return refuse_dossier(work, dossier);
         }
     }
     if (work->convert->question == NULL || counts[TALLY_CLOSED] == 0) return COMMAND_DONE;
@@ -159,12 +147,8 @@ static void convert_sum_up(struct work *work) {
     struct reports *reports = &work->reports;
     struct tally *tally = &work->telling.tally;
     tally_add_reports(tally, reports);
-    tally->counts[TALLY_ASKED] = work->asks;
-    tally->counts[TALLY_RETRACTED] = work->telling.taken_count;
-    for (uint32_t i = 0; i < work->telling.count; i++)
-        tally->counts[TALLY_ITEMS] += !work->telling.list[i].is_dropped;
     input_print_notes(work->convert->invocation, work->convert->file, reports);
-    if (work->convert->invocation->json || reports->is_page) return;
+    if (work->convert->invocation->json || work->convert->is_page) return;
     if (reports->has_more)
         (void)fputs("credimus import: this is one page, and the server has more; `credimus feed` fetches them all\n",
                     stderr);
@@ -196,10 +180,9 @@ static bool convert_finds_unknown(const struct work *work) {
 
 /* Together. */
 
-static int convert_print_dry(const struct work *work) {
+static int convert_print_dry(const struct work *work, uint32_t questions) {
     const struct telling *telling = &work->telling;
     const uint64_t *counts = telling->tally.counts;
-    uint32_t questions = telling_questions(telling);
     if (!work->convert->invocation->json) telling_print(telling);
     if (telling->is_page) return COMMAND_DONE;
     if (work->convert->invocation->json) {
@@ -212,17 +195,26 @@ static int convert_print_dry(const struct work *work) {
     (void)fflush(stdout);
     (void)fprintf(stderr, "credimus import: dry run: would submit %" PRIu64 " item%s on %u question%s",
                   counts[TALLY_ITEMS], tally_plural(counts[TALLY_ITEMS]), questions, tally_plural(questions));
-    if (work->asks > 0) (void)fprintf(stderr, " (%u new, shown with an id of zeros)", work->asks);
+    if (counts[TALLY_ASKED] > 0)
+        (void)fprintf(stderr, " (%" PRIu64 " new, shown with an id of zeros)", counts[TALLY_ASKED]);
     (void)fputc('\n', stderr);
     return COMMAND_DONE;
 }
 
 /* A report that has moved to a new subject is retracted from its old question, which may have closed. */
 static int convert_add_new(struct work *work) {
-    int code = work->convert->is_dry ? COMMAND_DONE : telling_ask(&work->telling, work->asks, &work->convert->wish);
+    int code = work->convert->is_dry ? COMMAND_DONE : telling_ask(&work->telling, work->asks);
     if (code != COMMAND_DONE) return code;
     telling_plan(&work->telling, true);
     return telling_try_retractions(&work->telling);
+}
+
+static int convert_finish(struct work *work) {
+    struct telling *telling = &work->telling;
+    remember_things(work);
+    past_keep(work->past);
+    telling->tally.counts[TALLY_LATE] += telling->delivery.refused;
+    return telling->is_page ? COMMAND_DONE : deliver_report(&telling->delivery);
 }
 
 /* The member checks the evidence for existing questions before any new question is asked. */
@@ -233,23 +225,21 @@ static int convert_tell_reports(struct work *work) {
     int code = telling_try(telling);
     if (code == COMMAND_DONE && work->asks > 0) code = convert_add_new(work);
     if (code != COMMAND_DONE) return code;
+    uint32_t questions = telling_sum_up(telling);
+    if (!convert->is_dry && !convert->is_page && !convert->invocation->json) telling_print_asked(telling);
     convert_sum_up(work);
-    if (convert->is_dry) return convert_print_dry(work);
+    if (convert->is_dry) return convert_print_dry(work, questions);
     code = telling_send(telling);
-    if (code != COMMAND_DONE) return code;
-    remember_things(work);
-    past_keep(work->past);
-    telling->tally.counts[TALLY_LATE] += telling->delivery.refused;
-    return telling->is_page ? COMMAND_DONE : deliver_report(&telling->delivery);
+    return code == COMMAND_DONE ? convert_finish(work) : code;
 }
 
-static int ask_rules(struct work *work) {
-    struct reply reply;
-    int code = client_get(work->convert->client, "/v1/status", &reply);
+static int convert_tell_source(struct work *work) {
+    struct telling *telling = &work->telling;
+    int code = source_submit(work->convert, &work->reports, work->past, &telling->delivery, &telling->tally);
     if (code != COMMAND_DONE) return code;
-    work->rules = reply_whole(reply.json, "rules");
-    reply_free(&reply);
-    return COMMAND_DONE;
+    convert_sum_up(work);
+    return work->convert->is_dry ? convert_print_dry(work, (uint32_t)telling->tally.counts[TALLY_ITEMS])
+                                 : convert_finish(work);
 }
 
 static int convert_run_steps(struct work *work) {
@@ -258,29 +248,24 @@ static int convert_run_steps(struct work *work) {
     past_forget_aged(work->past, work->now_s);
     int code = convert_read_all(work);
     if (code != COMMAND_DONE || convert_finds_unknown(work)) return code;
-    code = ask_rules(work);
-    if (code != COMMAND_DONE) return code;
-    work->topics = (struct topics){.invocation = convert->invocation,
-                                   .client = convert->client,
-                                   .model = work->model,
-                                   .reports = &work->reports,
-                                   .past = work->past,
-                                   .knows_subjects = work->rules >= RULES_SUBJECTS};
+    work->dossiers = (struct dossiers){
+        .destination = &convert->destination, .reports = &work->reports, .past = work->past, .now_s = work->now_s};
     work->telling = (struct telling){.file = convert->file,
                                      .format = convert->format == SNIFFED_STIX   ? "stix"
                                                : convert->format == SNIFFED_MISP ? "misp"
                                                                                  : "csv",
-                                     .topics = &work->topics,
+                                     .dossiers = &work->dossiers,
                                      .reports = &work->reports,
-                                     .model = work->model,
+                                     .model = work->convert->model,
                                      .past = work->past,
-                                     .is_page = work->reports.is_page,
+                                     .is_page = convert->is_page,
                                      .is_free = convert->question == NULL,
                                      .now_s = work->now_s,
                                      .delivery = deliver_begin(convert->invocation, convert->client, convert->ack)};
-    topics_split(&work->topics);
+    if (convert->source != NULL) return convert_tell_source(work);
+    dossiers_split(&work->dossiers);
     code = find_questions(work);
-    if (code == COMMAND_DONE) code = convert_resolve_topics(work);
+    if (code == COMMAND_DONE) code = convert_resolve_dossiers(work);
     if (code == COMMAND_DONE) code = telling_check(&work->telling);
     if (code != COMMAND_DONE) return code;
     bool is_passed_over =
@@ -289,6 +274,28 @@ static int convert_run_steps(struct work *work) {
     return command_refuse(
         convert->invocation, status_name(STATUS_NOT_FOUND),
         "nothing in %s matches an open question (create questions with --ask); nothing was submitted", convert->file);
+}
+
+int convert_begin(struct convert *convert) {
+    const struct invocation *invocation = convert->invocation;
+    convert->model = malloc(sizeof *convert->model);
+    CHECK(convert->model != NULL);
+    convert->destination = (struct destination){
+        .invocation = invocation, .client = convert->client, .wish = &convert->wish, .model = convert->model};
+    int code = convert_read_model(convert, convert->model);
+    if (code == COMMAND_DONE && convert->wish.topic != NULL && convert->model->questions_count > 0)
+        return command_misuse(invocation, "a model that names questions can't be used with --topic or --source");
+    if (code == COMMAND_DONE) code = destination_find(&convert->destination);
+    if (code == COMMAND_DONE && convert->wish.lifetime_s > 0 && convert->wish.has_lifetime &&
+        convert->destination.rules < RULES_SUBJECTS)
+        (void)fprintf(stderr, "credimus %s: --lifetime has no effect before rules %d\n", invocation->command->name,
+                      RULES_SUBJECTS);
+    return code;
+}
+
+void convert_end(struct convert *convert) {
+    json_decref(convert->destination.topics);
+    free(convert->model);
 }
 
 int convert_open_past(const struct convert *convert, struct past **ret_past) {
@@ -314,16 +321,13 @@ int convert_open_past(const struct convert *convert, struct past **ret_past) {
 
 int convert_page(const struct convert *convert, struct tally *tally) {
     struct work work = {.convert = convert};
-    work.model = malloc(sizeof *work.model);
-    CHECK(work.model != NULL);
     int code = convert_open_past(convert, &work.past);
     if (code == COMMAND_DONE) code = convert_run_steps(&work);
     if (code == COMMAND_DONE) tally_add(tally, &work.telling.tally);
     past_close(work.past);
     telling_free(&work.telling);
     reports_free(&work.reports);
-    free(work.topics.list);
-    free(work.model);
+    free(work.dossiers.list);
     return code;
 }
 

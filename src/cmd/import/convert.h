@@ -1,13 +1,13 @@
-/* Imports STIX and MISP files. The whole file is read and weighed (src/exchange), each subject is matched to a
- * question (cmd/import/topics.h), known reports are dropped (cmd/import/past.h), and the member checks the rest in a
- * dry run. Only then is anything submitted.
+/* Imports a file of reports. The whole file is read and weighed (src/exchange), each subject is matched to a
+ * question (cmd/import/dossiers.h), known reports are dropped (cmd/import/past.h), and the member checks the rest in a
+ * dry run. Only then is anything submitted. A named source goes its own way after reading (cmd/import/source.h).
  *
  * Invariant: a refused file leaves nothing behind. */
 #ifndef CMD_CONVERT_H
 #define CMD_CONVERT_H
 
+#include "cmd/import/dossiers.h"
 #include "cmd/import/tally.h"
-#include "cmd/import/topics.h"
 #include "exchange/report.h"
 #include "exchange/sniff.h"
 
@@ -18,25 +18,36 @@ struct convert {
     char *text; /* of the file; reading may modify it */
     size_t bytes;
     enum sniffed format;
-    const char *model;    /* its file; NULL: the default model */
-    const char *question; /* for everything in the file; NULL: by subject */
+    const char *model_file; /* NULL: the default model */
+    const char *question;   /* for everything in the file; NULL: by subject */
     const char *ack;
-    bool asks;               /* asks about subjects without a question */
-    bool skips;              /* skips subjects without a question */
-    bool is_dry;             /* prints what it would tell */
-    enum marking widest;     /* the strictest marking that is shared */
-    struct topics_wish wish; /* of questions that it asks */
-    bool is_page;            /* of a feed */
+    const char *source; /* NULL: each report keeps its own observation */
+    bool replaces;      /* the file is all that the source lists */
+    bool forces;        /* even if nearly all is retracted */
+    bool skips;         /* skips subjects without a question */
+    bool is_dry;        /* prints what it would tell */
+    struct import_wish wish;
+    bool is_page; /* of a feed */
     /* NULL, or an object. If the page refers to indicators that nobody has described, their ids become its keys and nothing is imported. */
     json_t *unknown;
+    /* From convert_begin on. */
+    struct model *model;
+    struct destination destination;
 };
 
-/* Imports the file. Returns COMMAND_DONE, or prints the error and returns the exit status. */
+/* Reads the model and finds the destination. Returns COMMAND_DONE, or prints the error and returns the exit status.
+ * Always call convert_end. */
+int convert_begin(struct convert *convert);
+void convert_end(struct convert *convert);
+
+/* Imports the file; returns as above. */
 int convert_file(const struct convert *convert);
 
 /* The same for a page. It prints no result, but adds it to `tally`. */
 int convert_page(const struct convert *convert, struct tally *tally);
 
+/* Says why the file `name` is refused. */
+int convert_refuse(const struct convert *convert, const char *name, enum status status, const struct blame *blame);
 /* Opens and locks the record of the member's imports; returns as above. */
 int convert_open_past(const struct convert *convert, struct past **ret_past);
 /* Adds the id of what report number `index` is about to the keys of `ids`. */

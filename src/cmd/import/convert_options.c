@@ -2,13 +2,8 @@
 #include "cmd/import/convert_options.h"
 
 #include "base/decimal.h"
-#include "cmd/options.h"
-
-/* Members' sources often overlap, but with a higher value few questions would be decided (docs/belief.md, "Mode
- * pool"). */
-#define CONVERT_RHO_DEFAULT "0.2"
-/* Addresses change hands within months. What a feed still lists is renewed in time. */
-enum { CONVERT_LIFETIME_S = 180 * 86400 };
+#include "cmd/import/source.h"
+#include "wire/field.h"
 
 int convert_option_seconds(const struct invocation *invocation, uint32_t option, uint64_t otherwise_s,
                            uint64_t *ret_s) {
@@ -20,30 +15,51 @@ int convert_option_seconds(const struct invocation *invocation, uint32_t option,
     return COMMAND_DONE;
 }
 
-static int convert_read_wish(const struct invocation *invocation, struct topics_wish *ret_wish) {
+static int convert_read_terms(const struct invocation *invocation, struct import_wish *wish) {
     static const char *const modes[] = {"panel", "pool", NULL};
-    int64_t thousandths;
     for (uint32_t option = CONVERT_MODE; option <= CONVERT_LIFETIME; option++)
-        if (option_given(invocation, option) && !option_given(invocation, CONVERT_ASK))
+        if (option_given(invocation, option) && !wish->asks)
             return command_misuse(invocation, "--%s needs --ask", invocation->command->options[option].name);
-    ret_wish->rho = option_text(invocation, CONVERT_RHO, CONVERT_RHO_DEFAULT);
-    if (decimal_parse(slice_of_text(ret_wish->rho), 3, &thousandths) != STATUS_OK || thousandths < 0 ||
-        thousandths > 1000)
+    wish->has_mode = option_given(invocation, CONVERT_MODE);
+    wish->has_rho = option_given(invocation, CONVERT_RHO);
+    wish->has_lifetime = option_given(invocation, CONVERT_LIFETIME);
+    wish->rho_thousandths = WISH_RHO_THOUSANDTHS;
+    if (wish->has_rho && (decimal_parse(slice_of_text(option_text(invocation, CONVERT_RHO, "")), 3,
+                                        &wish->rho_thousandths) != STATUS_OK ||
+                          wish->rho_thousandths < 0 || wish->rho_thousandths > 1000))
         return command_refuse(invocation, status_name(STATUS_BAD_VALUE),
                               "--rho takes a number from 0 to 1 with at most three decimals");
-    int code = option_word(invocation, CONVERT_MODE, modes, "pool", &ret_wish->mode);
+    int code = option_word(invocation, CONVERT_MODE, modes, "pool", &wish->mode);
     if (code != COMMAND_DONE) return code;
-    return convert_option_seconds(invocation, CONVERT_LIFETIME, CONVERT_LIFETIME_S, &ret_wish->lifetime_s);
+    if (wish->has_rho && strcmp(wish->mode, "pool") != 0)
+        (void)fprintf(stderr, "credimus %s: --rho has no effect in a panel\n", invocation->command->name);
+    return convert_option_seconds(invocation, CONVERT_LIFETIME, WISH_LIFETIME_S, &wish->lifetime_s);
 }
 
-int convert_options_read(const struct invocation *invocation, struct convert *ret_convert) {
+static int convert_check_source(const struct convert *convert) {
+    if (convert->replaces && convert->source == NULL)
+        return command_misuse(convert->invocation, "--replace needs --source NAME");
+    if (convert->forces && !convert->replaces) return command_misuse(convert->invocation, "--force needs --replace");
+    if (convert->source != NULL && !field_text_valid(slice_of_text(convert->source), SOURCE_NAME_BYTES_MAX))
+        return command_misuse(convert->invocation, "--source takes a name of 1 to %d bytes", SOURCE_NAME_BYTES_MAX);
+    return COMMAND_DONE;
+}
+
+int convert_options_read(const struct invocation *invocation, const char *list, struct convert *ret_convert) {
     const char *widest;
-    *ret_convert = (struct convert){.invocation = invocation,
-                                    .model = option_text(invocation, CONVERT_MODEL, NULL),
-                                    .asks = option_given(invocation, CONVERT_ASK),
-                                    .is_dry = option_given(invocation, CONVERT_DRY_RUN)};
+    const char *source = option_text(invocation, CONVERT_SOURCE, list);
+    *ret_convert =
+        (struct convert){.invocation = invocation,
+                         .model_file = option_text(invocation, CONVERT_MODEL, NULL),
+                         .source = source,
+                         .replaces = list != NULL || option_given(invocation, CONVERT_REPLACE),
+                         .forces = option_given(invocation, CONVERT_FORCE),
+                         .wish.asks = list != NULL || convert_options_ask(invocation),
+                         .wish.topic = option_text(invocation, CONVERT_TOPIC, source != NULL ? TOPIC_THREATS : NULL),
+                         .is_dry = option_given(invocation, CONVERT_DRY_RUN)};
     int code = option_word(invocation, CONVERT_TLP, marking_names, marking_names[0], &widest);
+    if (code == COMMAND_DONE) code = convert_check_source(ret_convert);
     if (code != COMMAND_DONE) return code;
-    while (strcmp(widest, marking_names[ret_convert->widest]) != 0) ret_convert->widest++;
-    return convert_read_wish(invocation, &ret_convert->wish);
+    while (strcmp(widest, marking_names[ret_convert->wish.widest]) != 0) ret_convert->wish.widest++;
+    return convert_read_terms(invocation, &ret_convert->wish);
 }

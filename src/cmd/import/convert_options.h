@@ -3,9 +3,14 @@
 #define CMD_CONVERT_OPTIONS_H
 
 #include "cmd/import/convert.h"
+#include "cmd/options.h"
 
 enum {
     CONVERT_ASK,
+    CONVERT_TOPIC,
+    CONVERT_SOURCE,
+    CONVERT_REPLACE,
+    CONVERT_FORCE,
     CONVERT_MODE,
     CONVERT_RHO,
     CONVERT_LIFETIME,
@@ -17,7 +22,11 @@ enum {
 
 /* clang-format off */
 #define CONVERT_OPTION_SPECS \
-    {"ask", NULL, "create a question for each subject that has no open one", 0}, \
+    {"ask", NULL, "also report on subjects that are new to the group", 0}, \
+    {"topic", "NAME", "report into this topic and nowhere else; implies --ask (default threats)", 0}, \
+    {"source", "NAME", "the list's name: it gets one report a subject; implies --ask", 0}, \
+    {"replace", NULL, "with --source: retract what the source no longer lists", 0}, \
+    {"force", NULL, "with --replace: even if that is more than 95 % of it", 0}, \
     {"mode", "panel|pool", "with --ask: use panel if all members import the same feed (default pool)", 0}, \
     {"rho", "SHARE", "with --ask: how much the members' evidence overlaps, from 0 to 1 (default 0.2)", 0}, \
     {"lifetime", "TIME", "with --ask: how long evidence counts; 0 is forever (default 180d; needs rules 3)", 0}, \
@@ -26,9 +35,14 @@ enum {
     {"dry-run", NULL, "print the evidence instead of submitting it", 0}
 /* clang-format on */
 
+static inline bool convert_options_ask(const struct invocation *invocation) {
+    return option_given(invocation, CONVERT_ASK) || option_given(invocation, CONVERT_TOPIC) ||
+           option_given(invocation, CONVERT_SOURCE);
+}
+
 /* Fills what these options say, and zeroes the rest. Returns COMMAND_DONE, or prints the error and returns
- * COMMAND_USAGE. */
-int convert_options_read(const struct invocation *invocation, struct convert *ret_convert);
+ * COMMAND_USAGE. `list` is NULL, or it implies --replace and is the default of --source. */
+int convert_options_read(const struct invocation *invocation, const char *list, struct convert *ret_convert);
 
 /* A length of time, rounded up to whole seconds; returns as above. */
 int convert_option_seconds(const struct invocation *invocation, uint32_t option, uint64_t otherwise_s,

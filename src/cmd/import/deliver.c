@@ -55,11 +55,37 @@ void deliver_count(struct delivery *delivery, const struct reply *reply, size_t 
     progress_step(&delivery->progress, bytes);
 }
 
+int deliver_send(struct delivery *delivery, enum delivery_kind kind, struct slice lines, struct reply *ret_reply) {
+    char path[64];
+    bool waits_longer = delivery->is_paced && !evidence_ack_reached(delivery->ack, "committed");
+    (void)snprintf(path, sizeof path, "%s?ack=%s", kind == DELIVER_EVIDENCE ? "evidence" : "retract",
+                   waits_longer ? "committed" : delivery->ack);
+    int code = deliver_post(delivery, path, lines, ret_reply);
+    if (code != COMMAND_DONE || !deliver_is_taken(ret_reply)) return code;
+    const char *ack = reply_text(ret_reply->json, "ack", "local");
+    size_t count = (size_t)reply_whole(ret_reply->json, "accepted");
+    delivery->is_paced &= evidence_ack_reached(ack, "committed");
+    if (kind == DELIVER_EVIDENCE) {
+        deliver_count(delivery, ret_reply, count);
+    } else {
+        delivery->retracted += count;
+        delivery->enough &= evidence_ack_reached(ack, delivery->ack);
+        progress_step(&delivery->progress, count);
+    }
+    return COMMAND_DONE;
+}
+
+const char *deliver_so_far(const struct delivery *delivery) {
+    return delivery->accepted + delivery->retracted == 0
+               ? "nothing was submitted"
+               : "part of the file was submitted; import it again for the rest";
+}
+
 int deliver_report(const struct delivery *delivery) {
     if (delivery->invocation->json) {
         (void)printf("{\"accepted\": %" PRIu64 ", \"refused\": %" PRIu64 ", \"duplicates\": %" PRIu64
-                     ", \"ack\": \"%s\", \"reached\": %s}\n",
-                     delivery->accepted, delivery->refused, delivery->duplicates, delivery->ack,
+                     ", \"retracted\": %" PRIu64 ", \"ack\": \"%s\", \"reached\": %s}\n",
+                     delivery->accepted, delivery->refused, delivery->duplicates, delivery->retracted, delivery->ack,
                      delivery->enough ? "true" : "false");
     } else {
         (void)printf("%" PRIu64 " item%s accepted: %s\n", delivery->accepted, delivery->accepted == 1 ? "" : "s",

@@ -1,4 +1,4 @@
-/* credimus feed: keeps a member in step with a TAXII 2.1 collection or a MISP server (docs/feeds.md). */
+/* credimus feed: keeps a member in step with a block list, a TAXII 2.1 collection or a MISP server (docs/feeds.md). */
 #include <stdlib.h>
 
 #include "base/check.h"
@@ -12,6 +12,7 @@
 enum {
     FEED_TAXII = CONVERT_OPTIONS,
     FEED_MISP,
+    FEED_LIST,
     FEED_FILTER,
     FEED_AUTH,
     FEED_USER,
@@ -27,12 +28,13 @@ enum {
     FEED_RETRIES,
 };
 
-enum { FEED_DAY_S = 86400, FEED_WEEK_S = 7 * FEED_DAY_S };
+enum { FEED_DAY_S = 86400 };
 
 static const struct option_spec feed_options[] = {
     CONVERT_OPTION_SPECS,
     {"taxii", "URL", "read this TAXII 2.1 collection: https://HOST/ROOT/collections/ID/", 0},
     {"misp", "URL", "read the published events of this MISP server: https://HOST/", 0},
+    {"list", "URL", "follow this block list; implies --ask and --replace", 0},
     {"filter", "JSON", "with --misp: extra restSearch conditions, such as tags or org", 0},
     {"auth", "FILE", "file with the server's bearer token, MISP key or password (mode 0600)", 0},
     {"user", "NAME", "use HTTP Basic authentication with this user name", 0},
@@ -101,11 +103,8 @@ static int feed_read_access(const struct invocation *invocation, struct feed_acc
     return option_number(invocation, FEED_RETRIES, 0, 100, 5, &access->retries);
 }
 
-/* Evidence is renewed in the second half of its lifetime, so a rescan has to fall within that half. */
 static int feed_read_pace(const struct invocation *invocation, struct feed *feed) {
-    uint64_t lifetime_s = feed->convert.wish.lifetime_s;
-    uint64_t rescan_s = lifetime_s > 0 ? num_min_u64(FEED_WEEK_S, lifetime_s / 4) : FEED_WEEK_S;
-    int code = convert_option_seconds(invocation, FEED_RESCAN, rescan_s, &feed->rescan_s);
+    int code = convert_option_seconds(invocation, FEED_RESCAN, FEED_RESCAN_USUAL, &feed->rescan_s);
     if (code == COMMAND_DONE) code = convert_option_seconds(invocation, FEED_SINCE, 0, &feed->since_s);
     if (code == COMMAND_DONE) code = convert_option_seconds(invocation, FEED_EVERY, 0, &feed->every_s);
     if (code == COMMAND_DONE) code = option_number(invocation, FEED_PAGE_SIZE, 1, 10000, 1000, &feed->page_size);
@@ -117,6 +116,8 @@ static int feed_read_pace(const struct invocation *invocation, struct feed *feed
 static void feed_name_bookmark(const struct invocation *invocation, struct feed *feed) {
     static const uint32_t selecting[] = {FEED_TAXII, FEED_MISP,   FEED_FILTER,   FEED_USER,
                                          FEED_SINCE, CONVERT_ASK, CONVERT_MODEL, CONVERT_TLP};
+    static const uint32_t placing[] = {FEED_LIST,    CONVERT_TOPIC, CONVERT_SOURCE,
+                                       CONVERT_MODE, CONVERT_RHO,   CONVERT_LIFETIME};
     struct sha256 sha256;
     struct hash hash;
     sha256_begin(&sha256);
@@ -124,17 +125,49 @@ static void feed_name_bookmark(const struct invocation *invocation, struct feed 
         const char *value = option_text(invocation, selecting[i], "\n");
         sha256_add(&sha256, value, strlen(value) + 1);
     }
+    /* These count only if they are given, so that older bookmarks keep their names. */
+    for (size_t i = 0; i < sizeof placing / sizeof placing[0]; i++) {
+        const char *value = option_text(invocation, placing[i], NULL);
+        if (value == NULL) continue;
+        sha256_add(&sha256, feed_options[placing[i]].name, strlen(feed_options[placing[i]].name) + 1);
+        sha256_add(&sha256, value, strlen(value) + 1);
+    }
     sha256_end(&sha256, &hash);
     bytes_to_hex(hash.bytes, HASH_BYTES, feed->key);
 }
 
+static int feed_check_kind(const struct invocation *invocation) {
+    static const uint32_t of_lists[] = {CONVERT_SOURCE, CONVERT_REPLACE, CONVERT_FORCE};
+    static const uint32_t of_pages[] = {FEED_SINCE, FEED_PAGE_SIZE, FEED_MAX_PAGES};
+    _Static_assert(sizeof of_lists == sizeof of_pages, "one loop checks either");
+    bool is_list = option_given(invocation, FEED_LIST);
+    if (is_list + option_given(invocation, FEED_TAXII) + option_given(invocation, FEED_MISP) != 1)
+        return command_misuse(invocation, "give either --taxii URL or --misp URL, or --list URL");
+    for (size_t i = 0; i < sizeof of_lists / sizeof of_lists[0]; i++) {
+        uint32_t option = (is_list ? of_pages : of_lists)[i];
+        if (option_given(invocation, option))
+            return command_misuse(invocation, "--%s needs %s", feed_options[option].name,
+                                  is_list ? "--taxii or --misp" : "--list");
+    }
+    return COMMAND_DONE;
+}
+
+/* A hash, because all members see the name and the URL may hold a key. */
+static const char *feed_name_source(const char *url, struct feed *feed) {
+    struct hash hash;
+    sha256_of(slice_of_text(url), &hash);
+    bytes_to_hex(hash.bytes, (sizeof feed->source - 1) / 2, feed->source);
+    return feed->source;
+}
+
 static int feed_read_options(const struct invocation *invocation, struct feed *feed) {
     bool is_taxii = option_given(invocation, FEED_TAXII);
-    const char *url = option_text(invocation, is_taxii ? FEED_TAXII : FEED_MISP, "");
-    feed->protocol = is_taxii ? &feed_taxii : &feed_misp;
-    if (is_taxii == option_given(invocation, FEED_MISP))
-        return command_misuse(invocation, "give either --taxii URL or --misp URL");
-    int code = convert_options_read(invocation, &feed->convert);
+    bool is_list = option_given(invocation, FEED_LIST);
+    const char *url = option_text(invocation, is_list ? FEED_LIST : is_taxii ? FEED_TAXII : FEED_MISP, "");
+    feed->protocol = is_list ? &feed_list : is_taxii ? &feed_taxii : &feed_misp;
+    int code = feed_check_kind(invocation);
+    if (code == COMMAND_DONE)
+        code = convert_options_read(invocation, is_list ? feed_name_source(url, feed) : NULL, &feed->convert);
     if (code == COMMAND_DONE) code = feed_read_url(invocation, url, feed);
     if (code == COMMAND_DONE) code = feed_read_filter(invocation, feed);
     if (code == COMMAND_DONE) code = feed_read_access(invocation, &feed->access);
@@ -143,6 +176,7 @@ static int feed_read_options(const struct invocation *invocation, struct feed *f
     feed->convert.file = feed->name;
     feed->convert.format = feed->protocol->format;
     feed->convert.skips = true;
+    feed->convert.is_page = true;
     /* The next page may replace or retract what this one says, and must not outrun the group. */
     feed->convert.ack = "committed";
     feed_name_bookmark(invocation, feed);
@@ -175,8 +209,8 @@ static int feed_main(const struct invocation *invocation) {
 const struct command command_feed = {
     .name = "feed",
     .arguments = "MEMBER_DIR",
-    .help = "Keep a member in step with a TAXII 2.1 collection or a MISP server",
-    .more = "Give --taxii or --misp. "
+    .help = "Keep a member in step with a block list, a TAXII 2.1 collection or a MISP server",
+    .more = "Give --list, --taxii or --misp. "
             "Each run fetches what is new and imports it page by page, as `credimus import` would. "
             "A run that is stopped resumes where it left off. "
             "Without --ask, only subjects that already have a question are imported.",

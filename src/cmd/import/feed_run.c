@@ -6,6 +6,7 @@
 #include <time.h>
 
 #include "base/check.h"
+#include "base/num.h"
 #include "cmd/terminal/interrupt.h"
 
 /* Pages. */
@@ -59,10 +60,9 @@ bool feed_admit(struct feed_run *run, const struct feed_page *page) {
 }
 
 bool feed_import(struct feed_run *run, const struct feed_page *page, json_t *unknown) {
-    struct convert convert = run->feed->convert;
+    struct convert convert = run->convert;
     convert.text = page->text;
     convert.bytes = page->bytes;
-    convert.is_page = true;
     convert.unknown = unknown;
     return page->envelope.count == 0 || convert_page(&convert, &run->tally) == COMMAND_DONE;
 }
@@ -96,6 +96,16 @@ bool feed_save(struct feed_run *run, json_t *fields) {
     return true;
 }
 
+/* Evidence is renewed in the second half of its lifetime, so a rescan has to fall within that half. */
+static json_int_t feed_rescan_s(const struct feed_run *run) {
+    enum { WEEK_S = 7 * 86400 };
+    const struct destination *destination = &run->convert.destination;
+    uint64_t lifetime_s =
+        destination->topic != NULL ? (uint64_t)destination->lifetime_s : run->convert.wish.lifetime_s;
+    if (run->feed->rescan_s != FEED_RESCAN_USUAL) return (json_int_t)run->feed->rescan_s;
+    return (json_int_t)(lifetime_s > 0 ? num_min_u64(WEEK_S, lifetime_s / 4) : WEEK_S);
+}
+
 /* A full read starts from an empty bookmark. It renews evidence that ages, and finds what the server backdated. */
 static bool feed_load(struct feed_run *run) {
     const struct feed *feed = run->feed;
@@ -107,10 +117,13 @@ static bool feed_load(struct feed_run *run) {
     past_close(past);
     run->bookmark = json_loads(text, 0, NULL);
     json_int_t scanned_s = reply_whole(run->bookmark, "scanned");
-    bool is_due = feed->rescan_s == 0 || (scanned_s > 0 && now_s - scanned_s >= (json_int_t)feed->rescan_s);
-    if (is_due || !json_is_object(run->bookmark)) {
+    bool is_due = feed_rescan_s(run) == 0 || (scanned_s > 0 && now_s - scanned_s >= feed_rescan_s(run));
+    /* Under new terms the topic may have lost reports. */
+    json_int_t terms = run->convert.destination.height;
+    if (is_due || reply_whole(run->bookmark, "terms") != terms || !json_is_object(run->bookmark)) {
         json_decref(run->bookmark);
-        run->bookmark = json_pack("{s:I}", "start", feed->since_s > 0 ? now_s - (json_int_t)feed->since_s : 0);
+        run->bookmark = json_pack("{s:I,s:I}", "terms", terms, "start",
+                                  feed->since_s > 0 ? now_s - (json_int_t)feed->since_s : 0);
     }
     run->start_s = reply_whole(run->bookmark, "start");
     return true;
@@ -121,15 +134,19 @@ static bool feed_note_scan(struct feed_run *run) {
            feed_save(run, json_pack("{s:I}", "scanned", (json_int_t)time(NULL)));
 }
 
-/* A member that is down is reported before anything is downloaded, also when the feed has no news. */
-static bool feed_greet_member(const struct feed *feed) {
-    struct reply reply;
-    if (client_get(feed->convert.client, "/v1/status", &reply) != COMMAND_DONE) return false;
-    reply_free(&reply);
-    return true;
-}
-
 /* The result. */
+
+static void feed_print_list(const struct feed_run *run) {
+    const struct convert *convert = &run->convert;
+    FILE *out = convert->is_dry ? stderr : stdout;
+    (void)fprintf(out, "%s (source %s): ", convert->file, convert->source);
+    if (run->pages == 0)
+        (void)fputs("not modified\n", out);
+    else
+        (void)fprintf(out, "%" PRIu64 " listed, %" PRIu64 " %s, %" PRIu64 " retracted\n", run->objects,
+                      run->tally.counts[TALLY_ITEMS], convert->is_dry ? "would be submitted" : "submitted",
+                      run->tally.counts[TALLY_RETRACTED]);
+}
 
 static void feed_print(const struct feed_run *run, bool is_complete) {
     const struct convert *convert = &run->feed->convert;
@@ -142,11 +159,14 @@ static void feed_print(const struct feed_run *run, bool is_complete) {
         return;
     }
     tally_print_notes(&run->tally, convert->invocation);
-    (void)fprintf(convert->is_dry ? stderr : stdout,
-                  "%s: %" PRIu64 " object%s read, %" PRIu64 " item%s %s, %" PRIu64 " new question%s\n", convert->file,
-                  run->objects, tally_plural(run->objects), counts[TALLY_ITEMS], tally_plural(counts[TALLY_ITEMS]),
-                  convert->is_dry ? "would be submitted" : "submitted", counts[TALLY_ASKED],
-                  tally_plural(counts[TALLY_ASKED]));
+    if (convert->source != NULL)
+        feed_print_list(run);
+    else
+        (void)fprintf(convert->is_dry ? stderr : stdout,
+                      "%s: %" PRIu64 " object%s read, %" PRIu64 " item%s %s, %" PRIu64 " new question%s\n",
+                      convert->file, run->objects, tally_plural(run->objects), counts[TALLY_ITEMS],
+                      tally_plural(counts[TALLY_ITEMS]), convert->is_dry ? "would be submitted" : "submitted",
+                      counts[TALLY_ASKED], tally_plural(counts[TALLY_ASKED]));
 }
 
 static int feed_report(struct feed_run *run, bool is_complete) {
@@ -161,15 +181,16 @@ static int feed_report(struct feed_run *run, bool is_complete) {
 }
 
 int feed_run(const struct feed *feed, uint64_t *ret_pause_s) {
-    struct feed_run run = {.feed = feed};
+    struct feed_run run = {.feed = feed, .convert = feed->convert};
     *ret_pause_s = 0;
     int code = feed_server_open(feed->convert.invocation, &feed->protocol->dialect, &feed->access, &run.server);
     if (code != COMMAND_DONE) return code;
     run.seen = json_object();
-    code = feed_report(&run, feed_greet_member(feed) && feed_load(&run) && feed->protocol->read(&run) &&
-                                 feed_note_scan(&run));
+    code = feed_report(&run, convert_begin(&run.convert) == COMMAND_DONE && feed_load(&run) &&
+                                 feed->protocol->read(&run) && feed_note_scan(&run));
     (void)fflush(stdout);
     *ret_pause_s = run.failure.retry_after_s;
+    convert_end(&run.convert);
     json_decref(run.seen);
     json_decref(run.bookmark);
     feed_server_close(run.server);

@@ -1,4 +1,4 @@
-/* One run of a feed: what TAXII and MISP share. Each page is imported like a file (cmd/import/convert.h).
+/* One run of a feed: what all kinds share. Each page is imported like a file (cmd/import/convert.h).
  *
  * Invariant: the bookmark is saved only after all pages before it were submitted. A run that dies reads some pages
  * again, which costs nothing. */
@@ -9,6 +9,8 @@
 
 #include "cmd/import/convert.h"
 #include "cmd/import/feed_server.h"
+
+#define FEED_RESCAN_USUAL UINT32_MAX
 
 struct feed_run;
 
@@ -21,6 +23,7 @@ struct feed_protocol {
 
 extern const struct feed_protocol feed_taxii;
 extern const struct feed_protocol feed_misp;
+extern const struct feed_protocol feed_list;
 
 /* What the command line says. */
 struct feed {
@@ -29,10 +32,11 @@ struct feed {
     json_t *filter; /* MISP's; an object */
     struct feed_access access;
     struct convert convert;
-    char name[256];   /* for messages: the URL without its query, which may hold a key */
-    uint64_t every_s; /* 0: once */
-    uint64_t since_s; /* how far back a full read goes; 0: all the way */
-    uint64_t rescan_s;
+    char name[256];    /* for messages: the URL without its query, which may hold a key */
+    uint64_t every_s;  /* 0: once */
+    uint64_t since_s;  /* how far back a full read goes; 0: all the way */
+    uint64_t rescan_s; /* FEED_RESCAN_USUAL: by the lifetime */
+    char source[9];    /* of a list that --source doesn't name */
     uint64_t page_size;
     uint64_t pages_max;
     char key[2 * HASH_BYTES + 1]; /* of the bookmark */
@@ -40,6 +44,7 @@ struct feed {
 
 struct feed_run {
     const struct feed *feed;
+    struct convert convert; /* the feed's, begun */
     struct feed_server *server;
     struct feed_failure failure;
     json_t *bookmark; /* an object, with fields of the protocol's choosing */

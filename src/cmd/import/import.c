@@ -261,8 +261,10 @@ static int find_format(struct import *import, const char **format) {
     const struct invocation *invocation = import->invocation;
     const struct input *input = &import->input;
     const char *dot = strrchr(input->name, '.');
-    bool wants_reports = option_given(invocation, CONVERT_MODEL) || option_given(invocation, CONVERT_ASK);
-    if (input->bytes == 0 && !option_given(invocation, OPTION_FORMAT) && option_given(invocation, CONVERT_ASK))
+    bool wants_reports = option_given(invocation, CONVERT_MODEL) || option_given(invocation, CONVERT_REPLACE) ||
+                         convert_options_ask(invocation);
+    if (input->bytes == 0 && !option_given(invocation, OPTION_FORMAT) && !option_given(invocation, CONVERT_FORCE) &&
+        convert_options_ask(invocation))
         return command_refuse(invocation, status_name(STATUS_TRUNCATED), "%s is empty", input->name);
     enum sniffed sniffed = sniff_format(slice_of(input->text, input->bytes));
     if (sniff_refusal(sniffed) != NULL)
@@ -282,8 +284,9 @@ static int find_format(struct import *import, const char **format) {
 
 /* Refuses options that don't apply to the format. */
 static int check_options(const struct import *import, const char *format) {
-    static const uint32_t converting[] = {CONVERT_MODEL,       CONVERT_ASK, CONVERT_MODE,    CONVERT_RHO,
-                                          OPTION_SKIP_UNKNOWN, CONVERT_TLP, CONVERT_LIFETIME};
+    static const uint32_t converting[] = {CONVERT_MODEL,       CONVERT_ASK,     CONVERT_MODE,     CONVERT_RHO,
+                                          OPTION_SKIP_UNKNOWN, CONVERT_TLP,     CONVERT_LIFETIME, CONVERT_TOPIC,
+                                          CONVERT_SOURCE,      CONVERT_REPLACE, CONVERT_FORCE};
     const struct invocation *invocation = import->invocation;
     int64_t certain = 0;
     if (decimal_parse(slice_of_text(option_text(invocation, OPTION_CERTAIN, CERTAIN_DEFAULT)), CERTAIN_SCALE,
@@ -302,15 +305,15 @@ static int check_options(const struct import *import, const char *format) {
     if (import->is_converted && option_given(invocation, OPTION_NO_ATOMIC))
         return command_misuse(invocation, "--no-atomic is for jsonl and csv: %s is always checked as a whole",
                               format);
-    if (option_given(invocation, CONVERT_ASK) && option_given(invocation, OPTION_QUESTION))
-        return command_misuse(invocation, "give either --ask or --question");
+    if (convert_options_ask(invocation) && option_given(invocation, OPTION_QUESTION))
+        return command_misuse(invocation, "give either --ask or --question; --topic and --source imply --ask");
     return COMMAND_DONE;
 }
 
 static int import_convert(struct import *import, const char *question) {
     const struct invocation *invocation = import->invocation;
     struct convert convert;
-    int code = convert_options_read(invocation, &convert);
+    int code = convert_options_read(invocation, NULL, &convert);
     if (code == COMMAND_DONE) code = client_open(invocation, invocation->arguments[0], true, &import->client);
     if (code != COMMAND_DONE) return code;
     convert.file = import->input.name;
@@ -321,7 +324,10 @@ static int import_convert(struct import *import, const char *question) {
     convert.ack = import->ack;
     convert.skips = option_given(invocation, OPTION_SKIP_UNKNOWN);
     convert.client = import->client;
-    return convert_file(&convert);
+    code = convert_begin(&convert);
+    if (code == COMMAND_DONE) code = convert_file(&convert);
+    convert_end(&convert);
+    return code;
 }
 
 static int tell_lines(struct import *import, const char *format, const char *question) {
@@ -366,13 +372,15 @@ static int import_run(const struct invocation *invocation) {
 const struct command command_import = {
     .name = "import",
     .arguments = "MEMBER_DIR FILE",
-    .help = "Submit a file of evidence, STIX, MISP or sensor reports",
-    .more = "Evidence is JSON or CSV with an observation and one of llr, loglik, probability or vote; "
-            "question, content and observed_at are optional.\n"
-            "Reports are STIX 2, MISP or, with --model or --ask, CSV with subject, source, report and time. "
-            "A model weighs each report, which then goes to the open question about its subject.\n"
-            "Importing again submits only what is new or changed. "
-            "If any part of a file is refused, nothing is submitted.",
+    .help = "Submit a block list, STIX, MISP, sensor reports or evidence",
+    .more =
+        "FILE may be gzipped, a URL, or - for standard input.\n"
+        "Evidence is JSON or CSV with an observation and one of llr, loglik, probability or vote; "
+        "question, content and observed_at are optional.\n"
+        "Reports are STIX 2, MISP or, with --model or --ask, a block list or CSV with subject, source, report and time. "
+        "A model weighs each report, which then goes to its subject in the topic.\n"
+        "Importing again submits only what is new or changed. "
+        "If any part of a file is refused, nothing is submitted.",
     .options = options,
     .arguments_min = 2,
     .arguments_max = 2,

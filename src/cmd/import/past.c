@@ -40,12 +40,19 @@ static const char past_upgrade[] =
     "CREATE INDEX listed_name ON listed (name, position);"
     "CREATE TABLE feed (id TEXT PRIMARY KEY, bookmark TEXT) WITHOUT ROWID;";
 
+/* Additions that older releases can ignore, and that therefore need no version. */
+static const char past_additions[] =
+    "CREATE TABLE IF NOT EXISTS home (question TEXT PRIMARY KEY, topic TEXT, subject TEXT, height INTEGER) WITHOUT ROWID;"
+    "CREATE INDEX IF NOT EXISTS report_question ON report (question, id);";
+
 enum query {
     FIND,
     NOTE,
     HEARD,
     HEAR,
-    QUESTION,
+    NEXT_TOLD,
+    HOME,
+    SET_HOME,
     SET_QUESTION,
     ELSEWHERE,
     AGED,
@@ -64,12 +71,6 @@ enum query {
     QUERIES,
 };
 
-#define ELSEWHERE_QUERY                                                                                              \
-    ("SELECT r.digest, r.voice, r.count, r.revision, r.told, r.again, r.ends, r.heard_before, r.question FROM "      \
-     "report r"                                                                                                      \
-     " JOIN subject s ON s.question = r.question"                                                                    \
-     " WHERE r.id = ?1 AND r.told AND s.text <> ?2 AND r.question <> ?3 LIMIT 1")
-
 static const char *const queries[QUERIES] = {
     [FIND] = ("SELECT digest, voice, count, revision, told, again, ends, heard_before FROM report"
               " WHERE id = ?1 AND question = ?2"),
@@ -77,9 +78,14 @@ static const char *const queries[QUERIES] = {
     [HEARD] = "SELECT count FROM heard WHERE question = ?1 AND voice = ?2",
     [HEAR] =
         "INSERT INTO heard (question, voice, count) VALUES (?1, ?2, ?3) ON CONFLICT DO UPDATE SET count = count + ?3",
-    [QUESTION] = "SELECT question FROM subject WHERE text = ?1",
+    [NEXT_TOLD] = ("SELECT digest, voice, count, revision, told, again, ends, heard_before, id FROM report"
+                   " WHERE question = ?1 AND id > ?2 AND told ORDER BY id LIMIT 1"),
+    [HOME] = "SELECT topic, subject, height FROM home WHERE question = ?1",
+    [SET_HOME] = "REPLACE INTO home VALUES (?1, ?2, ?3, ?4)",
     [SET_QUESTION] = "REPLACE INTO subject (text, question) VALUES (?1, ?2)",
-    [ELSEWHERE] = ELSEWHERE_QUERY,
+    [ELSEWHERE] =
+        ("SELECT r.question FROM report r LEFT JOIN subject s USING (question) LEFT JOIN home h USING (question)"
+         " WHERE r.id = ?1 AND r.told AND coalesce(h.subject, s.text) <> ?2 AND r.question <> ?3 LIMIT 1"),
     [AGED] = "SELECT question, voice, count FROM report WHERE told AND ends <= ?1",
     [FORGET] = "DELETE FROM report WHERE told AND ends <= ?1",
     [THING] = "SELECT subject, benign, marking FROM thing WHERE id = ?1",
@@ -207,7 +213,7 @@ static void begin_chain(struct past *past, const struct hash *chain) {
     if (version != 2) {
         past_execute_sql(past,
                          "DROP TABLE IF EXISTS report; DROP TABLE IF EXISTS heard; DROP TABLE IF EXISTS subject;"
-                         "DROP TABLE IF EXISTS thing");
+                         "DROP TABLE IF EXISTS thing; DROP TABLE IF EXISTS home");
         past_execute_sql(past, schema);
     }
     past_execute_sql(past, past_upgrade);
@@ -230,6 +236,7 @@ struct past *past_open(const char *path, const struct hash *chain, bool *ret_is_
         past_execute_sql(past, "BEGIN");
     }
     begin_chain(past, chain);
+    past_execute_sql(past, past_additions);
     return past;
 }
 
@@ -246,6 +253,19 @@ void past_keep(struct past *past) {
 }
 
 /* Reports. */
+
+void past_set_times(struct past_report *report, int64_t told_s, int64_t lifetime_s) {
+    report->again_s = lifetime_s > 0 ? told_s + lifetime_s / 2 : PAST_NEVER;
+    report->ends_s = lifetime_s > 0 ? told_s + lifetime_s : PAST_NEVER;
+}
+
+void past_name_revision(struct slice id, uint32_t revision, char ret_name[OBSERVATION_BYTES_MAX + 1]) {
+    char suffix[16] = "";
+    if (revision > 0) (void)snprintf(suffix, sizeof suffix, "~%u", (unsigned)revision + 1);
+    int room = OBSERVATION_BYTES_MAX - (int)strlen(suffix);
+    int bytes = id.bytes < (size_t)room ? (int)id.bytes : room;
+    (void)snprintf(ret_name, OBSERVATION_BYTES_MAX + 1, "%.*s%s", bytes, (const char *)id.data, suffix);
+}
 
 static void take_report(sqlite3_stmt *statement, struct past_report *ret_report) {
     *ret_report = (struct past_report){.digest = (uint64_t)sqlite3_column_int64(statement, 0),
@@ -290,6 +310,25 @@ void past_note(struct past *past, const char *question, struct slice id, const s
     (void)past_step(past, statement);
 }
 
+void past_unsay(struct past *past, const char *question, struct slice id) {
+    struct past_report report;
+    if (!past_find(past, question, id, &report)) return;
+    report.is_told = false;
+    report.digest = 0;
+    past_note(past, question, id, &report);
+}
+
+bool past_next_told(struct past *past, const char *question, char id[OBSERVATION_BYTES_MAX + 1],
+                    struct past_report *ret_report) {
+    sqlite3_stmt *statement = past_begin_query(past, NEXT_TOLD);
+    bind_text(statement, 1, slice_of_text(question));
+    bind_text(statement, 2, slice_of_text(id));
+    if (!past_step(past, statement)) return false;
+    take_report(statement, ret_report);
+    past_copy_text(statement, 8, id, OBSERVATION_BYTES_MAX + 1);
+    return true;
+}
+
 void past_forget_aged(struct past *past, int64_t now_s) {
     char question[QUESTION_BYTES];
     sqlite3_stmt *aged = past_begin_query(past, AGED);
@@ -327,8 +366,18 @@ static void set_text(struct past *past, enum query query, struct slice key, stru
     (void)past_step(past, statement);
 }
 
-bool past_question(struct past *past, struct slice subject, char ret_question[QUESTION_BYTES]) {
-    return find_text(past, QUESTION, subject, ret_question, QUESTION_BYTES);
+bool past_home(struct past *past, const char *question, struct past_home *ret_home) {
+    if (!find_text(past, HOME, slice_of_text(question), ret_home->topic, sizeof ret_home->topic)) return false;
+    past_copy_text(past->statements[HOME], 1, ret_home->subject, sizeof ret_home->subject);
+    ret_home->height = sqlite3_column_int64(past->statements[HOME], 2);
+    return true;
+}
+
+void past_set_home(struct past *past, const char *question, const char *topic, struct slice subject, int64_t height) {
+    sqlite3_stmt *statement = past_begin_query(past, SET_HOME);
+    bind_text(statement, 3, subject);
+    bind_number(statement, 4, (uint64_t)height);
+    set_text(past, SET_HOME, slice_of_text(question), slice_of_text(topic));
 }
 
 void past_set_question(struct past *past, struct slice subject, const char *question) {
@@ -336,14 +385,13 @@ void past_set_question(struct past *past, struct slice subject, const char *ques
 }
 
 bool past_find_elsewhere(struct past *past, struct slice id, struct slice subject, const char *question,
-                         char ret_question[QUESTION_BYTES], struct past_report *ret_report) {
+                         char ret_question[QUESTION_BYTES]) {
     sqlite3_stmt *statement = past_begin_query(past, ELSEWHERE);
     bind_text(statement, 1, id);
     bind_text(statement, 2, subject);
     bind_text(statement, 3, slice_of_text(question));
     if (!past_step(past, statement)) return false;
-    take_report(statement, ret_report);
-    past_copy_text(statement, 8, ret_question, QUESTION_BYTES);
+    past_copy_text(statement, 0, ret_question, QUESTION_BYTES);
     return true;
 }
 
@@ -386,6 +434,14 @@ static bool past_step_listed(struct past *past, enum query query, struct slice n
     bind_text(statement, 1, name);
     bind_number(statement, 2, position);
     return past_step(past, statement);
+}
+
+void past_index_begin(struct past *past, bool has_topics) {
+    static const char key[] = "listed without topics";
+    char mark[PAST_BOOKMARK_BYTES];
+    if (!has_topics || past_bookmark(past, key, mark)) return;
+    past_execute_sql(past, "DELETE FROM listed");
+    past_set_bookmark(past, key, "{}");
 }
 
 void past_index(struct past *past, struct slice name, uint64_t position) {

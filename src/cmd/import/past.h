@@ -31,6 +31,12 @@ struct past_report {
 };
 #define PAST_NEVER INT64_MAX
 
+/* Sets those two for a report that was told at `told_s`. A lifetime of 0 is forever. */
+void past_set_times(struct past_report *report, int64_t told_s, int64_t lifetime_s);
+/* In a standing pool, a member's latest report on an observation counts. Elsewhere a report can only be retracted and
+ * its name can't be reused, so a changed report gets a new name. */
+void past_name_revision(struct slice id, uint32_t revision, char ret_name[OBSERVATION_BYTES_MAX + 1]);
+
 /* Records for a group other than `chain` are ignored. If `path` is not writable, the record starts empty, is not
  * saved, and `ret_is_kept` is false. Returns NULL if another import holds the lock for over a minute. */
 struct past *past_open(const char *path, const struct hash *chain, bool *ret_is_kept);
@@ -50,17 +56,29 @@ void past_forget_aged(struct past *past, int64_t now_s);
 bool past_find(struct past *past, const char *question, struct slice id, struct past_report *ret_report);
 /* Replaces the report's entry. Its voice is counted while the report stands. */
 void past_note(struct past *past, const char *question, struct slice id, const struct past_report *report);
+/* Notes that the group no longer has the report, so that it is news if it comes again. */
+void past_unsay(struct past *past, const char *question, struct slice id);
+/* Moves `id` on to the next report that stands on the question; it is empty before the first. False after the last. */
+bool past_next_told(struct past *past, const char *question, char id[OBSERVATION_BYTES_MAX + 1],
+                    struct past_report *ret_report);
 /* How often a voice was heard on a question. */
 uint64_t past_heard(struct past *past, const char *question, uint64_t voice);
 
-/* The question about a subject that was used last; false: none. */
-bool past_question(struct past *past, struct slice subject, char ret_question[33]);
+/* A question that is a subject of a topic. */
+struct past_home {
+    char topic[TOPIC_NAME_BYTES_MAX + 1];
+    char subject[SUBJECT_BYTES_MAX + 1];
+    int64_t height; /* of the topic's terms, when its reports were last compared with the group's */
+};
+bool past_home(struct past *past, const char *question, struct past_home *ret_home);
+void past_set_home(struct past *past, const char *question, const char *topic, struct slice subject, int64_t height);
+/* The question outside topics that was used last for a subject. */
 void past_set_question(struct past *past, struct slice subject, const char *question);
 
 /* Finds the report on a question other than `question`, which means that its source has changed its subject. False if
  * there is none. */
 bool past_find_elsewhere(struct past *past, struct slice id, struct slice subject, const char *question,
-                         char ret_question[33], struct past_report *ret_report);
+                         char ret_question[33]);
 
 /* What an id stood for in an earlier file; false: nothing is known. `ret_subject` has room for SUBJECT_BYTES_MAX and a NUL. */
 bool past_thing(struct past *past, struct slice id, char *ret_subject, struct report_traits *ret_traits);
@@ -72,7 +90,9 @@ bool past_has_single(struct past *past, const char *question);
 /* Removes one summary of the question and returns its id; false: there is none. */
 bool past_pop_summary(struct past *past, const char *question, char ret_id[OBSERVATION_BYTES_MAX + 1]);
 
-/* An index of the group's list of questions, which only grows, by the names that each could be about. */
+/* An index of the group's questions outside topics, by the names that each could be about. That list only grows,
+ * except when the group gets topics: past_index_begin then empties the index. */
+void past_index_begin(struct past *past, bool has_topics);
 void past_index(struct past *past, struct slice name, uint64_t position);
 /* The first position that is not indexed. */
 uint64_t past_indexed(struct past *past);

@@ -26,6 +26,11 @@ static const struct {
     [TALLY_UNEXPLAINED] = {"unknown_id", "report", "skipped: about an id that is not a known indicator"},
     [TALLY_REISSUED] = {"reissued", "indicator", "skipped: the source keeps publishing the subject under new ids"},
     [TALLY_FULL] = {"full", "report", "skipped: this member has reached its limit on the question"},
+    [TALLY_APART] = {"outside_topic", "report",
+                     "sent to questions outside the topic, whose list has a weaker TLP marking"},
+    [TALLY_OWN_TERMS] = {"own_terms", "report",
+                         "sent to this member's own questions, whose terms are not the import's"},
+    [TALLY_RENEWED] = {"renewed", "earlier report", "renewed"},
     [TALLY_KNOWN] = {"known", "report", "unchanged since an earlier import"},
     [TALLY_LATE] = {"late", "report", "too late: the observation is sealed or the question is decided"},
     [TALLY_REPLACED] = {"replaced", "earlier report", "updated"},
@@ -49,6 +54,7 @@ void tally_add_reports(struct tally *tally, const struct reports *reports) {
 void tally_add(struct tally *tally, const struct tally *more) {
     if (tally->counts[TALLY_INVALID] == 0) tally->first_invalid = more->first_invalid;
     for (unsigned i = 0; i < TALLY_KINDS; i++) tally->counts[i] += more->counts[i];
+    tally->claims_digest += more->claims_digest;
 }
 
 void tally_print_notes(const struct tally *tally, const struct invocation *invocation) {

@@ -23,7 +23,10 @@ enum tally_kind {
     TALLY_UNEXPLAINED,
     TALLY_REISSUED,
     TALLY_FULL,
+    TALLY_APART,
+    TALLY_OWN_TERMS,
     TALLY_KNOWN,
+    TALLY_RENEWED,
     TALLY_LATE,
     TALLY_REPLACED,
     TALLY_RETRACTED,
@@ -33,6 +36,7 @@ enum tally_kind {
 struct tally {
     uint64_t counts[TALLY_KINDS];
     struct blame first_invalid;
+    uint64_t claims_digest; /* of all that a source's file claims */
 };
 
 /* Adds what the reader left out. */

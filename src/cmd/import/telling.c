@@ -15,9 +15,6 @@
 enum {
     NATS_BYTES = 32,
     NATS_SCALE = 9,
-    /* The request size: large enough to fill batches, small enough for the progress bar to move. */
-    CHUNK_BYTES = 4 << 20,
-    CHUNK_LINES = 16384,
     REVISIONS_MAX = 10000,
     ASK_TRIES = 20,
     /* A feed that changes its ids would fill the ledger with repetitions that weigh next to nothing. */
@@ -122,35 +119,13 @@ static uint64_t telling_digest_of(const struct telling *telling, const struct re
     return telling_hash_prefix(&sha256);
 }
 
-bool telling_is_known(const struct telling *telling, const struct topic *topic) {
-    struct past_report before;
-    for (uint32_t i = topic->from; i < topic->to; i++) {
-        const struct report *report = &telling->reports->list[i];
-        bool is_known =
-            past_find(telling->past, topic->question, reports_text(telling->reports, report->id), &before) &&
-            before.digest == telling_digest_of(telling, report) && before.again_s > telling->now_s;
-        if (!is_known) return false;
-    }
-    return true;
-}
-
-bool telling_says_something(const struct telling *telling, const struct topic *topic) {
-    for (uint32_t i = topic->from; i < topic->to; i++)
+bool telling_says_something(const struct telling *telling, const struct dossier *dossier) {
+    for (uint32_t i = dossier->from; i < dossier->to; i++)
         if (telling_speaks(telling, &telling->reports->list[i])) return true;
     return false;
 }
 
 /* Planning. */
-
-/* In a standing pool, a member's latest report on an observation counts. Elsewhere a report can only be retracted and
- * its name can't be reused, so a changed report gets a new name. */
-static void name_revision(struct slice id, uint32_t revision, char ret_name[OBSERVATION_BYTES_MAX + 1]) {
-    char suffix[16] = "";
-    if (revision > 0) (void)snprintf(suffix, sizeof suffix, "~%u", (unsigned)revision + 1);
-    int room = OBSERVATION_BYTES_MAX - (int)strlen(suffix);
-    int bytes = id.bytes < (size_t)room ? (int)id.bytes : room;
-    (void)snprintf(ret_name, OBSERVATION_BYTES_MAX + 1, "%.*s%s", bytes, (const char *)id.data, suffix);
-}
 
 static void take_back(struct telling *telling, const char *question, struct slice id, uint32_t revision,
                       uint32_t item) {
@@ -160,8 +135,8 @@ static void take_back(struct telling *telling, const char *question, struct slic
         CHECK(telling->taken != NULL);
     }
     struct telling_taken *taken = &telling->taken[telling->taken_count++];
-    (void)snprintf(taken->question, sizeof taken->question, "%s", question);
-    name_revision(id, revision, taken->observation);
+    (void)snprintf(taken->question, sizeof taken->question, "%.32s", question);
+    past_name_revision(id, revision, taken->observation);
     taken->item = item;
 }
 
@@ -174,16 +149,33 @@ static void add_item(struct telling *telling, struct telling_item item) {
     telling->list[telling->count++] = item;
 }
 
-/* The source has changed the report's subject, so it no longer applies to the old one. */
-static void leave_elsewhere(struct telling *telling, const struct topic *topic, const char *question,
-                            struct slice id) {
-    char other[QUESTION_TEXT_BYTES];
+/* Retracts the report if it stands on the question. */
+static void telling_leave(struct telling *telling, const char *question, struct slice id) {
     struct past_report there;
-    while (past_find_elsewhere(telling->past, id, topic->subject, question, other, &there)) {
-        take_back(telling, other, id, there.revision, UINT32_MAX);
-        there.is_told = false;
-        there.digest = 0; /* so that it is news if the source changes it back */
-        past_note(telling->past, other, id, &there);
+    if (!past_find(telling->past, question, id, &there) || !there.is_told) return;
+    take_back(telling, question, id, there.revision, UINT32_MAX);
+    past_unsay(telling->past, question, id);
+}
+
+/* The source has changed the report's subject, so it no longer applies to the old one. */
+static void leave_elsewhere(struct telling *telling, struct slice subject, const char *question, struct slice id) {
+    char other[QUESTION_TEXT_BYTES];
+    while (past_find_elsewhere(telling->past, id, subject, question, other)) telling_leave(telling, other, id);
+}
+
+/* A row of a table has no id in common with the rows that it revokes: they are all that its source has published on
+ * the subject, except in this file. */
+static void telling_revoke_rows(struct telling *telling, const struct dossier *dossier, const char *question,
+                                struct report revocation) {
+    char id[OBSERVATION_BYTES_MAX + 1] = "";
+    struct past_report there;
+    if (revocation.is_withdrawn || !telling->is_free) return;
+    revocation.kind = REPORT_PUBLISHED;
+    while (past_next_told(telling->past, question, id, &there)) {
+        bool stays = there.voice != voice_of(telling, &revocation);
+        for (uint32_t i = dossier->from; i < dossier->to && !stays; i++)
+            stays = slice_equal(slice_of_text(id), reports_text(telling->reports, telling->reports->list[i].id));
+        if (!stays) telling_leave(telling, question, slice_of_text(id));
     }
 }
 
@@ -222,8 +214,8 @@ static bool telling_is_reissue(const struct telling *telling, const struct repor
            report->before >= REISSUES_MAX;
 }
 
-static void plan_report(struct telling *telling, uint32_t topic_index, uint32_t index, const char *question) {
-    const struct topic *topic = &telling->topics->list[topic_index];
+static void plan_report(struct telling *telling, uint32_t dossier_index, uint32_t index, const char *question) {
+    const struct dossier *dossier = &telling->dossiers->list[dossier_index];
     struct report *report = &telling->reports->list[index];
     struct slice id = reports_text(telling->reports, report->id);
     struct past_report before = {.is_told = false};
@@ -231,6 +223,8 @@ static void plan_report(struct telling *telling, uint32_t topic_index, uint32_t 
                               .voice = voice_of(telling, report),
                               .count = report->count,
                               .is_told = telling_speaks(telling, report)};
+    bool is_row = strcmp(telling->format, "csv") == 0;
+    if (is_row && report->kind == REPORT_REVOKED) telling_revoke_rows(telling, dossier, question, *report);
     bool is_repeated = past_find(telling->past, question, id, &before);
     bool is_same = is_repeated && before.digest == now.digest;
     if (is_same && before.again_s > telling->now_s) {
@@ -238,40 +232,39 @@ static void plan_report(struct telling *telling, uint32_t topic_index, uint32_t 
         return;
     }
     /* A row of a table is named after its source and time, which rows about other subjects share. */
-    if (telling->is_free && strcmp(telling->format, "csv") != 0) leave_elsewhere(telling, topic, question, id);
+    if (telling->is_free && !is_row)
+        leave_elsewhere(telling, now.is_told ? dossier->subject : slice_of_text(""), question, id);
     report->before = now.before = telling_place(telling, question, &before, &now);
     if (!is_repeated && now.is_told && telling_is_reissue(telling, report)) {
         telling->tally.counts[TALLY_REISSUED]++;
         return;
     }
-    bool is_replaced = topic->replaces && now.is_told;
+    bool is_replaced = dossier->replaces && now.is_told;
     if (before.is_told && !is_replaced)
         take_back(telling, question, id, before.revision, now.is_told ? telling->count : UINT32_MAX);
     now.revision = is_repeated ? before.revision + (now.is_told && !is_replaced ? 1 : 0) : 0;
-    now.again_s = now.ends_s = PAST_NEVER;
-    if (topic->lifetime_s > 0 && now.is_told) {
-        now.again_s = telling->now_s + topic->lifetime_s / 2;
-        now.ends_s = telling->now_s + topic->lifetime_s;
-    }
+    past_set_times(&now, telling->now_s, now.is_told ? dossier->lifetime_s : 0);
     if (is_repeated || now.is_told) past_note(telling->past, question, id, &now);
-    if (now.is_told) add_item(telling, (struct telling_item){topic_index, index, now.revision, false});
+    if (now.is_told) add_item(telling, (struct telling_item){dossier_index, index, now.revision, false});
     telling->tally.counts[TALLY_REPLACED] += is_replaced && before.is_told && !is_same;
+    telling->tally.counts[TALLY_RENEWED] += now.is_told && is_same;
+    telling->tally.counts[TALLY_APART] += now.is_told && dossier_is_apart(telling->dossiers, dossier);
+    telling->tally.counts[TALLY_OWN_TERMS] += now.is_told && dossier->has_other_terms;
 }
 
 void telling_plan(struct telling *telling, bool is_new) {
-    for (uint32_t i = 0; i < telling->topics->count; i++) {
-        const struct topic *topic = &telling->topics->list[i];
+    for (uint32_t i = 0; i < telling->dossiers->count; i++) {
+        const struct dossier *dossier = &telling->dossiers->list[i];
         char key[SUBJECT_BYTES_MAX + 1];
-        if (topic->is_skipped || topic->is_new != is_new) continue;
-        if (topic->is_known) {
-            telling->tally.counts[TALLY_KNOWN] += topic->to - topic->from;
-            continue;
-        }
+        /* A report may have entered the topic before it was marked, or before there were topics. */
+        for (uint32_t r = dossier->from; r < dossier->to && dossier_is_apart(telling->dossiers, dossier); r++)
+            telling_leave(telling, dossier->subject_id, reports_text(telling->reports, telling->reports->list[r].id));
+        if (dossier->is_skipped || dossier->is_new != is_new) continue;
         /* A dry run has no question yet, only what it would be about. */
-        (void)snprintf(key, sizeof key, "%.*s", (int)topic->subject.bytes, (const char *)topic->subject.data);
-        const char *question = topic->question[0] != '\0' ? topic->question : key;
-        if (telling->is_free) past_set_question(telling->past, topic->subject, question);
-        for (uint32_t r = topic->from; r < topic->to; r++) {
+        (void)snprintf(key, sizeof key, "%.*s", (int)dossier->subject.bytes, (const char *)dossier->subject.data);
+        const char *question = dossier->question[0] != '\0' ? dossier->question : key;
+        if (telling->is_free && !dossier->is_in_topic) past_set_question(telling->past, dossier->subject, question);
+        for (uint32_t r = dossier->from; r < dossier->to; r++) {
             telling_settle_summaries(telling, question, &telling->reports->list[r]);
             plan_report(telling, i, r, question);
         }
@@ -313,19 +306,30 @@ static void set_content(const struct telling *telling, json_t *line, const struc
     evidence_set_text(line, "content", text);
 }
 
-static void add_line(const struct telling *telling, const struct telling_item *item, struct upload *upload) {
+static void telling_set_subject(json_t *line, const char *topic, struct slice subject) {
+    evidence_set_text(line, "topic", topic);
+    MUST(json_object_set_new(line, "subject", json_stringn((const char *)subject.data, subject.bytes)));
+}
+
+/* What a dry run prints is a file of evidence, which names questions by their ids. */
+static void add_line(const struct telling *telling, const struct telling_item *item, bool is_printed,
+                     struct upload *upload) {
     char name[OBSERVATION_BYTES_MAX + 1];
     int64_t quanta[HYPOTHESES_MAX];
     uint32_t count = 0;
-    const struct topic *topic = &telling->topics->list[item->topic];
+    const struct dossier *dossier = &telling->dossiers->list[item->dossier];
     const struct report *report = &telling->reports->list[item->report];
     json_t *line = json_object();
     enum status weighed = telling_weigh(telling, report, quanta, &count);
     CHECK(weighed == STATUS_OK);
-    name_revision(reports_text(telling->reports, report->id), item->revision, name);
-    evidence_set_text(line, "question", topic->question[0] != '\0' ? topic->question : nobody);
+    past_name_revision(reports_text(telling->reports, report->id), item->revision, name);
+    if (dossier->is_in_topic && !is_printed)
+        telling_set_subject(line, telling->dossiers->destination->topic, dossier->subject);
+    else
+        evidence_set_text(line, "question",
+                          dossier->question[0] != '\0' && !dossier->is_unheard_of ? dossier->question : nobody);
     evidence_set_text(line, "observation", name);
-    telling_set_loglik(line, quanta, count, topic->is_reversed);
+    telling_set_loglik(line, quanta, count, dossier->is_reversed);
     set_content(telling, line, report);
     /* The member refuses a time in the future, such as that of an expiration or of a source whose clock is wrong. */
     if (report->at_us > 0 && report->at_us / 1000000 <= (uint64_t)telling->now_s)
@@ -338,17 +342,21 @@ static void add_line(const struct telling *telling, const struct telling_item *i
 static uint32_t fill_items(const struct telling *telling, uint32_t from, struct upload *ret_upload) {
     *ret_upload = (struct upload){0};
     uint32_t to = from;
-    for (; to < telling->count && ret_upload->count < CHUNK_LINES && ret_upload->bytes < CHUNK_BYTES; to++)
-        if (!telling->list[to].is_dropped) add_line(telling, &telling->list[to], ret_upload);
+    for (; to < telling->count && ret_upload->count < DELIVER_LINES && ret_upload->bytes < DELIVER_BYTES; to++)
+        if (!telling->list[to].is_dropped) add_line(telling, &telling->list[to], false, ret_upload);
     return to;
 }
 
 static uint32_t fill_taken(const struct telling *telling, uint32_t from, struct upload *ret_upload) {
     *ret_upload = (struct upload){0};
     uint32_t to = from;
-    for (; to < telling->taken_count && ret_upload->count < CHUNK_LINES; to++) {
+    for (; to < telling->taken_count && ret_upload->count < DELIVER_LINES; to++) {
         json_t *line = json_object();
-        evidence_set_text(line, "question", telling->taken[to].question);
+        struct past_home home;
+        if (past_home(telling->past, telling->taken[to].question, &home))
+            telling_set_subject(line, home.topic, slice_of_text(home.subject));
+        else
+            evidence_set_text(line, "question", telling->taken[to].question);
         evidence_set_text(line, "observation", telling->taken[to].observation);
         upload_add(ret_upload, line, to);
         json_decref(line);
@@ -357,19 +365,33 @@ static uint32_t fill_taken(const struct telling *telling, uint32_t from, struct 
 }
 
 void telling_print(const struct telling *telling) {
-    struct upload upload;
-    for (uint32_t from = 0; from < telling->count;) {
-        from = fill_items(telling, from, &upload);
+    for (uint32_t i = 0; i < telling->count; i++) {
+        struct upload upload = {0};
+        if (telling->list[i].is_dropped) continue;
+        add_line(telling, &telling->list[i], true, &upload);
         (void)fwrite(upload.text, 1, upload.bytes, stdout);
         upload_free(&upload);
     }
 }
 
-uint32_t telling_questions(const struct telling *telling) {
-    uint32_t count = 0;
-    for (uint32_t i = 0; i < telling->count; i++)
-        count += i == 0 || telling->list[i].topic != telling->list[i - 1].topic;
-    return count;
+/* The dossier whose first item this is, or NULL. */
+static const struct dossier *telling_first_of(const struct telling *telling, uint32_t i) {
+    return i == 0 || telling->list[i].dossier != telling->list[i - 1].dossier
+               ? &telling->dossiers->list[telling->list[i].dossier]
+               : NULL;
+}
+
+uint32_t telling_sum_up(struct telling *telling) {
+    uint64_t *counts = telling->tally.counts;
+    uint32_t questions = 0;
+    counts[TALLY_RETRACTED] = telling->taken_count;
+    for (uint32_t i = 0; i < telling->count; i++) {
+        const struct dossier *dossier = telling_first_of(telling, i);
+        counts[TALLY_ITEMS] += !telling->list[i].is_dropped;
+        counts[TALLY_ASKED] += dossier != NULL && (dossier->is_new || dossier->is_unheard_of);
+        questions += dossier != NULL;
+    }
+    return questions;
 }
 
 /* Requests. */
@@ -378,10 +400,9 @@ typedef uint32_t filling(const struct telling *telling, uint32_t from, struct up
 
 /* Posts one request's worth, starting at `from`. */
 static int telling_post(struct telling *telling, const char *path, filling *fill, uint32_t from, uint32_t *ret_to,
-                        struct reply *ret_reply, size_t *ret_bytes) {
+                        struct reply *ret_reply) {
     struct upload upload;
     *ret_to = fill(telling, from, &upload);
-    *ret_bytes = upload.bytes;
     int code = COMMAND_DONE;
     *ret_reply = (struct reply){.status = 200};
     if (upload.count > 0)
@@ -414,22 +435,21 @@ static uint32_t telling_item_at(const struct telling *telling, uint32_t from, ui
 /* The member may have reports that imports.db lacks: manual ones, or ones older than the file. */
 static void rename_item(struct telling *telling, uint32_t index) {
     struct telling_item *item = &telling->list[index];
-    const struct topic *topic = &telling->topics->list[item->topic];
+    const struct dossier *dossier = &telling->dossiers->list[item->dossier];
     const struct report *report = &telling->reports->list[item->report];
     struct slice id = reports_text(telling->reports, report->id);
     struct past_report now;
-    take_back(telling, topic->question, id, item->revision++, index);
-    if (!past_find(telling->past, topic->question, id, &now)) return;
+    take_back(telling, dossier->question, id, item->revision++, index);
+    if (!past_find(telling->past, dossier->question, id, &now)) return;
     now.revision = item->revision;
-    past_note(telling->past, topic->question, id, &now);
+    past_note(telling->past, dossier->question, id, &now);
 }
 
 static int try_items(struct telling *telling) {
     for (uint32_t from = 0; from < telling->count;) {
         struct reply reply;
         uint32_t to;
-        size_t bytes;
-        int code = telling_post(telling, "evidence?dry_run=true", fill_items, from, &to, &reply, &bytes);
+        int code = telling_post(telling, "evidence?dry_run=true", fill_items, from, &to, &reply);
         if (code != COMMAND_DONE) return code;
         uint32_t bad = telling_item_at(telling, from, (uint64_t)reply_whole(reply.json, "index"));
         bool is_taken = deliver_is_taken(&reply);
@@ -460,7 +480,7 @@ static bool drop_taken(struct telling *telling, uint32_t index, const struct rep
     struct telling_taken *taken = &telling->taken[index];
     bool is_sealed = is_error(reply, STATUS_SEALED);
     if (!is_sealed && !is_error(reply, STATUS_UNKNOWN_OBSERVATION) && !is_error(reply, STATUS_QUESTION_CLOSED) &&
-        !is_error(reply, STATUS_UNKNOWN_QUESTION))
+        !is_error(reply, STATUS_UNKNOWN_QUESTION) && !is_error(reply, STATUS_UNKNOWN_TOPIC))
         return false;
     if (is_sealed && taken->item != UINT32_MAX) telling->list[taken->item].is_dropped = true;
     telling->tally.counts[TALLY_LATE] += is_sealed;
@@ -472,8 +492,7 @@ int telling_try_retractions(struct telling *telling) {
     for (uint32_t from = 0; from < telling->taken_count;) {
         struct reply reply;
         uint32_t to;
-        size_t bytes;
-        int code = telling_post(telling, "retract?dry_run=true", fill_taken, from, &to, &reply, &bytes);
+        int code = telling_post(telling, "retract?dry_run=true", fill_taken, from, &to, &reply);
         if (code != COMMAND_DONE) return code;
         uint32_t bad = from + (uint32_t)reply_whole(reply.json, "index");
         bool is_taken = deliver_is_taken(&reply);
@@ -491,68 +510,58 @@ int telling_try(struct telling *telling) {
     return code == COMMAND_DONE ? telling_try_retractions(telling) : code;
 }
 
-static int telling_post_all(struct telling *telling, const char *path, filling *fill, uint32_t count) {
-    for (uint32_t from = 0; from < count;) {
-        struct reply reply;
-        uint32_t to;
-        size_t bytes;
-        int code = telling_post(telling, path, fill, from, &to, &reply, &bytes);
-        if (code != COMMAND_DONE) return code;
-        if (!deliver_is_taken(&reply))
-            code = telling_refuse(telling, &reply, 0,
-                                  from == 0 ? "nothing was submitted"
-                                            : "part of the file was submitted; import it again for the rest");
-        if (code == COMMAND_DONE && fill == fill_items) deliver_count(&telling->delivery, &reply, to - from);
+static int telling_post_all(struct telling *telling, enum delivery_kind kind, filling *fill, uint32_t count) {
+    int code = COMMAND_DONE;
+    for (uint32_t from = 0; from < count && code == COMMAND_DONE;) {
+        struct reply reply = {.status = 200};
+        struct upload upload;
+        from = fill(telling, from, &upload);
+        if (upload.count > 0)
+            code = deliver_send(&telling->delivery, kind, slice_of(upload.text, upload.bytes), &reply);
+        upload_free(&upload);
+        if (code != COMMAND_DONE) break;
+        if (!deliver_is_taken(&reply)) code = telling_refuse(telling, &reply, 0, deliver_so_far(&telling->delivery));
         reply_free(&reply);
-        if (code != COMMAND_DONE) return code;
-        from = to;
     }
-    return COMMAND_DONE;
+    return code;
 }
 
+/* New subjects are waited for, so that the next command finds them. */
 int telling_send(struct telling *telling) {
-    char path[64];
-    telling->delivery.progress = progress_begin("importing", telling->count);
-    int code = telling_post_all(telling, "retract", fill_taken, telling->taken_count);
-    (void)snprintf(path, sizeof path, "evidence?ack=%s", telling->delivery.ack);
-    if (code == COMMAND_DONE) code = telling_post_all(telling, path, fill_items, telling->count);
+    telling->delivery.is_paced = telling->tally.counts[TALLY_ASKED] > 0 || telling->count > DELIVER_LINES;
+    telling->delivery.progress = progress_begin("importing", telling->taken_count + telling->count);
+    int code = telling_post_all(telling, DELIVER_RETRACTIONS, fill_taken, telling->taken_count);
+    if (code == COMMAND_DONE) code = telling_post_all(telling, DELIVER_EVIDENCE, fill_items, telling->count);
     progress_end(&telling->delivery.progress);
     return code;
 }
 
 /* Asking. */
 
-/* Writes one line per new topic, starting at `from`. */
-static uint32_t fill_asks(const struct telling *telling, uint32_t from, const struct topics_wish *wish,
-                          struct upload *ret_upload) {
-    const struct topics *topics = telling->topics;
+/* Writes one line per new dossier, starting at `from`. */
+static uint32_t fill_asks(const struct telling *telling, uint32_t from, struct upload *ret_upload) {
+    const struct dossiers *dossiers = telling->dossiers;
     *ret_upload = (struct upload){0};
-    for (; from < topics->count && ret_upload->count < CHUNK_LINES && ret_upload->bytes < CHUNK_BYTES; from++) {
-        if (!topics->list[from].is_new) continue;
-        json_t *question = topics_question(topics, &topics->list[from], wish);
+    for (; from < dossiers->count && ret_upload->count < DELIVER_LINES && ret_upload->bytes < DELIVER_BYTES; from++) {
+        if (!dossiers->list[from].is_new) continue;
+        json_t *question = destination_ask(dossiers->destination, dossiers->list[from].subject);
         upload_add(ret_upload, question, from);
         json_decref(question);
     }
     return from;
 }
 
-/* Other commands need the ids, so they are printed unless there are many. */
-static void take_ids(struct telling *telling, const struct upload *upload, const json_t *questions,
-                     const struct topics_wish *wish, bool says) {
+static void take_ids(struct telling *telling, const struct upload *upload, const json_t *questions) {
     for (size_t i = 0; i < upload->count; i++) {
-        struct topic *topic = &telling->topics->list[upload->lines[i].line];
-        (void)snprintf(topic->question, sizeof topic->question, "%s",
+        struct dossier *dossier = &telling->dossiers->list[upload->lines[i].line];
+        (void)snprintf(dossier->question, sizeof dossier->question, "%s",
                        reply_text(json_array_get(questions, i), "question", ""));
-        topics_settle(telling->topics, topic, wish);
-        if (says)
-            (void)fprintf(stderr, "credimus import: asked %s: %.*s\n", topic->question, (int)topic->subject.bytes,
-                          (const char *)topic->subject.data);
+        dossiers_settle(telling->dossiers, dossier);
     }
 }
 
 /* Repeats the request until the questions are committed; evidence on them is refused until then. */
-static int ask_chunk(struct telling *telling, const struct upload *upload, const struct topics_wish *wish,
-                     bool says) {
+static int ask_chunk(struct telling *telling, const struct upload *upload) {
     for (unsigned tries = 0;; tries++) {
         struct reply reply;
         int code = deliver_post(&telling->delivery, "questions?ack=committed", slice_of(upload->text, upload->bytes),
@@ -561,28 +570,36 @@ static int ask_chunk(struct telling *telling, const struct upload *upload, const
         bool is_done =
             deliver_is_taken(&reply) && evidence_ack_reached(reply_text(reply.json, "ack", "none"), "committed");
         bool is_given_up = !deliver_is_taken(&reply) || tries == ASK_TRIES;
-        if (is_done) take_ids(telling, upload, json_object_get(reply.json, "questions"), wish, says);
+        if (is_done) take_ids(telling, upload, json_object_get(reply.json, "questions"));
         if (!is_done && is_given_up) code = telling_refuse(telling, &reply, 0, "nothing was submitted");
         reply_free(&reply);
         if (is_done || is_given_up) return code;
     }
 }
 
-int telling_ask(struct telling *telling, uint32_t asks, const struct topics_wish *wish) {
-    enum { SAID_MAX = 20 };
-    bool is_quiet = telling->is_page || telling->delivery.invocation->json;
-    bool says = asks <= SAID_MAX && !is_quiet;
+int telling_ask(struct telling *telling, uint32_t asks) {
     int code = COMMAND_DONE;
     telling->delivery.progress = progress_begin("asking", asks);
-    for (uint32_t from = 0; from < telling->topics->count && code == COMMAND_DONE;) {
+    for (uint32_t from = 0; from < telling->dossiers->count && code == COMMAND_DONE;) {
         struct upload upload;
-        from = fill_asks(telling, from, wish, &upload);
-        if (upload.count > 0) code = ask_chunk(telling, &upload, wish, says);
+        from = fill_asks(telling, from, &upload);
+        if (upload.count > 0) code = ask_chunk(telling, &upload);
         progress_step(&telling->delivery.progress, upload.count);
         upload_free(&upload);
     }
     progress_end(&telling->delivery.progress);
-    if (code == COMMAND_DONE && !says && !is_quiet)
-        (void)fprintf(stderr, "credimus import: asked %u questions\n", (unsigned)asks);
     return code;
+}
+
+/* Other commands need the ids, so they are printed unless there are many. */
+void telling_print_asked(const struct telling *telling) {
+    enum { SAID_MAX = 20 };
+    unsigned asked = (unsigned)telling->tally.counts[TALLY_ASKED];
+    if (asked > SAID_MAX) (void)fprintf(stderr, "credimus import: asked %u questions\n", asked);
+    for (uint32_t i = 0; i < telling->count && asked <= SAID_MAX; i++) {
+        const struct dossier *dossier = telling_first_of(telling, i);
+        if (dossier != NULL && (dossier->is_new || dossier->is_unheard_of))
+            (void)fprintf(stderr, "credimus import: asked %s: %.*s\n", dossier->question, (int)dossier->subject.bytes,
+                          (const char *)dossier->subject.data);
+    }
 }

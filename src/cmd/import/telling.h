@@ -5,12 +5,12 @@
 
 #include "base/limits.h"
 #include "cmd/import/deliver.h"
+#include "cmd/import/dossiers.h"
 #include "cmd/import/tally.h"
-#include "cmd/import/topics.h"
 
 /* One piece of evidence to submit. */
 struct telling_item {
-    uint32_t topic;
+    uint32_t dossier;
     uint32_t report;
     uint32_t revision; /* of its name */
     bool is_dropped;   /* what it would replace can't be changed any more */
@@ -26,7 +26,7 @@ struct telling_taken {
 struct telling {
     const char *file;
     const char *format; /* "stix", "misp": for the content */
-    struct topics *topics;
+    struct dossiers *dossiers;
     struct reports *reports;
     const struct model *model;
     struct past *past;
@@ -47,10 +47,8 @@ void telling_free(struct telling *telling);
 
 /* Whether the model can weigh all reports. */
 int telling_check(const struct telling *telling);
-/* Whether the topic's question already has all its reports, unchanged. */
-bool telling_is_known(const struct telling *telling, const struct topic *topic);
 /* Whether any report is evidence; withdrawing an unknown report is no reason to ask a question. */
-bool telling_says_something(const struct telling *telling, const struct topic *topic);
+bool telling_says_something(const struct telling *telling, const struct dossier *dossier);
 
 /* Plans the submissions and retractions, for either the existing questions or the new ones. */
 void telling_plan(struct telling *telling, bool is_new);
@@ -59,12 +57,13 @@ int telling_try(struct telling *telling);
 /* Only its retractions; those that are no longer possible are dropped. */
 int telling_try_retractions(struct telling *telling);
 /* Asks the new questions, all or none. */
-int telling_ask(struct telling *telling, uint32_t asks, const struct topics_wish *wish);
+int telling_ask(struct telling *telling, uint32_t asks);
 int telling_send(struct telling *telling);
 
 /* As JSON Lines, on standard output. */
 void telling_print(const struct telling *telling);
-/* How many questions it is about. */
-uint32_t telling_questions(const struct telling *telling);
+void telling_print_asked(const struct telling *telling);
+/* Adds the plan to the tally, and returns how many questions it is about. */
+uint32_t telling_sum_up(struct telling *telling);
 
 #endif
