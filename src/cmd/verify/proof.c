@@ -143,9 +143,10 @@ static int proof_report(const struct invocation *invocation, const struct proof_
     const char *what =
         proof->kind == PROOF_FORK ? "signed two different batches at position" : "signed conflicting votes in view";
     if (invocation->json) {
-        (void)printf("{\"ok\": true, \"member\": %" PRIu32 ", \"name\": \"%s\", \"kind\": \"%s\", \"at\": %" PRIu64
-                     "}\n",
-                     proof->member, name, proof->kind == PROOF_FORK ? "fork" : "votes", proof->at);
+        command_print_json(json_pack("{s:b, s:i, s:s, s:s, s:I}", "ok", 1, "member", (int)proof->member, "name", name,
+                                     "kind", proof->kind == PROOF_FORK ? "fork" : "votes", "at",
+                                     (json_int_t)proof->at),
+                           0);
     } else {
         (void)printf("PROVEN  %s %s %" PRIu64 "\n  no honest member does that; both signatures are valid\n", name,
                      what, proof->at);
