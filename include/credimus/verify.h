@@ -19,6 +19,10 @@ extern "C" {
 #define CREDIMUS_UNIT_SIZE       33
 #define CREDIMUS_NUMBER_SIZE     25
 #define CREDIMUS_NAME_SIZE       65
+#define CREDIMUS_TOPIC_SIZE      33
+
+/* Scratch memory that is enough for any certificate. */
+#define CREDIMUS_SCRATCH_SIZE 1048576
 
 #define CREDIMUS_HYPOTHESES_MAX 64
 
@@ -57,7 +61,7 @@ struct credimus_belief {
 /* The results of credimus_judge, and the exit statuses of `credimus verify`. */
 #define CREDIMUS_HOLDS      0 /* valid, and meets the policy */
 #define CREDIMUS_INVALID    1 /* invalid: trust nothing in it */
-#define CREDIMUS_MISUSE     2 /* not checked: the genesis, roster or policy is invalid */
+#define CREDIMUS_MISUSE     2 /* not checked: the genesis, roster or policy is invalid, or the format too new */
 #define CREDIMUS_UNEXPECTED 3 /* valid, but does not meet the policy */
 
 /* Your requirements beyond the group's own rules. A zeroed policy requires nothing. */
@@ -76,12 +80,13 @@ struct credimus_policy {
 };
 
 /* Checks a certificate against the genesis and the policy, and returns one of the four results above. `verdict` is
- * written only for CREDIMUS_HOLDS. A valid certificate for a family gives CREDIMUS_UNEXPECTED.
+ * written only for CREDIMUS_HOLDS. A valid certificate for a family, a list or an absence gives
+ * CREDIMUS_UNEXPECTED.
  *
- * `certificate`  the whole file, at most 1 MiB
+ * `certificate`  the whole file
  * `genesis`      in canonical CBOR; see credimus_genesis_read
  * `policy`       may be NULL
- * `scratch`      at least certificate_size bytes, used only during the call
+ * `scratch`      certificate_size or CREDIMUS_SCRATCH_SIZE bytes, whichever is less; used only during the call
  * `step`         receives the condition that failed, as a static string; may be NULL */
 int credimus_judge(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis, size_t genesis_size,
                    const struct credimus_policy *policy, void *scratch, size_t scratch_size,
@@ -108,6 +113,78 @@ int credimus_judge_belief(const uint8_t *certificate, size_t certificate_size, c
 int credimus_verify(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis, size_t genesis_size,
                     const char *expect, void *scratch, size_t scratch_size, struct credimus_verdict *verdict,
                     const char **step);
+
+/* What a certificate can prove. */
+#define CREDIMUS_BELIEF  0 /* the group's belief about a question, or about a subject of a topic */
+#define CREDIMUS_ABSENCE 1 /* a topic has no verdict and no dispute on a subject */
+#define CREDIMUS_LIST    2 /* these are all of a topic's verdicts and disputes */
+
+/* A further result, of credimus_judge_claim only: the certificate may be valid, but it takes a newer release or a
+ * later roster to tell. */
+#define CREDIMUS_NOT_CHECKED 4
+
+/* What a certificate has to prove. A zeroed demand accepts any belief. */
+struct credimus_demand {
+    struct credimus_policy policy; /* of these, an absence or a list can meet only the threshold */
+    const char *topic;             /* NULL: any or none for a belief, and otherwise "threats" */
+    /* NULL: any, which an absence does not allow. It is compared byte by byte, so spell it as the group does (see
+     * `credimus lookup`): any other spelling is absent from every list. */
+    const char *subject;
+    const uint8_t *question; /* its id of 16 bytes, or NULL */
+    uint64_t not_before_us;  /* the least as_of_us */
+    uint32_t kind;           /* CREDIMUS_BELIEF, CREDIMUS_ABSENCE or CREDIMUS_LIST */
+    uint32_t min_support;    /* above 0, only a decided question passes */
+};
+
+/* What decides a question besides its evidence. Amounts are in 1e-9 nat or, for a number, in its last decimal. */
+struct credimus_terms {
+    int64_t prior[CREDIMUS_HYPOTHESES_MAX];
+    int64_t cap;
+    int64_t decide_at;
+    uint64_t window_us;
+    uint64_t deadline_us;
+    uint64_t lifetime_us;
+    uint32_t rho_thousandths;
+    uint32_t min_margin;
+    uint32_t min_support;
+    uint32_t min_contributors; /* 0: a quorum */
+};
+
+/* A position in a verified list. It points into the certificate, which must stay as it is. */
+struct credimus_list {
+    const uint8_t *rest;
+    size_t size;
+};
+
+struct credimus_claim {
+    /* An absence or a list has only the hypotheses, the absent subject, and the verdict's fields from `signers` on. */
+    struct credimus_belief belief;
+    struct credimus_terms terms;
+    struct credimus_list list; /* empty unless it is a list */
+    const char *marking;       /* the topic's TLP level: "green", "amber", "amber+strict" or "red"; or NULL; static */
+    uint64_t as_of_us;         /* the time up to which the claim is known to hold */
+    uint32_t has_terms;        /* 0: the record is from before rules 5, and has neither terms nor support */
+    uint32_t support;          /* the fewest members without whose reports the lead would not suffice */
+    uint32_t is_disputed;      /* it would be listed without the members who object */
+    char topic[CREDIMUS_TOPIC_SIZE];
+};
+
+/* Like credimus_judge_belief, for every kind of claim. `demand` may be NULL. */
+int credimus_judge_claim(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis,
+                         size_t genesis_size, const uint8_t *roster, size_t roster_size,
+                         const struct credimus_demand *demand, void *scratch, size_t scratch_size,
+                         struct credimus_claim *claim, const char **fault);
+
+/* A subject is listed if its outcome is 0 and it is not disputed. */
+struct credimus_entry {
+    uint32_t outcome; /* the index of a hypothesis */
+    uint32_t support; /* if it is disputed, without the objections */
+    uint32_t is_disputed;
+    char subject[CREDIMUS_SUBJECT_SIZE];
+};
+
+/* Returns 1 with the next entry, in the order of the subjects' hashes, or 0 after the last. */
+int credimus_list_next(struct credimus_list *list, struct credimus_entry *entry);
 
 /* A buffer of this size holds the canonical form of any genesis. */
 #define CREDIMUS_GENESIS_SIZE 26880

@@ -28,7 +28,7 @@ cmd_library_sources = files(
   'import/import.c', 'import/past.c', 'import/tally.c', 'import/telling.c', 'import/upload.c',
   # Fetch certificates and proofs, and verify them offline.
   'verify/certificate.c', 'verify/pinned.c', 'verify/proof.c', 'verify/roster.c', 'verify/signers.c',
-  'verify/verify.c',
+  'verify/shown.c', 'verify/verify.c',
   # Write block lists, and compare their sources.
   'lists/list_output.c',
   # Read, back up, restore and refound a ledger.

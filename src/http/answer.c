@@ -114,6 +114,10 @@ struct MHD_Response *answer_response(struct text *text, const char *type, const 
         return NULL;
     }
     *text = (struct text){0};
+    return answer_describe(response, type, tag);
+}
+
+struct MHD_Response *answer_describe(struct MHD_Response *response, const char *type, const char *tag) {
     const char *policy = page_policy(type);
     if (answer_add_header(response, MHD_HTTP_HEADER_CONTENT_TYPE, type) && answer_add_common_headers(response, tag) &&
         (policy == NULL || answer_add_header(response, "Content-Security-Policy", policy)))

@@ -1,20 +1,78 @@
-/* Certificates (docs/protocol.md 6): the files that prove a belief or a calibration offline, and which heights were
- * certified lately. */
+/* Certificates (docs/protocol.md 6): the files that prove a belief, a calibration or a list offline, and which heights
+ * were certified lately. */
 #include <inttypes.h>
+#include <stdlib.h>
 
 #include "api/render.h"
+#include "base/num.h"
+#include "exchange/subject.h"
 #include "http/resource.h"
+#include "wire/certificate.h"
+
+/* A list may have to wait for its turn to be copied, and then for its certificate. */
+enum { CERTIFICATES_LIST_WAIT_MS = 2 * HTTP_READ_WAIT_MS };
+
+static const char certificates_type[] = "text/plain; charset=utf-8";
 
 static void answer_file(struct request *request, struct slice file) {
     struct text text = {0};
     text_put(&text, file.data, file.bytes);
-    answer_text(request, MHD_HTTP_OK, "text/plain; charset=utf-8", &text);
+    answer_text(request, MHD_HTTP_OK, certificates_type, &text);
+}
+
+/* What the response with a list owns. */
+struct certificates_download {
+    struct http_list *list;
+    uint8_t file[];
+};
+
+void http_list_release(struct http_list *list) {
+    if (list != NULL && --list->holders == 0) free(list);
+}
+
+static void certificates_end_download(void *context) {
+    struct certificates_download *download = context;
+    http_list_release(download->list);
+    free(download);
+}
+
+/* NULL if memory runs out. */
+static struct MHD_Response *certificates_begin_download(struct slice file, struct http_list *list, const char *tag) {
+    struct certificates_download *download = malloc(sizeof *download + file.bytes);
+    if (download == NULL) return NULL;
+    download->list = list;
+    list->holders++;
+    memcpy(download->file, file.data, file.bytes);
+    size_t at = certificate_entries_offset(file);
+    const struct MHD_IoVec parts[] = {
+        {download->file, at}, {list->lines, list->bytes}, {download->file + at, file.bytes - at}};
+    struct MHD_Response *response =
+        MHD_create_response_from_iovec(parts, sizeof parts / sizeof *parts, certificates_end_download, download);
+    if (response != NULL) return answer_describe(response, certificates_type, tag);
+    certificates_end_download(download);
+    return NULL;
+}
+
+/* The file has the root of the entries, so its hash is a tag for them too. */
+static void certificates_answer_list(struct request *request, const struct http_certificate *certificate) {
+    char tag[ANSWER_TAG_BYTES];
+    answer_tag(certificate->file, tag);
+    struct ready *ready = ready_make(certificates_begin_download(certificate->file, certificate->list, tag), tag);
+    if (ready != NULL)
+        answer_ready(request, ready);
+    else
+        answer_status(request, STATUS_BUSY, NULL);
+    ready_release(ready);
 }
 
 /* A certificate chains back to the genesis, so it needs the handover of every finished epoch. */
 void certificates_answer_failed(struct request *request, enum status status) {
     struct refusal refusal;
     uint64_t epoch;
+    if (status == STATUS_NOT_FINAL && machine_height(http_machine(request->http)) == 0) {
+        answer_sentence(request, status, "the group has signed nothing yet; its first report will change that");
+        return;
+    }
     if (status != STATUS_NOT_FINAL || !proposals_lack_handover(request->http, &epoch)) {
         answer_status(request, status, NULL);
         return;
@@ -26,19 +84,44 @@ void certificates_answer_failed(struct request *request, enum status status) {
     answer_refusal(request, &refusal);
 }
 
-void certificates_handle_question(struct request *request) {
+/* A caller sees all that was executed when it asked. Once its time is up, the newest certified height will do. */
+static void certificates_answer_claim(struct request *request, struct http_claim claim, uint64_t wait_ms) {
     const struct http_backend *backend = http_backend(request->http);
-    struct machine *machine = http_machine(request->http);
-    struct slice file;
-    uint64_t index;
-    enum status status = machine_find_question(machine, &request->id, &index);
-    if (status == STATUS_OK) status = backend->certificate(backend->context, index, &file);
-    if (status == STATUS_NOT_FINAL && waiting_add(request, HTTP_READ_WAIT_MS)) return;
-    if (status != STATUS_OK) {
+    struct http_certificate certificate;
+    if (!request->is_waiting) request->asked_height = machine_height(http_machine(request->http));
+    claim.since = request->asked_height;
+    claim.may_wait = !request->is_late;
+    if (request->is_late) claim.since = num_min_u64(claim.since, http_certified_height(request->http));
+    enum status status = backend->certificate(backend->context, &claim, &certificate);
+    if (status == STATUS_NOT_FINAL && waiting_add(request, wait_ms)) return;
+    if (status != STATUS_OK)
         certificates_answer_failed(request, status);
+    else if (certificate.list != NULL)
+        certificates_answer_list(request, &certificate);
+    else
+        answer_file(request, certificate.file);
+}
+
+void certificates_handle_question(struct request *request) {
+    certificates_answer_claim(request, (struct http_claim){.question = request->id}, HTTP_READ_WAIT_MS);
+}
+
+void certificates_handle_topic(struct request *request) {
+    struct http_claim claim = {.name.topic = slice_of_text(request->topic)};
+    struct machine_topic topic;
+    struct subject subject;
+    if (!topics_find_named(request, &topic)) return;
+    if (request->subject == NULL) {
+        certificates_answer_claim(request, claim, CERTIFICATES_LIST_WAIT_MS);
         return;
     }
-    answer_file(request, file);
+    subject_of(slice_of_text(request->subject), &subject);
+    claim.name.text = subject_text(&subject);
+    if (subject.bytes > 0)
+        certificates_answer_claim(request, claim, HTTP_READ_WAIT_MS);
+    else
+        answer_sentence(request, STATUS_BAD_FORMAT,
+                        "subject: expected text that is not blank; leave it out for the whole list");
 }
 
 /* The index of the family that the path names, once it is closed. */

@@ -70,6 +70,28 @@ struct http_entry {
     enum cose_algorithm algorithm;
 };
 
+/* What a certificate is to prove. */
+struct http_claim {
+    struct item_subject name;    /* a topic's list, or what it has on one subject */
+    struct question_id question; /* if there is no topic */
+    uint64_t since;              /* the lowest height that will do */
+    bool may_wait;               /* the caller will ask again */
+};
+
+/* The entry lines of a list, on the heap, shared by the member and by all answers that are sending them. */
+struct http_list {
+    uint32_t holders;
+    size_t bytes;
+    uint8_t lines[];
+};
+/* One holder less; the last one frees it. NULL is ignored. */
+void http_list_release(struct http_list *list);
+
+struct http_certificate {
+    struct slice file;      /* without entries */
+    struct http_list *list; /* NULL unless it proves one */
+};
+
 /* How much history the ledger holds. */
 struct http_kept {
     uint64_t from;           /* the first height whose block and batches are kept */
@@ -115,9 +137,10 @@ struct http_backend {
                         uint32_t *ret_hypothesis);
     /* The certificate file of a family, by its index; as below. */
     enum status (*certificate_family)(void *context, uint32_t family, struct slice *ret_file);
-    /* The certificate file of a question, by its index in the order of creation. `ret_file` is borrowed until the
-     * next call. STATUS_NOT_FINAL: no certificate covers it yet. */
-    enum status (*certificate)(void *context, uint64_t question, struct slice *ret_file);
+    /* A certificate, borrowed until the next call. STATUS_NOT_FINAL: ask again when a newer height is certified.
+     * STATUS_BUSY: too many lists are being sent. STATUS_TOO_LARGE: no verifier would read this list. */
+    enum status (*certificate)(void *context, const struct http_claim *claim,
+                               struct http_certificate *ret_certificate);
     /* A receipt (docs/receipts.md) and the entry that it is about; both are borrowed until the next call. NULL: this
      * member makes none. STATUS_TOO_EARLY: the question has no verdict. STATUS_NOT_FOUND: no such batch is executed.
      * STATUS_NOT_FINAL: no certified checkpoint covers it yet. */

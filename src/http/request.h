@@ -127,6 +127,7 @@ struct request {
     bool is_long_read; /* it waits for its next portion */
     bool has_begun;    /* its first portion is done */
     uint64_t deadline_ms;
+    uint64_t asked_height; /* the newest executed one when it asked for a certificate */
     struct request *next;
     struct request *previous;
     struct submission submission;
@@ -145,6 +146,8 @@ void answer_problem(struct request *request, const struct refusal *refusal, stru
 void answer_ready(struct request *request, struct ready *ready);
 /* Consumes the text. NULL if memory runs out. */
 struct MHD_Response *answer_response(struct text *text, const char *type, const char *tag);
+/* Adds the headers of every answer. If memory runs out, it destroys the response and returns NULL. */
+struct MHD_Response *answer_describe(struct MHD_Response *response, const char *type, const char *tag);
 void answer_tag(struct slice text, char ret_tag[ANSWER_TAG_BYTES]);
 void answer_refusal(struct request *request, const struct refusal *refusal);
 void answer_status(struct request *request, enum status status, const char *what);

@@ -91,6 +91,7 @@ void reads_handle_ready(struct request *request);
 
 /* certificates.c, history.c, problems.c, proofs.c, stream.c: the reads of their resources. */
 void certificates_handle_question(struct request *request);
+void certificates_handle_topic(struct request *request);
 void certificates_handle_family(struct request *request);
 void certificates_handle_list(struct request *request);
 /* Says why there is no certificate. */

@@ -66,6 +66,8 @@ const struct route routes[] = {
     {"GET", "/v1/certificates/{question}", ROLE_READ, .handle = certificates_handle_question, .keys = {key_question}},
     {"GET", "/v1/certificates/families/{+family}", ROLE_READ, .handle = certificates_handle_family,
         .keys = {key_family}},
+    {"GET", "/v1/topics/{topic}/certificate", ROLE_READ, .handle = certificates_handle_topic,
+        .keys = {key_topic}, .arguments = {{"subject", &argument_subject, NULL}}},
     {"GET", "/v1/receipts/{+entry}", ROLE_READ, .handle = receipts_handle,
         .keys = {key_receipt}, .arguments = {{"alg", &argument_algorithm, NULL}}},
     {"GET", "/v1/proofs", ROLE_READ, .handle = proofs_handle_list, .arguments = {ROUTE_PAGED("1000")}},

@@ -44,12 +44,16 @@ static enum status put_handovers(const struct replica_storage *storage, const st
                                  uint8_t *scratch, size_t scratch_bytes) {
     uint64_t epoch = machine_roster(beginning->machine)->epoch;
     if (epoch == 0) return STATUS_OK;
-    struct certificate *certificate = malloc(sizeof *certificate);
+    struct certificate *certificate = calloc(1, sizeof *certificate);
     CHECK(certificate != NULL);
     enum status status = certificate_read(beginning->certificate, scratch, scratch_bytes, certificate);
-    if (status == STATUS_OK && epoch > certificate->handovers_count) status = STATUS_WRONG_EPOCH;
-    for (uint32_t i = 0; status == STATUS_OK && i < epoch; i++)
-        storage->persist_epoch(storage->context, i, 0, certificate->handovers[i], slice_of(NULL, 0));
+    if (status == STATUS_OK && (certificate->first_epoch > 0 || epoch > certificate->handovers_count))
+        status = STATUS_WRONG_EPOCH;
+    struct slice rest = certificate->handovers, handover;
+    for (uint64_t i = 0; status == STATUS_OK && i < epoch; i++) {
+        MUST(certificate_next_handover(certificate, &rest, &handover));
+        storage->persist_epoch(storage->context, i, 0, handover, slice_of(NULL, 0));
+    }
     free(certificate);
     return status;
 }

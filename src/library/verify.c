@@ -18,6 +18,11 @@ _Static_assert(CREDIMUS_GENESIS_SIZE == GENESIS_BYTES_MAX, "any genesis fits");
 _Static_assert(CREDIMUS_OPEN == (int)QUESTION_OPEN, "the public number is the record's");
 _Static_assert(CREDIMUS_DECIDED == (int)QUESTION_DECIDED, "the public number is the record's");
 _Static_assert(CREDIMUS_UNDECIDED == (int)QUESTION_UNDECIDED, "the public number is the record's");
+_Static_assert(CREDIMUS_TOPIC_SIZE == TOPIC_NAME_BYTES_MAX + 1, "any topic fits");
+_Static_assert(CREDIMUS_SCRATCH_SIZE == CERTIFICATE_BYTES_MAX, "it is what certificate_read asks for");
+_Static_assert(CREDIMUS_BELIEF == (int)WANTED_BELIEF && CREDIMUS_ABSENCE == (int)WANTED_ABSENCE &&
+                   CREDIMUS_LIST == (int)WANTED_LIST,
+               "the public numbers are the policy's");
 
 /* State shared by all entry points. */
 struct judging {
@@ -28,6 +33,7 @@ struct judging {
     const char *step;
     const char *fault; /* the same step, worded as an error */
     int answer;        /* CREDIMUS_HOLDS and so on */
+    bool is_unchecked; /* a CREDIMUS_MISUSE that is not the caller's fault */
 };
 
 static void library_copy_text(char *to, size_t size, struct slice text) {
@@ -64,11 +70,49 @@ static void verify_fill_belief(struct credimus_belief *belief, const struct judg
         library_copy_text(belief->hypotheses[i], sizeof belief->hypotheses[i], record->hypotheses[i]);
         belief->log_odds[i] = record->log_odds[i];
     }
-    library_copy_text(belief->subject, sizeof belief->subject, record->about.subject);
+    library_copy_text(belief->subject, sizeof belief->subject, judging->result.subject);
     if (!record->about.is_number) return;
     struct writer tolerance = writer_of((uint8_t *)belief->tolerance, ABOUT_VALUE_BYTES_MAX);
     about_put_value(&tolerance, &record->about, record->tolerance);
     library_copy_text(belief->unit, sizeof belief->unit, record->about.unit);
+}
+
+static void library_fill_terms(struct credimus_terms *to, const struct terms *terms, uint64_t lifetime_us) {
+    *to = (struct credimus_terms){
+        .cap = terms->cap,
+        .decide_at = terms->decide_at,
+        .window_us = terms->window_us,
+        .deadline_us = terms->deadline_us,
+        .lifetime_us = lifetime_us,
+        .rho_thousandths = terms->rho_thousandths,
+        .min_margin = terms->min_margin,
+        .min_support = terms->min_support,
+        .min_contributors = terms->min_contributors,
+    };
+    memcpy(to->prior, terms->prior, sizeof to->prior);
+}
+
+static void library_fill_claim(struct credimus_claim *claim, const struct judging *judging) {
+    const struct verify_result *result = &judging->result;
+    const struct topic_terms *topic = &result->topic.terms;
+    *claim = (struct credimus_claim){
+        .list = {result->entries.data, result->entries.bytes},
+        .marking = result->has_topic ? marking_names[topic->marking] : NULL,
+        .as_of_us = result->as_of_us,
+        .has_terms = result->has_topic || result->belief.has_terms,
+        .support = result->belief.support,
+        .is_disputed = result->belief.is_disputed,
+    };
+    verify_fill_belief(&claim->belief, judging);
+    library_copy_text(claim->topic, sizeof claim->topic, result->topic_name);
+    if (verify_has_belief(result)) {
+        library_fill_terms(&claim->terms, &result->belief.terms, result->belief.about.lifetime_us);
+        return;
+    }
+    library_fill_terms(&claim->terms, &topic->terms, topic->lifetime_us);
+    claim->belief.hypotheses_count = topic->hypotheses_count;
+    for (uint32_t i = 0; i < topic->hypotheses_count; i++)
+        library_copy_text(claim->belief.hypotheses[i], CREDIMUS_HYPOTHESIS_SIZE, topic->hypotheses[i]);
 }
 
 static enum status library_take_probability(const char *text, int64_t *ret_probability) {
@@ -90,19 +134,40 @@ static enum status library_take_policy(const struct credimus_policy *policy, str
     return threshold_check(ret_policy->threshold);
 }
 
+static enum status library_take_demand(const struct credimus_demand *demand, struct verify_policy *policy) {
+    if (demand->kind > CREDIMUS_LIST || (demand->kind == CREDIMUS_ABSENCE && demand->subject == NULL))
+        return STATUS_BAD_VALUE;
+    policy->wanted = (enum verify_wanted)demand->kind;
+    if (demand->kind != CREDIMUS_BELIEF) policy->topic = slice_of_text(TOPIC_THREATS);
+    if (demand->topic != NULL) policy->topic = slice_of_text(demand->topic);
+    if (demand->subject != NULL) policy->subject = slice_of_text(demand->subject);
+    if (demand->question != NULL) policy->question = slice_of(demand->question, QUESTION_ID_BYTES);
+    policy->min_support = demand->min_support;
+    policy->not_before_us = demand->not_before_us;
+    return STATUS_OK;
+}
+
+static struct credimus_demand library_demand_of(const struct credimus_policy *policy) {
+    struct credimus_demand demand = {.kind = CREDIMUS_BELIEF};
+    if (policy != NULL) demand.policy = *policy;
+    return demand;
+}
+
 /* `roster` is an optional roster file. */
 static enum status library_verify(struct judging *judging, struct slice certificate, struct slice genesis,
-                                  struct slice roster, const struct credimus_policy *policy, void *scratch,
+                                  struct slice roster, struct credimus_demand demand, void *scratch,
                                   size_t scratch_size) {
-    static const struct credimus_policy none;
     enum verify_step failed;
     judging->answer = CREDIMUS_MISUSE;
+    judging->is_unchecked = false;
     judging->step = "the genesis has its form";
     judging->fault = "the genesis is damaged";
     TRY(genesis_read(genesis, &judging->genesis));
     judging->step = "the policy asks for what can be";
     judging->fault = "a probability must be from 0 to 1, and a threshold above 2/3 and at most 1";
-    TRY(library_take_policy(policy != NULL ? policy : &none, &judging->policy));
+    TRY(library_take_policy(&demand.policy, &judging->policy));
+    judging->fault = "ask for a belief, a list, or the absence of a subject that you name";
+    TRY(library_take_demand(&demand, &judging->policy));
     if (roster.data != NULL) {
         judging->step = "the roster is one of this group";
         judging->fault = "the roster is damaged or belongs to another group";
@@ -113,6 +178,8 @@ static enum status library_verify(struct judging *judging, struct slice certific
                                             &judging->result, &failed);
     judging->step = verify_step_text(failed);
     judging->fault = verify_step_fault(failed);
+    judging->is_unchecked = verify_step_is_unchecked(failed);
+    if (judging->is_unchecked) return status;
     judging->answer = verify_step_is_policy(failed) ? CREDIMUS_UNEXPECTED : CREDIMUS_INVALID;
     if (status != STATUS_OK) return status;
     judging->answer = CREDIMUS_HOLDS;
@@ -129,7 +196,7 @@ int credimus_judge(const uint8_t *certificate, size_t certificate_size, const ui
     struct judging judging;
     enum status status =
         library_verify(&judging, slice_of(certificate, certificate_size), slice_of(genesis, genesis_size),
-                       slice_of(NULL, 0), policy, scratch, scratch_size);
+                       slice_of(NULL, 0), library_demand_of(policy), scratch, scratch_size);
     if (step != NULL) *step = judging.step;
     if (status == STATUS_OK) library_fill_verdict(verdict, &judging);
     return judging.answer;
@@ -143,11 +210,19 @@ int credimus_judge_by_roster(const uint8_t *certificate, size_t certificate_size
     static const uint8_t none[1];
     struct slice file = roster != NULL ? slice_of(roster, roster_size) : slice_of(none, 0);
     struct judging judging;
-    enum status status = library_verify(&judging, slice_of(certificate, certificate_size),
-                                        slice_of(genesis, genesis_size), file, policy, scratch, scratch_size);
+    enum status status =
+        library_verify(&judging, slice_of(certificate, certificate_size), slice_of(genesis, genesis_size), file,
+                       library_demand_of(policy), scratch, scratch_size);
     if (step != NULL) *step = judging.step;
     if (status == STATUS_OK) library_fill_verdict(verdict, &judging);
     return judging.answer;
+}
+
+static const char *library_fault(const struct judging *judging, struct slice certificate, void *scratch,
+                                 size_t scratch_size) {
+    bool is_foreign = judging->answer == CREDIMUS_INVALID &&
+                      verify_is_foreign(certificate, &judging->genesis, scratch, scratch_size);
+    return is_foreign ? "it belongs to another group" : judging->fault;
 }
 
 int credimus_judge_belief(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis,
@@ -157,13 +232,36 @@ int credimus_judge_belief(const uint8_t *certificate, size_t certificate_size, c
     struct judging judging;
     enum status status =
         library_verify(&judging, slice_of(certificate, certificate_size), slice_of(genesis, genesis_size),
-                       slice_of(roster, roster_size), policy, scratch, scratch_size);
-    if (judging.answer == CREDIMUS_INVALID &&
-        verify_is_foreign(slice_of(certificate, certificate_size), &judging.genesis, scratch, scratch_size))
-        judging.fault = "it belongs to another group";
-    if (status != STATUS_OK && fault != NULL) *fault = judging.fault;
+                       slice_of(roster, roster_size), library_demand_of(policy), scratch, scratch_size);
+    if (status != STATUS_OK && fault != NULL)
+        *fault = library_fault(&judging, slice_of(certificate, certificate_size), scratch, scratch_size);
     if (status == STATUS_OK) verify_fill_belief(belief, &judging);
     return judging.answer;
+}
+
+int credimus_judge_claim(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis,
+                         size_t genesis_size, const uint8_t *roster, size_t roster_size,
+                         const struct credimus_demand *demand, void *scratch, size_t scratch_size,
+                         struct credimus_claim *claim, const char **fault) {
+    const struct slice file = slice_of(certificate, certificate_size);
+    struct judging judging;
+    enum status status =
+        library_verify(&judging, file, slice_of(genesis, genesis_size), slice_of(roster, roster_size),
+                       demand != NULL ? *demand : library_demand_of(NULL), scratch, scratch_size);
+    if (status != STATUS_OK && fault != NULL) *fault = library_fault(&judging, file, scratch, scratch_size);
+    if (status == STATUS_OK) library_fill_claim(claim, &judging);
+    return judging.is_unchecked ? CREDIMUS_NOT_CHECKED : judging.answer;
+}
+
+int credimus_list_next(struct credimus_list *list, struct credimus_entry *entry) {
+    struct slice rest = slice_of(list->rest, list->size), text;
+    struct list_entry read;
+    if (certificate_next_entry(&rest, &text, &read) != STATUS_OK) return 0;
+    *list = (struct credimus_list){rest.data, rest.bytes};
+    *entry =
+        (struct credimus_entry){.outcome = read.outcome, .support = read.support, .is_disputed = read.is_disputed};
+    library_copy_text(entry->subject, sizeof entry->subject, read.subject);
+    return 1;
 }
 
 int credimus_verify(const uint8_t *certificate, size_t certificate_size, const uint8_t *genesis, size_t genesis_size,
@@ -173,7 +271,7 @@ int credimus_verify(const uint8_t *certificate, size_t certificate_size, const u
     struct judging judging;
     enum status status =
         library_verify(&judging, slice_of(certificate, certificate_size), slice_of(genesis, genesis_size),
-                       slice_of(NULL, 0), &policy, scratch, scratch_size);
+                       slice_of(NULL, 0), library_demand_of(&policy), scratch, scratch_size);
     if (step != NULL) *step = judging.step;
     if (status == STATUS_OK) library_fill_verdict(verdict, &judging);
     return (int)status;

@@ -1,15 +1,34 @@
 /* Certificate files (docs/formats.md): the belief, its position in the log or in the state, and the signed checkpoint.
  *
  * A verdict is a leaf of the log, so any later certificate covers it; so is the calibration of a family. The belief of
- * an open question is a leaf of the state, and a verifier takes only the state of the certified height itself: so it is
- * captured at every height for a while after it was asked for, and the file is made when one of them is certified.
+ * an open question, a subject or a list is part of the state, and a verifier takes only the state of the certified
+ * height itself: so it is captured when it is asked for, and the file is made when that height is certified. If
+ * certification skips the height, the waiting caller's next attempt captures it again.
  *
  * No file is served before its step is durable, or our signature would leave before the signed data is stored. */
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/check.h"
+#include "crypto/sha256.h"
+#include "machine/topic_reads.h"
 #include "node/state.h"
+
+/* Longer than a caller waits and then takes to try again. */
+enum { WANTED_KEPT_US = 10 * 1000000 };
+
+/* A claim that somebody waits for. Both lists are held. */
+struct wanted {
+    struct hash key;
+    uint64_t asked_us;
+    bool is_served; /* since the last capture, so the slot may be reused */
+    struct certificate_capture capture;
+    struct http_list *capture_list;
+    uint64_t file_height; /* 0: no file yet */
+    uint8_t *file;
+    size_t file_bytes;
+    struct http_list *file_list;
+};
 
 /* Source and buffers for a file. */
 struct making {
@@ -32,71 +51,144 @@ static enum status certificate_make_file(struct node *node, const struct certifi
     return STATUS_OK;
 }
 
-static enum status take_capture(struct node *node, uint64_t question, struct certificate_capture **ret_capture) {
-    *ret_capture = &node->captures[node->captures_next++ % CAPTURES_MAX];
-    return replica_capture(node->replica, question, *ret_capture);
+/* `ret_list` is borrowed, and NULL unless the claim is a list. */
+static enum status certificate_capture_claim(struct node *node, const struct http_claim *claim,
+                                             struct certificate_capture *ret_capture, struct http_list **ret_list) {
+    const struct machine *machine = replica_machine(node->replica);
+    uint64_t index;
+    *ret_list = NULL;
+    if (claim->name.topic.bytes == 0) {
+        TRY(machine_find_question(machine, &claim->question, &index));
+        return replica_capture(node->replica, index, ret_capture);
+    }
+    if (claim->name.text.bytes == 0)
+        TRY(list_copies_get(&node->lists, machine, claim->name.topic, claim->may_wait, ret_list));
+    return replica_capture_topic(node->replica, &claim->name, ret_capture);
 }
 
-static struct wanted *wanted_of(struct node *node, uint64_t question) {
-    for (uint32_t i = 0; i < WANTED_MAX; i++) {
-        if (node->wanted[i].used && node->wanted[i].question == question) return &node->wanted[i];
-    }
-    struct wanted *wanted = &node->wanted[node->wanted_next++ % WANTED_MAX];
-    free(wanted->file);
-    *wanted = (struct wanted){.used = true, .question = question};
-    return wanted;
+static void wanted_hold(struct http_list **held, struct http_list *list) {
+    if (list != NULL) list->holders++;
+    http_list_release(*held);
+    *held = list;
 }
 
-/* Captures the requested beliefs at the height just executed. */
-void node_certificate_executed(struct node *node) {
-    uint64_t height = machine_height(replica_machine(node->replica));
+static void wanted_drop(struct wanted **slot) {
+    if (*slot == NULL) return;
+    http_list_release((*slot)->capture_list);
+    http_list_release((*slot)->file_list);
+    free((*slot)->file);
+    free(*slot);
+    *slot = NULL;
+}
+
+static struct hash wanted_key(const struct http_claim *claim) {
+    struct sha256 sha256;
+    struct hash key;
+    sha256_begin(&sha256);
+    sha256_add(&sha256, claim->question.bytes, QUESTION_ID_BYTES);
+    sha256_add(&sha256, claim->name.topic.data, claim->name.topic.bytes);
+    sha256_add(&sha256, "/", 1);
+    sha256_add(&sha256, claim->name.text.data, claim->name.text.bytes);
+    sha256_end(&sha256, &key);
+    return key;
+}
+
+/* NULL while all slots are awaited: taking one away could starve every caller. */
+static struct wanted *wanted_of(struct node *node, const struct http_claim *claim) {
+    const struct hash key = wanted_key(claim);
+    struct wanted **slot = NULL;
     for (uint32_t i = 0; i < WANTED_MAX; i++) {
-        struct certificate_capture *ignored;
-        if (!node->wanted[i].used || node->wanted[i].until_height < height) continue;
-        if (take_capture(node, node->wanted[i].question, &ignored) != STATUS_OK) node->wanted[i].used = false;
+        struct wanted *wanted = node->wanted[i];
+        if (wanted != NULL && hash_equal(&wanted->key, &key)) return wanted;
+        if (wanted == NULL || (slot == NULL && wanted->is_served)) slot = &node->wanted[i];
     }
+    if (slot == NULL) return NULL;
+    wanted_drop(slot);
+    *slot = calloc(1, sizeof **slot);
+    CHECK(*slot != NULL);
+    (*slot)->key = key;
+    return *slot;
+}
+
+static void wanted_make_file(struct node *node, struct wanted *wanted) {
+    struct slice file;
+    if (certificate_make_file(node, &wanted->capture, 0, &file) != STATUS_OK) return;
+    uint8_t *copy = realloc(wanted->file, file.bytes);
+    CHECK(copy != NULL);
+    memcpy(copy, file.data, file.bytes);
+    wanted->file = copy;
+    wanted->file_bytes = file.bytes;
+    wanted->file_height = wanted->capture.height;
+    wanted_hold(&wanted->file_list, wanted->capture_list);
 }
 
 /* Turns the captures of a newly certified height into files. */
 void node_certificate_certified(struct node *node, uint64_t height) {
-    for (uint32_t i = 0; i < CAPTURES_MAX; i++) {
-        struct certificate_capture *c = &node->captures[i];
-        struct slice file;
-        if (height == 0 || c->height != height || certificate_make_file(node, c, 0, &file) != STATUS_OK) continue;
-        struct wanted *wanted = wanted_of(node, c->question);
-        uint8_t *copy = realloc(wanted->file, file.bytes);
-        CHECK(copy != NULL);
-        memcpy(copy, file.data, file.bytes);
-        wanted->file = copy;
-        wanted->file_bytes = file.bytes;
-        wanted->file_height = height;
+    for (uint32_t i = 0; i < WANTED_MAX; i++) {
+        struct wanted *wanted = node->wanted[i];
+        if (wanted == NULL) continue;
+        if (node_now(node).mono_us > wanted->asked_us + WANTED_KEPT_US)
+            wanted_drop(&node->wanted[i]);
+        else if (wanted->capture.height == height)
+            wanted_make_file(node, wanted);
     }
+    list_copies_expire(&node->lists);
 }
 
-enum status node_certificate(void *context, uint64_t question, struct slice *ret_file) {
-    struct node *node = context;
-    const struct machine *machine = replica_machine(node->replica);
-    struct record_belief belief;
-    struct replica_status status;
-    uint64_t leaf;
-    TRY(machine_belief_at(machine, question, &belief));
-    replica_status(node->replica, &status);
-    if (status.certified_height != node->certified_height) return STATUS_NOT_FINAL;
-    if (machine_verdict_index(machine, question, &leaf) == STATUS_OK)
-        return certificate_make_file(node, NULL, leaf, ret_file);
-    struct certificate_capture *c;
-    if (status.certified_height == machine_height(machine) && status.certified_height > 0) {
-        TRY(take_capture(node, question, &c));
-        return certificate_make_file(node, c, 0, ret_file);
-    }
-    struct wanted *wanted = wanted_of(node, question);
-    if (wanted->file_height != 0 && wanted->file_height == status.certified_height) {
-        *ret_file = slice_of(wanted->file, wanted->file_bytes);
+/* While execution is ahead of certification. */
+static enum status certificate_await(struct node *node, const struct http_claim *claim,
+                                     struct http_certificate *ret_certificate) {
+    struct wanted *wanted = wanted_of(node, claim);
+    struct http_list *list;
+    if (wanted == NULL) return STATUS_NOT_FINAL;
+    wanted->asked_us = node_now(node).mono_us;
+    bool is_pending = wanted->capture.height > node->certified_height;
+    if (wanted->file_height > 0 && wanted->file_height >= claim->since) {
+        wanted->is_served = !is_pending;
+        *ret_certificate = (struct http_certificate){slice_of(wanted->file, wanted->file_bytes), wanted->file_list};
         return STATUS_OK;
     }
-    wanted->until_height = machine_height(machine) + WANTED_HEIGHTS;
-    TRY(take_capture(node, question, &c));
+    if (is_pending) return STATUS_NOT_FINAL;
+    wanted_hold(&wanted->capture_list, NULL);
+    enum status status = certificate_capture_claim(node, claim, &wanted->capture, &list);
+    wanted->is_served = status != STATUS_OK;
+    if (status == STATUS_BUSY) {
+        /* Its own outdated list may be what takes the room. */
+        wanted->file_height = 0;
+        wanted_hold(&wanted->file_list, NULL);
+    }
+    TRY(status);
+    wanted_hold(&wanted->capture_list, list);
     return STATUS_NOT_FINAL;
+}
+
+/* `ret_leaf` is the place of a question's final verdict in the log, and otherwise 0. */
+static enum status certificate_find_claim(const struct machine *machine, const struct http_claim *claim,
+                                          uint64_t *ret_leaf) {
+    struct machine_topic topic;
+    uint64_t index;
+    *ret_leaf = 0;
+    if (claim->name.topic.bytes > 0) return machine_find_topic(machine, claim->name.topic, &topic);
+    TRY(machine_find_question(machine, &claim->question, &index));
+    enum status status = machine_verdict_index(machine, index, ret_leaf);
+    return status == STATUS_NOT_FOUND ? STATUS_OK : status;
+}
+
+enum status node_certificate(void *context, const struct http_claim *claim,
+                             struct http_certificate *ret_certificate) {
+    struct node *node = context;
+    const struct machine *machine = replica_machine(node->replica);
+    struct certificate_capture capture;
+    struct replica_status status;
+    uint64_t leaf;
+    TRY(certificate_find_claim(machine, claim, &leaf));
+    replica_status(node->replica, &status);
+    if (status.certified_height != node->certified_height) return STATUS_NOT_FINAL;
+    ret_certificate->list = NULL;
+    if (leaf > 0) return certificate_make_file(node, NULL, leaf, &ret_certificate->file);
+    if (status.certified_height < machine_height(machine)) return certificate_await(node, claim, ret_certificate);
+    TRY(certificate_capture_claim(node, claim, &capture, &ret_certificate->list));
+    return certificate_make_file(node, &capture, 0, &ret_certificate->file);
 }
 
 enum status node_certificate_family(void *context, uint32_t family, struct slice *ret_file) {
@@ -160,5 +252,6 @@ void node_kept(void *context, struct http_kept *ret_kept) {
 }
 
 void node_certificate_free(struct node *node) {
-    for (uint32_t i = 0; i < WANTED_MAX; i++) free(node->wanted[i].file);
+    for (uint32_t i = 0; i < WANTED_MAX; i++) wanted_drop(&node->wanted[i]);
+    list_copies_free(&node->lists);
 }

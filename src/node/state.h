@@ -9,6 +9,7 @@
 #include "ledger/snapshot.h"
 #include "node/cometbft/bridge.h"
 #include "node/config.h"
+#include "node/list_copies.h"
 #include "node/log.h"
 #include "node/notify.h"
 #include "node/turn.h"
@@ -23,17 +24,8 @@ struct outbox_frame {
     size_t bytes;
 };
 
-/* A question whose certificate was requested, and its newest file. */
-struct wanted {
-    bool used;
-    uint64_t question;
-    uint64_t until_height; /* captured at each height up to this one */
-    uint64_t file_height;  /* 0: no file yet */
-    uint8_t *file;
-    size_t file_bytes;
-};
-
-enum { CAPTURES_MAX = 64, WANTED_MAX = 16, WANTED_HEIGHTS = 64 };
+/* Different claims that can await their certificates together; more wait for a turn (certificate.c). */
+enum { WANTED_MAX = 128 };
 
 /* Progress in retiring the previous key (old_key.c); zeroed on rotation. */
 struct old_key {
@@ -99,10 +91,8 @@ struct node {
     bool takes_snapshots;
     struct arrival arrival;
 
-    struct certificate_capture captures[CAPTURES_MAX];
-    uint32_t captures_next;
-    struct wanted wanted[WANTED_MAX];
-    uint32_t wanted_next;
+    struct wanted *wanted[WANTED_MAX]; /* owned, or NULL */
+    struct list_copies lists;
     uint8_t *certificate; /* CERTIFICATE_BYTES_MAX */
     uint8_t *pieces;      /* decoded parts of it: records, note */
 };
@@ -189,14 +179,13 @@ void node_remove_ledger(const char *path);
 void node_arrival_free(struct node *node);
 
 /* certificate.c */
-enum status node_certificate(void *context, uint64_t question, struct slice *ret_file);
+enum status node_certificate(void *context, const struct http_claim *claim, struct http_certificate *ret_certificate);
 enum status node_certificate_family(void *context, uint32_t family, struct slice *ret_file);
 enum status node_receipt(void *context, const struct http_entry *entry, struct slice *ret_receipt,
                          struct slice *ret_entry); /* receipt.c */
 enum status node_snapshot(void *context, struct slice *ret_file);
 enum status node_snapshot_chunk(void *context, uint64_t height, uint64_t index, struct slice *ret_chunk);
 void node_kept(void *context, struct http_kept *ret_kept);
-void node_certificate_executed(struct node *node);
 /* snapshots.c: a height was executed. */
 void node_snapshot_executed(struct node *node);
 void node_certificate_certified(struct node *node, uint64_t height);

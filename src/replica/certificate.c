@@ -4,6 +4,8 @@
 #include "replica/certificate.h"
 
 #include "base/check.h"
+#include "machine/topic_reads.h"
+#include "wire/handover_file.h"
 
 /* Appends a copy. Overflow is checked once, at the end. */
 static struct slice certificate_piece(struct writer *pieces, struct slice bytes) {
@@ -74,6 +76,8 @@ static enum status add_belief(const struct certificate_log *log, struct writer *
     }
     if (capture->height != checkpoint->height) return STATUS_NOT_FINAL;
     certificate->belief = certificate_piece(pieces, slice_of(capture->record, capture->bytes));
+    certificate->claim = capture->claim;
+    certificate->tries = capture->tries;
     certificate->index = capture->question;
     certificate->questions = capture->questions;
     certificate->proof_count = capture->proof_count;
@@ -81,30 +85,82 @@ static enum status add_belief(const struct certificate_log *log, struct writer *
     return STATUS_OK;
 }
 
-enum status replica_capture(struct replica *replica, uint64_t question, struct certificate_capture *ret_capture) {
-    struct machine *machine = replica_machine(replica);
-    struct certificate_capture *c = ret_capture;
+static enum status capture_question(struct machine *machine, uint64_t question, struct certificate_capture *c) {
     struct writer writer = writer_of(c->record, sizeof c->record);
     size_t proof_count;
-    c->height = 0;
     TRY(machine_question_proof(machine, question, &writer, c->proof, &proof_count, &c->questions));
-    TRY(writer_status(&writer));
+    c->claim = CLAIM_LEAF;
     c->question = question;
     c->proof_count = (uint32_t)proof_count;
     c->bytes = writer.bytes;
-    c->height = machine_height(machine);
+    return writer_status(&writer);
+}
+
+static enum status capture_topic(const struct machine *machine, struct slice topic, struct certificate_capture *c) {
+    struct writer writer = writer_of(c->topic, sizeof c->topic);
+    TRY(machine_topic_proof(machine, topic, &writer, &c->tries.topic_path));
+    c->tries.topic = writer_slice(&writer);
+    return writer_status(&writer);
+}
+
+static enum status capture_subject(const struct machine *machine, uint64_t index, struct certificate_capture *c) {
+    struct writer writer = writer_of(c->record, sizeof c->record);
+    TRY(machine_subject_proof(machine, index, &writer, &c->tries.path));
+    TRY(writer_status(&writer));
+    c->claim = CLAIM_SUBJECT;
+    c->bytes = writer.bytes;
+    return capture_topic(machine, machine_subject(machine, index).name.topic, c);
+}
+
+static enum status capture_entry(const struct machine *machine, const struct item_subject *name,
+                                 struct certificate_capture *c) {
+    struct question_id id;
+    uint64_t index;
+    if (name->text.bytes > sizeof c->absent) return STATUS_TOO_LARGE;
+    TRY(machine_subject_id(machine, name, &id));
+    enum status status = machine_absence_proof(machine, name, &c->tries.absence);
+    if (status == STATUS_CONFLICT) {
+        TRY(machine_find_question(machine, &id, &index));
+        return capture_subject(machine, index, c);
+    }
+    TRY(status);
+    c->claim = CLAIM_ABSENCE;
+    memcpy(c->absent, name->text.data, name->text.bytes);
+    c->tries.absent = slice_of(c->absent, name->text.bytes);
+    return capture_topic(machine, name->topic, c);
+}
+
+enum status replica_capture(struct replica *replica, uint64_t question, struct certificate_capture *ret_capture) {
+    struct machine *machine = replica_machine(replica);
+    memset(ret_capture, 0, sizeof *ret_capture);
+    TRY(machine_is_subject(question) ? capture_subject(machine, question, ret_capture)
+                                     : capture_question(machine, question, ret_capture));
+    ret_capture->height = machine_height(machine);
+    return STATUS_OK;
+}
+
+enum status replica_capture_topic(struct replica *replica, const struct item_subject *name,
+                                  struct certificate_capture *ret_capture) {
+    const struct machine *machine = replica_machine(replica);
+    memset(ret_capture, 0, sizeof *ret_capture);
+    ret_capture->claim = CLAIM_LIST;
+    TRY(name->text.bytes > 0 ? capture_entry(machine, name, ret_capture)
+                             : capture_topic(machine, name->topic, ret_capture));
+    ret_capture->height = machine_height(machine);
     return STATUS_OK;
 }
 
 /* One for each epoch before the checkpoint's. The newest may still lack signatures. */
 static enum status add_handovers(struct replica *replica, struct writer *pieces, uint64_t epoch,
                                  struct certificate *certificate) {
-    if (epoch > CERTIFICATE_HANDOVERS_MAX) return STATUS_TOO_MANY;
+    size_t at = pieces->bytes;
+    if (!certificate->has_topics && epoch > CERTIFICATE_HANDOVERS_MAX) return STATUS_TOO_MANY;
     for (uint64_t ended = 0; ended < epoch; ended++) {
         struct slice bytes;
         if (replica_handover(replica, ended, &bytes) != STATUS_OK) return STATUS_NOT_FINAL;
-        certificate->handovers[certificate->handovers_count++] = certificate_piece(pieces, bytes);
+        handover_file_put(pieces, bytes);
     }
+    certificate->handovers = slice_of(pieces->data + at, pieces->bytes - at);
     return writer_status(pieces);
 }
 
@@ -117,6 +173,11 @@ static enum status add_rest(struct replica *replica, const struct certificate_lo
     certificate->state_index = checkpoint->size - 1;
     TRY(certificate_add_leaf(log, pieces, certificate->state_index, checkpoint->size, &certificate->state,
                              certificate->state_proof, &certificate->state_proof_count));
+    struct record_state state;
+    TRY(record_state_read(certificate->state, &state));
+    certificate->has_topics = state.has_topics;
+    /* The block that ends the older rules commits to no topics yet. */
+    if (!state.has_topics && certificate->claim != CLAIM_LEAF) return STATUS_NOT_FINAL;
     TRY(add_parameters(replica, pieces, certificate));
     TRY(add_members(replica, roster, pieces, certificate));
     TRY(add_handovers(replica, pieces, checkpoint->epoch, certificate));

@@ -18,21 +18,29 @@ struct certificate_log {
     merkle_read *read_node;
 };
 
-/* A question's belief in the state at one height. */
+/* A claim about the state at one height. It points into itself, so it can't be moved. */
 struct certificate_capture {
-    uint64_t question; /* by order of creation */
+    enum claim_kind claim;
+    uint64_t question; /* of CLAIM_LEAF, by order of creation */
     uint64_t height;   /* 0: nothing captured */
     uint64_t questions;
     uint32_t proof_count;
     struct hash proof[MERKLE_PROOF_MAX];
     size_t bytes;
     uint8_t record[RECORD_BELIEF_BYTES_MAX];
+    struct claim_tries tries;
+    uint8_t topic[RECORD_TOPIC_BYTES_MAX];
+    uint8_t absent[SUBJECT_BYTES_MAX];
 };
 
 /* Captures the belief at the newest executed height. On STATUS_UNKNOWN_QUESTION or any other failure, the height of
  * `ret_capture` is 0. */
 enum status replica_capture(struct replica *replica, uint64_t question,
                             struct certificate_capture *ret_capture) MUST_USE;
+/* As above, for a subject's record if the topic's list has an entry for it, and otherwise for its absence. An empty
+ * subject stands for the whole list, whose entries the caller adds to the file (certificate_entries_offset). */
+enum status replica_capture_topic(struct replica *replica, const struct item_subject *name,
+                                  struct certificate_capture *ret_capture) MUST_USE;
 
 /* Builds a file from the newest certificate, for `capture` or, if that is NULL, for the verdict at `leaf`. `pieces`
  * (scratch) and `ret_file` need CERTIFICATE_BYTES_MAX each. STATUS_NOT_FINAL if the subject is not certified yet or

@@ -7,6 +7,7 @@
 
 #include "base/check.h"
 #include "base/decimal.h"
+#include "base/num.h"
 #include "codec/note.h"
 #include "verifier/probability.h"
 
@@ -22,6 +23,10 @@ struct inquiry {
     struct verify_result result;
 };
 
+static enum status step_version(struct inquiry *inquiry) {
+    return certificate_is_newer(inquiry->file) ? STATUS_VERSION : STATUS_OK;
+}
+
 static enum status step_form(struct inquiry *inquiry) {
     return certificate_read(inquiry->file, inquiry->scratch, inquiry->scratch_bytes, &inquiry->certificate);
 }
@@ -31,9 +36,14 @@ static uint64_t first_epoch(const struct inquiry *inquiry) {
     return inquiry->policy->pinned != NULL ? inquiry->policy->pinned->epoch : 0;
 }
 
+static enum status step_reach(struct inquiry *inquiry) {
+    return inquiry->certificate.first_epoch <= first_epoch(inquiry) ? STATUS_OK : STATUS_MISSING;
+}
+
 /* Anyone with a past epoch's keys can forge its certificates. */
 static enum status step_pinned(struct inquiry *inquiry) {
-    return first_epoch(inquiry) <= inquiry->certificate.handovers_count ? STATUS_OK : STATUS_WRONG_EPOCH;
+    uint64_t known = first_epoch(inquiry) - inquiry->certificate.first_epoch;
+    return known <= inquiry->certificate.handovers_count ? STATUS_OK : STATUS_WRONG_EPOCH;
 }
 
 /* Each epoch's members vouch for the next ones, from the genesis or the pinned roster on (docs/protocol.md 8). */
@@ -42,9 +52,12 @@ static enum status step_epoch(struct inquiry *inquiry) {
     struct roster *roster = &inquiry->result.roster;
     roster_of(inquiry->genesis, roster);
     if (inquiry->policy->pinned != NULL) *roster = *inquiry->policy->pinned;
-    for (uint64_t i = first_epoch(inquiry); i < certificate->handovers_count; i++) {
+    struct slice rest = certificate->handovers, bytes;
+    for (uint64_t ended = certificate->first_epoch; rest.bytes > 0; ended++) {
         struct handover handover;
-        TRY(handover_read(certificate->handovers[i], &handover));
+        TRY(certificate_next_handover(certificate, &rest, &bytes));
+        if (ended < first_epoch(inquiry)) continue;
+        TRY(handover_read(bytes, &handover));
         TRY(handover_verify(&handover, &inquiry->chain, roster, roster));
     }
     return STATUS_OK;
@@ -82,6 +95,7 @@ static enum status step_state(struct inquiry *inquiry) {
     struct hash leaf;
     TRY(record_state_read(certificate->state, &inquiry->result.state));
     if (inquiry->result.state.height != checkpoint->height) return STATUS_CONFLICT;
+    if (inquiry->result.state.has_topics != certificate->has_topics) return STATUS_CONFLICT;
     if (checkpoint->size == 0 || certificate->state_index != checkpoint->size - 1) return STATUS_CONFLICT;
     merkle_leaf(certificate->state, &leaf);
     return merkle_inclusion_check(&leaf, certificate->state_index, checkpoint->size, certificate->state_proof,
@@ -166,9 +180,20 @@ static enum status check_calibration(struct inquiry *inquiry) {
 
 /* A state-only certificate repeats the parameters record in place of a belief. */
 static enum status check_state_alone(const struct certificate *certificate) {
-    if (!slice_equal(certificate->belief, certificate->parameters)) return STATUS_BAD_TYPE;
+    if (certificate->claim != CLAIM_LEAF || !slice_equal(certificate->belief, certificate->parameters))
+        return STATUS_BAD_TYPE;
     bool is_alone = certificate->questions == 0 && certificate->index == 0 && certificate->proof_count == 0;
     return is_alone ? STATUS_OK : STATUS_CONFLICT;
+}
+
+static enum status verify_check_subject(struct inquiry *inquiry) {
+    const struct certificate *certificate = &inquiry->certificate;
+    struct verify_result *result = &inquiry->result;
+    enum record_kind kind;
+    TRY(record_belief_read(certificate->belief, &kind, &result->belief));
+    if (kind != RECORD_QUESTION || result->belief.height > result->checkpoint.height) return STATUS_CONFLICT;
+    const struct hash key = topic_key_of_question(&result->belief.question);
+    return trie_check_presence(&result->state.subjects, &key, certificate->belief, &certificate->tries.path);
 }
 
 static enum status step_belief(struct inquiry *inquiry) {
@@ -177,6 +202,9 @@ static enum status step_belief(struct inquiry *inquiry) {
     enum record_kind kind;
     struct hash leaf;
     if (inquiry->policy->is_snapshot) return check_state_alone(certificate);
+    result->claim = certificate->claim;
+    if (result->claim == CLAIM_SUBJECT) return verify_check_subject(inquiry);
+    if (result->claim != CLAIM_LEAF) return STATUS_OK;
     result->is_calibration = record_calibration_read(certificate->belief, &result->calibration) == STATUS_OK;
     if (result->is_calibration) return check_calibration(inquiry);
     TRY(record_belief_read(certificate->belief, &kind, &result->belief));
@@ -188,6 +216,59 @@ static enum status step_belief(struct inquiry *inquiry) {
     merkle_leaf(certificate->belief, &leaf);
     return merkle_inclusion_check(&leaf, certificate->index, size, certificate->proof, certificate->proof_count,
                                   root);
+}
+
+/* The log keeps every verdict that a standing question ever had, and each later checkpoint covers them all. Even an
+ * ended subject can come back under the same id, so the checkpoint's time says nothing about it. */
+static enum status step_current(struct inquiry *inquiry) {
+    struct verify_result *result = &inquiry->result;
+    const struct record_belief *belief = &result->belief;
+    result->as_of_us = result->state.time_us;
+    if (result->claim != CLAIM_LEAF) result->as_of_us = num_min_u64(result->as_of_us, result->state.settled_us);
+    if (!result->is_verdict || belief->about.lifetime_us == 0) return STATUS_OK;
+    if (belief->topic.bytes > 0) result->as_of_us = belief->verdict_time_us;
+    return belief->is_closed ? STATUS_OK : STATUS_STALE;
+}
+
+/* A subject comes with the record of its own topic, so that the marking can't be taken off. */
+static enum status step_topic(struct inquiry *inquiry) {
+    const struct claim_tries *tries = &inquiry->certificate.tries;
+    struct verify_result *result = &inquiry->result;
+    result->has_topic = tries->topic.bytes > 0;
+    if (result->has_topic) TRY(record_topic_read(tries->topic, &result->topic));
+    if (result->claim == CLAIM_SUBJECT && !slice_equal(result->topic.name, result->belief.topic))
+        return STATUS_CONFLICT;
+    result->topic_name = result->has_topic ? result->topic.name : result->belief.topic;
+    result->subject = result->claim == CLAIM_ABSENCE ? tries->absent : result->belief.about.subject;
+    if (!result->has_topic) return STATUS_OK;
+    const struct hash key = topic_key_of_text(result->topic.name);
+    return trie_check_presence(&result->state.topics, &key, tries->topic, &tries->topic_path);
+}
+
+static enum status step_absence(struct inquiry *inquiry) {
+    if (inquiry->result.claim != CLAIM_ABSENCE) return STATUS_OK;
+    const struct hash key = topic_key_of_text(inquiry->result.subject);
+    return trie_check_absence(&inquiry->result.topic.list, &key, &inquiry->certificate.tries.absence);
+}
+
+static enum status step_list(struct inquiry *inquiry) {
+    struct verify_result *result = &inquiry->result;
+    if (result->claim != CLAIM_LIST) return STATUS_OK;
+    struct trie_builder builder = {0};
+    struct hash root;
+    result->entries = inquiry->certificate.entries;
+    for (struct slice rest = result->entries, text; rest.bytes > 0;) {
+        struct list_entry entry;
+        TRY(certificate_next_entry(&rest, &text, &entry));
+        if (entry.outcome > 0 && entry.outcome >= result->topic.terms.hypotheses_count) return STATUS_BAD_VALUE;
+        const struct hash key = topic_key_of_text(entry.subject);
+        TRY(trie_builder_add(&builder, &key, text));
+        result->listed += entry.outcome == 0 && !entry.is_disputed;
+        result->disputed += entry.is_disputed;
+    }
+    trie_builder_root(&builder, &root);
+    if (!hash_equal(&root, &result->topic.list)) return STATUS_BAD_PROOF;
+    return builder.count == result->topic.entries ? STATUS_OK : STATUS_CONFLICT;
 }
 
 /* A policy below the threshold in force is already met. */
@@ -206,6 +287,33 @@ static enum status step_more_weight(struct inquiry *inquiry) {
     return check_worth(&inquiry->result, inquiry->policy->threshold);
 }
 
+static enum status step_claim(struct inquiry *inquiry) {
+    static const enum verify_wanted answers[] = {[CLAIM_LEAF] = WANTED_BELIEF,
+                                                 [CLAIM_SUBJECT] = WANTED_BELIEF,
+                                                 [CLAIM_ABSENCE] = WANTED_ABSENCE,
+                                                 [CLAIM_LIST] = WANTED_LIST};
+    enum verify_wanted wanted = inquiry->policy->wanted;
+    return wanted == WANTED_ANY || wanted == answers[inquiry->result.claim] ? STATUS_OK : STATUS_BAD_TYPE;
+}
+
+/* An empty pin, as from an unset variable, matches nothing. */
+static enum status verify_check_pin(struct slice pin, struct slice found) {
+    return pin.data == NULL || (found.bytes > 0 && slice_equal(pin, found)) ? STATUS_OK : STATUS_WRONG_OUTCOME;
+}
+
+static enum status step_same_topic(struct inquiry *inquiry) {
+    return verify_check_pin(inquiry->policy->topic, inquiry->result.topic_name);
+}
+
+static enum status step_same_subject(struct inquiry *inquiry) {
+    return verify_check_pin(inquiry->policy->subject, inquiry->result.subject);
+}
+
+static enum status step_same_question(struct inquiry *inquiry) {
+    size_t bytes = verify_has_belief(&inquiry->result) ? QUESTION_ID_BYTES : 0;
+    return verify_check_pin(inquiry->policy->question, slice_of(inquiry->result.belief.question.bytes, bytes));
+}
+
 /* Numbers compare by value: 21.5 equals 21.50. */
 static bool is_outcome(const struct record_belief *belief, struct slice expect) {
     int64_t value;
@@ -216,7 +324,7 @@ static bool is_outcome(const struct record_belief *belief, struct slice expect) 
 static enum status step_outcome(struct inquiry *inquiry) {
     const struct record_belief *belief = &inquiry->result.belief;
     if (!inquiry->policy->has_expect) return STATUS_OK;
-    if (inquiry->result.is_calibration || inquiry->policy->is_snapshot) return STATUS_WRONG_OUTCOME;
+    if (!verify_has_belief(&inquiry->result) || inquiry->policy->is_snapshot) return STATUS_WRONG_OUTCOME;
     bool expected = belief->status == QUESTION_DECIDED && is_outcome(belief, inquiry->policy->expect);
     return expected ? STATUS_OK : STATUS_WRONG_OUTCOME;
 }
@@ -230,13 +338,25 @@ static enum status step_probability(struct inquiry *inquiry) {
     int64_t least = inquiry->policy->min_probability;
     if (least == 0) return STATUS_OK;
     if (least < 0 || least > PROBABILITY_ONE) return STATUS_BAD_VALUE;
-    if (inquiry->result.is_calibration || inquiry->result.belief.about.is_number) return STATUS_WRONG_OUTCOME;
+    if (!verify_has_belief(&inquiry->result) || inquiry->result.belief.about.is_number) return STATUS_WRONG_OUTCOME;
     return probability_reaches(&inquiry->result.belief, least) ? STATUS_OK : STATUS_WRONG_OUTCOME;
+}
+
+static enum status step_support(struct inquiry *inquiry) {
+    const struct record_belief *belief = &inquiry->result.belief;
+    uint32_t support = belief->status == QUESTION_DECIDED ? belief->support : 0;
+    return support >= inquiry->policy->min_support ? STATUS_OK : STATUS_WRONG_OUTCOME;
+}
+
+static enum status step_age(struct inquiry *inquiry) {
+    return inquiry->result.as_of_us >= inquiry->policy->not_before_us ? STATUS_OK : STATUS_STALE;
 }
 
 /* clang-format off */
 static enum status (*const steps[VERIFY_DONE])(struct inquiry *inquiry) = {
+    [VERIFY_VERSION] = step_version,
     [VERIFY_FORM] = step_form,
+    [VERIFY_REACH] = step_reach,
     [VERIFY_PINNED] = step_pinned,
     [VERIFY_EPOCH] = step_epoch,
     [VERIFY_NOTE] = step_note,
@@ -248,11 +368,21 @@ static enum status (*const steps[VERIFY_DONE])(struct inquiry *inquiry) = {
     [VERIFY_PARAMETERS] = step_parameters,
     [VERIFY_WEIGHT] = step_weight,
     [VERIFY_BELIEF] = step_belief,
+    [VERIFY_CURRENT] = step_current,
+    [VERIFY_TOPIC] = step_topic,
+    [VERIFY_ABSENCE] = step_absence,
+    [VERIFY_LIST] = step_list,
     [VERIFY_MORE_HEADS] = step_more_heads,
     [VERIFY_MORE_WEIGHT] = step_more_weight,
+    [VERIFY_CLAIM] = step_claim,
+    [VERIFY_SAME_TOPIC] = step_same_topic,
+    [VERIFY_SAME_SUBJECT] = step_same_subject,
+    [VERIFY_SAME_QUESTION] = step_same_question,
     [VERIFY_OUTCOME] = step_outcome,
     [VERIFY_MARGIN] = step_margin,
     [VERIFY_PROBABILITY] = step_probability,
+    [VERIFY_SUPPORT] = step_support,
+    [VERIFY_AGE] = step_age,
 };
 /* clang-format on */
 
@@ -291,7 +421,7 @@ enum status verify_certificate(struct slice file, const struct genesis *genesis,
     struct inquiry inquiry = {.file = file, .genesis = genesis, .policy = policy, .scratch_bytes = scratch_bytes};
     inquiry.scratch = scratch;
     genesis_chain(genesis, &inquiry.chain);
-    for (*ret_step = VERIFY_FORM; *ret_step < VERIFY_DONE; (*ret_step)++) TRY(steps[*ret_step](&inquiry));
+    for (*ret_step = VERIFY_VERSION; *ret_step < VERIFY_DONE; (*ret_step)++) TRY(steps[*ret_step](&inquiry));
     *ret_result = inquiry.result;
     return STATUS_OK;
 }

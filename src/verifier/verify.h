@@ -12,7 +12,11 @@
 
 /* The steps in order, each relying on the earlier ones: what it establishes, and the message if it fails. */
 #define VERIFY_STEP_TABLE(X)                                                                                         \
+    X(VERSION, "this release knows the certificate's format",                                                        \
+      "its format is newer than this release: upgrade Credimus")                                                     \
     X(FORM, "the certificate file has its form", "this is not a certificate, or it is damaged")                      \
+    X(REACH, "the handovers begin no later than the roster that is trusted",                                         \
+      "it leaves out early membership changes, so it takes a later roster to check it")                              \
     X(PINNED, "the certificate is not of an epoch before that of the pinned roster",                                 \
       "this certificate is older than the roster you trust")                                                         \
     X(EPOCH, "the handovers lead from the genesis to the members of the last epoch",                                 \
@@ -32,13 +36,25 @@
     X(WEIGHT, "the signers carry enough weight", "its signers do not carry enough weight")                           \
     X(BELIEF, "the belief, or the calibration, is in the log or in the state",                                       \
       "this verdict is not in the log the members signed")                                                           \
+    X(CURRENT, "a verdict that can change is taken from the state", "it shows a past verdict as the current one")    \
+    X(TOPIC, "the topic and its terms are in the state", "its topic is not the one the members signed")              \
+    X(ABSENCE, "the subject has no entry in the topic's list", "it does not prove that the subject has no verdict")  \
+    X(LIST, "the entries are exactly those of the topic's list", "its entries are not the list the members signed")  \
     /* What holds up to here is true whatever the reader asks for; the rest is what the policy insists on. */        \
     X(MORE_HEADS, "as many members signed as the reader insists on", "fewer members signed than you asked for")      \
     X(MORE_WEIGHT, "the signers carry as much weight as the reader insists on",                                      \
       "its signers carry less weight than you asked for")                                                            \
+    X(CLAIM, "it proves the kind of thing that was asked for: a belief, an absence or a list",                       \
+      "it is not the kind of certificate you asked for")                                                             \
+    X(SAME_TOPIC, "it is about the topic that was asked for", "it is not about the topic you asked for")             \
+    X(SAME_SUBJECT, "it is about the subject that was asked for", "it is not about the subject you asked for")       \
+    X(SAME_QUESTION, "it is about the question that was asked for", "it is not about the question you asked for")    \
     X(OUTCOME, "the question is decided for the expected hypothesis", "it is not decided the way you expected")      \
     X(MARGIN, "as many liars are tolerated as was asked for", "its margin is smaller than you asked for")            \
-    X(PROBABILITY, "the outcome is as probable as was asked for", "it does not show the probability you asked for")
+    X(PROBABILITY, "the outcome is as probable as was asked for", "it does not show the probability you asked for")  \
+    X(SUPPORT, "the verdict has the support that was asked for",                                                     \
+      "it does not show a verdict with the support you asked for")                                                   \
+    X(AGE, "it is as recent as was asked for", "it is older than you allow")
 
 enum verify_step {
 #define VERIFY_STEP_ENUM(code, text, fault) VERIFY_##code,
@@ -48,14 +64,21 @@ enum verify_step {
 };
 
 /* Whether a failure at this step means a valid certificate that falls short of the policy. */
-static inline bool verify_step_is_policy(enum verify_step step) { return step > VERIFY_BELIEF && step < VERIFY_DONE; }
+static inline bool verify_step_is_policy(enum verify_step step) { return step > VERIFY_LIST && step < VERIFY_DONE; }
+/* Whether it means that this reader can't tell if the certificate is valid. */
+static inline bool verify_step_is_unchecked(enum verify_step step) {
+    return step == VERIFY_VERSION || step == VERIFY_REACH;
+}
 
 /* What the step establishes, a sentence without a final full stop. Static storage, never NULL. */
 const char *verify_step_text(enum verify_step step);
 /* What is wrong with a certificate that fails this step, in the same form. */
 const char *verify_step_fault(enum verify_step step);
 
-/* The reader's requirements beyond the chain's rules. All zeros: none. */
+/* A list or an absence passes only for a reader who is ready for one. */
+enum verify_wanted { WANTED_BELIEF, WANTED_ABSENCE, WANTED_LIST, WANTED_ANY };
+
+/* The reader's requirements beyond the chain's rules. All zeros: any belief or calibration. */
 struct verify_policy {
     /* A later roster, from roster_file_read, to trust instead of the genesis. Earlier keys don't count. May be
      * NULL. */
@@ -68,12 +91,20 @@ struct verify_policy {
     uint32_t min_margin;        /* minimum flip margin; 0 accepts any, and calibrations */
     int64_t min_probability;    /* of the leading hypothesis (verifier/probability.h); 0: any, and calibrations */
     bool is_snapshot;           /* expect a state-only certificate, for a snapshot */
+    enum verify_wanted wanted;
+    /* Each is compared byte by byte, unless its data is NULL. */
+    struct slice topic;
+    struct slice subject;
+    struct slice question;  /* its id */
+    uint32_t min_support;   /* above 0, only a decided question passes */
+    uint64_t not_before_us; /* the least as_of_us */
 };
 
 struct verify_result {
+    enum claim_kind claim;
     bool is_calibration;                   /* of a family; then there is no belief */
     struct record_calibration calibration; /* its texts, and the belief's, point into the scratch */
-    struct record_belief belief;           /* unset for a snapshot */
+    struct record_belief belief;           /* all zeros for a snapshot, an absence or a list */
     bool is_verdict;                       /* a logged verdict; otherwise the question's state at that height */
     struct roster roster;                  /* of the checkpoint's epoch, derived through the handovers */
     struct checkpoint checkpoint;
@@ -86,16 +117,30 @@ struct verify_result {
     uint32_t apart; /* members at level major or severe */
     struct record_state state;
     struct record_parameters parameters; /* names the snapshot for verifier/snapshot.h */
+    uint64_t as_of_us;                   /* the time up to which the claim is known to hold */
+    struct slice topic_name;             /* empty: none */
+    struct slice subject;                /* of the belief, or the absent one; empty: none */
+    bool has_topic;                      /* the next one is set */
+    struct record_topic topic;
+    struct slice entries; /* of a list, for certificate_next_entry; borrowed from the file */
+    uint64_t listed;      /* entries that are decided for the first hypothesis */
+    uint64_t disputed;
 };
 
-/* Verifies a certificate file. `genesis` must have passed genesis_read or genesis_valid. `scratch` needs file.bytes,
- * and must outlive the texts in the result.
+/* Whether `belief` is set. Not for a snapshot's result. */
+static inline bool verify_has_belief(const struct verify_result *result) {
+    return claim_has_belief(result->claim) && !result->is_calibration;
+}
+
+/* Verifies a certificate file. `genesis` must have passed genesis_read or genesis_valid. `scratch` is that of
+ * certificate_read. It and the file must outlive the texts in the result.
  *
  * `ret_step` is always set, to the failed step or VERIFY_DONE. Any step may return a decoding error. Other statuses:
  * - those of certificate_read (FORM) and checkpoint_note_read (NOTE); STATUS_WRONG_EPOCH (also PINNED);
  * - STATUS_BELOW_THRESHOLD (BASE, HEADS, LEVELS, MORE_HEADS), STATUS_BELOW_WEIGHT;
  * - STATUS_BAD_PROOF if a record is not under its root, STATUS_CONFLICT if two parts disagree;
- * - STATUS_BAD_TYPE for the wrong kind of subject (BELIEF), STATUS_WRONG_OUTCOME (OUTCOME, MARGIN, PROBABILITY);
+ * - STATUS_BAD_TYPE for the wrong kind of claim (BELIEF, CLAIM), STATUS_WRONG_OUTCOME (SAME_TOPIC to SUPPORT);
+ * - STATUS_VERSION (VERSION), STATUS_MISSING (REACH), STATUS_STALE (CURRENT, AGE);
  * - STATUS_BAD_VALUE for an invalid threshold in the policy (MORE_HEADS). */
 enum status verify_certificate(struct slice file, const struct genesis *genesis, const struct verify_policy *policy,
                                uint8_t *scratch, size_t scratch_bytes, struct verify_result *ret_result,

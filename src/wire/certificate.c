@@ -5,33 +5,93 @@
 
 #include "base/check.h"
 #include "codec/base64.h"
+#include "wire/field.h"
 #include "wire/line.h"
 
-#define FIRST_LINE "credimus/certificate/1"
+#define CERTIFICATE_NAME "credimus/certificate/"
+
+enum { CERTIFICATE_PLAIN = 1, CERTIFICATE_TOPICS = 2, CERTIFICATE_LATER_BYTES_MAX = 48 * 1024 };
+
+_Static_assert(RECORD_BELIEF_BYTES_MAX + RECORD_TOPIC_BYTES_MAX + MEMBERS_MAX * RECORD_MEMBER_BYTES_MAX +
+                       HANDOVER_BYTES_MAX + CERTIFICATE_LATER_BYTES_MAX <
+                   CERTIFICATE_BYTES_MAX / 2,
+               "the scratch need not grow with the file");
 
 static void certificate_put_proof(struct writer *writer, const char *word, const struct hash *proof, uint32_t count) {
     CHECK(count <= MERKLE_PROOF_MAX);
     for (uint32_t i = 0; i < count; i++) line_put_base64(writer, word, slice_of(proof[i].bytes, HASH_BYTES));
 }
 
+static void certificate_put_path(struct writer *writer, const char *word, const struct trie_path *path) {
+    for (uint32_t i = 0; i < path->count; i++) {
+        writer_put_text(writer, word);
+        writer_put_u8(writer, ' ');
+        writer_put_decimal(writer, path->steps[i].bit);
+        line_put_base64(writer, "", slice_of(path->steps[i].sibling.bytes, HASH_BYTES));
+    }
+}
+
+static void certificate_put_absence(struct writer *writer, const struct claim_tries *tries) {
+    writer_put_text(writer, "absent ");
+    writer_put(writer, tries->absent.data, tries->absent.bytes);
+    writer_put_u8(writer, '\n');
+    certificate_put_path(writer, "absent-branch", &tries->absence.path);
+    certificate_put_proof(writer, "neighbour-key", &tries->absence.key, 1);
+    certificate_put_proof(writer, "neighbour-value", &tries->absence.value, 1);
+}
+
+static void certificate_put_claim(struct writer *writer, const struct certificate *certificate) {
+    const struct claim_tries *tries = &certificate->tries;
+    if (claim_has_belief(certificate->claim)) line_put_base64(writer, "belief", certificate->belief);
+    if (certificate->claim == CLAIM_LEAF) {
+        line_put_decimal(writer, "index", certificate->index);
+        certificate_put_proof(writer, "proof", certificate->proof, certificate->proof_count);
+        if (certificate->questions > 0) line_put_decimal(writer, "questions", certificate->questions);
+        return;
+    }
+    if (certificate->claim == CLAIM_SUBJECT) certificate_put_path(writer, "branch", &tries->path);
+    if (tries->topic.bytes == 0) return;
+    line_put_base64(writer, "topic", tries->topic);
+    certificate_put_path(writer, "topic-branch", &tries->topic_path);
+    if (certificate->claim == CLAIM_ABSENCE) certificate_put_absence(writer, tries);
+}
+
+static void certificate_put_lines(struct writer *writer, struct slice lines) {
+    if (lines.bytes > 0) writer_put(writer, lines.data, lines.bytes);
+}
+
 void certificate_put(struct writer *writer, const struct certificate *certificate) {
-    CHECK(certificate->handovers_count <= CERTIFICATE_HANDOVERS_MAX);
     CHECK(certificate->members >= 1 && certificate->members <= MEMBERS_MAX && certificate->note.bytes > 0);
-    writer_put_text(writer, FIRST_LINE "\n");
-    line_put_base64(writer, "belief", certificate->belief);
-    line_put_decimal(writer, "index", certificate->index);
-    certificate_put_proof(writer, "proof", certificate->proof, certificate->proof_count);
-    if (certificate->questions > 0) line_put_decimal(writer, "questions", certificate->questions);
+    writer_put_text(writer, CERTIFICATE_NAME);
+    writer_put_decimal(writer, certificate->has_topics ? CERTIFICATE_TOPICS : CERTIFICATE_PLAIN);
+    writer_put_u8(writer, '\n');
+    certificate_put_claim(writer, certificate);
     line_put_base64(writer, "state", certificate->state);
     line_put_decimal(writer, "state-index", certificate->state_index);
     certificate_put_proof(writer, "state-proof", certificate->state_proof, certificate->state_proof_count);
     line_put_base64(writer, "parameters", certificate->parameters);
     for (uint32_t i = 0; i < certificate->members; i++)
         line_put_base64(writer, "member", certificate->member_records[i]);
-    for (uint32_t i = 0; i < certificate->handovers_count; i++)
-        line_put_base64(writer, "handover", certificate->handovers[i]);
+    if (certificate->first_epoch > 0) line_put_decimal(writer, "first-epoch", certificate->first_epoch);
+    certificate_put_lines(writer, certificate->handovers);
+    certificate_put_lines(writer, certificate->later);
+    certificate_put_lines(writer, certificate->entries);
     writer_put_u8(writer, '\n');
-    writer_put(writer, certificate->note.data, certificate->note.bytes);
+    certificate_put_lines(writer, certificate->note);
+}
+
+void certificate_put_entry(struct writer *writer, const struct list_entry *entry) {
+    writer_put_text(writer, "entry ");
+    list_entry_put(writer, entry);
+    writer_put_u8(writer, '\n');
+}
+
+size_t certificate_entries_offset(struct slice file) {
+    struct slice rest = file, line;
+    do {
+        MUST(line_take(&rest, &line));
+    } while (line.bytes > 0);
+    return (size_t)(line.data - file.data);
 }
 
 /* Takes a line with the base64 of a record of at most `max` bytes; the record goes to the end of `scratch`. */
@@ -61,12 +121,64 @@ static enum status certificate_take_proof(struct slice *rest, const char *word, 
     return STATUS_OK;
 }
 
-/* The line is omitted for 0, which means no such tree. */
-static enum status certificate_take_questions(struct slice *rest, uint64_t *ret_questions) {
-    *ret_questions = 0;
-    if (!line_next_is(*rest, "questions")) return STATUS_OK;
-    TRY(line_take_decimal(rest, "questions", ret_questions));
-    return *ret_questions > 0 ? STATUS_OK : STATUS_BAD_VALUE;
+static enum status certificate_take_step(struct slice *rest, const char *word, struct trie_step *ret_step) {
+    struct slice value;
+    uint64_t bit;
+    size_t digits = 0;
+    TRY(line_take_value(rest, word, &value));
+    while (digits < value.bytes && value.data[digits] != ' ') digits++;
+    TRY(line_decimal(slice_of(value.data, digits), &bit));
+    if (bit >= TRIE_KEY_BITS) return STATUS_BAD_VALUE;
+    ret_step->bit = (uint8_t)bit;
+    /* What is left, with its newline, is a line whose word is empty. */
+    struct slice sibling = slice_of(value.data + digits, value.bytes - digits + 1);
+    return line_take_hash(&sibling, "", &ret_step->sibling);
+}
+
+static enum status certificate_take_path(struct slice *rest, const char *word, struct trie_path *ret_path) {
+    for (ret_path->count = 0; line_next_is(*rest, word); ret_path->count++) {
+        if (ret_path->count == TRIE_KEY_BITS) return STATUS_TOO_MANY;
+        TRY(certificate_take_step(rest, word, &ret_path->steps[ret_path->count]));
+    }
+    return STATUS_OK;
+}
+
+/* The line is omitted for 0. */
+static enum status certificate_take_optional(struct slice *rest, const char *word, uint64_t *ret_value) {
+    *ret_value = 0;
+    if (!line_next_is(*rest, word)) return STATUS_OK;
+    TRY(line_take_decimal(rest, word, ret_value));
+    return *ret_value > 0 ? STATUS_OK : STATUS_BAD_VALUE;
+}
+
+static enum status certificate_take_topic(struct slice *rest, struct writer *scratch, struct claim_tries *ret_tries) {
+    TRY(certificate_take_record(rest, "topic", RECORD_TOPIC_BYTES_MAX, scratch, &ret_tries->topic));
+    return certificate_take_path(rest, "topic-branch", &ret_tries->topic_path);
+}
+
+static enum status certificate_take_absence(struct slice *rest, struct claim_tries *ret_tries) {
+    TRY(line_take_value(rest, "absent", &ret_tries->absent));
+    if (!field_text_valid(ret_tries->absent, SUBJECT_BYTES_MAX)) return STATUS_BAD_FORMAT;
+    TRY(certificate_take_path(rest, "absent-branch", &ret_tries->absence.path));
+    TRY(line_take_hash(rest, "neighbour-key", &ret_tries->absence.key));
+    return line_take_hash(rest, "neighbour-value", &ret_tries->absence.value);
+}
+
+static enum status certificate_take_claim(struct slice *rest, struct writer *scratch, struct certificate *to) {
+    if (to->has_topics && line_next_is(*rest, "topic")) {
+        TRY(certificate_take_topic(rest, scratch, &to->tries));
+        to->claim = line_next_is(*rest, "absent") ? CLAIM_ABSENCE : CLAIM_LIST;
+        return to->claim == CLAIM_ABSENCE ? certificate_take_absence(rest, &to->tries) : STATUS_OK;
+    }
+    TRY(certificate_take_record(rest, "belief", RECORD_BELIEF_BYTES_MAX, scratch, &to->belief));
+    if (to->has_topics && !line_next_is(*rest, "index")) {
+        to->claim = CLAIM_SUBJECT;
+        TRY(certificate_take_path(rest, "branch", &to->tries.path));
+        return line_next_is(*rest, "topic") ? certificate_take_topic(rest, scratch, &to->tries) : STATUS_OK;
+    }
+    TRY(line_take_decimal(rest, "index", &to->index));
+    TRY(certificate_take_proof(rest, "proof", to->proof, &to->proof_count));
+    return certificate_take_optional(rest, "questions", &to->questions);
 }
 
 static enum status certificate_take_members(struct slice *rest, struct writer *scratch,
@@ -82,48 +194,86 @@ static enum status certificate_take_members(struct slice *rest, struct writer *s
     return count > 0 ? STATUS_OK : STATUS_BAD_FORMAT;
 }
 
-static enum status certificate_take_handovers(struct slice *rest, struct writer *scratch,
-                                              struct certificate *ret_certificate) {
-    uint32_t count = 0;
-    while (line_next_is(*rest, "handover")) {
-        if (count == CERTIFICATE_HANDOVERS_MAX) return STATUS_TOO_MANY;
-        TRY(certificate_take_record(rest, "handover", HANDOVER_BYTES_MAX, scratch,
-                                    &ret_certificate->handovers[count]));
-        count++;
+/* Takes any number of records, and keeps only their lines. */
+static enum status certificate_take_lines(struct slice *rest, const char *word, size_t max, struct writer spare,
+                                          struct slice *ret_lines, uint64_t *ret_count) {
+    struct slice all = *rest, record;
+    for (*ret_count = 0; line_next_is(*rest, word); (*ret_count)++) {
+        struct writer scratch = spare;
+        TRY(certificate_take_record(rest, word, max, &scratch, &record));
     }
-    ret_certificate->handovers_count = count;
+    *ret_lines = slice_of(all.data, all.bytes - rest->bytes);
     return STATUS_OK;
 }
 
-static enum status certificate_take_parts(struct slice *rest, struct writer *scratch,
-                                          struct certificate *ret_certificate) {
-    struct certificate *to = ret_certificate;
-    TRY(certificate_take_record(rest, "belief", RECORD_BELIEF_BYTES_MAX, scratch, &to->belief));
-    TRY(line_take_decimal(rest, "index", &to->index));
-    TRY(certificate_take_proof(rest, "proof", to->proof, &to->proof_count));
-    TRY(certificate_take_questions(rest, &to->questions));
+static enum status certificate_take_entries(struct slice *rest, struct slice *ret_lines) {
+    struct slice all = *rest, line;
+    while (line_next_is(*rest, "entry")) TRY(line_take(rest, &line));
+    *ret_lines = slice_of(all.data, all.bytes - rest->bytes);
+    return STATUS_OK;
+}
+
+/* The parts that only the size of the file limits. */
+static enum status certificate_take_tail(struct slice *rest, struct certificate *to) {
+    uint64_t later_count;
+    if (to->has_topics) TRY(certificate_take_optional(rest, "first-epoch", &to->first_epoch));
+    TRY(certificate_take_lines(rest, "handover", HANDOVER_BYTES_MAX, to->spare, &to->handovers,
+                               &to->handovers_count));
+    if (!to->has_topics) return to->handovers_count <= CERTIFICATE_HANDOVERS_MAX ? STATUS_OK : STATUS_TOO_MANY;
+    TRY(certificate_take_lines(rest, "later", CERTIFICATE_LATER_BYTES_MAX, to->spare, &to->later, &later_count));
+    return to->claim == CLAIM_LIST ? certificate_take_entries(rest, &to->entries) : STATUS_OK;
+}
+
+static enum status certificate_take_parts(struct slice *rest, struct certificate *to) {
+    struct writer *scratch = &to->spare;
+    TRY(certificate_take_claim(rest, scratch, to));
     TRY(certificate_take_record(rest, "state", RECORD_STATE_BYTES_MAX, scratch, &to->state));
     TRY(line_take_decimal(rest, "state-index", &to->state_index));
     TRY(certificate_take_proof(rest, "state-proof", to->state_proof, &to->state_proof_count));
     TRY(certificate_take_record(rest, "parameters", RECORD_PARAMETERS_BYTES_MAX, scratch, &to->parameters));
     TRY(certificate_take_members(rest, scratch, to));
-    return certificate_take_handovers(rest, scratch, to);
+    return certificate_take_tail(rest, to);
 }
+
+/* 0 if the first line names none. */
+static uint64_t certificate_version(struct slice bytes) {
+    const size_t name = sizeof CERTIFICATE_NAME - 1;
+    struct slice line;
+    uint64_t version;
+    if (line_take(&bytes, &line) != STATUS_OK) return 0;
+    if (line.bytes < name || memcmp(line.data, CERTIFICATE_NAME, name) != 0) return 0;
+    return line_decimal(slice_of(line.data + name, line.bytes - name), &version) == STATUS_OK ? version : 0;
+}
+
+bool certificate_is_newer(struct slice bytes) { return certificate_version(bytes) > CERTIFICATE_TOPICS; }
 
 enum status certificate_read(struct slice bytes, uint8_t *scratch, size_t scratch_bytes,
                              struct certificate *ret_certificate) {
-    if (bytes.bytes > CERTIFICATE_BYTES_MAX) return STATUS_TOO_LARGE;
-    if (scratch_bytes < bytes.bytes) return STATUS_NO_SPACE;
-    struct writer records = writer_of(scratch, scratch_bytes);
-    struct certificate certificate;
+    uint64_t version = certificate_version(bytes);
+    struct certificate certificate = {.has_topics = version == CERTIFICATE_TOPICS,
+                                      .spare = writer_of(scratch, scratch_bytes)};
     struct slice rest = bytes;
     struct slice line;
+    if (bytes.bytes > (certificate.has_topics ? CERTIFICATE_LIST_BYTES_MAX : CERTIFICATE_BYTES_MAX))
+        return STATUS_TOO_LARGE;
+    if (scratch_bytes < bytes.bytes && scratch_bytes < CERTIFICATE_BYTES_MAX) return STATUS_NO_SPACE;
     TRY(line_take(&rest, &line));
-    if (!slice_equal(line, slice_of_text(FIRST_LINE))) return STATUS_VERSION;
-    TRY(certificate_take_parts(&rest, &records, &certificate));
+    if (version != CERTIFICATE_PLAIN && version != CERTIFICATE_TOPICS) return STATUS_VERSION;
+    TRY(certificate_take_parts(&rest, &certificate));
     TRY(line_take(&rest, &line));
     if (line.bytes > 0 || rest.bytes == 0) return STATUS_BAD_FORMAT;
     certificate.note = rest;
     *ret_certificate = certificate;
     return STATUS_OK;
+}
+
+enum status certificate_next_handover(const struct certificate *certificate, struct slice *rest,
+                                      struct slice *ret_handover) {
+    struct writer scratch = certificate->spare;
+    return certificate_take_record(rest, "handover", HANDOVER_BYTES_MAX, &scratch, ret_handover);
+}
+
+enum status certificate_next_entry(struct slice *rest, struct slice *ret_text, struct list_entry *ret_entry) {
+    TRY(line_take_value(rest, "entry", ret_text));
+    return list_entry_read(*ret_text, ret_entry);
 }

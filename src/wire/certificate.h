@@ -16,22 +16,60 @@
  *     handover <base64>                                   one per epoch that ended before, in order (wire/handover.h)
  *
  *     <the checkpoint as a signed note, to the end of the file>
+ *
+ * Version 2 goes with a state record that has topics. It adds three claims, in place of the lines before `state`:
+ *
+ *     a subject                    an absence                       a list
+ *     belief <record>              topic <record>                   topic <record>
+ *     branch <bit> <hash> ...      topic-branch <bit> <hash> ...    topic-branch <bit> <hash> ...
+ *     topic <record>               absent <subject>
+ *     topic-branch ...             absent-branch <bit> <hash> ...
+ *                                  neighbour-key <hash>
+ *                                  neighbour-value <hash>
+ *
+ * and these lines:
+ *
+ *     first-epoch <n>                                     before the handovers, if the first n are left out
+ *     later <base64>                                      after the handovers, zero or more: skipped
+ *     entry <text>                                        then every entry of a list (wire/topic.h)
  */
 #ifndef WIRE_CERTIFICATE_H
 #define WIRE_CERTIFICATE_H
 
 #include "crypto/merkle.h"
+#include "crypto/trie_proof.h"
 #include "wire/handover.h"
+#include "wire/topic.h"
 
-/* The most past epochs that a certificate can span. */
+/* The most past epochs that version 1 can span. */
 enum { CERTIFICATE_HANDOVERS_MAX = 256 };
 
+enum claim_kind {
+    CLAIM_LEAF,    /* a record in the log or in the questions tree; the only claim of version 1 */
+    CLAIM_SUBJECT, /* a question record in the trie of subjects */
+    CLAIM_ABSENCE, /* a topic's list has no entry for a subject */
+    CLAIM_LIST,    /* these are all the entries of a topic's list */
+};
+static inline bool claim_has_belief(enum claim_kind kind) { return kind == CLAIM_LEAF || kind == CLAIM_SUBJECT; }
+
+/* What version 2 adds to a claim. */
+struct claim_tries {
+    struct trie_path path; /* to a subject's record */
+    struct slice topic;    /* its record; empty for a question that belongs to none */
+    struct trie_path topic_path;
+    struct slice absent; /* the subject */
+    struct trie_absence absence;
+};
+
 struct certificate {
+    bool has_topics; /* version 2 */
+    enum claim_kind claim;
     struct slice belief;
     uint64_t index;
     uint32_t proof_count;
     struct hash proof[MERKLE_PROOF_MAX];
     uint64_t questions; /* 0 for a verdict */
+    struct claim_tries tries;
     struct slice state;
     uint64_t state_index;
     uint32_t state_proof_count;
@@ -39,17 +77,37 @@ struct certificate {
     struct slice parameters;
     uint32_t members;
     struct slice member_records[MEMBERS_MAX];
-    uint32_t handovers_count;
-    struct slice handovers[CERTIFICATE_HANDOVERS_MAX];
+    uint64_t first_epoch; /* the one that the first handover ends */
+    /* Whole lines, as they stand in the file. */
+    struct slice handovers;
+    struct slice later;
+    struct slice entries;
     struct slice note;
+    /* Set by certificate_read. */
+    uint64_t handovers_count;
+    struct writer spare; /* the rest of the scratch, which holds any one handover */
 };
 
+/* A file of version 1, and whatever a member writes besides entries. */
 #define CERTIFICATE_BYTES_MAX (1024u * 1024)
+/* A file of version 2: about seven million addresses. */
+#define CERTIFICATE_LIST_BYTES_MAX  ((size_t)256 * 1024 * 1024)
+#define CERTIFICATE_ENTRY_BYTES_MAX (LIST_ENTRY_BYTES_MAX + sizeof "entry ")
 
 void certificate_put(struct writer *writer, const struct certificate *certificate);
-/* Checks syntax only; verifier/ does the rest. Records are decoded into `scratch`, which must be at least as long as
- * `bytes`. The note borrows from `bytes`. */
+void certificate_put_entry(struct writer *writer, const struct list_entry *entry);
+/* Where the entries belong in a file that certificate_put wrote without them. */
+size_t certificate_entries_offset(struct slice file);
+
+/* Whether the first line names a version after those that this release reads. */
+bool certificate_is_newer(struct slice bytes);
+/* Checks syntax only; verifier/ does the rest. Records are decoded into `scratch`, which must be as long as `bytes` or
+ * have CERTIFICATE_BYTES_MAX. Texts borrow from `bytes`. */
 enum status certificate_read(struct slice bytes, uint8_t *scratch, size_t scratch_bytes,
                              struct certificate *ret_certificate) MUST_USE;
+/* These take one line off `rest`, a copy of `handovers` or of `entries`. A handover is valid until the next one. */
+enum status certificate_next_handover(const struct certificate *certificate, struct slice *rest,
+                                      struct slice *ret_handover) MUST_USE;
+enum status certificate_next_entry(struct slice *rest, struct slice *ret_text, struct list_entry *ret_entry) MUST_USE;
 
 #endif

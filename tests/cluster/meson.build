@@ -35,6 +35,7 @@ foreach name, arguments : {
   'status': [],
   'support': [],
   'reading': [],
+  'topic_certificates': [],
   'taxii': [],
   'lab': [meson.project_source_root() / '..' / 'shared' / 'data' / 'bluebird'],
   'bluebird': [meson.project_source_root() / '..' / 'shared' / 'data' / 'bluebird'],

@@ -259,7 +259,7 @@ def read_handover(record, before, chain):
 def fields_of(file):
     head, _, note = file.partition("\n\n")
     lines = head.split("\n")
-    demand(lines[0] == "credimus/certificate/1", "not a certificate file")
+    demand(lines[0] in ("credimus/certificate/1", "credimus/certificate/2"), "not a certificate file")
     fields = {}
     for line in lines[1:]:
         word, _, value = line.partition(" ")

@@ -51,6 +51,10 @@ int snapshot_case_certify(const struct invocation *invocation, const char *what,
         verify_is_foreign(certificate, &judged->genesis, judged->scratch, sizeof judged->scratch))
         return command_refuse(invocation, status_name(status), "REFUSED %s: this snapshot belongs to another group",
                               what);
+    if (verify_step_is_unchecked(step)) {
+        (void)command_refuse(invocation, status_name(status), "NOT CHECKED %s: %s", what, verify_step_fault(step));
+        return COMMAND_USAGE;
+    }
     if (step == VERIFY_BELIEF)
         return snapshot_case_refuse(invocation, what, status, "its certificate is not for a snapshot");
     if (status != STATUS_OK) return snapshot_case_refuse(invocation, what, status, verify_step_fault(step));

@@ -1,75 +1,118 @@
-/* credimus certificate: fetches the certificate of a question, or of a closed family, into a file that anyone can verify
- * offline. */
+/* credimus certificate: fetches the certificate of a question, a closed family or a topic into a file that anyone can
+ * verify offline. */
 #include <stdio.h>
+#include <stdlib.h>
 
+#include "base/check.h"
 #include "cmd/client/client.h"
 #include "cmd/command.h"
 #include "cmd/options.h"
 #include "cmd/terminal/output.h"
+#include "exchange/subject.h"
+#include "wire/terms.h"
 
-enum { OPTION_OUTPUT, OPTION_FAMILY };
+enum { OPTION_OUTPUT, OPTION_FAMILY, OPTION_TOPIC };
 
 static const struct option_spec options[] = {
     {"output", "FILE", "the file to write; an existing one is replaced", 'o'},
     {"family", "NAME", "certify this family's calibration instead of a question", 0},
+    {"topic", "NAME", "certify this topic's complete list or, with a SUBJECT, its verdict or that it has none", 0},
     {0},
 };
 
-static void certificate_print_json(const struct invocation *invocation, const char *question, size_t bytes) {
+struct certificate_target {
+    const char *kind; /* "question", "family" or "topic" */
+    const char *name;
+    struct subject subject; /* empty: none */
+    char question[QUESTION_TEXT_BYTES];
+    char path[3 * SUBJECT_BYTES_MAX + TOPIC_NAME_BYTES_MAX + 64];
+};
+
+/* A lone URL is taken as the member. If it was meant as the subject, a malicious site would get the token. */
+static bool certificate_is_ambiguous(const struct invocation *invocation) {
+    const char *usual = getenv(OPTIONS_MEMBER_VARIABLE), *member = invocation->arguments[0];
+    if (invocation->arguments_count > 1 || invocation->url != NULL || !options_is_url(member)) return false;
+    return usual != NULL && usual[0] != '\0' && strcmp(usual, member) != 0;
+}
+
+static int certificate_aim_at_topic(const struct invocation *invocation, struct certificate_target *target) {
+    bool has_subject = invocation->arguments_count > 1;
+    target->kind = "topic";
+    target->name = option_text(invocation, OPTION_TOPIC, "");
+    if (!topic_name_valid(slice_of_text(target->name)))
+        return command_misuse(invocation, "\"%s\" is not the name of a topic", target->name);
+    if (certificate_is_ambiguous(invocation))
+        return command_misuse(
+            invocation, "%s could be the member or the subject; name the member before a subject, or with --url",
+            invocation->arguments[0]);
+    int at = snprintf(target->path, sizeof target->path, "/v1/topics/%s/certificate%s", target->name,
+                      has_subject ? "?subject=" : "");
+    if (!has_subject) return COMMAND_DONE;
+    subject_of(slice_of_text(invocation->arguments[1]), &target->subject);
+    if (target->subject.bytes == 0)
+        return command_misuse(invocation, "the subject is blank; leave it out for the whole list");
+    path_escape(target->subject.text, target->path + at);
+    return COMMAND_DONE;
+}
+
+static int certificate_aim(const struct invocation *invocation, struct certificate_target *target) {
+    char escaped[FAMILY_PATH_BYTES];
     const char *family = option_text(invocation, OPTION_FAMILY, NULL);
-    json_t *json = json_pack("{s:s, s:I}", question != NULL ? "question" : "family",
-                             question != NULL ? question : family, "bytes", (json_int_t)bytes);
+    bool has_topic = option_given(invocation, OPTION_TOPIC);
+    if ((family != NULL) == (has_topic || invocation->arguments_count > 1))
+        return command_misuse(invocation, "give either a question or --family NAME or --topic NAME");
+    if (has_topic) return certificate_aim_at_topic(invocation, target);
+    int code = family != NULL ? family_parse(invocation, family, escaped)
+                              : question_parse(invocation, invocation->arguments[1], target->question);
+    if (code != COMMAND_DONE) return code;
+    target->kind = family != NULL ? "family" : "question";
+    target->name = family != NULL ? family : target->question;
+    (void)snprintf(target->path, sizeof target->path, "/v1/certificates/%s%s", family != NULL ? "families/" : "",
+                   family != NULL ? escaped : target->question);
+    return COMMAND_DONE;
+}
+
+static void certificate_report(const struct invocation *invocation, const struct certificate_target *target,
+                               const char *directory, const struct reply *reply) {
+    const char *output = option_text(invocation, OPTION_OUTPUT, "");
+    bool has_topic = option_given(invocation, OPTION_TOPIC);
+    bool is_absent = target->subject.bytes > 0 && strstr(reply->text, "\nabsent ") != NULL;
+    if (!invocation->json) {
+        (void)printf("%s: %zu bytes%s; check it with: credimus verify %s --genesis %s%s" GENESIS_FILE "%s%s\n",
+                     output, reply->bytes, is_absent ? ", proof that there is no verdict" : "", output, directory,
+                     directory[0] != '\0' ? "/" : "", has_topic ? " --topic " : "", has_topic ? target->name : "");
+        return;
+    }
+    json_t *json = json_pack("{s:s, s:I}", target->kind, target->name, "bytes", (json_int_t)reply->bytes);
+    if (target->subject.bytes > 0)
+        MUST(json_object_update_new(json,
+                                    json_pack("{s:s, s:b}", "subject", target->subject.text, "absent", is_absent)));
     command_print_json(json, 0);
 }
 
-/* `id` is a question's, or NULL for a family. */
-static int certificate_fetch(const struct invocation *invocation, const char *path, const char *id,
-                             const char *output) {
+static int certificate_run(const struct invocation *invocation) {
+    struct certificate_target target = {.kind = "", .name = ""};
     struct client *client;
     struct reply reply;
-    int code = client_open(invocation, invocation->arguments[0], false, &client);
+    const char *output = option_text(invocation, OPTION_OUTPUT, NULL);
+    if (output == NULL) return command_misuse(invocation, "missing option: -o FILE");
+    int code = certificate_aim(invocation, &target);
+    if (code == COMMAND_DONE) code = client_open(invocation, invocation->arguments[0], false, &client);
     if (code != COMMAND_DONE) return code;
-    code = client_get(client, path, &reply);
+    code = client_get(client, target.path, &reply);
     if (code == COMMAND_DONE) {
         code = output_write(invocation, output, slice_of(reply.text, reply.bytes));
-        const char *directory = client_config(client)->directory;
-        if (code == COMMAND_DONE && !invocation->json) {
-            (void)printf("%s: %zu bytes; check it with: credimus verify %s --genesis %s%s" GENESIS_FILE "\n", output,
-                         reply.bytes, output, directory, directory[0] != '\0' ? "/" : "");
-        } else if (code == COMMAND_DONE) {
-            certificate_print_json(invocation, id, reply.bytes);
-        }
+        if (code == COMMAND_DONE) certificate_report(invocation, &target, client_config(client)->directory, &reply);
         reply_free(&reply);
     }
     client_close(client);
     return code;
 }
 
-static int certificate_run(const struct invocation *invocation) {
-    char question[QUESTION_TEXT_BYTES];
-    char family[FAMILY_PATH_BYTES];
-    char path[FAMILY_PATH_BYTES + 64];
-    const char *output = option_text(invocation, OPTION_OUTPUT, NULL);
-    const char *name = option_text(invocation, OPTION_FAMILY, NULL);
-    int code = COMMAND_DONE;
-    if (output == NULL) return command_misuse(invocation, "missing option: -o FILE");
-    if ((name != NULL) == (invocation->arguments_count > 1))
-        return command_misuse(invocation, "give either a question or --family NAME");
-    if (name != NULL) {
-        code = family_parse(invocation, name, family);
-    } else {
-        code = question_parse(invocation, invocation->arguments[1], question);
-    }
-    if (code != COMMAND_DONE) return code;
-    (void)snprintf(path, sizeof path, "/v1/certificates/%s%s", name != NULL ? "families/" : "",
-                   name != NULL ? family : question);
-    return certificate_fetch(invocation, path, name != NULL ? NULL : question, output);
-}
-
 const struct command command_certificate = {
     .name = "certificate",
-    .arguments = "MEMBER_DIR [QUESTION]",
-    .help = "Save the certificate of a question or family to a file",
+    .arguments = "MEMBER_DIR [QUESTION|SUBJECT]",
+    .help = "Save the certificate of a question, family or topic to a file",
     .options = options,
     .arguments_min = 1,
     .arguments_max = 2,

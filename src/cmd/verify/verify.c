@@ -1,19 +1,21 @@
 /* credimus verify: checks a certificate offline, using only the genesis. For scripts, the exit status distinguishes
  * an invalid certificate from a valid one that fails the requirements. */
-#include <jansson.h>
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <time.h>
 
 #include "base/check.h"
 #include "base/decimal.h"
+#include "base/num.h"
 #include "cmd/command.h"
+#include "cmd/lists/list_output.h"
 #include "cmd/options.h"
-#include "cmd/terminal/screen.h"
 #include "cmd/verify/pinned.h"
-#include "cmd/verify/signers.h"
+#include "cmd/verify/shown.h"
+#include "exchange/subject.h"
 #include "node/config.h"
 #include "node/keys.h"
 #include "verifier/probability.h"
@@ -30,15 +32,19 @@ enum {
     OPTION_MIN_PROBABILITY,
     OPTION_TITLE,
     OPTION_ROSTER,
-    OPTION_MAX_AGE
+    OPTION_MAX_AGE,
+    OPTION_MIN_SUPPORT,
+    OPTION_QUESTION,
+    OPTION_TOPIC,
+    OPTION_SUBJECT,
+    OPTION_ABSENT,
+    OPTION_FORMAT,
+    OPTION_OUTPUT,
 };
 
 /* An extra exit status: the certificate is valid but fails the requirements. The numbers match credimus_judge
  * (credimus/verify.h). */
 enum { VERIFY_UNEXPECTED = 3 };
-
-/* 1 with 12 fractional bits (wire/calibrated.h). */
-#define Q12_ONE 4096.0
 
 static const struct option_spec options[] = {
     {"genesis", "FILE", "the group's genesis.json, from a source you trust", 0},
@@ -50,167 +56,32 @@ static const struct option_spec options[] = {
     PINNED_OPTION,
     {"max-age", "TIME", "require a certificate no older than this, like 90s, 2h or 7d; a standing verdict can change",
      0},
+    {"min-support", "N", "require a verdict with at least this support; with --format, leave out entries with less",
+     0},
+    {"question", "ID", "require the question with this id", 0},
+    {"topic", "NAME", "require this topic, and so the terms that the group adopted for it", 0},
+    {"subject", "SUBJECT", "require a belief about this subject", 0},
+    {"absent", "SUBJECT", "require proof that this subject has no verdict in the topic (default: " TOPIC_THREATS ")",
+     0},
+    {"format", LIST_OUTPUT_FORMATS, "require the topic's complete list (default: " TOPIC_THREATS "), and print it",
+     0},
+    {"output", "FILE", "with --format: replace this file instead, and only if all is well", 'o'},
+    LIST_OUTPUT_OPTIONS,
     {0},
 };
-
-/* For display only: quanta per nat, and the limit that avoids rounding up to certainty. */
-#define NAT       1e9
-#define SHOWN_MAX 0.999999
 
 /* Everything large is here, on the heap. */
 struct verify_case {
     struct genesis genesis;
     struct pinned pinned;
     struct verify_policy policy;
+    struct subject subject;
+    struct question_id question;
+    struct list_output output;
     struct verify_result result;
-    uint8_t file[CERTIFICATE_BYTES_MAX];
     uint8_t scratch[CERTIFICATE_BYTES_MAX];
+    uint8_t *bytes; /* owned */
 };
-
-/* Copies a text of the certificate, for a terminal. */
-static const char *verify_text_of(struct slice text, char *buffer, size_t bytes) {
-    (void)snprintf(buffer, bytes, "%.*s", (int)text.bytes, (const char *)text.data);
-    screen_clean(buffer);
-    return buffer;
-}
-
-/* The leading hypothesis's probability, for display; comparisons use verifier/probability.h. */
-static double shown_probability(const struct record_belief *belief) {
-    double sum = 0;
-    for (uint32_t i = 0; i < belief->hypotheses_count; i++) sum += exp((double)belief->log_odds[i] / NAT);
-    return 1 / sum;
-}
-
-static json_t *skills_json(const struct verify_case *file) {
-    json_t *skills = json_array();
-    for (uint32_t m = 0; m < file->result.calibration.members; m++) {
-        const struct record_skill *skill = &file->result.calibration.skills[m];
-        if (!roster_has(&file->result.roster, m)) continue;
-        json_t *json = json_pack("{s:s, s:i, s:f, s:i, s:b}", "name", file->result.roster.names[m], "reports",
-                                 (int)skill->reports, "skill", (double)skill->skill / Q12_ONE, "group",
-                                 (int)skill->group, "discounted", skill->discounted);
-        CHECK(json != NULL);
-        MUST(json_array_append_new(skills, json));
-    }
-    return skills;
-}
-
-static int print_calibration_json(const struct verify_case *file) {
-    const struct record_calibration *calibration = &file->result.calibration;
-    char family[FAMILY_BYTES_MAX + 1];
-    char results[2 * HASH_BYTES + 1];
-    bytes_to_hex(calibration->results.bytes, HASH_BYTES, results);
-    json_t *json =
-        json_pack("{s:b, s:s, s:i, s:i, s:i, s:i, s:b, s:b, s:I, s:s, s:o}", "ok", 1, "family",
-                  verify_text_of(calibration->family, family, sizeof family), "labels", (int)calibration->labels,
-                  "questions", (int)calibration->questions, "decided", (int)calibration->decided, "canaries",
-                  (int)calibration->canaries, "leak", calibration->leak, "alarm", calibration->alarm, "version",
-                  (json_int_t)calibration->version, "results", results, "skills", skills_json(file));
-    signers_add(json, &file->result);
-    command_print_json(json, 0);
-    return COMMAND_DONE;
-}
-
-/* Adds the fields of a numeric verdict, whose probability is given as 0. */
-static void verify_add_number(json_t *json, const struct record_belief *belief) {
-    char unit[UNIT_BYTES_MAX + 1];
-    if (!belief->about.is_number) return;
-    MUST(json_object_del(json, "probability"));
-    MUST(json_object_set_new(json, "unit", json_string(verify_text_of(belief->about.unit, unit, sizeof unit))));
-}
-
-static int verify_print_json(const struct verify_case *file) {
-    const struct verify_result *result = &file->result;
-    const struct record_belief *belief = &result->belief;
-    char question[2 * QUESTION_ID_BYTES + 1];
-    char title[TITLE_BYTES_MAX + 1];
-    char top[HYPOTHESIS_BYTES_MAX + 1];
-    uint8_t value[ABOUT_VALUE_BYTES_MAX];
-    bytes_to_hex(belief->question.bytes, QUESTION_ID_BYTES, question);
-    const char *name = verify_text_of(record_outcome(belief, value), top, sizeof top);
-    json_t *json =
-        json_pack("{s:b, s:s, s:s, s:s, s:s?, s:f, s:i}", "ok", 1, "question", question, "title",
-                  verify_text_of(belief->title, title, sizeof title), "status", render_status_name(belief->status),
-                  "outcome", belief->status == QUESTION_DECIDED ? name : NULL, "probability",
-                  belief->about.is_number ? 0 : shown_probability(belief), "flip_margin", (int)belief->flip_margin);
-    verify_add_number(json, belief);
-    signers_add(json, &file->result);
-    command_print_json(json, 0);
-    return COMMAND_DONE;
-}
-
-static int print_calibration_report(const struct verify_case *file) {
-    const struct record_calibration *calibration = &file->result.calibration;
-    char text[FAMILY_BYTES_MAX + 1];
-    char results[2 * HASH_BYTES + 1];
-    bytes_to_hex(calibration->results.bytes, HASH_BYTES, results);
-    (void)printf("OK  the calibration of the family %s\n", verify_text_of(calibration->family, text, sizeof text));
-    (void)printf("  %u of %u questions decided%s, %u canaries%s%s\n", calibration->decided, calibration->questions,
-                 calibration->version > 1 ? " (right about 95 times in 100)" : "", calibration->canaries,
-                 calibration->leak ? ", LEAK" : "", calibration->alarm ? ", ALARM" : "");
-    (void)printf("  skill:");
-    for (uint32_t m = 0; m < calibration->members; m++) {
-        if (!roster_has(&file->result.roster, m)) continue;
-        (void)printf(" %s %+.2f", screen_name(file->result.roster.names[m]),
-                     (double)calibration->skills[m].skill / Q12_ONE);
-    }
-    (void)printf("\n  labels under the root %s\n", results);
-    signers_print(&file->result);
-    return COMMAND_DONE;
-}
-
-static void print_amount(const struct record_belief *belief, int64_t amount) {
-    char unit[UNIT_BYTES_MAX + 1];
-    uint8_t bytes[ABOUT_VALUE_BYTES_MAX];
-    struct writer writer = writer_of(bytes, sizeof bytes);
-    about_put_value(&writer, &belief->about, amount);
-    (void)printf("%.*s%s%s", (int)writer.bytes, (const char *)bytes, belief->about.unit.bytes > 0 ? " " : "",
-                 verify_text_of(belief->about.unit, unit, sizeof unit));
-}
-
-static void print_number(const struct record_belief *belief) {
-    (void)printf("  %s: ", render_status_name(belief->status));
-    print_amount(belief, belief->status == QUESTION_DECIDED ? belief->verdict : belief->value);
-    (void)printf(", within ");
-    print_amount(belief, belief->tolerance);
-    (void)putchar('\n');
-}
-
-static void print_leading(const struct record_belief *belief) {
-    char text[HYPOTHESIS_BYTES_MAX + 1];
-    double probability = shown_probability(belief);
-    (void)printf("  %s: %s, probability %s%.6f\n", render_status_name(belief->status),
-                 verify_text_of(belief->hypotheses[belief->top], text, sizeof text),
-                 probability > SHOWN_MAX ? "above " : "", fmin(probability, SHOWN_MAX));
-}
-
-/* Warns that the verdict may have changed since. */
-static void print_standing(const struct record_belief *belief) {
-    char time[RFC3339_BYTES];
-    if (belief->about.lifetime_us == 0 || belief->is_closed) return;
-    rfc3339_put(belief->verdict_time_us, RFC3339_MICROS, time);
-    if (belief->verdict_height > 0)
-        (void)printf("  the question stays open: this verdict has stood since %s, height %llu, and may change\n",
-                     time, (unsigned long long)belief->verdict_height);
-    else
-        (void)printf("  the question stays open, and has had no verdict yet\n");
-}
-
-static int print_report(const struct verify_case *file) {
-    const struct verify_result *result = &file->result;
-    const struct record_belief *belief = &result->belief;
-    char text[TITLE_BYTES_MAX + 1];
-    (void)printf("OK  %s\n", verify_text_of(belief->title, text, sizeof text));
-    if (belief->about.is_number)
-        print_number(belief);
-    else
-        print_leading(belief);
-    (void)printf("  %u of %u members would have had to lie to change this\n", belief->flip_margin,
-                 roster_heads(&file->result.roster));
-    print_standing(belief);
-    signers_print(&file->result);
-    return COMMAND_DONE;
-}
 
 /* Up to the signatures a step can fail in many ways, so the status is worth adding. */
 static int verify_refuse_invalid(const struct invocation *invocation, struct verify_case *file,
@@ -219,28 +90,56 @@ static int verify_refuse_invalid(const struct invocation *invocation, struct ver
     if (verify_is_foreign(certificate, &file->genesis, file->scratch, sizeof file->scratch))
         return command_refuse(invocation, error,
                               "REFUSED %s: this certificate belongs to another group; check --genesis", path);
+    if (verify_step_is_unchecked(step)) {
+        (void)command_refuse(invocation, error, "NOT CHECKED %s: %s%s", path, verify_step_fault(step),
+                             step == VERIFY_REACH ? "; see --roster" : "");
+        return COMMAND_USAGE;
+    }
     if (step > VERIFY_NOTE) return command_refuse(invocation, error, "REFUSED %s: %s", path, verify_step_fault(step));
     return command_refuse(invocation, error, "REFUSED %s: %s (%s)%s", path, verify_step_fault(step),
                           status_text(status), pinned_hint(&file->pinned, status));
+}
+
+static void verify_put_claim(const struct verify_result *result, char *ret_text, size_t bytes) {
+    char text[TITLE_BYTES_MAX + 1], id[2 * QUESTION_ID_BYTES + 1], topic[TOPIC_NAME_BYTES_MAX + 1] = "";
+    if (result->topic_name.bytes > 0) (void)shown_text(result->topic_name, topic, sizeof topic);
+    bytes_to_hex(result->belief.question.bytes, QUESTION_ID_BYTES, id);
+    if (result->claim == CLAIM_LIST)
+        (void)snprintf(ret_text, bytes, "it is the list of the topic %s", topic);
+    else if (result->claim == CLAIM_ABSENCE)
+        (void)snprintf(ret_text, bytes, "it proves that the topic %s has no verdict on %s", topic,
+                       shown_text(result->subject, text, sizeof text));
+    else
+        (void)snprintf(ret_text, bytes, "it is about the %s question %s, in %s%s: %s",
+                       render_status_name(result->belief.status), id, topic[0] != '\0' ? "the topic " : "no topic",
+                       topic, shown_text(result->belief.title, text, sizeof text));
 }
 
 /* What a valid certificate says, next to what was asked of it. */
 static void verify_put_shortfall(const struct invocation *invocation, const struct verify_result *result,
                                  enum verify_step step, char *ret_text, size_t bytes) {
     const struct record_belief *belief = &result->belief;
-    char outcome[HYPOTHESIS_BYTES_MAX + 1];
+    char outcome[HYPOTHESIS_BYTES_MAX + 1], time[RFC3339_BYTES];
     uint8_t value[ABOUT_VALUE_BYTES_MAX];
     if (step == VERIFY_MORE_HEADS)
         (void)snprintf(ret_text, bytes, "%u of %u members signed and you asked for %s", result->signers,
                        roster_heads(&result->roster), option_text(invocation, OPTION_THRESHOLD, ""));
+    else if (step == VERIFY_AGE)
+        (void)snprintf(ret_text, bytes, "older than --max-age allows: it dates from %s",
+                       rfc3339_put(result->as_of_us, RFC3339_MICROS, time));
     else if (step != VERIFY_MORE_WEIGHT && result->is_calibration)
         (void)snprintf(ret_text, bytes, "it is about a family, not a question");
+    else if (step >= VERIFY_CLAIM && step <= VERIFY_SAME_QUESTION)
+        verify_put_claim(result, ret_text, bytes);
+    else if (step == VERIFY_SUPPORT && belief->has_terms && belief->status == QUESTION_DECIDED)
+        (void)snprintf(ret_text, bytes, "its support is %u and you asked for %s", belief->support,
+                       option_text(invocation, OPTION_MIN_SUPPORT, ""));
     else if (step == VERIFY_OUTCOME && belief->status != QUESTION_DECIDED)
         (void)snprintf(ret_text, bytes, "the question is %s and you expected \"%s\"",
                        render_status_name(belief->status), option_text(invocation, OPTION_EXPECT, ""));
     else if (step == VERIFY_OUTCOME)
         (void)snprintf(ret_text, bytes, "the verdict is \"%s\" and you expected \"%s\"",
-                       verify_text_of(record_outcome(belief, value), outcome, sizeof outcome),
+                       shown_text(record_outcome(belief, value), outcome, sizeof outcome),
                        option_text(invocation, OPTION_EXPECT, ""));
     else if (step == VERIFY_MARGIN)
         (void)snprintf(ret_text, bytes, "its margin is %u and you asked for %s", belief->flip_margin,
@@ -256,8 +155,8 @@ static void verify_put_shortfall(const struct invocation *invocation, const stru
 /* A failed check leaves no result, so a valid certificate is read again without the requirements. */
 static int verify_refuse(const struct invocation *invocation, struct verify_case *file, struct slice certificate,
                          enum verify_step step, enum status status) {
-    const struct verify_policy lenient = {.pinned = file->policy.pinned};
-    char shortfall[2 * HYPOTHESIS_BYTES_MAX + 128];
+    const struct verify_policy lenient = {.pinned = file->policy.pinned, .wanted = WANTED_ANY};
+    char shortfall[TITLE_BYTES_MAX + 256];
     enum verify_step last;
     if (!verify_step_is_policy(step)) return verify_refuse_invalid(invocation, file, certificate, step, status);
     MUST(verify_certificate(certificate, &file->genesis, &lenient, file->scratch, sizeof file->scratch, &file->result,
@@ -273,7 +172,7 @@ static int check_title(const struct invocation *invocation, const struct verify_
     char title[TITLE_BYTES_MAX + 1] = "";
     const char *wanted = option_text(invocation, OPTION_TITLE, NULL);
     if (wanted == NULL) return COMMAND_DONE;
-    if (!file->result.is_calibration) (void)verify_text_of(file->result.belief.title, title, sizeof title);
+    if (!file->result.is_calibration) (void)shown_text(file->result.belief.title, title, sizeof title);
     if (!file->result.is_calibration && strcmp(title, wanted) == 0) return COMMAND_DONE;
     (void)command_refuse(invocation, status_name(STATUS_WRONG_OUTCOME), "NOT AS ASKED %s: valid, but it is about: %s",
                          invocation->arguments[0],
@@ -281,25 +180,47 @@ static int check_title(const struct invocation *invocation, const struct verify_
     return VERIFY_UNEXPECTED;
 }
 
-/* Uses this machine's clock; a certificate dated in the future counts as fresh. */
-static int check_age(const struct invocation *invocation, const struct verify_case *file) {
-    uint64_t most_us, now_us = (uint64_t)time(NULL) * 1000000;
-    char text[RFC3339_BYTES];
-    const char *age = option_text(invocation, OPTION_MAX_AGE, NULL);
-    if (age == NULL) return COMMAND_DONE;
-    if (options_duration(age, &most_us) != STATUS_OK)
-        return command_misuse(invocation, OPTIONS_DURATION_REFUSAL, "max-age", age);
-    if (most_us >= now_us || file->result.state.time_us >= now_us - most_us) return COMMAND_DONE;
-    rfc3339_put(file->result.state.time_us, RFC3339_MICROS, text);
-    (void)command_refuse(invocation, status_name(STATUS_STALE),
-                         "NOT AS ASKED %s: valid, but older than --max-age allows: it dates from %s",
-                         invocation->arguments[0], text);
-    return VERIFY_UNEXPECTED;
+static int verify_write_list(struct verify_case *file) {
+    struct list_entry entry;
+    for (struct slice rest = file->result.entries, text; rest.bytes > 0;) {
+        MUST(certificate_next_entry(&rest, &text, &entry));
+        blocklist_add(&file->output.list, &entry);
+    }
+    return list_output_write(&file->output, file->result.topic_name, file->result.topic.terms.marking);
+}
+
+/* A belief may have its subject as the asker spelled it. An absence counts only for the canonical spelling, because
+ * every other one is absent even from a list that has the subject. */
+static enum status verify_judge(const struct invocation *invocation, struct verify_case *file,
+                                struct slice certificate, enum verify_step *ret_step) {
+    struct verify_policy policy = file->policy;
+    enum status status = verify_certificate(certificate, &file->genesis, &policy, file->scratch, sizeof file->scratch,
+                                            &file->result, ret_step);
+    if (*ret_step != VERIFY_SAME_SUBJECT || policy.wanted != WANTED_BELIEF) return status;
+    policy.subject = slice_of_text(option_text(invocation, OPTION_SUBJECT, ""));
+    return verify_certificate(certificate, &file->genesis, &policy, file->scratch, sizeof file->scratch,
+                              &file->result, ret_step);
+}
+
+/* A small machine may not be able to reserve room for the largest list, so only a pipe gets that. */
+static int verify_read(const struct invocation *invocation, struct verify_case *file, struct slice *ret_certificate) {
+    const char *path = invocation->arguments[0];
+    struct config_detail detail;
+    struct stat about;
+    size_t capacity = CERTIFICATE_LIST_BYTES_MAX, bytes = 0;
+    if (stat(path, &about) == 0 && S_ISREG(about.st_mode))
+        capacity = (size_t)num_min_u64(capacity, (uint64_t)about.st_size + (uint64_t)CERTIFICATE_BYTES_MAX);
+    file->bytes = malloc(capacity);
+    if (file->bytes == NULL)
+        return command_refuse(invocation, status_name(STATUS_NO_SPACE), "%s does not fit in memory", path);
+    enum status status = file_read(path, false, file->bytes, capacity, &bytes, &detail);
+    *ret_certificate = slice_of(file->bytes, bytes);
+    return status == STATUS_OK ? COMMAND_DONE : command_refuse(invocation, status_name(status), "%s", detail.text);
 }
 
 static int verify_check_file(const struct invocation *invocation, struct verify_case *file) {
     struct config_detail detail;
-    size_t bytes;
+    struct slice certificate = {0};
     enum verify_step step;
     enum status status = genesis_load(option_text(invocation, OPTION_GENESIS, ""), &file->genesis, &detail);
     if (status != STATUS_OK) {
@@ -309,18 +230,15 @@ static int verify_check_file(const struct invocation *invocation, struct verify_
     int code = pinned_load(invocation, OPTION_ROSTER, &file->genesis, &file->pinned);
     if (code != COMMAND_DONE) return code;
     file->policy.pinned = file->pinned.trusted;
-    status = file_read(invocation->arguments[0], false, file->file, sizeof file->file, &bytes, &detail);
-    if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
-    status = verify_certificate(slice_of(file->file, bytes), &file->genesis, &file->policy, file->scratch,
-                                sizeof file->scratch, &file->result, &step);
-    if (status != STATUS_OK) return verify_refuse(invocation, file, slice_of(file->file, bytes), step, status);
-    code = check_title(invocation, file);
-    if (code == COMMAND_DONE) code = check_age(invocation, file);
+    code = verify_read(invocation, file, &certificate);
     if (code != COMMAND_DONE) return code;
-    if (file->result.is_calibration) {
-        return invocation->json ? print_calibration_json(file) : print_calibration_report(file);
-    }
-    return invocation->json ? verify_print_json(file) : print_report(file);
+    status = verify_judge(invocation, file, certificate, &step);
+    if (status != STATUS_OK) return verify_refuse(invocation, file, certificate, step, status);
+    code = check_title(invocation, file);
+    if (code != COMMAND_DONE) return code;
+    if (file->policy.wanted == WANTED_LIST) return verify_write_list(file);
+    shown_print(&file->result, invocation->json);
+    return COMMAND_DONE;
 }
 
 /* Parsed exactly, without floating point. */
@@ -332,15 +250,86 @@ static int verify_take_probability(const struct invocation *invocation, int64_t 
                           text, PROBABILITY_SCALE);
 }
 
+/* Uses this machine's clock; a certificate dated in the future counts as fresh. */
+static int verify_take_age(const struct invocation *invocation, uint64_t *ret_not_before_us) {
+    uint64_t most_us, now_us = (uint64_t)time(NULL) * 1000000;
+    const char *age = option_text(invocation, OPTION_MAX_AGE, NULL);
+    if (age == NULL) return COMMAND_DONE;
+    if (options_duration(age, &most_us) != STATUS_OK)
+        return command_misuse(invocation, OPTIONS_DURATION_REFUSAL, "max-age", age);
+    *ret_not_before_us = now_us - num_min_u64(most_us, now_us);
+    return COMMAND_DONE;
+}
+
+/* Whatever asks something of a belief, even a margin of 0, is met by no list and no absence. */
+static int verify_take_wanted(const struct invocation *invocation, enum verify_wanted *ret_wanted) {
+    static const struct {
+        uint32_t option;
+        enum verify_wanted wanted;
+    } implied[] = {
+        {OPTION_FORMAT, WANTED_LIST},        {OPTION_ABSENT, WANTED_ABSENCE},
+        {OPTION_EXPECT, WANTED_BELIEF},      {OPTION_TITLE, WANTED_BELIEF},
+        {OPTION_MIN_MARGIN, WANTED_BELIEF},  {OPTION_MIN_PROBABILITY, WANTED_BELIEF},
+        {OPTION_MIN_SUPPORT, WANTED_BELIEF}, {OPTION_QUESTION, WANTED_BELIEF},
+        {OPTION_SUBJECT, WANTED_BELIEF},
+    };
+    const char *before = NULL;
+    *ret_wanted = WANTED_ANY;
+    for (size_t i = 0; i < sizeof implied / sizeof *implied; i++) {
+        uint32_t option = implied[i].option;
+        if (!option_given(invocation, option) || (option == OPTION_MIN_SUPPORT && *ret_wanted == WANTED_LIST))
+            continue;
+        if (before != NULL && implied[i].wanted != *ret_wanted)
+            return command_misuse(invocation, "no certificate can meet both --%s and --%s", before,
+                                  options[option].name);
+        before = options[option].name;
+        *ret_wanted = implied[i].wanted;
+    }
+    return COMMAND_DONE;
+}
+
+static int verify_take_pins(const struct invocation *invocation, struct verify_case *file) {
+    struct verify_policy *policy = &file->policy;
+    bool needs_topic = policy->wanted == WANTED_LIST || policy->wanted == WANTED_ABSENCE;
+    const char *topic = option_text(invocation, OPTION_TOPIC, needs_topic ? TOPIC_THREATS : NULL);
+    const char *subject = option_text(invocation, OPTION_SUBJECT, option_text(invocation, OPTION_ABSENT, NULL));
+    const char *question = option_text(invocation, OPTION_QUESTION, NULL);
+    if (topic != NULL) policy->topic = slice_of_text(topic);
+    if (subject != NULL) {
+        subject_of(slice_of_text(subject), &file->subject);
+        policy->subject = subject_text(&file->subject);
+    }
+    if (question == NULL) return COMMAND_DONE;
+    policy->question = slice_of(file->question.bytes, QUESTION_ID_BYTES);
+    if (bytes_from_hex(slice_of_text(question), file->question.bytes, QUESTION_ID_BYTES) == STATUS_OK)
+        return COMMAND_DONE;
+    return command_misuse(invocation, "--question takes a whole id of 32 hexadecimal digits, not \"%s\"", question);
+}
+
+/* An unusable allow list says nothing about the certificate, so its exit status is not that of an invalid one. */
+static int verify_take_output(const struct invocation *invocation, struct list_output *ret_output) {
+    bool has_path = option_given(invocation, OPTION_OUTPUT);
+    if (!option_given(invocation, OPTION_FORMAT))
+        return has_path ? command_misuse(invocation, "--output needs --format " LIST_OUTPUT_FORMATS)
+                        : list_output_refuse_options(invocation);
+    if (invocation->json && !has_path)
+        return command_misuse(invocation, "with --json, the list needs a file: -o FILE");
+    return list_output_open(invocation, ret_output) == COMMAND_DONE ? COMMAND_DONE : COMMAND_USAGE;
+}
+
 static int verify_take_policy(const struct invocation *invocation, struct verify_policy *policy) {
-    uint64_t margin;
+    uint64_t margin = 0, support = 0;
     policy->has_expect = option_given(invocation, OPTION_EXPECT);
     policy->expect = slice_of_text(option_text(invocation, OPTION_EXPECT, ""));
     policy->has_threshold = option_given(invocation, OPTION_THRESHOLD);
     int code = option_threshold(invocation, OPTION_THRESHOLD, THRESHOLD_DEFAULT, &policy->threshold);
     if (code == COMMAND_DONE) code = option_number(invocation, OPTION_MIN_MARGIN, 0, MEMBERS_MAX, 0, &margin);
     if (code == COMMAND_DONE) code = verify_take_probability(invocation, &policy->min_probability);
-    if (code == COMMAND_DONE) policy->min_margin = (uint32_t)margin;
+    if (code == COMMAND_DONE) code = option_number(invocation, OPTION_MIN_SUPPORT, 0, MEMBERS_MAX, 0, &support);
+    if (code == COMMAND_DONE) code = verify_take_age(invocation, &policy->not_before_us);
+    if (code == COMMAND_DONE) code = verify_take_wanted(invocation, &policy->wanted);
+    policy->min_margin = (uint32_t)margin;
+    policy->min_support = policy->wanted == WANTED_LIST ? 0 : (uint32_t)support;
     return code;
 }
 
@@ -350,7 +339,11 @@ static int verify_run(const struct invocation *invocation) {
     struct verify_case *file = calloc(1, sizeof *file);
     CHECK(file != NULL);
     int code = verify_take_policy(invocation, &file->policy);
+    if (code == COMMAND_DONE) code = verify_take_pins(invocation, file);
+    if (code == COMMAND_DONE) code = verify_take_output(invocation, &file->output);
     if (code == COMMAND_DONE) code = verify_check_file(invocation, file);
+    list_output_close(&file->output);
+    free(file->bytes);
     free(file);
     return code;
 }
@@ -361,7 +354,7 @@ const struct command command_verify = {
     .help = "Check a certificate offline, using only the genesis",
     .more = "Exit status 0: enough of the group's members signed it, and it meets your requirements.\n"
             "1: the certificate is invalid or unreadable.\n"
-            "2: nothing was checked, because of a usage error or an unusable genesis.\n"
+            "2: nothing was checked, because of a usage error, an unusable genesis or a newer format.\n"
             "3: it is valid, but does not meet your requirements.",
     .options = options,
     .arguments_min = 1,

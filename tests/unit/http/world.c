@@ -169,15 +169,18 @@ static enum status get_family_certificate(void *context, uint32_t family, struct
     *ret_file = slice_of_text(world->certificate);
     return STATUS_OK;
 }
-static enum status get_certificate(void *context, uint64_t question, struct slice *ret_file) {
+static enum status get_certificate(void *context, const struct http_claim *claim,
+                                   struct http_certificate *ret_certificate) {
     struct http_world *world = context;
     struct replica_status status;
     struct record_belief belief;
     replica_status(get_replica(world), &status);
+    uint64_t question;
+    TRY(machine_find_question(replica_machine(get_replica(world)), &claim->question, &question));
     TRY(machine_belief_at(replica_machine(get_replica(world)), question, &belief));
     if (status.certified_height < belief.height) return STATUS_NOT_FINAL;
     (void)snprintf(world->certificate, sizeof world->certificate, "certificate of question %u\n", (unsigned)question);
-    *ret_file = slice_of_text(world->certificate);
+    *ret_certificate = (struct http_certificate){.file = slice_of_text(world->certificate)};
     return STATUS_OK;
 }
 

@@ -488,6 +488,25 @@ static enum status rewrite_copy(struct slice bytes, sample_rewrite *rewrite, voi
     return status;
 }
 
+enum status sample_rewrite_growing(struct slice bytes, struct writer *ret_again) {
+    struct record_belief belief;
+    struct record_state state;
+    struct record_topic topic;
+    struct list_entry entry;
+    enum record_kind kind;
+    if (record_belief_read(bytes, &kind, &belief) == STATUS_OK)
+        record_belief_put(ret_again, kind, &belief);
+    else if (record_state_read(bytes, &state) == STATUS_OK)
+        record_state_put(ret_again, &state);
+    else if (record_topic_read(bytes, &topic) == STATUS_OK)
+        record_topic_put(ret_again, &topic);
+    else if (list_entry_read(bytes, &entry) == STATUS_OK)
+        list_entry_put(ret_again, &entry);
+    else
+        return STATUS_BAD_VALUE;
+    return STATUS_OK;
+}
+
 void sample_require_strict(struct slice bytes, sample_rewrite *rewrite, void *context) {
     bool same;
     enum status status = rewrite_copy(bytes, rewrite, context, &same);

@@ -9,6 +9,7 @@
 #include "wire/genesis.h"
 #include "wire/item.h"
 #include "wire/record.h"
+#include "wire/topic.h"
 
 /* A seed from the environment variable SEED, or a fixed one; printed, so that a failure can be replayed. */
 struct prng sample_prng(void);
@@ -50,6 +51,8 @@ void sample_frame(struct prng *prng, enum frame_type type, uint8_t *contents, st
 
 /* Decodes all of `bytes` and writes what was decoded to `ret_again`. */
 typedef enum status sample_rewrite(void *context, struct slice bytes, struct writer *ret_again);
+/* The same for whatever has room for later fields: a belief, a state, a topic or a list's entry. */
+enum status sample_rewrite_growing(struct slice bytes, struct writer *ret_again);
 /* Aborts unless `bytes`, when it is accepted, is written again byte for byte. */
 void sample_require_strict(struct slice bytes, sample_rewrite *rewrite, void *context);
 /* `bytes` is a valid encoding: accepted and written again the same. Cut at any length or with a byte more it is

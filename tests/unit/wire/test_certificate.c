@@ -10,8 +10,9 @@
 
 #include "sample.h"
 
-#define FIRST "credimus/certificate/1\n"
-#define ZEROS "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=\n"
+#define FIRST  "credimus/certificate/1\n"
+#define SECOND "credimus/certificate/2\n"
+#define ZEROS  "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=\n"
 
 static enum status read(const char *text, struct certificate *ret_certificate) {
     static uint8_t scratch[8192];
@@ -70,7 +71,14 @@ static void certificates_of_another_form_then_refused(void **state) {
         enum status expected;
     } texts[] = {
         {FIRST "belief AQI=\nindex 7\n" REST, STATUS_OK},
-        {"credimus/certificate/2\nbelief AQI=\nindex 7\n" REST, STATUS_VERSION},
+        {"credimus/certificate/3\nbelief AQI=\nindex 7\n" REST, STATUS_VERSION},
+        {SECOND "belief AQI=\nindex 7\n" REST, STATUS_OK},
+        {SECOND "belief AQI=\nbranch 255 " ZEROS REST, STATUS_OK},
+        {SECOND "belief AQI=\nbranch 256 " ZEROS REST, STATUS_BAD_VALUE},
+        {SECOND "belief AQI=\nbranch 1\n" REST, STATUS_BAD_FORMAT},
+        {SECOND "belief AQI=\nindex 7\ntopic AQI=\n" REST, STATUS_BAD_FORMAT},
+        {FIRST "belief AQI=\nbranch 255 " ZEROS REST, STATUS_BAD_FORMAT},
+        {FIRST "topic AQI=\n" REST, STATUS_BAD_FORMAT},
         {"", STATUS_BAD_FORMAT},
         {FIRST, STATUS_BAD_FORMAT},
         {FIRST "belief \nindex 7\n" REST, STATUS_BAD_FORMAT},
@@ -156,6 +164,53 @@ static void certificate_then_strict_up_to_the_note(void **state) {
     sample_require_strict(slice_of_text(text), certificate_round_trip, NULL);
 }
 
+/* A file in which `line` stands so many times. */
+static enum status read_repeated(const char *before, const char *line, uint32_t count, const char *after) {
+    static uint8_t text[32 * 1024], scratch[sizeof text];
+    struct certificate certificate;
+    struct writer writer = writer_of(text, sizeof text);
+    writer_put_text(&writer, before);
+    for (uint32_t i = 0; i < count; i++) writer_put_text(&writer, line);
+    writer_put_text(&writer, after);
+    return certificate_read(writer_slice(&writer), scratch, sizeof scratch, &certificate);
+}
+
+#define STATE "state Aw==\nstate-index 12\nparameters Bw==\nmember BA==\n"
+
+static void paths_end_with_the_key_and_only_version_1_limits_handovers(void **state) {
+    (void)state;
+    for (uint32_t count = 256; count <= 257; count++) {
+        enum status limited = count == 256 ? STATUS_OK : STATUS_TOO_MANY;
+        assert_int_equal(read_repeated(SECOND "belief AQI=\n", "branch 0 " ZEROS, count, STATE "\nn"), limited);
+        assert_int_equal(read_repeated(FIRST "belief AQI=\nindex 7\n" STATE, "handover AQI=\n", count, "\nn"),
+                         limited);
+        assert_int_equal(read_repeated(SECOND "belief AQI=\nindex 7\n" STATE, "handover AQI=\n", count, "\nn"),
+                         STATUS_OK);
+    }
+}
+
+static void claims_of_version_2_have_one_spelling(void **state) {
+    static const char *const texts[] = {
+        SECOND "belief AQI=\nbranch 10 " ZEROS "topic AQI=\ntopic-branch 0 " ZEROS STATE "\nn",
+        SECOND "topic AQI=\nabsent a b\nabsent-branch 3 " ZEROS "neighbour-key " ZEROS "neighbour-value " ZEROS STATE
+               "\nn",
+        SECOND "topic AQI=\n" STATE "first-epoch 1\nhandover AQI=\nlater AQI=\nentry a\t0\t2\tdecided\n\nn",
+    };
+    struct certificate certificate;
+    char changed[512];
+    (void)state;
+    for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
+        size_t bytes = strlen(texts[i]);
+        assert_int_equal(read(texts[i], &certificate), STATUS_OK);
+        assert_int_equal(certificate.claim, CLAIM_SUBJECT + i);
+        for (size_t bit = 0; bit < 8 * bytes; bit++) {
+            memcpy(changed, texts[i], bytes + 1);
+            changed[bit / 8] = (char)(changed[bit / 8] ^ (1 << bit % 8));
+            sample_require_strict(slice_of(changed, bytes), certificate_round_trip, NULL);
+        }
+    }
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(certificate_put_then_the_lines_of_its_description),
@@ -163,6 +218,8 @@ int main(void) {
         cmocka_unit_test(counts_at_their_limits_then_read_and_beyond_refused),
         cmocka_unit_test(file_above_its_limit_or_scratch_too_small_then_refused),
         cmocka_unit_test(certificate_then_strict_up_to_the_note),
+        cmocka_unit_test(paths_end_with_the_key_and_only_version_1_limits_handovers),
+        cmocka_unit_test(claims_of_version_2_have_one_spelling),
     };
     return cmocka_run_group_tests_name("certificate", tests, NULL, NULL);
 }

@@ -1,0 +1,260 @@
+#include "cmd/verify/shown.h"
+
+#include <inttypes.h>
+#include <math.h>
+#include <stdio.h>
+
+#include "api/render.h"
+#include "api/terms.h"
+#include "base/check.h"
+#include "cmd/ask/terms_view.h"
+#include "cmd/command.h"
+#include "cmd/terminal/screen.h"
+#include "cmd/verify/signers.h"
+#include "codec/rfc3339.h"
+#include "exchange/blocklist.h"
+#include "verifier/support.h"
+
+/* 1 with 12 fractional bits (wire/calibrated.h). */
+#define Q12_ONE 4096.0
+#define NAT     1e9
+
+const char *shown_text(struct slice text, char *buffer, size_t bytes) {
+    (void)snprintf(buffer, bytes, "%.*s", (int)text.bytes, (const char *)text.data);
+    screen_clean(buffer);
+    return buffer;
+}
+
+double shown_probability(const struct record_belief *belief) {
+    double sum = 0;
+    for (uint32_t i = 0; i < belief->hypotheses_count; i++) sum += exp((double)belief->log_odds[i] / NAT);
+    return 1 / sum;
+}
+
+static json_t *shown_string(struct slice text) {
+    return text.bytes > 0 ? json_stringn((const char *)text.data, text.bytes) : json_null();
+}
+
+/* As the API has them; null for a record from before rules 5. */
+static json_t *shown_terms(const struct verify_result *result) {
+    const struct record_belief *belief = &result->belief;
+    struct text text = {0};
+    if (belief->has_terms)
+        terms_render(&text, &belief->terms, belief->hypotheses_count, &belief->about);
+    else if (result->has_topic)
+        terms_render(&text, &result->topic.terms.terms, result->topic.terms.hypotheses_count, NULL);
+    else
+        return json_null();
+    json_t *json = json_loadb(text.data, text.bytes, 0, NULL);
+    CHECK(json != NULL);
+    text_free(&text);
+    return json;
+}
+
+static void shown_add_claim(json_t *json, const struct verify_result *result) {
+    static const char *const claims[] = {
+        [CLAIM_LEAF] = "belief", [CLAIM_SUBJECT] = "belief", [CLAIM_ABSENCE] = "absence", [CLAIM_LIST] = "list"};
+    char time[RFC3339_BYTES];
+    json_t *more = json_pack("{s:s, s:o, s:o, s:s?, s:o, s:s}", "claim", claims[result->claim], "subject",
+                             shown_string(result->subject), "topic", shown_string(result->topic_name), "marking",
+                             result->has_topic ? marking_names[result->topic.terms.marking] : NULL, "terms",
+                             shown_terms(result), "as_of", rfc3339_put(result->as_of_us, RFC3339_MICROS, time));
+    MUST(json_object_update_new(json, more));
+}
+
+static void shown_print_terms(const struct verify_result *result) {
+    enum question_mode mode = verify_has_belief(result) ? result->belief.mode : result->topic.terms.mode;
+    json_t *owner = json_pack("{s:s, s:o}", "mode", question_mode_name(mode), "terms", shown_terms(result));
+    terms_view_print(owner);
+    json_decref(owner);
+}
+
+static void shown_print_claim(const struct verify_result *result) {
+    char time[RFC3339_BYTES];
+    if (result->topic_name.bytes > 0)
+        (void)printf("  topic %.*s%s%s\n", (int)result->topic_name.bytes, (const char *)result->topic_name.data,
+                     result->has_topic ? ", " : "",
+                     result->has_topic ? blocklist_marking(result->topic.terms.marking) : "");
+    shown_print_terms(result);
+    if (result->as_of_us < result->state.time_us)
+        (void)printf("  known to hold only up to %s\n", rfc3339_put(result->as_of_us, RFC3339_MICROS, time));
+}
+
+static json_t *skills_json(const struct verify_result *result) {
+    json_t *skills = json_array();
+    for (uint32_t m = 0; m < result->calibration.members; m++) {
+        const struct record_skill *skill = &result->calibration.skills[m];
+        if (!roster_has(&result->roster, m)) continue;
+        json_t *json = json_pack("{s:s, s:i, s:f, s:i, s:b}", "name", result->roster.names[m], "reports",
+                                 (int)skill->reports, "skill", (double)skill->skill / Q12_ONE, "group",
+                                 (int)skill->group, "discounted", skill->discounted);
+        CHECK(json != NULL);
+        MUST(json_array_append_new(skills, json));
+    }
+    return skills;
+}
+
+static void print_calibration_json(const struct verify_result *result) {
+    const struct record_calibration *calibration = &result->calibration;
+    char family[FAMILY_BYTES_MAX + 1];
+    char results[2 * HASH_BYTES + 1];
+    bytes_to_hex(calibration->results.bytes, HASH_BYTES, results);
+    json_t *json =
+        json_pack("{s:b, s:s, s:i, s:i, s:i, s:i, s:b, s:b, s:I, s:s, s:o}", "ok", 1, "family",
+                  shown_text(calibration->family, family, sizeof family), "labels", (int)calibration->labels,
+                  "questions", (int)calibration->questions, "decided", (int)calibration->decided, "canaries",
+                  (int)calibration->canaries, "leak", calibration->leak, "alarm", calibration->alarm, "version",
+                  (json_int_t)calibration->version, "results", results, "skills", skills_json(result));
+    signers_add(json, result);
+    command_print_json(json, 0);
+}
+
+/* Adds the fields of a numeric verdict, whose probability is given as 0. */
+static void verify_add_number(json_t *json, const struct record_belief *belief) {
+    char unit[UNIT_BYTES_MAX + 1];
+    if (!belief->about.is_number) return;
+    MUST(json_object_del(json, "probability"));
+    MUST(json_object_set_new(json, "unit", json_string(shown_text(belief->about.unit, unit, sizeof unit))));
+}
+
+static void verify_print_json(const struct verify_result *result) {
+    const struct record_belief *belief = &result->belief;
+    char question[2 * QUESTION_ID_BYTES + 1];
+    char title[TITLE_BYTES_MAX + 1];
+    char top[HYPOTHESIS_BYTES_MAX + 1];
+    uint8_t value[ABOUT_VALUE_BYTES_MAX];
+    bytes_to_hex(belief->question.bytes, QUESTION_ID_BYTES, question);
+    const char *name = shown_text(record_outcome(belief, value), top, sizeof top);
+    json_t *json =
+        json_pack("{s:b, s:s, s:s, s:s, s:s?, s:f, s:i}", "ok", 1, "question", question, "title",
+                  shown_text(belief->title, title, sizeof title), "status", render_status_name(belief->status),
+                  "outcome", belief->status == QUESTION_DECIDED ? name : NULL, "probability",
+                  belief->about.is_number ? 0 : shown_probability(belief), "flip_margin", (int)belief->flip_margin);
+    verify_add_number(json, belief);
+    MUST(json_object_set_new(json, "support", belief->has_terms ? json_integer(belief->support) : json_null()));
+    MUST(json_object_set_new(json, "disputed", json_boolean(belief->is_disputed)));
+    shown_add_claim(json, result);
+    signers_add(json, result);
+    command_print_json(json, 0);
+}
+
+static void print_calibration_report(const struct verify_result *result) {
+    const struct record_calibration *calibration = &result->calibration;
+    char text[FAMILY_BYTES_MAX + 1];
+    char results[2 * HASH_BYTES + 1];
+    bytes_to_hex(calibration->results.bytes, HASH_BYTES, results);
+    (void)printf("OK  the calibration of the family %s\n", shown_text(calibration->family, text, sizeof text));
+    (void)printf("  %u of %u questions decided%s, %u canaries%s%s\n", calibration->decided, calibration->questions,
+                 calibration->version > 1 ? " (right about 95 times in 100)" : "", calibration->canaries,
+                 calibration->leak ? ", LEAK" : "", calibration->alarm ? ", ALARM" : "");
+    (void)printf("  skill:");
+    for (uint32_t m = 0; m < calibration->members; m++) {
+        if (!roster_has(&result->roster, m)) continue;
+        (void)printf(" %s %+.2f", screen_name(result->roster.names[m]),
+                     (double)calibration->skills[m].skill / Q12_ONE);
+    }
+    (void)printf("\n  labels under the root %s\n", results);
+    signers_print(result);
+}
+
+static void print_amount(const struct record_belief *belief, int64_t amount) {
+    char unit[UNIT_BYTES_MAX + 1];
+    uint8_t bytes[ABOUT_VALUE_BYTES_MAX];
+    struct writer writer = writer_of(bytes, sizeof bytes);
+    about_put_value(&writer, &belief->about, amount);
+    (void)printf("%.*s%s%s", (int)writer.bytes, (const char *)bytes, belief->about.unit.bytes > 0 ? " " : "",
+                 shown_text(belief->about.unit, unit, sizeof unit));
+}
+
+static void print_number(const struct record_belief *belief) {
+    (void)printf("  %s: ", render_status_name(belief->status));
+    print_amount(belief, belief->status == QUESTION_DECIDED ? belief->verdict : belief->value);
+    (void)printf(", within ");
+    print_amount(belief, belief->tolerance);
+    (void)putchar('\n');
+}
+
+static void print_leading(const struct record_belief *belief) {
+    char text[HYPOTHESIS_BYTES_MAX + 1];
+    double probability = shown_probability(belief);
+    (void)printf("  %s: %s, probability %s%.6f\n", render_status_name(belief->status),
+                 shown_text(belief->hypotheses[belief->top], text, sizeof text),
+                 probability > SHOWN_MAX ? "above " : "", fmin(probability, SHOWN_MAX));
+}
+
+/* Warns that the verdict may have changed since. */
+static void print_standing(const struct record_belief *belief) {
+    char time[RFC3339_BYTES];
+    if (belief->about.lifetime_us == 0 || belief->is_closed) return;
+    rfc3339_put(belief->verdict_time_us, RFC3339_MICROS, time);
+    if (belief->verdict_height > 0)
+        (void)printf("  the question stays open: this verdict has stood since %s, height %llu, and may change\n",
+                     time, (unsigned long long)belief->verdict_height);
+    else
+        (void)printf("  the question stays open, and has had no verdict yet\n");
+}
+
+static void shown_print_support(const struct record_belief *belief) {
+    char sentence[SUPPORT_SENTENCE_BYTES];
+    if (belief->is_disputed)
+        (void)printf("  disputed: it would be listed without the members who object\n");
+    else if (belief->has_terms && belief->status == QUESTION_DECIDED)
+        (void)printf("  support %u. %s\n", belief->support, support_sentence(belief->support, sentence));
+}
+
+static void print_report(const struct verify_result *result) {
+    const struct record_belief *belief = &result->belief;
+    char text[TITLE_BYTES_MAX + 1];
+    (void)printf("OK  %s\n", shown_text(belief->title, text, sizeof text));
+    if (belief->about.is_number)
+        print_number(belief);
+    else
+        print_leading(belief);
+    (void)printf("  %u of %u members would have had to lie to change this\n", belief->flip_margin,
+                 roster_heads(&result->roster));
+    shown_print_support(belief);
+    print_standing(belief);
+    shown_print_claim(result);
+    signers_print(result);
+}
+
+static void shown_topic_json(const struct verify_result *result) {
+    const struct topic_terms *terms = &result->topic.terms;
+    json_t *hypotheses = json_array();
+    for (uint32_t i = 0; i < terms->hypotheses_count; i++)
+        MUST(json_array_append_new(hypotheses, shown_string(terms->hypotheses[i])));
+    json_t *json =
+        json_pack("{s:b, s:o, s:f}", "ok", 1, "hypotheses", hypotheses, "lifetime", (double)terms->lifetime_us / 1e6);
+    if (result->claim == CLAIM_LIST)
+        MUST(json_object_update_new(json, json_pack("{s:I, s:I, s:I}", "entries", (json_int_t)result->topic.entries,
+                                                    "listed", (json_int_t)result->listed, "disputed",
+                                                    (json_int_t)result->disputed)));
+    shown_add_claim(json, result);
+    signers_add(json, result);
+    command_print_json(json, 0);
+}
+
+static void shown_topic_report(const struct verify_result *result) {
+    const struct topic_terms *terms = &result->topic.terms;
+    char text[SUBJECT_BYTES_MAX + 1];
+    if (result->claim == CLAIM_ABSENCE) {
+        (void)printf("OK  NO VERDICT on %s\n", shown_text(result->subject, text, sizeof text));
+    } else {
+        (void)printf("OK  the complete list, with nothing added or left out\n  %" PRIu64 " %s, %" PRIu64
+                     " disputed, %" PRIu64 " decided otherwise\n",
+                     result->listed,
+                     terms->hypotheses_count > 0 ? shown_text(terms->hypotheses[0], text, sizeof text) : "decided",
+                     result->disputed, result->topic.entries - result->listed - result->disputed);
+    }
+    shown_print_claim(result);
+    signers_print(result);
+}
+
+void shown_print(const struct verify_result *result, bool is_json) {
+    if (result->is_calibration)
+        (is_json ? print_calibration_json : print_calibration_report)(result);
+    else if (verify_has_belief(result))
+        (is_json ? verify_print_json : print_report)(result);
+    else
+        (is_json ? shown_topic_json : shown_topic_report)(result);
+}

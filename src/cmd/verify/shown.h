@@ -1,0 +1,16 @@
+/* What `credimus verify` shows of a valid certificate. */
+#ifndef CMD_SHOWN_H
+#define CMD_SHOWN_H
+
+#include "verifier/verify.h"
+
+/* The limit that avoids rounding a probability up to certainty. */
+#define SHOWN_MAX 0.999999
+
+/* Copies a text of the certificate, for a terminal. */
+const char *shown_text(struct slice text, char *buffer, size_t bytes);
+/* The leading hypothesis's probability, for display; comparisons use verifier/probability.h. */
+double shown_probability(const struct record_belief *belief);
+void shown_print(const struct verify_result *result, bool is_json);
+
+#endif

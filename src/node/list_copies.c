@@ -1,0 +1,103 @@
+#include "node/list_copies.h"
+
+#include <stdlib.h>
+
+#include "base/check.h"
+#include "base/num.h"
+#include "machine/topic_reads.h"
+#include "wire/certificate.h"
+
+#define LIST_COPY_BYTES_MAX (CERTIFICATE_LIST_BYTES_MAX - (size_t)CERTIFICATE_BYTES_MAX)
+/* No copy is begun while others of this size are held. */
+#define LIST_COPIES_BYTES_MAX CERTIFICATE_LIST_BYTES_MAX
+
+/* Copying may take a tenth of the loop's time, and run ahead of that by a burst. The debt is capped so that a caller's
+ * turn comes while it still waits. */
+enum {
+    LIST_COST_FACTOR = 10,
+    LIST_BURST_US = 2000000,
+    LIST_DEBT_US_MAX = LIST_BURST_US + HTTP_READ_WAIT_MS * 1000,
+    LIST_KEPT_US = 60 * 1000000,
+};
+
+static uint64_t list_copies_now_us(void) { return uv_hrtime() / 1000; }
+
+static void list_copies_put(void *context, const struct list_entry *entry, const struct question_id *id) {
+    (void)id;
+    certificate_put_entry(context, entry);
+}
+
+/* Takes room for the longest entries, of which only the used pages are touched, and gives back the rest. */
+static enum status list_copies_make(const struct machine *machine, const struct record_topic *topic,
+                                    struct http_list **ret_list) {
+    size_t capacity = (size_t)num_min_u64(topic->entries * CERTIFICATE_ENTRY_BYTES_MAX, LIST_COPY_BYTES_MAX);
+    struct http_list *list = malloc(sizeof *list + capacity);
+    if (list == NULL) return STATUS_BUSY;
+    struct writer writer = writer_of(list->lines, capacity);
+    MUST(machine_list_each(machine, topic->name, list_copies_put, &writer));
+    if (writer_status(&writer) != STATUS_OK) {
+        free(list);
+        return STATUS_TOO_LARGE;
+    }
+    *list = (struct http_list){.holders = 1, .bytes = writer.bytes};
+    struct http_list *fitted = realloc(list, sizeof *list + writer.bytes);
+    *ret_list = fitted != NULL ? fitted : list;
+    return STATUS_OK;
+}
+
+static void list_copies_drop(struct list_copies *copies, uint64_t idle_us) {
+    uint64_t now_us = list_copies_now_us();
+    for (uint32_t i = 0; i < LIST_COPIES_MAX; i++) {
+        struct list_copy *copy = &copies->copies[i];
+        if (copy->list == NULL || copy->list->holders > 1 || now_us - copy->asked_us < idle_us) continue;
+        http_list_release(copy->list);
+        copy->list = NULL;
+    }
+}
+
+static struct list_copy *list_copies_find(struct list_copies *copies, const struct hash *root) {
+    for (uint32_t i = 0; i < LIST_COPIES_MAX; i++)
+        if (copies->copies[i].list != NULL && hash_equal(&copies->copies[i].root, root)) return &copies->copies[i];
+    return NULL;
+}
+
+static enum status list_copies_add(struct list_copies *copies, const struct machine *machine,
+                                   const struct record_topic *topic, struct list_copy **ret_copy) {
+    struct list_copy *vacant = NULL;
+    size_t held = 0;
+    list_copies_drop(copies, 0);
+    for (uint32_t i = 0; i < LIST_COPIES_MAX; i++) {
+        if (copies->copies[i].list == NULL)
+            vacant = &copies->copies[i];
+        else
+            held += copies->copies[i].list->bytes;
+    }
+    if (vacant == NULL || held >= LIST_COPIES_BYTES_MAX) return STATUS_BUSY;
+    uint64_t begun_us = list_copies_now_us();
+    enum status status = list_copies_make(machine, topic, &vacant->list);
+    uint64_t ended_us = list_copies_now_us();
+    uint64_t paid_us = num_max_u64(copies->paid_us, begun_us) + LIST_COST_FACTOR * (ended_us - begun_us);
+    copies->paid_us = num_min_u64(paid_us, ended_us + LIST_DEBT_US_MAX);
+    vacant->root = topic->list;
+    *ret_copy = vacant;
+    return status;
+}
+
+enum status list_copies_get(struct list_copies *copies, const struct machine *machine, struct slice topic,
+                            bool may_wait, struct http_list **ret_list) {
+    struct machine_topic found;
+    TRY(machine_find_topic(machine, topic, &found));
+    struct list_copy *copy = list_copies_find(copies, &found.record.list);
+    if (copy == NULL && may_wait && list_copies_now_us() + LIST_BURST_US < copies->paid_us) return STATUS_NOT_FINAL;
+    if (copy == NULL) TRY(list_copies_add(copies, machine, &found.record, &copy));
+    copy->asked_us = list_copies_now_us();
+    *ret_list = copy->list;
+    return STATUS_OK;
+}
+
+void list_copies_expire(struct list_copies *copies) { list_copies_drop(copies, LIST_KEPT_US); }
+
+void list_copies_free(struct list_copies *copies) {
+    for (uint32_t i = 0; i < LIST_COPIES_MAX; i++) http_list_release(copies->copies[i].list);
+    *copies = (struct list_copies){0};
+}
