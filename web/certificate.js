@@ -46,25 +46,29 @@ function checkOf(question) {
   return checks.get(key)?.check ?? { state: 'wait', says: 'Checking the certificate…' };
 }
 
-/** @param {Question} question */
-export function badge(question) {
-  const { state } = checkOf(question);
+/** @param {Check['state']} state */
+function badgeOf(state) {
   const [sign, label] = BADGES[state];
   return html('span', { class: `badge ${state}`, role: 'img', 'aria-label': label, title: label }, sign);
 }
+
+/** @param {Question} question */
+export const badge = (question) => badgeOf(checkOf(question).state);
 
 /** @param {Question} question */
 export const forgeryWarning = (question) => checkOf(question).state === 'bad'
   && html('p', { class: 'notice bad', role: 'alert' }, 'Do not rely on this answer: it failed verification. See the certificate for details.');
 
 /** @param {Question} question */
-export function certificateCard(question) {
-  const { state, says, steps, bytes } = checkOf(question);
+export const certificateCard = (question) => checkCard(checkOf(question), `${question.question}.cert`);
+
+/** @param {Check} check @param {string} fileName */
+export function checkCard({ state, says, steps, bytes }, fileName) {
   return card('certificate', 'Certificate',
-    html('p', { class: `check ${state}` }, badge(question), html('strong', {}, BADGES[state][1])),
+    html('p', { class: `check ${state}` }, badgeOf(state), html('strong', {}, BADGES[state][1])),
     hint(says),
     html('p', { class: 'actions' }, button(state === 'unpinned' ? 'Pin this group' : 'Trust settings', openPinning),
-      bytes && button('Download', () => download(`${question.question}.cert`, bytes))),
+      bytes && button('Download', () => download(fileName, bytes))),
     steps && folded('What was checked',
       html('ol', {}, steps.map((step) => html('li', { class: step.ok ? null : 'bad' }, !step.ok && 'Failed: ', theirs(sentence(step.says))))),
       hint('To check it offline: ', html('code', {}, 'credimus verify FILE --genesis genesis.json'))));

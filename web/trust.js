@@ -1,13 +1,22 @@
 // Which genesis the page verifies against: one that the user pinned, optionally with the roster of a later epoch, or
 // else the member's own. Also compares what the page shows with what a certificate says.
-import { readGenesis, readRoster, verifyCertificate, whyNotHere, thresholdText, toHex, Refusal } from './verify.js';
+import { readGenesis, readRoster, shortfallOf, verifyCertificate, whyNotHere, thresholdText, Refusal } from './verify.js';
 import { readBytes, readJson, stored, Failure } from './net.js';
 
 /** @typedef {object} Check
  *  @property {'good' | 'unpinned' | 'bad' | 'wait' | 'none'} state
  *  @property {string} says
  *  @property {{ok: boolean, says: string}[]} [steps]
- *  @property {Uint8Array<ArrayBuffer>} [bytes] the certificate file */
+ *  @property {Uint8Array<ArrayBuffer>} [bytes] the certificate file
+ *  @property {CertifiedList} [list] */
+
+/** @typedef {object} CertifiedList
+ *  @property {string} topic
+ *  @property {string[]} hypotheses
+ *  @property {string} marking
+ *  @property {number} height
+ *  @property {number} asOfUs
+ *  @property {{subject: string, outcome: number, support: number, isDisputed: boolean}[]} entries */
 
 const PINNED = 'credimus.genesis';
 const PINNED_ROSTER = 'credimus.roster';
@@ -131,30 +140,44 @@ function posteriorOf({ logOdds }) {
   return shares.map((share) => share / sum);
 }
 
-/** @type {(shown: import('./model.js').Question, verdict: any) => Check} */
-function judge(shown, verdict) {
-  const { belief, checkpoint, roster } = verdict.result;
-  if (verdict.result.isCalibration || toHex(belief.question) !== shown.question)
-    return { state: 'bad', says: 'This certificate is for a different question.' };
+/** @type {(result: any, what: string) => Check} */
+function signedCheck({ signers, needed, roster, checkpoint }, what) {
+  const by = `${signers.length} of ${roster.heads} members signed ${what}; the ${thresholdText(checkpoint.threshold)} threshold requires ${needed}.`;
+  return trust.isPinned ? { state: 'good', says: by }
+    : { state: 'unpinned', says: `${by} The member list comes from this server until you pin the group.` };
+}
+
+/** @type {(shown: import('./model.js').Question, result: any) => Check} */
+function judge(shown, result) {
+  const { belief } = result;
   if (Number(belief.height) < shown.height) return { state: 'wait', says: 'A newer certificate is on its way.' };
   // A question that moved on since it was read is read again; a verdict never moves.
   if (Number(belief.height) > shown.height) return { state: 'wait', says: 'The answer has just changed. Checking again…' };
   const wrong = contradictions(shown, belief);
   if (wrong.length > 0) return { state: 'bad', says: `What this member shows differs from what the group signed: ${wrong.join(', ')}.` };
-  const { signers, needed } = verdict.result;
-  const by = `${signers.length} of ${roster.heads} members signed ${shown.isOpen ? 'the current standing' : 'this verdict'}; `
-    + `the ${thresholdText(checkpoint.threshold)} threshold requires ${needed}.`;
-  return trust.isPinned ? { state: 'good', says: by }
-    : { state: 'unpinned', says: `${by} The member list comes from this server until you pin the group.` };
+  return signedCheck(result, shown.isOpen ? 'the current standing' : 'this verdict');
+}
+
+/** @type {(path: string, demand: object, conclude: (result: any) => Check) => Promise<Check>} */
+async function fetchAndCheck(path, demand, conclude) {
+  const { genesis, trusted } = trust;
+  if (!genesis) return { state: 'none', says: `Nothing was checked: ${trust.problem ?? 'the genesis has not loaded'}.` };
+  const bytes = await readBytes(path);
+  const { ok, isChecked, reason, steps, result } = await verifyCertificate(bytes, genesis, trusted);
+  if (!isChecked) return { state: 'none', says: `The certificate was not checked: ${reason}.`, bytes };
+  if (!ok) return { state: 'bad', says: `The certificate is invalid: ${reason}.`, steps, bytes };
+  if (trust.trusted === trusted && result.roster.epoch > trust.roster.epoch) trust.roster = result.roster;
+  const shortfall = shortfallOf(result, demand);
+  return { ...(shortfall ? { state: 'bad', says: `This certificate is ${shortfall}.` } : conclude(result)), steps, bytes };
 }
 
 /** Fetches a question's certificate and compares it with what is shown. Throws if there is none yet.
- *  @param {import('./model.js').Question} shown @returns {Promise<Check>} */
-export async function checkCertificate(shown) {
-  const { genesis, trusted } = trust;
-  const bytes = await readBytes(`/v1/certificates/${shown.question}`);
-  const verdict = await verifyCertificate(bytes, genesis, trusted);
-  if (!verdict.ok) return { state: 'bad', says: `The certificate is invalid: ${verdict.reason}.`, steps: verdict.steps, bytes };
-  if (trust.trusted === trusted && verdict.result.roster.epoch > trust.roster.epoch) trust.roster = verdict.result.roster;
-  return { ...judge(shown, verdict), steps: verdict.steps, bytes };
-}
+ *  @param {import('./model.js').Question} shown */
+export const checkCertificate = (shown) =>
+  fetchAndCheck(`/v1/certificates/${shown.question}`, { question: shown.question }, (result) => judge(shown, result));
+
+/** The same for a topic's complete list, which comes with the check if it holds. @param {string} topic */
+export const checkList = (topic) => fetchAndCheck(`/v1/topics/${encodeURIComponent(topic)}/certificate`, { claim: 'list', topic }, (result) => {
+  const { topic: { hypotheses, marking }, checkpoint, asOfUs, entries } = result;
+  return { ...signedCheck(result, 'this list'), list: { topic, hypotheses, marking, height: Number(checkpoint.height), asOfUs: Number(asOfUs), entries } };
+});

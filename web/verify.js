@@ -3,8 +3,13 @@
 //
 // Invariant: nothing is reported that is not bound to the signed checkpoint, nothing accepted that the formats do not
 // have, and each epoch's members are believed because a quorum of those before signed for them.
+import { concat, listRoot, sha256, trieClimb, trieLeaf } from './trie.js';
 
 const CERTIFICATE_BYTES_MAX = 1 << 20;
+const LIST_BYTES_MAX = 256 << 20;
+const LATER_LINE_BYTES_MAX = 48 << 10;
+const LATER_FIELDS_BYTES_MAX = 6144;
+const KEY_BITS = 256;
 const MEMBERS_MIN = 4;
 const MEMBERS_MAX = 256;
 const HANDOVERS_MAX = 256;
@@ -19,6 +24,9 @@ const VALUE_MAX = 2n ** 53n - 1n;
 
 /** Why something does not hold. */
 export class Refusal extends Error {}
+
+/** It may well hold, but it takes a newer release or a later roster to tell. */
+class NotChecked extends Refusal {}
 
 function insist(condition, why) {
   if (!condition) throw new Refusal(why);
@@ -39,7 +47,6 @@ function textOf(bytes, what) {
 
 export const toHex = (bytes) => Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
 
-const concat = (...parts) => Uint8Array.from(parts.flatMap((part) => [...part]));
 const equal = (a, b) => a.length === b.length && a.every((byte, i) => byte === b[i]);
 
 // Padded base64 whose unused bits are zero: one text for the same bytes.
@@ -55,10 +62,6 @@ function decimalOf(text, what) {
   const value = BigInt(text);
   insist(value <= UINT_MAX, `${what} is too large`);
   return value;
-}
-
-async function sha256(...parts) {
-  return new Uint8Array(await crypto.subtle.digest('SHA-256', concat(...parts)));
 }
 
 // CBOR: the deterministic subset. Integers become BigInt, null is null; maps and tags do not occur in records.
@@ -170,6 +173,13 @@ const tuple = (fields) => (value, name) => {
   insist(Array.isArray(value) && value.length === names.length, `${name} has the wrong length`);
   return Object.fromEntries(names.map((field, i) => [field, fields[field](value[i], field)]));
 };
+/** A tuple that may end with later fields, which are skipped. */
+const growing = (fields) => (value, name) => {
+  const count = Object.keys(fields).length;
+  insist(Array.isArray(value), `${name} has the wrong length`);
+  insist(value.slice(count).reduce((sum, one) => sum + cborEncode(one).length, 0) <= LATER_FIELDS_BYTES_MAX, `${name} is too large`);
+  return tuple(fields)(value.slice(0, count), name);
+};
 
 function checkThreshold({ numerator, denominator }, what) {
   insist(denominator >= 1n && denominator <= 1000n, `${what}: the denominator is not 1 to 1000`);
@@ -191,16 +201,33 @@ const ABOUT = tuple({
   subject: orNull(shown(400)),
   standing: orNull(tuple({ lifetime: number(1n, UINT_MAX), closed: upTo(1n), since: uint, sinceUs: uint })),
   number: orNull(tuple({ unit: orNull(shown(32)), decimals: upTo(15n), tolerance: number(1n, INT_MAX), value: amount, verdict: amount })) });
-const BELIEF = (value, name) => // what says nothing is not written
-  tuple(value?.length === 20 ? { ...BELIEF_PLAIN, about: ABOUT } : BELIEF_PLAIN)(value, name);
+const TERMS = tuple({
+  prior: listOf(int, 0, 64), cap: number(1n, INT_MAX), rho: upTo(1000n), decideAt: number(1n, INT_MAX), minMargin: upTo(256n),
+  minSupport: upTo(256n), minContributors: upTo(256n), windowUs: uint, deadlineUs: uint });
+const topicName = (value, name) => {
+  insist(typeof value === 'string' && /^[a-z][a-z0-9-]{0,31}$/.test(value), `${name} is not a valid topic name`);
+  return value;
+};
+const BELIEF_WITH_TERMS = growing({
+  ...BELIEF_PLAIN, about: ABOUT, terms: TERMS, support: upTo(256n), topic: orNull(topicName), disputed: upTo(1n) });
+const BELIEF = (value, name) => value.length > 20 ? BELIEF_WITH_TERMS(value, name)
+  : tuple(value.length === 20 ? { ...BELIEF_PLAIN, about: ABOUT } : BELIEF_PLAIN)(value, name); // what says nothing is not written
+
+const MARKINGS = ['green', 'amber', 'amber+strict', 'red'];
+const TOPIC = growing({
+  kind: only(23n), name: topicName,
+  shared: tuple({ hypotheses: listOf(shown(128), 0, 64), mode: upTo(2n), lifetime: uint, marking: upTo(3n), terms: TERMS }),
+  height: uint, list: hash, count: uint });
 
 const PARAMETERS = tuple({
   kind: only(16n), numerator: uint32, denominator: uint32, enhanced: upTo(1n),
   snapshot: orNull(tuple({ height: number(1n, UINT_MAX), bytes: number(1n, UINT_MAX), root: hash })) });
 
-const STATE = tuple({
+const STATE_PLAIN = {
   kind: only(13n), height: uint, block: hash, timeUs: uint, questions: hash,
-  members: hash, parameters: hash });
+  members: hash, parameters: hash };
+const STATE = (value, name) =>
+  (value?.length > 7 ? growing({ ...STATE_PLAIN, subjects: hash, topics: hash, settledUs: uint }) : tuple(STATE_PLAIN))(value, name);
 
 const MEMBER = tuple({
   kind: only(15n), number: upTo(255n), name: orNull(properName), key: hash,
@@ -230,9 +257,9 @@ const HANDOVER = tuple({
   signatures: listOf(tuple({ member: upTo(255n), signature: bytesOf(64) }), 1, MEMBERS_MAX),
   peaks: listOf(hash, 0, 64), roster: blob, state: blob });
 
-function checkAbout({ about, status, height }) {
+function checkAbout({ about, status, height, terms }) {
   const { subject, standing, number: its } = about;
-  insist(subject !== null || standing !== null || its !== null, 'the belief has an empty description');
+  insist(terms || subject !== null || standing !== null || its !== null, 'the belief has an empty description');
   insist(standing === null || status !== (standing.closed ? 0n : 2n), 'the belief is marked both open and closed');
   insist(standing === null || standing.since <= height, 'the verdict is newer than the belief');
   insist(its === null || status === 1n || its.verdict === 0n, 'the belief has a verdict but is not decided');
@@ -248,7 +275,10 @@ function checkBelief(belief) {
   insist(new Set(belief.hypotheses).size === count, 'the belief has one hypothesis twice');
   insist(isNumber ? belief.top === 0n : belief.logOdds[Number(belief.top)] === 0n, 'the leading hypothesis has no lead');
   insist(belief.opening === null || belief.opening < BigInt(count), 'the revealed answer is not one of the hypotheses');
-  return { subject: null, standing: null, number: null, ...about, ...belief };
+  insist(!belief.terms || belief.terms.prior.length === count, 'the terms do not have one prior for each hypothesis');
+  insist(!belief.topic || about.subject !== null, 'the belief has a topic but no subject');
+  insist(!belief.disputed || (belief.topic && belief.status === 0n), 'only an open subject can be disputed');
+  return { subject: null, standing: null, number: null, terms: null, support: null, topic: null, disputed: 0n, ...about, ...belief };
 }
 
 function readBelief(bytes) {
@@ -447,7 +477,6 @@ async function memberOf(name, key) {
 
 /** Who is at which place in an epoch, and by which rules it goes; null at a vacant place. */
 function rosterOf(epoch, height, inForce, places, rules) {
-  insist(rules <= RULES_NEWEST, `epoch ${epoch} uses rules ${rules}, which need a newer release`);
   const members = places.filter((one) => one !== null);
   insist(new Set(members.map(({ name }) => name)).size === members.length, 'two members have the same name');
   insist(new Set(members.map(({ key }) => toHex(key))).size === members.length, 'two members have the same key');
@@ -505,6 +534,7 @@ export async function readGenesis(text) {
     'a genesis has 4 to 256 members');
   insist(isWithin(vacant, 0, MEMBERS_MAX - json.members.length), 'the genesis has more than 256 places');
   insist(isWithin(rules, 1, 2 ** 32 - 1), 'the rules of the genesis must be a positive number');
+  if (rules > RULES_NEWEST) throw new NotChecked(`the genesis uses rules ${rules}, which need a newer release`);
   const predecessor = after === undefined ? null : readPredecessor(after);
   insist(predecessor === null || rules > 1, 'a successor needs rules 2 or later');
   const isVacant = (member) => predecessor !== null && member === null;
@@ -553,31 +583,76 @@ class Lines {
     return fromBase64(this.value(word), word);
   }
 
-  all(word, most, read) {
+  /** A number that is not written if it is 0. */
+  optional(word) {
+    if (!this.nextIs(word)) return 0n;
+    return number(1n, UINT_MAX)(this.decimal(word), word);
+  }
+
+  values(word, most) {
     const values = [];
     while (this.nextIs(word)) {
       insist(values.length < most, `there are more than ${most} lines '${word}'`);
-      values.push(read(this.record(word), word));
+      values.push(this.value(word));
     }
     return values;
   }
+
+  all(word, most, read) {
+    return this.values(word, most).map((value) => read(fromBase64(value, word), word));
+  }
+
+  path(word) {
+    return this.values(word, KEY_BITS).map((value) => {
+      const parts = value.split(' ');
+      insist(parts.length === 2 && decimalOf(parts[0], word) < KEY_BITS, `${word} is not a bit and a hash`);
+      return { bit: Number(parts[0]), sibling: hash(fromBase64(parts[1], word), word) };
+    });
+  }
+}
+
+function readVersion(bytes) {
+  const match = /^credimus\/certificate\/([1-9][0-9]*)\n/.exec(String.fromCharCode(...bytes.subarray(0, 64)));
+  insist(match, 'the file is not a certificate');
+  const version = decimalOf(match[1], 'the version');
+  if (version > 2n) throw new NotChecked('its format is newer than this page');
+  return version;
+}
+
+const readTopicLines = (lines) => ({ topic: lines.record('topic'), topicPath: lines.path('topic-branch') });
+
+/** @type {(lines: Lines, hasTopics: boolean) => any} */
+function readClaim(lines, hasTopics) {
+  if (hasTopics && lines.nextIs('topic')) {
+    const topic = readTopicLines(lines);
+    if (!lines.nextIs('absent')) return { claim: 'list', ...topic };
+    return { claim: 'absence', ...topic, absent: shown(400)(lines.value('absent'), 'the subject'), path: lines.path('absent-branch'),
+      neighbour: ['neighbour-key', 'neighbour-value'].map((word) => hash(lines.record(word), word)) };
+  }
+  const belief = lines.record('belief');
+  if (hasTopics && !lines.nextIs('index'))
+    return { claim: 'subject', belief, path: lines.path('branch'), ...(lines.nextIs('topic') && readTopicLines(lines)) };
+  return { claim: 'leaf', belief, index: lines.decimal('index'), proof: lines.all('proof', PROOF_HASHES_MAX, hash),
+    questions: lines.optional('questions') };
 }
 
 function readFile(bytes) {
-  insist(bytes.length <= CERTIFICATE_BYTES_MAX, 'the file is larger than 1 MiB');
+  const hasTopics = readVersion(bytes) === 2n;
+  const most = hasTopics ? LIST_BYTES_MAX : CERTIFICATE_BYTES_MAX;
+  insist(bytes.length <= most, `the file is larger than ${most >> 20} MiB`);
   const lines = new Lines(textOf(bytes, 'the file'));
-  insist(lines.take() === 'credimus/certificate/1', 'the file is not a version 1 certificate');
-  const file = { belief: lines.record('belief'), index: lines.decimal('index') };
-  file.proof = lines.all('proof', PROOF_HASHES_MAX, hash);
-  file.questions = lines.nextIs('questions') ? lines.decimal('questions') : null;
-  insist(file.questions !== 0n, 'the question tree is empty');
+  lines.take();
+  const file = { hasTopics, ...readClaim(lines, hasTopics) };
   file.state = lines.record('state');
   file.stateIndex = lines.decimal('state-index');
   file.stateProof = lines.all('state-proof', PROOF_HASHES_MAX, hash);
   file.parameters = lines.record('parameters');
   file.members = lines.all('member', MEMBERS_MAX, (record) => record);
   insist(file.members.length > 0, 'there are no members');
-  file.handovers = lines.all('handover', HANDOVERS_MAX, (record) => record);
+  file.firstEpoch = hasTopics ? lines.optional('first-epoch') : 0n;
+  file.handovers = lines.all('handover', hasTopics ? Infinity : HANDOVERS_MAX, (record) => record);
+  if (hasTopics) lines.all('later', Infinity, (record) => insist(record.length <= LATER_LINE_BYTES_MAX, 'a later line is too long'));
+  if (file.claim === 'list') file.entries = lines.values('entry', Infinity);
   insist(lines.take() === '', 'there is no empty line before the note');
   file.note = lines.rest;
   return file;
@@ -675,9 +750,10 @@ async function rosterAfter(handover, roster, chain) {
 async function stepEpochs(found) {
   const { file, genesis, trusted } = found;
   found.roster = trusted;
-  insist(BigInt(file.handovers.length) >= trusted.epoch,
+  if (file.firstEpoch > trusted.epoch) throw new NotChecked(`it takes a pinned roster of epoch ${file.firstEpoch} or later`);
+  insist(file.firstEpoch + BigInt(file.handovers.length) >= trusted.epoch,
     `it predates the pinned roster of epoch ${trusted.epoch}; any member can issue a newer one`);
-  const handovers = file.handovers.slice(Number(trusted.epoch));
+  const handovers = file.handovers.slice(Number(trusted.epoch - file.firstEpoch));
   for (const bytes of handovers)
     found.roster = await rosterAfter(HANDOVER(cborDecode(bytes), 'a handover'), found.roster, genesis.chain);
   const by = trusted.epoch === 0n ? 'the genesis' : `the trusted members of epoch ${trusted.epoch}`;
@@ -727,6 +803,7 @@ async function stepState(found) {
   const { file, checkpoint } = found;
   found.state = STATE(cborDecode(file.state), 'the state');
   insist(found.state.height === checkpoint.height, 'the state and the signed note have different heights');
+  insist(file.hasTopics === 'topics' in found.state, 'the version of the file is not that of its state');
   insist(file.stateIndex + 1n === checkpoint.size, 'the state is not the last leaf of the log');
   await insistIncluded(file.state, file.stateIndex, checkpoint.size, file.stateProof, checkpoint.root, 'the state');
   return `the state of height ${checkpoint.height} is the last leaf of the signed log`;
@@ -785,46 +862,129 @@ async function stepBelief(found) {
   const { file, checkpoint, state, roster } = found;
   const belief = readBelief(file.belief);
   const inLog = belief.kind !== 14n;
-  insist(inLog === (file.questions === null), 'the belief has the wrong kind of proof');
+  insist(inLog === (file.questions === 0n), 'the belief has the wrong kind of proof');
   insist(belief.height <= checkpoint.height, 'the belief is newer than the signed note');
   insist(belief.kind !== 18n || belief.members.length === roster.places.length, 'the calibration does not cover all members');
   const [size, root] = inLog ? [checkpoint.size, checkpoint.root] : [file.questions, state.questions];
   await insistIncluded(file.belief, file.index, size, file.proof, root, 'the belief');
+  // The log keeps every verdict that a standing question ever had.
+  insist(!inLog || !belief.standing || belief.standing.closed, 'it shows a past verdict as the current one');
   found.belief = belief;
   return inLog ? `the verdict is leaf ${file.index} of the signed log` : `the belief is question ${file.index} of the signed state`;
 }
 
-/** @type {[string, (found: any) => string | Promise<string>][]} */
+async function insistInTrie(key, record, path, root, what) {
+  const reached = await trieClimb(key, await trieLeaf(key, await sha256(record)), path);
+  insist(equal(reached, root), `${what} is not in the state the members signed`);
+}
+
+async function stepSubject(found) {
+  const { file, checkpoint, state } = found;
+  const belief = readBelief(file.belief);
+  insist(belief.kind === 14n, 'the belief has the wrong kind of proof');
+  insist(belief.height <= checkpoint.height, 'the belief is newer than the signed note');
+  await insistInTrie(concat(belief.question, new Uint8Array(16)), file.belief, file.path, state.subjects, 'the belief');
+  found.belief = belief;
+  return 'the belief is the current one in the signed state';
+}
+
+async function stepTopic(found) {
+  const { file, state, belief } = found;
+  const { shared, ...topic } = file.topic ? TOPIC(cborDecode(file.topic), 'the topic') : { shared: null, name: null };
+  insist(!belief || belief.topic === topic.name, 'the belief does not come with its own topic');
+  if (!shared) return 'it belongs to no topic';
+  await insistInTrie(await sha256(encoder.encode(topic.name)), file.topic, file.topicPath, state.topics, 'the topic');
+  found.topic = { ...topic, ...shared, marking: MARKINGS[shared.marking] };
+  return `the topic ${topic.name} and its terms are in the signed state`;
+}
+
+async function stepAbsence({ file: { absent, path, neighbour: [other, value] }, topic }) {
+  const key = await sha256(encoder.encode(absent));
+  const isZero = (bytes) => bytes.every((byte) => byte === 0);
+  const holds = isZero(topic.list) ? path.length === 0 && isZero(other) && isZero(value)
+    : !equal(key, other) && equal(await trieClimb(key, await trieLeaf(other, value), path), topic.list);
+  insist(holds, 'it does not prove that the subject has no verdict');
+  return 'the signed list has no entry for the subject';
+}
+
+function readEntry(line, { hypotheses }) {
+  const [subject, outcome, support, state, ...later] = line.split('\t');
+  const isDisputed = state === 'disputed';
+  insist((isDisputed || state === 'decided') && isShown(subject, 400) && later.every((column) => isShown(column, 1024))
+    && encoder.encode(line).length <= 1024, 'an entry is malformed');
+  const entry = { subject, outcome: Number(decimalOf(outcome, 'an outcome')), support: Number(decimalOf(support, 'a support')), isDisputed };
+  insist((entry.outcome === 0 || (!isDisputed && entry.outcome < hypotheses.length)) && entry.support <= MEMBERS_MAX, 'an entry is out of range');
+  return entry;
+}
+
+async function stepList(found) {
+  const { file, topic } = found;
+  const root = BigInt(file.entries.length) === topic.count && await listRoot(file.entries);
+  insist(root && equal(root, topic.list), 'its entries are not the list the members signed');
+  found.entries = file.entries.map((line) => readEntry(line, topic));
+  return `the ${topic.count} entries are the signed list, with nothing added or left out`;
+}
+
+/** A step that names claims is only for those. @type {[string, (found: any) => string | Promise<string>, string[]?][]} */
 const STEPS = [
   ['form', stepForm], ['group', stepChain], ['epochs', stepEpochs], ['signatures', stepSignatures],
   ['threshold', stepThreshold], ['heads', stepHeads], ['state', stepState], ['members', stepMembers],
-  ['partition', stepLevels], ['parameters', stepParameters], ['weight', stepWeight], ['belief', stepBelief],
+  ['partition', stepLevels], ['parameters', stepParameters], ['weight', stepWeight],
+  ['belief', stepBelief, ['leaf']], ['belief', stepSubject, ['subject']], ['topic', stepTopic, ['subject', 'absence', 'list']],
+  ['absence', stepAbsence, ['absence']], ['list', stepList, ['list']],
 ];
 
+/** The time up to which the claim is known to hold. An ended subject can come back under the same id. */
+function asOfUs({ file, state, belief }) {
+  if (file.claim !== 'leaf') return state.settledUs < state.timeUs ? state.settledUs : state.timeUs;
+  return belief.kind === 12n && belief.topic && belief.standing ? belief.standing.sinceUs : state.timeUs;
+}
+
 function resultOf(found) {
-  const { checkpoint, state, roster, signers, needed, belief, members } = found;
+  const { file, checkpoint, state, roster, signers, needed, members, belief = null, topic = null, entries = null } = found;
   return {
-    checkpoint, state, roster, needed, belief, members,
+    checkpoint, state, roster, needed, belief, members, topic, entries,
+    claim: belief ? 'belief' : file.claim,
+    subject: file.absent ?? belief?.subject ?? null,
+    asOfUs: asOfUs(found),
     signers: [...signers].sort((a, b) => a - b).map((member) => roster.places[member].name),
-    isVerdict: belief.kind === 12n,
-    isCalibration: belief.kind === 18n,
+    isVerdict: belief?.kind === 12n,
+    isCalibration: belief?.kind === 18n,
   };
 }
 
+const namesOf = ({ belief, topic, subject }) => ({ topic: topic?.name ?? belief.topic, subject, question: belief && toHex(belief.question) });
+const supportOf = ({ belief }) => (belief?.status === 1n ? Number(belief.support) : 0);
+// What holds where a demand is silent. No subject is empty, so an absence needs one named.
+const PINS = { belief: {}, list: { topic: 'threats' }, absence: { topic: 'threats', subject: '' } };
+
+/** Why a valid certificate is not the one that was asked for; null if it is. A list or an absence passes only if it is named.
+ *  @param {any} result
+ *  @param {{claim?: string, topic?: string, subject?: string, question?: string, minSupport?: number, notBeforeUs?: number}} demand */
+export function shortfallOf(result, { claim = 'belief', minSupport = 0, notBeforeUs = 0, ...pins }) {
+  if (result.claim !== claim || result.isCalibration) return 'for something else';
+  for (const [what, name] of Object.entries(namesOf(result)))
+    if ((pins[what] ?? PINS[claim][what] ?? name) !== name) return `for a different ${what}`;
+  if (supportOf(result) < minSupport) return 'not for a verdict with enough support';
+  return result.asOfUs < notBeforeUs ? 'too old' : null;
+}
+
 /** Judges a certificate file by a genesis from readGenesis, and by the members of a later epoch if one from readRoster is given; never throws for what is in it:
- *  {ok, steps: [{step, ok, says}], reason, result}; reason and result are null where there is none. */
+ *  {ok, isChecked, steps: [{step, ok, says}], reason, result}; reason and result are null where there is none. Without isChecked it
+ *  is neither valid nor invalid. */
 export async function verifyCertificate(bytes, genesis, trusted = genesis.roster) {
-  const found = { bytes, genesis, trusted };
+  const found = { bytes, genesis, trusted, file: null };
   const steps = [];
-  for (const [step, check] of STEPS) {
+  for (const [step, check, claims] of STEPS) {
+    if (claims && !claims.includes(found.file.claim)) continue;
     try {
       steps.push({ step, ok: true, says: await check(found) });
     } catch (error) {
       if (!(error instanceof Refusal)) throw error;
       const reason = error.message;
       steps.push({ step, ok: false, says: reason });
-      return { ok: false, steps, reason, result: null };
+      return { ok: false, isChecked: !(error instanceof NotChecked), steps, reason, result: null };
     }
   }
-  return { ok: true, steps, reason: null, result: resultOf(found) };
+  return { ok: true, isChecked: true, steps, reason: null, result: resultOf(found) };
 }

@@ -2,7 +2,8 @@
 page_sources = []
 foreach name : ['index.html', 'style.css', 'icon.svg', 'activity.js', 'app.js', 'ask.js', 'belief.js', 'causal.js',
   'certificate.js', 'dom.js', 'form.js', 'format.js', 'frame.js', 'group.js', 'history.js', 'list.js', 'members.js',
-  'model.js', 'net.js', 'pinning.js', 'question.js', 'reports.js', 'session.js', 'tell.js', 'trust.js', 'verify.js']
+  'model.js', 'net.js', 'pinning.js', 'question.js', 'reports.js', 'session.js', 'tell.js', 'trie.js', 'trust.js',
+  'verify.js']
   page_sources += files('../../web' / name)
 endforeach
 page_files = custom_target('page_files', input: page_sources, output: 'page_files.c',

@@ -216,9 +216,12 @@ test('belief that contradicts itself then refused', async () => {
   await refuses('number', (record) => (record[19][2][2] = 0n), /tolerance/);
   await refuses('number', (record) => (record[19][2][3] = 2n ** 53n), /value/);
   await refuses('number', (record) => (record[19][2][1] = 16n), /decimals/);
-  await refuses('lapsed', (record) => (record[19] = [null, null, null]), /empty description/);
+  await refuses('lapsed', (record) => record.splice(19, 5, [null, null, null]), /empty description/);
   await refuses('lapsed', (record) => (record[19][1][2] = record[15] + 1n), /newer than/);
-  await refuses('verdict', (record) => record.push([null, null, null]), /empty description/);
+  await refuses('verdict', (record) => record.splice(19, 5, [null, null, null]), /empty description/);
+  await refuses('verdict', (record) => record.pop(), /wrong length/);
+  await refuses('verdict', (record) => record[20][0].pop(), /one prior for each/);
+  await refuses('verdict', (record) => (record[23] = 1n), /can be disputed/);
   await refuses('verdict', (record) => (record[4] = 2n), /another kind/);
 });
 
