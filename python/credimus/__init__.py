@@ -10,6 +10,7 @@ from ._errors import (
     Error,
     InvalidCertificate,
     InvalidReceipt,
+    NotChecked,
     Pending,
     Refused,
     UnexpectedVerdict,
@@ -18,11 +19,23 @@ from ._errors import (
 from ._events import Event, Events
 from ._evidence import Evidence
 from ._member import Member
-from ._verify import Signer, Verdict, verify, verify_receipt
+from ._verify import (
+    CertifiedEntry,
+    CertifiedList,
+    CertifiedTerms,
+    CertifiedTopic,
+    Signer,
+    Verdict,
+    verify,
+    verify_absence,
+    verify_list,
+    verify_receipt,
+)
 
 __all__ = [
     "Ack", "Amount", "BadAnswer", "Belief", "Duration", "Error", "Event", "Events", "Evidence", "InvalidCertificate",
     "InvalidReceipt", "Member", "Note", "Number", "Pending", "Range", "Ranges", "Reading", "Refused", "Said",
     "Signer", "Standing", "Status", "UnexpectedVerdict", "Unreachable", "Verdict", "Written",
-    "verify", "verify_receipt",
+    "CertifiedEntry", "CertifiedList", "CertifiedTerms", "CertifiedTopic", "NotChecked",
+    "verify", "verify_absence", "verify_list", "verify_receipt",
 ]  # fmt: skip

@@ -40,6 +40,10 @@ class InvalidCertificate(Error):
     """The certificate is damaged, forged or from another group. Nothing in it can be believed."""
 
 
+class NotChecked(Error):
+    """The certificate may be valid, but it takes a newer release or a later roster to tell."""
+
+
 class InvalidReceipt(Error):
     """The receipt does not prove the entry, or one of the handovers does not hold."""
 

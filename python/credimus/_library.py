@@ -1,10 +1,25 @@
 """credimus/verify.h for ctypes. The library beside this file was built with it, from the same sources."""
 
-from ctypes import CDLL, POINTER, Structure, c_char, c_char_p, c_int, c_int64, c_size_t, c_uint8, c_uint32, c_uint64
+from ctypes import (
+    CDLL,
+    POINTER,
+    Structure,
+    c_char,
+    c_char_p,
+    c_int,
+    c_int64,
+    c_size_t,
+    c_uint8,
+    c_uint32,
+    c_uint64,
+    c_void_p,
+)
 from importlib.resources import files
 
-HOLDS, INVALID, MISUSE, UNEXPECTED = range(4)
+HOLDS, INVALID, MISUSE, UNEXPECTED, NOT_CHECKED = range(5)
+BELIEF, ABSENCE, LIST = range(3)
 GENESIS_SIZE = 26880
+SCRATCH_SIZE = 1 << 20
 
 
 class Policy(Structure):
@@ -42,6 +57,54 @@ class Belief(Structure):
     ]
 
 
+class Demand(Structure):
+    """struct credimus_demand"""
+
+    _fields_ = [
+        ("policy", Policy),
+        *((name, c_char_p) for name in ("topic", "subject", "question")),
+        ("not_before_us", c_uint64),
+        *((name, c_uint32) for name in ("kind", "min_support")),
+    ]
+
+
+class Terms(Structure):
+    """struct credimus_terms"""
+
+    _fields_ = [
+        ("prior", c_int64 * 64),
+        *((name, c_int64) for name in ("cap", "decide_at")),
+        *((name, c_uint64) for name in ("window_us", "deadline_us", "lifetime_us")),
+        *((name, c_uint32) for name in ("rho_thousandths", "min_margin", "min_support", "min_contributors")),
+    ]
+
+
+class List(Structure):
+    """struct credimus_list"""
+
+    _fields_ = [("rest", c_void_p), ("size", c_size_t)]
+
+
+class Claim(Structure):
+    """struct credimus_claim"""
+
+    _fields_ = [
+        ("belief", Belief),
+        ("terms", Terms),
+        ("list", List),
+        ("marking", c_char_p),
+        ("as_of_us", c_uint64),
+        *((name, c_uint32) for name in ("has_terms", "support", "is_disputed")),
+        ("topic", c_char * 33),
+    ]
+
+
+class Entry(Structure):
+    """struct credimus_entry"""
+
+    _fields_ = [*((name, c_uint32) for name in ("outcome", "support", "is_disputed")), ("subject", c_char * 401)]
+
+
 class Handover(Structure):
     """struct credimus_handover"""
 
@@ -61,7 +124,8 @@ class Signer(Structure):
 BUFFER = (c_char_p, c_size_t)
 
 library = CDLL(str(files("credimus") / "libcredimus.so"))
-library.credimus_judge_belief.argtypes = (*BUFFER * 3, POINTER(Policy), *BUFFER, POINTER(Belief), POINTER(c_char_p))
+library.credimus_judge_claim.argtypes = (*BUFFER * 3, POINTER(Demand), *BUFFER, POINTER(Claim), POINTER(c_char_p))
+library.credimus_list_next.argtypes = (POINTER(List), POINTER(Entry))
 library.credimus_receipt_signer.argtypes = (*BUFFER * 3, POINTER(Handover), c_size_t, POINTER(Signer))
 library.credimus_genesis_read.argtypes = (*BUFFER * 2, POINTER(c_size_t))
 library.credimus_verify_text.argtypes = (c_int,)

@@ -10,22 +10,47 @@ from fractions import Fraction
 from typing import get_args
 
 from msgspec import Struct
+from msgspec.structs import asdict
 
 from . import _library
 from ._amounts import Amount, Duration, seconds
 from ._answers import Status
 from ._connection import FilePath
-from ._errors import InvalidCertificate, InvalidReceipt, UnexpectedVerdict
+from ._errors import InvalidCertificate, InvalidReceipt, NotChecked, UnexpectedVerdict
 from ._library import library
 
 FILE_BYTES_MAX = 1 << 20
+CERTIFICATE_BYTES_MAX = 256 << 20
 QUANTA_PER_NAT = 10**9
 EPOCH = datetime(1970, 1, 1, tzinfo=timezone.utc)
 FAILURES = {
     _library.INVALID: (InvalidCertificate, "the certificate is not valid: "),
     _library.MISUSE: (ValueError, ""),
     _library.UNEXPECTED: (UnexpectedVerdict, "the certificate is valid, but "),
+    _library.NOT_CHECKED: (NotChecked, "the certificate was not checked: "),
 }
+
+
+class CertifiedTerms(Struct, frozen=True):
+    """What decides a question besides its evidence.
+
+    Attributes:
+        prior: The probability of each hypothesis, rounded. All other terms are exact.
+        cap: Like `decide_at` in nats or, for a number, in its unit.
+        min_contributors: 0 stands for a quorum.
+        window: Like `deadline` and `lifetime` in seconds; 0 if there is none.
+    """
+
+    prior: tuple[float, ...]
+    cap: Decimal
+    rho: Decimal
+    decide_at: Decimal
+    min_margin: int
+    min_support: int
+    min_contributors: int
+    window: Decimal
+    deadline: Decimal
+    lifetime: Decimal
 
 
 class Verdict(Struct, frozen=True):
@@ -39,6 +64,10 @@ class Verdict(Struct, frozen=True):
         flip_margin: How many members would have had to lie to change the outcome.
         signers: How many of the `members` signed; `needed` had to.
         time: When the group made the block at `height`.
+        as_of: Up to when the belief is known to hold; `max_age` goes by this.
+        support: The fewest members without whose reports the lead would not suffice. Like `terms`, None before rules 5.
+        marking: The topic's TLP level, such as "green".
+        disputed: The subject would be listed without the members who object.
     """
 
     question: str
@@ -57,6 +86,47 @@ class Verdict(Struct, frozen=True):
     members: int
     height: int
     time: datetime
+    as_of: datetime | None = None
+    terms: CertifiedTerms | None = None
+    support: int | None = None
+    topic: str | None = None
+    marking: str | None = None
+    disputed: bool = False
+
+
+class CertifiedTopic(Struct, frozen=True):
+    """The topic in which an absence or a list was proven. The attributes are those of a `Verdict`."""
+
+    topic: str
+    hypotheses: tuple[str, ...]
+    terms: CertifiedTerms
+    marking: str
+    signers: int
+    needed: int
+    members: int
+    height: int
+    time: datetime
+    as_of: datetime
+
+
+class CertifiedEntry(Struct, frozen=True):
+    """A subject with a verdict, or a disputed one, which has no `outcome` and the `support` without the objections."""
+
+    subject: str
+    outcome: str | None
+    support: int
+    disputed: bool
+
+
+class CertifiedList(CertifiedTopic, frozen=True):
+    """All verdicts and disputes of a topic, in the order of their hashes."""
+
+    entries: tuple[CertifiedEntry, ...]
+
+    def listed(self, min_support: int = 0) -> list[str]:
+        """The subjects that are decided for the first hypothesis, sorted. Private addresses are not left out."""
+        first = self.hypotheses[:1]
+        return sorted(one.subject for one in self.entries if one.outcome in first and one.support >= min_support)
 
 
 class Signer(Struct, frozen=True):
@@ -75,9 +145,12 @@ def verify(
     *,
     question: str | None = None,
     title: str | None = None,
+    topic: str | None = None,
+    subject: str | None = None,
     expect: Amount | None = None,
     min_probability: Amount | None = None,
     min_margin: int = 0,
+    min_support: int = 0,
     threshold: Fraction | str | None = None,
     max_age: Duration | None = None,
     roster: bytes | FilePath | None = None,
@@ -89,26 +162,65 @@ def verify(
         genesis: The group's genesis.json, from somebody you trust.
         question: The id that the question must have.
         title: The exact title that it must have.
+        topic: The topic that it must belong to.
+        subject: Its exact subject.
         expect: The hypothesis or number that it must be decided for.
         min_probability: The least probability of the leading hypothesis.
         min_margin: The least flip margin.
+        min_support: The least support. Above 0, it must also be decided.
         threshold: The share of members that must have signed, such as "9/10"; above 2/3.
         max_age: How old the certificate may be, by this machine's clock.
         roster: A file from `credimus roster save`, to trust its members instead of the founders.
 
     Raises:
         InvalidCertificate: It is damaged, forged or from another group.
-        UnexpectedVerdict: It is valid, but misses a requirement, or is about a family of questions.
+        UnexpectedVerdict: It is valid, but misses a requirement, or is about a family, an absence or a list.
+        NotChecked: Its format is newer than this release, or it takes a later `roster`.
         ValueError: The genesis, the roster or a requirement makes no sense.
     """
     policy = _policy(expect, min_probability, min_margin, threshold)
-    pinned = None if roster is None else _contents(roster)
-    verdict = _verdict(_judge(_contents(certificate), _canonical_genesis(_contents(genesis)), pinned, policy))
+    demand = _demand(_library.BELIEF, policy, topic, subject, min_support)
+    verdict = _verdict(_judge(_contents(certificate, CERTIFICATE_BYTES_MAX), genesis, roster, demand, max_age))
     if title not in (None, verdict.title) or (question is not None and question.lower() != verdict.question):
         raise UnexpectedVerdict(f"the certificate is valid, but about {verdict.title!r} ({verdict.question})")
-    if max_age is not None and not seconds(datetime.now(timezone.utc) - verdict.time) <= seconds(max_age):
-        raise UnexpectedVerdict(f"the certificate is valid, but dates from {verdict.time.isoformat()}")
     return verdict
+
+
+def verify_absence(
+    certificate: bytes | FilePath,
+    genesis: bytes | FilePath,
+    subject: str,
+    *,
+    topic: str = "threats",
+    threshold: Fraction | str | None = None,
+    max_age: Duration | None = None,
+    roster: bytes | FilePath | None = None,
+) -> CertifiedTopic:
+    """Check offline that the topic has no verdict and no dispute on the subject; otherwise like `verify`.
+
+    Spell the subject as the group does (see `credimus lookup`): any other spelling is absent from every list.
+    """
+    demand = _demand(_library.ABSENCE, _policy(None, None, 0, threshold), topic, subject)
+    return _topic(_judge(_contents(certificate, CERTIFICATE_BYTES_MAX), genesis, roster, demand, max_age))
+
+
+def verify_list(
+    certificate: bytes | FilePath,
+    genesis: bytes | FilePath,
+    *,
+    topic: str = "threats",
+    threshold: Fraction | str | None = None,
+    max_age: Duration | None = None,
+    roster: bytes | FilePath | None = None,
+) -> CertifiedList:
+    """Check offline that this is the topic's list, with nothing added or left out; otherwise like `verify`."""
+    file = _contents(certificate, CERTIFICATE_BYTES_MAX)  # The claim points into it.
+    claim = _judge(file, genesis, roster, _demand(_library.LIST, _policy(None, None, 0, threshold), topic), max_age)
+    found, entry, entries = _topic(claim), _library.Entry(), []
+    while library.credimus_list_next(claim.list, entry):
+        outcome = None if entry.is_disputed or not found.hypotheses else found.hypotheses[entry.outcome]
+        entries.append(CertifiedEntry(entry.subject.decode(), outcome, entry.support, bool(entry.is_disputed)))
+    return CertifiedList(**asdict(found), entries=tuple(entries))
 
 
 def verify_receipt(
@@ -130,14 +242,15 @@ def verify_receipt(
     return Signer(signer.member, signer.name.decode(), signer.first_epoch, signer.last_epoch, bool(signer.is_current))
 
 
-def _contents(source: bytes | FilePath) -> bytes:
+def _contents(source: bytes | FilePath, most: int = FILE_BYTES_MAX) -> bytes:
     """Of a file that is too large, just enough for the library to refuse it."""
     if isinstance(source, bytes | bytearray):
         return bytes(source)
     if isinstance(source, str) and "\n" in source:
         raise TypeError("a str is taken as a path; pass a file's contents as bytes")
     with open(source, "rb") as file:
-        return file.read(FILE_BYTES_MAX + 1)
+        head = file.read(FILE_BYTES_MAX + 1)  # A read reserves all that it may need.
+        return head + file.read(most - FILE_BYTES_MAX) if len(head) > FILE_BYTES_MAX else head
 
 
 def _canonical_genesis(file: bytes) -> bytes:
@@ -161,29 +274,95 @@ def _policy(
     return _library.Policy(*texts, *counts)
 
 
-def _judge(file: bytes, genesis: bytes, roster: bytes | None, policy: _library.Policy) -> _library.Belief:
-    belief, fault, scratch = _library.Belief(), c_char_p(), create_string_buffer(len(file))
-    answer = library.credimus_judge_belief(
-        file, len(file), genesis, len(genesis), roster, len(roster or b""), policy, scratch, len(scratch), belief, fault
-    )
+def _demand(
+    kind: int, policy: _library.Policy, topic: str | None, subject: str | None = None, min_support: int = 0
+) -> _library.Demand:
+    pins = [None if text is None else text.encode() for text in (topic, subject)]
+    if any(pin and b"\0" in pin for pin in pins):
+        raise ValueError("topic or subject contains a NUL character")
+    if not 0 <= min_support < 1 << 32:
+        raise ValueError("min_support is out of range")
+    return _library.Demand(policy, *pins, kind=kind, min_support=min_support)
+
+
+def _judge(
+    file: bytes,
+    genesis: bytes | FilePath,
+    roster: bytes | FilePath | None,
+    demand: _library.Demand,
+    max_age: Duration | None,
+) -> _library.Claim:
+    files = file, _canonical_genesis(_contents(genesis)), None if roster is None else _contents(roster)
+    buffers = [part for one in files for part in (one, len(one or b""))]
+    claim, fault, scratch = _library.Claim(), c_char_p(), create_string_buffer(min(len(file), _library.SCRATCH_SIZE))
+    answer = library.credimus_judge_claim(*buffers, demand, scratch, len(scratch), claim, fault)
     if answer != _library.HOLDS:
         failure, summary = FAILURES[answer]
         raise failure(summary + (fault.value or b"").decode())
-    return belief
+    as_of = _time(claim.as_of_us)
+    if max_age is not None and not seconds(datetime.now(timezone.utc) - as_of) <= seconds(max_age):
+        raise UnexpectedVerdict(f"the certificate is valid, but dates from {as_of.isoformat()}")
+    return claim
 
 
-def _verdict(belief: _library.Belief) -> Verdict:
-    verdict = belief.verdict
+def _time(microseconds: int) -> datetime:
+    return EPOCH + timedelta(microseconds=microseconds)
+
+
+def _hypotheses(belief: _library.Belief) -> tuple[str, ...]:
+    return tuple(text.value.decode() for text in belief.hypotheses[: belief.hypotheses_count])
+
+
+def _probabilities(log_odds: list[int]) -> tuple[float, ...]:
+    odds = [math.exp((quanta - max(log_odds)) / QUANTA_PER_NAT) for quanta in log_odds]
+    return tuple(share / sum(odds) for share in odds)
+
+
+def _terms(claim: _library.Claim) -> CertifiedTerms:
+    terms, tolerance = claim.terms, claim.belief.tolerance
+    decimals = len(tolerance.partition(b".")[2]) if tolerance else 9
+    return CertifiedTerms(
+        prior=_probabilities(terms.prior[: claim.belief.hypotheses_count]),
+        cap=Decimal(terms.cap) / 10**decimals,
+        rho=Decimal(terms.rho_thousandths) / 1000,
+        decide_at=Decimal(terms.decide_at) / 10**decimals,
+        min_margin=terms.min_margin,
+        min_support=terms.min_support,
+        min_contributors=terms.min_contributors,
+        window=Decimal(terms.window_us) / 10**6,
+        deadline=Decimal(terms.deadline_us) / 10**6,
+        lifetime=Decimal(terms.lifetime_us) / 10**6,
+    )
+
+
+def _topic(claim: _library.Claim) -> CertifiedTopic:
+    signed = claim.belief.verdict
+    return CertifiedTopic(
+        topic=claim.topic.decode(),
+        hypotheses=_hypotheses(claim.belief),
+        terms=_terms(claim),
+        marking=claim.marking.decode(),
+        signers=signed.signers,
+        needed=signed.needed,
+        members=signed.members,
+        height=signed.height,
+        time=_time(signed.time_us),
+        as_of=_time(claim.as_of_us),
+    )
+
+
+def _verdict(claim: _library.Claim) -> Verdict:
+    belief, verdict = claim.belief, claim.belief.verdict
     status = get_args(Status)[verdict.status]
     outcome = verdict.outcome.decode() if status == "decided" else None
-    odds = [math.exp(quanta / QUANTA_PER_NAT) for quanta in belief.log_odds[: belief.hypotheses_count]]
+    probabilities = _probabilities(belief.log_odds[: belief.hypotheses_count])
     return Verdict(
         question=bytes(verdict.question).hex(),
         title=verdict.title.decode(),
         subject=belief.subject.decode() or None,
         status=status,
         outcome=outcome,
-        probabilities={belief.hypotheses[i].value.decode(): share / sum(odds) for i, share in enumerate(odds)},
+        probabilities=dict(zip(_hypotheses(belief), probabilities, strict=True)),
         value=Decimal(outcome) if outcome and belief.tolerance else None,
         unit=belief.unit.decode() or None,
         tolerance=Decimal(belief.tolerance.decode()) if belief.tolerance else None,
@@ -193,5 +372,11 @@ def _verdict(belief: _library.Belief) -> Verdict:
         needed=verdict.needed,
         members=verdict.members,
         height=verdict.height,
-        time=EPOCH + timedelta(microseconds=verdict.time_us),
+        time=_time(verdict.time_us),
+        as_of=_time(claim.as_of_us),
+        terms=_terms(claim) if claim.has_terms else None,
+        support=claim.support if claim.has_terms else None,
+        topic=claim.topic.decode() or None,
+        marking=claim.marking and claim.marking.decode(),
+        disputed=bool(claim.is_disputed),
     )

@@ -3,6 +3,7 @@
 import ctypes
 import inspect
 import json
+import re
 import subprocess
 import tempfile
 import unittest
@@ -49,6 +50,7 @@ class Verify(unittest.TestCase):
         for name, value in [
             ("expect", "lit\0not"), ("min_margin", 1 << 32), ("min_margin", -1), ("min_probability", 95),
             ("min_probability", float("nan")), ("threshold", "1/2"), ("threshold", "0"), ("roster", b""),
+            ("min_support", 1 << 32), ("topic", "threats\0not"), ("subject", "\0"),
         ]:  # fmt: skip
             with self.subTest(name, value=value):
                 self.assertRaises(ValueError, verify, GOOD, GENESIS, **{name: value})
@@ -60,11 +62,13 @@ class Verify(unittest.TestCase):
         for _ in range(300):
             file = bytearray(GOOD)
             file[chance.randrange(len(file))] ^= 1 << chance.randrange(8)
-            self.assertRaises(InvalidCertificate, verify, file, GENESIS)
+            is_newer = re.match(rb"credimus/certificate/[3-9]\n", file)
+            self.assertRaises(credimus.NotChecked if is_newer else InvalidCertificate, verify, file, GENESIS)
 
     def test_the_structures_are_laid_out_as_in_the_header(self) -> None:
         claims = [f"CREDIMUS_GENESIS_SIZE == {_library.GENESIS_SIZE}"]
-        for kind in (_library.Policy, _library.Verdict, _library.Belief, _library.Handover, _library.Signer):
+        claims += [f"CREDIMUS_{name} == {getattr(_library, name)}" for name in ("SCRATCH_SIZE", "NOT_CHECKED", "LIST")]
+        for kind in (one for one in vars(_library).values() if hasattr(one, "_fields_")):
             claims.append(f"sizeof({kind.__doc__}) == {ctypes.sizeof(kind)}")
             claims += [f"offsetof({kind.__doc__}, {name}) == {getattr(kind, name).offset}" for name, _ in kind._fields_]
         with tempfile.NamedTemporaryFile("w", suffix=".c") as file:
