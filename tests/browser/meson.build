@@ -5,5 +5,7 @@ foreach name : ['verify', 'page']
   test('browser ' + name, find_program('run.py'), args: [name], env: browser_environment,
     suite: ['cluster', 'browser'], is_parallel: false, depends: credimus)
 endforeach
-# This one needs node alone.
+# These need node alone.
+test('browser claims', find_program('run.py'), args: ['claims'], env: claims_environment, depends: claims,
+  suite: ['vectors', 'browser'])
 test('browser epochs', find_program('run.py'), args: ['epochs'], suite: ['vectors', 'browser'])

@@ -4,3 +4,5 @@ foreach name : ['verify', 'member', 'receipts', 'bad_answers']
     env: {'CREDIMUS': credimus.full_path()}, suite: ['python', 'cluster'], is_parallel: false,
     depends: [credimus, libcredimus])
 endforeach
+test('python claims', find_program('python3'), args: files('installed.py', 'test_claims.py'), env: claims_environment,
+  suite: ['python', 'cluster'], is_parallel: false, depends: [claims, libcredimus])

@@ -38,6 +38,7 @@ def printed(blocks, certificate, path, work):
     work.mkdir()
     (work / "answer.cert").write_text(certificate, encoding="utf-8")
     shutil.copy(EXAMPLE / "genesis.json", work)
+    shutil.copy(EXAMPLE / "list.cert", work)
     return pages.run([block for block, _ in blocks], work, {"PATH": path, "LC_ALL": "C"}, 100)
 
 

@@ -1,0 +1,166 @@
+"""Good and tampered certificates of topics, with the answer that the command, libcredimus, Python and the page must
+all give.
+
+usage: claims.py OUTPUT.json
+"""
+
+import json
+import re
+import sys
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+import cbor
+from topics import DAY_US, TIME_US, Group, belief, id_of, lines
+
+BAD, GOOD, DISPUTED, UNKNOWN = "192.0.2.1", "good.example", "disputed.example", "192.0.2.99"
+THREATS = [
+    f"{BAD}\t0\t3\tdecided", "192.0.2.10\t0\t2\tdecided", "bad.example\t0\t2\tdecided", f"{GOOD}\t1\t2\tdecided",
+    f"{DISPUTED}\t0\t2\tdisputed", 'v\u00e4st"; } \u2028 {\t0\t2\tdecided',
+]  # fmt: skip
+GROUP = Group({"threats": THREATS, "spam": [THREATS[0]], "empty": []})
+LIST, SUBJECT, ABSENCE = GROUP.of_list(), GROUP.of_subject(BAD), GROUP.of_absence(UNKNOWN)
+AS_LIST, AS_ABSENCE = {"claim": "list"}, {"claim": "absence", "subject": UNKNOWN}
+HOLDS, INVALID, UNEXPECTED, NOT_CHECKED = "holds", "invalid", "unexpected", "not checked"
+
+Case = dict[str, Any]
+
+
+def case(about: str, answer: str, file: str, roster: str | None = None, **demand: object) -> Case:
+    entries = [line.split("\t") for line in re.findall(r"^entry (.*)\n", file, re.MULTILINE) if answer == HOLDS]
+    entries = [[subject, int(top), int(support), state == "disputed"] for subject, top, support, state, *_ in entries]
+    return {"about": about, "answer": answer, "file": file, "roster": roster, "demand": demand, "entries": entries}
+
+
+def without(word: str, file: str) -> str:
+    return re.sub(rf"^{word} .*\n", "", file, count=1, flags=re.MULTILINE)
+
+
+def lists() -> Iterator[Case]:
+    entries = GROUP.entry_lines("threats")
+    longer = Group(GROUP.lists | {"threats": [*THREATS, f"{UNKNOWN}\t0\t2\tdecided"]})
+    for topic in GROUP.lists:
+        yield case(f"the list of {topic}", HOLDS, GROUP.of_list(topic), topic=topic, **AS_LIST)
+    large = Group({"threats": [f"https://bad.example/{i:0360}\t0\t2\tdecided" for i in range(2700)]})
+    yield case("a list of more than 1 MiB", HOLDS, large.of_list(), **AS_LIST)
+    for about, changed in {
+        "an entry added": longer.entry_lines("threats"),
+        "all entries dropped": [],
+        "the entries of another topic": GROUP.entry_lines("spam"),
+        "an entry duplicated": [entries[0], *entries],
+        "an entry duplicated in place of another": [entries[0], entries[0], *entries[2:]],
+        "an entry moved to the end": [*entries[1:], entries[0]],
+        **{f"entry {i} dropped": entries[:i] + entries[i + 1 :] for i in range(len(entries))},
+        **{f"entry {i} moved down": [*entries[:i], entries[i + 1], entries[i], *entries[i + 2 :]] for i in range(5)},
+    }.items():
+        yield case(about, INVALID, LIST.replace("".join(entries), "".join(changed)), **AS_LIST)
+    for about, old, new in [
+        ("a subject changed", "bad.example", "bed.example"), ("an outcome changed", "\t1\t2", "\t0\t2"),
+        ("a support raised", "\t0\t3", "\t0\t4"), ("a dispute hidden", "\tdisputed", "\tdecided"),
+        ("a column added", "\tdisputed", "\tdisputed\tx"), ("a carriage return", "\tdisputed", "\tdisputed\r"),
+        ("a list relabelled as version 1", "certificate/2", "certificate/1"),
+    ]:  # fmt: skip
+        yield case(about, INVALID, LIST.replace(old, new), **AS_LIST)
+    forged = GROUP.file(longer.topic_lines("threats"), "".join(longer.entry_lines("threats")))
+    yield case("an entry added, and the topic's record made to fit", INVALID, forged, **AS_LIST)
+    yield case("an entry after the signatures", INVALID, LIST + entries[0], **AS_LIST)
+    yield case("a download that was cut", INVALID, LIST[: LIST.index(entries[3])], **AS_LIST)
+    yield case("a signed count that is wrong", INVALID, replace(GROUP, miscount=1).of_list(), **AS_LIST)
+    yield case("a signed outcome out of range", INVALID, Group({"threats": ["a\t2\t2\tdecided"]}).of_list(), **AS_LIST)
+    yield case("another topic's list where none is named", UNEXPECTED, GROUP.of_list("empty"), **AS_LIST)
+
+
+def subjects() -> Iterator[Case]:
+    question, topic = id_of("threats", BAD).hex(), GROUP.topic_lines("threats")
+    yield case("a pinned subject", HOLDS, SUBJECT, topic="threats", subject=BAD, question=question, min_support=3)
+    yield case("the only subject", HOLDS, Group({"threats": THREATS[:1]}).of_subject(BAD))
+    yield case("a disputed subject", HOLDS, GROUP.of_subject(DISPUTED))
+    yield case("a dispute as a supported verdict", UNEXPECTED, GROUP.of_subject(DISPUTED), min_support=1)
+    yield case("too little support", UNEXPECTED, SUBJECT, min_support=4)
+    yield case("a subject that only begins alike", UNEXPECTED, GROUP.of_subject("192.0.2.10"), subject=BAD)
+    yield case("another question", UNEXPECTED, GROUP.of_subject(BAD, "spam"), question=question)
+    yield case("a subject without its topic", INVALID, SUBJECT.replace(topic, ""))
+    yield case("a subject under another topic's marking", INVALID, SUBJECT.replace(topic, GROUP.topic_lines("spam")))
+    yield case("a subject's path cut", INVALID, without("branch", SUBJECT))
+    yield case("a bit beyond the key", INVALID, SUBJECT.replace("\nbranch 0 ", "\nbranch 256 "))
+    yield case("a subject with an entry", INVALID, SUBJECT.replace("\n\n", f"\nentry {THREATS[0]}\n\n", 1))
+    real, forged = (lines("belief", cbor.encode(belief("threats", f"{BAD}\t{top}\t3\tdecided"))) for top in (0, 1))
+    yield case("a verdict changed", INVALID, SUBJECT.replace(real, forged))
+
+
+def logged() -> Iterator[Case]:
+    def file(topic: str | None, closed: int, fields: int = 24) -> str:
+        return replace(GROUP, logged=belief(topic, f"{GOOD}\t0\t2\tdecided", 12, closed)[:fields]).of_logged()
+
+    yield case("a final verdict", HOLDS, file(None, 1), min_support=2, not_before_us=TIME_US - DAY_US)
+    yield case("a final verdict relabelled as version 1", INVALID, file(None, 1).replace("cate/2", "cate/1"))
+    yield case("a verdict on the asker's terms as the topic's", UNEXPECTED, file(None, 1), topic="threats")
+    yield case("an empty topic as none", UNEXPECTED, file(None, 1), topic="")
+    yield case("a verdict of older rules", HOLDS, file(None, 1, 20))
+    yield case("support of older rules", UNEXPECTED, file(None, 1, 20), min_support=1)
+    yield case("a subject's past verdict", INVALID, file("threats", 0))
+    yield case("its past verdict from before topics", INVALID, file(None, 0, 20))
+    yield case("an ended subject as a fresh one", UNEXPECTED, file("threats", 1), not_before_us=TIME_US - DAY_US)
+
+
+def absences() -> Iterator[Case]:
+    for topic in ("spam", "empty"):
+        yield case(f"an absence from {topic}", HOLDS, GROUP.of_absence(UNKNOWN, topic), topic=topic, **AS_ABSENCE)
+    for subject in (BAD, GOOD, DISPUTED):
+        for about, file in (("its own", GROUP.of_absence(subject)), ("another's", ABSENCE.replace(UNKNOWN, subject))):
+            yield case(f"{subject} absent by {about} path", INVALID, file, claim="absence", subject=subject)
+    as_empty = GROUP.of_absence(UNKNOWN, "empty").replace(GROUP.topic_lines("empty"), GROUP.topic_lines("threats"))
+    yield case("an absence as if the list were empty", INVALID, as_empty, **AS_ABSENCE)
+    yield case("an absence's path cut", INVALID, without("absent-branch", ABSENCE), **AS_ABSENCE)
+    yield case("another spelling's absence", UNEXPECTED, GROUP.of_absence("192.0.2[.]1"), claim="absence", subject=BAD)
+    yield case("another subject's absence", UNEXPECTED, ABSENCE, claim="absence", subject=BAD)
+    yield case("another topic's absence", UNEXPECTED, GROUP.of_absence(UNKNOWN, "spam"), **AS_ABSENCE)
+
+
+def every_claim() -> Iterator[Case]:
+    grown = replace(GROUP, later=[7, ["x", None, [-1]], b"y"], lists={"threats": [f"{one}\tmore" for one in THREATS]})
+    behind = replace(GROUP, settled_us=TIME_US - 2 * DAY_US)
+    kinds = [
+        ("a list", Group.of_list, AS_LIST),
+        ("a subject", lambda group: group.of_subject(BAD), {}),
+        ("an absence", lambda group: group.of_absence(UNKNOWN), AS_ABSENCE),
+    ]
+    for name, make, demand in kinds:
+        file = make(GROUP)
+        head, end = re.split(r"(?<=\n)(?=entry |\n)", file, maxsplit=1)
+        for about, answer, changed, more in [
+            ("that is fresh", HOLDS, file, {"not_before_us": TIME_US - DAY_US}),
+            ("that is too old", UNEXPECTED, file, {"not_before_us": TIME_US + DAY_US}),
+            ("in a fresh block that is not settled", UNEXPECTED, make(behind), {"not_before_us": TIME_US - DAY_US}),
+            ("of another topic", UNEXPECTED, file, {"topic": "spam"}),
+            ("of another group", INVALID, make(replace(GROUP, name="others")), {}),
+            ("with too few signatures", INVALID, without("\u2014", file), {}),
+            ("with its topic's path cut", INVALID, without("topic-branch", file), {}),
+            ("in a newer format", NOT_CHECKED, file.replace("certificate/2", "certificate/3"), {}),
+            ("with later fields", HOLDS, make(grown), {}),
+            ("with later lines", HOLDS, head + lines("later", b"one", b"two") + end, {}),
+            ("with free text as a later line", INVALID, f"{head}later {UNKNOWN}\n{end}", {}),
+            ("under later rules", HOLDS, make(replace(grown, epoch=2, rules=99)), {}),
+        ]:
+            yield case(f"{name} {about}", answer, changed, **demand, **more)
+        yield from (case(f"{name} as {other}", UNEXPECTED, file, **its) for other, _, its in kinds if other != name)
+    yield case("a newer format that looks different", NOT_CHECKED, "credimus/certificate/10\n{}")
+    yield case("a version that is not a plain number", INVALID, SUBJECT.replace("certificate/2", "certificate/03"))
+
+
+def epochs() -> Iterator[Case]:
+    old = replace(GROUP, epoch=258, rules=99)
+    short = old.of_list(first_epoch=256)
+    yield case("258 handovers", HOLDS, old.of_list(), **AS_LIST)
+    yield case("handovers left out, and no roster", NOT_CHECKED, short, **AS_LIST)
+    for epoch, answer in {255: NOT_CHECKED, 256: HOLDS, 257: HOLDS, 258: HOLDS, 259: INVALID}.items():
+        yield case(f"handovers from 256 on, and roster {epoch}", answer, short, old.roster_file(epoch), **AS_LIST)
+    yield case("all handovers left out", HOLDS, old.of_list(first_epoch=258), old.roster_file(258), **AS_LIST)
+    yield case("a needed handover left out", INVALID, without("handover", short), old.roster_file(256), **AS_LIST)
+
+
+if __name__ == "__main__":
+    cases = [*lists(), *subjects(), *logged(), *absences(), *every_claim(), *epochs()]
+    Path(sys.argv[1]).write_text(json.dumps({"genesis": GROUP.genesis, "cases": cases}), encoding="utf-8")

@@ -1,0 +1,54 @@
+"""The module against the certificates of tests/oracle/claims.py, which CLAIMS names."""
+
+import json
+import os
+import tempfile
+import time
+import unittest
+from decimal import Decimal
+from pathlib import Path
+from typing import Any
+
+from credimus import InvalidCertificate, NotChecked, UnexpectedVerdict, verify, verify_absence, verify_list
+
+CLAIMS = json.loads(Path(os.environ["CLAIMS"]).read_bytes())
+GENESIS = CLAIMS["genesis"].encode()
+FILES = {case["about"]: case["file"].encode() for case in CLAIMS["cases"]}
+FAILURES = {"invalid": InvalidCertificate, "not checked": NotChecked, "unexpected": UnexpectedVerdict}
+
+
+def judge(case: dict[str, Any], claim: str = "belief", not_before_us: int = 0, **pins: object) -> object:
+    function = {"belief": verify, "absence": verify_absence, "list": verify_list}[claim]
+    roster, max_age = case["roster"] and case["roster"].encode(), int(time.time() - not_before_us / 1e6)
+    with tempfile.NamedTemporaryFile(buffering=0) as file:
+        file.write(case["file"].encode())
+        return function(file.name, GENESIS, roster=roster, max_age=max_age, **pins)
+
+
+class Claims(unittest.TestCase):
+    def test_each_claim_gets_its_answer(self) -> None:
+        for case in CLAIMS["cases"]:
+            with self.subTest(case["about"]):
+                if case["answer"] in FAILURES:
+                    self.assertRaises(FAILURES[case["answer"]], judge, case, **case["demand"])
+                    continue
+                entries = getattr(judge(case, **case["demand"]), "entries", ())
+                got = [[one.subject, one.outcome == "benign", one.support, one.disputed] for one in entries]
+                self.assertEqual(got, case["entries"])
+
+    def test_disputed_and_benign_subjects_are_not_listed(self) -> None:
+        got = verify_list(FILES["the list of threats"], GENESIS)
+        self.assertEqual(got.listed()[:-1], ["192.0.2.1", "192.0.2.10", "bad.example"])
+        self.assertEqual(got.listed(min_support=3), ["192.0.2.1"])
+
+    def test_a_subject_comes_with_the_terms_of_its_topic(self) -> None:
+        got = verify(FILES["a pinned subject"], GENESIS)
+        terms = verify_list(FILES["the list of threats"], GENESIS).terms
+        self.assertEqual((got.topic, got.marking, got.support, got.terms), ("threats", "green", 3, terms))
+        self.assertEqual((terms.prior, terms.cap, terms.rho), ((0.5, 0.5), Decimal("2.297559925"), Decimal("0.2")))
+        self.assertEqual((terms.min_support, terms.min_contributors, terms.lifetime), (2, 1, 180 * 86400))
+        self.assertTrue(verify(FILES["a disputed subject"], GENESIS).disputed)
+        self.assertIsNone(verify(FILES["a verdict of older rules"], GENESIS).support)
+
+
+unittest.main(argv=["claims"])

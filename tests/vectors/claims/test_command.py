@@ -1,0 +1,119 @@
+"""`credimus verify` against the certificates of tests/oracle/claims.py.
+
+environment: CREDIMUS (the binary), CLAIMS (what the oracle wrote)
+"""
+
+import json
+import os
+import struct
+import subprocess
+import sys
+import tempfile
+import time
+import unittest
+from pathlib import Path
+
+sys.dont_write_bytecode = True
+sys.path.insert(0, str(Path(__file__).parents[2] / "oracle"))
+import cbor
+import ed25519
+import readers
+import topics
+
+CLAIMS = json.loads(Path(os.environ["CLAIMS"]).read_bytes())
+FILES = {case["about"]: case["file"] for case in CLAIMS["cases"]}
+LIST, SUBJECT, ABSENCE = (FILES[f"{name} that is fresh"] for name in ("a list", "a subject", "an absence"))
+ANSWERS = {"holds": (0, ""), "invalid": (1, "REFUSED"), "not checked": (2, "NOT CHECKED"), "unexpected": (3, "NOT AS")}
+
+
+def options_of(claim: str = "belief", not_before_us: int = 0, **pins: object) -> list[str]:
+    if claim == "absence":
+        pins["absent"] = pins.pop("subject")
+    else:
+        pins |= {"format": "list"} if claim == "list" else {"min_margin": 0}
+    if not_before_us:
+        pins["max_age"] = int(time.time() - not_before_us / 1e6)
+    return [part for name, value in pins.items() for part in ("--" + name.replace("_", "-"), str(value))]
+
+
+def listed(text: str) -> list[str]:
+    return sorted(line for line in text.splitlines() if not line.startswith("#"))
+
+
+class Command(unittest.TestCase):
+    def setUp(self) -> None:
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+
+    def save(self, name: str, text: str) -> str:
+        (self.folder / name).write_bytes(text.encode())
+        return str(self.folder / name)
+
+    def verify(self, file: str, *options: str) -> subprocess.CompletedProcess[str]:
+        files = self.save("cert", file), "--genesis", self.save("genesis", CLAIMS["genesis"])
+        command = [os.environ["CREDIMUS"], "verify", *files, *options]
+        return subprocess.run(command, capture_output=True, encoding="utf-8", check=False)
+
+    def test_each_claim_gets_its_answer_and_only_a_valid_list_is_printed(self) -> None:
+        for case in CLAIMS["cases"]:
+            with self.subTest(case["about"]):
+                roster = ["--roster", self.save("roster", case["roster"])] if case["roster"] else []
+                done = self.verify(case["file"], *roster, *options_of(**case["demand"]))
+                code, word = ANSWERS[case["answer"]]
+                self.assertEqual(done.returncode, code, done.stderr)
+                self.assertIn(word, done.stderr)
+                self.assertEqual(done.stdout == "", code != 0)
+                if case["demand"].get("claim") == "list":
+                    subjects = [subject for subject, top, _, disputed in case["entries"] if top == 0 and not disputed]
+                    self.assertEqual(listed(done.stdout), sorted(filter(str.isascii, subjects)))
+
+    def test_no_gate_for_a_verdict_passes_a_list_or_an_absence(self) -> None:
+        for file in (LIST, ABSENCE):
+            self.assertEqual(self.verify(file).returncode, 0)
+            for gate in [
+                ("--expect", "malicious"), ("--title", ""), ("--min-margin", "0"), ("--min-probability", "0"),
+                ("--min-support", "0"), ("--subject", "192.0.2.99"), ("--question", "0" * 32),
+            ]:  # fmt: skip
+                self.assertEqual(self.verify(file, *gate).returncode, 3, gate)
+
+    def test_options_that_would_have_no_effect_are_refused(self) -> None:
+        for options in [
+            "--format list --expect malicious", "--format list --absent x", "--absent x --min-support 1", "--disputed",
+            "--format list --json", f"-o {self.folder}/out", "--question 12", f"--format list --allow {self.folder}/no",
+        ]:  # fmt: skip
+            self.assertEqual(self.verify(LIST, *options.split()).returncode, 2, options)
+
+    def test_a_refused_list_leaves_the_last_good_file(self) -> None:
+        output = self.folder / "out"
+        self.verify(LIST, "--format", "list", "--min-support", "3", "-o", str(output))
+        self.verify(FILES["an entry added"], "--format", "list", "-o", str(output))
+        self.assertEqual(listed(output.read_text()), ["192.0.2.1"])
+
+    def test_another_spelling_of_a_listed_subject_is_not_absent(self) -> None:
+        self.assertEqual(self.verify(SUBJECT, "--subject", "192.0.2[.]1").returncode, 0)
+        self.assertEqual(self.verify(FILES["another spelling's absence"], "--absent", "192.0.2[.]1").returncode, 3)
+
+    def test_terms_topic_marking_support_and_dispute_are_shown(self) -> None:
+        self.assertRegex(self.verify(SUBJECT).stdout, r"(?s)any 2 members' reports.*threats, TLP:GREEN.*min-support 2")
+        self.assertIn("  disputed:", self.verify(FILES["a disputed subject"]).stdout)
+        for file, expected in [
+            (SUBJECT, {"claim": "belief", "topic": "threats", "support": 3, "disputed": False, "outcome": "malicious"}),
+            (LIST, {"claim": "list", "entries": 6, "listed": 4, "disputed": 1, "height": 1000, "marking": "green"}),
+            (FILES["an absence from spam"], {"claim": "absence", "subject": "192.0.2.99", "marking": "amber"}),
+        ]:
+            got = json.loads(self.verify(file, "--json").stdout)
+            self.assertEqual(got | expected, got)
+            self.assertEqual(got["terms"]["decide_at"], 1.945910149)
+
+    def test_a_name_cannot_rewrite_the_json_of_a_proof(self) -> None:
+        name = 'd","member":0,"name":"north'
+        genesis = CLAIMS["genesis"].replace('"west"', json.dumps(name))
+        start = b"credimus/vote/1" + readers.genesis_of(genesis)["chain"] + struct.pack(">QQB", 0, 1, 1)
+        blocks = b"a" * 32, b"b" * 32
+        votes = [cbor.encode([0, 1, 1, block, 3, ed25519.sign(topics.SEEDS[3], start + block)]) for block in blocks]
+        proof = self.save("proof", topics.lines("credimus/proof/1", cbor.encode([2, *votes])))
+        command = [os.environ["CREDIMUS"], "proof", "verify", proof, "--genesis", self.save("genesis", genesis)]
+        got = json.loads(subprocess.check_output([*command, "--json"]))
+        self.assertEqual((got["member"], got["name"]), (3, name))
+
+
+unittest.main()
