@@ -27,6 +27,8 @@ const struct command *const commands[] = {
     &command_import,
     &command_feed,
     &command_export,
+    &command_combine,
+    &command_overlap,
     &command_close,
     &command_retract,
     &command_reveal,

@@ -8,6 +8,7 @@
 #include "base/num.h"
 #include "exchange/array.h"
 #include "exchange/host.h"
+#include "exchange/range.h"
 
 enum { QUOTED_BYTES_MAX = 80 };
 
@@ -28,11 +29,11 @@ static void allowlist_keep(struct allowlist *list, enum allowlist_reach reach, c
 }
 
 static bool allowlist_add_range(struct allowlist *list, struct slice text) {
-    char first[HOST_BYTES_MAX + 1], last[HOST_BYTES_MAX + 1];
-    const uint8_t *hyphen = memchr(text.data, '-', text.bytes);
-    return hyphen != NULL && host_address(allowlist_trimmed(text.data, hyphen), first) &&
-           host_address(allowlist_trimmed(hyphen + 1, text.data + text.bytes), last) &&
-           prefixes_add_range(&list->networks, prefix_of(first), prefix_of(last));
+    struct address_range range;
+    struct subject part;
+    if (!range_read(text, &range)) return false;
+    while (range_next(&range, &part)) prefixes_add(&list->networks, prefix_of(part.text));
+    return true;
 }
 
 /* "*.example.org", ".example.org" or, where names reach below themselves anyway, a single label. */
@@ -48,13 +49,12 @@ static bool allowlist_add_suffix(struct allowlist *list, const char *text, enum 
 /* `reach` is that of a domain. False if the entry is only free text. */
 static bool allowlist_add(struct allowlist *list, struct slice text, enum allowlist_reach reach) {
     struct subject subject;
-    subject_of(text, &subject);
+    bool is_indicator = subject_of_indicator(text, &subject);
     if (subject.kind == SUBJECT_ADDRESS || subject.kind == SUBJECT_NETWORK)
         prefixes_add(&list->networks, prefix_of(subject.text));
     else
         allowlist_keep(list, subject.kind == SUBJECT_DOMAIN ? reach : ALLOW_EXACT, subject.text);
-    return subject.kind != SUBJECT_TEXT || allowlist_add_range(list, text) ||
-           allowlist_add_suffix(list, subject.text, reach);
+    return is_indicator || allowlist_add_range(list, text) || allowlist_add_suffix(list, subject.text, reach);
 }
 
 static enum status allowlist_refuse(const char *unit, size_t number, struct slice entry, char *ret_error) {

@@ -179,8 +179,8 @@ char *blocklist_text(struct blocklist *list, const struct blocklist_label *label
     if (syntax->comment != 0) {
         (void)fprintf(out, "%c Credimus list: %.*s\n", syntax->comment, (int)label->topic.bytes,
                       (const char *)label->topic.data);
-        if (label->marking != MARKINGS)
-            (void)fprintf(out, "%c %s\n", syntax->comment, blocklist_marking(label->marking));
+
+        (void)fprintf(out, "%c %s\n", syntax->comment, blocklist_marking(label->marking));
     }
     syntax->put(out, list, label);
     MUST(ferror(out));

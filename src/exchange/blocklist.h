@@ -89,9 +89,9 @@ void blocklist_add(struct blocklist *list, const struct list_entry *entry);
 void blocklist_free(struct blocklist *list);
 
 struct blocklist_label {
-    struct slice topic;   /* a valid name */
-    enum marking marking; /* MARKINGS: none */
-    uint32_t serial;      /* of a zone */
+    struct slice topic; /* a valid name */
+    enum marking marking;
+    uint32_t serial; /* of a zone */
 };
 /* What precedes the serial in a zone. */
 #define BLOCKLIST_SOA "@ SOA localhost. hostmaster.localhost. "

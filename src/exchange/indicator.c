@@ -9,6 +9,7 @@
 #include "crypto/sha256.h"
 #include "exchange/subject.h"
 #include "exchange/words.h"
+#include "wire/terms.h"
 
 /* The UUID is a hash, marked as version 4 (RFC 9562, 5.4), which STIX 2.1 (2.9) asks of domain objects. */
 void indicator_id(const char *type, const char *chain, const char *question, const char *edition,
@@ -125,6 +126,17 @@ static json_t *indicator_description(const struct indicator_verdict *verdict, ui
         verdict->chain);
 }
 
+/* STIX 2.1 predefines the levels of TLP 1.0 (7.2.1.4); AMBER+STRICT comes from the extension for TLP 2.0. A level that
+ * is not known here counts as the strictest. */
+static json_t *indicator_markings(const char *name) {
+    static const char *const ids[MARKINGS] = {
+        "34098fce-860f-48ae-8e50-ebd3cc5da41f", "f88d31f6-486f-44da-b317-01333bde0b82",
+        "939a9414-2ddd-4d32-a0cd-375ea402b003", "5e57c739-391a-4eb3-b6be-7d15ca92d5ed"};
+    unsigned marking = MARKING_GREEN;
+    while (marking < MARKING_RED && strcmp(name, marking_names[marking]) != 0) marking++;
+    return json_pack("[s+]", "marking-definition--", ids[marking]);
+}
+
 json_t *indicator_of(const struct indicator_verdict *verdict, const struct indicator_options *options,
                      const struct indicator_version *version) {
     struct indicator_claim claim;
@@ -145,6 +157,7 @@ json_t *indicator_of(const struct indicator_verdict *verdict, const struct indic
     if (version->is_revoked) indicator_set(object, "revoked", json_true());
     indicator_set(object, "confidence", json_integer((json_int_t)(verdict->posterior[claim.hypothesis] * 100)));
     indicator_set(object, "external_references", indicator_references(verdict));
+    if (verdict->marking != NULL) indicator_set(object, "object_marking_refs", indicator_markings(verdict->marking));
     if (types != NULL) indicator_set(object, "indicator_types", types);
     indicator_set(object, "description", indicator_description(verdict, claim.hypothesis));
     return object;

@@ -28,6 +28,7 @@ struct indicator_verdict {
     uint64_t height;
     const char *certificate_sha256; /* in hex; may be NULL */
     const char *certificate_url;    /* may be NULL */
+    const char *marking;            /* of its topic, one of marking_names; may be NULL */
 };
 
 /* The user's choices; all zero for the defaults. */

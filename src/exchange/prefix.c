@@ -56,28 +56,6 @@ void prefixes_add(struct prefixes *set, struct prefix prefix) {
     set->at[set->count++] = prefix;
 }
 
-/* Each call is one bit deeper, so there are at most 129. */
-// NOLINTNEXTLINE(misc-no-recursion)
-static void prefixes_add_between(struct prefixes *set, struct prefix part, const struct prefix *first,
-                                 const struct prefix *last) {
-    struct prefix low = part, high = part;
-    low.bits = prefix_width(&low);
-    while (!prefix_is_address(&high)) high = prefix_half(&high, true);
-    if (prefix_compare(&high, first) < 0 || prefix_compare(&low, last) > 0) return;
-    if (prefix_compare(&low, first) >= 0 && prefix_compare(&high, last) <= 0) {
-        prefixes_add(set, part);
-        return;
-    }
-    prefixes_add_between(set, prefix_half(&part, false), first, last);
-    prefixes_add_between(set, prefix_half(&part, true), first, last);
-}
-
-bool prefixes_add_range(struct prefixes *set, struct prefix first, struct prefix last) {
-    if (first.is_v6 != last.is_v6 || prefix_compare(&first, &last) > 0) return false;
-    prefixes_add_between(set, (struct prefix){.is_v6 = first.is_v6}, &first, &last);
-    return true;
-}
-
 void prefixes_settle(struct prefixes *set) {
     size_t kept = 0;
     array_sort(set->at, set->count, sizeof *set->at, prefix_compare);

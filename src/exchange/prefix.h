@@ -25,8 +25,6 @@ struct prefixes {
 };
 
 void prefixes_add(struct prefixes *set, struct prefix prefix);
-/* Adds all from one address to another. False if they are of two families, or in the wrong order. */
-bool prefixes_add_range(struct prefixes *set, struct prefix first, struct prefix last);
 /* Sorts by number, IPv4 first, and drops each prefix that another one contains. */
 void prefixes_settle(struct prefixes *set);
 

@@ -37,9 +37,10 @@ static enum role access_basic_role(const struct http *http, const char *credenti
     return colon != NULL ? access_role_of(http, slice_of(colon + 1, bytes - (size_t)(colon + 1 - pair))) : ROLE_NONE;
 }
 
-/* Basic is for TAXII only: a browser remembers it, and would add it to a write that another site has forged. */
+/* Basic is for TAXII and lists: a browser remembers it, and would add it to a write that another site has forged. */
 static enum role access_role(const struct request *request) {
-    const char *basic = request->is_taxii ? access_credentials(request, "Basic ") : NULL;
+    bool takes_basic = request->is_taxii || (request->route != NULL && request->route->takes_basic);
+    const char *basic = takes_basic ? access_credentials(request, "Basic ") : NULL;
     if (basic != NULL) return access_basic_role(request->http, basic);
     const char *bearer = access_credentials(request, "Bearer ");
     return bearer != NULL ? access_role_of(request->http, slice_of_text(bearer)) : ROLE_NONE;

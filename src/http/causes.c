@@ -179,6 +179,19 @@ static bool is_not_ordered(const struct situation *s, struct cause *ret_cause) {
                            s->waiting_us / 1000000);
 }
 
+static bool causes_has_objections(const struct situation *s, struct cause *ret_cause) {
+    ret_cause->members = s->objections.members;
+    return s->objections.topic != NULL &&
+           causes_describe(ret_cause, "a member's objections hold back %" PRIu64 " of the %" PRIu64 " entries of %s",
+                           s->objections.held, s->objections.entries, s->objections.topic);
+}
+
+bool causes_state_is_old(const struct situation *situation) {
+    struct cause cause;
+    const struct replica_status *status = &situation->status;
+    return status->diverged || status->outdated || status->recovering || causes_is_behind(situation, &cause);
+}
+
 /* clang-format off */
 static const struct {
     const char *name;
@@ -202,6 +215,7 @@ static const struct {
     {"lane_waiting", is_lane_waiting, false},
     {"not_ordered", is_not_ordered, false},
     {"behind", causes_is_behind, false},
+    {"objections", causes_has_objections, false},
 };
 /* clang-format on */
 

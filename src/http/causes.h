@@ -18,6 +18,7 @@
  *     lane_waiting  nobody acknowledges its evidence, though a quorum is heard
  *     not_ordered   its evidence is acknowledged and in no block, though a quorum is heard
  *     behind        it catches up with the others
+ *     objections    objections hold back much of a list; `members`: whose. Only in the status
  *
  * Invariant: a cause is an observation, never a guess. The remedies are in cmd/operate/causes.c and
  * docs/operations.md. */
@@ -46,9 +47,15 @@ struct situation {
     bool is_acknowledged;         /* the oldest of them is */
     bool knows_clocks;            /* of the others */
     int64_t clock_ahead_us;       /* of theirs, then */
+    struct {
+        struct member_set members;
+        const char *topic; /* where one of them holds back the most; NULL if there are none */
+        uint64_t held;
+        uint64_t entries;
+    } objections;
 };
 
-enum { CAUSES_MAX = 17, CAUSE_DETAIL_BYTES = 160 };
+enum { CAUSES_MAX = 18, CAUSE_DETAIL_BYTES = 160 };
 
 struct cause {
     const char *name; /* static */
@@ -58,6 +65,9 @@ struct cause {
 
 /* Returns how many causes apply, most serious first. */
 unsigned causes_judge(const struct situation *situation, struct cause ret_causes[CAUSES_MAX]);
+
+/* Whether the member knows that its state is not the group's current one. */
+bool causes_state_is_old(const struct situation *situation);
 
 /* , "causes": [{"cause", "detail", "members": [{"member", "name"} ...]} ...]. Names are left out without a token. */
 void causes_put(struct text *text, const struct situation *situation, bool has_names);

@@ -269,3 +269,30 @@ void metrics_put(struct text *text, struct replica *replica, struct replica_time
     metrics_put_http(text, http);
     metrics_put_members(text, replica, now, http->started_us);
 }
+
+void metrics_put_topics(struct text *text, struct replica *replica, const struct objectors *objectors) {
+    static const char *const by_topic[][2] = {
+        {"topic_subjects", "Subjects that somebody reports on."},
+        {"topic_listed", "Subjects on the topic's list."},
+        {"topic_disputed", "Subjects that would be listed without the objections."},
+    };
+    for (size_t i = 0; i < sizeof by_topic / sizeof by_topic[0]; i++) {
+        struct machine_topic topic = {0};
+        metrics_put_head(text, by_topic[i][0], "gauge", by_topic[i][1]);
+        while (machine_topic_next(replica_machine(replica), topic.record.name, &topic)) {
+            const uint64_t values[] = {topic.subjects, topic.listed, topic.disputed};
+            text_format(text, "credimus_%s{topic=\"", by_topic[i][0]);
+            text_put(text, topic.record.name.data, topic.record.name.bytes);
+            metrics_put_value(text, values[i], 1);
+        }
+    }
+    metrics_put_head(text, "topic_held_back_ratio", "gauge",
+                     "Share of the list that the member's objections hold back, if above a twentieth.");
+    for (size_t i = 0; i < objectors->count; i++) {
+        const struct objector *objector = &objectors->at[i];
+        text_format(text, "credimus_topic_held_back_ratio{topic=\"%s\",member=\"%" PRIu32 "\",name=\"",
+                    objector->topic, objector->member);
+        metrics_put_label(text, replica_roster(replica)->names[objector->member]);
+        metrics_put_value(text, objector->held, (double)objector->entries);
+    }
+}

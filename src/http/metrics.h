@@ -5,6 +5,7 @@
 
 #include "api/text.h"
 #include "http/http.h"
+#include "http/lists.h"
 #include "replica/replica.h"
 
 /* The server's own counters. */
@@ -26,5 +27,6 @@ struct metrics_http {
 
 void metrics_put(struct text *text, struct replica *replica, struct replica_time now, const struct metrics_http *http,
                  const struct http_kept *kept);
+void metrics_put_topics(struct text *text, struct replica *replica, const struct objectors *objectors);
 
 #endif

@@ -79,6 +79,9 @@ static void publisher_reconcile(struct http *http, const struct record_belief *b
     uint64_t published_height = 0;
     bytes_to_hex(belief->question.bytes, QUESTION_ID_BYTES, question);
     publisher_describe(belief, &verdict);
+    struct machine_topic topic;
+    if (belief->topic.bytes > 0 && machine_find_topic(http_machine(http), belief->topic, &topic) == STATUS_OK)
+        verdict.marking = marking_names[topic.record.terms.marking];
     json_t *published = collection_latest(&publisher->collection, question, &published_height);
     bool is_live = published != NULL && !json_is_true(json_object_get(published, "revoked"));
     bool fits = verdict.is_decided && indicator_judge(&verdict, &publisher_options) == INDICATOR_FITS;

@@ -7,6 +7,7 @@
 #include "api/catalog.h"
 #include "api/cursor.h"
 #include "http/http.h"
+#include "http/lists.h"
 #include "http/lookup.h"
 #include "http/page.h"
 #include "http/ready.h"
@@ -85,6 +86,7 @@ struct request {
     bool is_packed;                 /* the answer, by gzip */
     struct receipts_wanted receipt; /* of the route of receipts */
     struct snapshots_wanted chunk;  /* of the route of chunks */
+    struct lists_wanted list;       /* of the route of lists */
     bool is_taxii;
     struct taxii_wanted taxii;
     enum ack ack;

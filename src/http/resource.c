@@ -20,6 +20,9 @@ struct lookup_prefixes *http_prefixes(struct http *http) {
 struct mentions *http_mentions(struct http *http) {
     return &http->mentions;
 }
+struct lists *http_lists(struct http *http) {
+    return &http->lists;
+}
 struct sidecar *http_timeline(struct http *http) {
     return &http->timeline;
 }

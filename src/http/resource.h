@@ -44,6 +44,7 @@ const struct metrics_http *http_metrics(struct http *http);
 struct catalog *http_catalog(struct http *http);
 struct lookup_prefixes *http_prefixes(struct http *http);
 struct mentions *http_mentions(struct http *http);
+struct lists *http_lists(struct http *http);
 struct sidecar *http_timeline(struct http *http);
 struct certified *http_certified(struct http *http);
 struct publisher *http_publisher(struct http *http);

@@ -38,6 +38,7 @@ struct route {
     struct route_argument arguments[ROUTE_ARGUMENTS_MAX];
     bool has_body;    /* a read that keeps its body, as every write does */
     bool is_volatile; /* its answers get no ETag */
+    bool takes_basic; /* a read by appliances that can send a token only as a password */
     bool is_probe;    /* for monitoring: never rate-limited, and open to the services of this machine */
 };
 

@@ -76,6 +76,12 @@ const struct route routes[] = {
     {"GET", "/v1/snapshot", ROLE_READ, .handle = snapshots_handle_certificate},
     {"GET", "/v1/snapshot/{+chunk}", ROLE_READ, .handle = snapshots_handle_chunk, .keys = {key_chunk}},
 
+    /* Block lists. */
+    {"GET", "/v1/topics/{topic}/list", ROLE_READ, .handle = list_file_handle, .keys = {key_topic}, .takes_basic = true,
+        .arguments = {{"format", &list_file_format, "list"}, {"type", &list_file_type, NULL},
+                      {"min_support", &list_file_support, "0"}, {"disputed", &list_file_disputed, "false"}}},
+    {"GET", "/v1/topics/{topic}/overlap", ROLE_READ, .handle = stances_handle_overlap, .keys = {key_topic}},
+
     /* The group. */
     {"GET", "/v1/genesis", ROLE_READ, .handle = page_handle_genesis},
     {"GET", "/v1/members", ROLE_READ, .handle = reads_handle_members, .arguments = {ROUTE_PAGED("1000")}},

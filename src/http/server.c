@@ -228,6 +228,8 @@ static void server_on_handle_closed(uv_handle_t *handle) {
     recall_free(http);
     remember_free(http);
     cache_free(http);
+    list_file_free(&http->lists);
+    stances_free(&http->lists);
     if (http->closed != NULL) http->closed(http->closed_context);
     free(http);
 }

@@ -80,6 +80,7 @@ struct http {
     struct mentions mentions;
     struct sidecar timeline;
     struct publisher publisher;
+    struct lists lists;
     struct dedup dedup;
     struct recent recent;
     struct ignored ignored;

@@ -180,6 +180,7 @@ void status_handle(struct request *request) {
     struct http_kept kept = http_kept(request->http);
     struct situation situation;
     http_look(request->http, &situation);
+    stances_look(request->http, &situation);
     status_put(&text, http_replica(request->http), &situation, &kept, http_backend(request->http));
     answer_json(request, MHD_HTTP_OK, &text);
 }

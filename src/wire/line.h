@@ -1,4 +1,4 @@
-/* Line parsing for checkpoints and certificate files. Internal to wire/.
+/* Line parsing for checkpoints, certificate files and lists.
  *
  * Invariant: only canonical lines are accepted: one space, plain decimals, padded base64. */
 #ifndef WIRE_LINE_H

@@ -1,4 +1,5 @@
-/* credimus export: writes the group's beliefs as STIX 2.1 indicators, CSV or JSON, reading through the API.
+/* credimus export: writes the group's beliefs as STIX 2.1 indicators, CSV or JSON, reading through the API. Block
+ * lists are left to cmd/lists/topic_list.h.
  *
  * Invariant: the SHA-256 exported with a belief belongs to a certificate of exactly that belief. The belief is read
  * before and after the certificate, and must be final and unchanged. */
@@ -12,6 +13,8 @@
 #include "base/check.h"
 #include "cmd/client/client.h"
 #include "cmd/command.h"
+#include "cmd/lists/list_output.h"
+#include "cmd/lists/topic_list.h"
 #include "cmd/options.h"
 #include "cmd/terminal/output.h"
 #include "cmd/terminal/progress.h"
@@ -28,13 +31,15 @@ enum {
     OPTION_URL,
     OPTION_HYPOTHESIS,
     OPTION_PATTERN,
-    OPTION_UNDECIDED
+    OPTION_UNDECIDED,
+    OPTION_TOPIC,
+    OPTION_MIN_SUPPORT
 };
 
 enum { PAGE = 1000, TRIES = 3, PATH_BYTES = 4096, HEX_BYTES = 65 };
 
 static const struct option_spec options[] = {
-    {"format", "stix|csv|json", "default json", 0},
+    {"format", "stix|csv|json|" LIST_OUTPUT_FORMATS, "default json; the last five are block lists", 0},
     {"output", "FILE", "file to write or overwrite (default: standard output)", 'o'},
     {"certificates", "DIR", "save each certificate as DIR/ID.cert, creating DIR if needed", 0},
     {"url", "PREFIX", "stix: link certificates as PREFIX/ID.cert (a member's URL goes in place of MEMBER_DIR)", 0},
@@ -42,6 +47,9 @@ static const struct option_spec options[] = {
      0},
     {"pattern", "PATTERN", "stix: pattern to use for a single question (default: from its subject)", 0},
     {"undecided", NULL, "stix: include undecided questions with a probability above 50 %", 0},
+    {"topic", "NAME", "export only this topic (default for block lists: " TOPIC_THREATS ")", 0},
+    {"min-support", "N", "export only what has at least this support", 0},
+    LIST_OUTPUT_OPTIONS,
     {0},
 };
 
@@ -51,6 +59,8 @@ struct export {
     json_t *beliefs; /* as the API gives them, with "certificate_sha256" */
     const char *chain;
     json_t *status;
+    json_t *markings; /* by topic; null for one that has ended */
+    uint64_t min_support;
     uint64_t time_us;
     char time[RFC3339_BYTES];
     FILE *out;
@@ -62,6 +72,18 @@ struct export {
 
 static int export_get(struct export *export, const char *path, struct reply *ret_reply) {
     return client_get(export->client, path, ret_reply);
+}
+
+/* A subject ends with its last report, and a topic by a vote, at any moment. The reply then has the status 404. */
+static int export_get_unless_gone(struct export *export, const char *path, struct reply *ret_reply) {
+    struct config_detail detail;
+    enum status status = client_call(export->client, path, slice_of(NULL, 0), NULL, ret_reply, &detail);
+    if (status != STATUS_OK) return command_refuse(export->invocation, status_name(status), "%s", detail.text);
+    if (ret_reply->status == 404 || (ret_reply->status == 200 && json_is_object(ret_reply->json)))
+        return COMMAND_DONE;
+    int code = client_refuse(export->invocation, ret_reply);
+    reply_free(ret_reply);
+    return code;
 }
 
 static int collect_one(struct export *export, const char *text) {
@@ -123,7 +145,7 @@ static int export_keep_certificate(const struct export *export, const char *id, 
 }
 
 /* Reads the certificate and the belief; sets `ret_again` if the belief changed in between. A missing certificate is
- * not an error. */
+ * not an error. A belief that has vanished is emptied. */
 static int try_certificate(struct export *export, json_t *belief, bool *ret_again) {
     char path[64];
     char hex[HEX_BYTES];
@@ -137,10 +159,10 @@ static int try_certificate(struct export *export, json_t *belief, bool *ret_agai
     enum status status = client_call(export->client, path, slice_of(NULL, 0), NULL, &certificate, &detail);
     if (status != STATUS_OK) return command_refuse(export->invocation, status_name(status), "%s", detail.text);
     (void)snprintf(path, sizeof path, "/v1/questions/%s", id);
-    int code = export_get(export, path, &now);
+    int code = export_get_unless_gone(export, path, &now);
     if (code == COMMAND_DONE) {
-        *ret_again = reply_whole(now.json, "height") != height;
-        MUST(json_object_update(belief, now.json));
+        *ret_again = now.status == 404 || reply_whole(now.json, "height") != height;
+        MUST(now.status == 404 ? json_object_clear(belief) : json_object_update(belief, now.json));
         reply_free(&now);
     }
     if (code == COMMAND_DONE && !*ret_again && certificate.status == 200) {
@@ -163,15 +185,49 @@ static int add_certificate(struct export *export, json_t *belief) {
     return code;
 }
 
+static int export_add_marking(struct export *export, json_t *belief) {
+    char path[64];
+    const char *topic = reply_text(belief, "topic", "");
+    if (!topic_name_valid(slice_of_text(topic))) return COMMAND_DONE;
+    if (json_object_get(export->markings, topic) == NULL) {
+        struct reply reply;
+        (void)snprintf(path, sizeof path, "/v1/topics/%s", topic);
+        int code = export_get_unless_gone(export, path, &reply);
+        if (code != COMMAND_DONE) return code;
+        const char *name = reply_text(reply.json, "marking", NULL);
+        /* The columns of the CSV are fixed, and have no place for it. */
+        if (name != NULL && strcmp(name, marking_names[MARKING_GREEN]) != 0)
+            (void)fprintf(stderr, "credimus export: the topic %s is marked TLP %s\n", topic, screen_name(name));
+        MUST(json_object_set_new(export->markings, topic, json_pack("s?", name)));
+        reply_free(&reply);
+    }
+    json_t *marking = json_object_get(export->markings, topic);
+    MUST(json_is_null(marking) ? json_object_clear(belief) : json_object_set(belief, "marking", marking));
+    return COMMAND_DONE;
+}
+
+static bool export_wants(const struct export *export, const json_t *belief) {
+    const char *topic = option_text(export->invocation, OPTION_TOPIC, NULL);
+    return json_object_size(belief) > 0 && reply_whole(belief, "support") >= (long long)export->min_support &&
+           (topic == NULL || strcmp(topic, reply_text(belief, "topic", "")) == 0);
+}
+
+/* Each step can change the belief, and so whether it is wanted. */
 static int add_certificates(struct export *export) {
     int code = COMMAND_DONE;
     size_t count = json_array_size(export->beliefs);
+    json_t *kept = json_array();
     export->progress = progress_begin("exporting", count);
     for (size_t i = 0; i < count && code == COMMAND_DONE; i++) {
-        code = add_certificate(export, json_array_get(export->beliefs, i));
+        json_t *belief = json_array_get(export->beliefs, i);
+        if (export_wants(export, belief)) code = add_certificate(export, belief);
+        if (code == COMMAND_DONE && export_wants(export, belief)) code = export_add_marking(export, belief);
+        if (export_wants(export, belief)) MUST(json_array_append(kept, belief));
         progress_step(&export->progress, 1);
     }
     progress_end(&export->progress);
+    json_decref(export->beliefs);
+    export->beliefs = kept;
     return code;
 }
 
@@ -245,6 +301,7 @@ static struct indicator_verdict export_verdict(const struct export *export, cons
         .contributors = (uint32_t)reply_whole(belief, "contributors"),
         .height = (uint64_t)reply_whole(belief, "height"),
         .certificate_sha256 = reply_text(belief, "certificate_sha256", NULL),
+        .marking = reply_text(belief, "marking", NULL),
     };
     for (uint32_t h = 0; h < HYPOTHESES_MAX && json_is_string(json_array_get(names, h)); h++) {
         verdict.hypotheses[verdict.hypotheses_count++] = slice_of_text(json_string_value(json_array_get(names, h)));
@@ -346,14 +403,38 @@ static int make_folder(const struct invocation *invocation) {
                           strerror(errno));
 }
 
+static int export_list(const struct invocation *invocation) {
+    if (invocation->arguments_count > 1)
+        return command_misuse(invocation, "a block list is of a whole topic, so it takes --topic and no question");
+    for (uint32_t i = OPTION_CERTIFICATES; i <= OPTION_UNDECIDED; i++)
+        if (option_given(invocation, i))
+            return command_misuse(invocation, "--%s does not apply to a block list", options[i].name);
+    return topic_list_export(invocation, option_text(invocation, OPTION_TOPIC, TOPIC_THREATS));
+}
+
+/* A mistyped topic would otherwise give an empty export. */
+static int export_read_filters(struct export *export) {
+    const struct invocation *invocation = export->invocation;
+    const char *topic = option_text(invocation, OPTION_TOPIC, NULL);
+    struct reply reply;
+    int code = list_output_refuse_options(invocation);
+    if (code == COMMAND_DONE)
+        code = option_number(invocation, OPTION_MIN_SUPPORT, 0, MEMBERS_MAX, 0, &export->min_support);
+    if (code != COMMAND_DONE || topic == NULL) return code;
+    code = topic_list_get(invocation, topic, "", &reply);
+    if (code == COMMAND_DONE) reply_free(&reply);
+    return code;
+}
+
 static int export_run(const struct invocation *invocation) {
-    static const char *const formats[] = {"stix", "csv", "json", NULL};
+    static const char *const formats[] = {"stix", "csv", "json", "list", "hosts", "nft", "rpz", "suricata", NULL};
     static int (*const writers[])(struct export * export) = {write_stix, write_csv, write_json};
     struct export export = {.invocation = invocation};
     const char *format;
     size_t index = 0;
     int code = option_word(invocation, OPTION_FORMAT, formats, "json", &format);
     if (code != COMMAND_DONE) return code;
+    if (blocklist_choose_format(&(struct blocklist_choice){0}, format)) return export_list(invocation);
     const char *pattern = option_text(invocation, OPTION_PATTERN, NULL);
     if (pattern != NULL && !pattern_is_valid(slice_of_text(pattern)))
         return command_misuse(invocation,
@@ -361,11 +442,13 @@ static int export_run(const struct invocation *invocation) {
     if (pattern != NULL && invocation->arguments_count != 2)
         return command_misuse(invocation, "--pattern needs exactly one question");
     while (index < 2 && strcmp(formats[index], format) != 0) index++;
-    code = make_folder(invocation);
+    code = export_read_filters(&export);
+    if (code == COMMAND_DONE) code = make_folder(invocation);
     if (code != COMMAND_DONE) return code;
     code = client_open(invocation, invocation->arguments[0], false, &export.client);
     if (code != COMMAND_DONE) return code;
     export.beliefs = json_array();
+    export.markings = json_object();
     export.time_us = command_wall_us();
     rfc3339_put(export.time_us, RFC3339_MILLIS, export.time);
     code = read_group(&export);
@@ -375,15 +458,17 @@ static int export_run(const struct invocation *invocation) {
     client_close(export.client);
     json_decref(export.beliefs);
     json_decref(export.status);
+    json_decref(export.markings);
     return code;
 }
 
 const struct command command_export = {
     .name = "export",
     .arguments = "MEMBER_DIR [QUESTION [QUESTION [QUESTION]]]",
-    .help = "Export the group's verdicts as STIX, CSV or JSON",
+    .help = "Export the group's verdicts as a block list, STIX, CSV or JSON",
     .more =
-        "Exports all questions unless you name some. "
+        "A block list is taken on this member's word; `credimus verify` writes one from a certificate. "
+        "The other formats have all questions unless you name some. "
         "In STIX, a question becomes an indicator if it is certified, decided as a threat, and about a domain, address, URL, file hash or pattern. "
         "Its confidence is the probability, and it carries the SHA-256 of its certificate.",
     .options = options,

@@ -140,8 +140,7 @@ static void list_output_print_summary(const struct list_output *output, enum mar
                   (unsigned long long)list->counts[BLOCKLIST_LISTED]);
     if (list->cut > 0)
         (void)fprintf(stderr, ", %llu with allowed or private addresses cut out", (unsigned long long)list->cut);
-    if (marking != MARKINGS) (void)fprintf(stderr, ", %s", blocklist_marking(marking));
-    (void)fputc('\n', stderr);
+    (void)fprintf(stderr, ", %s\n", blocklist_marking(marking));
     for (unsigned fate = BLOCKLIST_LISTED + 1; fate < BLOCKLIST_FATES; fate++)
         if (list->counts[fate] > 0)
             (void)fprintf(stderr, "  left out: %llu %s\n", (unsigned long long)list->counts[fate],
@@ -153,7 +152,7 @@ static void list_output_print_json(const struct blocklist *list, const struct bl
     for (unsigned fate = BLOCKLIST_LISTED + 1; fate < BLOCKLIST_FATES; fate++)
         MUST(
             json_object_set_new(left_out, list_output_fates[fate].key, json_integer((json_int_t)list->counts[fate])));
-    command_print_json(json_pack("{s:s%, s:s?, s:I, s:I, s:o}", "topic", label->topic.data, label->topic.bytes,
+    command_print_json(json_pack("{s:s%, s:s, s:I, s:I, s:o}", "topic", label->topic.data, label->topic.bytes,
                                  "marking", marking_names[label->marking], "listed",
                                  (json_int_t)list->counts[BLOCKLIST_LISTED], "cut", (json_int_t)list->cut, "left_out",
                                  left_out),

@@ -57,6 +57,9 @@ static const struct {
     {"not_ordered", "EVIDENCE IS NOT ORDERED",
      "Too few members are voting. Run credimus status on the others to see why.", NULL},
     {"behind", "CATCHING UP", "Just wait.", NULL},
+    {"objections", "OBJECTIONS HOLD BACK A LIST",
+     "Ask the objecting member's operator why. Meanwhile, --disputed puts those entries back into your own list.",
+     "objecting"},
 };
 enum { CAUSES = sizeof table / sizeof table[0] };
 

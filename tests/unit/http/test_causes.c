@@ -192,8 +192,10 @@ static void others_further_then_it_catches_up(void **state) {
     struct situation s = well();
     s.height_of_others = 60;
     causes_test_expect(s, "");
+    assert_false(causes_state_is_old(&s));
     s.height_of_others = 61;
     causes_test_expect(s, "behind");
+    assert_true(causes_state_is_old(&s));
     s.height_of_others = 50;
     s.status.finalized_height = 61;
     causes_test_expect(s, "behind");

@@ -1,0 +1,58 @@
+#include "cmd/lists/overlap_view.h"
+
+#include "base/num.h"
+#include "cmd/client/client.h"
+#include "cmd/terminal/screen.h"
+
+enum { NAME_COLUMNS_MAX = 40, SHOWN_BYTES = 1024 };
+
+static const char *overlap_view_text(const json_t *source, const char *field, char ret_text[SHOWN_BYTES]) {
+    return screen_cleaned(reply_text(source, field, ""), ret_text, SHOWN_BYTES);
+}
+
+/* Rounded down, so that 100 % means all. */
+static int overlap_view_percent(const json_t *source, const char *field) {
+    long long entries = reply_whole(source, "entries"), part = reply_whole(source, field);
+    return part > 0 && part <= entries ? (int)((int128)100 * part / entries) : 0;
+}
+
+static void overlap_view_print_table(FILE *out, const json_t *sources, const char *noun) {
+    char name[SHOWN_BYTES];
+    size_t i, columns = strlen(noun);
+    json_t *source;
+    json_array_foreach(sources, i, source) {
+        size_t wanted = num_min_size(screen_columns(overlap_view_text(source, "name", name)), NAME_COLUMNS_MAX);
+        if (wanted > columns) columns = wanted;
+    }
+    (void)fprintf(out, "%-*s   entries  only here  largest overlap\n", (int)columns, noun);
+    json_array_foreach(sources, i, source) {
+        screen_print_fitted(out, overlap_view_text(source, "name", name), columns);
+        (void)fprintf(out, " %9lld %8d %%", reply_whole(source, "entries"), overlap_view_percent(source, "alone"));
+        if (reply_whole(source, "in_closest") > 0)
+            (void)fprintf(out, "  %3d %% in %s", overlap_view_percent(source, "in_closest"),
+                          overlap_view_text(source, "closest", name));
+        (void)fputc('\n', out);
+    }
+}
+
+void overlap_view_print(FILE *out, const json_t *overlap, const char *noun) {
+    char name[SHOWN_BYTES], other[SHOWN_BYTES];
+    const char *separator = ":";
+    size_t i;
+    json_t *each;
+    overlap_view_print_table(out, json_object_get(overlap, "sources"), noun);
+    long long subjects = reply_whole(overlap, "subjects");
+    (void)fprintf(out, "%lld subject%s", subjects, subjects == 1 ? "" : "s");
+    json_array_foreach(json_object_get(overlap, "listed_by"), i, each) {
+        if (json_integer_value(each) == 0) continue;
+        (void)fprintf(out, "%s %lld from %zu", separator, (long long)json_integer_value(each), i + 1);
+        if (separator[0] == ':') (void)fprintf(out, " %s%s", noun, i > 0 ? "s" : "");
+        separator = ",";
+    }
+    (void)fputc('\n', out);
+    json_array_foreach(json_object_get(overlap, "sources"), i, each) {
+        if (!json_is_true(json_object_get(each, "copy"))) continue;
+        (void)fprintf(out, "%s adds almost nothing to %s: if one copies the other, the same evidence counts twice\n",
+                      overlap_view_text(each, "name", name), overlap_view_text(each, "closest", other));
+    }
+}

@@ -1,0 +1,203 @@
+/* GET /v1/topics/{topic}/list. A file is kept until its list's root changes, so polling costs a look-up. The ETag is
+ * the hash of the file, and so the same on every member. */
+#include <stdlib.h>
+
+#include "base/check.h"
+#include "crypto/sha256.h"
+#include "http/resource.h"
+#include "wire/line.h"
+
+/* A few milliseconds. */
+enum { ENTRIES_PER_PORTION = 2048 };
+
+/* A file in the making. The entries are copied at once, so it shows one height however long it takes. */
+struct list_draft {
+    struct list_file file;
+    enum marking marking;
+    struct text entries;
+    struct slice rest; /* of them */
+    struct blocklist list;
+};
+
+/* Arguments. */
+
+static enum status list_file_take_format(struct request *request, const char *value) {
+    request->list.is_raw = strcmp(value, "entries") == 0;
+    return request->list.is_raw || blocklist_choose_format(&request->list.choice, value) ? STATUS_OK
+                                                                                         : STATUS_BAD_VALUE;
+}
+
+static enum status list_file_take_type(struct request *request, const char *value) {
+    return blocklist_choose_type(&request->list.choice, value) ? STATUS_OK : STATUS_BAD_VALUE;
+}
+
+static enum status list_file_take_support(struct request *request, const char *value) {
+    uint64_t support;
+    TRY(line_decimal(slice_of_text(value), &support));
+    if (support > MEMBERS_MAX) return STATUS_BAD_VALUE;
+    request->list.choice.min_support = (uint32_t)support;
+    return STATUS_OK;
+}
+
+static enum status list_file_take_disputed(struct request *request, const char *value) {
+    request->list.choice.takes_disputed = strcmp(value, "true") == 0;
+    return request->list.choice.takes_disputed || strcmp(value, "false") == 0 ? STATUS_OK : STATUS_BAD_VALUE;
+}
+
+const struct argument_kind list_file_format = {list_file_take_format, "list, hosts, nft, rpz, suricata or entries"};
+const struct argument_kind list_file_type = {list_file_take_type,
+                                             "ip, domain, url, hash, ipv4, ipv6, md5, sha1, sha256, email or text"};
+const struct argument_kind list_file_support = {list_file_take_support, "a whole number from 0 to 256"};
+const struct argument_kind list_file_disputed = {list_file_take_disputed, "true or false"};
+
+/* Files that are kept. */
+
+static struct list_file list_file_wanted(const struct request *request, const struct record_topic *topic) {
+    char kind[TOPIC_NAME_BYTES_MAX + 80];
+    const struct blocklist_choice *choice = &request->list.choice;
+    struct list_file file = {.root = topic->list};
+    (void)snprintf(kind, sizeof kind, "%s %u %d %u %u %u %d", request->topic, (unsigned)topic->terms.marking,
+                   request->list.is_raw, (unsigned)choice->format, blocklist_types(choice), choice->min_support,
+                   choice->takes_disputed);
+    sha256_of(slice_of_text(kind), &file.kind);
+    return file;
+}
+
+/* The slot of this kind, or else the one unused for longest. */
+static struct list_file *list_file_slot(struct lists *lists, const struct hash *kind) {
+    struct list_file *oldest = lists->files;
+    for (struct list_file *file = lists->files; file < lists->files + LIST_FILES_MAX; file++) {
+        if (hash_equal(&file->kind, kind)) return file;
+        if (file->used < oldest->used) oldest = file;
+    }
+    return oldest;
+}
+
+static bool list_file_answer_kept(struct request *request, const struct list_file *wanted) {
+    struct lists *lists = http_lists(request->http);
+    struct list_file *file = list_file_slot(lists, &wanted->kind);
+    if (file->ready == NULL || !hash_equal(&file->kind, &wanted->kind) || !hash_equal(&file->root, &wanted->root))
+        return false;
+    file->used = ++lists->uses;
+    answer_ready(request, file->ready);
+    return true;
+}
+
+/* Consumes the text. NULL if memory ran out. */
+static struct ready *list_file_ready(struct text *text, enum marking marking) {
+    char tag[ANSWER_TAG_BYTES];
+    answer_tag(slice_of(text->data, text->bytes), tag);
+    struct ready *ready = ready_make(answer_response(text, "text/plain; charset=utf-8", tag), tag);
+    if (ready == NULL ||
+        MHD_add_response_header(ready->response, "Credimus-Marking", blocklist_marking(marking)) == MHD_YES)
+        return ready;
+    ready_release(ready);
+    return NULL;
+}
+
+/* Drafts. */
+
+static void list_file_drop_draft(struct lists *lists) {
+    if (lists->draft == NULL) return;
+    text_free(&lists->draft->entries);
+    blocklist_free(&lists->draft->list);
+    free(lists->draft);
+    lists->draft = NULL;
+}
+
+static void list_file_copy_entry(void *context, const struct list_entry *entry, const struct question_id *id) {
+    uint8_t line[LIST_ENTRY_BYTES_MAX + 1];
+    struct writer writer = writer_of(line, sizeof line);
+    (void)id;
+    list_entry_put(&writer, entry);
+    writer_put_u8(&writer, '\n');
+    text_put(context, line, writer.bytes);
+}
+
+static struct list_draft *list_file_begin(const struct request *request) {
+    const struct machine *machine = http_machine(request->http);
+    struct machine_topic topic;
+    struct list_draft *draft = calloc(1, sizeof *draft);
+    CHECK(draft != NULL);
+    MUST(machine_find_topic(machine, slice_of_text(request->topic), &topic));
+    draft->file = list_file_wanted(request, &topic.record);
+    draft->marking = topic.record.terms.marking;
+    if (request->list.is_raw) text_format(&draft->entries, "%s\n", blocklist_marking(draft->marking));
+    MUST(machine_list_each(machine, topic.record.name, list_file_copy_entry, &draft->entries));
+    draft->rest = slice_of(draft->entries.data, draft->entries.bytes);
+    blocklist_begin(&draft->list, &request->list.choice, NULL);
+    return draft;
+}
+
+static bool list_file_portion(struct request *request) {
+    struct lists *lists = http_lists(request->http);
+    if (!request->has_begun) {
+        list_file_drop_draft(lists);
+        lists->draft = list_file_begin(request);
+    }
+    struct list_draft *draft = lists->draft;
+    if (request->list.is_raw || draft->entries.failed) return true;
+    for (unsigned i = 0; i < ENTRIES_PER_PORTION && draft->rest.bytes > 0; i++) {
+        struct list_entry entry;
+        struct slice line;
+        MUST(line_take(&draft->rest, &line));
+        MUST(list_entry_read(line, &entry));
+        blocklist_add(&draft->list, &entry);
+    }
+    return draft->rest.bytes == 0;
+}
+
+static void list_file_finish(struct request *request, struct lists *lists) {
+    struct list_draft *draft = lists->draft;
+    struct list_file *slot = list_file_slot(lists, &draft->file.kind);
+    if (!draft->entries.failed) {
+        struct blocklist_label label = {slice_of_text(request->topic), draft->marking, 1};
+        struct text text = {0};
+        if (!request->list.is_raw) text.data = blocklist_text(&draft->list, &label, &text.bytes);
+        ready_release(slot->ready);
+        *slot = draft->file;
+        slot->ready = list_file_ready(request->list.is_raw ? &draft->entries : &text, draft->marking);
+    }
+    if (!list_file_answer_kept(request, &draft->file))
+        answer_sentence(request, STATUS_BUSY, "the list does not fit in memory");
+    list_file_drop_draft(lists);
+}
+
+/* The request. */
+
+static enum status list_file_check(struct request *request, struct refusal *ret_refusal) {
+    const struct blocklist_choice *choice = &request->list.choice;
+    struct situation situation;
+    if (request->list.is_raw && (choice->types != 0 || choice->min_support > 0 || choice->takes_disputed))
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE,
+                           "format=entries has every entry, and takes no other argument");
+    if (blocklist_types(choice) == 0)
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE,
+                           "this format can't hold this type; format=list holds every type");
+    /* A firewall keeps its list after an error, but would replace it with an empty or ancient one. */
+    http_look(request->http, &situation);
+    if (causes_state_is_old(&situation))
+        return refusal_say(ret_refusal, STATUS_BUSY,
+                           "this member has stopped or is catching up, so its list is out of date");
+    return STATUS_OK;
+}
+
+void list_file_handle(struct request *request) {
+    if (!request->has_begun) {
+        struct machine_topic topic;
+        struct refusal refusal;
+        if (list_file_check(request, &refusal) != STATUS_OK) {
+            answer_refusal(request, &refusal);
+            return;
+        }
+        if (!topics_find_named(request, &topic)) return;
+        struct list_file wanted = list_file_wanted(request, &topic.record);
+        if (list_file_answer_kept(request, &wanted)) return;
+    }
+    if (portions_run(request, list_file_portion)) list_file_finish(request, http_lists(request->http));
+}
+
+void list_file_free(struct lists *lists) {
+    list_file_drop_draft(lists);
+    for (unsigned i = 0; i < LIST_FILES_MAX; i++) ready_release(lists->files[i].ready);
+}

@@ -1,0 +1,56 @@
+/* What the server derives from a topic's list: files (list_file.c), and who lists or objects (stances.c). */
+#ifndef HTTP_LISTS_H
+#define HTTP_LISTS_H
+
+#include "exchange/blocklist.h"
+#include "http/router.h"
+#include "machine/topic_reads.h"
+
+struct http;
+struct situation;
+
+/* The part of a request. */
+struct lists_wanted {
+    struct blocklist_choice choice;
+    bool is_raw; /* the entries as they are */
+};
+
+/* Every format of a topic, for a few kinds of consumers. */
+enum { LIST_FILES_MAX = 16 };
+
+/* The part of the server. Starts zeroed. */
+struct lists {
+    struct list_file {
+        struct hash kind; /* of the topic's name, its marking and the request */
+        struct hash root; /* of the list */
+        uint64_t used;    /* in `uses` */
+        struct ready *ready;
+    } files[LIST_FILES_MAX];
+    uint64_t uses;
+    struct list_draft *draft;
+    struct stances_scan *scan;
+    struct objectors {
+        struct objector {
+            char topic[TOPIC_NAME_BYTES_MAX + 1];
+            uint32_t member;
+            uint64_t held;
+            uint64_t entries; /* listed or disputed */
+        } * at;
+        size_t count;
+        uint64_t height;
+        uint64_t fresh_until_us;
+    } objectors;
+};
+
+extern const struct argument_kind list_file_format, list_file_type, list_file_support, list_file_disputed;
+void list_file_handle(struct request *request);
+void list_file_free(struct lists *lists);
+
+void stances_handle_overlap(struct request *request);
+/* The members whose objections hold back more than a twentieth of a list; for long lists, as of a few seconds ago. */
+const struct objectors *stances_objectors(struct http *http);
+/* Adds them to a situation. Readiness leaves them out, because they are no fault of this member. */
+void stances_look(struct http *http, struct situation *situation);
+void stances_free(struct lists *lists);
+
+#endif

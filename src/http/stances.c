@@ -1,0 +1,152 @@
+/* Which members list a topic's subjects and which object to them: GET /v1/topics/{topic}/overlap, and the objectors
+ * that status and metrics name. */
+#include "exchange/array.h"
+#include "exchange/overlap.h"
+#include "http/resource.h"
+
+/* Subjects and reports; a few milliseconds. */
+enum { STANCES_PER_PORTION = 8192 };
+/* Objections to more than one entry in this many are reported. */
+enum { OBJECTIONS_SHARE = 20 };
+/* A count is reused for about a hundred times as long as it took. */
+enum { OBJECTIONS_FRESH_US_PER_ENTRY = 100 };
+
+struct stances {
+    struct member_set listing;
+    struct member_set objecting;
+};
+
+/* A member lists a subject if its reports together favour the first hypothesis over each other one. */
+static struct stances stances_of(const struct machine *machine, uint64_t index, uint32_t hypotheses) {
+    struct stances stances = {0};
+    struct machine_report report;
+    uint32_t count = machine_subject(machine, index).reports, member = MEMBERS_MAX;
+    int64_t sums[HYPOTHESES_MAX] = {0};
+    for (uint32_t i = 0; i < count; i++) {
+        int64_t rival = 0;
+        machine_subject_report(machine, index, i, &report);
+        for (uint32_t j = 0; j + 1 < hypotheses; j++) {
+            sums[j] = (report.member == member ? sums[j] : 0) + report.ratios[j];
+            if (j > 0 && sums[j] > rival) rival = sums[j];
+        }
+        member = report.member;
+        member_set_remove(&stances.listing, member);
+        member_set_remove(&stances.objecting, member);
+        if (sums[0] != rival) (void)member_set_add(sums[0] > rival ? &stances.listing : &stances.objecting, member);
+    }
+    return stances;
+}
+
+/* Overlap. Blocks may be executed between portions; each subject counts as it was when its turn came. */
+
+struct stances_scan {
+    struct question_id last;
+    bool has_last;
+    struct overlap overlap;
+};
+
+static bool stances_portion(struct request *request) {
+    const struct machine *machine = http_machine(request->http);
+    struct lists *lists = http_lists(request->http);
+    struct machine_topic topic;
+    MUST(machine_find_topic(machine, slice_of_text(request->topic), &topic));
+    if (!request->has_begun) {
+        free(lists->scan);
+        lists->scan = calloc(1, sizeof *lists->scan);
+        CHECK(lists->scan != NULL);
+    }
+    struct stances_scan *scan = lists->scan;
+    for (uint64_t work = 0, index; work < STANCES_PER_PORTION; work++) {
+        if (!machine_subject_next(machine, scan->has_last ? &scan->last : NULL, &index)) return true;
+        struct machine_subject subject = machine_subject(machine, index);
+        scan->last = subject.id;
+        scan->has_last = true;
+        if (!slice_equal(subject.name.topic, topic.record.name)) continue;
+        struct stances stances = stances_of(machine, index, topic.record.terms.hypotheses_count);
+        overlap_add(&scan->overlap, &stances.listing, 1);
+        work += subject.reports;
+    }
+    return false;
+}
+
+static int stances_put_json(const char *piece, size_t bytes, void *text) {
+    text_put(text, piece, bytes);
+    return 0;
+}
+
+void stances_handle_overlap(struct request *request) {
+    const struct roster *roster = replica_roster(http_replica(request->http));
+    const char *names[MEMBERS_MAX] = {0};
+    struct machine_topic topic;
+    struct text text = {0};
+    if (!topics_find_named(request, &topic) || !portions_run(request, stances_portion)) return;
+    for (uint32_t m = 0; m < roster->members; m++)
+        if (roster_has(roster, m)) names[m] = roster->names[m];
+    json_t *json = overlap_json(&http_lists(request->http)->scan->overlap, names);
+    MUST(json_dump_callback(json, stances_put_json, &text, 0));
+    json_decref(json);
+    text_put_text(&text, "\n");
+    answer_json(request, MHD_HTTP_OK, &text);
+}
+
+/* Objections. */
+
+struct stances_count {
+    const struct machine *machine;
+    uint32_t hypotheses;
+    uint64_t held[MEMBERS_MAX];
+};
+
+static void stances_count_entry(void *context, const struct list_entry *entry, const struct question_id *id) {
+    struct stances_count *count = context;
+    uint64_t index;
+    if (!entry->is_disputed) return;
+    MUST(machine_find_question(count->machine, id, &index));
+    struct member_set who = stances_of(count->machine, index, count->hypotheses).objecting;
+    for (uint32_t m = member_set_next(&who, 0); m < MEMBERS_MAX; m = member_set_next(&who, m + 1)) count->held[m]++;
+}
+
+static void stances_find_objectors(struct objectors *found, const struct machine *machine,
+                                   const struct machine_topic *topic) {
+    uint64_t entries = topic->listed + topic->disputed;
+    /* Usually all objections together are too few, and the list is not read. */
+    if (topic->disputed * OBJECTIONS_SHARE <= entries) return;
+    struct stances_count count = {.machine = machine, .hypotheses = topic->record.terms.hypotheses_count};
+    MUST(machine_list_each(machine, topic->record.name, stances_count_entry, &count));
+    found->fresh_until_us += topic->record.entries * OBJECTIONS_FRESH_US_PER_ENTRY;
+    for (uint32_t m = 0; m < MEMBERS_MAX; m++) {
+        if (count.held[m] * OBJECTIONS_SHARE <= entries) continue;
+        struct objector objector = {.member = m, .held = count.held[m], .entries = entries};
+        memcpy(objector.topic, topic->record.name.data, topic->record.name.bytes);
+        found->at = array_extended(found->at, found->count, sizeof objector);
+        found->at[found->count++] = objector;
+    }
+}
+
+const struct objectors *stances_objectors(struct http *http) {
+    const struct machine *machine = http_machine(http);
+    struct objectors *found = &http_lists(http)->objectors;
+    struct machine_topic topic = {0};
+    uint64_t now_us = http_now(http).mono_us;
+    if (found->height == machine_height(machine) || now_us < found->fresh_until_us) return found;
+    *found = (struct objectors){.at = found->at, .height = machine_height(machine), .fresh_until_us = now_us};
+    while (machine_topic_next(machine, topic.record.name, &topic)) stances_find_objectors(found, machine, &topic);
+    return found;
+}
+
+void stances_look(struct http *http, struct situation *situation) {
+    const struct objectors *found = stances_objectors(http);
+    for (size_t i = 0; i < found->count; i++) {
+        const struct objector *objector = &found->at[i];
+        (void)member_set_add(&situation->objections.members, objector->member);
+        if (objector->held <= situation->objections.held) continue;
+        situation->objections.topic = objector->topic;
+        situation->objections.held = objector->held;
+        situation->objections.entries = objector->entries;
+    }
+}
+
+void stances_free(struct lists *lists) {
+    free(lists->scan);
+    free(lists->objectors.at);
+}
