@@ -18,7 +18,10 @@ feed_unit = configure_file(input: 'systemd/credimus-feed@.service.in', output: '
   configuration: unit_values, install_dir: unit_dir)
 cometbft_unit = configure_file(input: 'systemd/credimus-cometbft@.service.in', output: 'credimus-cometbft@.service',
   configuration: unit_values, install_dir: unit_dir)
-install_data('systemd/credimus-feed@.timer', install_dir: unit_dir)
+list_unit = configure_file(input: 'systemd/credimus-list@.service.in', output: 'credimus-list@.service',
+  configuration: unit_values + {'datadir': get_option('prefix') / get_option('datadir')}, install_dir: unit_dir)
+install_data('update-list', install_dir: get_option('datadir') / 'credimus', install_mode: 'rwxr-xr-x')
+install_data('systemd/credimus-feed@.timer', 'systemd/credimus-list@.timer', install_dir: unit_dir)
 install_data('monitoring/credimus.rules.yml', 'monitoring/credimus.dashboard.json',
   install_dir: get_option('datadir') / 'credimus' / 'monitoring')
 install_data('proxy/nginx.conf', 'proxy/Caddyfile', install_dir: get_option('datadir') / 'credimus' / 'proxy')

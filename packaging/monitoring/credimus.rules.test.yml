@@ -354,6 +354,25 @@ tests:
             exp_annotations:
               summary: "a answers many requests with 5xx"
               description: "The group cannot serve these requests right now; the responses say why."
+  - name: objections that last are one alert, however many members see them
+    interval: 1m
+    input_series:
+      - series: 'credimus_topic_held_back_ratio{instance="a", topic="threats", member="3", name="m3"}'
+        values: "0.25x30"
+      - series: 'credimus_topic_held_back_ratio{instance="b", topic="threats", member="3", name="m3"}'
+        values: "0.25x30"
+      - series: 'credimus_topic_held_back_ratio{instance="a", topic="threats", member="2", name="m2"}'
+        values: "0.5x5 stale"
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: CredimusListHeldBack
+      - eval_time: 15m
+        alertname: CredimusListHeldBack
+        exp_alerts:
+          - exp_labels: {severity: "warning", topic: "threats", member: "3", name: "m3"}
+            exp_annotations:
+              summary: "m3 holds back 25% of threats"
+              description: "Its objections keep these entries out of the block lists."
   - name: clients that are turned away all the time
     interval: 1m
     input_series:

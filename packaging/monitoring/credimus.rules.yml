@@ -147,6 +147,14 @@ groups:
         annotations:
           summary: "{{ $labels.name }} is under suspicion ({{ $value }})"
           description: Its reports deviate from the others', and count for less while they do.
+      - alert: CredimusListHeldBack
+        expr: max by (topic, member, name) (credimus_topic_held_back_ratio) > 0.05
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.name }} holds back {{ $value | humanizePercentage }} of {{ $labels.topic }}"
+          description: Its objections keep these entries out of the block lists.
       - alert: CredimusApiFailing
         expr: >-
           sum by (instance, job) (rate(credimus_http_answers_total{code="5xx"}[5m]))
