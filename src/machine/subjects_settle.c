@@ -224,10 +224,18 @@ uint64_t subjects_settled_us(const struct machine *machine) {
     return num_min_u64(swept_us, subjects->due_us - 1);
 }
 
+/* Even an idle group needs the first block of an epoch that brings topics, or that may change a list. */
+static bool subjects_await_epoch(const struct machine *machine) {
+    const struct roster *next = machine_next_roster(machine);
+    return next != NULL && next->rules >= RULES_TOPICS &&
+           (machine->topics.used == 0 || machine->subjects.trie.count > 0);
+}
+
 uint64_t subjects_next_due_us(const struct machine *machine) {
     const struct subjects *subjects = &machine->subjects;
     uint64_t now_us = machine->setting.now_us;
-    if (subjects->sweep.passes > 0 || subjects->due_us <= now_us) return subjects_after(now_us, 1);
+    if (subjects->sweep.passes > 0 || subjects->due_us <= now_us || subjects_await_epoch(machine))
+        return subjects_after(now_us, 1);
     if (subjects->trie.count == 0) return UINT64_MAX;
     return num_min_u64(subjects->due_us, subjects_after(now_us, SUBJECTS_PULSE_US));
 }
