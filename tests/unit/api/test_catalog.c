@@ -214,6 +214,37 @@ static void text_in_another_case_or_form_then_found(void **state) {
     catalog_free(&catalog);
 }
 
+/* Two of three questions leave while the pages are read, some in the middle of a search. */
+static void pages_skip_no_question_while_others_are_forgotten(void **state) {
+    (void)state;
+    enum { COUNT = 1800 };
+    struct prng prng = catalog_test_prng();
+    for (enum catalog_order order = 0; order < CATALOG_ORDERS; order++) {
+        struct catalog catalog = {0};
+        struct catalog_page page = {.has_next = true};
+        uint32_t shown[COUNT] = {0}, passed = 0;
+        for (uint32_t i = 0; i < COUNT; i++) {
+            struct record_belief belief = drawn_belief(&prng, i);
+            catalog_note(&catalog, i, &belief, false);
+        }
+        while (page.has_next) {
+            catalog_search_begin(&catalog, &(struct catalog_query){.order = order}, &page.next);
+            while (!catalog_search_step(&catalog, 20))
+                if (++passed < COUNT && passed % 3 != 0) catalog_forget(&catalog, catalog_seek(&catalog, passed));
+            catalog_search_end(&catalog, 10, &page);
+            assert_int_equal(page.matched, catalog.count - catalog.gone);
+            for (uint32_t i = 0; i < page.count; i++) {
+                uint64_t number = catalog.rows[page.questions[i]].number;
+                assert_true(number % 3 == 0 || number > passed);
+                shown[number]++;
+            }
+        }
+        for (uint32_t i = 0; i < COUNT; i += 3) assert_in_range(shown[i], 1, order == CATALOG_TITLE ? COUNT : 1);
+        assert_true(catalog.count < 2 * COUNT / 3);
+        catalog_free(&catalog);
+    }
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(any_query_then_the_pages_of_a_naive_sort),
@@ -221,6 +252,7 @@ int main(void) {
         cmocka_unit_test(many_questions_then_no_step_exceeds_its_work),
         cmocka_unit_test(verdicts_above_a_height_then_those_of_a_plain_scan),
         cmocka_unit_test(text_in_another_case_or_form_then_found),
+        cmocka_unit_test(pages_skip_no_question_while_others_are_forgotten),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

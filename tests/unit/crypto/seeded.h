@@ -2,10 +2,13 @@
 #ifndef TEST_CRYPTO_SEEDED_H
 #define TEST_CRYPTO_SEEDED_H
 
+#include <setjmp.h>
+#include <stdarg.h>
 #include <stdlib.h>
 
+#include <cmocka.h>
+
 #include "base/prng.h"
-#include "vectors.h"
 
 static inline struct prng seeded_prng(void) {
     const char *given = getenv("SEED");

@@ -7,6 +7,7 @@
 #include "crypto/ed25519_tables.h"
 #include "crypto/limbs.h"
 #include "seeded.h"
+#include "vectors.h"
 
 /* The library's verdict. Tables have to confirm exactly what it accepts under a key of prime order. */
 static enum status verify_both_ways(const uint8_t *key, struct slice message, const uint8_t *signature) {

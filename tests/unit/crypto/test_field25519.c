@@ -4,6 +4,7 @@
 #include <openssl/bn.h>
 
 #include "seeded.h"
+#include "vectors.h"
 
 static struct residue edgy_residue(struct prng *prng, BIGNUM *ret_number) {
     struct residue a;

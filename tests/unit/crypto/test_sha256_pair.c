@@ -4,6 +4,7 @@
 #include "crypto/merkle.h"
 #include "crypto/sha256.h"
 #include "seeded.h"
+#include "vectors.h"
 
 enum { LONGEST = 520 }; /* past what is hashed at once */
 

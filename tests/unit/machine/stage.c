@@ -7,7 +7,7 @@ static struct stage stage_of(uint32_t rules, uint32_t members, uint32_t vacant) 
     genesis.members += vacant;
     genesis.vacant = vacant;
     genesis.rules = rules;
-    stage.world = world_new(&genesis, stage.book);
+    stage.world = world_new_with_interval(&genesis, stage.book, SNAPSHOT_INTERVAL);
     return stage;
 }
 

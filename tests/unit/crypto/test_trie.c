@@ -1,0 +1,157 @@
+/* The trie against the definition of its root, under random changes of keys that share long prefixes. */
+#include "crypto/trie.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+
+#include <cmocka.h>
+
+#include "crypto/sha256.h"
+#include "seeded.h"
+
+enum { TRIE_TEST_KEYS = 64, TRIE_TEST_ROUNDS = 300 };
+
+struct trie_test {
+    struct trie trie;
+    struct pool pool;
+    _Alignas(16) uint8_t region[TRIE_TEST_KEYS * TRIE_NODE_BYTES];
+    struct trie_leaf leaves[TRIE_TEST_KEYS]; /* ascending */
+    uint8_t values[TRIE_TEST_KEYS];          /* also the due time; 0: absent */
+    uint64_t visited;
+};
+
+static struct slice trie_test_value(const struct trie_test *test, size_t i) { return slice_of(&test->values[i], 1); }
+
+/* The six bits of a key's number, spread from the first bit to the last. */
+static const uint8_t trie_test_bits[] = {0, 7, 8, 100, 254, 255};
+
+// NOLINTNEXTLINE(misc-no-recursion): six deep.
+static struct hash trie_test_root(const struct trie_test *test, uint32_t first, uint32_t depth) {
+    struct hash hash = {{0}};
+    uint8_t bytes[2 + 2 * HASH_BYTES] = {2};
+    if (depth == sizeof trie_test_bits) {
+        if (test->values[first] == 0) return hash;
+        sha256_of(trie_test_value(test, first), &hash);
+        memcpy(bytes + 1, test->leaves[first].key.bytes, HASH_BYTES);
+        memcpy(bytes + 1 + HASH_BYTES, hash.bytes, HASH_BYTES);
+        sha256_of(slice_of(bytes, sizeof bytes - 1), &hash);
+        return hash;
+    }
+    struct hash left = trie_test_root(test, first, depth + 1);
+    struct hash right = trie_test_root(test, first + (32u >> depth), depth + 1);
+    if (hash_is_zero(&left) || hash_is_zero(&right)) return hash_is_zero(&left) ? right : left;
+    bytes[0] = 3;
+    bytes[1] = trie_test_bits[depth];
+    memcpy(bytes + 2, left.bytes, HASH_BYTES);
+    memcpy(bytes + 2 + HASH_BYTES, right.bytes, HASH_BYTES);
+    sha256_of(slice_of(bytes, sizeof bytes), &hash);
+    return hash;
+}
+
+/* The trie fills and empties in turn. */
+static void trie_test_run(void (*check)(struct trie_test *test)) {
+    struct trie_test test = {.visited = 0};
+    struct prng prng = seeded_prng();
+    pool_init(&test.pool, test.region, sizeof test.region);
+    for (uint32_t i = 0; i < TRIE_TEST_KEYS; i++) {
+        struct hash key = {{0}};
+        for (uint32_t b = 0; b < sizeof trie_test_bits; b++)
+            if (i & 32u >> b) key.bytes[trie_test_bits[b] / 8] |= (uint8_t)(0x80 >> trie_test_bits[b] % 8);
+        test.leaves[i] = trie_leaf_new(&key);
+    }
+    for (uint32_t round = 0; round < TRIE_TEST_ROUNDS; round++) {
+        check(&test);
+        for (uint64_t changes = prng_below(&prng, 16); changes > 0; changes--) {
+            size_t i = prng_below(&prng, TRIE_TEST_KEYS);
+            uint8_t value = round % 100 < 40 ? (uint8_t)prng_below(&prng, 5) : 0;
+            if (value == 0 && test.values[i] > 0) trie_remove(&test.trie, &test.pool, &test.leaves[i].key);
+            test.values[i] = value;
+            trie_leaf_set(&test.leaves[i], trie_test_value(&test, i), value);
+            if (value > 0) trie_put(&test.trie, &test.pool, &test.leaves[i]);
+        }
+        trie_seal(&test.trie);
+    }
+}
+
+static void trie_test_check_roots(struct trie_test *test) {
+    struct trie_builder builder = {.count = 0};
+    struct hash expected = trie_test_root(test, 0, 0), kept = trie_root(&test->trie), built;
+    for (uint32_t i = 0; i < TRIE_TEST_KEYS; i++) {
+        if (test->values[i] == 0) continue;
+        assert_int_equal(trie_builder_add(&builder, &test->leaves[i].key, trie_test_value(test, i)), STATUS_OK);
+        assert_int_equal(trie_builder_add(&builder, &test->leaves[i].key, trie_test_value(test, i)),
+                         STATUS_NOT_CANONICAL);
+    }
+    trie_builder_root(&builder, &built);
+    assert_true(hash_equal(&kept, &expected) && hash_equal(&built, &expected));
+    assert_int_equal(test->trie.count, builder.count);
+}
+
+static void a_root_depends_only_on_keys_and_values(void **state) {
+    (void)state;
+    trie_test_run(trie_test_check_roots);
+}
+
+static void trie_test_check_proofs(struct trie_test *test) {
+    struct hash root = trie_root(&test->trie);
+    for (uint32_t i = 0; i < TRIE_TEST_KEYS; i++) {
+        const struct hash *key = &test->leaves[i].key;
+        struct trie_absence proof = {.path.count = 0};
+        const struct trie_leaf *end = trie_prove(&test->trie, key, &proof.path);
+        if (end != NULL) {
+            proof.key = end->key;
+            sha256_of(trie_test_value(test, (size_t)(end - test->leaves)), &proof.value);
+        }
+        assert_int_equal(trie_check_presence(&root, key, trie_test_value(test, i), &proof.path) == STATUS_OK,
+                         test->values[i] > 0);
+        assert_int_equal(trie_check_presence(&root, key, slice_of_text("x"), &proof.path), STATUS_BAD_PROOF);
+        assert_int_equal(trie_check_absence(&root, key, &proof) == STATUS_OK, test->values[i] == 0);
+        for (uint32_t bit = 1; bit < TRIE_TEST_KEYS; bit *= 2)
+            if (test->values[i ^ bit] > 0)
+                assert_int_equal(trie_check_absence(&root, &test->leaves[i ^ bit].key, &proof), STATUS_BAD_PROOF);
+    }
+}
+
+static void paths_prove_presence_or_absence_but_never_both(void **state) {
+    (void)state;
+    trie_test_run(trie_test_check_proofs);
+}
+
+static bool trie_test_visit(void *context, struct trie_leaf *leaf) {
+    struct trie_test *test = context;
+    uint64_t bit = UINT64_C(1) << (leaf - test->leaves);
+    assert_true(bit > test->visited);
+    test->visited |= bit;
+    return true;
+}
+
+static void trie_test_check_order(struct trie_test *test) {
+    const struct trie_leaf *next = NULL;
+    uint64_t due = 0, earliest = TRIE_NEVER;
+    for (uint32_t i = TRIE_TEST_KEYS; i-- > 0;) {
+        assert_ptr_equal(trie_next(&test->trie, &test->leaves[i].key), next);
+        if (test->values[i] == 0) continue;
+        next = &test->leaves[i];
+        if (test->values[i] <= 2) due |= UINT64_C(1) << i;
+        if (test->values[i] < earliest) earliest = test->values[i];
+    }
+    assert_ptr_equal(trie_next(&test->trie, NULL), next);
+    test->visited = 0;
+    trie_each(&test->trie, 2, trie_test_visit, test);
+    assert_int_equal(test->visited, due);
+    assert_int_equal(trie_next_due_us(&test->trie), earliest);
+}
+
+static void next_and_due_leaves_come_in_key_order(void **state) {
+    (void)state;
+    trie_test_run(trie_test_check_order);
+}
+
+int main(void) {
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_root_depends_only_on_keys_and_values),
+        cmocka_unit_test(paths_prove_presence_or_absence_but_never_both),
+        cmocka_unit_test(next_and_due_leaves_come_in_key_order),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
