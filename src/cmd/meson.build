@@ -7,7 +7,8 @@ cmd_library_sources = files(
   # Shared: the client of a member's API.
   'client/client.c', 'client/evidence.c', 'client/find_question.c', 'client/rules.c', 'client/succession.c',
   # Try it on one machine.
-  'try/demo.c', 'try/demo_group.c', 'try/demo_story.c', 'try/lab.c', 'try/labels.c', 'try/memory_disk.c',
+  'try/demo.c', 'try/demo_group.c', 'try/demo_list.c', 'try/demo_story.c',
+  'try/lab.c', 'try/labels.c', 'try/memory_disk.c',
   'try/processes.c', 'try/quorum.c', 'try/sim.c', 'try/testnet.c', 'try/testnet_up.c',
   # Found a group and change its members.
   'group/card.c', 'group/fingerprint.c', 'group/group.c', 'group/group_about.c', 'group/joining.c', 'group/key.c',
@@ -20,6 +21,8 @@ cmd_library_sources = files(
   # Ask, tell, and read the answers.
   'ask/ask.c', 'ask/close.c', 'ask/family.c', 'ask/members.c', 'ask/number_view.c', 'ask/questions.c',
   'ask/retract.c', 'ask/reveal.c', 'ask/show.c', 'ask/tell.c', 'ask/terms_view.c', 'ask/undecided.c',
+  # Vote on topics, and look subjects up.
+  'lists/lookup.c', 'lists/topic.c',
   # Import files, follow feeds, export.
   'import/convert.c', 'import/convert_options.c', 'import/deliver.c', 'import/evidence_row.c', 'import/export.c',
   'import/feed.c', 'import/feed_misp.c', 'import/feed_run.c', 'import/feed_server.c', 'import/feed_taxii.c',

@@ -368,3 +368,11 @@ int option_word(const struct invocation *invocation, uint32_t option, const char
     return command_misuse(invocation, "--%s must be one of %s, not \"%s\"", invocation->command->options[option].name,
                           list, text);
 }
+
+int options_check_topic(const struct invocation *invocation, const char *name) {
+    if (topic_name_valid(slice_of_text(name))) return COMMAND_DONE;
+    return command_misuse(
+        invocation,
+        "\"%.80s\" can't be a topic's name: that is a lower-case letter, then up to %d such letters, digits and hyphens",
+        name, TOPIC_NAME_BYTES_MAX - 1);
+}

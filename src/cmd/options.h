@@ -8,6 +8,7 @@
 #include "cmd/command.h"
 #include "quorum/quorum.h"
 #include "wire/genesis.h"
+#include "wire/terms.h"
 
 enum { OPTIONS_ERROR_BYTES = 256 };
 
@@ -63,6 +64,9 @@ int option_engine(const struct invocation *invocation, uint32_t option, enum eng
 /* The option as one of a NULL-terminated list of words, or `otherwise`; as above. */
 int option_word(const struct invocation *invocation, uint32_t option, const char *const *words, const char *otherwise,
                 const char **ret_word);
+
+/* Whether a text can be a topic's name; as above. */
+int options_check_topic(const struct invocation *invocation, const char *name);
 
 bool options_is_directory(const char *path);
 

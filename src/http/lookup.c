@@ -13,8 +13,6 @@
 
 /* Searches of the state in one portion: a millisecond or two. */
 enum { LOOKUP_PORTION = 512 };
-/* As in a report's JSON. */
-enum { LOOKUP_LINE_BYTES_MAX = 8 * SUBJECT_BYTES_MAX };
 
 static bool lookup_is_on_list(const struct record_belief *belief) {
     return belief->is_disputed || (belief->status == QUESTION_DECIDED && belief->top == 0);
@@ -116,14 +114,17 @@ static struct slice lookup_take_line(struct slice *rest) {
     return line;
 }
 
+bool lookup_line_valid(struct slice line) {
+    return line.bytes <= LOOKUP_LINE_BYTES_MAX && utf8_valid(line) && memchr(line.data, '\0', line.bytes) == NULL;
+}
+
 static enum status lookup_check_lines(struct slice rest, struct refusal *ret_refusal) {
-    for (unsigned number = 1; rest.bytes > 0; number++) {
+    for (size_t number = 1; rest.bytes > 0; number++) {
         struct slice line = lookup_take_line(&rest);
         if (number > LOOKUP_LINES_MAX)
             return refusal_say(ret_refusal, STATUS_TOO_LARGE, "one look-up takes at most %d lines", LOOKUP_LINES_MAX);
-        if (line.bytes > LOOKUP_LINE_BYTES_MAX || !utf8_valid(line) || memchr(line.data, '\0', line.bytes) != NULL)
-            return refusal_say(ret_refusal, STATUS_BAD_FORMAT, "line %u: expected at most %d bytes of UTF-8 text",
-                               number, LOOKUP_LINE_BYTES_MAX);
+        if (!lookup_line_valid(line))
+            return refusal_say(ret_refusal, STATUS_BAD_FORMAT, LOOKUP_LINE_REFUSAL, number, LOOKUP_LINE_BYTES_MAX);
     }
     return STATUS_OK;
 }

@@ -7,6 +7,10 @@
 
 /* Lines in one request. Their answers fit TEXT_BYTES_MAX unless most subjects are very long. */
 enum { LOOKUP_LINES_MAX = 131072 };
+/* Room for the longest URLs in use. */
+enum { LOOKUP_LINE_BYTES_MAX = 8192 };
+bool lookup_line_valid(struct slice line);
+#define LOOKUP_LINE_REFUSAL "line %zu: expected at most %d bytes of UTF-8 text"
 
 enum { LOOKUP_PREFIX_BITS = 128 };
 

@@ -78,7 +78,8 @@ def check_story():
     said = Demo().end(0)
     for words in ("1. Eight members", "decided: malicious", "members would have to lie", "PROVEN  m0", "from 1 to 0", "provisional: decided",
                   "Missing: m0, m7.", "the verdict is final at all 8 members", "OK  Is 198.51.100.77", "REFUSED forged.cert",
-                  "9000 (lies), 21.4", "the group's answer is 21.", "of them had said instead, it would be 21.", "8. What to try next"):
+                  "9000 (lies), 21.4", "the group's answer is 21.", "of them had said instead, it would be 21.",
+                  "198.51.100.77 203.0.113.9 login-harbor.example", "REFUSED shortened.cert", "9. What to try next"):
         assert words in said or words in " ".join(said.split()), f"{words!r} is missing in:\n{said}"
     assert "\033" not in said, "colours are for terminals"
 

@@ -16,6 +16,7 @@ enum {
     OPTION_CONTENT,
     OPTION_OBSERVED_AT,
     OPTION_ACK,
+    OPTION_TOPIC,
 };
 
 static const struct option_spec options[] = {
@@ -29,12 +30,13 @@ static const struct option_spec options[] = {
     {"content", "FILE", "a supporting file, at most 64 KiB; its hash is kept forever", 0},
     {"observed-at", "TIME", "like 2026-01-02T03:04:05Z", 0},
     {"ack", "local|available|committed|final", "the acknowledgement to wait for (default local)", 0},
+    {"topic", "NAME", "QUESTION is a subject of this topic, such as an address in threats", 0},
     {0},
 };
 
-static json_t *tell_request_body(const struct invocation *invocation, const char *question) {
+static json_t *tell_request_body(const struct invocation *invocation) {
     json_t *tell = json_object();
-    evidence_set_text(tell, "question", question);
+    evidence_set_text(tell, "topic", option_text(invocation, OPTION_TOPIC, NULL));
     evidence_set_text(tell, "observation", option_text(invocation, OPTION_OBSERVATION, NULL));
     evidence_set_text(tell, "value", option_text(invocation, OPTION_VALUE, NULL));
     evidence_set_text(tell, "unit", option_text(invocation, OPTION_UNIT, NULL));
@@ -90,22 +92,23 @@ static int tell_check_options(const struct invocation *invocation) {
         return command_misuse(invocation, "missing option: --observation, a name for what you observed");
     if (option_given(invocation, OPTION_UNIT) && !option_given(invocation, OPTION_VALUE))
         return command_misuse(invocation, "--unit can only be used with --value");
+    if (option_given(invocation, OPTION_TOPIC) && option_given(invocation, OPTION_VALUE))
+        return command_misuse(invocation, "a topic takes --llr, --loglik or --probability, not --value");
     return COMMAND_DONE;
 }
 
 static int tell_run(const struct invocation *invocation) {
-    char question[QUESTION_TEXT_BYTES];
     const char *ack;
     struct config_detail detail;
     int code = tell_check_options(invocation);
-    if (code == COMMAND_DONE) code = question_parse(invocation, invocation->arguments[1], question);
     if (code == COMMAND_DONE) code = option_word(invocation, OPTION_ACK, evidence_acks, "local", &ack);
     if (code != COMMAND_DONE) return code;
-    json_t *tell = tell_request_body(invocation, question);
+    json_t *tell = tell_request_body(invocation);
     const char *content = option_text(invocation, OPTION_CONTENT, NULL);
     enum status status = content != NULL ? evidence_set_content(tell, content, &detail) : STATUS_OK;
     if (status == STATUS_OK) {
-        code = tell_post(invocation, tell, ack);
+        code = evidence_set_target(invocation, tell);
+        if (code == COMMAND_DONE) code = tell_post(invocation, tell, ack);
     } else {
         code = command_refuse(invocation, status_name(status), "%s", detail.text);
     }

@@ -107,19 +107,28 @@ int evidence_print_accepted(const struct invocation *invocation, const struct re
     return enough ? COMMAND_DONE : COMMAND_REFUSED;
 }
 
+int evidence_set_target(const struct invocation *invocation, json_t *object) {
+    char question[QUESTION_TEXT_BYTES];
+    if (json_object_get(object, "topic") != NULL) {
+        evidence_set_text(object, "subject", invocation->arguments[1]);
+        return options_check_topic(invocation, reply_text(object, "topic", ""));
+    }
+    int code = question_parse(invocation, invocation->arguments[1], question);
+    if (code == COMMAND_DONE) evidence_set_text(object, "question", question);
+    return code;
+}
+
 static int evidence_post_item(const struct invocation *invocation, const char *route, uint32_t option_ack,
                               json_t *object) {
-    char question[QUESTION_TEXT_BYTES];
     char path[64];
     const char *ack;
     struct client *client;
     struct reply reply;
-    int code = question_parse(invocation, invocation->arguments[1], question);
+    int code = evidence_set_target(invocation, object);
     if (code == COMMAND_DONE) code = option_word(invocation, option_ack, evidence_acks, "committed", &ack);
     if (code == COMMAND_DONE) code = client_open(invocation, invocation->arguments[0], true, &client);
     if (code != COMMAND_DONE) return code;
     (void)snprintf(path, sizeof path, "/v1/%s?ack=%s", route, ack);
-    evidence_set_text(object, "question", question);
     code = evidence_post(client, path, object, &reply);
     if (code == COMMAND_DONE) {
         code = evidence_print_accepted(invocation, &reply, ack);

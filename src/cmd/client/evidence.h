@@ -26,7 +26,9 @@ int evidence_post(struct client *client, const char *path, const json_t *object,
  * `wanted`. */
 int evidence_print_accepted(const struct invocation *invocation, const struct reply *reply, const char *wanted);
 
-/* Runs a command whose first arguments are MEMBER_DIR and QUESTION: adds "question" to `object`, posts it to
+/* Adds what the second argument names to `object`: a "subject" if it has a "topic", otherwise a "question". Returns as question_parse does. */
+int evidence_set_target(const struct invocation *invocation, json_t *object);
+/* Runs a command whose first arguments are MEMBER_DIR and QUESTION: adds that to `object`, posts it to
  * /v1/`route` and prints the outcome. `option_ack` is the index of --ack. Takes ownership of `object`. */
 int evidence_say(const struct invocation *invocation, const char *route, uint32_t option_ack, json_t *object);
 

@@ -6,6 +6,7 @@
 
 #include "cmd/terminal/screen.h"
 #include "exchange/subject.h"
+#include "wire/terms.h"
 
 /* How well a text matches a question; only the best matches count. */
 enum question_match { FIT_NONE, FIT_PART, FIT_TITLE, FIT_ID, FITS }; /* the title, or the subject */
@@ -20,8 +21,31 @@ struct question_search {
     char named[FITS][NAMED_MAX][LINE_BYTES]; /* the first few */
 };
 
+/* Whether the title has the subject as a word of its own, as in "Is 192.0.2.1 hostile?". */
+static bool question_title_names(const char *title, const struct subject *wanted) {
+    for (const char *at = title; *at != '\0'; at += strspn(at, " ")) {
+        struct subject word;
+        const char *start = at + strspn(at, "\"'(<");
+        const char *end = at = start + strcspn(start, " ");
+        while (end > start && strchr("\"')>,;:.!?", end[-1]) != NULL) end--;
+        subject_of(slice_of(start, (size_t)(end - start)), &word);
+        if (strcmp(word.text, wanted->text) == 0) return true;
+    }
+    return false;
+}
+
+/* A whole address, domain, URL or hash matches only itself, and a question's subject goes before its title. */
+static enum question_match question_fit_whole(const struct subject *wanted, const json_t *belief) {
+    const char *subject = reply_text(belief, "subject", NULL), *title = reply_text(belief, "title", "");
+    struct subject about;
+    subject_of(slice_of_text(subject != NULL ? subject : title), &about);
+    if (strcmp(about.text, wanted->text) == 0) return FIT_TITLE;
+    return about.kind == SUBJECT_TEXT && question_title_names(title, wanted) ? FIT_PART : FIT_NONE;
+}
+
 static enum question_match fit_of(const struct question_search *search, const char *id, const json_t *belief) {
     if (strncasecmp(id, search->text, strlen(search->text)) == 0) return FIT_ID;
+    if (search->subject.kind != SUBJECT_TEXT) return question_fit_whole(&search->subject, belief);
     bool is_title = strcasecmp(reply_text(belief, "title", ""), search->text) == 0;
     return is_title || strcasecmp(reply_text(belief, "subject", ""), search->subject.text) == 0 ? FIT_TITLE
                                                                                                 : FIT_PART;
@@ -87,6 +111,11 @@ int find_question(const struct invocation *invocation, const char *text, char re
         memcpy(ret_question, search.found[fit], QUESTION_TEXT_BYTES);
         return COMMAND_DONE;
     }
+    if (search.subject.kind != SUBJECT_TEXT)
+        return command_refuse(
+            invocation, status_name(STATUS_UNKNOWN_QUESTION),
+            "no question matches the %s \"%.80s\" exactly; to report on it, use tell with --topic " TOPIC_THREATS,
+            subject_kind_name(search.subject.kind), text);
     return command_refuse(invocation, status_name(STATUS_UNKNOWN_QUESTION),
                           "no question matches \"%.80s\" by id, title or subject; list them with: credimus show %s",
                           text, invocation->arguments[0]);

@@ -72,5 +72,9 @@ void demo_say(const char *format, ...) __attribute__((format(printf, 1, 2)));
 /* --- the story (demo_story.c) --- */
 
 int demo_tell(struct demo *demo);
+/* Into the demo's directory. */
+int demo_write_file(struct demo *demo, const char *name, struct slice bytes);
+/* demo_list.c */
+int demo_tell_list(struct demo *demo);
 
 #endif

@@ -414,7 +414,7 @@ static int cut_heals(struct demo *demo) {
 
 /* --- the certificate --- */
 
-static int story_write_file(struct demo *demo, const char *name, struct slice bytes) {
+int demo_write_file(struct demo *demo, const char *name, struct slice bytes) {
     char path[CONFIG_PATH_BYTES];
     MUST(config_path(demo->directory, name, path, sizeof path));
     return output_write(demo->invocation, path, bytes);
@@ -465,9 +465,9 @@ static int certificate_is_judged(struct demo *demo) {
     int code = demo_call(demo, READER, path, NULL, &reply);
     if (code != COMMAND_DONE) return code;
     size_t bytes = reply.bytes;
-    code = story_write_file(demo, CERTIFICATE, slice_of(reply.text, reply.bytes));
+    code = demo_write_file(demo, CERTIFICATE, slice_of(reply.text, reply.bytes));
     bool is_forged = code == COMMAND_DONE && story_forge_certificate(&reply, before, after);
-    if (is_forged) code = story_write_file(demo, FORGED, slice_of(reply.text, reply.bytes));
+    if (is_forged) code = demo_write_file(demo, FORGED, slice_of(reply.text, reply.bytes));
     reply_free(&reply);
     if (code == COMMAND_DONE && !is_forged) code = demo_fail(demo, "the certificate does not contain the verdict");
     if (code != COMMAND_DONE) return code;
@@ -570,6 +570,7 @@ static const struct {
     {"The partition heals", cut_heals},
     {"A certificate, and a forgery", certificate_is_judged},
     {"A number, and a wild lie", number_is_told},
+    {"Block lists in, one certified list out", demo_tell_list},
     {"What to try next", what_next},
 };
 enum { CHAPTERS = sizeof chapters / sizeof chapters[0] };

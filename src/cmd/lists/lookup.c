@@ -1,0 +1,118 @@
+/* credimus lookup: what a topic says about exactly these subjects, one line for each. */
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "api/text.h"
+#include "base/check.h"
+#include "cmd/client/client.h"
+#include "cmd/import/input.h"
+#include "cmd/options.h"
+#include "cmd/terminal/screen.h"
+#include "http/lookup.h"
+
+/* One request's share of the input, so that a member holds only a small answer at a time. */
+enum { LOOKUP_CHUNK_BYTES = 128 * 1024 };
+
+enum { OPTION_TOPIC };
+
+static const struct option_spec options[] = {
+    {"topic", "NAME", "the topic to look in (default " TOPIC_THREATS ")", 0},
+    {0},
+};
+
+static void lookup_print(const json_t *found) {
+    const json_t *networks = json_object_get(found, "networks");
+    char subject[SUBJECT_BYTES_MAX + 1];
+    (void)printf("%s\t%s\tsupport %lld\tmembers %lld",
+                 screen_cleaned(reply_text(found, "subject", "?"), subject, sizeof subject),
+                 screen_name(reply_text(found, "standing", "?")), reply_whole(found, "support"),
+                 reply_whole(found, "contributors"));
+    for (size_t i = 0; i < json_array_size(networks); i++) {
+        const json_t *network = json_array_get(networks, i);
+        (void)printf("%s%s (%s)", i > 0 ? ", " : "\twithin ", screen_name(reply_text(network, "subject", "?")),
+                     screen_name(reply_text(network, "standing", "?")));
+    }
+    (void)printf("\n");
+}
+
+/* Sends the lines and empties them. */
+static int lookup_ask(const struct invocation *invocation, struct client *client, struct text *lines) {
+    char path[128];
+    struct reply reply;
+    text_put_text(lines, "\n");
+    CHECK(!lines->failed);
+    (void)snprintf(path, sizeof path, "/v1/topics/%s/lookup", option_text(invocation, OPTION_TOPIC, TOPIC_THREATS));
+    int code = client_demand(client, path, slice_of(lines->data, lines->bytes), "text/plain", &reply);
+    text_free(lines);
+    if (code != COMMAND_DONE) return code;
+    const json_t *subjects = json_object_get(reply.json, "subjects");
+    for (size_t i = 0; i < json_array_size(subjects); i++)
+        (invocation->json ? reply_print : lookup_print)(json_array_get(subjects, i));
+    reply_free(&reply);
+    return COMMAND_DONE;
+}
+
+static int lookup_read_input(const struct invocation *invocation, struct client *client, struct text *lines) {
+    struct input input;
+    int code = input_load(invocation, "-", &input);
+    if (code != COMMAND_DONE) return code;
+    for (size_t at = 0, number = 1; at < input.bytes && code == COMMAND_DONE; number++) {
+        const char *end = memchr(input.text + at, '\n', input.bytes - at);
+        struct slice line =
+            slice_of(input.text + at, end != NULL ? (size_t)(end - input.text) + 1 - at : input.bytes - at);
+        at += line.bytes;
+        if (line.data[0] == '#') continue;
+        if (lookup_line_valid(line))
+            text_put(lines, line.data, line.bytes);
+        else
+            code = command_refuse(invocation, status_name(STATUS_BAD_FORMAT), LOOKUP_LINE_REFUSAL, number,
+                                  LOOKUP_LINE_BYTES_MAX);
+        if (lines->bytes >= LOOKUP_CHUNK_BYTES) code = lookup_ask(invocation, client, lines);
+    }
+    free(input.text);
+    return code;
+}
+
+/* A suspicious URL must never be taken for the member and be sent the token. */
+static int lookup_check_member(const struct invocation *invocation) {
+    const char *usual = getenv(OPTIONS_MEMBER_VARIABLE), *member = invocation->arguments[0];
+    if (usual == NULL || *usual == '\0' || invocation->url != NULL) return COMMAND_DONE;
+    if (!options_is_url(member) || strcmp(usual, member) == 0) return COMMAND_DONE;
+    return command_misuse(
+        invocation, "the first argument could be a member or a subject; name the member before it, or with --url");
+}
+
+static int lookup_run(const struct invocation *invocation) {
+    struct client *client = NULL;
+    struct text lines = {0};
+    int code = options_check_topic(invocation, option_text(invocation, OPTION_TOPIC, TOPIC_THREATS));
+    if (code == COMMAND_DONE) code = lookup_check_member(invocation);
+    if (code == COMMAND_DONE) code = client_open(invocation, invocation->arguments[0], false, &client);
+    for (uint32_t i = 1; i < invocation->arguments_count && code == COMMAND_DONE; i++) {
+        if (strcmp(invocation->arguments[i], "-") == 0)
+            code = lookup_read_input(invocation, client, &lines);
+        else
+            text_put_text(&lines, invocation->arguments[i]);
+        text_put_text(&lines, "\n");
+    }
+    if (code == COMMAND_DONE) code = lookup_ask(invocation, client, &lines);
+    text_free(&lines);
+    client_close(client);
+    return code;
+}
+
+const struct command command_lookup = {
+    .name = "lookup",
+    .arguments = "MEMBER_DIR SUBJECT...",
+    .help = "Say whether addresses, domains, URLs or hashes are on the group's list",
+    .more =
+        "A subject matches only itself, in any spelling. With -, subjects are read from standard input, one a line.\n"
+        "Each gets one line with tabs between: the subject; listed, disputed, cleared, open or unknown; its support; "
+        "how many members report on it; and any listed networks that contain it. With --json, each line is an object.",
+    .options = options,
+    .arguments_min = 2,
+    .arguments_max = COMMAND_ARGUMENTS_MAX,
+    .json = true,
+    .remote = true,
+    .run = lookup_run,
+};

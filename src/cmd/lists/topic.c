@@ -1,0 +1,214 @@
+/* credimus topic: shows the group's topics, and votes to adopt, change or end one. */
+#include <stdio.h>
+
+#include "base/check.h"
+#include "cmd/ask/number_view.h"
+#include "cmd/ask/terms_view.h"
+#include "cmd/client/evidence.h"
+#include "cmd/options.h"
+#include "cmd/terminal/screen.h"
+
+/* Showing. */
+
+static void topic_print_names(const json_t *names, const char *separator) {
+    for (size_t i = 0; i < json_array_size(names); i++) {
+        char clean[HYPOTHESIS_BYTES_MAX + 1];
+        const char *name = json_string_value(json_array_get(names, i));
+        (void)printf("%s%s", i > 0 ? separator : "", screen_cleaned(name != NULL ? name : "?", clean, sizeof clean));
+    }
+}
+
+static void topic_print_terms(const json_t *topic) {
+    char warning[512];
+    (void)printf("  ");
+    topic_print_names(json_object_get(topic, "hypotheses"), " or ");
+    (void)printf("; TLP %s; a report counts for ", screen_name(reply_text(topic, "marking", "?")));
+    number_view_print_duration(json_number_value(json_object_get(topic, "lifetime")));
+    (void)printf(".\n");
+    terms_view_print(topic);
+    if (screen_cleaned(reply_text(topic, "warning", ""), warning, sizeof warning)[0] != '\0')
+        (void)printf("  Warning: %s.\n", warning);
+}
+
+static void topic_print_adopted(const json_t *topic) {
+    (void)printf("%s: %lld listed and %lld disputed, of %lld with reports\n",
+                 screen_name(reply_text(topic, "topic", "?")), reply_whole(topic, "listed"),
+                 reply_whole(topic, "disputed"), reply_whole(topic, "subjects"));
+    topic_print_terms(topic);
+}
+
+static void topic_print_proposed(const json_t *proposal) {
+    const json_t *votes = json_object_get(proposal, "votes");
+    const char *name = screen_name(reply_text(proposal, "topic", "?"));
+    bool is_end = json_is_true(json_object_get(proposal, "end"));
+    (void)printf("Proposed: %s %s, with %zu of the %lld votes needed (", is_end ? "the end of" : "terms for", name,
+                 json_array_size(votes), reply_whole(proposal, "needed"));
+    topic_print_names(votes, ", ");
+    (void)printf(")\n");
+    if (!is_end) topic_print_terms(proposal);
+    (void)printf("  To agree: credimus topic vote MEMBER_DIR %s %s\n", name,
+                 screen_name(reply_text(proposal, "proposal", "?")));
+}
+
+/* Those of one name, or all if it is NULL. Returns how many have been printed in all. */
+static size_t topic_print_each(const json_t *list, const char *name, void (*print)(const json_t *), size_t printed) {
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        if (name != NULL && strcmp(reply_text(json_array_get(list, i), "topic", ""), name) != 0) continue;
+        if (printed++ > 0) (void)printf("\n");
+        print(json_array_get(list, i));
+    }
+    return printed;
+}
+
+static void topic_print_all(const json_t *all, const char *name) {
+    size_t printed = topic_print_each(json_object_get(all, "topics"), name, topic_print_adopted, 0);
+    if (topic_print_each(json_object_get(all, "proposals"), name, topic_print_proposed, printed) > 0) return;
+    if (name != NULL)
+        (void)printf("The group has no topic %s now.\n", name);
+    else
+        (void)printf("Topics need rules %d. To vote for them: credimus member propose MEMBER_DIR rules %d\n",
+                     RULES_TOPICS, RULES_TOPICS);
+}
+
+static int topic_show(const struct invocation *invocation, struct client *client, const char *name) {
+    struct reply reply;
+    int code = client_get(client, "/v1/topics", &reply);
+    if (code != COMMAND_DONE) return code;
+    if (invocation->json)
+        reply_print(reply.json);
+    else
+        topic_print_all(reply.json, name);
+    reply_free(&reply);
+    return COMMAND_DONE;
+}
+
+static int topic_run_list(const struct invocation *invocation) {
+    struct client *client;
+    int code = client_open(invocation, invocation->arguments[0], false, &client);
+    if (code != COMMAND_DONE) return code;
+    code = topic_show(invocation, client, NULL);
+    client_close(client);
+    return code;
+}
+
+/* Voting. */
+
+static int topic_post(const struct invocation *invocation, struct client *client, const json_t *proposal) {
+    char path[128];
+    struct reply reply;
+    (void)snprintf(path, sizeof path, "/v1/topics/%s/proposals", invocation->arguments[1]);
+    int code = evidence_post(client, path, proposal, &reply);
+    if (code != COMMAND_DONE) return code;
+    if (invocation->json || !evidence_ack_reached(reply_text(reply.json, "ack", "local"), "committed"))
+        code = evidence_print_accepted(invocation, &reply, "committed");
+    else
+        code = topic_show(invocation, client, invocation->arguments[1]);
+    reply_free(&reply);
+    return code;
+}
+
+/* Takes ownership of the proposal. */
+static int topic_send(const struct invocation *invocation, json_t *proposal) {
+    struct client *client = NULL;
+    int code = options_check_topic(invocation, invocation->arguments[1]);
+    if (code == COMMAND_DONE) code = client_open(invocation, invocation->arguments[0], true, &client);
+    if (code == COMMAND_DONE) code = topic_post(invocation, client, proposal);
+    client_close(client);
+    json_decref(proposal);
+    return code;
+}
+
+enum { OPTION_HYPOTHESES, OPTION_PRIOR, OPTION_LIFETIME, OPTION_FIRST_PLAIN };
+
+static const struct option_spec topic_options[] = {
+    {"hypotheses", "A,B,...", "of a new topic; its list is of the first (malicious,benign)", 0},
+    {"prior", "P,...", "their probabilities before any report (equal)", 0},
+    {"lifetime", "TIME", "how long a report counts (180d)", 0},
+    {"cap", "NATS", "the most that one member's reports can count (2.298)", 0},
+    {"rho", "SHARE", "how much the members' sources overlap, 0 to 1 (0.2)", 0},
+    {"decide-at", "NATS", "the lead needed for a verdict (1.946, or 7 to 1)", 0},
+    {"min-support", "N", "a verdict must hold without the reports of any N - 1 members (2)", 0},
+    {"min-margin", "M", "the flip margin needed for a verdict (none)", 0},
+    {"min-contributors", "N", "how many members must have reported; 0 for a quorum (1)", 0},
+    {"tlp", "green|amber|amber+strict|red", "the marking of its outputs; it can only be made stricter (green)", 0},
+    {0},
+};
+
+static int topic_run_propose(const struct invocation *invocation) {
+    static const char *const plain[] = {"cap",    "rho", "decide_at", "min_support", "min_margin", "min_contributors",
+                                        "marking"};
+    const char *lifetime = option_text(invocation, OPTION_LIFETIME, NULL);
+    uint64_t lifetime_us;
+    if (lifetime != NULL && options_duration(lifetime, &lifetime_us) != STATUS_OK)
+        return command_misuse(invocation, OPTIONS_DURATION_REFUSAL, "lifetime", lifetime);
+    json_t *proposal = json_object();
+    for (uint32_t option = OPTION_HYPOTHESES; option <= OPTION_PRIOR; option++) {
+        json_t *list = evidence_list(option_text(invocation, option, NULL), ',');
+        if (list != NULL) MUST(json_object_set_new(proposal, topic_options[option].name, list));
+    }
+    evidence_set_duration(proposal, "lifetime", lifetime);
+    for (uint32_t i = 0; i < sizeof plain / sizeof plain[0]; i++)
+        evidence_set_text(proposal, plain[i], option_text(invocation, OPTION_FIRST_PLAIN + i, NULL));
+    return topic_send(invocation, proposal);
+}
+
+static int topic_run_vote(const struct invocation *invocation) {
+    if (strcmp(invocation->arguments[2], "none") == 0)
+        return topic_send(invocation, json_pack("{s:b}", "withdraw", true));
+    json_t *proposal = json_object();
+    evidence_set_text(proposal, "proposal", invocation->arguments[2]);
+    return topic_send(invocation, proposal);
+}
+
+static int topic_run_end(const struct invocation *invocation) {
+    return topic_send(invocation, json_pack("{s:b}", "end", true));
+}
+
+const struct command command_topic_list = {
+    .name = "topic list",
+    .arguments = "MEMBER_DIR",
+    .help = "Show the group's topics with their terms, and the proposals that wait",
+    .arguments_min = 1,
+    .arguments_max = 1,
+    .json = true,
+    .remote = true,
+    .run = topic_run_list,
+};
+
+const struct command command_topic_propose = {
+    .name = "topic propose",
+    .arguments = "MEMBER_DIR NAME",
+    .help = "Vote for a new topic, or for new terms of one",
+    .more = "It takes effect once a quorum has proposed the same. Reports stay, and are evaluated again.\n"
+            "Terms that you leave out stay as they are. For a new topic, they are those in parentheses.",
+    .options = topic_options,
+    .arguments_min = 2,
+    .arguments_max = 2,
+    .json = true,
+    .remote = true,
+    .run = topic_run_propose,
+};
+
+const struct command command_topic_vote = {
+    .name = "topic vote",
+    .arguments = "MEMBER_DIR NAME PROPOSAL",
+    .help = "Vote for another member's proposal about a topic",
+    .more = "PROPOSAL is the id that `credimus topic list` shows, or \"none\" to withdraw your vote.",
+    .arguments_min = 3,
+    .arguments_max = 3,
+    .json = true,
+    .remote = true,
+    .run = topic_run_vote,
+};
+
+const struct command command_topic_end = {
+    .name = "topic end",
+    .arguments = "MEMBER_DIR NAME",
+    .help = "Vote to end a topic",
+    .more = "Once a quorum has, its list is gone and its reports no longer count. The log keeps them.",
+    .arguments_min = 2,
+    .arguments_max = 2,
+    .json = true,
+    .remote = true,
+    .run = topic_run_end,
+};
