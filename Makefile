@@ -34,7 +34,7 @@ ifeq ($(MESON_TESTTHREADS),)
 unexport MESON_TESTTHREADS
 endif
 
-.PHONY: all check browser cometbft conformance cluster-long soak demo bench lint gcc clang asan tsan valgrind fuzz model sim planted-bugs canaries lab format deb install clean help
+.PHONY: all check blocklists browser cometbft conformance cluster-long soak demo bench lint gcc clang asan tsan valgrind fuzz model sim planted-bugs canaries lab format deb install clean help
 .DEFAULT_GOAL := all
 
 all: ## build the binary (build/credimus), installing missing packages first
@@ -57,6 +57,9 @@ cluster-long: ## run the long network, clock, disk and crash tests (about ten mi
 	@! grep -q '^tests = false' $(BUILD)/meson-private/cmd_line.txt || meson configure $(BUILD) -Dtests=true
 	@$(NINJA) $(BUILD) credimus tests/cluster/credimus-next
 	@CREDIMUS_LONG=yes scripts/run-tests $(BUILD) --suite net --setup=long
+
+blocklists: all ## let eight members follow recorded block lists day by day (minutes; BLOCKLISTS=FOLDER)
+	@CREDIMUS=$(BUILD)/credimus python3 -B tests/cluster/test_days.py recorded || test $$? = 77
 
 soak: ## run members under load and random faults for M minutes, checking for leaks (make soak M=60 SEED=7)
 	$(ENSURE) check
@@ -88,7 +91,7 @@ conformance: all ## test a member with third-party TAXII, COSE and OpenAPI tools
 	@for test in tests/conformance/test_*.py; do \
 	    CREDIMUS=$(BUILD)/credimus PYTHONPATH=tests/cluster $(BUILD)/conformance/bin/python $$test || exit; done
 
-demo: all ## run a demo on this machine: eight members, two liars, a partition, a certificate
+demo: all ## run a demo on this machine: eight members, two liars, a partition, a certified block list
 	@$(BUILD)/credimus demo
 
 bench: all ## run the benchmarks of docs/PERFORMANCE.md

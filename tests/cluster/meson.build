@@ -18,6 +18,7 @@ foreach name, arguments : {
   'clone': [],
   'combine': [],
   'damage': [],
+  'days': [],
   'demo': [],
   'disk': [],
   'exchange': [],
@@ -39,6 +40,7 @@ foreach name, arguments : {
   'reading': [],
   'topic_certificates': [],
   'taxii': [],
+  'topics': [],
   'lab': [meson.project_source_root() / '..' / 'shared' / 'data' / 'bluebird'],
   'bluebird': [meson.project_source_root() / '..' / 'shared' / 'data' / 'bluebird'],
 }
