@@ -22,6 +22,7 @@ fuzz_targets = {
   'fuzz_http_request': {'sources': [], 'dependencies': [http_dep]},
   'fuzz_import_csv': {'sources': ['import_check.c'], 'dependencies': [cmd_dep]},
   'fuzz_import_json': {'sources': ['import_check.c'], 'dependencies': [cmd_dep]},
+  'fuzz_intake': {'sources': [], 'dependencies': [exchange_dep]},
   'fuzz_item': {'sources': [], 'dependencies': [wire_dep]},
   'fuzz_labels': {'sources': [], 'dependencies': [cmd_dep]},
   'fuzz_library': {'sources': [], 'dependencies': [library_dep, node_config_dep]},

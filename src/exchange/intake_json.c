@@ -8,11 +8,15 @@ struct intake_object {
     struct value subject;
     size_t rank; /* of the field that gave it */
     struct meaning meaning;
+    bool has_rival; /* another field of that rank names something else */
     bool is_unclear;
     bool is_wrapper; /* it holds the list, or describes it */
 };
 
-static const char *const intake_keys[] = {"url", MEANING_SUBJECT_NAMES, "address", "network", "hostname", "host"};
+/* Fields that hold the subject, best first. */
+static const char *const intake_keys[] = {"subject indicator ioc ioc_value value",
+                                          "url domain ip ip_address ipaddress dst_ip address hash sha256 sha256_hash",
+                                          "cidr network sha1", "hostname host md5"};
 enum { INTAKE_KEYS = sizeof intake_keys / sizeof intake_keys[0] };
 
 static enum status intake_take_array(struct intake *list, struct tokens *tokens, bool is_allowed);
@@ -30,6 +34,25 @@ static enum status intake_take_meaning(const struct intake *list, struct tokens 
     return STATUS_OK;
 }
 
+static bool intake_is_on_host(struct slice url, struct slice host) {
+    (void)(scan_prefix(&url, "http://") || scan_prefix(&url, "https://"));
+    return slice_equal(scan_before(url, ":/?"), host);
+}
+
+/* A URL wins over its own host. Beside another address, it could as well be a link to a report on that address. */
+static enum status intake_take_subject(struct tokens *tokens, size_t rank, struct intake_object *object) {
+    struct slice text = tokens_text(tokens);
+    struct slice known = value_text(&object->subject);
+    if (rank == INTAKE_KEYS || rank > object->rank || text.bytes == 0) return STATUS_OK;
+    if (rank == object->rank && !intake_is_on_host(text, known)) {
+        object->has_rival |= !intake_is_on_host(known, text);
+        return STATUS_OK;
+    }
+    object->has_rival &= rank == object->rank;
+    object->rank = rank;
+    return value_take(tokens, TOKEN_TEXT, &object->subject);
+}
+
 // NOLINTNEXTLINE(misc-no-recursion): only the outermost object may hold an array.
 static enum status intake_take_field(struct intake *list, struct tokens *tokens, struct intake_object *object) {
     struct slice key = tokens_text(tokens);
@@ -37,6 +60,7 @@ static enum status intake_take_field(struct intake *list, struct tokens *tokens,
     size_t rank = 0;
     if (meaning_role_of(key) != MEANING_NONE) return intake_take_meaning(list, tokens, meaning_role_of(key), object);
     while (rank < INTAKE_KEYS && !scan_is(key, intake_keys[rank])) rank++;
+    bool is_paging = tokens->depth == 1 && scan_is(key, "next has_more");
     bool is_type = scan_is(key, "type");
     object->is_unclear |= scan_is(key, "error errors");
     bool is_allowed = intake_effect_of(key) != EFFECT_LIST;
@@ -52,11 +76,10 @@ static enum status intake_take_field(struct intake *list, struct tokens *tokens,
         list->entry.marking = object->meaning.marking;
         return intake_take_array(list, tokens, is_allowed);
     }
+    list->reports->has_more |= is_paging && (token == TOKEN_TRUE || (token == TOKEN_TEXT && tokens->text_bytes > 0));
     if (token != TOKEN_TEXT) return tokens_skip(tokens, token);
     object->is_wrapper |= is_type && tokens_text_is(tokens, "metadata");
-    if (rank >= object->rank || tokens->text_bytes == 0) return STATUS_OK;
-    object->rank = rank;
-    return value_take(tokens, token, &object->subject);
+    return intake_take_subject(tokens, rank, object);
 }
 
 // NOLINTNEXTLINE(misc-no-recursion): as above.
@@ -73,6 +96,9 @@ static enum status intake_take_object(struct intake *list, struct tokens *tokens
                             "a TLP marking must come before the entries that it restricts");
     if (object.is_wrapper) return STATUS_OK;
     struct slice text = object.rank < INTAKE_KEYS ? scan_trim(value_text(&object.subject)) : slice_of_text("{...}");
+    if (object.has_rival)
+        return tokens_blame(tokens, STATUS_CONFLICT,
+                            "several fields hold indicators; name the right one \"subject\"");
     bool is_bad = object.is_unclear || object.subject.is_cut;
     intake_count(list, is_bad ? LINE_BAD : intake_add_any(list, text, object.meaning), text);
     return STATUS_OK;

@@ -21,26 +21,36 @@ enum meaning_role meaning_role_of(struct slice name) {
     return MEANING_NONE;
 }
 
+/* MARKINGS if the level is not understood. */
+static enum marking meaning_level(struct slice level) {
+    static const char *const names[MARKINGS] = {"clear white green", "amber",
+                                                "amber+strict amber-strict amber_strict", "red"};
+    unsigned marking = MARKING_GREEN;
+    while (marking < MARKINGS && !scan_is(scan_trim(level), names[marking])) marking++;
+    return (enum marking)marking;
+}
+
 static void meaning_add_marking(struct meaning *meaning, struct slice level) {
     if (scan_prefix(&level, "tlp") && scan_begins(level, ":-_= ")) (void)scan_until(&level, ":-_= ");
-    level = scan_trim(level);
-    enum marking marking = scan_is(level, "clear white green")                        ? MARKING_GREEN
-                           : scan_is(level, "amber")                                  ? MARKING_AMBER
-                           : scan_is(level, "amber+strict amber-strict amber_strict") ? MARKING_AMBER_STRICT
-                                                                                      : MARKING_RED;
-    meaning->marking = marking_stricter(meaning->marking, marking);
+    enum marking marking = meaning_level(level);
+    meaning->marking = marking_stricter(meaning->marking, marking < MARKINGS ? marking : MARKING_RED);
+}
+
+/* In free text, "TLP:" begins a marking. "TLP " and "tlp-" do so only before a known level. */
+static void meaning_find_markings(struct meaning *meaning, struct slice text) {
+    while (text.bytes > 0) {
+        if (!scan_is(scan_until(&text, " :-_=(/!*"), "tlp")) continue;
+        struct slice level = scan_before(scan_trim(text), " .)/!*");
+        if (text.data[-1] == ':' || meaning_level(level) < MARKINGS) meaning_add_marking(meaning, level);
+    }
 }
 
 static void meaning_add_labels(struct meaning *meaning, struct slice labels) {
     while (labels.bytes > 0) {
-        struct slice label = scan_until(&labels, ",;|\t\"'[]#");
+        struct slice label = scan_until(&labels, ",;|\t\"'[]#\n");
         meaning->is_benign |= words_say_benign(label) || scan_is(label, "allow allowed");
         meaning->is_withdrawn |= scan_is(label, "revoked withdrawn deleted expired delisted");
-        while (label.bytes > 0) {
-            struct slice word = scan_word(&label);
-            if (!scan_is(scan_before(word, ":-_="), "tlp")) continue;
-            meaning_add_marking(meaning, scan_is(word, "tlp tlp:") ? scan_word(&label) : word);
-        }
+        meaning_find_markings(meaning, label);
     }
 }
 

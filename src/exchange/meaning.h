@@ -4,11 +4,6 @@
 
 #include "exchange/report.h"
 
-/* The names of a column of indicators, best first. */
-#define MEANING_SUBJECT_NAMES                                                                                        \
-    "subject", "thing", "indicator", "ioc", "value", "domain", "ip", "url", "hash", "ioc_value", "dst_ip", "dstip",  \
-        "ip_address", "ipaddress", "cidr", "sha256_hash", "sha256", "sha1", "md5"
-
 enum meaning_role {
     MEANING_NONE,
     MEANING_MARKING, /* a TLP level */

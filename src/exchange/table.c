@@ -194,7 +194,7 @@ static enum status table_take_row(struct report_table *table) {
     struct report report = {.line = table->row.line};
     int64_t count = 1;
     int64_t confidence = CONFIDENCE_FULL;
-    struct meaning meaning = {0};
+    struct meaning meaning = {.marking = table->layout.marking};
     struct subject subject;
     if (table->layout.has_indicators && scan_begins(table->sheet.record.fields[0], "#")) return STATUS_OK;
     TRY(table_check_texts(table));

@@ -11,7 +11,8 @@
 enum { LAYOUT_SAMPLE_BYTES = 1 << 18, LAYOUT_SAMPLE_ROWS = 200 };
 
 static const struct sheet_column columns[COLUMNS] = {
-    [SUBJECT] = {{MEANING_SUBJECT_NAMES}},
+    [SUBJECT] = {{"subject", "thing", "indicator", "ioc", "value", "domain", "ip", "url", "hash", "ioc_value",
+                  "dst_ip", "dstip", "ip_address", "ipaddress", "cidr", "sha256_hash", "sha256", "sha1", "md5"}},
     [SOURCE] = {{"source", "sensor", "station", "device", "reporter", "organisation", "organization"}},
     [REPORT] = {{"report", "kind", "state", "event", "alarm"}},
     [TIME] = {{"time", "timestamp", "date", "datetime", "observed_at", "first_seen", "dateadded", "date_added"}},
@@ -101,8 +102,10 @@ static void layout_assign_roles(struct sheet *sheet, const struct layout_sample 
     for (uint32_t i = 0; i < sheet->width; i++) {
         if (sheet->place[i] != SUBJECT) continue;
         is_about_threats = sample->indicators[i] > 0 || !sheet->has[REPORT];
-        layout->has_indicators = layout_is_most(sample, sample->indicators[i]) &&
-                                 !scan_is(scan_trim(sheet->header.fields[i]), "subject thing indicator ioc value");
+        struct slice name = scan_trim(sheet->header.fields[i]);
+        layout->has_indicators =
+            scan_is(name, "ip dst_ip dstip cidr") ||
+            (layout_is_most(sample, sample->indicators[i]) && !scan_is(name, "subject thing indicator ioc value"));
     }
     sheet->further[0] = '\0';
     for (uint32_t i = 0; i < sheet->width; i++) {
@@ -133,6 +136,9 @@ enum status table_layout_open(char *text, size_t bytes, struct reports *reports,
     if (layout_is_list(ret_sheet, &sample, slice_of(text, bytes))) return STATUS_NOT_FOUND;
     if (ret_sheet->has[SUBJECT] ? layout_is_most(&sample, sample.types) : !ret_sheet->has[REPORT])
         TRY(layout_find_subjects(ret_sheet, &sample, reports, ret_blame));
+    struct meaning above = {0};
+    (void)meaning_add(&above, MEANING_LABELS, slice_of(text, (size_t)(ret_sheet->csv.at - text)), 0);
+    ret_layout->marking = above.marking;
     layout_assign_roles(ret_sheet, &sample, ret_layout);
     (void)snprintf(reports->further, sizeof reports->further, "%s", ret_sheet->further);
     return STATUS_OK;

@@ -9,7 +9,8 @@
 enum table_column { SUBJECT, SOURCE, REPORT, TIME, COUNT, CONFIDENCE, OBSERVATION, ID, COLUMNS };
 
 struct table_layout {
-    bool has_indicators; /* a subject that is free text is a mistake */
+    enum marking marking; /* of all rows, from above the header */
+    bool has_indicators;  /* a subject that is free text is a mistake */
     enum meaning_role roles[CSV_FIELDS_MAX];
 };
 

@@ -95,7 +95,7 @@ def check_imports(cluster):
     # All will import this one file, and it shall count once: nothing comes to be decided.
     done(credimus(cluster, "import", m0, BUNDLE, "--format", "stix", "--ask", "--mode", "panel", "--ack", "committed"))
     assert items(cluster) == (6, 2), items(cluster)
-    again = done(credimus(cluster, "import", m0, BUNDLE, "--format", "stix", "--ask", "--ack", "committed"))
+    again = done(credimus(cluster, "import", m0, BUNDLE, "--format", "stix", "--ask", "--mode", "panel", "--ack", "committed"))
     assert items(cluster) == (6, 2), again
     # With another model the same reports say something else, which replaces what they said.
     done(credimus(cluster, "import", m0, BUNDLE, "--format", "stix", "--model", MODEL, "--ack", "committed"))
@@ -104,7 +104,7 @@ def check_imports(cluster):
         done(credimus(cluster, "import", directory, BUNDLE, "--format", "stix", "--model", MODEL, "--ack", "final"))
     assert items(cluster) == (24, 2), items(cluster)
     # MISP has other ids for the same two domains.
-    done(credimus(cluster, "import", m0, SIGHTINGS, "--format", "misp", "--ask", "--ack", "final"))
+    done(credimus(cluster, "import", m0, SIGHTINGS, "--format", "misp", "--ask", "--mode", "panel", "--ack", "final"))
     assert items(cluster) == (27, 2), items(cluster)
 
 
@@ -169,7 +169,8 @@ def check_feed(folder, rules):
         assert [round(llr, 3) for llr in told("hand.example")] == [1.386], told("hand.example")
         # More than a page of questions: another member finds each of them, also where they stand the other way round.
         feed = [indicator(f"host{i}.example") for i in range(1100)]
-        m0.ask(title="host5.example", hypotheses=["benign", "malicious"], mode="pool")
+        shared = {"subject": "host5.example", "lifetime": 180 * 86400} if rules > 2 else {}
+        m0.ask(title="host5.example", hypotheses=["benign", "malicious"], mode="pool", rho="0.2", **shared)
         assert cluster.members[0].get("/v1/questions?text=week.example")["questions"][0]["subject"] == ("week.example" if rules > 2 else None)
         take(m0, *feed)
         before = m0.get("/v1/questions?limit=1")["total"]

@@ -14,8 +14,7 @@ static bool dossier_may_be_subject(const struct dossier *dossier) {
 /* When a topic ends or changes its lifetime, reports leave the state or age in ways that imports.db can't know. Under
  * unchanged terms it is trusted, so that a report that was retracted by hand does not return with the next import. */
 static bool dossier_is_stale(const struct dossiers *dossiers, const char *question) {
-    struct past_home home;
-    return !past_home(dossiers->past, question, &home) || home.height != dossiers->destination->height;
+    return past_compared(dossiers->past, question) != dossiers->destination->height;
 }
 
 static bool dossier_needs_comparing(const struct dossiers *dossiers, const char *question) {
@@ -47,7 +46,7 @@ static void dossier_take_subject(const struct dossiers *dossiers, struct dossier
     if (!exists && dossiers->reports->list[dossier->from].is_unexplained) return;
     if (dossier_is_stale(dossiers, dossier->subject_id)) {
         dossier_compare(dossiers, dossier->subject_id, subject);
-        past_set_home(dossiers->past, dossier->subject_id, destination->topic, dossier->subject, destination->height);
+        past_set_compared(dossiers->past, dossier->subject_id, dossier->subject, destination->height);
     }
     memcpy(dossier->question, dossier->subject_id, sizeof dossier->question);
     dossier->is_in_topic = dossier->replaces = true;

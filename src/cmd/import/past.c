@@ -42,7 +42,7 @@ static const char past_upgrade[] =
 
 /* Additions that older releases can ignore, and that therefore need no version. */
 static const char past_additions[] =
-    "CREATE TABLE IF NOT EXISTS home (question TEXT PRIMARY KEY, topic TEXT, subject TEXT, height INTEGER) WITHOUT ROWID;"
+    "CREATE TABLE IF NOT EXISTS compared (question TEXT PRIMARY KEY, subject TEXT, height INTEGER) WITHOUT ROWID;"
     "CREATE INDEX IF NOT EXISTS report_question ON report (question, id);";
 
 enum query {
@@ -51,8 +51,8 @@ enum query {
     HEARD,
     HEAR,
     NEXT_TOLD,
-    HOME,
-    SET_HOME,
+    COMPARED,
+    SET_COMPARED,
     SET_QUESTION,
     ELSEWHERE,
     AGED,
@@ -80,12 +80,12 @@ static const char *const queries[QUERIES] = {
         "INSERT INTO heard (question, voice, count) VALUES (?1, ?2, ?3) ON CONFLICT DO UPDATE SET count = count + ?3",
     [NEXT_TOLD] = ("SELECT digest, voice, count, revision, told, again, ends, heard_before, id FROM report"
                    " WHERE question = ?1 AND id > ?2 AND told ORDER BY id LIMIT 1"),
-    [HOME] = "SELECT topic, subject, height FROM home WHERE question = ?1",
-    [SET_HOME] = "REPLACE INTO home VALUES (?1, ?2, ?3, ?4)",
+    [COMPARED] = "SELECT height FROM compared WHERE question = ?1",
+    [SET_COMPARED] = "REPLACE INTO compared VALUES (?1, ?2, ?3)",
     [SET_QUESTION] = "REPLACE INTO subject (text, question) VALUES (?1, ?2)",
     [ELSEWHERE] =
-        ("SELECT r.question FROM report r LEFT JOIN subject s USING (question) LEFT JOIN home h USING (question)"
-         " WHERE r.id = ?1 AND r.told AND coalesce(h.subject, s.text) <> ?2 AND r.question <> ?3 LIMIT 1"),
+        ("SELECT r.question FROM report r LEFT JOIN subject s USING (question) LEFT JOIN compared c USING (question)"
+         " WHERE r.id = ?1 AND r.told AND coalesce(c.subject, s.text) <> ?2 AND r.question <> ?3 LIMIT 1"),
     [AGED] = "SELECT question, voice, count FROM report WHERE told AND ends <= ?1",
     [FORGET] = "DELETE FROM report WHERE told AND ends <= ?1",
     [THING] = "SELECT subject, benign, marking FROM thing WHERE id = ?1",
@@ -213,7 +213,7 @@ static void begin_chain(struct past *past, const struct hash *chain) {
     if (version != 2) {
         past_execute_sql(past,
                          "DROP TABLE IF EXISTS report; DROP TABLE IF EXISTS heard; DROP TABLE IF EXISTS subject;"
-                         "DROP TABLE IF EXISTS thing; DROP TABLE IF EXISTS home");
+                         "DROP TABLE IF EXISTS thing; DROP TABLE IF EXISTS compared");
         past_execute_sql(past, schema);
     }
     past_execute_sql(past, past_upgrade);
@@ -366,18 +366,15 @@ static void set_text(struct past *past, enum query query, struct slice key, stru
     (void)past_step(past, statement);
 }
 
-bool past_home(struct past *past, const char *question, struct past_home *ret_home) {
-    if (!find_text(past, HOME, slice_of_text(question), ret_home->topic, sizeof ret_home->topic)) return false;
-    past_copy_text(past->statements[HOME], 1, ret_home->subject, sizeof ret_home->subject);
-    ret_home->height = sqlite3_column_int64(past->statements[HOME], 2);
-    return true;
+int64_t past_compared(struct past *past, const char *question) {
+    sqlite3_stmt *statement = past_begin_query(past, COMPARED);
+    bind_text(statement, 1, slice_of_text(question));
+    return past_step(past, statement) ? sqlite3_column_int64(statement, 0) : -1;
 }
 
-void past_set_home(struct past *past, const char *question, const char *topic, struct slice subject, int64_t height) {
-    sqlite3_stmt *statement = past_begin_query(past, SET_HOME);
-    bind_text(statement, 3, subject);
-    bind_number(statement, 4, (uint64_t)height);
-    set_text(past, SET_HOME, slice_of_text(question), slice_of_text(topic));
+void past_set_compared(struct past *past, const char *question, struct slice subject, int64_t height) {
+    bind_number(past_begin_query(past, SET_COMPARED), 3, (uint64_t)height);
+    set_text(past, SET_COMPARED, slice_of_text(question), subject);
 }
 
 void past_set_question(struct past *past, struct slice subject, const char *question) {

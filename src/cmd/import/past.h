@@ -64,14 +64,10 @@ bool past_next_told(struct past *past, const char *question, char id[OBSERVATION
 /* How often a voice was heard on a question. */
 uint64_t past_heard(struct past *past, const char *question, uint64_t voice);
 
-/* A question that is a subject of a topic. */
-struct past_home {
-    char topic[TOPIC_NAME_BYTES_MAX + 1];
-    char subject[SUBJECT_BYTES_MAX + 1];
-    int64_t height; /* of the topic's terms, when its reports were last compared with the group's */
-};
-bool past_home(struct past *past, const char *question, struct past_home *ret_home);
-void past_set_home(struct past *past, const char *question, const char *topic, struct slice subject, int64_t height);
+/* For a subject of a topic: the height of the topic's terms when its reports were last compared with the group's, or
+ * -1 if they never were. */
+int64_t past_compared(struct past *past, const char *question);
+void past_set_compared(struct past *past, const char *question, struct slice subject, int64_t height);
 /* The question outside topics that was used last for a subject. */
 void past_set_question(struct past *past, struct slice subject, const char *question);
 

@@ -347,16 +347,13 @@ static uint32_t fill_items(const struct telling *telling, uint32_t from, struct 
     return to;
 }
 
+/* By id, so that a subject without reports can still be shown for a while. */
 static uint32_t fill_taken(const struct telling *telling, uint32_t from, struct upload *ret_upload) {
     *ret_upload = (struct upload){0};
     uint32_t to = from;
     for (; to < telling->taken_count && ret_upload->count < DELIVER_LINES; to++) {
         json_t *line = json_object();
-        struct past_home home;
-        if (past_home(telling->past, telling->taken[to].question, &home))
-            telling_set_subject(line, home.topic, slice_of_text(home.subject));
-        else
-            evidence_set_text(line, "question", telling->taken[to].question);
+        evidence_set_text(line, "question", telling->taken[to].question);
         evidence_set_text(line, "observation", telling->taken[to].observation);
         upload_add(ret_upload, line, to);
         json_decref(line);

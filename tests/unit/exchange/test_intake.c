@@ -149,6 +149,7 @@ static void json_lists_are_strings_or_objects(void **state) {
         "[{\"hostname\":\"isp.example\",\"ip_address\":\"192.0.2.1\"},{\"ip\":\"192.0.2.2\",\"tags\":[\"tlp:red\"]},"
         "{\"ip\":\"192.0.2.3\",\"active\":false}]",
         "192.0.2.1");
+    intake_test_lists("[{\"domain\":\"a.example\",\"url\":\"http://a.example/x\"}]", "http://a.example/x");
     intake_test_lists("{\"whitelist\":[\"a.example\"],\"blacklist\":[\"a.example\",\"b.example\"]}", "b.example");
 }
 
@@ -162,6 +163,8 @@ static void tables_are_read_by_their_content(void **state) {
                       "192.0.2.1");
     intake_test_lists("Indicator,Data,Note\ndomain,a.example,x\nip,192.0.2.1,y\n", "192.0.2.1 a.example");
     intake_test_lists("Indicator_type,Data,Note\ndomain,b.example,x\n", "b.example");
+    intake_test_lists("Weekly report (TLP:AMBER)\nip,note\n192.0.2.1,x\n", "");
+    intake_test_lists("# TLP:CLEAR. See tlp-rules.example\nip,note\n192.0.2.1,x\n", "192.0.2.1");
     intake_test_lists("id,source,ip\n1,crowdsec,Ip:192.0.2.6\n", "192.0.2.6");
     intake_test_lists("indicator,tlp\na.example,RED\nb.example,TLP:CLEAR\nc.example,internal\n", "b.example");
     intake_test_lists(
@@ -193,17 +196,20 @@ static void a_bad_line_is_named_and_lists_nothing(void **state) {
 }
 
 static void what_is_no_list_is_refused_by_its_cause(void **state) {
-    static const char *const rows[][2] = {{"<!DOCTYPE html>\n192.0.2.1\n", "HTML"},
-                                          {"Too many requests from\n192.0.2.1\n", "1 of 2"},
-                                          {"{\"error\":\"quota\"}", "1 of 1"},
-                                          {"{\"error\":\"blocked\",\"ip\":\"192.0.2.1\"}", "1 of 1"},
-                                          {"{\"name\":\"a warninglist\",\"list\":[\"a.example\"]}", "1 of 1"},
-                                          {"[\"192.0.2.1\",", "ends"},
-                                          {"define bad = { 192.0.2.1,\n", "cut off"},
-                                          {"# nothing today\n", "empty"},
-                                          {"[]", "empty"},
-                                          {"ip,to_ids\n192.0.2.1,maybe\n", "to_ids"},
-                                          {"time,from,to\n1,192.0.2.1,192.0.2.2\n", "several"}};
+    static const char *const rows[][2] = {
+        {"<!DOCTYPE html>\n192.0.2.1\n", "HTML"},
+        {"Too many requests from\n192.0.2.1\n", "1 of 2"},
+        {"{\"error\":\"quota\"}", "1 of 1"},
+        {"{\"error\":\"blocked\",\"ip\":\"192.0.2.1\"}", "1 of 1"},
+        {"{\"name\":\"a warninglist\",\"list\":[\"a.example\"]}", "1 of 1"},
+        {"[\"192.0.2.1\",", "ends"},
+        {"define bad = { 192.0.2.1,\n", "cut off"},
+        {"# nothing today\n", "empty"},
+        {"[]", "empty"},
+        {"ip\n192.0.2.1\nFatal error\nin line 3\n", "2 of 3"},
+        {"[{\"ip\":\"192.0.2.1\",\"url\":\"https://lab.example/192.0.2.1\"}]", "several"},
+        {"ip,to_ids\n192.0.2.1,maybe\n", "to_ids"},
+        {"time,from,to\n1,192.0.2.1,192.0.2.2\n", "several"}};
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++)
         if (intake_test_read(rows[i][0]) == STATUS_OK || strstr(blame.text, rows[i][1]) == NULL)
