@@ -69,7 +69,7 @@ static int64_t terms_highest_bar(struct terms terms, struct reach_setting settin
     int64_t met = 0, missed = terms.decide_at, unit = 1;
     while (missed - met > 1) {
         terms.decide_at = met + (missed - met) / 2;
-        if (terms_are_met(&terms, reach_of(&terms, setting)))
+        if (terms_are_met(&terms, reach_under(&terms, setting)))
             met = terms.decide_at;
         else
             missed = terms.decide_at;
@@ -96,13 +96,13 @@ static void terms_lower_counts(struct text *advice, struct reach reach, uint32_t
 static void terms_advise(struct text *advice, struct terms terms, struct reach_setting setting) {
     struct terms easiest = terms;
     easiest.decide_at = 1;
-    struct reach reach = reach_of(&easiest, setting);
+    struct reach reach = reach_under(&easiest, setting);
     if (reach.margin == 0) {
         text_put_text(advice, "a larger cap");
         return;
     }
     terms_lower_counts(advice, reach, setting.heads, &terms);
-    if (terms_are_met(&terms, reach_of(&terms, setting))) return;
+    if (terms_are_met(&terms, reach_under(&terms, setting))) return;
     struct terms_decimal bar = terms_decimal_of(terms_highest_bar(terms, setting), TERMS_NAT_DECIMALS);
     /* The cap is named because its default would shrink with decide_at. */
     struct terms_decimal cap = terms_decimal_of(terms.cap, TERMS_NAT_DECIMALS);
@@ -110,7 +110,7 @@ static void terms_advise(struct text *advice, struct terms terms, struct reach_s
 }
 
 static bool terms_are_hopeless(const struct terms *terms, struct reach_setting setting, struct refusal *ret_warning) {
-    struct reach reach = reach_of(terms, setting);
+    struct reach reach = reach_under(terms, setting);
     struct text advice = {0};
     if (terms->min_contributors <= setting.heads && terms_are_met(terms, reach)) return false;
     terms_advise(&advice, *terms, setting);

@@ -125,6 +125,7 @@ static void turn_worst(const struct huber_sample *sample, enum margin_fate fate,
                        uint8_t *ret_turned) {
     struct gain gains[MEMBERS_MAX];
     int128 full = (int128)sample->cap * t.denominator;
+    CHECK(size <= sample->count);
     for (uint32_t i = 0; i < sample->count; i++) {
         const struct huber_point *point = &sample->points[i];
         int128 offset = (int128)point->value * t.denominator - t.numerator;

@@ -46,7 +46,7 @@ static struct reach reach_of_pool(const struct question_parameters *parameters, 
     return (struct reach){result.flip_margin, result.support, question_margin_wanted(parameters, heads)};
 }
 
-struct reach reach_of(const struct terms *terms, struct reach_setting setting) {
+struct reach reach_under(const struct terms *terms, struct reach_setting setting) {
     uint32_t heads = setting.heads;
     struct question_parameters parameters = {
         .hypotheses = 2,

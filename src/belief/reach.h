@@ -23,6 +23,6 @@ struct reach_setting {
 };
 
 /* `terms` must be valid. */
-struct reach reach_of(const struct terms *terms, struct reach_setting setting);
+struct reach reach_under(const struct terms *terms, struct reach_setting setting);
 
 #endif

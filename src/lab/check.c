@@ -133,7 +133,7 @@ static double lab_check_decided_by_support(struct bench *bench, char ret_about[A
         double share = (double)figures.decided_after_alarm / fmax(1, (double)figures.after_alarm);
         if (figures.voided == 0 && (counted++ == 0 || share < least)) {
             least = share;
-            worst = config.attack->name;
+            worst = attack_at(all)->name;
         }
         lab_figures_free(&figures);
     }

@@ -1,4 +1,4 @@
-"""Support and terms on real members: verdicts in spite of a liar, an asker that can't decide alone, and advice that works."""
+"""Support and terms on real members: verdicts in spite of a liar, loaded priors, and advice that works."""
 import json
 import re
 import subprocess
@@ -20,7 +20,7 @@ def ask(cluster: Cluster, *options: str) -> tuple[str, str]:
     return question, done.stderr
 
 
-def tell(cluster: Cluster, question: str, honest: str, lie: str, field: str = "llr") -> Any:
+def tell(cluster: Cluster, question: str, honest: str, lie: str, field: str = "llr") -> dict[str, Any]:
     """The liar speaks first. Returns the belief after everybody has, or at the verdict."""
     for member in reversed(cluster.members):
         said = lie if member is cluster.members[LIAR] else honest
@@ -35,14 +35,15 @@ def show(cluster: Cluster, question: str, *options: str) -> str:
     return cluster.run("show", cluster.members[0].directory, question, *options)
 
 
-def lacks(belief: Any) -> list[str]:
+def lacks(belief: dict[str, Any]) -> list[str]:
     return [lack["what"] for lack in belief["lacks"]]
 
 
 def support_decides_where_a_liar_blocks_the_margin(cluster: Cluster) -> None:
     for options, reports in ((PANEL, ("8", "-50")), (("--tolerance", "0.5"), ("21.0", "80.0", "value"))):
         assert lacks(tell(cluster, ask(cluster, *options)[0], *reports)) == ["margin"]
-        assert lacks(tell(cluster, ask(cluster, *options, "--min-support", "3", "--min-margin", "2")[0], *reports)) == ["margin", "support"]
+        question, _ = ask(cluster, *options, "--min-support", "3", "--min-margin", "2")
+        assert lacks(tell(cluster, question, *reports)) == ["margin", "support"]
         question, warning = ask(cluster, *options, "--min-support", "2")
         belief = tell(cluster, question, *reports)
         assert (warning, belief["status"], belief["support"], belief["flip_margin"]) == ("", "decided", 2, 1), belief
@@ -53,18 +54,24 @@ def a_loaded_prior_is_shown_and_decides_nothing(cluster: Cluster) -> None:
     question, _ = ask(cluster, *POOL, "--prior", "0.9999,0.0001", "--cap", "0.01", "--rho", "0.25", "--deadline", "2h")
     belief = tell(cluster, question, "-7", "50")
     assert (belief["flip_margin"], belief["support"], lacks(belief)) == (0, 0, ["evidence"]), belief
-    assert belief["terms"] == {"prior": [0.9999, 0.0001], "prior_quanta": [0, -9210240367], "cap": 0.01, "rho": 0.25, "decide_at": 4.59511985,
-                               "min_margin": 0, "min_support": 0, "min_contributors": 0, "window": 3600, "deadline": 7200}, belief["terms"]
-    assert "Terms: prior 0.9999 : 0.0001, cap 0.01 nats, decide-at 4.595 nats, rho 0.25, default min-margin, deadline 2 hours." in show(cluster, question)
+    assert belief["terms"] == {
+        "prior": [0.9999, 0.0001], "prior_quanta": [0, -9210240367], "cap": 0.01, "rho": 0.25, "decide_at": 4.59511985,
+        "min_margin": 0, "min_support": 0, "min_contributors": 0, "window": 3600, "deadline": 7200,
+    }, belief["terms"]
+    terms = "prior 0.9999 : 0.0001, cap 0.01 nats, decide-at 4.595 nats, rho 0.25, default min-margin, deadline 2 hours"
+    assert f"Terms: {terms}." in show(cluster, question)
 
 
 def hopeless_terms_get_advice_that_works(cluster: Cluster) -> None:
-    for kind, terms in ((POOL, {"--rho": "0.5"}), (POOL, {"--cap": "0.1"}), (POOL, {"--min-support": "9"}), (POOL, {"--min-margin": "3"}),
+    for kind, terms in ((POOL, {"--rho": "0.5"}), (POOL, {"--cap": "0.1"}), (POOL, {"--min-support": "9"}),
+                        (POOL, {"--min-margin": "3"}),
                         (POOL, {"--prior": "0.99999,0.00001", "--cap": "1", "--min-margin": "3"}),
                         (PANEL, {"--min-margin": "3", "--min-support": "5"})):
         question, warning = ask(cluster, *kind, *sum(terms.items(), ()))
-        assert "nothing can ever be decided" in warning and tell(cluster, question, "50", "50")["status"] == "open", (terms, warning)
-        advised = terms | {f"--{name}": value for name, value in re.findall(r"([a-z-]+) ([\d.]+)", warning.split(";")[1])}
+        assert "nothing can ever be decided" in warning, (terms, warning)
+        assert tell(cluster, question, "50", "50")["status"] == "open", terms
+        advice = re.findall(r"([a-z-]+) ([\d.]+)", warning.split(";")[1])
+        advised = terms | {f"--{name}": value for name, value in advice}
         question, warning = ask(cluster, *kind, *sum(advised.items(), ()))
         assert warning == "" and tell(cluster, question, "50", "50")["status"] == "decided", (advised, warning)
     assert "rho has no effect" in ask(cluster, *PANEL, "--rho", "0.2")[1]
@@ -72,7 +79,8 @@ def hopeless_terms_get_advice_that_works(cluster: Cluster) -> None:
 
 
 def an_open_question_gets_its_support_when_the_group_moves(cluster: Cluster) -> None:
-    assert "rules 5" in cluster.run("ask", cluster.members[0].directory, "--title", "Early", *POOL, "--min-support", "2", expect=1)
+    early = ("--title", "Early", *POOL, "--min-support", "2")
+    assert "rules 5" in cluster.run("ask", cluster.members[0].directory, *early, expect=1)
     question, _ = ask(cluster, *PANEL, "--standing", "--cap", "1.75")
     before = tell(cluster, question, "9", "9")
     assert before["support"] is None and before["terms"]["cap"] == 1.75, before
