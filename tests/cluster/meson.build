@@ -23,6 +23,7 @@ foreach name, arguments : {
   'disk': [],
   'exchange': [],
   'feed': [],
+  'sources': [],
   'keys': [],
   'members': [],
   'mistakes': [],

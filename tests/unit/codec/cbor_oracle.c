@@ -8,7 +8,7 @@
 
 enum { DEPTH_MAX = 8, ONLY_TAG = 18 };
 
-struct input {
+struct oracle_input {
     const uint8_t *data;
     size_t bytes;
 };
@@ -24,9 +24,9 @@ struct pair {
     size_t key_bytes, bytes;
 };
 
-static bool item(struct input *in, struct output *out, int depth);
+static bool item(struct oracle_input *in, struct output *out, int depth);
 
-static bool head(struct input *in, unsigned *ret_major, uint64_t *ret_argument) {
+static bool head(struct oracle_input *in, unsigned *ret_major, uint64_t *ret_argument) {
     if (in->bytes == 0) return false;
     unsigned low = in->data[0] % 32;
     size_t width = low < 24 ? 0 : low == 24 ? 1 : low == 25 ? 2 : low == 26 ? 4 : low == 27 ? 8 : 99;
@@ -63,7 +63,7 @@ static bool utf8(const uint8_t *data, size_t bytes) {
     return true;
 }
 
-static bool string(struct input *in, struct output *out, unsigned major, uint64_t bytes) {
+static bool string(struct oracle_input *in, struct output *out, unsigned major, uint64_t bytes) {
     if (bytes > in->bytes || (major == 3 && !utf8(in->data, (size_t)bytes))) return false;
     write_head(out, major, bytes);
     if (bytes > 0) memcpy(out->data + out->bytes, in->data, (size_t)bytes);
@@ -90,7 +90,7 @@ static bool write_sorted(struct pair *pairs, size_t count, struct output *out) {
     return true;
 }
 
-static bool cbor_oracle_map(struct input *in, struct output *out, uint64_t count, int depth) {
+static bool cbor_oracle_map(struct oracle_input *in, struct output *out, uint64_t count, int depth) {
     if (count > in->bytes) return false;
     struct output unsorted = {malloc(in->bytes + 1), 0};
     struct pair *pairs = malloc((size_t)(count + 1) * sizeof *pairs);
@@ -109,7 +109,7 @@ static bool cbor_oracle_map(struct input *in, struct output *out, uint64_t count
     return good;
 }
 
-static bool array(struct input *in, struct output *out, uint64_t count, int depth) {
+static bool array(struct oracle_input *in, struct output *out, uint64_t count, int depth) {
     write_head(out, 4, count);
     for (uint64_t i = 0; i < count; i++) {
         if (!item(in, out, depth)) return false;
@@ -118,8 +118,8 @@ static bool array(struct input *in, struct output *out, uint64_t count, int dept
 }
 
 /* `depth` counts the arrays, maps and tags around the item. */
-static bool item(struct input *in, struct output *out, int depth) {
-    struct input start = *in;
+static bool item(struct oracle_input *in, struct output *out, int depth) {
+    struct oracle_input start = *in;
     unsigned major = 0;
     uint64_t argument = 0;
     if (!head(in, &major, &argument)) return false;
@@ -137,7 +137,7 @@ static bool item(struct input *in, struct output *out, int depth) {
 }
 
 bool cbor_oracle_canonical(const uint8_t *data, size_t bytes) {
-    struct input in = {data, bytes};
+    struct oracle_input in = {data, bytes};
     struct output out = {malloc(bytes + 16), 0};
     if (out.data == NULL) abort();
     bool same = item(&in, &out, 0) && in.bytes == 0 && out.bytes == bytes && memcmp(out.data, data, bytes) == 0;
