@@ -62,7 +62,7 @@ pageTest('forged certificate then red, with the reason', async (page) => {
     [(text) => text.replace(/(\u2014 m\d .{20})(.)/, flip), /m\d does not verify/],
     [(text) => text.replace(text.match(/^\u2014 .*\n/gm).slice(2).join(''), ''), /2 of 8 members signed, but 6 are required/],
     [(text) => text.replace(/^(belief .{80})(.)/m, flip), /is invalid/],
-    [() => '<b>trust me</b>\n', /not a version 1 certificate/],
+    [() => '<b>trust me</b>\n', /not a certificate/],
     [() => other, /for a different question/],
   ];
   for (const [forge, reason] of forgeries) {
@@ -73,6 +73,12 @@ pageTest('forged certificate then red, with the reason', async (page) => {
   await see(page, '.head', 'Do not rely on this answer');
   await go(page, '#/');
   await see(page, '.row:has(.badge.bad)', 'botnet');
+});
+
+pageTest('a certificate in a newer format is not called invalid', async (page) => {
+  await rewrite(page, `certificates/${world.asked.decided}`, (text) => text.replace('certificate/2', 'certificate/3'));
+  await load(page, linkTo('decided'));
+  await see(page, '.check.none + .hint', /not checked: its format is newer/);
 });
 
 const LIES = [
