@@ -10,7 +10,7 @@
 #include "wire/certificate.h"
 
 /* A list may have to wait for its turn to be copied, and then for its certificate. */
-enum { CERTIFICATES_LIST_WAIT_MS = 2 * HTTP_READ_WAIT_MS };
+enum { CERTIFICATES_LIST_WAIT_MS = 4 * HTTP_READ_WAIT_MS };
 
 static const char certificates_type[] = "text/plain; charset=utf-8";
 
@@ -90,7 +90,6 @@ static void certificates_answer_claim(struct request *request, struct http_claim
     struct http_certificate certificate;
     if (!request->is_waiting) request->asked_height = machine_height(http_machine(request->http));
     claim.since = request->asked_height;
-    claim.may_wait = !request->is_late;
     if (request->is_late) claim.since = num_min_u64(claim.since, http_certified_height(request->http));
     enum status status = backend->certificate(backend->context, &claim, &certificate);
     if (status == STATUS_NOT_FINAL && waiting_add(request, wait_ms)) return;

@@ -75,7 +75,6 @@ struct http_claim {
     struct item_subject name;    /* a topic's list, or what it has on one subject */
     struct question_id question; /* if there is no topic */
     uint64_t since;              /* the lowest height that will do */
-    bool may_wait;               /* the caller will ask again */
 };
 
 /* The entry lines of a list, on the heap, shared by the member and by all answers that are sending them. */

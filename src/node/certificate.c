@@ -61,8 +61,7 @@ static enum status certificate_capture_claim(struct node *node, const struct htt
         TRY(machine_find_question(machine, &claim->question, &index));
         return replica_capture(node->replica, index, ret_capture);
     }
-    if (claim->name.text.bytes == 0)
-        TRY(list_copies_get(&node->lists, machine, claim->name.topic, claim->may_wait, ret_list));
+    if (claim->name.text.bytes == 0) TRY(list_copies_get(&node->lists, machine, claim->name.topic, ret_list));
     return replica_capture_topic(node->replica, &claim->name, ret_capture);
 }
 

@@ -84,11 +84,11 @@ static enum status list_copies_add(struct list_copies *copies, const struct mach
 }
 
 enum status list_copies_get(struct list_copies *copies, const struct machine *machine, struct slice topic,
-                            bool may_wait, struct http_list **ret_list) {
+                            struct http_list **ret_list) {
     struct machine_topic found;
     TRY(machine_find_topic(machine, topic, &found));
     struct list_copy *copy = list_copies_find(copies, &found.record.list);
-    if (copy == NULL && may_wait && list_copies_now_us() + LIST_BURST_US < copies->paid_us) return STATUS_NOT_FINAL;
+    if (copy == NULL && list_copies_now_us() + LIST_BURST_US < copies->paid_us) return STATUS_NOT_FINAL;
     if (copy == NULL) TRY(list_copies_add(copies, machine, &found.record, &copy));
     copy->asked_us = list_copies_now_us();
     *ret_list = copy->list;

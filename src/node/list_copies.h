@@ -21,11 +21,11 @@ struct list_copies {
 };
 
 /* The topic's current list, borrowed until the next call. Besides the statuses of machine_find_topic:
- *     STATUS_NOT_FINAL  `may_wait` is set, and too much has been copied lately
+ *     STATUS_NOT_FINAL  too much has been copied lately
  *     STATUS_BUSY       the copies that others hold leave no room
  *     STATUS_TOO_LARGE  it exceeds what a certificate may have */
 enum status list_copies_get(struct list_copies *copies, const struct machine *machine, struct slice topic,
-                            bool may_wait, struct http_list **ret_list) MUST_USE;
+                            struct http_list **ret_list) MUST_USE;
 /* Drops those that nobody holds or has asked for lately. */
 void list_copies_expire(struct list_copies *copies);
 void list_copies_free(struct list_copies *copies);

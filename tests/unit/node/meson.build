@@ -17,3 +17,7 @@ test('node turn',
 test('node witness',
   executable('test_node_witness', 'test_witness.c', dependencies: [node_witness_dep, cmocka]),
   suite: 'node')
+test('node list_copies',
+  executable('test_node_list_copies', 'test_list_copies.c', dependencies: [node_dep, cmocka],
+    link_args: '-Wl,--wrap=uv_hrtime,--wrap=machine_find_topic,--wrap=machine_list_each'),
+  suite: 'node')
