@@ -376,3 +376,11 @@ int options_check_topic(const struct invocation *invocation, const char *name) {
         "\"%.80s\" can't be a topic's name: that is a lower-case letter, then up to %d such letters, digits and hyphens",
         name, TOPIC_NAME_BYTES_MAX - 1);
 }
+
+int options_check_member(const struct invocation *invocation) {
+    const char *usual = getenv(OPTIONS_MEMBER_VARIABLE), *member = invocation->arguments[0];
+    if (usual == NULL || *usual == '\0' || invocation->url != NULL) return COMMAND_DONE;
+    if (!options_is_url(member) || strcmp(usual, member) == 0) return COMMAND_DONE;
+    return command_misuse(
+        invocation, "the URL could be the member or the subject; name the member before a subject, or with --url");
+}

@@ -67,6 +67,9 @@ int option_word(const struct invocation *invocation, uint32_t option, const char
 
 /* Whether a text can be a topic's name; as above. */
 int options_check_topic(const struct invocation *invocation, const char *name);
+/* For commands whose first argument could be a subject: a suspicious URL must never be taken for the member and be sent
+ * the token. As above. */
+int options_check_member(const struct invocation *invocation);
 
 bool options_is_directory(const char *path);
 

@@ -36,7 +36,7 @@ struct route {
     void (*handle)(struct request *request); /* answers it or lets it wait; a waiting read is handled again */
     route_key *keys[ROUTE_KEYS_MAX];
     struct route_argument arguments[ROUTE_ARGUMENTS_MAX];
-    bool has_body;    /* a read that keeps its body, as every write does */
+    bool has_body;    /* a read that keeps its body until it is answered */
     bool is_volatile; /* its answers get no ETag */
     bool takes_basic; /* a read by appliances that can send a token only as a password */
     bool is_probe;    /* for monitoring: never rate-limited, and open to the services of this machine */

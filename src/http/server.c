@@ -103,7 +103,7 @@ static enum MHD_Result server_begin_request(struct http *http, struct MHD_Connec
 
 static void server_handle_request(struct request *request) {
     if (request->route->role <= ROLE_READ || writes_admit(request)) request->route->handle(request);
-    free_body(request);
+    if (!request->route->has_body || request->is_answered) free_body(request);
     CHECK(request->is_answered != request->is_waiting);
 }
 

@@ -73,20 +73,11 @@ static int lookup_read_input(const struct invocation *invocation, struct client 
     return code;
 }
 
-/* A suspicious URL must never be taken for the member and be sent the token. */
-static int lookup_check_member(const struct invocation *invocation) {
-    const char *usual = getenv(OPTIONS_MEMBER_VARIABLE), *member = invocation->arguments[0];
-    if (usual == NULL || *usual == '\0' || invocation->url != NULL) return COMMAND_DONE;
-    if (!options_is_url(member) || strcmp(usual, member) == 0) return COMMAND_DONE;
-    return command_misuse(
-        invocation, "the first argument could be a member or a subject; name the member before it, or with --url");
-}
-
 static int lookup_run(const struct invocation *invocation) {
     struct client *client = NULL;
     struct text lines = {0};
     int code = options_check_topic(invocation, option_text(invocation, OPTION_TOPIC, TOPIC_THREATS));
-    if (code == COMMAND_DONE) code = lookup_check_member(invocation);
+    if (code == COMMAND_DONE) code = options_check_member(invocation);
     if (code == COMMAND_DONE) code = client_open(invocation, invocation->arguments[0], false, &client);
     for (uint32_t i = 1; i < invocation->arguments_count && code == COMMAND_DONE; i++) {
         if (strcmp(invocation->arguments[i], "-") == 0)
