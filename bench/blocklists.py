@@ -53,6 +53,7 @@ def measure_group(binary: str, histories: list[bytes], span: range, has_topics: 
         print(f"{binary}, days {span[0]} to {span[-1]}: {len(masks)} subjects")
         cpu = (cpu_seconds(pids) - cpu) / len(pids)
         print(f"the last day's imports: {time.monotonic() - begun:.1f} s, {cpu:.2f} s of CPU at each member")
+        time.sleep(3)  # a member gives freed memory back once it is idle
         grown = [(now - before) / len(masks) for before, now in zip(empty, resident_bytes(pids), strict=True)]
         print(f"resident memory: {spread(grown)} bytes a subject, above {statistics.median(empty) / 1e6:.0f} MB")
         if has_topics:

@@ -74,7 +74,7 @@ static void catalog_append(struct catalog *catalog, uint64_t number, const struc
         CHECK(rows != NULL && heights != NULL);
         catalog->verdict_heights = heights;
         catalog->rows = rows;
-        ranking_reserve(&catalog->ranking, catalog->capacity);
+        if (catalog->search.is_running) ranking_reserve(&catalog->ranking, catalog->capacity);
     }
     if (catalog->count % CATALOG_SECTION == 0) catalog->verdict_heights[catalog->count / CATALOG_SECTION] = 0;
     char *words = catalog_words(belief);
@@ -237,6 +237,7 @@ void catalog_search_begin(struct catalog *catalog, const struct catalog_query *q
         .has_cursor = from->least != 0 && from->major < catalog->next_number,
         .from = *from,
     };
+    if (catalog->capacity > 0) ranking_reserve(&catalog->ranking, catalog->capacity);
     search->has_subject = strstr(search->subject, search->text) == NULL;
     catalog_search_rewind(catalog);
 }

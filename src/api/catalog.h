@@ -35,9 +35,9 @@ struct catalog_row {
     uint16_t margin;
     uint8_t changes; /* calls of catalog_note, modulo 256 */
     uint8_t status;  /* enum question_status */
-    bool is_own;
-    bool is_in_topic;
-    bool is_gone;
+    bool is_own : 1;
+    bool is_in_topic : 1;
+    bool is_gone : 1;
 };
 
 /* All zeros: every question, oldest first. */

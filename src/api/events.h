@@ -30,7 +30,7 @@ enum event_type {
 };
 #define EVENT_TYPES_ALL ((UINT32_C(1) << EVENT_TYPES) - 1)
 
-/* Minutes' worth for a busy group; 4 MiB of typical events. */
+/* Minutes' worth for a busy group; 1 MiB of typical events. */
 enum { EVENTS_KEPT = 4096, EVENTS_BOOT_BYTES = 17 };
 
 struct api_event {

@@ -14,7 +14,7 @@ static bool text_reserve(struct text *text, size_t bytes) {
     }
     size_t wanted = text->bytes + bytes;
     if (wanted <= text->capacity) return true;
-    size_t capacity = text->capacity < 512 ? 1024 : 2 * text->capacity;
+    size_t capacity = text->capacity < 128 ? 256 : 2 * text->capacity;
     while (capacity < wanted) capacity *= 2;
     char *data = realloc(text->data, capacity);
     if (data == NULL) {

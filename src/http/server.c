@@ -6,6 +6,7 @@
 #include "http/http.h"
 
 #include <limits.h>
+#include <malloc.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/resource.h>
@@ -169,6 +170,17 @@ static void server_on_connection(void *context, struct MHD_Connection *connectio
 /* The interval of background work when idle, and when more is pending. */
 enum { PULSE_MS = 1000, PULSE_SOON_MS = 1 };
 
+/* An import leaves megabytes of freed buffers between the catalog's words, which glibc would keep. Under load they are
+ * better reused, so this waits for a pulse without a block. */
+static void server_trim_heap(struct http *http) {
+    bool is_quiet = http->pulse_height == http->durable_height;
+#ifdef __GLIBC__
+    if (is_quiet && !http->was_quiet) (void)malloc_trim(0);
+#endif
+    http->was_quiet = is_quiet;
+    http->pulse_height = http->durable_height;
+}
+
 static void server_on_pulse(uv_timer_t *timer) {
     struct http *http = timer->data;
     uint64_t now_ms = uv_now(http->loop);
@@ -178,6 +190,7 @@ static void server_on_pulse(uv_timer_t *timer) {
         (void)http_lane_waits_us(http);
         stream_sweep(http, now_ms);
         timeline_flush(&http->timeline);
+        server_trim_heap(http);
     }
     bool is_more = recall_step(http);
     is_more |= publisher_step(http);
