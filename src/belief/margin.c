@@ -125,7 +125,6 @@ static void turn_worst(const struct huber_sample *sample, enum margin_fate fate,
                        uint8_t *ret_turned) {
     struct gain gains[MEMBERS_MAX];
     int128 full = (int128)sample->cap * t.denominator;
-    CHECK(size <= sample->count);
     for (uint32_t i = 0; i < sample->count; i++) {
         const struct huber_point *point = &sample->points[i];
         int128 offset = (int128)point->value * t.denominator - t.numerator;
@@ -135,8 +134,7 @@ static void turn_worst(const struct huber_sample *sample, enum margin_fate fate,
                                  on_slope ? point->weight : 0, i};
     }
     gain_select(gains, sample->count, size);
-    memset(ret_turned, 0, sample->count);
-    for (uint32_t i = 0; i < size; i++) ret_turned[gains[i].index] = gains[i].key >= 0;
+    for (uint32_t i = 0; i < sample->count; i++) ret_turned[gains[i].index] = i < size && gains[i].key >= 0;
 }
 
 /* The zeros of F without the marked points, which must not be all. */
