@@ -15,7 +15,7 @@ static void fuzz_claim_genesis(struct genesis *genesis) {
                                 .state_bytes_max = 1 << 30,
                                 .rules = 5};
     for (uint32_t i = 0; i < genesis->members; i++) {
-        memcpy(genesis->names[i], names[i], strlen(names[i]) + 1);
+        memcpy(genesis->member_names[i], names[i], strlen(names[i]) + 1);
         sample_key(i, secret, genesis->keys[i]);
     }
 }

@@ -8,7 +8,7 @@
 
 #include "machine/topic_reads.h"
 
-static uint8_t version;
+static uint32_t version;
 static uint32_t walks;
 static uint64_t now_ms, walk_ms;
 static struct list_copies copies;
@@ -23,7 +23,7 @@ uint64_t __wrap_uv_hrtime(void) { return now_ms * 1000000; }
 enum status __wrap_machine_find_topic(const struct machine *machine, struct slice name,
                                       struct machine_topic *ret_topic) {
     (void)machine;
-    *ret_topic = (struct machine_topic){.record = {.name = name, .list = {{version}}, .entries = 1}};
+    *ret_topic = (struct machine_topic){.record = {.name = name, .list = {{(uint8_t)version}}, .entries = 1}};
     return STATUS_OK;
 }
 
