@@ -4,7 +4,7 @@
 """
 
 from ._amounts import Amount, Duration
-from ._answers import Ack, Belief, Note, Number, Range, Ranges, Reading, Said, Standing, Status, Written
+from ._answers import Ack, Belief, Note, Number, Range, Ranges, Reading, Said, Standing, Status, Terms, Written
 from ._errors import (
     BadAnswer,
     Error,
@@ -19,6 +19,7 @@ from ._errors import (
 from ._events import Event, Events
 from ._evidence import Evidence
 from ._member import Member
+from ._topics import Found, Overlap, Proposal, Source, Topic
 from ._verify import (
     CertifiedEntry,
     CertifiedList,
@@ -33,9 +34,9 @@ from ._verify import (
 )
 
 __all__ = [
-    "Ack", "Amount", "BadAnswer", "Belief", "Duration", "Error", "Event", "Events", "Evidence", "InvalidCertificate",
-    "InvalidReceipt", "Member", "Note", "Number", "Pending", "Range", "Ranges", "Reading", "Refused", "Said",
-    "Signer", "Standing", "Status", "UnexpectedVerdict", "Unreachable", "Verdict", "Written",
-    "CertifiedEntry", "CertifiedList", "CertifiedTerms", "CertifiedTopic", "NotChecked",
-    "verify", "verify_absence", "verify_list", "verify_receipt",
+    "Ack", "Amount", "BadAnswer", "Belief", "CertifiedEntry", "CertifiedList", "CertifiedTerms", "CertifiedTopic",
+    "Duration", "Error", "Event", "Events", "Evidence", "Found", "InvalidCertificate", "InvalidReceipt", "Member",
+    "NotChecked", "Note", "Number", "Overlap", "Pending", "Proposal", "Range", "Ranges", "Reading", "Refused", "Said",
+    "Signer", "Source", "Standing", "Status", "Terms", "Topic", "UnexpectedVerdict", "Unreachable", "Verdict",
+    "Written", "verify", "verify_absence", "verify_list", "verify_receipt",
 ]  # fmt: skip

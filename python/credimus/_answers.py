@@ -65,6 +65,20 @@ class Note(Struct, frozen=True):
     text: str
 
 
+class Terms(Struct, frozen=True):
+    """What decides a question besides evidence, as in `Member.ask`. A `min_contributors` of 0 means a quorum."""
+
+    prior: tuple[float, ...]
+    cap: Decimal
+    rho: Decimal
+    decide_at: Decimal
+    min_margin: int
+    min_support: int
+    min_contributors: int
+    window: float
+    deadline: float
+
+
 class Belief(Struct, frozen=True):
     """What the group believes about a question, on the word of the member that was asked.
 
@@ -73,6 +87,8 @@ class Belief(Struct, frozen=True):
         flip_margin: How many members would have to lie to change the outcome.
         log_odds_quanta: The exact belief, in 1e-9 nat; `posterior` is rounded from it.
         intervals: How far liars could move the leading hypothesis's lead, in 1e-9 nat.
+        support: The outcome holds even if the reports of any `support - 1` members are thrown out. From rules 5 on.
+        disputed: The subject would be on its topic's list without the members who object.
     """
 
     question: str
@@ -96,6 +112,10 @@ class Belief(Struct, frozen=True):
     number: Number | None = None
     readings: tuple[Reading, ...] | None = None
     notes: tuple[Note, ...] = ()
+    terms: Terms | None = None
+    support: int | None = None
+    topic: str | None = None
+    disputed: bool = False
 
     @property
     def probabilities(self) -> dict[str, float]:

@@ -71,8 +71,8 @@ class Connection:
         self._headers = {"Content-Type": "application/json"} | ({"Authorization": f"Bearer {token}"} if token else {})
 
     def fetch(self, path: str, query: Fields, body: object = None) -> bytes:
-        """The whole answer to a GET, or to a POST if there is a body."""
-        response = self.open(path, query, body)
+        """The whole answer to a GET, or to a POST if there is a body: bytes as text, anything else as JSON."""
+        response = self.open(path, query, body, {"Content-Type": "text/plain"} if isinstance(body, bytes) else None)
         answer = self._read(response)
         if response.status == HTTPStatus.ACCEPTED:
             raise Pending(f"stored by the member, but not {query.get('ack')} yet; repeat the call to keep waiting")
@@ -91,7 +91,7 @@ class Connection:
             response = self.pool.request(
                 "GET" if body is None else "POST",
                 f"{self.url}{path}?{urlencode(given(query))}".rstrip("?"),
-                body=None if body is None else msgspec.json.encode(body),
+                body=body if body is None or isinstance(body, bytes) else msgspec.json.encode(body),
                 headers=self._headers | (headers or {}),
                 timeout=timeout or self.timeout,
                 retries=RETRIES,

@@ -21,12 +21,18 @@ class Evidence:
     unit: str | None = None
     content: str | bytes | None = None
     observed_at: datetime | None = None
+    topic: str | None = None
+
+
+def target_fields(question: str, topic: str | None) -> dict[str, object]:
+    """What a report is about: a question's id or, in a topic, a subject."""
+    return {"question": question} if topic is None else {"topic": topic, "subject": question}
 
 
 def evidence_fields(evidence: Evidence) -> dict[str, object]:
     """The object for POST /v1/evidence, with None for what is left out."""
     return {
-        "question": evidence.question,
+        **target_fields(evidence.question, evidence.topic),
         "observation": evidence.observation,
         "probability": exact(evidence.probability),
         "llr": nats(evidence.llr),

@@ -11,9 +11,11 @@ from ._answers import Ack, Asked, Belief, Page, Said, Status, Written
 from ._connection import Connection, Fields, FilePath, decode, given, locate
 from ._errors import BadAnswer, Refused
 from ._events import Events
-from ._evidence import Evidence, evidence_fields
+from ._evidence import Evidence, evidence_fields, target_fields
+from ._topics import Found, Lookup, Overlap, Proposal, Topic, Topics
 
 MODES = {"same": "panel", "own": "pool"}
+LOOKUP_BATCH = 5000  # Even the longest subjects then fit into one request.
 
 
 class Member:
@@ -66,6 +68,7 @@ class Member:
         rho: Amount | None = None,
         decide_at: Amount | None = None,
         min_margin: int | None = None,
+        min_support: int | None = None,
         window: Duration | None = None,
         deadline: Duration | None = None,
         family: str | None = None,
@@ -91,19 +94,18 @@ class Member:
             rho: How much of the members' "own" evidence is shared after all, from 0 to 1.
             decide_at: The lead that decides, in nats. Default: 99 to 1.
             min_margin: How many liars a decision must withstand.
+            min_support: How many members' reports would have to be thrown out to undo a decision.
             window: How long an observation waits for the other members' reports.
             deadline: How long until the question closes, decided or not.
             family: The family of questions from which the members' skill is learnt.
             canary: The hypothesis known to be true; it stays secret until it is revealed.
             ack: How safe the question must be before this returns.
         """
-        if isinstance(hypotheses, str):
-            raise TypeError('hypotheses is a list of names, such as ["yes", "no"]')
         durations = {"lifetime": lifetime, "window": window, "deadline": deadline}
         fields = {
             "title": title,
+            "hypotheses": _names(hypotheses),
             "mode": _mode(evidence, tolerance),
-            "hypotheses": None if hypotheses is None else list(hypotheses),
             "tolerance": exact(tolerance),
             "unit": unit,
             "decimals": places(tolerance) if decimals is None and tolerance is not None else decimals,
@@ -114,6 +116,7 @@ class Member:
             "rho": exact(rho),
             "decide_at": nats(decide_at),
             "min_margin": min_margin,
+            "min_support": min_support,
             "family": family,
             "canary": canary,
         } | {name: exact(seconds(duration)) for name, duration in durations.items() if duration is not None}
@@ -131,12 +134,13 @@ class Member:
         unit: str | None = None,
         content: str | bytes | None = None,
         observed_at: datetime | None = None,
+        topic: str | None = None,
         ack: Ack = "local",
     ) -> Written:
         """Tell one observation, with exactly one of `probability`, `llr`, `loglik` and `value`.
 
         Args:
-            question: The question's id.
+            question: The question's id or, with `topic`, a subject in any spelling.
             observation: A name for what was observed; telling it twice counts once.
             probability: Of the first of two hypotheses, strictly between 0 and 1.
             llr: The log-likelihood ratio of the first hypothesis to the second, in nats.
@@ -145,11 +149,12 @@ class Member:
             unit: The reading's unit; refused if the question has another.
             content: What backs the evidence up.
             observed_at: When it was observed, with a time zone.
+            topic: The subject's topic, in which a newer report on an observation replaces the older one.
             ack: How safe the evidence must be before this returns.
         """
         item = Evidence(
             question, observation, probability=probability, llr=llr, loglik=loglik, value=value, unit=unit,
-            content=content, observed_at=observed_at,
+            content=content, observed_at=observed_at, topic=topic,
         )  # fmt: skip
         return self._write_one("/v1/evidence", evidence_fields(item), ack)
 
@@ -160,9 +165,9 @@ class Member:
             return Written(accepted=0, duplicates=0, ack=ack)
         return decode(self._connection.fetch("/v1/evidence", {"ack": ack}, items), Written)
 
-    def retract(self, question: str, observation: str, *, ack: Ack = "local") -> Written:
-        """Take back an observation that this member told."""
-        return self._write_one("/v1/retract", {"question": question, "observation": observation}, ack)
+    def retract(self, question: str, observation: str, *, topic: str | None = None, ack: Ack = "local") -> Written:
+        """Take back an observation that this member told. With `topic`, `question` is a subject."""
+        return self._write_one("/v1/retract", target_fields(question, topic) | {"observation": observation}, ack)
 
     def close_question(self, question: str, *, ack: Ack = "committed") -> Written:
         """Close a question that this member asked, decided or not."""
@@ -198,6 +203,92 @@ class Member:
     def handovers(self) -> list[bytes]:
         """The proof of each change of members or keys so far, for `verify_receipt`."""
         return [self._connection.fetch(f"/v1/handovers/{epoch}", {}) for epoch in range(self.status()["epoch"])]
+
+    def topics(self) -> dict[str, Topic]:
+        """The group's topics by name, with their terms and counts."""
+        return {topic.topic: topic for topic in decode(self._connection.fetch("/v1/topics", {}), Topics).topics}
+
+    def topic_proposals(self) -> list[Proposal]:
+        """The proposals about topics that wait for votes."""
+        return decode(self._connection.fetch("/v1/topics", {}), Topics).proposals
+
+    def propose_topic(
+        self,
+        topic: str,
+        hypotheses: Iterable[str] | None = None,
+        *,
+        prior: Iterable[Amount] | None = None,
+        cap: Amount | None = None,
+        rho: Amount | None = None,
+        decide_at: Amount | None = None,
+        min_margin: int | None = None,
+        min_support: int | None = None,
+        min_contributors: int | None = None,
+        lifetime: Duration | None = None,
+        marking: Literal["green", "amber", "amber+strict", "red"] | None = None,
+        end: bool = False,
+        ack: Ack = "committed",
+    ) -> Written:
+        """Vote to adopt, change or `end` a topic, with the admin token. `ask` explains the terms.
+
+        What is not given stays as it is or, for a new topic, as "threats" began. The result has a `warning` if nothing
+        could be decided under these terms.
+        """
+        fields = {
+            "hypotheses": _names(hypotheses),
+            "prior": None if prior is None else [exact(amount) for amount in prior],
+            "cap": nats(cap),
+            "rho": exact(rho),
+            "decide_at": nats(decide_at),
+            "min_margin": min_margin,
+            "min_support": min_support,
+            "min_contributors": min_contributors,
+            "lifetime": None if lifetime is None else exact(seconds(lifetime)),
+            "marking": marking,
+            "end": end or None,
+        }
+        return self._write_one(f"{_topic(topic)}/proposals", fields, ack)
+
+    def vote(self, proposal: Proposal, *, ack: Ack = "committed") -> Written:
+        """Vote for one of `topic_proposals`, with the admin token."""
+        return self._write_one(f"{_topic(proposal.topic)}/proposals", {"proposal": proposal.proposal}, ack)
+
+    def withdraw_vote(self, topic: str, *, ack: Ack = "committed") -> Written:
+        """Take back this member's waiting vote about a topic."""
+        return self._write_one(f"{_topic(topic)}/proposals", {"withdraw": True}, ack)
+
+    def lookup(self, *subjects: str, topic: str = "threats") -> list[Found]:
+        """Where each subject stands, in the order given. Any spelling matches, but only the whole subject."""
+        if not all(subject.strip() and not re.search(r"[\x00-\x1f\x7f-\x9f]", subject.strip()) for subject in subjects):
+            raise ValueError("a subject must not be blank or contain control characters")
+        found: list[Found] = []
+        for start in range(0, len(subjects), LOOKUP_BATCH):
+            lines = "\n".join(subject.strip() for subject in subjects[start : start + LOOKUP_BATCH])
+            found += decode(self._connection.fetch(f"{_topic(topic)}/lookup", {}, lines.encode()), Lookup).subjects
+        if len(found) != len(subjects):
+            raise BadAnswer(f"{len(found)} answers for {len(subjects)} subjects")
+        return found
+
+    def block_list(
+        self,
+        topic: str = "threats",
+        *,
+        syntax: Literal["list", "hosts", "nft", "rpz", "suricata"] = "list",
+        only: str | None = None,
+        min_support: int | None = None,
+        disputed: bool = False,
+    ) -> bytes:
+        """A topic's list as a file, on this member's word. `only` is a type, such as "ip" or "domain"."""
+        query = {"format": syntax, "type": only, "min_support": min_support, "disputed": "true" if disputed else None}
+        return self._connection.fetch(f"{_topic(topic)}/list", query)
+
+    def list_certificate(self, topic: str = "threats", subject: str | None = None) -> bytes:
+        """The certificate of a whole list, for `verify_list`, or of one subject, for `verify` or `verify_absence`."""
+        return self._connection.fetch(f"{_topic(topic)}/certificate", {"subject": subject})
+
+    def overlap(self, topic: str = "threats") -> Overlap:
+        """How far the members list the same subjects."""
+        return decode(self._connection.fetch(f"{_topic(topic)}/overlap", {}), Overlap)
 
     def status(self) -> dict[str, Any]:
         """The member's health and its view of the group, as GET /v1/status has them."""
@@ -241,6 +332,18 @@ def _mode(evidence: str | None, tolerance: Amount | None) -> str:
     if tolerance is not None and evidence is None:
         return "number"
     raise ValueError('give evidence="same" or evidence="own" with hypotheses, or only a tolerance for a number')
+
+
+def _names(hypotheses: Iterable[str] | None) -> list[str] | None:
+    if isinstance(hypotheses, str):
+        raise TypeError('hypotheses is a list of names, such as ["yes", "no"]')
+    return None if hypotheses is None else list(hypotheses)
+
+
+def _topic(name: str) -> str:
+    if not re.fullmatch(r"[a-z][a-z0-9-]*", name):
+        raise ValueError(f"{name!r} is not a topic's name, which has lower-case letters, digits and hyphens")
+    return f"/v1/topics/{name}"
 
 
 def _id(question: str) -> str:

@@ -1,0 +1,99 @@
+"""What a member answers about topics, under the names of the JSON API."""
+
+from typing import Literal
+
+from msgspec import Struct
+
+from ._answers import Terms
+
+
+class Topic(Struct, frozen=True):
+    """A list that the group keeps: of the `subjects` reported on, those decided for the first hypothesis are `listed`.
+
+    Attributes:
+        lifetime: For how many seconds a report counts.
+        marking: The TLP level, such as "green".
+        height: Since which it has these terms.
+        warning: Why nothing can be decided under them.
+    """
+
+    topic: str
+    hypotheses: tuple[str, ...]
+    lifetime: float
+    marking: str
+    terms: Terms
+    height: int
+    subjects: int
+    listed: int
+    disputed: int
+    warning: str | None = None
+
+
+class Proposal(Struct, frozen=True):
+    """New terms for a topic, or its `end`, with the names of those who have voted for it."""
+
+    proposal: str
+    topic: str
+    end: bool
+    votes: tuple[str, ...]
+    needed: int
+    hypotheses: tuple[str, ...] = ()
+    lifetime: float | None = None
+    marking: str | None = None
+    terms: Terms | None = None
+    warning: str | None = None
+
+
+class Found(Struct, frozen=True):
+    """Where a subject stands, in its canonical spelling.
+
+    Attributes:
+        probability: Of the first hypothesis; None if nobody reports on the subject.
+        networks: The listed or disputed networks that contain it, smallest first.
+    """
+
+    subject: str
+    question: str
+    standing: Literal["listed", "disputed", "cleared", "open", "unknown"]
+    probability: float | None
+    support: int
+    contributors: int
+    networks: tuple["Found", ...] = ()
+
+
+class Source(Struct, frozen=True):
+    """How many subjects a member lists: in all, `alone`, and `shared` with each member.
+
+    Attributes:
+        closest: The member that lists the most of them, namely `in_closest`.
+        copy: It adds almost nothing to that member.
+    """
+
+    name: str
+    entries: int
+    alone: int
+    closest: str | None
+    in_closest: int
+    copy: bool
+    shared: tuple[int, ...]
+
+
+class Overlap(Struct, frozen=True):
+    """How far the members list the same subjects; `listed_by[i]` counts those that exactly i + 1 of them list."""
+
+    subjects: int
+    listed_by: tuple[int, ...]
+    sources: tuple[Source, ...]
+
+
+class Topics(Struct):
+    """The answer of GET /v1/topics."""
+
+    topics: list[Topic]
+    proposals: list[Proposal]
+
+
+class Lookup(Struct):
+    """The answer to a look-up."""
+
+    subjects: list[Found]

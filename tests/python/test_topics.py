@@ -1,0 +1,69 @@
+"""Topics through the client, against a real group of four."""
+
+import unittest
+from datetime import timedelta
+from decimal import Decimal
+
+from cluster import Cluster
+from credimus import Evidence, Member, Refused, verify_absence, verify_list
+
+
+class Topics(unittest.TestCase):
+    def test_reports_become_a_certified_list(self) -> None:
+        for member in members[:3]:
+            subjects = ("Evil[.]Example", "192.0.2.0/24", "shop.example")
+            member.tell_many(Evidence(subject, "feed", topic="threats", llr="1.4") for subject in subjects)
+        members[3].tell("shop.example", "ours", topic="threats", llr=-3)
+        cluster.settle()
+        evil, shop, address = first.lookup("evil.example\n", "shop.example", "192.0.2.7")
+        self.assertEqual((evil.standing, shop.standing, address.standing), ("listed", "disputed", "unknown"))
+        self.assertEqual([network.subject for network in address.networks], ["192.0.2.0/24"])
+        belief, topic = first.read(shop.question), first.topics()["threats"]
+        self.assertEqual((belief.topic, belief.disputed, belief.terms), ("threats", True, topic.terms))
+        self.assertEqual((topic.listed, topic.disputed, first.read(evil.question).support), (2, 1, 2))
+        self.assertTrue(first.block_list(syntax="hosts", disputed=True).endswith(b"\n0.0.0.0 shop.example\n"))
+        self.assertNotIn(b"example", first.block_list(only="ip") + first.block_list(min_support=3))
+        certified = verify_list(first.list_certificate(), cluster.genesis, topic="threats")
+        self.assertCountEqual(certified.listed(), ["evil.example", "192.0.2.0/24"])
+        verify_absence(first.list_certificate(subject="a.example"), cluster.genesis, "a.example", topic="threats")
+        self.assertEqual(first.overlap().listed_by, (0, 0, 3, 0))
+        members[3].retract("shop.example", "ours", topic="threats", ack="final")
+        self.assertEqual(members[3].lookup("shop.example")[0].standing, "listed")
+
+    def test_a_long_lookup_keeps_its_order(self) -> None:
+        subjects = [f"host-{i}.example" for i in range(5001)]
+        self.assertEqual([found.subject for found in first.lookup(*subjects)], subjects)
+        for subject in (" ", "a.example\nb.example"):
+            self.assertRaises(ValueError, first.lookup, subject)
+        self.assertRaises(ValueError, first.lookup, "a.example", topic="../status")
+        self.assertRaisesRegex(Refused, "UNKNOWN_TOPIC", first.lookup, "a.example", topic="typo")
+
+    def test_a_quorum_adopts_and_ends_a_topic(self) -> None:
+        self.assertIn("nothing can ever be decided", first.propose_topic("spam", min_support=9).warning)
+        first.withdraw_vote("spam")
+        self.assertEqual(first.topic_proposals(), [])
+        first.propose_topic("spam", ["spam", "ham"], cap="2.5", lifetime=timedelta(days=1), marking="amber")
+        self.second()
+        topic = first.topics()["spam"]
+        self.assertEqual((topic.terms.cap, topic.lifetime, topic.marking), (Decimal("2.5"), 86400, "amber"))
+        first.propose_topic("spam", end=True)
+        self.second()
+        self.assertNotIn("spam", first.topics())
+
+    def second(self) -> None:
+        cluster.settle()
+        (proposal,) = first.topic_proposals()
+        self.assertEqual((proposal.votes, proposal.needed), (("m0",), 3))
+        for member in members[1:3]:
+            member.vote(proposal)
+        cluster.settle()
+
+    def test_an_ask_can_demand_support(self) -> None:
+        question = first.ask("Is it worn?", ["yes", "no"], evidence="own", min_support=3)
+        self.assertEqual(first.read(question).terms.min_support, 3)
+
+
+with Cluster(4, rules=5) as cluster:
+    members = [Member(member.directory) for member in cluster.members]
+    first = members[0]
+    assert unittest.main(exit=False).result.wasSuccessful()
