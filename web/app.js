@@ -8,6 +8,8 @@ import { drawPinning, wirePinning } from './pinning.js';
 import { listView } from './list.js';
 import { questionView } from './question.js';
 import { askView } from './ask.js';
+import { topicView } from './topic.js';
+import { topicsView } from './topics.js';
 import { membersView } from './members.js';
 import { activityView } from './activity.js';
 
@@ -33,6 +35,8 @@ const ROUTES = [
   [/^(?:#\/?|#questions)?(?:\?(.*))?$/, '#/', listView],
   [/^#(?:\/questions\/|q-)([0-9a-f]{32})$/i, '#/', questionView],
   [/^#\/ask$/, '#/', askView],
+  [/^#\/topics$/, '#/topics', topicsView],
+  [/^#\/topics\/([a-z][a-z0-9-]{0,31})$/, '#/topics', topicView],
   [/^#\/members$/, '#/members', membersView],
   [/^#\/activity$/, '#/activity', activityView],
   [/^/, '', lostView],

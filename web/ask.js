@@ -24,9 +24,11 @@ function askAnswers({ kind, answers, mode, tolerance, unit }) {
 
 /** @param {Values} values */
 async function submitAsk(values) {
-  const { title, subject, standing, lifetime, deadline, margin } = values;
+  const { title, subject, standing, lifetime, deadline, margin, support } = values;
   if (!title) throw new Error('The question cannot be blank');
-  const options = { subject, standing: Boolean(standing), lifetime: Number(lifetime), deadline: Number(deadline), min_margin: Number(margin) };
+  const options = {
+    subject, standing: Boolean(standing), lifetime: Number(lifetime), deadline: Number(deadline), min_margin: Number(margin), min_support: Number(support),
+  };
   const chosen = Object.fromEntries(Object.entries(options).filter(([, value]) => value));
   const { question, exists, ack } = readAsked(await post('/v1/questions', { title, ...askAnswers(values), ...chosen }));
   const link = html('a', { href: `#/questions/${question}` }, 'Open it');
@@ -42,7 +44,9 @@ const askOptions = () => folded('More options',
   onlyIf('standing', 'on', field('Evidence expires after', select('lifetime', { 0: 'Never', ...PERIODS }))),
   field('Deadline', select('deadline', { 0: 'None', ...PERIODS })),
   field('Required margin', input('margin', { type: 'number', min: 1, max: 256, placeholder: 'The group’s default' }),
-    'No verdict until it would take at least this many liars to change it.'));
+    'No verdict until it would take at least this many liars to change it.'),
+  field('Required support', input('support', { type: 'number', min: 1, max: 256, placeholder: 'None' }),
+    'With 3, a verdict must hold even if any two members’ reports are thrown out.'));
 
 const askForm = () => form('Ask the group', submitAsk,
   field('Question', input('title', { required: true, maxlength: 512, placeholder: 'Is login-harbor.example malicious?' })),

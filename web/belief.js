@@ -27,8 +27,9 @@ export function answerOf(question) {
 }
 
 /** @param {Question} question */
-export function statusChip({ status, finality, standing }) {
+export function statusChip({ status, finality, standing, disputed }) {
   const chip = (tone, label) => html('span', { class: `chip ${tone}` }, label);
+  if (disputed) return chip('warn', 'Disputed');
   if (status === 'open') return chip('open', standing?.since_us > 0 ? 'Lapsed' : 'Open');
   if (finality === 'provisional') return chip('warn', 'Provisional');
   return status === 'decided' ? chip('good', 'Decided') : chip('', 'Undecided');

@@ -1,5 +1,5 @@
 // What surrounds every view: navigation, the state of the connection, and warnings about the group.
-import { button, byId, hint, html, render, theirs } from './dom.js';
+import { button, byId, hint, html, render, theirList, theirs } from './dom.js';
 import { sentence, timeOf } from './format.js';
 import { group, nameOf } from './group.js';
 import { openSignIn, session, signOut } from './session.js';
@@ -37,7 +37,8 @@ function groupNotices(tab) {
     threshold !== base && notice('warn', html('strong', {}, 'The network is partitioned. '),
       `New verdicts stay provisional until ${threshold} of the members have signed, instead of the usual ${base}.`, link()),
     causes.length > 0 && notice('warn', html('strong', {}, 'This member reports a problem. '),
-      causes.map(({ detail }) => sentence(detail)).join(' '), link()),
+      causes.map(({ detail, cause, members }, i) => [i > 0 && ' ', sentence(detail),
+        cause === 'objections' && members && [' Objecting: ', theirList(members.map(nameOf)), '.']]), link()),
   ];
 }
 

@@ -6,6 +6,7 @@ const HYPOTHESES_MAX = 64;
 const BATCHES_MAX = 640;
 const NOTES_MAX = 64;
 const PAGE_MAX = 1000;
+const PROPOSALS_MAX = 8 * MEMBERS_MAX;
 
 /** Takes a value and the name of its field; returns what is kept, or throws.
  *  @template T
@@ -51,10 +52,16 @@ const interval = object({ members: count, low: maybe(number), high: maybe(number
 const decimal = like(/^-?\d{1,20}(\.\d{1,15})?$/);
 const range = object({ members: count, low: maybe(decimal), high: maybe(decimal) });
 
+const topicName = like(/^[a-z][a-z0-9-]{0,31}$/);
+const terms = object({
+  prior: posterior, prior_quanta: logs, cap: number, rho: share, decide_at: number, min_margin: count, min_support: count, min_contributors: count,
+  window: number, deadline: number,
+});
+
 const belief = object({
   question: questionId, title: text, subject: maybe(text), asker: maybe(text), mode: oneOf('pool', 'panel', 'number'),
   status, finality: oneOf('local', 'committed', 'provisional', 'final'), outcome: maybe(text),
-  family: maybe(text), canary: maybe(text),
+  family: maybe(text), canary: maybe(text), topic: maybe(topicName), terms: maybe(terms), support: maybe(count), disputed: isTrue,
   calibrated: maybe(object({ label: text, probability: share, decided: isTrue, version: count })),
   standing: maybe(object({ closed: isTrue, lifetime: maybe(number), since_us: count })),
   number: maybe(object({ unit: maybe(text), tolerance: decimal, value: maybe(decimal), ranges: maybe(object({ live: range, safe: range })) })),
@@ -79,6 +86,30 @@ export const readQuestions = object({
   counts: object({ open: count, decided: count, undecided: count }),
 });
 
+const topicFields = {
+  topic: topicName, hypotheses: listOf(text, HYPOTHESES_MAX), mode: text, lifetime: number, terms, warning: maybe(text),
+  marking: oneOf('green', 'amber', 'amber+strict', 'red'),
+};
+/** `wanted` is null for a proposal to end the topic. @param {any} value */
+const proposal = (value) => ({
+  ...object({ proposal: questionId, topic: topicName, votes: listOf(text, MEMBERS_MAX), needed: count })(value),
+  wanted: value.end === true ? null : object(topicFields)(value),
+});
+
+export const readTopics = object({
+  topics: listOf(object({ ...topicFields, subjects: count, listed: count, disputed: count }), PAGE_MAX), proposals: listOf(proposal, PROPOSALS_MAX),
+});
+
+const foundFields = {
+  subject: text, question: questionId, standing: oneOf('listed', 'disputed', 'cleared', 'open', 'unknown'), probability: maybe(share), support: count,
+};
+
+export const readLookup = object({ subjects: listOf(object({ ...foundFields, networks: listOf(object(foundFields), PAGE_MAX) }), 1) });
+
+export const readOverlap = object({
+  sources: listOf(object({ name: text, entries: count, alone: count, closest: maybe(text), in_closest: count, copy: isTrue }), MEMBERS_MAX),
+});
+
 export const readEvidence = object({
   evidence: listOf(object({
     member: count, name: text, kind: oneOf('tell', 'retract'), observation: text, executed: isTrue, wall_us: number,
@@ -95,7 +126,7 @@ export const readStatus = object({
   member: count, name: text, chain: like(/^[0-9a-f]{64}$/), epoch: count, height: count, final_height: count,
   peers: perMember({ heard_ms_ago: maybe(number), trouble: maybe(text) }),
   lanes: perMember({ seq: count, committed_seq: count, forked: isTrue, sealed: isTrue }), unreachable: perMember({}),
-  threshold: text, base_threshold: text, apart: count, provisional: count, causes: listOf(object({ detail: text }), NOTES_MAX),
+  threshold: text, base_threshold: text, apart: count, provisional: count, causes: listOf(object({ detail: text, cause: maybe(text), members: maybe(perMember({})) }), NOTES_MAX),
 });
 
 export const readMembers = object({
@@ -136,3 +167,6 @@ export function readBatches(value) {
 /** @typedef {ReturnType<typeof readMembers>['members'][0]} Member */
 /** @typedef {ReturnType<typeof readProofs>['proofs'][0]} Proof */
 /** @typedef {ReturnType<typeof batch>} Batch */
+/** @typedef {ReturnType<typeof terms>} Terms */
+/** @typedef {ReturnType<typeof readTopics>['topics'][0]} Topic */
+/** @typedef {ReturnType<typeof proposal>} Proposal */

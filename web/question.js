@@ -10,6 +10,7 @@ import { readHistory, readQuestion } from './model.js';
 import { readJson } from './net.js';
 import { Reports } from './reports.js';
 import { tellCard } from './tell.js';
+import { supportOf, termsFacts, termsOrigin, topicLink } from './terms.js';
 
 /** @import { Point, Question } from './model.js' */
 
@@ -18,20 +19,22 @@ const MODES = { pool: 'Each member has its own (pool)', panel: 'Members assess t
 /** @param {Question} question */
 const questionHead = (question) => [
   html('h1', {}, theirs(question.title)),
-  html('p', { class: 'actions soft' }, statusChip(question), question.subject && html('span', {}, 'About ', theirs(question.subject)),
+  html('p', { class: 'actions soft' }, statusChip(question),
+    question.subject && question.subject !== question.title && html('span', {}, 'About ', theirs(question.subject)),
+    question.topic && html('span', {}, 'In ', topicLink(question.topic)),
     question.asker && html('span', {}, 'Asked by ', theirs(question.asker))),
   forgeryWarning(question),
 ];
 
 const questionNotFound = () => html('div', { class: 'empty' }, html('h1', {}, 'Question not found'),
-  hint('The link may belong to another group. A question that was just asked appears here once the group accepts it.'));
+  hint('The link may belong to another group, or to a subject that nobody reports on any more. A question that was just asked appears here once the group accepts it.'));
 
 /** @type {(question: Question, reports: Reports) => HTMLElement} */
 const answerCard = (question, reports) => card('belief', 'The group’s answer',
   html('p', { class: 'headline' }, html('span', {}, answerOf(question)),
     hasLeader(question) && html('small', {}, `${probability(question.posterior[question.top])} likely`)),
   question.number ? numberScale(question, reports.readings(question)) : posteriorBars(question),
-  flipMargin(question), html('p', { class: 'notice' }, calibratedLabel(question)),
+  supportOf(question), flipMargin(question), html('p', { class: 'notice' }, calibratedLabel(question)),
   whatIsMissing(question), uncounted(question), basisOf(question));
 
 /** @param {Question} question */
@@ -83,7 +86,7 @@ export function questionView(id) {
       render(answer, answerCard(question, reports));
       render(certificate, certificateCard(question));
       render(record, historyCard(question, points), reports.card(question));
-      render(details, detailsCard(question));
+      render(details, question.terms && card('terms', 'Terms', termsFacts(question.terms, question), termsOrigin(question)), detailsCard(question));
       tell.draw(question, reports.all);
     },
   };

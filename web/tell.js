@@ -1,4 +1,4 @@
-// Adding evidence to a question, in the name of the member that serves the page.
+// Adding evidence to a question or a topic, in the name of the member that serves the page.
 import { card, folded, hint, html, render, theirList, theirs } from './dom.js';
 import { choice, choices, field, form, input, onlyIf, select } from './form.js';
 import { group, nameOf, want } from './group.js';
@@ -8,22 +8,25 @@ import { mayWrite, signInPrompt } from './session.js';
 
 /** @import { Question, Report } from './model.js' */
 /** @import { Values } from './form.js' */
+/** A question, or a topic, for which the form asks for the subject.
+ *  @typedef {Pick<Question, 'hypotheses' | 'isOpen' | 'topic'> & Partial<Pick<Question, 'question' | 'subject' | 'number'>> & {mode: string}} Target */
 
 const SUGGESTIONS_MAX = 20;
 const STRENGTHS = { 2: 'Weak: 2 to 1', 4: 'Moderate: 4 to 1', 10: 'Strong: 10 to 1', 100: 'Very strong: 100 to 1', 1000: 'Overwhelming: 1,000 to 1' };
 
-/** @type {(question: Question, values: Values) => object} */
+/** @type {(question: Target, values: Values) => object} */
 function tellClaim({ number, hypotheses }, { value, loglik, favours, strength }) {
   if (number) return { value };
   if (loglik !== undefined) return { loglik: loglik.split(/[\s,]+/) };
   return { loglik: hypotheses.map((_, i) => (`${i}` === favours ? Math.log(Number(strength)).toFixed(9) : '0')) };
 }
 
-/** @type {(question: Question, values: Values) => Promise<string>} */
+/** @type {(question: Target, values: Values) => Promise<string>} */
 async function submitTell(question, values) {
   if (!values.observation) throw new Error('Give the observation a name');
+  const about = question.topic ? { topic: question.topic, subject: question.subject ?? values.subject } : { question: question.question };
   const { ack, duplicate, warning, refusals } = readWritten(await post('/v1/evidence', {
-    question: question.question, observation: values.observation, content: values.content || undefined, ...tellClaim(question, values),
+    ...about, observation: values.observation, content: values.content || undefined, ...tellClaim(question, values),
   }));
   want('refresh');
   const problem = refusals?.[0]?.detail ?? warning;
@@ -32,7 +35,7 @@ async function submitTell(question, values) {
   return ack === 'committed' || ack === 'final' ? 'Your report was added.' : 'Your report is saved on this member. The group has not accepted it yet.';
 }
 
-/** @param {Question} question */
+/** @param {Target} question */
 const hypothesisFields = ({ hypotheses }) => [
   onlyIf('exact', '',
     choices('What does it point to?', hypotheses.map((name, value) => choice({ name: 'favours', value, required: true }, theirs(name))),
@@ -41,10 +44,11 @@ const hypothesisFields = ({ hypotheses }) => [
   onlyIf('exact', 'on', field('Log-likelihoods', input('loglik', { required: true }), ['In nats, one for each of: ', theirList(hypotheses)])),
 ];
 
-/** @param {Question} question */
+/** @param {Target} question */
 function tellForm(question) {
   const { number, mode } = question;
   return form('Add evidence', (values) => submitTell(question, values),
+    !question.question && field('Subject', input('subject', { required: true, maxlength: 400 }), 'An address, domain, URL or hash, in any spelling.'),
     field('Observation', input('observation', { required: true, maxlength: 128, list: mode !== 'pool' && 'observations' }),
       mode === 'pool' ? 'A short name for what you saw, such as “scan of 1 March”.' : 'Use exactly the same name as the other members. It counts once enough of them report on it.'),
     number ? field(['Value', number.unit && [' in ', theirs(number.unit)]], input('value', { type: 'number', step: 'any', required: true })) : hypothesisFields(question),
@@ -59,7 +63,7 @@ export function tellCard() {
   const element = card('tell', 'Add evidence', intro, suggestions);
   /** @type {HTMLFormElement} */
   let fields;
-  /** @type {(question: Question, reports: Report[]) => void} */
+  /** @type {(question: Target, reports: Report[]) => void} */
   function draw(question, reports) {
     if (question.isOpen) fields ??= element.appendChild(tellForm(question));
     element.hidden = !fields;

@@ -2,6 +2,7 @@
 page_sources = []
 foreach name : ['index.html', 'style.css', 'icon.svg', 'activity.js', 'app.js', 'ask.js', 'belief.js', 'causal.js',
   'certificate.js', 'dom.js', 'form.js', 'format.js', 'frame.js', 'group.js', 'history.js', 'list.js', 'members.js',
+  'terms.js', 'topic.js', 'topics.js',
   'model.js', 'net.js', 'pinning.js', 'question.js', 'reports.js', 'session.js', 'tell.js', 'trie.js', 'trust.js',
   'verify.js']
   page_sources += files('../../web' / name)

@@ -6,4 +6,5 @@ import './page/certificate.mjs';
 import './page/group.mjs';
 import './page/access.mjs';
 import './page/writing.mjs';
+import './page/topics.mjs';
 import './page/connection.mjs';

@@ -7,6 +7,7 @@ const axe = readFileSync(require.resolve('axe-core/axe.min.js'), 'utf8');
 const VIEWS = {
   list: ['#/', '.badge.unpinned'], open: [linkTo('open'), '#reports table'], hostile: [linkTo('hostile'), '#reports table'],
   ask: ['#/ask', '#field-title'], members: ['#/members', '#members'], activity: ['#/activity', '#picked'],
+  topics: ['#/topics', '#topics table'], topic: ['#/topics/threats', '#field-subject'],
 };
 
 for (const [device, viewport, colorScheme] of [['phone', { width: 360, height: 740 }, 'dark'], ['desktop', DESKTOP, 'light']]) {

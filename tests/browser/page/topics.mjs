@@ -1,0 +1,87 @@
+// Topics: look-up, reporting, the list and its certificate, overlap and proposals.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { api, count, downloadAndRun, edit, load, pageTest, press, rewrite, see, shot, signIn, world } from './harness.mjs';
+
+const TOPIC = '#/topics/threats';
+const MARKUP = '<img src=x>';
+const LISTED = [...Array.from({ length: 28 }, (_, i) => `bad-${i}.example`), '192.0.2.0/24', MARKUP];
+
+async function fill() {
+  const report = (subject, llr) => ({ topic: 'threats', subject, observation: 'feed', llr });
+  await Promise.all([2, 3, 4].map((i) => api('evidence?ack=final', LISTED.map((subject) => report(subject, '1.4')), world.peers[i])));
+  await api('evidence?ack=final', report('bad-0.example', '-3'), world.peers[5]);
+}
+
+/** @type {(page: import('playwright-core').Page, subject: string) => Promise<void>} */
+async function lookUp(page, subject) {
+  await page.locator('#field-wanted').fill(subject);
+  await press(page, 'Look up');
+}
+
+pageTest('a topic finds subjects, takes reports, and links to support and terms', async (page) => {
+  await fill();
+  await load(page, TOPIC);
+  await signIn(page);
+  await see(page, '#account', 'Sign out');
+  await lookUp(page, '192.0.2.7');
+  await see(page, '#lookup', /192\.0\.2\.7No reports.*192\.0\.2\.0\/24Listed/);
+  await page.locator('#field-subject').fill('192.0.2[.]7');
+  await page.locator('#field-observation').fill('scan');
+  await page.getByLabel('malicious', { exact: true }).check();
+  await press(page, 'Add evidence');
+  await see(page, '#lookup', '192.0.2.7Not listed');
+  await lookUp(page, MARKUP);
+  await page.getByRole('link', { name: MARKUP }).click();
+  await see(page, '#belief', 'Support 2. This holds even if any one member’s reports are thrown out.');
+  await see(page, '#terms', 'Lead that decides7 to 1');
+  await see(page, '.check.unpinned');
+  await see(page, '#reports table', 'feed');
+  await shot(page, 'subject');
+  await page.locator('#terms a').click();
+  await lookUp(page, 'bad-0.example');
+  await page.getByRole('link', { name: 'bad-0.example' }).click();
+  await see(page, '#belief', 'It would be listed without the members who object');
+  await see(page, '.check.unpinned');
+});
+
+pageTest('a topic gives its list, its overlap and a certificate that a changed entry breaks', async (page) => {
+  await fill();
+  await load(page, TOPIC);
+  await see(page, '#counts', 'Listed29Disputed1');
+  await page.getByLabel('Format', { exact: true }).selectOption('nft');
+  const [file] = await Promise.all([page.waitForEvent('download'), press(page, 'Download the list')]);
+  assert.match(readFileSync(await file.path(), 'utf8'), /threats_v4 \{\n +192\.0\.2\.0\/24,/);
+  await press(page, 'Compare the members');
+  await see(page, '#overlap', 'm3 adds almost nothing to m2');
+  await press(page, 'Verify the list');
+  await see(page, '#certificate', /Signatures are valid.*It lists 29 subjects/);
+  assert.equal((await downloadAndRun(page, 'Download', 'verify')).listed, 29);
+  await shot(page, 'topic');
+  await rewrite(page, 'topics/threats/certificate', (text) => text.replace('bad-7.example', 'bank.example'));
+  await press(page, 'Verify the list');
+  await see(page, '.check.bad');
+  assert.equal(await count(page, '#certificate table'), 0);
+});
+
+pageTest('the topics show a waiting proposal, and the banner names an objector', async (page) => {
+  await api('topics/spam/proposals', { hypotheses: [MARKUP, 'ham'], marking: 'amber', min_support: 9 });
+  await edit(page, 'status', (status) => status.causes.push({ cause: 'objections', detail: 'x', members: [{ member: 5, name: 'm5' }] }));
+  await load(page, '#/topics');
+  await see(page, '.card', /terms for spam.*TLP:AMBER1 of the 6 votes needed: m1.*<img src=x> 50.*Nothing can ever be decided/);
+  await see(page, '#notices', 'Objecting: m5.');
+  await shot(page, 'proposal');
+  await load(page, '#/topics/spam');
+  await see(page, 'h1', 'Topic not found');
+});
+
+pageTest('a question outside any topic shows the support that its asker demanded', async (page) => {
+  await load(page, '#/ask');
+  await signIn(page);
+  await page.locator('#field-title').fill('Is the valve stuck?');
+  await page.getByLabel('Each member has its own').check();
+  await page.getByText('More options').click();
+  await page.getByLabel('Required support').fill('3');
+  await press(page, 'Ask the group');
+  await see(page, '#terms', /Required support3.*Whoever asked chose these/);
+});

@@ -1,0 +1,36 @@
+// The terms of a question or topic, and a verdict's support, in words.
+import { facts, hint, html, theirs } from './dom.js';
+import { durationOf, figure, odds, plural, probability } from './format.js';
+
+/** @import { Question, Terms } from './model.js' */
+
+/** @type {(terms: Terms, about: {hypotheses: string[], mode: string, lifetime?: number, number?: Question['number']}) => HTMLElement} */
+export function termsFacts(terms, { hypotheses, mode, lifetime, number }) {
+  const size = (value) => (number ? theirs(`${value} ${number.unit ?? ''}`.trim()) : odds(value));
+  return facts({
+    'Before any evidence': !number && hypotheses.map((name, i) => [i > 0 && ', ', theirs(name), ` ${probability(terms.prior[i] ?? 0)}`]),
+    [number ? 'Tolerance' : 'Lead that decides']: size(terms.decide_at),
+    'Cap on one member': size(terms.cap),
+    'Assumed correlation': mode === 'pool' && `${terms.rho}`,
+    'Required support': terms.min_support > 0 && figure(terms.min_support),
+    'Required margin': terms.min_margin > 0 && figure(terms.min_margin),
+    'Must report': terms.min_contributors > 0 ? plural(terms.min_contributors, 'member') : 'A quorum',
+    'Evidence counts for': lifetime > 0 && durationOf(lifetime),
+    Window: mode !== 'pool' && terms.window > 0 && durationOf(terms.window),
+    Deadline: terms.deadline > 0 && `After ${durationOf(terms.deadline)}`,
+  });
+}
+
+/** A disputed subject's support is that of a verdict which it does not have. @param {Question} question */
+export function supportOf({ support, disputed }) {
+  if (disputed) return html('p', { class: 'notice warn' }, html('strong', {}, 'Disputed. '), 'It would be listed without the members who object.');
+  if (!support) return null;
+  const whose = support > 2 ? `${support - 1} members’` : 'one member’s';
+  return html('p', {}, html('strong', {}, `Support ${support}. `), `This ${support > 1 ? 'holds even if any' : 'may not hold if'} ${whose} reports are thrown out.`);
+}
+
+/** @param {string} topic */
+export const topicLink = (topic) => html('a', { href: `#/topics/${topic}` }, topic);
+
+/** @param {Question} question */
+export const termsOrigin = ({ topic }) => hint(topic ? ['The group adopted these for ', topicLink(topic), '.'] : 'Whoever asked chose these.');
