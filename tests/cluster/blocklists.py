@@ -1,4 +1,5 @@
 """What the tests of written block lists share."""
+
 import os
 import shutil
 import subprocess

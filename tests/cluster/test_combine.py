@@ -2,6 +2,7 @@
 
 usage: test_combine.py [SEED]
 """
+
 import sys
 import unittest
 from collections import Counter
@@ -9,8 +10,21 @@ from collections import Counter
 from blocklists import CREDIMUS, ListCase, entries
 from cluster import dice
 
-MIXED = ["192.0.2.0/24", "192.0.2.128/25", "192.0.2.1", "192.0.3.0", "198.51.100.7", "2001:db8::/48", "2001:db8::1",
-         "2001:db8:1:0:1:1:1:1", "evil.example", "_x.evil.example", "https://evil.example/a;b", "10.0.0.1", "co.uk"]
+MIXED = [
+    "192.0.2.0/24",
+    "192.0.2.128/25",
+    "192.0.2.1",
+    "192.0.3.0",
+    "198.51.100.7",
+    "2001:db8::/48",
+    "2001:db8::1",
+    "2001:db8:1:0:1:1:1:1",
+    "evil.example",
+    "_x.evil.example",
+    "https://evil.example/a;b",
+    "10.0.0.1",
+    "co.uk",
+]
 
 
 class Combine(ListCase):
@@ -61,8 +75,15 @@ class Combine(ListCase):
     def test_a_mistake_keeps_the_old_file(self) -> None:
         self.write("out", ["old"])
         page = self.write("page", ["<!doctype html>", "<html><h1>502 Bad Gateway</h1></html>"])
-        for status, *options in ((1, page), (1, "missing"), (1, "--allow", page), (1, "--allow", "missing"), (2, "a"),
-                                 (2, "--format", "nft", "--type", "domain"), (2, "--min-support", "0")):
+        for status, *options in (
+            (1, page),
+            (1, "missing"),
+            (1, "--allow", page),
+            (1, "--allow", "missing"),
+            (2, "a"),
+            (2, "--format", "nft", "--type", "domain"),
+            (2, "--min-support", "0"),
+        ):
             self.agreed(MIXED, "-o", "out", *options, expect=status)
             self.assertEqual(self.read("out"), "old\n")
 
@@ -72,7 +93,8 @@ class Combine(ListCase):
         self.write("rules", ["add chain inet credimus own", "add rule inet credimus own ip saddr @threats_v4 drop"])
         full, later, empty, _ = self.in_own_network(
             "nft -c -f full; nft -c -f empty; nft -f full; nft -f rules;"
-            "for file in full next empty; do nft -f $file; nft list ruleset; echo ---; done").split("---")
+            "for file in full next empty; do nft -f $file; nft list ruleset; echo ---; done"
+        ).split("---")
         for element in ("192.0.2.0/24", "192.0.3.0", "2001:db8::/48", "2001:db8:1:0:1:1:1:1"):
             self.assertIn(element, full)
         self.assertIn("elements = { 192.0.2.1 }", later)

@@ -1,4 +1,5 @@
 """A group's list on its way out: the URL, export, overlap, objections, and the script behind the timer."""
+
 import base64
 import json
 import threading
@@ -18,7 +19,9 @@ HOSTILE = ["192.0.2.9 }; flush ruleset; {", 'a.example" CNAME b.example.', "$INC
 
 def fetch(path: str, headers: dict[str, str] | None = None, member: int = 0) -> tuple[int, HTTPMessage, str]:
     connection = cluster.members[member].connection()
-    connection.request("GET", path, headers={"Authorization": f"Bearer {cluster.members[member].token}"} | (headers or {}))
+    connection.request(
+        "GET", path, headers={"Authorization": f"Bearer {cluster.members[member].token}"} | (headers or {})
+    )
     response = connection.getresponse()
     text = response.read().decode()
     connection.close()
@@ -48,6 +51,7 @@ class ListOut(ListCase):
 
     def stand_in(self, answer: Callable[[str], str | None]) -> str:
         """The URL of a server that passes on the first member's answer wherever `answer` gives None."""
+
         class Handler(BaseHTTPRequestHandler):
             def do_GET(self) -> None:
                 status, _, text = fetch(self.path) if (own := answer(self.path)) is None else (200, None, own)
@@ -69,7 +73,9 @@ class ListOut(ListCase):
         for name in ("list", "hosts", "nft", "rpz", "suricata"):
             self.export("--format", name, "-o", name)
             _, headers, text = fetch(f"{self.path}/list?format={name}")
-            verified = self.call(CREDIMUS, "verify", "cert", "--topic", self.topic, "--genesis", cluster.genesis, "--format", name).stdout
+            verified = self.call(
+                CREDIMUS, "verify", "cert", "--topic", self.topic, "--genesis", cluster.genesis, "--format", name
+            ).stdout
             self.assertEqual((self.read(name), verified, headers["Credimus-Marking"]), (text, text, "TLP:AMBER"))
         self.assertEqual(entries(self.read("list")), [HOSTILE[-1], "192.0.2.1", "evil.example"])
         self.assertEqual(entries(self.export("--format", "list", "--type", "text")), sorted(HOSTILE[:3]))
@@ -103,7 +109,9 @@ class ListOut(ListCase):
         for options in (["--disputed"], ["--format", "list", "--undecided"], ["--format", "list", "a.example"]):
             self.export(*options, expect=2)
         for command in (["export"], ["export", "--format", "list"], ["overlap"]):
-            self.assertIn('no topic "typo"', self.call(CREDIMUS, *command, first.directory, "--topic", "typo", expect=1).stderr)
+            self.assertIn(
+                'no topic "typo"', self.call(CREDIMUS, *command, first.directory, "--topic", "typo", expect=1).stderr
+            )
         for text in ("", "<html>\n", "TLP:GREEN\n192.0.2.1\t0\t2\tdecided\n192.0."):
             url = self.stand_in(lambda _, text=text: text)
             self.assertEqual(self.call(CREDIMUS, "export", url, "--format", "list", expect=1).stdout, "")
@@ -147,7 +155,9 @@ class ListOut(ListCase):
         self.assertIn(amber, self.export("--format", "stix"))
         root = "/taxii2/root/"
         (collection,) = first.get(f"{root}collections/")["collections"]
-        cluster.wait_until(lambda: amber in fetch(f"{root}collections/{collection['id']}/objects/")[2], "TAXII has the marking")
+        cluster.wait_until(
+            lambda: amber in fetch(f"{root}collections/{collection['id']}/objects/")[2], "TAXII has the marking"
+        )
         self.assertIn("goes.example", self.export("--format", "csv"))
         self.assertNotIn("goes.example", self.export("--format", "csv", "--min-support", "2"))
         pending = [{"topic": self.topic, "subject": "goes.example", "observation": "feed"}]
@@ -157,8 +167,12 @@ class ListOut(ListCase):
                 first.post("/v1/retract?ack=final", pending.pop())
                 self.report(["later.example"], [0])
 
-        (belief,) = json.loads(cluster.run("export", self.stand_in(retract_meanwhile), "--topic", self.topic))["questions"]
-        self.assertEqual((belief["subject"], belief["marking"], len(belief["certificate_sha256"])), ("stays.example", "amber", 64))
+        (belief,) = json.loads(cluster.run("export", self.stand_in(retract_meanwhile), "--topic", self.topic))[
+            "questions"
+        ]
+        self.assertEqual(
+            (belief["subject"], belief["marking"], len(belief["certificate_sha256"])), ("stays.example", "amber", 64)
+        )
 
     def test_the_timer_only_ever_moves_to_a_newer_valid_list(self) -> None:
         def update(expect: int, *members: str, **settings: str) -> list[str]:
@@ -181,10 +195,14 @@ class ListOut(ListCase):
         url = f"http://{first.config['api']}"
         self.assertEqual(update(1, f"{url},no-such-token"), ["a.example"])
         self.assertEqual(update(1, first.directory, MAX_AGE="0.001"), ["a.example"])
-        self.assertEqual(update(1, first.directory, LOAD='! grep b.example "$LIST" && cp "$LIST" loaded'), ["a.example"])
+        self.assertEqual(
+            update(1, first.directory, LOAD='! grep b.example "$LIST" && cp "$LIST" loaded'), ["a.example"]
+        )
         self.assertEqual(update(0, serving(""), f"{url},{first.directory}/token"), ["a.example", "b.example"])
         self.assertEqual(update(1, old), ["a.example", "b.example"])
-        self.assertEqual(update(0, first.directory, OPTIONS=f"--allow {self.write('ours', ['a.example'])}"), ["b.example"])
+        self.assertEqual(
+            update(0, first.directory, OPTIONS=f"--allow {self.write('ours', ['a.example'])}"), ["b.example"]
+        )
 
 
 with Cluster(4, rules=5) as cluster:

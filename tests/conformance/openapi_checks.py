@@ -11,7 +11,7 @@ from schemathesis import Case, CheckContext, HookContext, Response
 PROSE_ERRORS = {"TOO_FINE", "OVER_ITEM_LIMIT", "WRONG_HYPOTHESES", "WANTS_HYPOTHESES", "BAD_KEY", "NEWER_RULES"}
 PROSE_DETAILS = re.compile(
     r"is blank|^canary: the true|^prior: expected|^subject: expected|^threshold:|^place: expected|needs at least 4"
-    r"|^name: expected 1 to|^does not fit the family"
+    r"|^name: expected 1 to|^does not fit the family|^this format can't hold|^format=entries has"
 )
 DECIMALS = {"rho": 3, "window": 6, "deadline": 6, "lifetime": 6}
 
@@ -50,7 +50,9 @@ def allowed_is_taken(_context: CheckContext, response: Response, case: Case) -> 
 
 @schemathesis.hook
 def before_call(_context: HookContext, case: Case, kwargs: dict) -> None:
-    """Half of all ids become that of a real question, so that requests get past the 404."""
+    """Half of all ids and topics become real ones, so that requests get past the 404."""
     for place in (case.path_parameters, case.body if case.path != "/v1/close" else None):
         if isinstance(place, dict) and re.fullmatch("[0-7][0-9a-fA-F]{31}", str(place.get("question"))):
             place["question"] = os.environ["QUESTION"]
+        if isinstance(place, dict) and re.fullmatch("[a-m][a-z0-9-]{0,31}", str(place.get("topic"))):
+            place["topic"] = "threats"

@@ -12,7 +12,7 @@ from cluster import Cluster
 
 HERE = pathlib.Path(__file__).resolve().parent
 
-with Cluster(4, rules=3) as cluster:
+with Cluster(4, rules=5) as cluster:
     member = cluster.members[0]
     question = member.ask(title="Rain?", hypotheses=["yes", "no"], mode="panel", family="phishing")
     command = [

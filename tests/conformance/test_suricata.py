@@ -1,4 +1,5 @@
 """Suricata 7 or later loads each type of dataset, and alerts on exactly the listed packets of a capture file."""
+
 import hashlib
 import ipaddress
 import re
@@ -9,8 +10,13 @@ import unittest
 
 from blocklists import ListCase
 
-CONFIGURATION = ["%YAML 1.1", "---", "outputs:", "  - fast: {enabled: yes, filename: fast.log}",
-                 "app-layer: {protocols: {dns: {udp: {enabled: yes}}}}"]
+CONFIGURATION = [
+    "%YAML 1.1",
+    "---",
+    "outputs:",
+    "  - fast: {enabled: yes, filename: fast.log}",
+    "app-layer: {protocols: {dns: {udp: {enabled: yes}}}}",
+]
 RULES = {
     "ip": "ip.src; dataset:isset,ip,type ip,load ip.set",
     "domain": "dns.query; dataset:isset,domain,type string,load domain.set",
@@ -20,12 +26,27 @@ RULES = {
     "email": "dns.query; dataset:isset,email,type string,load email.set",
 }
 URL = "http://a.example/x;y,1"
-LISTED = ["192.0.2.1", "2001:db8::1", "198.51.100.0/24", "evil.example", URL, "0" * 40,
-          hashlib.sha256(b"long.example").hexdigest(), hashlib.md5(b"short.example").hexdigest()]
+LISTED = [
+    "192.0.2.1",
+    "2001:db8::1",
+    "198.51.100.0/24",
+    "evil.example",
+    URL,
+    "0" * 40,
+    hashlib.sha256(b"long.example").hexdigest(),
+    hashlib.md5(b"short.example").hexdigest(),
+]
 # The sender, the name that it asks for, and the rule that must fire. The set of emails is empty.
-QUERIES = [("192.0.2.1", "good.example", "ip"), ("2001:db8::1", "good.example", "ip"), ("192.0.2.10", "good.example", None),
-           ("2001:db8::2", "not-evil.example", None), ("192.0.2.2", "evil.example", "domain"), ("192.0.2.2", URL, "url"),
-           ("192.0.2.2", "long.example", "hash"), ("192.0.2.2", "short.example", "md5")]
+QUERIES = [
+    ("192.0.2.1", "good.example", "ip"),
+    ("2001:db8::1", "good.example", "ip"),
+    ("192.0.2.10", "good.example", None),
+    ("2001:db8::2", "not-evil.example", None),
+    ("192.0.2.2", "evil.example", "domain"),
+    ("192.0.2.2", URL, "url"),
+    ("192.0.2.2", "long.example", "hash"),
+    ("192.0.2.2", "short.example", "md5"),
+]
 FIRST_PORT = 40000
 
 
@@ -46,13 +67,33 @@ class Suricata(ListCase):
     def test_only_listed_packets_raise_alerts(self) -> None:
         for kind in RULES:
             self.agreed(LISTED, "--format", "suricata", "--type", kind, "-o", f"{kind}.set")
-        rules = [f'alert udp any any -> any any (msg:"{kind}"; {RULES[kind]}; sid:{i};)' for i, kind in enumerate(RULES, 1)]
+        rules = [
+            f'alert udp any any -> any any (msg:"{kind}"; {RULES[kind]}; sid:{i};)' for i, kind in enumerate(RULES, 1)
+        ]
         packets = [packet(sender, port, name) for port, (sender, name, _) in enumerate(QUERIES, FIRST_PORT)]
-        (self.folder / "pcap").write_bytes(struct.pack("!IHH4I", 0xA1B2C3D4, 2, 4, 0, 0, 65535, 101) + b"".join(packets))
-        self.call("suricata", "-c", self.write("yaml", CONFIGURATION), "-S", self.write("rules", rules), "-r", "pcap", "-l", ".",
-                  "-k", "none", "--runmode", "single", "--init-errors-fatal")
+        (self.folder / "pcap").write_bytes(
+            struct.pack("!IHH4I", 0xA1B2C3D4, 2, 4, 0, 0, 65535, 101) + b"".join(packets)
+        )
+        self.call(
+            "suricata",
+            "-c",
+            self.write("yaml", CONFIGURATION),
+            "-S",
+            self.write("rules", rules),
+            "-r",
+            "pcap",
+            "-l",
+            ".",
+            "-k",
+            "none",
+            "--runmode",
+            "single",
+            "--init-errors-fatal",
+        )
         alerts = re.findall(r"\] (\w+) \[\*\*\].*:(\d+) ->", self.read("fast.log"))
-        self.assertCountEqual(alerts, [(kind, str(port)) for port, (_, _, kind) in enumerate(QUERIES, FIRST_PORT) if kind])
+        self.assertCountEqual(
+            alerts, [(kind, str(port)) for port, (_, _, kind) in enumerate(QUERIES, FIRST_PORT) if kind]
+        )
 
 
 if shutil.which("suricata") is None:
