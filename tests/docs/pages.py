@@ -8,6 +8,7 @@ BLOCKS = re.compile(r"```(?:sh|python)\n(.*?)```\n(?:\n```text\n(.*?)```\n)?", r
 MARK = "@@ end of a block @@"
 # What differs from run to run, and what stands for it in the comparison.
 VARIES = [
+    (re.compile(r"\t"), "  "),
     (re.compile(r"[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}"), "UUID"),
     (re.compile(r"\b[0-9a-f]{16,64}\b"), "HEX"),
     (re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z"), "TIME"),
