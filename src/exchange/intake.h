@@ -32,6 +32,7 @@ struct intake {
 
     /* What earlier lines have said. */
     struct slice fields; /* Zeek's names of the columns after the type */
+    uint32_t comma_urls; /* lines that are one URL with a comma in it */
     bool is_adblock;
     bool has_other_origin;
     bool is_in_soa;

@@ -42,7 +42,7 @@ static bool adblock_is_fragment(struct slice line) {
     struct address_range range;
     if (range_read(line, &range)) return false;
     for (struct slice rest = line; rest.bytes > 0;) ending = scan_until(&rest, ".");
-    return scan_begins(line, "-_.&?=/:,") || scan_before(line, "^$*|").bytes < line.bytes ||
+    return scan_begins(line, "-_.&?=/:,%") || scan_before(line, "^$*|").bytes < line.bytes ||
            scan_suffix(&line, ".") ||
            (!scan_has(line, "://") &&
             (scan_has(line, "/") || scan_is(ending, "js css gif jpg jpeg png svg swf htm html php asp aspx cgi")));
@@ -55,5 +55,6 @@ enum line_outcome intake_adblock(struct intake *list, struct slice line) {
     }
     if (scan_begins(line, "|@")) return adblock_filter(list, line);
     if (adblock_is_cosmetic(line) && !scan_has(scan_before(line, "#"), "/")) return LINE_NARROWER;
-    return list->is_adblock && !scan_has(line, " ") && adblock_is_fragment(line) ? LINE_NARROWER : LINE_OTHER;
+    return list->is_adblock && !scan_has(scan_before(line, "$"), " ") && adblock_is_fragment(line) ? LINE_NARROWER
+                                                                                                   : LINE_OTHER;
 }

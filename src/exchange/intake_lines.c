@@ -86,6 +86,7 @@ static enum line_outcome intake_columns(struct intake *list, struct slice line) 
 
 static enum line_outcome intake_plain(struct intake *list, struct slice line) {
     enum line_outcome outcome = intake_add_any(list, line, (struct meaning){0});
+    list->comma_urls += outcome == LINE_LISTED && scan_has(line, ",") && !scan_begins(line, "[(");
     if (outcome != LINE_BAD) return outcome;
     /* PeerGuardian's "NAME:FIRST-LAST". */
     const uint8_t *colon = memrchr(line.data, ':', line.bytes);
@@ -159,5 +160,8 @@ enum status exchange_read_list(struct slice text, struct reports *reports, struc
     if (list.status == STATUS_OK && (list.braces > 0 || list.is_in_soa))
         status =
             blame_line(ret_blame, list.entry.line, STATUS_TRUNCATED, "the file is cut off: a bracket is still open");
+    if (list.comma_urls > 1 && list.comma_urls == list.lines[LINE_LISTED])
+        status = blame_line(ret_blame, 0, STATUS_MISSING,
+                            "every URL has a comma, so this looks like a table; add a header such as \"url,note\"");
     return intake_end(&list, status, ret_blame);
 }

@@ -17,7 +17,7 @@ static struct slice sheet_trim(struct slice text) {
     for (;;) {
         size_t bytes = text.bytes;
         if (bytes > 0 && (text.data[0] == ' ' || text.data[0] == '\t')) text = slice_of(text.data + 1, bytes - 1);
-        if (bytes > 1 && memcmp(text.data, "\xc2\xa0", 2) == 0) text = slice_of(text.data + 2, bytes - 2);
+        (void)scan_prefix(&text, "\xc2\xa0");
         if (text.bytes > 0 && strchr(" \t", text.data[text.bytes - 1]) != NULL && text.data[text.bytes - 1] != '\0')
             text.bytes--;
         if (text.bytes > 1 && memcmp(text.data + text.bytes - 2, "\xc2\xa0", 2) == 0) text.bytes -= 2;

@@ -206,6 +206,7 @@ static void what_is_no_list_is_refused_by_its_cause(void **state) {
         {"define bad = { 192.0.2.1,\n", "cut off"},
         {"# nothing today\n", "empty"},
         {"[]", "empty"},
+        {"http://a.example/,phishing\nhttp://b.example/,benign\n", "add a header"},
         {"ip\n192.0.2.1\nFatal error\nin line 3\n", "2 of 3"},
         {"[{\"ip\":\"192.0.2.1\",\"url\":\"https://lab.example/192.0.2.1\"}]", "several"},
         {"ip,to_ids\n192.0.2.1,maybe\n", "to_ids"},
