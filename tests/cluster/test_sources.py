@@ -72,7 +72,6 @@ def earlier_imports_move_into_the_topic_and_can_be_delisted(user: Importer) -> N
     for member in user.cluster.members[:3]:
         user.cluster.run("member", "propose", member.directory, "rules", "5")
     user.cluster.wait_until(lambda: user.member.status()["rules"] == 5, "rules 5")
-    user.member.ask(title="for the first block of the epoch", hypotheses=["a", "b"], mode="pool")
     user.cluster.wait_until(lambda: all(m.get("/v1/topics")["topics"] for m in user.cluster.members), "topics")
     assert user.load("bank.example\nold.example\n", "--ask") == (0, 0)
     assert user.load("own.example\n", "--ask", "--rho", "0") == (0, 0)
