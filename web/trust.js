@@ -106,6 +106,19 @@ const FOR_EVER = 10000n * 366n * 86400n * 1000000n;
 const standingOf = ({ standing }) => standing && {
   closed: standing.closed === 1n, lifetime: standing.lifetime < FOR_EVER ? Number(`${standing.lifetime}e-6`) : null, since_us: Number(standing.sinceUs) };
 
+// The API rounds the prior to eight digits, and cuts times at the largest signed number.
+function hasSameTerms({ terms: shown }, { terms, number }) {
+  if (!shown || !terms) return shown === terms;
+  const scaled = (value, decimals) => Number(`${value < 2n ** 63n ? value : 2n ** 63n - 1n}e-${decimals}`);
+  const decimals = number?.decimals ?? 9;
+  const prior = posteriorOf({ logOdds: terms.prior });
+  return shown.prior.length === prior.length && prior.every((share, i) => Math.abs(share - shown.prior[i]) < 1e-7) && Object.entries({
+    prior_quanta: terms.prior, cap: scaled(terms.cap, decimals), rho: scaled(terms.rho, 3), decide_at: scaled(terms.decideAt, decimals),
+    min_margin: terms.minMargin, min_support: terms.minSupport, min_contributors: terms.minContributors,
+    window: scaled(terms.windowUs, 6), deadline: scaled(terms.deadlineUs, 6),
+  }).every(([name, value]) => `${shown[name]}` === `${value}`);
+}
+
 const STATUSES = ['open', 'decided', 'undecided'];
 
 function contradictions(shown, certified) {
@@ -121,6 +134,10 @@ function contradictions(shown, certified) {
     status: [shown.status, status],
     outcome: [shown.outcome, status === 'decided' ? top : null],
     'flip margin': [shown.flip_margin, Number(certified.flipMargin)],
+    support: [`${shown.support}`, `${certified.support}`],
+    terms: [hasSameTerms(shown, certified), true],
+    topic: [shown.topic, certified.topic],
+    dispute: [shown.disputed, certified.disputed === 1n],
     contributors: [shown.contributors, Number(certified.contributors)],
     'log-odds': [shown.log_odds_quanta.join(' '), certified.logOdds.map(Number).join(' ')],
     intervals: [endsOf(shown.intervals.live, shown.intervals.safe), endsOf(certified.live, certified.safe)],
@@ -135,7 +152,8 @@ const endsOf = (...intervals) => intervals.flatMap(({ members, low, high }) => [
 const rounded = (share) => share.toFixed(6);
 
 function posteriorOf({ logOdds }) {
-  const shares = logOdds.map((odds) => Math.exp(Number(odds) / 1e9));
+  const most = Math.max(...logOdds.map(Number));
+  const shares = logOdds.map((odds) => Math.exp((Number(odds) - most) / 1e9));
   const sum = shares.reduce((all, share) => all + share, 0);
   return shares.map((share) => share / sum);
 }
