@@ -1,7 +1,6 @@
 /* credimus certificate: fetches the certificate of a question, a closed family or a topic into a file that anyone can
  * verify offline. */
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "base/check.h"
 #include "cmd/client/client.h"
@@ -9,7 +8,6 @@
 #include "cmd/options.h"
 #include "cmd/terminal/output.h"
 #include "exchange/subject.h"
-#include "wire/terms.h"
 
 enum { OPTION_OUTPUT, OPTION_FAMILY, OPTION_TOPIC };
 
@@ -28,23 +26,13 @@ struct certificate_target {
     char path[3 * SUBJECT_BYTES_MAX + TOPIC_NAME_BYTES_MAX + 64];
 };
 
-/* A lone URL is taken as the member. If it was meant as the subject, a malicious site would get the token. */
-static bool certificate_is_ambiguous(const struct invocation *invocation) {
-    const char *usual = getenv(OPTIONS_MEMBER_VARIABLE), *member = invocation->arguments[0];
-    if (invocation->arguments_count > 1 || invocation->url != NULL || !options_is_url(member)) return false;
-    return usual != NULL && usual[0] != '\0' && strcmp(usual, member) != 0;
-}
-
 static int certificate_aim_at_topic(const struct invocation *invocation, struct certificate_target *target) {
     bool has_subject = invocation->arguments_count > 1;
     target->kind = "topic";
     target->name = option_text(invocation, OPTION_TOPIC, "");
-    if (!topic_name_valid(slice_of_text(target->name)))
-        return command_misuse(invocation, "\"%s\" is not the name of a topic", target->name);
-    if (certificate_is_ambiguous(invocation))
-        return command_misuse(
-            invocation, "%s could be the member or the subject; name the member before a subject, or with --url",
-            invocation->arguments[0]);
+    int code = options_check_topic(invocation, target->name);
+    if (code == COMMAND_DONE && !has_subject) code = options_check_member(invocation);
+    if (code != COMMAND_DONE) return code;
     int at = snprintf(target->path, sizeof target->path, "/v1/topics/%s/certificate%s", target->name,
                       has_subject ? "?subject=" : "");
     if (!has_subject) return COMMAND_DONE;
