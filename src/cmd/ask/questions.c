@@ -64,7 +64,7 @@ void questions_standing(const json_t *belief, char *ret_text, size_t bytes) {
                    decided != NULL ? screen_cleaned(decided, outcome, sizeof outcome) : "");
 }
 
-struct listing {
+struct questions_listing {
     const struct invocation *invocation;
     struct client *client;
     const struct questions_filter *filter;
@@ -78,7 +78,7 @@ static void print_heading(const struct layout *layout) {
                  (int)layout->standing, "STANDING", "TOP", "MARGIN", "FINALITY");
 }
 
-static void questions_print_row(struct listing *listing, const json_t *belief) {
+static void questions_print_row(struct questions_listing *listing, const json_t *belief) {
     char text[TEXT_BYTES];
     double top = 0;
     const struct layout *layout = &listing->layout;
@@ -118,8 +118,8 @@ static void put_query(const struct questions_filter *filter, char *ret_query, si
 }
 
 /* Passes each page to `take` until the pages run out or it has enough. */
-static int questions_walk_pages(struct listing *listing,
-                                bool (*take)(struct listing *listing, json_t *questions, json_t *list),
+static int questions_walk_pages(struct questions_listing *listing,
+                                bool (*take)(struct questions_listing *listing, json_t *questions, json_t *list),
                                 json_t *list) {
     char query[3 * TITLE_BYTES_MAX + 256], path[sizeof query + 96], cursor[64] = "";
     put_query(listing->filter, query, sizeof query);
@@ -135,14 +135,14 @@ static int questions_walk_pages(struct listing *listing,
     }
 }
 
-static bool questions_take_rows(struct listing *listing, json_t *questions, json_t *list) {
+static bool questions_take_rows(struct questions_listing *listing, json_t *questions, json_t *list) {
     (void)list;
     for (size_t i = 0; i < json_array_size(questions); i++)
         questions_print_row(listing, json_array_get(questions, i));
     return ferror(stdout) == 0;
 }
 
-static bool questions_take_list(struct listing *listing, json_t *questions, json_t *list) {
+static bool questions_take_list(struct questions_listing *listing, json_t *questions, json_t *list) {
     uint64_t limit = listing->filter->limit;
     for (size_t i = 0; i < json_array_size(questions) && (limit == 0 || json_array_size(list) < limit); i++)
         MUST(json_array_append(list, json_array_get(questions, i)));
@@ -159,7 +159,7 @@ static void questions_reverse(json_t *list) {
     }
 }
 
-static int show_list(struct listing *listing) {
+static int show_list(struct questions_listing *listing) {
     json_t *list = json_array();
     int code = questions_walk_pages(listing, questions_take_list, list);
     if (listing->filter->limit > 0 && listing->filter->order == NULL) questions_reverse(list);
@@ -183,7 +183,7 @@ int questions_count_members(struct client *client, uint32_t *ret_members) {
 
 int questions_show(const struct invocation *invocation, struct client *client,
                    const struct questions_filter *filter) {
-    struct listing listing = {invocation, client, filter, layout_of(screen_width()), 0, 0};
+    struct questions_listing listing = {invocation, client, filter, layout_of(screen_width()), 0, 0};
     int code = questions_count_members(client, &listing.members);
     if (code != COMMAND_DONE) return code;
     if (!invocation->json && !filter->ids) pager_begin();

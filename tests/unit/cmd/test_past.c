@@ -90,15 +90,13 @@ static void voices_count_what_stands(void **state) {
 
 static void a_report_that_moved_is_found_where_it_was(void **state) {
     char found[33];
-    struct past_report report;
     (void)state;
     struct past *past = open_past(&chain);
     past_test_note(past, "e", 1, true, PAST_NEVER);
     past_set_question(past, slice_of_text("north.example"), question);
-    assert_false(past_find_elsewhere(past, slice_of_text("e"), slice_of_text("north.example"), "", found, &report));
-    assert_false(
-        past_find_elsewhere(past, slice_of_text("e"), slice_of_text("south.example"), question, found, &report));
-    assert_true(past_find_elsewhere(past, slice_of_text("e"), slice_of_text("south.example"), "", found, &report));
+    assert_false(past_find_elsewhere(past, slice_of_text("e"), slice_of_text("north.example"), "", found));
+    assert_false(past_find_elsewhere(past, slice_of_text("e"), slice_of_text("south.example"), question, found));
+    assert_true(past_find_elsewhere(past, slice_of_text("e"), slice_of_text("south.example"), "", found));
     assert_string_equal(found, question);
     past_close(past);
 }

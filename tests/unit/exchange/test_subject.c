@@ -3,13 +3,13 @@
 
 #include "text_source.h"
 
-struct row {
+struct subject_test_row {
     const char *written;
     enum subject_kind kind;
     const char *text;
 };
 
-static void subject_test_check(const struct row *row) {
+static void subject_test_check(const struct subject_test_row *row) {
     struct subject subject;
     struct subject again;
     subject_of(slice_of_text(row->written), &subject);
@@ -20,13 +20,13 @@ static void subject_test_check(const struct row *row) {
         fail_msg("%s: its own text becomes %s \"%s\"", row->text, subject_kind_name(again.kind), again.text);
 }
 
-static void check_all(const struct row *rows, size_t count) {
+static void check_all(const struct subject_test_row *rows, size_t count) {
     for (size_t i = 0; i < count; i++) subject_test_check(&rows[i]);
 }
 #define CHECK_ALL(rows) check_all(rows, sizeof(rows) / sizeof((rows)[0]))
 
 static void spellings_of_a_domain_are_one(void **state) {
-    static const struct row rows[] = {
+    static const struct subject_test_row rows[] = {
         {"Login-Harbor.Example", SUBJECT_DOMAIN, "login-harbor.example"},
         {"login-harbor.example.", SUBJECT_DOMAIN, "login-harbor.example"},
         {" login-harbor.example\t", SUBJECT_DOMAIN, "login-harbor.example"},
@@ -47,7 +47,7 @@ static void spellings_of_a_domain_are_one(void **state) {
 }
 
 static void addresses_and_networks_have_one_spelling(void **state) {
-    static const struct row rows[] = {
+    static const struct subject_test_row rows[] = {
         {"198.51.100.7", SUBJECT_ADDRESS, "198.51.100.7"},
         {"198.51.100.7:443", SUBJECT_ADDRESS, "198.51.100.7"},
         {"198.51.100.7/32", SUBJECT_ADDRESS, "198.51.100.7"},
@@ -72,7 +72,7 @@ static void addresses_and_networks_have_one_spelling(void **state) {
 }
 
 static void urls_are_equal_as_the_standard_says(void **state) {
-    static const struct row rows[] = {
+    static const struct subject_test_row rows[] = {
         {"HTTP://Shop.Example", SUBJECT_URL, "http://shop.example/"},
         {"http://shop.example:80/", SUBJECT_URL, "http://shop.example/"},
         {"http://shop.example:0080/", SUBJECT_URL, "http://shop.example/"},
@@ -94,7 +94,7 @@ static void urls_are_equal_as_the_standard_says(void **state) {
 }
 
 static void addresses_of_people_and_hashes_of_files_too(void **state) {
-    static const struct row rows[] = {
+    static const struct subject_test_row rows[] = {
         {"Billing@Shop.Example", SUBJECT_EMAIL, "billing@shop.example"},
         {"mailto:billing@shop.example", SUBJECT_EMAIL, "billing@shop.example"},
         {"billing[@]shop[.]example", SUBJECT_EMAIL, "billing@shop.example"},
@@ -111,7 +111,7 @@ static void addresses_of_people_and_hashes_of_files_too(void **state) {
 }
 
 static void patterns_that_say_more_stay_patterns_in_one_spelling(void **state) {
-    static const struct row rows[] = {
+    static const struct subject_test_row rows[] = {
         {"[domain-name:value='A.example'or domain-name:value = 'b.example']", SUBJECT_PATTERN,
          "[domain-name:value = 'a.example' OR domain-name:value = 'b.example']"},
         {"[file:name = 'README.md']", SUBJECT_PATTERN, "[file:name = 'README.md']"},
@@ -135,7 +135,7 @@ static void patterns_that_say_more_stay_patterns_in_one_spelling(void **state) {
 }
 
 static void any_other_text_stays_as_it_is(void **state) {
-    static const struct row rows[] = {
+    static const struct subject_test_row rows[] = {
         {"Is the lift stuck?", SUBJECT_TEXT, "Is the lift stuck?"},
         {"Patch 52", SUBJECT_TEXT, "Patch 52"},
         {"  Zu\xcc\x88rich/4 ", SUBJECT_TEXT, "Z\xc3\xbcrich/4"},
@@ -162,7 +162,7 @@ static void long_texts_that_end_differently_stay_apart(void **state) {
     assert_int_equal(first.kind, SUBJECT_TEXT);
     assert_true(first.bytes <= SUBJECT_BYTES_MAX && first.bytes == strlen(first.text));
     assert_string_not_equal(first.text, second.text);
-    subject_test_check(&(struct row){first.text, SUBJECT_TEXT, first.text});
+    subject_test_check(&(struct subject_test_row){first.text, SUBJECT_TEXT, first.text});
 }
 
 static void a_subject_becomes_a_pattern_and_comes_back(void **state) {
@@ -186,7 +186,7 @@ static void a_subject_becomes_a_pattern_and_comes_back(void **state) {
         subject_of(slice_of_text(rows[i][0]), &subject);
         assert_int_equal(subject_pattern(&subject, pattern), strlen(rows[i][1]));
         assert_string_equal(pattern, rows[i][1]);
-        if (pattern[0] != '\0') subject_test_check(&(struct row){pattern, subject.kind, subject.text});
+        if (pattern[0] != '\0') subject_test_check(&(struct subject_test_row){pattern, subject.kind, subject.text});
     }
 }
 
