@@ -26,7 +26,17 @@
     X(QUORUM_OF_LAST_EPOCH, quorum_of_last_epoch)                                                                    \
     X(UNAVAILABLE_BLOCK_FINALIZED, unavailable_block_finalized)                                                      \
     X(RESERVED_VIEW_USED_AGAIN, reserved_view_used_again)                                                            \
-    X(VOTES_TOO_EARLY_AFTER_AMNESIA, votes_too_early_after_amnesia)
+    X(VOTES_TOO_EARLY_AFTER_AMNESIA, votes_too_early_after_amnesia)                                                  \
+    X(RIVAL_AT_START_OF_LIFE, rival_at_start_of_life)                                                                \
+    X(UNVERIFIED_BYTES_RELAYED, unverified_bytes_relayed)                                                            \
+    X(FUTURE_DEP_WAIVED, future_dep_waived)                                                                          \
+    X(OLD_DEP_JUDGED_BY_LEDGER, old_dep_judged_by_ledger)                                                            \
+    X(RENEWAL_OUTLIVES_KEY, renewal_outlives_key)                                                                    \
+    X(PROOF_OUTSIDE_KEY_RANGE, proof_outside_key_range)                                                              \
+    X(LEAVER_NOT_HEARD, leaver_not_heard)                                                                            \
+    X(STRIPPED_CONTENTS_NOT_FETCHED, stripped_contents_not_fetched)                                                  \
+    X(MEDIAN_BLOCK_TIME, median_block_time)                                                                          \
+    X(ATTESTED_IN_OTHER_WORDS, attested_in_other_words)
 
 #define PLANTED_BUG_VALUE(NAME, name) PLANTED_BUG_##NAME,
 enum planted_bug { PLANTED_BUG_NONE, PLANTED_BUGS(PLANTED_BUG_VALUE) PLANTED_BUG_COUNT };

@@ -15,8 +15,10 @@ enum { POOL_CLASSES = 48 };
 struct pool {
     uint8_t *region;
     size_t capacity;
-    size_t used;              /* high-water mark of the region, bytes */
-    size_t live;              /* bytes handed out and not given back, rounded */
+    size_t used; /* high-water mark of the region, bytes */
+    size_t live; /* bytes handed out and not given back, rounded */
+    /* Keys the hash tables that grow in it, so that nobody can choose names that collide. Borrowed; NULL: a known key. */
+    const struct hash *table_key;
     void *free[POOL_CLASSES]; /* lists of pieces given back, by class */
 };
 

@@ -27,6 +27,9 @@ enum {
     RULES_REPORTS_LEAD = 5,  /* an asker's prior can't decide against the reports */
     RULES_FEW_PENALTIES = 5, /* all penalties without proof fall on fewer than a third, and leave each a fifth */
     RULES_TOPICS = 5,        /* terms that a quorum adopts, with their subjects and lists under tries */
+
+    RULES_LATEST_DATE = 5, /* block time is the latest date in the block, which one member cannot hold back */
+    RULES_SHARED_WORK = 5, /* each member has a share of the families, and of a block's work */
 };
 
 /* Whether this release supports them. */

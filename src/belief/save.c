@@ -7,7 +7,7 @@
 #include "base/check.h"
 
 OUTLET_COVERS(struct question_parameters, 8 + 8 * HYPOTHESES_MAX + 64);
-OUTLET_COVERS(struct table, 48);
+OUTLET_COVERS(struct table, 56);
 OUTLET_COVERS(struct expiry_queue, 12);
 OUTLET_COVERS(struct wait, 16);
 OUTLET_COVERS(struct panel, 3 * sizeof(void *) + 8 + sizeof(void *) + 8 + 2 * sizeof(struct member_set) +

@@ -5,6 +5,7 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "base/probe.h"
+#include "crypto/short_hash.h"
 
 enum { CHUNK_ENTRIES = 16, SLOTS_FIRST = 16, CHUNKS_FIRST = 4, PIECE_BYTES_MAX = 1 << 26 };
 
@@ -125,11 +126,12 @@ static uint64_t table_fold_half(const uint8_t bytes[HASH_BYTES / 2]) {
     return table_fold(a, b);
 }
 
-/* Mixes the whole key into 32 bits. The order of the bytes in a word differs between machines; only the layout of the
- * index depends on it. */
-static uint32_t key_hash(const struct hash *observation, uint32_t member) {
-    return (uint32_t)table_fold(table_fold_half(observation->bytes) ^ member,
-                                table_fold_half(observation->bytes + HASH_BYTES / 2));
+/* Observations are hashes, so many cannot be made to share the 64 bits that are keyed. The result differs between
+ * members; only the layout of the index depends on it. */
+static uint32_t key_hash(const struct table *table, const struct hash *observation, uint32_t member) {
+    uint64_t folded = table_fold(table_fold_half(observation->bytes) ^ member,
+                                 table_fold_half(observation->bytes + HASH_BYTES / 2));
+    return (uint32_t)short_hash(table->key, slice_of(&folded, sizeof folded));
 }
 
 struct table_entry *table_entry(const struct table *table, uint32_t number) {
@@ -141,7 +143,7 @@ struct table_entry *table_entry(const struct table *table, uint32_t number) {
 
 uint32_t table_find(const struct table *table, const struct hash *observation, uint32_t member) {
     if (table->slot_count == 0) return TABLE_NONE;
-    uint32_t hash = key_hash(observation, member);
+    uint32_t hash = key_hash(table, observation, member);
     uint32_t mask = table->slot_count - 1;
     table_fetch_cluster(table, hash);
     for (uint32_t at = hash & mask; table->slots[at] != 0; at = (at + 1) & mask) {
@@ -158,8 +160,8 @@ static struct probe_table table_index(const struct table *table) {
 }
 
 /* What the index holds for an entry. */
-static uint64_t table_slot_of(const struct table_entry *entry, uint32_t number) {
-    return (uint64_t)key_hash(&entry->observation, entry->member) << 32 | (number + 1);
+static uint64_t table_slot_of(const struct table *table, const struct table_entry *entry, uint32_t number) {
+    return (uint64_t)key_hash(table, &entry->observation, entry->member) << 32 | (number + 1);
 }
 
 static enum status grow_slots(struct table *table, struct holder holder) {
@@ -170,6 +172,7 @@ static enum status grow_slots(struct table *table, struct holder holder) {
         (void)table_fetch_slot(table, at);
     probe_copy_all(table_index(table), (struct probe_table){slots, wider, 1});
     holder_give(holder, table->slots, table->slot_count * sizeof *table->slots);
+    if (table->slot_count == 0) table->key = holder.pool->table_key;
     table->slots = slots;
     table->slot_count = wider;
     return STATUS_OK;
@@ -184,6 +187,7 @@ enum status table_expect(struct table *table, struct holder holder, uint32_t cou
     table->slots = holder_take(holder, slots * sizeof *table->slots);
     if (table->slots == NULL) return STATUS_STATE_FULL;
     table->slot_count = (uint32_t)slots;
+    table->key = holder.pool->table_key;
     return STATUS_OK;
 }
 
@@ -191,7 +195,7 @@ void table_foresee(const struct table *table, const uint8_t observation[HASH_BYT
     struct hash key;
     if (table->slot_count == 0) return;
     memcpy(key.bytes, observation, HASH_BYTES);
-    size_t home = key_hash(&key, member);
+    size_t home = key_hash(table, &key, member);
     __builtin_prefetch(probe_slot(table_index(table), home));
     __builtin_prefetch(probe_slot(table_index(table), home + 8)); /* a search often runs into the next cache line */
 }
@@ -255,7 +259,7 @@ uint32_t table_add(struct table *table, const struct hash *observation, uint32_t
     struct table_entry *entry = table_entry(table, number);
     entry->observation = *observation;
     entry->member = member;
-    uint64_t slot = table_slot_of(entry, number);
+    uint64_t slot = table_slot_of(table, entry, number);
     table_fetch_cluster(table, (uint32_t)(slot >> 32));
     *probe_find(table_index(table), slot) = slot;
     return number;
@@ -264,7 +268,7 @@ uint32_t table_add(struct table *table, const struct hash *observation, uint32_t
 void table_remove(struct table *table, uint32_t number) {
     struct table_entry *entry = table_entry(table, number);
     CHECK(entry->state != TABLE_FREE);
-    uint64_t slot = table_slot_of(entry, number);
+    uint64_t slot = table_slot_of(table, entry, number);
     table_fetch_cluster(table, (uint32_t)(slot >> 32));
     probe_remove(table_index(table), slot);
     table_free_place(table, number);

@@ -43,6 +43,7 @@ struct table {
     uint32_t chunk_capacity;
     /* Head of the free list, as entry number + 1, linked through `member`; 0 if empty. */
     uint32_t free;
+    const struct hash *key;      /* that of the pool in which it got its first slots */
     struct table_source *source; /* of a clone, otherwise NULL */
 };
 

@@ -4,7 +4,7 @@
 
 #include "base/bytes.h"
 
-/* Keyed by the first half of `key`. */
+/* Keyed by the first half of `key`; NULL stands for zeros. */
 uint64_t short_hash(const struct hash *key, struct slice message);
 
 #endif

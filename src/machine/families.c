@@ -2,6 +2,7 @@
 
 #include "base/check.h"
 #include "calibration/calibration.h"
+#include "crypto/short_hash.h"
 #include "machine/opinions.h"
 
 _Static_assert(sizeof(struct families_family) <= FAMILY_CHARGE, "the charge covers the table");
@@ -55,10 +56,24 @@ static struct slice families_name_of(const struct families_family *family) {
     return slice_of(family->name, family->name_bytes);
 }
 
+/* The family's slot, or the empty one where it would go. */
+static uint32_t families_slot_of(const struct families *families, struct slice name) {
+    uint32_t at = (uint32_t)short_hash(families->key, name) % (2 * FAMILIES_MAX);
+    while (families->slots[at] != 0 &&
+           !slice_equal(families_name_of(&families->families[families->slots[at] - 1]), name))
+        at = (at + 1) % (2 * FAMILIES_MAX);
+    return at;
+}
+
 uint32_t families_find(const struct families *families, struct slice name) {
-    for (uint32_t i = 0; i < families->count; i++)
-        if (slice_equal(families_name_of(&families->families[i]), name)) return i;
-    return FAMILIES_NONE;
+    uint32_t found = families->slots[families_slot_of(families, name)];
+    return found > 0 ? found - 1 : FAMILIES_NONE;
+}
+
+enum status families_check_share(const struct families *families, uint32_t member, struct slice name) {
+    bool has_room =
+        families->count < FAMILIES_MAX / 2 || families->owned[member] < FAMILIES_MAX / 2 / families->members;
+    return has_room || families_find(families, name) != FAMILIES_NONE ? STATUS_OK : STATUS_STATE_FULL;
 }
 
 static size_t result_bytes(uint32_t hypotheses) { return 2 + 2 * (size_t)hypotheses; }
@@ -96,6 +111,8 @@ static uint32_t families_create(struct families *families, uint32_t member, cons
         .last = FAMILIES_NONE,
     };
     memcpy(family->name, ask->family.data, ask->family.bytes);
+    families->slots[families_slot_of(families, ask->family)] = (uint16_t)(families->count + 1);
+    families->owned[member]++;
     return families->count++;
 }
 
@@ -141,6 +158,17 @@ enum status families_check_close(const struct families *families, uint32_t membe
     return family->is_closing || family->is_closed ? STATUS_FAMILY_CLOSED : STATUS_OK;
 }
 
+/* Even a single question takes a confusion matrix for each member. */
+static uint32_t families_cells(const struct families *families, const struct families_family *family) {
+    enum { MATRIX_PASSES = 3, LEAST_CELLS = 1024 };
+    return LEAST_CELLS +
+           families->members * family->hypotheses * (family->questions + MATRIX_PASSES * family->hypotheses);
+}
+
+enum status families_check_work(const struct families *families, uint32_t member) {
+    return families->closing_cells[member] < FAMILY_CELLS_MAX / 4 ? STATUS_OK : STATUS_BUSY;
+}
+
 enum status families_close(struct families *families, struct registry *registry, uint32_t member, struct slice name) {
     TRY(families_check_close(families, member, name));
     struct families_family *family = &families->families[families_find(families, name)];
@@ -149,6 +177,7 @@ enum status families_close(struct families *families, struct registry *registry,
         bitset_set(&registry->touched, q);
     }
     family->is_closing = true;
+    families->closing_cells[member] += families_cells(families, family);
     families->any_closing = true;
     return STATUS_OK;
 }
@@ -283,6 +312,7 @@ bool families_calibrate(struct families *families, uint32_t number, struct regis
     families_run_calibration(families, &input, &result);
     keep_results(family, &result, setting->pool);
     family->is_closing = false;
+    families->closing_cells[family->owner] = 0;
     family->is_closed = true;
     family->version = input.version;
     fill_record(family, &input, &result, setting, ret_record);
@@ -304,7 +334,7 @@ void families_keep_record(struct families_family *family, struct pool *pool, str
 /* Snapshots. */
 
 OUTLET_COVERS(struct families_family, 128);
-OUTLET_COVERS(struct families, 40);
+OUTLET_COVERS(struct families, 48 + 4 * FAMILIES_MAX + 6 * MEMBERS_MAX);
 
 static void save_closed(const struct families_family *family, struct outlet *outlet) {
     outlet_put_u64(outlet, family->leaf);

@@ -48,6 +48,10 @@ struct families {
     uint32_t answers_max; /* capacity of the scratch, in labels */
     void *scratch;        /* labels and canaries, then the memory of the calibration */
     size_t scratch_bytes;
+    const struct hash *key;           /* of the slots */
+    uint16_t slots[2 * FAMILIES_MAX]; /* open addressing by name: number plus 1; 0 is empty */
+    uint16_t owned[MEMBERS_MAX];
+    uint32_t closing_cells[MEMBERS_MAX]; /* the calibration that each member has asked of the running block */
 };
 
 /* Arena bytes that families_init needs for a registry of this capacity. */
@@ -62,6 +66,12 @@ uint64_t families_charge(const struct families *families, const struct item_ask 
 /* Checks that `member` may add this question to its family, which may be new: STATUS_WRONG_FAMILY,
  * STATUS_FAMILY_CLOSED, STATUS_NOT_ALLOWED, STATUS_TOO_MANY. */
 enum status families_check_ask(const struct families *families, uint32_t member, const struct item_ask *ask) MUST_USE;
+/* From RULES_SHARED_WORK on, the second half of the families is kept for the places in equal parts: STATUS_STATE_FULL. */
+enum status families_check_share(const struct families *families, uint32_t member, struct slice name) MUST_USE;
+
+/* From then on, too, a member that has closed enough for one block gets STATUS_BUSY. Its first family always passes. */
+enum status families_check_work(const struct families *families, uint32_t member) MUST_USE;
+
 /* Adds question `index` of the registry, which was asked by `ask`; returns its family. */
 uint32_t families_add(struct families *families, struct registry *registry, uint32_t index, uint32_t member,
                       const struct item_ask *ask);

@@ -7,6 +7,7 @@
 #include "machine/machine.h"
 
 #include "base/check.h"
+#include "base/planted_bug.h"
 #include "codec/cbor.h"
 #include "machine/opinions.h"
 #include "machine/order.h"
@@ -81,6 +82,8 @@ enum status machine_check_ask(const struct machine *machine, const struct settin
                               const struct item_ask *ask) {
     if (registry_is_full(&machine->registry)) return STATUS_STATE_FULL;
     if (ask->family.bytes > 0) TRY(families_check_ask(&machine->families, member, ask));
+    if (ask->family.bytes > 0 && setting->rules >= RULES_SHARED_WORK)
+        TRY(families_check_share(&machine->families, member, ask->family));
     struct setting with_family = *setting;
     with_family.charged += families_charge(&machine->families, ask);
     return entry_check_ask(&with_family, ask);
@@ -169,6 +172,7 @@ static enum status execute_item(struct machine *machine, const struct machine_or
     case ITEM_RECONFIGURE:
         return membership_propose(&machine->membership, origin->member, &item->reconfigure, machine->setting.height);
     case ITEM_CLOSE_FAMILY:
+        if (machine->setting.rules >= RULES_SHARED_WORK) TRY(families_check_work(&machine->families, origin->member));
         return families_close(&machine->families, &machine->registry, origin->member, item->close_family.family);
     case ITEM_TOPIC: return topic_table_propose(&machine->topics, &machine->setting, origin->member, hashed);
     case ITEM_TELL:
@@ -299,6 +303,8 @@ static uint64_t block_time_us(const struct machine *machine, const struct block 
         CHECK(hash_equal(&last[member]->hash, &block->entries[e].hash));
         clocks[e] = (struct order_clock){last[member]->wall_us, machine_weight(machine, member)};
     }
+    if (machine->setting.rules >= RULES_LATEST_DATE && !PLANTED_BUG(MEDIAN_BLOCK_TIME))
+        return order_latest(clocks, block->entries_count, machine->setting.now_us);
     if (!order_median(clocks, block->entries_count, &time_us)) return machine->setting.now_us;
     return num_max_u64(time_us, machine->setting.now_us);
 }

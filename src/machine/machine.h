@@ -31,6 +31,10 @@ size_t machine_bytes(const struct genesis *genesis);
  * machine; it must be zeroed (a fresh mapping is). */
 struct machine *machine_init(void *memory, size_t bytes, const struct genesis *genesis);
 
+/* Keys the hash tables with a secret, so that no member can choose names that collide. No result depends on it. Call it
+ * before the first question is asked or loaded (checked). */
+void machine_key_tables(struct machine *machine, const struct hash *key);
+
 /* One batch that a block newly includes. Everything is borrowed for the time of the call. */
 struct machine_batch {
     uint32_t member;
@@ -70,8 +74,8 @@ struct machine_ports {
 };
 
 /* Executes one block. `batches` are all newly included batches in any order; they are sorted here: topologically by
- * deps, ties by (member, seq). Deps that are not among `batches` are already executed or waived. The block's time is
- * the weighted median of the wall_us of the entries' own batches, never before the previous block's. `ret_checkpoint`
+ * deps, ties by (member, seq). Deps that are not among `batches` are already executed or waived. The block's time
+ * follows from the wall_us of the entries' own batches, and is never before the previous block's. `ret_checkpoint`
  * is what this member must sign. The array is reordered in place. */
 void machine_execute(struct machine *machine, const struct block *block, const struct hash *block_hash,
                      struct machine_batch *batches, size_t batches_count, const struct machine_ports *ports,

@@ -128,3 +128,9 @@ struct machine *machine_init(void *memory, size_t bytes, const struct genesis *g
     init_log(machine);
     return machine;
 }
+
+void machine_key_tables(struct machine *machine, const struct hash *key) {
+    CHECK(machine->registry.count == 0);
+    machine->registry.key = *key;
+    machine->pool.table_key = machine->families.key = &machine->registry.key;
+}

@@ -154,3 +154,9 @@ bool order_median(struct order_clock *clocks, uint32_t count, uint64_t *ret_wall
     }
     CHECK(false);
 }
+
+uint64_t order_latest(const struct order_clock *clocks, uint32_t count, uint64_t least_us) {
+    for (uint32_t i = 0; i < count; i++)
+        if (clocks[i].weight > 0 && clocks[i].wall_us > least_us) least_us = clocks[i].wall_us;
+    return least_us;
+}

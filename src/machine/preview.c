@@ -23,6 +23,7 @@ void machine_preview_begin(struct machine *machine, const struct question_id *id
     preview->is_changed = false;
     preview->id = *id;
     pool_init(&preview->pool, preview->region, preview->region_bytes);
+    preview->pool.table_key = machine->pool.table_key;
     preview->setting = machine->setting;
     preview->setting.pool = &preview->pool;
     /* Detectors must not see uncommitted evidence. */

@@ -2,6 +2,7 @@
 
 #include "base/check.h"
 #include "crypto/merkle.h"
+#include "crypto/short_hash.h"
 
 /* Every byte that an entry takes in these tables is covered by its charge; slots are at most four to an entry. */
 _Static_assert(sizeof(struct question_entry) + 2 * HASH_BYTES + 16 + 16 + 8 + 1 <= ENTRY_CHARGE,
@@ -35,11 +36,8 @@ void registry_init(struct registry *registry, struct arena *arena, uint32_t capa
     merkle_tree_init(&registry->tree, arena_need(arena, merkle_tree_bytes(capacity)), capacity);
 }
 
-/* An id is a truncated hash, so any four of its bytes will do. */
 static uint32_t first_slot(const struct registry *registry, const struct question_id *id) {
-    uint32_t word;
-    memcpy(&word, id->bytes, sizeof word);
-    return word & registry->slot_mask;
+    return (uint32_t)short_hash(&registry->key, slice_of(id->bytes, sizeof id->bytes)) & registry->slot_mask;
 }
 
 /* The slot of the question, or the empty one where it would go. */

@@ -22,6 +22,7 @@ struct registry {
     uint32_t capacity;
     uint32_t *slots; /* open addressing by id: index plus 1; 0 is empty */
     uint32_t slot_mask;
+    struct hash key; /* of this and the machine's other tables; no part of the state */
     struct due due;
     struct bitset touched;
     struct merkle_tree tree;

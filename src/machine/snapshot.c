@@ -13,7 +13,7 @@
 #include "machine/state.h"
 
 OUTLET_COVERS(struct setting, sizeof(struct question_context) + 64);
-OUTLET_COVERS(struct registry, 48 + sizeof(struct due) + sizeof(struct bitset) + sizeof(struct merkle_tree));
+OUTLET_COVERS(struct registry, 80 + sizeof(struct due) + sizeof(struct bitset) + sizeof(struct merkle_tree));
 OUTLET_COVERS(struct machine_asked, 16);
 OUTLET_COVERS(struct machine, sizeof(struct genesis) + sizeof(struct membership) + sizeof(struct pool) +
                                   sizeof(struct setting) + sizeof(struct registry) + sizeof(struct families) +

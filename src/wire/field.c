@@ -51,11 +51,26 @@ bool field_name_valid(struct slice name) {
     return field_text_valid(name, MEMBER_NAME_BYTES_MAX) && note_name_valid(name);
 }
 
+/* By binary insertion, since a question's record is read several times whenever it is touched. */
 bool field_texts_distinct(const struct slice *texts, uint32_t count) {
-    for (uint32_t i = 1; i < count; i++) {
-        for (uint32_t j = 0; j < i; j++) {
-            if (slice_equal(texts[i], texts[j])) return false;
+    uint8_t sorted[HYPOTHESES_MAX];
+    CHECK(count <= HYPOTHESES_MAX);
+    for (uint32_t i = 0; i < count; i++) {
+        uint32_t low = 0, high = i;
+        while (low < high) {
+            uint32_t middle = (low + high) / 2;
+            const struct slice other = texts[sorted[middle]];
+            int order = other.bytes == texts[i].bytes  ? memcmp(other.data, texts[i].data, other.bytes)
+                        : other.bytes < texts[i].bytes ? -1
+                                                       : 1;
+            if (order == 0) return false;
+            if (order < 0)
+                low = middle + 1;
+            else
+                high = middle;
         }
+        memmove(sorted + low + 1, sorted + low, i - low);
+        sorted[low] = (uint8_t)i;
     }
     return true;
 }

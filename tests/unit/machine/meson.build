@@ -1,5 +1,5 @@
 machine_world = files('world.c')
-foreach name : ['execute', 'preview', 'refusals']
+foreach name : ['execute', 'preview', 'refusals', 'shares']
   test(name, executable('test_machine_' + name, 'test_' + name + '.c', machine_world, dependencies: [machine_dep, cmocka]),
     suite: 'machine')
 endforeach

@@ -5,6 +5,7 @@
 
 #include <cmocka.h>
 
+#include "base/rules.h"
 #include "machine/machine.h"
 #include "machine/question_entry.h"
 #include "world.h"
@@ -149,7 +150,7 @@ static void largest_group_then_one_block_decides(void **state) {
     struct prng prng = prng_seeded(1);
     world_block(world, 0, book->count, &prng);
     assert_int_equal(world->refusals_count, 0);
-    assert_int_equal(machine_time_us(world->machine), 1000 + MEMBERS_MAX / 2 - 1);
+    assert_int_equal(machine_time_us(world->machine), 1000 + MEMBERS_MAX - 1);
     assert_int_equal(execute_test_belief_at(world, 0).status, QUESTION_DECIDED);
     assert_int_equal(execute_test_belief_at(world, 0).contributors, MEMBERS_MAX);
     /* The lanes come in the order of their deps, which is against that of the members. */
@@ -306,8 +307,11 @@ static void another_split_into_blocks_then_the_same_belief(void **state) {
 
 static void lanes_disagree_about_time_then_the_median(void **state) {
     (void)state;
-    struct book *book;
-    struct world *world = new_world(4, &book);
+    struct book *book = book_new();
+    struct genesis genesis;
+    world_genesis(4, STATE_BYTES_MIN, &genesis);
+    genesis.rules = RULES_LATEST_DATE - 1;
+    struct world *world = world_new(&genesis, book);
     static const uint64_t walls[] = {500, 900, 700, 100};
     /* The first batch of lane 0 is not its entry in the cut: only the last one counts. */
     book_seal(book, 0, 499, 0, NULL);
