@@ -96,7 +96,7 @@ static bool cut_includes_dep(const struct lanes *lanes, const struct cut *parent
 static bool passes_over(const struct lanes *lanes, const struct cut *cut, const struct tip *dep) {
     const struct cut_life *life = &cut->lives[dep->member];
     if (member_set_has(&cut->sealed, dep->member)) return true;
-    return (dep->seq > life->last && dep->seq <= life->begun) || lanes_skipped(lanes, dep->member, dep->seq);
+    return (dep->seq > life->last && dep->seq <= life->begun) || lanes_bygone(lanes, dep->member, dep->seq);
 }
 
 /* The first dep of `batch` that the cut does not include, or NULL. */

@@ -124,6 +124,8 @@ static void find_rival(const struct lanes *lanes, const struct header *header, c
     const struct lane *lane = &lanes->lanes[header->member];
     struct hash executed;
     if (PLANTED_BUG(FORK_COMPARED_BY_SEQ)) return; /* the same seq, so the same batch */
+    /* No batch is there, only the link to the last one. */
+    if (header->seq == lane->begun && !PLANTED_BUG(RIVAL_AT_START_OF_LIFE)) return;
     if (header->seq <= lane->base.seq) {
         if (executed_hash(lanes, header->member, header->seq, &executed) == STATUS_OK && !hash_equal(&executed, hash))
             *ret_rival = executed;
@@ -179,17 +181,20 @@ static uint64_t last_dep(const struct lanes *lanes, uint32_t owner, const struct
     return lane->base_frontier[member];
 }
 
-/* Whether a dep can never be included, and so is waived: its lane is sealed, a renewal skipped it, or a rival was
- * executed and the seal is imminent. The last case arises on restart, for a batch accepted before the rival was
- * executed. */
-static bool never_comes(const struct lanes *lanes, const struct tip *dep) {
+/* Whether a dep is waived: it is bygone, its lane is sealed, or a rival was executed and the seal is imminent. The last
+ * case arises on restart, for a batch accepted before the rival was executed.
+ *
+ * Honest lanes build on what they accept, so a waiver must last. A seal does not cover the seqs of later keys, except in
+ * what older releases have agreed on. */
+static bool never_comes(const struct lanes *lanes, const struct tip *dep, bool is_agreed) {
     const struct lane *lane = &lanes->lanes[dep->member];
-    return lane->sealed || lanes_skipped(lanes, dep->member, dep->seq) ||
-           (lane->forked && dep->seq <= lane->base.seq);
+    if (lane->sealed)
+        return seq_epoch(dep->seq) <= seq_epoch(lane->base.seq) || is_agreed || PLANTED_BUG(FUTURE_DEP_WAIVED);
+    return lanes_bygone(lanes, dep->member, dep->seq) || (lane->forked && dep->seq <= lane->base.seq);
 }
 
 static enum status check_deps(const struct lanes *lanes, const struct header *header, const struct batch *parent,
-                              struct tip *ret_missing) {
+                              bool is_agreed, struct tip *ret_missing) {
     for (uint32_t i = 0; i < header->deps_count; i++) {
         const struct tip *dep = &header->deps[i];
         if (dep->member >= lanes->members) return STATUS_UNKNOWN_MEMBER;
@@ -197,8 +202,7 @@ static enum status check_deps(const struct lanes *lanes, const struct header *he
     }
     for (uint32_t i = 0; i < header->deps_count; i++) {
         const struct tip *dep = &header->deps[i];
-        if (lanes_holds(lanes, dep->member, dep->seq, &dep->hash)) continue;
-        if (never_comes(lanes, dep)) continue;
+        if (never_comes(lanes, dep, is_agreed) || lanes_holds(lanes, dep->member, dep->seq, &dep->hash)) continue;
         *ret_missing = *dep;
         return STATUS_MISSING;
     }
@@ -258,7 +262,7 @@ enum status lanes_offer(struct lanes *lanes, const struct header *header, const 
     TRY(find_parent(lanes, header, &parent, ret_missing));
     uint64_t parent_wall_us = parent != NULL ? parent->wall_us : lane->base_wall_us;
     if (header->wall_us <= parent_wall_us) return STATUS_CLOCK_BACKWARDS;
-    TRY(check_deps(lanes, header, parent, ret_missing));
+    TRY(check_deps(lanes, header, parent, wall_us == UINT64_MAX, ret_missing));
     if (header->wall_us > wall_us && header->wall_us - wall_us > (uint64_t)CLOCK_AHEAD_MAX_US)
         return STATUS_CLOCK_AHEAD;
     *ret_batch = lanes_insert(lanes, header, hash, parent);
@@ -297,7 +301,7 @@ static bool is_only_begun(const struct lane *lane) {
     return lane->tip == NULL && lane->base.seq != 0 && lane->base.seq == lane->begun;
 }
 
-/* A restarted lane omits its first dep on another lane if that batch is already executed. The first release checks a
+/* Under rules 1, a restarted lane omits its first dep on another lane if that batch is already executed. The first release checks a
  * new owner's deps against the previous owner's, which named nothing newer. */
 static bool goes_without_saying(const struct lane *own, uint32_t member, const struct lane *other) {
     return own->begun > 0 && own->frontier[member] == 0 && other->tip == NULL;
@@ -316,7 +320,7 @@ void lanes_next_header(const struct lanes *lanes, uint32_t self, uint64_t wall_u
         if (i == self || lanes->lanes[i].forked || lanes->lanes[i].sealed) continue;
         struct cut_tip other = lanes_tip(lanes, i);
         if (other.seq <= own->frontier[i] || is_only_begun(&lanes->lanes[i])) continue;
-        if (goes_without_saying(own, i, &lanes->lanes[i])) continue;
+        if (lanes->spares_first_release && goes_without_saying(own, i, &lanes->lanes[i])) continue;
         ret_header->deps[ret_header->deps_count++] = (struct tip){i, other.seq, other.hash};
     }
 }
@@ -346,6 +350,12 @@ bool lanes_skipped(const struct lanes *lanes, uint32_t member, uint64_t seq) {
     struct hash executed;
     if (seq > lanes->lanes[member].base.seq) return false;
     return executed_hash(lanes, member, seq, &executed) == STATUS_NOT_FOUND;
+}
+
+bool lanes_bygone(const struct lanes *lanes, uint32_t member, uint64_t seq) {
+    const struct lane *lane = &lanes->lanes[member];
+    if (PLANTED_BUG(OLD_DEP_JUDGED_BY_LEDGER)) return lanes_skipped(lanes, member, seq);
+    return seq <= lane->begun || (seq <= lane->base.seq && lane->base.seq - seq >= LANE_HISTORY);
 }
 
 void lanes_ack(struct lanes *lanes, uint32_t peer, const struct tip *tip) {

@@ -58,6 +58,7 @@ struct lanes {
     struct lane *lanes;
     struct cut_tip *acked; /* members * members: [peer * members + lane] */
     struct pool pool;
+    bool spares_first_release; /* the group's rules allow members that run it */
     lane_history_read *read;
     void *read_context;
 };
@@ -75,11 +76,10 @@ struct lane_start {
     const uint64_t *frontier; /* per member: the newest batch that the executed ones refer to */
     bool sealed;
 };
-/* Call before offering any batch. A dep on an executed batch whose hash is neither cached (lanes_remember) nor in the
- * ledger is trusted. That is safe: a batch enters a cut only if a quorum holds it, and members that know the hash
- * refuse a false dep. */
+/* Call before offering any batch. An executed batch whose hash is neither cached (lanes_remember) nor in the ledger
+ * counts as held. */
 void lanes_take_up(struct lanes *lanes, uint32_t member, const struct lane_start *start);
-/* Extends that trust to everything executed, after pruning. */
+/* Extends that to everything executed, after pruning. */
 void lanes_forget(struct lanes *lanes);
 /* Withdraws it: the ledger has the full history despite the snapshot. */
 void lanes_recall(struct lanes *lanes);
@@ -96,7 +96,7 @@ void lanes_remember(struct lanes *lanes, uint32_t member, uint64_t seq, const st
  *                              never valid
  *     STATUS_TOO_MANY          too far beyond the base, or too many versions: offer again later
  * When another batch is held or executed at the same position, `ret_rival` is its hash (else zeros): with both headers
- * that is a fork proof. It is set whatever the status is. */
+ * that is a fork proof. It is set whatever the status is. `wall_us` is UINT64_MAX for a batch that is final or was accepted before. */
 enum status lanes_offer(struct lanes *lanes, const struct header *header, const struct hash *hash, uint64_t wall_us,
                         struct batch **ret_batch, struct tip *ret_missing, struct hash *ret_rival) MUST_USE;
 
@@ -135,8 +135,12 @@ void lanes_vacate(struct lanes *lanes, uint32_t member);
  * links to the last executed one. Drops unexecuted batches and clears `forked` and `sealed` (docs/protocol.md 2,
  * 8). */
 void lanes_reopen(struct lanes *lanes, uint32_t member, uint64_t seq);
-/* Whether this position, at or below the lane's base, was skipped by a renewal. A dep on it is ignored. */
+/* Whether this position, at or below the lane's base, was skipped by a renewal. */
 bool lanes_skipped(const struct lanes *lanes, uint32_t member, uint64_t seq);
+
+/* Whether the position is of a former life, or older than the hashes that every snapshot has. Not all members can check a
+ * dep on it, so none does. */
+bool lanes_bygone(const struct lanes *lanes, uint32_t member, uint64_t seq);
 
 /* Records a peer's acknowledged tip. Unknown tips are kept too, as they show whom to ask. */
 void lanes_ack(struct lanes *lanes, uint32_t peer, const struct tip *tip);

@@ -67,11 +67,13 @@ const struct roster *node_link_roster(const struct node *node) {
     return learned->epoch > roster->epoch ? learned : roster;
 }
 
-/* The roster's other members. Those without an address must dial us. */
-static size_t fill_peers(const struct node *node) {
-    const struct roster *roster = node_link_roster(node);
+/* The roster's other members, and one whose handover is incomplete. Those without an address must dial us. */
+static size_t fill_peers(struct node *node) {
+    const struct roster *current = node_link_roster(node), *parting = replica_parting_roster(node->replica);
     size_t count = 0;
-    for (uint32_t i = 0; i < roster->members; i++) {
+    node->is_parting = parting != NULL && roster_heads(parting) > roster_heads(current);
+    for (uint32_t i = 0; i < current->members; i++) {
+        const struct roster *roster = node->is_parting && !roster_has(current, i) ? parting : current;
         if (i == node->config->member || !roster_has(roster, i)) continue;
         struct transport_member *peer = &peers[count++];
         bool has_address = config_address_split(node->config->peers[i], hosts[i], &peer->port) == STATUS_OK;
@@ -88,7 +90,7 @@ static const uint8_t *spare_secret(const struct node_config *config) {
     return config->has_old_secret ? config->old_secret : NULL;
 }
 
-void node_transport_config(const struct node *node, struct transport_config *ret_config) {
+void node_transport_config(struct node *node, struct transport_config *ret_config) {
     ret_config->self = node->config->member;
     ret_config->secret = node->config->secret;
     ret_config->spare_secret = spare_secret(node->config);

@@ -117,6 +117,7 @@ static void node_on_turn(uv_prepare_t *handle) {
     if (node->closing) return;
     bridge_resume(node->bridge);
     turn_end(&node->turn, node_now(node));
+    if (node->is_parting && replica_parting_roster(node->replica) == NULL) node->roster_moved = true;
     if (node->roster_moved && turn_is_open(&node->turn)) {
         node_follow_roster(node);
         turn_end(&node->turn, node_now(node)); /* the replica has just seen links go down */

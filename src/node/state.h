@@ -74,6 +74,7 @@ struct node {
     bool lane_moved;             /* our lane was closed or renewed; the markers need updating */
     struct old_key old_key;
     bool roster_moved; /* an epoch ended; the new roster has yet to be applied */
+    bool is_parting;   /* a removed member keeps its link until the handover is complete */
     int exit_status;
 
     struct outbox_frame *outbox;
@@ -125,7 +126,7 @@ void node_note_peer_info(const struct node *node, uint32_t member);
 /* The members allowed to connect: those of the current epoch, or of a later learned one. */
 const struct roster *node_link_roster(const struct node *node);
 /* Fills in who this member is and who the others are. */
-void node_transport_config(const struct node *node, struct transport_config *ret_config);
+void node_transport_config(struct node *node, struct transport_config *ret_config);
 /* Updates the transport's keys and addresses. */
 void node_transport_follow(struct node *node);
 /* Logs it if we are not in the roster. */

@@ -2,6 +2,7 @@
  * the checkpoint's threshold, which must also satisfy signers_suffice (quorum/tally.h; docs/protocol.md 5). */
 #include "base/check.h"
 #include "base/num.h"
+#include "base/planted_bug.h"
 #include "quorum/tally.h"
 #include "replica/state.h"
 
@@ -105,6 +106,8 @@ static enum status attest_check_member(struct replica *r, uint32_t member, uint6
         look_for_divergence(r, height);
         return STATUS_CONFLICT;
     }
+    /* 6/8 equals 3/4, but a certificate needs signatures of one text. */
+    if (!PLANTED_BUG(ATTESTED_IN_OTHER_WORDS)) a->checkpoint = *own;
     TRY(attest_verify_signature(r, member, a));
     a->verified = true;
     return STATUS_OK;

@@ -32,6 +32,7 @@ void replica_take_roster(struct replica *r, const struct roster *roster) {
     r->heads = roster_heads(&r->roster);
     r->quorum = quorum_size(r->heads, r->roster.threshold);
     r->signer = replica_secret_in(r, &r->roster);
+    r->lanes.spares_first_release = roster->rules == RULES_FIRST;
 }
 
 /* Keys are never reused, so once the next key is active, the old one's slot is free. */

@@ -1,4 +1,4 @@
-/* Rate-limits invalid signatures. Even a 100-byte vote costs a verification, so garbage could keep a core busy. Each
+/* Rate-limits invalid frames. Even a 100-byte vote costs a verification, so garbage could keep a core busy. Each
  * member has a small allowance that refills over time; past it, the member is ignored for a second, doubling with
  * each repeat. Meanwhile its valid messages still arrive through other members (relay.c).
  *
@@ -29,12 +29,20 @@ static void forged_mute_member(struct replica *r, uint32_t member) {
     replica_look_at_links(r);
 }
 
-void replica_forged(struct replica *r, uint32_t from, size_t bytes) {
+static void forged_charge(struct replica *r, uint32_t from, uint64_t cost) {
     struct forgeries *forged = &r->peers[from].forged;
-    r->known[from].forged++;
     forged_decay(forged, r->now.mono_us);
-    forged->spent += num_min_u64(1 + bytes / BYTES_PER_MORE, COST_MAX);
+    forged->spent += num_min_u64(cost, COST_MAX);
     if (forged->spent > FORGED_BURST) forged_mute_member(r, from);
+}
+
+void replica_forged(struct replica *r, uint32_t from, size_t bytes) {
+    r->known[from].forged++;
+    forged_charge(r, from, 1 + bytes / BYTES_PER_MORE);
+}
+
+void replica_wasted(struct replica *r, uint32_t from, size_t bytes) {
+    forged_charge(r, from, bytes / BYTES_PER_MORE);
 }
 
 bool replica_ignores(const struct replica *r, uint32_t member) {

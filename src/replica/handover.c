@@ -84,7 +84,8 @@ void replica_handover_signed(struct replica *r, uint32_t member, const struct ch
                              const uint8_t signature[SIGNATURE_BYTES]) {
     if (!is_open(r) || !checkpoint_equal(checkpoint, &r->pending.checkpoint)) return;
     if (!roster_has(&r->previous, member) || member_set_has(&r->pending.signers, member)) return;
-    if (checkpoint_verify(checkpoint, &r->chain, r->previous.keys[member], signature) != STATUS_OK) return;
+    if (checkpoint_verify(&r->pending.checkpoint, &r->chain, r->previous.keys[member], signature) != STATUS_OK)
+        return;
     keep_signature(r, member, signature);
     complete_when_enough(r);
 }
@@ -179,3 +180,5 @@ enum status replica_handover(struct replica *r, uint64_t epoch, struct slice *re
 const struct roster *replica_certified_roster(const struct replica *r) {
     return replica_roster_of(r, r->certified.epoch);
 }
+
+const struct roster *replica_parting_roster(const struct replica *r) { return is_open(r) ? &r->previous : NULL; }

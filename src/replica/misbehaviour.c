@@ -1,6 +1,7 @@
 /* Misbehaviour: two signed statements of one member that no honest member makes. Proofs are kept, told to everyone,
  * carried in a block, and from then on judged by the state (docs/protocol.md 2, 3, 4). */
 #include "base/check.h"
+#include "base/planted_bug.h"
 #include "crypto/sha256.h"
 #include "replica/state.h"
 #include "wire/report.h"
@@ -40,6 +41,22 @@ static enum status misbehaviour_keep_proof(struct replica *r, const struct proof
     return STATUS_OK;
 }
 
+/* The state would not count an earlier one, and a later one would pass for a forgery once the key is replaced. */
+enum status replica_check_proof_epoch(const struct replica *r, struct slice bytes) {
+    struct proof proof;
+    struct vote vote;
+    TRY(proof_read(bytes, &r->chain, &proof));
+    if (!keyring_has(&r->keyring, proof.member)) return STATUS_UNKNOWN_MEMBER;
+    if (PLANTED_BUG(PROOF_OUTSIDE_KEY_RANGE)) return STATUS_OK;
+    uint64_t since = seq_epoch(r->lanes.lanes[proof.member].base.seq);
+    if (proof.kind == PROOF_FORK)
+        return proof.at <= seq_base(since) ? STATUS_STALE : replica_check_seq_epoch(r, proof.member, proof.at);
+    struct reader reader = reader_of(proof.a);
+    TRY(vote_take(&reader, &vote));
+    if (vote.epoch < since) return STATUS_STALE;
+    return vote.epoch > r->roster.epoch ? STATUS_WRONG_EPOCH : STATUS_OK;
+}
+
 enum status replica_take_proof(struct replica *r, struct slice bytes, bool forward) {
     struct proof proof;
     struct hash hash;
@@ -47,7 +64,10 @@ enum status replica_take_proof(struct replica *r, struct slice bytes, bool forwa
     TRY(proof_read(bytes, &r->chain, &proof));
     if (!keyring_has(&r->keyring, proof.member)) return STATUS_UNKNOWN_MEMBER;
     if (find_proof(r, proof.member, &hash) != NULL) return STATUS_DUPLICATE;
-    TRY(proof_verify(bytes, &r->chain, &r->keyring, &proof));
+    /* A stored one is verified in any case, to notice damage. */
+    enum status timely = replica_check_proof_epoch(r, bytes);
+    if (timely == STATUS_OK || r->restoring) TRY(proof_verify(bytes, &r->chain, &r->keyring, &proof));
+    TRY(timely);
     TRY(misbehaviour_keep_proof(r, &proof, bytes, &hash));
     if (proof.kind == PROOF_FORK) lanes_fork(&r->lanes, proof.member);
     r->lanes_moved = true;
@@ -67,7 +87,8 @@ static void make_proof(struct replica *r, enum proof_kind kind, struct slice a, 
     proof_put(&writer, kind, a, b);
     CHECK(writer_status(&writer) == STATUS_OK);
     enum status taken = replica_take_proof(r, writer_slice(&writer), true);
-    CHECK(taken == STATUS_OK || taken == STATUS_DUPLICATE || taken == STATUS_TOO_MANY);
+    /* One half may come from the ledger, whose signatures are checked only by the scrub. */
+    CHECK(taken != STATUS_NOT_PROOF);
 }
 
 /* A verified header has a rival at its own position. */

@@ -6,12 +6,14 @@
 
 /* Everything about a batch that needs no other batch: form, signature, items, contents. */
 enum status replica_check_batch(struct replica *r, struct slice header_bytes, struct slice body,
-                                struct slice contents, struct header *ret_header, struct hash *ret_hash) {
+                                struct slice contents, bool is_agreed, struct header *ret_header,
+                                struct hash *ret_hash) {
     TRY(header_read(header_bytes, &r->chain, ret_header, ret_hash));
     if (!keyring_has(&r->keyring, ret_header->member)) return STATUS_UNKNOWN_MEMBER;
     if (body.bytes != ret_header->bytes) return STATUS_BAD_HASH;
     TRY(header_verify_member(header_bytes, &r->chain, &r->keyring));
-    TRY(items_expect(body, ret_header->count, &ret_header->root));
+    TRY(items_expect_within(body, ret_header->count, is_agreed ? BATCH_ITEMS_MAX : BATCH_CHANGES_MAX,
+                            &ret_header->root));
     return frame_contents_check(contents, body, ret_header->count);
 }
 
@@ -119,12 +121,17 @@ static enum status batch_admit(struct replica *r, const struct header *header, c
     return status;
 }
 
-/* A peer has returned a batch from a former life of our lane. */
+/* A peer has returned a batch from a former life of our lane. One that is stored has had its turn: resubmitting it on
+ * request would let a liar bring back what we have retracted since. */
 static enum status take_leftover(struct replica *r, uint32_t from, const struct frame *frame, const struct tip *tip) {
-    r->ports.storage.persist_batch(r->ports.storage.context, r->header, &tip->hash, frame->batch.header,
-                                   frame->batch.body, frame->batch.contents);
-    replica_defer_write(r);
-    replica_resubmit_note(r, &tip->hash);
+    const struct replica_storage *storage = &r->ports.storage;
+    struct slice header, body, contents;
+    if (storage->read_batch(storage->context, &tip->hash, &header, &body, &contents) != STATUS_OK) {
+        storage->persist_batch(storage->context, r->header, &tip->hash, frame->batch.header, frame->batch.body,
+                               frame->batch.contents);
+        replica_defer_write(r);
+        replica_resubmit_note(r, &tip->hash);
+    }
     r->out->type = FRAME_ACK;
     r->out->ack.count = 1;
     r->out->ack.tips[0] = *tip;
@@ -133,9 +140,8 @@ static enum status take_leftover(struct replica *r, uint32_t from, const struct 
     return STATUS_OK;
 }
 
-/* The seq shows whether the batch was signed with a future or retired key, which we cannot verify. */
-static enum status batch_check_epoch(const struct replica *r, const struct tip *tip) {
-    uint64_t epoch = seq_epoch(tip->seq), own = seq_epoch(r->lanes.lanes[tip->member].base.seq);
+enum status replica_check_seq_epoch(const struct replica *r, uint32_t member, uint64_t seq) {
+    uint64_t epoch = seq_epoch(seq), own = seq_epoch(r->lanes.lanes[member].base.seq);
     if (epoch == own) return STATUS_OK;
     return epoch > own ? STATUS_WRONG_EPOCH : STATUS_STALE;
 }
@@ -150,13 +156,14 @@ enum status batch_check_rules(const struct replica *r, const struct header *head
 
 /* Batches that come back while our lane is closed are expected. */
 static void batch_look_for_amnesia(struct replica *r, const struct tip *tip) {
+    if (r->leaves_lane_alone) return;
     if (tip->member == r->self && !r->lane_closed && tip->seq > lanes_tip(&r->lanes, r->self).seq)
         replica_reminded(r);
 }
 
 enum status replica_offer_batch(struct replica *r, const struct tip *tip, const struct frame *frame) {
     struct tip root;
-    TRY(batch_check_epoch(r, tip));
+    TRY(replica_check_seq_epoch(r, tip->member, tip->seq));
     batch_look_for_amnesia(r, tip);
     r->retry = true;
     return batch_offer(r, r->header, &tip->hash, frame->batch.header, frame->batch.body, frame->batch.contents,
@@ -176,6 +183,20 @@ enum status replica_adopt_batch(struct replica *r, const struct tip *tip, const 
     return STATUS_OK;
 }
 
+/* An honest member sends only batches that it has checked, though an older release may pass on a costly one. */
+static enum status batch_verify(struct replica *r, uint32_t from, const struct frame *frame, const struct tip *tip) {
+    const struct lane *lane = &r->lanes.lanes[tip->member];
+    struct hash hash;
+    TRY(replica_check_seq_epoch(r, tip->member, tip->seq));
+    bool is_final = lane->expects_final && hash_equal(&lane->expected, &tip->hash);
+    enum status status = replica_check_batch(r, frame->batch.header, frame->batch.body, frame->batch.contents,
+                                             is_final, r->header, &hash);
+    bool is_excused = status == STATUS_UNKNOWN_MEMBER || (status == STATUS_TOO_LARGE && from != tip->member);
+    if (status != STATUS_OK && status != STATUS_BAD_SIGNATURE && !is_excused)
+        replica_wasted(r, from, frame->batch.body.bytes + frame->batch.contents.bytes);
+    return status;
+}
+
 enum status replica_on_batch(struct replica *r, uint32_t from, const struct frame *frame) {
     struct slice header_bytes = frame->batch.header;
     struct hash hash;
@@ -184,9 +205,9 @@ enum status replica_on_batch(struct replica *r, uint32_t from, const struct fram
     struct tip tip = {r->header->member, r->header->seq, hash};
     if (replica_heal_batch(r, frame, &hash)) return STATUS_OK;
     /* Reject most duplicates cheaply, before verifying signatures. */
-    if (lanes_holds(&r->lanes, tip.member, tip.seq, &hash) || replica_holds_back(r, &tip)) return STATUS_DUPLICATE;
-    TRY(batch_check_epoch(r, &tip));
-    TRY(replica_check_batch(r, header_bytes, frame->batch.body, frame->batch.contents, r->header, &hash));
+    if (lanes_holds(&r->lanes, tip.member, tip.seq, &hash) || replica_holds_back(r, &tip))
+        return contents_on_duplicate(r, from, frame, &hash);
+    TRY(batch_verify(r, from, frame, &tip));
     replica_watch_clock(r, from, &tip, r->header->wall_us);
     if (tip.member == r->self && lanes_skipped(&r->lanes, tip.member, tip.seq))
         return take_leftover(r, from, frame, &tip);
@@ -196,6 +217,7 @@ enum status replica_on_batch(struct replica *r, uint32_t from, const struct fram
     replica_got(r, &tip);
     lanes_ack(&r->lanes, from, &tip);
     enum status status = batch_admit(r, r->header, &hash, header_bytes, frame->batch.body, frame->batch.contents);
+    if (from != tip.member && (status == STATUS_OK || replica_holds_back(r, &tip))) contents_note_bare(r, &tip);
     if (status == STATUS_OK) replica_retry_held(r);
     return status;
 }
@@ -227,7 +249,8 @@ enum status replica_restore_batch(struct replica *r, struct slice header_bytes, 
     if (left_behind && !is_of_key(r, tip.member, tip.seq)) return restore_leftover(r, &tip);
     /* A rival of a batch executed under a former key: unverifiable and irrelevant. */
     if (seq_epoch(tip.seq) < seq_epoch(r->lanes.lanes[tip.member].base.seq)) return STATUS_OK;
-    if (replica_check_batch(r, header_bytes, body, contents, r->header, &hash) != STATUS_OK) return STATUS_CORRUPT;
+    if (replica_check_batch(r, header_bytes, body, contents, true, r->header, &hash) != STATUS_OK)
+        return STATUS_CORRUPT;
     if (left_behind) return restore_leftover(r, &tip);
     enum status status = batch_admit(r, r->header, &hash, header_bytes, body, contents);
     /* Rivals of executed batches, and batches of a sealed lane, no longer matter. */

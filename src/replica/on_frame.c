@@ -75,7 +75,7 @@ static enum status frame_on_proposal(struct replica *r, uint32_t from, const str
 
 static enum status frame_on_vote(struct replica *r, uint32_t from, const struct frame *frame) {
     const uint32_t member = frame->vote.member;
-    /* What we relay must be verified, or the forgery would count as ours. */
+    /* A vote to be relayed is verified at once, so that its sender pays for a forgery. */
     if (replica_own_word(r, from) == 0 && agreement_shelve_vote(r->agreement, from, &frame->vote)) return STATUS_OK;
     enum status status = agreement_on_vote(r->agreement, r->now.mono_us, from, &frame->vote);
     if (status == STATUS_OK && member != from && member != r->self) replica_was_carried(r, member);
@@ -237,8 +237,17 @@ static bool frame_is_blameless(enum status status) {
            status == STATUS_NOT_FOUND || status == STATUS_WRONG_EPOCH || status == STATUS_CORRUPT;
 }
 
+/* A member that has just left is heard for the handover's sake: its signature, and its requests for the last blocks. */
+static bool frame_is_parting(struct replica *r, uint32_t from, struct slice bytes) {
+    const struct roster *parting = replica_parting_roster(r);
+    if (parting == NULL || !roster_has(parting, from) || PLANTED_BUG(LEAVER_NOT_HEARD)) return false;
+    if (frame_read(bytes, r->frame) != STATUS_OK) return false;
+    return r->frame->type == FRAME_ATTESTATION || is_question(r->frame->type);
+}
+
 void replica_on_frame(struct replica *r, struct replica_time now, uint32_t from, struct slice bytes) {
-    if (!keyring_has(&r->keyring, from) || from == r->self || r->diverged) return;
+    if (from == r->self || r->diverged) return;
+    if (!keyring_has(&r->keyring, from) && !frame_is_parting(r, from, bytes)) return;
     r->now = now;
     r->counters.frames_in++;
     if (replica_ignores(r, from)) {
@@ -249,8 +258,11 @@ void replica_on_frame(struct replica *r, struct replica_time now, uint32_t from,
     enum status status = frame_read(bytes, r->frame);
     const char *name = status == STATUS_OK ? frame_name(r->frame->type) : NULL;
     uint64_t word = status == STATUS_OK ? replica_own_word(r, from) : 0;
-    if (status == STATUS_OK) status = frame_dispatch(r, from);
-    if (word != 0 && is_worth_passing_on(status)) replica_pass_on(r, from, word, bytes);
+    if (status == STATUS_OK)
+        status = frame_dispatch(r, from);
+    else
+        replica_wasted(r, from, bytes.bytes);
+    if (word != 0 && is_worth_passing_on(status)) status = replica_pass_on(r, from, word, bytes);
     if (status == STATUS_BAD_SIGNATURE) replica_forged(r, from, bytes.bytes);
     if (!frame_is_blameless(status)) {
         r->counters.frames_refused++;

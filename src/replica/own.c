@@ -15,6 +15,8 @@ enum { BODY_HEAD_BYTES = 5, CONTENT_EXTRA_BYTES = 11 };
  * ones. */
 enum { WIDTH_FIRST = 1024, WIDTH_MAX = 2 * OWN_KEYS_MAX, KEY_SLOTS = 2 * WIDTH_MAX };
 
+_Static_assert(ITEM_BYTES_MAX <= UINT16_MAX, "an item's size fits its entry");
+
 size_t own_bytes(void) {
     return arena_rounded(OWN_BYTES_MAX) + arena_rounded(OWN_CONTENT_BYTES_MAX) +
            arena_rounded(OWN_ITEMS_MAX * sizeof(struct own_item)) + arena_rounded(KEY_SLOTS * sizeof(uint64_t));
@@ -111,7 +113,7 @@ void own_forget(struct own *own, const struct hashed_run *run) {
 
 /* Whether the item fits in the last batch. */
 static bool fits_last(const struct replica_mark *filled, size_t bytes, size_t content_bytes) {
-    return filled->batches > 0 && filled->last_items < BATCH_ITEMS_MAX &&
+    return filled->batches > 0 && filled->last_items < BATCH_ITEMS_MAX && filled->last_changes < BATCH_CHANGES_MAX &&
            filled->last_bytes + bytes + BODY_HEAD_BYTES <= BATCH_BYTES_MAX &&
            filled->last_content_bytes + content_bytes + BODY_HEAD_BYTES <= BATCH_CONTENT_BYTES_MAX;
 }
@@ -120,12 +122,13 @@ static void own_count_item(struct replica_mark *filled, const struct own_item *i
     size_t content_bytes = item->content_bytes > 0 ? item->content_bytes + CONTENT_EXTRA_BYTES : 0;
     if (!fits_last(filled, item->bytes, content_bytes)) {
         filled->batches++;
-        filled->last_items = filled->last_bytes = filled->last_content_bytes = 0;
+        filled->last_items = filled->last_bytes = filled->last_content_bytes = filled->last_changes = 0;
     }
     filled->items++;
     filled->bytes += item->bytes;
     filled->content_bytes += item->content_bytes;
     filled->last_items++;
+    filled->last_changes += item->is_change;
     filled->last_bytes += item->bytes;
     filled->last_content_bytes += (uint32_t)content_bytes;
 }
@@ -143,8 +146,11 @@ static bool own_has_room(const struct own *own, enum item_kind kind, size_t byte
 enum status own_append(struct own *own, enum item_kind kind, uint64_t key, struct slice bytes, struct slice content,
                        uint32_t *ret_batch, uint32_t *ret_index) {
     if (!own_has_room(own, kind, bytes.bytes, content.bytes)) return STATUS_BUSY;
-    struct own_item entry = {
-        .bytes = (uint32_t)bytes.bytes, .content_bytes = (uint32_t)content.bytes, .key = key, .number = own->number};
+    struct own_item entry = {.bytes = (uint16_t)bytes.bytes,
+                             .is_change = kind == ITEM_RECONFIGURE,
+                             .content_bytes = (uint32_t)content.bytes,
+                             .key = key,
+                             .number = own->number};
     if (own_has_key(own, entry.key)) return said_twice(kind);
     own_add_key(own, entry.key);
     memcpy(own->body + own->filled.bytes, bytes.data, bytes.bytes);

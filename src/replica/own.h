@@ -20,7 +20,8 @@ enum { OWN_SAID_ITEMS = 16, OWN_SAID_BYTES = 1024 };
 #define OWN_KEYS_MAX (1u << 20)
 
 struct own_item {
-    uint32_t bytes; /* of its encoding */
+    uint16_t bytes; /* of its encoding */
+    bool is_change; /* of the roster */
     uint32_t content_bytes;
     uint64_t key;
     uint64_t number; /* ascending; its key in the ledger */

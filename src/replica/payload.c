@@ -128,8 +128,10 @@ void replica_build(void *context, const struct hash *parent, struct block *block
 enum status replica_check(void *context, const struct block *block) {
     struct replica *r = context;
     struct member_set seals;
-    for (uint32_t i = 0; i < block->proofs_count; i++)
+    for (uint32_t i = 0; i < block->proofs_count; i++) {
         if (!proof_fits(block->proofs[i], r->roster.rules)) return STATUS_BAD_VALUE;
+        TRY(replica_check_proof_epoch(r, block->proofs[i]));
+    }
     TRY(replica_lanes_sealed_by(r, block, &seals));
     TRY(cut_at(r, &block->parent, &r->scratch_cut));
     TRY(replica_check_renewals(r, &r->scratch_cut, block, &seals));

@@ -5,8 +5,9 @@
  * picks the same one, and it rotates in case one withholds. These messages are signed, so a relay can drop but not
  * alter them. Acks are unsigned and not relayed, so a relayed member is assumed to hold the batches.
  *
- * Invariant: only messages received directly from their author are relayed. */
+ * Invariant: only messages received directly from their author are relayed, with every signature verified. */
 #include "base/num.h"
+#include "base/planted_bug.h"
 #include "replica/state.h"
 
 /* How long a `missed` report is valid, and how long a relayed vote shows that its author is alive. */
@@ -117,11 +118,42 @@ static bool is_mine_to_carry(const struct replica *r, uint32_t from, uint32_t to
     return false;
 }
 
-void replica_pass_on(struct replica *r, uint32_t from, uint64_t word, struct slice bytes) {
+static enum status relay_verify_proposal(struct replica *r, uint32_t leader, const struct frame *frame) {
+    struct vote vote = {.kind = VOTE_NOTARIZE, .member = leader};
+    struct vote_certificate certificate;
+    TRY(block_read(frame->proposal.block, &r->chain, r->block, &vote.block));
+    vote.epoch = r->block->epoch;
+    vote.view = r->block->view;
+    memcpy(vote.signature, frame->proposal.signature, SIGNATURE_BYTES);
+    TRY(vote_verify(&vote, &r->chain, &r->keyring));
+    for (uint32_t i = frame->proposal.parent.bytes == 0; i <= frame->proposal.nullifications_count; i++) {
+        struct reader reader = reader_of(i == 0 ? frame->proposal.parent : frame->proposal.nullifications[i - 1]);
+        TRY(vote_certificate_take(&reader, &certificate));
+        TRY(vote_certificate_verify(&certificate, &r->chain, &r->keyring, r->roster.threshold));
+    }
+    return STATUS_OK;
+}
+
+/* Handlers skip what they know already, but it may be new to the receiver, who would charge us for a forgery. */
+static enum status relay_verify(struct replica *r, uint32_t from, uint64_t word) {
+    const struct frame *frame = r->frame;
+    struct hash hash;
+    if (frame->type == FRAME_VOTE) return vote_verify(&frame->vote, &r->chain, &r->keyring);
+    if (frame->type == FRAME_PROPOSAL) return relay_verify_proposal(r, from, frame);
+    TRY(replica_check_seq_epoch(r, from, word));
+    return replica_check_batch(r, frame->batch.header, frame->batch.body, frame->batch.contents, false, r->header,
+                               &hash);
+}
+
+enum status replica_pass_on(struct replica *r, uint32_t from, uint64_t word, struct slice bytes) {
+    bool is_verified = PLANTED_BUG(UNVERIFIED_BYTES_RELAYED);
     for (uint32_t to = 0; to < r->members; to++) {
         if (to == r->self || to == from || !relay_misses(r, to, from) || relay_misses(r, to, r->self)) continue;
         if (!is_mine_to_carry(r, from, to, word) || !replica_may_reply(r, to)) continue;
+        if (!is_verified) TRY(relay_verify(r, from, word));
+        is_verified = true;
         replica_charge(r, to, bytes.bytes);
         replica_send(r, to, bytes);
     }
+    return STATUS_OK;
 }

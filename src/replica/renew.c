@@ -8,6 +8,7 @@
  * must also show that we requested that life since. */
 #include "base/check.h"
 #include "base/num.h"
+#include "base/planted_bug.h"
 #include "replica/state.h"
 
 #define SAY_US UINT64_C(500000)
@@ -63,6 +64,9 @@ enum status replica_on_renewal(struct replica *r, uint32_t from, const struct fr
     if (!has_lives(r)) return STATUS_WRONG_EPOCH;
     if (renewal.member >= r->members) return STATUS_UNKNOWN_MEMBER;
     if (renewal.begun < r->executed_cut.lives[renewal.member].begun) return STATUS_STALE;
+    /* A later life may belong to another key. An owner that is ahead of us repeats its request. */
+    if (renewal.begun > r->executed_cut.lives[renewal.member].begun && !PLANTED_BUG(RENEWAL_OUTLIVES_KEY))
+        return STATUS_BUSY;
     const struct peer_state *peer = &r->peers[renewal.member];
     bool is_known = peer->has_renewal && peer->renewal.begun == renewal.begun;
     if (is_known && peer->renewal.nonce == renewal.nonce) return STATUS_DUPLICATE;
@@ -84,7 +88,7 @@ static bool is_ahead(const struct replica *r) {
 static bool is_wanted(const struct replica *r) {
     const struct lane *lane = &r->lanes.lanes[r->self];
     if (!has_lives(r) || r->signer == NULL || r->recovering || lane->forked || lane->sealed) return false;
-    return r->lane_closed || is_ahead(r);
+    return !r->leaves_lane_alone && (r->lane_closed || is_ahead(r));
 }
 
 /* Whether the old life appears to have nothing left that can be ordered. */

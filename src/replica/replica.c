@@ -4,6 +4,9 @@
 #include "base/arena.h"
 #include "base/check.h"
 #include "base/num.h"
+#include "base/rules.h"
+#include "crypto/secret.h"
+#include "crypto/sha256.h"
 #include "replica/state.h"
 
 #define DELTA_DEFAULT_US     UINT64_C(100000)
@@ -112,6 +115,19 @@ static void init_asking(struct replica *r, struct arena *arena) {
         pool_init(&r->holds[m].pool, arena_take(arena, HOLD_REGION_BYTES), HOLD_REGION_BYTES);
 }
 
+/* The member's secret is the one thing here that no other member knows. */
+static void key_tables_by_secret(struct replica *r) {
+    static const char purpose[] = "credimus/tables/1";
+    struct sha256 sha;
+    struct hash key;
+    sha256_begin(&sha);
+    sha256_add(&sha, purpose, sizeof purpose - 1);
+    sha256_add(&sha, r->secret, SECRET_BYTES);
+    sha256_end(&sha, &key);
+    crypto_wipe(&sha, sizeof sha);
+    machine_key_tables(r->machine, &key);
+}
+
 struct replica *replica_init(void *memory, size_t bytes, const struct replica_config *config,
                              const struct replica_ports *ports) {
     CHECK(bytes >= replica_bytes(config));
@@ -134,6 +150,7 @@ struct replica *replica_init(void *memory, size_t bytes, const struct replica_co
     r->delta_us = config->delta_us != 0 ? config->delta_us : DELTA_DEFAULT_US;
     r->heartbeat_us = config->heartbeat_us != 0 ? config->heartbeat_us : HEARTBEAT_DEFAULT_US;
     r->wants_history = config->wants_history;
+    r->leaves_lane_alone = config->leaves_lane_alone;
     r->ports = *ports;
     r->threshold = r->genesis.threshold;
     if (config->wants_key_tables) r->key_tables = arena_take(&arena, ed25519_tables_bytes(n));
@@ -152,10 +169,12 @@ struct replica *replica_init(void *memory, size_t bytes, const struct replica_co
     init_asking(r, &arena);
     size_t size = machine_bytes(&r->genesis);
     r->machine = machine_init(arena_take(&arena, size), size, &r->genesis);
+    key_tables_by_secret(r);
     init_agreement(r, arena_take(&arena, agreement_bytes(n)), agreement_bytes(n));
     lanes_init(&r->lanes, arena_take(&arena, lanes_bytes(n)), lanes_bytes(n), n, read_history, r);
     own_init(&r->own, arena_take(&arena, own_bytes()), own_bytes());
     pool_init(&r->pool, arena_take(&arena, replica_pool_bytes(n)), replica_pool_bytes(n));
+    r->lanes.spares_first_release = r->roster.rules == RULES_FIRST;
     cut_init(&r->final_cut, n);
     cut_init(&r->executed_cut, n);
     r->restoring = true;
@@ -229,6 +248,7 @@ void replica_on_tick(struct replica *r, struct replica_time now) {
         replica_wait_tick(r);
         replica_renew_tick(r);
         replica_leftovers_tick(r);
+        contents_ask(r);
         replica_resubmit(r);
         r->lanes_moved = true; /* batches that few had may be held by many now */
     }

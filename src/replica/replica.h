@@ -21,10 +21,11 @@ struct replica_config {
     const uint8_t *next_secret;
     /* Secret of the previous key, used only to sign its epoch's handover. Copied; may be NULL. */
     const uint8_t *old_secret;
-    bool wants_key_tables; /* worthwhile when running for more than a few blocks */
-    bool wants_history;    /* a newcomer fetches the full history, if peers still have it */
-    uint64_t delta_us;     /* expected bound on message delay; 0: 100 ms */
-    uint64_t heartbeat_us; /* 0: 250 ms */
+    bool wants_key_tables;  /* worthwhile when running for more than a few blocks */
+    bool wants_history;     /* a newcomer fetches the full history, if peers still have it */
+    bool leaves_lane_alone; /* for a simulated liar, whose batches and renewals are signed elsewhere */
+    uint64_t delta_us;      /* expected bound on message delay; 0: 100 ms */
+    uint64_t heartbeat_us;  /* 0: 250 ms */
 };
 
 /* `mono_us` never goes backwards and drives the timers. `wall_us` (since the Unix epoch) dates batches. */
@@ -124,6 +125,7 @@ struct replica_mark {
     uint32_t last_items; /* of that last one */
     uint32_t last_bytes;
     uint32_t last_content_bytes;
+    uint32_t last_changes;
 };
 struct replica_mark replica_mark(const struct replica *replica);
 void replica_rewind(struct replica *replica, struct replica_mark mark);
@@ -206,6 +208,9 @@ void replica_set_next_secret(struct replica *replica, const uint8_t *secret);
 
 /* The roster of the current epoch. */
 const struct roster *replica_roster(const struct replica *replica);
+/* The previous epoch's while its handover lacks signatures, else NULL. A member that has left may have the missing one, so
+ * its link has to stay that long. */
+const struct roster *replica_parting_roster(const struct replica *replica);
 void replica_status(const struct replica *replica, struct replica_status *ret_status);
 /* This member's local view of connectivity (docs/protocol.md 6), which it announces through its lane. */
 struct replica_reach {

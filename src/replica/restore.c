@@ -13,7 +13,7 @@ static enum status restore_batch(struct replica *r, const struct hash *hash, uin
     struct tip missing;
     if (r->ports.storage.read_batch(r->ports.storage.context, hash, &header_bytes, &body, &contents) != STATUS_OK)
         return STATUS_CORRUPT;
-    if (replica_check_batch(r, header_bytes, body, contents, r->header, &read_hash) != STATUS_OK)
+    if (replica_check_batch(r, header_bytes, body, contents, true, r->header, &read_hash) != STATUS_OK)
         return STATUS_CORRUPT;
     if (!hash_equal(hash, &read_hash) || r->header->member != member || r->header->seq != seq) return STATUS_CORRUPT;
     enum status status = r->engine->is_native
@@ -208,7 +208,8 @@ enum status replica_restore_proof(struct replica *r, struct slice proof) {
     if (!is_judged && is_of_former_key(r, proof)) return STATUS_OK;
     if (status == STATUS_OK) replica_proof_restored(r, proof);
     /* Proofs from executed blocks came first and may have filled the slots. */
-    return status == STATUS_DUPLICATE || status == STATUS_TOO_MANY ? STATUS_OK : corrupt_unless_ok(status);
+    bool is_moot = status == STATUS_STALE || status == STATUS_WRONG_EPOCH;
+    return is_moot || status == STATUS_DUPLICATE || status == STATUS_TOO_MANY ? STATUS_OK : corrupt_unless_ok(status);
 }
 
 enum status replica_restore_certified(struct replica *r, const struct checkpoint *checkpoint,

@@ -171,6 +171,15 @@ struct leftover_search {
     } of[LEFTOVERS_MAX];
 };
 
+/* Limit on batches whose missing contents are being fetched (contents.c). */
+enum { BARE_BATCHES_MAX = 16384 };
+
+struct bare_batch {
+    struct tip tip;
+    uint32_t named; /* contents that its tells name */
+    uint32_t attempts;
+};
+
 /* The previous epoch's handover, while it lacks signatures. */
 struct pending_handover {
     bool is_open;
@@ -205,6 +214,7 @@ struct replica {
     uint64_t handovers;       /* stored for all epochs below this */
     struct handover handover; /* scratch */
     bool wants_history;       /* rather than a snapshot, while peers have it */
+    bool leaves_lane_alone;
     uint64_t delta_us;
     uint64_t heartbeat_us;
     struct replica_ports ports;
@@ -295,6 +305,8 @@ struct replica {
     struct arriving arriving;
     struct abandoned abandoned;
     struct lag lags[MEMBERS_MAX];
+    uint32_t bare_count;
+    struct bare_batch bare[BARE_BATCHES_MAX];
     struct replica_counters counters;
     uint64_t heal_us;   /* next request for damaged rows */
     uint32_t heals;     /* unanswered requests */
@@ -429,6 +441,8 @@ uint64_t replica_ack_deadline_us(const struct replica *r);
 /* forged.c */
 /* Charges the peer for a bad signature in a frame of this size. */
 void replica_forged(struct replica *r, uint32_t from, size_t bytes);
+/* Likewise for another fault that no honest sender's frame has. A small one costs less than a signature, and is free. */
+void replica_wasted(struct replica *r, uint32_t from, size_t bytes);
 bool replica_ignores(const struct replica *r, uint32_t member);
 
 /* relay.c */
@@ -441,8 +455,8 @@ enum status replica_on_missed(struct replica *r, uint32_t from, const struct fra
 void replica_was_carried(struct replica *r, uint32_t member);
 /* The decoded frame's view or seq, if `from` is its author and some peer cannot hear `from`; else 0. */
 uint64_t replica_own_word(struct replica *r, uint32_t from);
-/* Relays it to peers that cannot hear `from`. */
-void replica_pass_on(struct replica *r, uint32_t from, uint64_t word, struct slice bytes);
+/* Relays it to peers that cannot hear `from`, or says what is wrong with it. */
+enum status replica_pass_on(struct replica *r, uint32_t from, uint64_t word, struct slice bytes);
 
 /* level.c */
 void replica_watch_start(struct replica *r);
@@ -452,6 +466,15 @@ void replica_watch_heard(struct replica *r, uint32_t from);
 void replica_watch_dates(struct replica *r);
 void replica_watch_tick(struct replica *r);
 void replica_watch_threshold(struct replica *r, const struct checkpoint *checkpoint);
+
+/* contents.c */
+/* The batch in r->frame and r->header was kept, and did not come from its owner. */
+void contents_note_bare(struct replica *r, const struct tip *tip);
+/* With each heartbeat. */
+void contents_ask(struct replica *r);
+/* Takes missing contents from another copy of a batch, whose header is in r->header. STATUS_DUPLICATE unless they are false. */
+enum status contents_on_duplicate(struct replica *r, uint32_t from, const struct frame *frame,
+                                  const struct hash *hash);
 
 /* hold.c */
 const struct held *replica_held(const struct replica *r, const struct tip *tip);
@@ -470,8 +493,11 @@ enum status replica_adopt_batch(struct replica *r, const struct tip *tip, const 
 enum status batch_check_rules(const struct replica *r, const struct header *header, struct slice body);
 void replica_retry_held(struct replica *r);
 void replica_accepted(struct replica *r, const struct batch *batch);
+/* Whether the seq is of the member's current key: STATUS_STALE, STATUS_WRONG_EPOCH. Any other cannot be verified. */
+enum status replica_check_seq_epoch(const struct replica *r, uint32_t member, uint64_t seq);
+/* A batch that `is_agreed` is exempt from the limit on costly items, which older releases lack. */
 enum status replica_check_batch(struct replica *r, struct slice header, struct slice body, struct slice contents,
-                                struct header *ret_header, struct hash *ret_hash);
+                                bool is_agreed, struct header *ret_header, struct hash *ret_hash);
 
 /* fetch.c */
 void replica_want_final(struct replica *r, const struct tip *entry);
@@ -556,6 +582,8 @@ size_t replica_proofs_bytes(uint32_t members);
 bool replica_proof_waits(struct replica *r, struct slice bytes);
 /* Whether this proof of a block is an external engine's report (wire/report.h). */
 bool replica_is_report(const struct replica *r, struct slice bytes);
+/* Whether the proof is about a time that the offender's current key has covered so far: STATUS_STALE, STATUS_WRONG_EPOCH. */
+enum status replica_check_proof_epoch(const struct replica *r, struct slice bytes);
 void replica_proof_final(struct replica *r, struct slice bytes);
 /* The proof's block is void, so it must be proposed again. */
 void replica_proof_void(struct replica *r, struct slice bytes);

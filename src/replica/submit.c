@@ -29,12 +29,12 @@ bool replica_may_write(const struct replica *r) {
     const struct lane *lane = &r->lanes.lanes[r->self];
     struct tip next = {.member = r->self, .seq = lanes_tip(&r->lanes, r->self).seq + 1};
     return r->signer != NULL && !r->diverged && !r->recovering && !r->lane_closed && !lane->forked && !lane->sealed &&
-           !replica_holds_back(r, &next);
+           !r->leaves_lane_alone && !replica_holds_back(r, &next);
 }
 
 bool replica_will_write(const struct replica *r) {
     const struct lane *lane = &r->lanes.lanes[r->self];
-    bool stays_closed = r->lane_closed && r->roster.rules < 2;
+    bool stays_closed = r->leaves_lane_alone || (r->lane_closed && r->roster.rules < 2);
     return r->signer != NULL && !r->diverged && !lane->forked && !lane->sealed && !stays_closed;
 }
 

@@ -605,7 +605,8 @@ bool items_next_checked(struct item_cursor *cursor, struct item *ret_item, struc
     return true;
 }
 
-enum status items_check(struct slice body, uint32_t count, struct hash *ret_root) {
+static enum status items_check_within(struct slice body, uint32_t count, uint32_t changes_max,
+                                      struct hash *ret_root) {
     struct item_cursor cursor;
     struct merkle_frontier frontier;
     TRY(items_open(body, count, &cursor));
@@ -615,7 +616,10 @@ enum status items_check(struct slice body, uint32_t count, struct hash *ret_root
         struct slice run[MERKLE_RUN_MAX];
         struct hash root;
         size_t run_count = num_min_size(count - first, MERKLE_RUN_MAX);
-        for (size_t i = 0; i < run_count; i++) TRY(item_decode(&cursor.reader, &item, &run[i]));
+        for (size_t i = 0; i < run_count; i++) {
+            TRY(item_decode(&cursor.reader, &item, &run[i]));
+            if (item.kind == ITEM_RECONFIGURE && changes_max-- == 0) return STATUS_TOO_LARGE;
+        }
         merkle_run_root(run, run_count, &root);
         merkle_append(&frontier, &root);
     }
@@ -624,9 +628,17 @@ enum status items_check(struct slice body, uint32_t count, struct hash *ret_root
     return STATUS_OK;
 }
 
+enum status items_check(struct slice body, uint32_t count, struct hash *ret_root) {
+    return items_check_within(body, count, count, ret_root);
+}
+
 enum status items_expect(struct slice body, uint32_t count, const struct hash *root) {
+    return items_expect_within(body, count, count, root);
+}
+
+enum status items_expect_within(struct slice body, uint32_t count, uint32_t changes_max, const struct hash *root) {
     struct hash found;
-    TRY(items_check(body, count, &found));
+    TRY(items_check_within(body, count, changes_max, &found));
     return hash_equal(&found, root) ? STATUS_OK : STATUS_BAD_HASH;
 }
 

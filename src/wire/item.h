@@ -193,6 +193,12 @@ enum status items_check(struct slice body, uint32_t count, struct hash *ret_root
 /* Likewise, but returns STATUS_BAD_HASH unless the root matches. */
 enum status items_expect(struct slice body, uint32_t count, const struct hash *root) MUST_USE;
 
+/* Proposed changes of the roster in a new batch. Checking a key costs as much as hundreds of tells. */
+enum { BATCH_CHANGES_MAX = 4 };
+/* As items_expect, but gives up with STATUS_TOO_LARGE after `changes_max` of them. */
+enum status items_expect_within(struct slice body, uint32_t count, uint32_t changes_max,
+                                const struct hash *root) MUST_USE;
+
 /* The first rules that know the item's form. */
 uint32_t item_rules(const struct item *item);
 /* Whether every release supporting these rules (base/rules.h) can read a body that items_check accepted. A proposal of

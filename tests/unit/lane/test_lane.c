@@ -380,6 +380,9 @@ static void another_owner_then_it_refers_to_nothing_that_was_executed_before(voi
     lanes_reopen(&desk->lanes, 3, UINT64_C(1) << 32);
     desk_add(desk, 2, 2);
     lanes_next_header(&desk->lanes, 3, WALL_US, &next);
+    assert_int_equal(next.deps_count, 2);
+    desk->lanes.spares_first_release = true;
+    lanes_next_header(&desk->lanes, 3, WALL_US, &next);
     assert_int_equal(next.deps_count, 1);
     assert_int_equal(next.deps[0].member, 2);
     assert_int_equal(next.deps[0].seq, 2);
