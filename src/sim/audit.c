@@ -186,7 +186,8 @@ static void heard_vote(struct sim_member *body, const struct vote *vote) {
     replica_status(body->replica, &status);
     if (vote->epoch != status.epoch || vote->view < status.view || vote->view >= status.view + VIEWS_AHEAD_MAX)
         return;
-    if (vote_verify(vote, &sim->chain, &sim->keyring) != STATUS_OK) return;
+    const struct keyring keyring = roster_keyring(replica_roster(body->replica));
+    if (vote_verify(vote, &sim->chain, &keyring) != STATUS_OK) return;
     struct said *heard = &body->heard_since[vote->member];
     if (is_set(&heard->batches, 0)) expect_proof(body, vote->member, "votes");
     static const struct hash due = {{1}};
@@ -211,22 +212,30 @@ static void heard_batch(struct sim_member *body, const struct header *header, co
     if (is_set(&heard->batches, 0)) expect_proof(body, header->member, "batches");
     const struct hash *known = known_at(&heard->batches, header->seq);
     if (known == NULL || hash_equal(known, hash) || audit_is_void(body, header)) return;
-    bool whole = header_verify(frame->batch.header, &sim->chain, sim->genesis.keys[header->member]) == STATUS_OK &&
-                 frame->batch.body.bytes == header->bytes &&
-                 items_expect(frame->batch.body, header->count, &header->root) == STATUS_OK &&
-                 header_valid(header) == STATUS_OK;
+    uint32_t rules = replica_roster(body->replica)->rules;
+    const uint8_t *key = replica_roster(body->replica)->keys[header->member];
+    bool whole =
+        memcmp(key, sim_epoch(sim, seq_epoch(header->seq))->keys[header->member], KEY_BYTES) == 0 &&
+        header_verify(frame->batch.header, &sim->chain, key) == STATUS_OK &&
+        frame->batch.body.bytes == header->bytes &&
+        items_expect_within(frame->batch.body, header->count, BATCH_CHANGES_MAX, &header->root) == STATUS_OK &&
+        header_valid(header) == STATUS_OK && cose_algorithm_fits(header->algorithm, rules) &&
+        items_fit(frame->batch.body, header->count, rules);
     static const struct hash due = {{1}};
-    if (whole && frame->batch.contents.bytes <= 1) audit_contradicts(&heard->batches, 0, &due);
+    if (whole && frame_contents_check(frame->batch.contents, frame->batch.body, header->count) == STATUS_OK)
+        audit_contradicts(&heard->batches, 0, &due);
 }
 
-void sim_audit_heard(struct sim_member *body, struct slice bytes) {
+void sim_audit_heard(struct sim_member *body, uint32_t from, struct slice bytes) {
     struct sim *sim = body->sim;
     struct frame frame;
     struct header header;
     struct vote vote;
     struct hash hash;
-    if (sim->liars == 0) return;
-    if (read_vote(bytes, &vote)) {
+    struct replica_peer sender;
+    replica_peer(body->replica, from, &sender);
+    if (sim->liars == 0 || sender.is_ignored || !roster_has(replica_roster(body->replica), from)) return;
+    if (!sim->config.is_external && read_vote(bytes, &vote)) {
         heard_vote(body, &vote);
     } else if (audit_read_batch(sim, bytes, &header, &hash, &frame)) {
         heard_batch(body, &header, &hash, &frame);

@@ -7,11 +7,12 @@
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "machine/topic_reads.h"
 #include "replica/certificate.h"
 #include "sim/world.h"
 #include "verifier/verify.h"
 
-enum { SAMPLE_EVERY = 16 };
+enum { SAMPLE_EVERY = 16, TOPIC_EVERY = 4 };
 
 /* Unused pages are never touched. */
 struct certificate_room {
@@ -103,6 +104,49 @@ static void look_at_verdicts(struct sim_member *body, const struct checkpoint *c
     }
 }
 
+static void certificates_put_entry(void *context, const struct list_entry *entry, const struct question_id *id) {
+    (void)id;
+    certificate_put_entry(context, entry);
+}
+
+/* Of a subject, of its absence or, if it is empty, of the topic's list. */
+static enum status certificates_prove_topic(struct sim_member *body, const struct item_subject *name,
+                                            struct verify_result *ret_result) {
+    struct sim *sim = body->sim;
+    struct certificate_room *room = certificates_room_of(sim);
+    const struct certificate_log log = {body->disk, sim->disk->read_leaf, sim->disk->read_node};
+    const struct verify_policy policy = {.wanted = WANTED_ANY, .topic = name->topic, .subject = name->text};
+    struct writer pieces = writer_of(room->pieces, sizeof room->pieces), whole = pieces;
+    struct writer file = writer_of(room->file, sizeof room->file);
+    enum verify_step step;
+    TRY(replica_capture_topic(body->replica, name, &room->capture));
+    TRY(replica_certificate(body->replica, &log, &room->capture, 0, &pieces, &file));
+    size_t at = name->text.bytes == 0 ? certificate_entries_offset(writer_slice(&file)) : 0;
+    writer_put(&whole, file.data, at);
+    if (at > 0) TRY(machine_list_each(replica_machine(body->replica), name->topic, certificates_put_entry, &whole));
+    writer_put(&whole, file.data + at, file.bytes - at);
+    sim->report.certificates++;
+    return verify_certificate(writer_slice(&whole), &sim->genesis, &policy, room->scratch, sizeof room->scratch,
+                              ret_result, &step);
+}
+
+static void look_at_topic(struct sim_member *body, uint64_t height) {
+    const struct machine *machine = replica_machine(body->replica);
+    uint64_t turn = height + body->number, sample = turn / TOPIC_EVERY;
+    struct item_subject name = sim_subject(sample, sample / 2);
+    struct machine_topic topic;
+    struct verify_result result;
+    if (turn % TOPIC_EVERY != 0 || machine_height(machine) != height || !sim_handed_over(body->replica)) return;
+    if (machine_find_topic(machine, name.topic, &topic) != STATUS_OK) return;
+    if (sample % 2 == 0) name.text = slice_of(NULL, 0);
+    enum status status = certificates_prove_topic(body, &name, &result);
+    if (status != STATUS_OK)
+        sim_violation(body->sim, "a topic's certificate can't be made or verified", "member %u: %s", body->number,
+                      status_text(status));
+    else if (sample % 2 == 0 && (result.listed != topic.listed || result.disputed != topic.disputed))
+        sim_violation(body->sim, "a certificate file says something else", "member %u, about a list", body->number);
+}
+
 /* Samples a varying open question when the newest state is certified. */
 static void look_at_sample(struct sim_member *body, const struct checkpoint *certified) {
     struct machine *machine = replica_machine(body->replica);
@@ -127,6 +171,7 @@ void sim_check_certificates(struct sim_member *body, uint64_t height) {
     if (replica_certified(body->replica, &certified, signatures, &count) != STATUS_OK) return;
     look_at_verdicts(body, &certified);
     look_at_sample(body, &certified);
+    if (body->sim->config.has_topics) look_at_topic(body, certified.height);
 }
 
 void sim_certificates_forget(struct sim_member *body) { free(body->judged); }

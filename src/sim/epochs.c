@@ -3,12 +3,13 @@
  *
  * The cycle is threshold 7/10, the genesis threshold, then a key replacement. With --vacant, each cycle also adds a
  * member at the first vacant place and later removes one. A newcomer has an empty disk and a fresh key. Liars keep
- * their places and keys. */
+ * their places, and all but the improviser their keys. */
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "base/check.h"
 #include "base/num.h"
+#include "base/rules.h"
 #include "sim/world.h"
 
 #define LEAVES_AFTER_US UINT64_C(3000000)
@@ -31,6 +32,13 @@ static uint32_t member_of_change(const struct sim *sim, uint64_t epoch) {
     return member;
 }
 
+/* Every other new key goes to an improviser, if there is one. */
+static uint32_t member_of_new_key(const struct sim *sim, uint64_t epoch) {
+    for (uint32_t m = 0; m < sim->config.members && (epoch / cycle_of(sim) + sim->config.seed) % 2 == 0; m++)
+        if (sim_attacker_owns_lane(&sim->members[m])) return m;
+    return member_of_change(sim, epoch);
+}
+
 /* A departed member still holds its next key, so its successor skips a generation. */
 static uint32_t next_generation(const struct sim_epoch *now, const struct reconfigure *change) {
     return now->generations[change->member] + (change->change == CHANGE_ADD ? 2 : 1);
@@ -44,11 +52,15 @@ static struct reconfigure epochs_planned(const struct sim *sim) {
     struct reconfigure change = {.epoch = epoch,
                                  .change = sim->config.vacant == 0 ? fixed_members[place] : moving_members[place]};
     uint8_t secret[SECRET_BYTES];
+    if (epoch == 0 && sim->config.upgrades)
+        return (struct reconfigure){.change = CHANGE_RULES, .rules = RULES_NEWEST};
     if (change.change == CHANGE_THRESHOLD) {
-        change.threshold = epoch % cycle_of(sim) == 0 ? (struct threshold){7, 10} : sim->config.threshold;
+        change.threshold = threshold_compare(now->base, sim->config.threshold) == 0 ? (struct threshold){7, 10}
+                                                                                    : sim->config.threshold;
         return change;
     }
     change.member = change.change == CHANGE_ADD ? member_set_next(&now->absent, 0) : member_of_change(sim, epoch);
+    if (change.change == CHANGE_KEY) change.member = member_of_new_key(sim, epoch);
     if (change.change != CHANGE_REMOVE) sim_key(change.member, next_generation(now, &change), secret, change.key);
     return change;
 }
@@ -82,7 +94,7 @@ static void add_next(struct sim *sim) {
         epochs_take_key(next, now);
         next->since[member] = sim->epochs_count;
         break;
-    case CHANGE_RULES: break; /* never planned: a group begins with its rules (sim_config.rules) */
+    case CHANGE_RULES: break;
     }
     sim->epochs = realloc(sim->epochs, (sim->epochs_count + 1) * sizeof *sim->epochs);
     CHECK(sim->epochs != NULL);
@@ -170,7 +182,16 @@ void sim_follow_epoch(struct sim_member *body) {
     sim_epoch(sim, epoch);
     for (; sim_honest(body) && sim->newest_epoch < epoch; sim->newest_epoch++)
         schedule_change(sim, &sim->epochs[sim->newest_epoch]->change);
-    sim_set_link_epoch(body, epoch);
+    /* As in the daemon, the link to a removed member stays until the handover has its signatures. */
+    bool is_parting = sim->epochs[epoch - 1]->change.change == CHANGE_REMOVE && !sim_handed_over(body->replica);
+    if (epoch - is_parting > body->link_epoch) sim_set_link_epoch(body, epoch - is_parting);
+}
+
+/* An honest member that is removed runs on until another has the handover. */
+static bool epochs_may_leave(const struct sim *sim, uint64_t epoch) {
+    for (uint32_t m = 0; m < sim->config.members; m++)
+        if (sim_counts(sim, m) && sim->members[m].link_epoch >= epoch) return true;
+    return false;
 }
 
 /* It was removed, or its place was vacant until now. */
@@ -201,6 +222,10 @@ void sim_on_coming_or_going(struct sim *sim, const struct sim_event *event) {
     uint64_t since = sim_newest_epoch(sim)->since[event->body];
     if (event->kind == ON_COMING) {
         epochs_add_member(body, event->extra);
+    } else if (!epochs_may_leave(sim, event->extra)) {
+        struct sim_event later = *event;
+        later.at_us += LEAVES_AFTER_US;
+        sim_schedule(sim, later);
     } else if (since < event->extra && !body->is_gone) {
         sim_trace(sim, "m%u has left", body->number);
         epochs_remove_member(body);

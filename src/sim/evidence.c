@@ -116,6 +116,8 @@ static bool evidence_is_settled(struct sim_member *body, const struct word *word
     const struct machine *machine = replica_machine(body->replica);
     if (is_passing(machine, &word->item)) return true;
     enum status status = machine_check_item(machine, word->author, &word->item, word->bytes);
+    sim_trace(body->sim, "m%u holds an unexecuted item of kind %d by m%u: %s", body->number, (int)word->item.kind,
+              word->author, status_text(status));
     return status == STATUS_DUPLICATE_OBSERVATION || status == STATUS_SEALED || status == STATUS_QUESTION_CLOSED ||
            status == STATUS_QUESTION_EXISTS;
 }

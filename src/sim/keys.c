@@ -19,7 +19,7 @@ void sim_configure_keys(const struct sim_member *body, uint8_t room[3][SECRET_BY
     uint8_t key[KEY_BYTES];
     sim_key(body->number, body->generation, room[0], key);
     config->secret = room[0];
-    if (body->sim->config.changes == 0 || !sim_honest(body)) return;
+    if (body->sim->config.changes == 0) return;
     sim_key(body->number, body->generation + 1, room[1], key);
     config->next_secret = room[1];
     if (body->generation == 0) return;
@@ -30,7 +30,7 @@ void sim_configure_keys(const struct sim_member *body, uint8_t room[3][SECRET_BY
 void sim_take_key(struct sim_member *body) {
     uint8_t secret[SECRET_BYTES];
     uint8_t key[KEY_BYTES];
-    if (body->sim->config.changes == 0 || !sim_honest(body)) return;
+    if (body->sim->config.changes == 0) return;
     const struct sim_epoch *epoch = sim_epoch(body->sim, replica_roster(body->replica)->epoch);
     if (epoch->generations[body->number] != body->generation + 1) return;
     body->generation++;

@@ -55,6 +55,17 @@ static enum replica_memory memory_of(const struct sim_member *body) {
     return status.forgetful ? MEMORY_LOST : status.lane_closed ? MEMORY_LANE_LOST : MEMORY_WHOLE;
 }
 
+/* Blocks and batches stay on the disk, because simulated members cannot fetch a snapshot. */
+static void body_prune(struct sim_member *body, uint64_t height) {
+    if (!body->sim->config.prunes || body->number % 2 == 0 || height % SNAPSHOT_EVERY != 0) return;
+    for (uint32_t m = 0; m < body->sim->config.members; m++) {
+        struct replica_lane lane;
+        replica_lane(body->replica, m, &lane);
+        body->pruned[m] = lane.committed_seq;
+    }
+    replica_pruned(body->replica);
+}
+
 void sim_after_input(struct sim_member *body) {
     struct sim *sim = body->sim;
     if (!body->doomed && replica_may_defer(body->replica, sim_time(body))) {
@@ -93,6 +104,7 @@ void sim_after_input(struct sim_member *body) {
     body->remembers = memory;
     memcpy(body->durable_votes, body->votes, sizeof body->votes);
     body->is_sure = !status.is_asking;
+    body_prune(body, status.checkpoint.height);
     body->acknowledged_seq = num_max_u64(body->acknowledged_seq, own.tip.seq);
     body->newest_wall_us = num_max_u64(body->newest_wall_us, own.wall_us);
     sim_release(body);
@@ -120,6 +132,8 @@ static struct replica *body_boot(struct sim_member *body) {
     struct replica_ports ports = sim_ports_of(body);
     uint8_t secrets[3][SECRET_BYTES];
     config.self = body->number;
+    config.leaves_lane_alone = sim_attacker_owns_lane(body);
+    memset(body->pruned, 0, sizeof body->pruned);
     sim_configure_keys(body, secrets, &config);
     struct replica *replica = replica_init(body->memory, sim->replica_bytes, &config, &ports);
     machine_snapshot_every(replica_machine(replica), SNAPSHOT_EVERY);
@@ -151,7 +165,7 @@ static void body_start(struct sim_member *body) {
                       status_text(restored));
     body->restart = START_KEPT;
     body->life++;
-    body->timer_us = 0;
+    body->timer_us = body->presented = 0;
     body->in_height = body->doomed = body->failing = false;
     body->doomed_write = 0;
     body->replica = replica;

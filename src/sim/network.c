@@ -85,6 +85,7 @@ static bool network_loses_frame(struct sim *sim, const struct sim_member *body, 
 void sim_fly(struct sim_member *body, uint32_t to, struct flying *frame, uint64_t extra_us) {
     struct sim *sim = body->sim;
     sim_watch_sent(body, to, frame);
+    if (sim->engine != NULL && !sim_honest(body)) sim_engine_overhear(sim->engine, frame);
     if (sim_honest(body)) sim_audit_sent(body, slice_of(frame->data, frame->bytes));
     for (uint32_t b = to; b < sim->bodies; b = b < sim->config.members ? sim->config.members : b + 1) {
         struct sim_member *receiver = &sim->members[b];
@@ -131,7 +132,8 @@ void sim_deliver(struct sim *sim, const struct sim_event *event) {
     if (arrives) {
         struct slice bytes = slice_of(event->frame->data, event->frame->bytes);
         if (sim_honest(sender)) sim_audit_said(sender, body, bytes);
-        if (sim_honest(body)) sim_audit_heard(body, bytes);
+        if (sim_honest(body)) sim_audit_heard(body, sender->number, bytes);
+        if (body->attacker != NULL) sim_attacker_hear(body, event->frame);
         sim->hearing = bytes.bytes >= 2 ? bytes.data[1] : 0;
         replica_on_frame(body->replica, sim_time(body), sender->number, bytes);
         sim_after_input(body);

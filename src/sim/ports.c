@@ -117,7 +117,6 @@ static void port_forget_waiting(void *context, uint64_t number) {
 READ(batch,
      (void *context, const struct hash *hash, struct slice *header, struct slice *batch, struct slice *contents),
      (body->disk, hash, header, batch, contents))
-READ(lane, (void *context, uint32_t lane, uint64_t seq, struct hash *hash), (body->disk, lane, seq, hash))
 READ(next, (void *context, uint32_t lane, uint64_t seq, uint64_t *next), (body->disk, lane, seq, next))
 READ(height, (void *context, uint64_t height, struct slice *block, struct slice *finalization),
      (body->disk, height, block, finalization))
@@ -128,6 +127,11 @@ READ(snapshot, (void *context, uint64_t most, struct record_snapshot *record), (
 READ(node, (void *context, uint32_t level, uint64_t index, struct hash *hash), (body->disk, level, index, hash))
 READ(chunk, (void *context, uint64_t height, uint64_t index, struct slice *chunk), (body->disk, height, index, chunk))
 #undef READ
+
+static enum status port_read_lane(void *context, uint32_t lane, uint64_t seq, struct hash *ret_hash) {
+    struct sim_member *body = context;
+    return seq <= body->pruned[lane] ? STATUS_NOT_FOUND : body->storage.read_lane(body->disk, lane, seq, ret_hash);
+}
 
 static void port_event(void *context, const struct replica_event *event) {
     struct sim_member *body = context;
@@ -144,10 +148,10 @@ static void port_event(void *context, const struct replica_event *event) {
     if (event->kind == EVENT_PEER_IGNORED && sim_honest(body) && !sim->liar[event->member])
         sim_violation(sim, "an honest member is not listened to", "member %u, by member %u", event->member,
                       body->number);
-    /* Members still in the previous epoch can't verify a new key or member. */
-    bool is_early =
-        sim->config.changes > 0 && (event->status == STATUS_BAD_SIGNATURE || event->status == STATUS_UNKNOWN_MEMBER);
-    if (event->kind == EVENT_PEER_REFUSED && sim->liars == 0 && !is_early)
+    /* Members still in the previous epoch don't know a new member. */
+    bool is_early = sim->config.changes > 0 && event->status == STATUS_UNKNOWN_MEMBER;
+    bool is_framed = event->status == STATUS_BAD_SIGNATURE && sim_honest(body) && !sim->liar[event->member];
+    if (event->kind == EVENT_PEER_REFUSED && (is_framed || (sim->liars == 0 && !is_early)))
         sim_violation(sim, "an honest member's frame was refused",
                       "member %u refused one of type %u of member %u: %s", body->number, sim->hearing, event->member,
                       status_text(event->status));

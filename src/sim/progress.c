@@ -53,6 +53,11 @@ bool sim_handed_over(struct replica *replica) {
     return true;
 }
 
+/* Missing contents are asked for only a few times, and not after a restart. */
+static bool owes_contents(const struct sim *sim, uint32_t lane) {
+    return sim->config.has_topics && sim->faults_count == 0 && sim_counts(sim, lane);
+}
+
 /* Without liars, all work must be finished. With them, there may always be more. */
 static bool member_done(const struct sim *sim, uint32_t member, const struct duty *duty) {
     struct replica *replica = sim->members[member].replica;
@@ -68,6 +73,7 @@ static bool member_done(const struct sim *sim, uint32_t member, const struct dut
         if (member_set_has(&sim_newest_epoch(sim)->absent, lane)) continue; /* the rest is void */
         replica_lane(replica, lane, &held);
         if (held.committed_seq < duty->seq[lane]) return false;
+        if (owes_contents(sim, lane) && !sim_has_contents(&sim->members[member], &sim->members[lane])) return false;
         if (sim->liars == 0 && held.tip.seq > held.committed_seq) return false;
     }
     return true;
@@ -212,7 +218,7 @@ bool sim_settle(struct sim *sim, uint64_t limit_us) {
         if (!sim_run_until(sim, sim->now_us + STEP_US)) return false;
         if (!all_done(sim, &duty) || !sim_evidence_is_whole(sim, &member)) continue;
         progress_check_evidence(sim, &duty);
-        if (live) check_views(sim, view);
+        if (live && !sim->config.is_external) check_views(sim, view); /* only the native engine has views */
         return sim->report.violation == NULL;
     }
     if (!live || !is_live(sim)) return true;

@@ -10,12 +10,23 @@
 #define SETTLE_US       UINT64_C(60000000)
 #define LONGEST_VIEW_US UINT64_C(20000000)
 
+/* A liar may have laid a trap that only the next batch springs, so every honest member writes once more. */
+static bool run_settle(struct sim *sim) {
+    uint64_t limit_us = SETTLE_US + sim->liars * LONGEST_VIEW_US;
+    if (!sim_settle(sim, limit_us)) return false;
+    if (sim->liars == 0 || sim->liars > sim_live(sim)) return true;
+    uint32_t asked = 0;
+    for (uint32_t m = 0; m < sim->config.members; m++)
+        asked += sim_counts(sim, m) && sim_ask(sim, m, "once more", 0) == STATUS_OK;
+    return asked == 0 || sim_settle(sim, limit_us);
+}
+
 bool sim_run(const struct sim_config *config, const struct sim_disk *disk, struct sim_report *ret_report) {
     struct sim *sim = sim_open(config, disk);
     bool good = sim->report.violation == NULL;
     while (good && sim->now_us < config->run_us && (config->heights == 0 || sim->finals_count < config->heights))
         good = sim_run_until(sim, sim->now_us + STEP_US);
-    good = good && sim_settle(sim, SETTLE_US + sim->liars * LONGEST_VIEW_US) && sim_idle(sim);
+    good = good && run_settle(sim) && sim_idle(sim);
     sim_report(sim, ret_report);
     sim_close(sim);
     return good;

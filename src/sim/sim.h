@@ -80,9 +80,14 @@ struct sim_config {
     /* Honest ledgers lost, damaged or rolled back per minute (sim/accidents.c). Accidents may hit anyone and overlap,
      * as long as at most n - q members have amnesia at once. */
     uint32_t accidents;
-    const char *attack; /* from sim/attacks; NULL: liars switch attacks every few seconds */
-    uint64_t run_us;    /* sim_run stops at this time */
-    uint64_t heights;   /* or at this height; 0: any */
+    const char *attack;   /* from sim/attacks; NULL: liars switch attacks every few seconds */
+    struct slice choices; /* a fuzzer's bytes, each of which shifts one choice of the improviser */
+    bool has_topics;      /* members also report in topics, vote on them, and attach contents */
+    bool prunes;          /* every other member forgets which batches it executed, as after pruning */
+    bool is_external;     /* a stand-in for CometBFT orders the blocks */
+    bool upgrades;        /* the first of the `changes` is to the newest rules */
+    uint64_t run_us;      /* sim_run stops at this time */
+    uint64_t heights;     /* or at this height; 0: any */
     /* If not NULL, replaces the faults drawn from the seed. Must outlive the simulator. */
     const struct sim_fault *schedule;
     uint32_t schedule_count;
@@ -107,6 +112,7 @@ struct sim_report {
     uint64_t proofs;        /* pairs of an honest member and a liar it has a proof against */
     uint64_t settled_views; /* views needed to settle after healing */
     uint64_t certificates;  /* certificate files of honest members that were verified offline */
+    uint64_t listed;        /* entries of lists that were checked, over all members and heights */
     struct hash root;       /* of the highest height: the fingerprint of the run */
 };
 

@@ -4,12 +4,11 @@
 
 #include "base/check.h"
 #include "belief/question.h"
+#include "crypto/sha256.h"
 #include "sim/world.h"
 
-/* How long an observation is shared. */
-#define SHARED_SIGHT_US UINT64_C(5000000)
-
-static enum status workload_submit(struct sim *sim, uint32_t number, const struct item *item) {
+/* A tell's content is its observation. */
+enum status sim_submit(struct sim *sim, uint32_t number, const struct item *item) {
     struct sim_member *body = &sim->members[number];
     if (body->replica == NULL) return STATUS_UNAVAILABLE;
     uint8_t bytes[ITEM_BYTES_MAX];
@@ -18,9 +17,13 @@ static enum status workload_submit(struct sim *sim, uint32_t number, const struc
     CHECK(writer_status(&writer) == STATUS_OK);
     uint64_t seq;
     uint32_t index;
-    TRY(replica_submit(body->replica, sim_time(body), writer_slice(&writer), slice_of(NULL, 0), &seq, &index));
-    if (item->kind == ITEM_ASK)
+    const struct slice content =
+        item->kind == ITEM_TELL && item->tell.has_content ? item->tell.observation : slice_of(NULL, 0);
+    TRY(replica_submit(body->replica, sim_time(body), writer_slice(&writer), content, &seq, &index));
+    if (item->kind == ITEM_ASK) {
+        sim->asks_number[sim->questions_count % 64] = item->ask.about.is_number;
         item_question_id(number, writer_slice(&writer), &sim->questions[sim->questions_count++ % 64]);
+    }
     sim->report.submitted++;
     sim_after_input(body);
     return STATUS_OK;
@@ -75,8 +78,8 @@ enum status sim_ask(struct sim *sim, uint32_t member, const char *title, uint64_
     item.ask.deadline_us = deadline_us;
     draw_purpose(sim, member, &item.ask, family, sizeof family);
     choose_kind(sim, &item.ask);
-    sim->asks_number[sim->questions_count % 64] = item.ask.about.is_number;
-    enum status status = workload_submit(sim, member, &item);
+    if (sim->config.has_topics) item.ask.min_support = (uint32_t)prng_below(&sim->workload, 3);
+    enum status status = sim_submit(sim, member, &item);
     sim->members[member].secret.is_kept = status == STATUS_OK;
     if (status == STATUS_OK) sim->members[member].secret.question = sim->questions[(sim->questions_count - 1) % 64];
     return status;
@@ -90,14 +93,14 @@ static void workload_reveal(struct sim *sim, uint32_t member) {
     item.reveal.question = secret->question;
     item.reveal.hypothesis = secret->hypothesis;
     memcpy(item.reveal.salt, secret->salt, COMMITMENT_SALT_BYTES);
-    if (workload_submit(sim, member, &item) == STATUS_OK) secret->is_kept = false;
+    if (sim_submit(sim, member, &item) == STATUS_OK) secret->is_kept = false;
 }
 
 static void workload_close_family(struct sim *sim, uint32_t member) {
     struct item item = {.kind = ITEM_CLOSE_FAMILY};
     char family[32];
     item.close_family.family = family_of(&sim->members[member], family, sizeof family);
-    if (workload_submit(sim, member, &item) == STATUS_OK) sim->members[member].families++;
+    if (sim_submit(sim, member, &item) == STATUS_OK) sim->members[member].families++;
 }
 
 enum status sim_tell(struct sim *sim, uint32_t member, const char *observation, int64_t llr_quanta) {
@@ -105,10 +108,12 @@ enum status sim_tell(struct sim *sim, uint32_t member, const char *observation, 
     struct item item = {.kind = ITEM_TELL};
     item.tell.question = sim->questions[(sim->questions_count - 1) % 64];
     item.tell.observation = slice_of_text(observation);
+    item.tell.has_content = sim->config.has_topics;
+    sha256_of(item.tell.observation, &item.tell.content);
     item.tell.loglik_count = 1;
     item.tell.loglik[0] = llr_quanta;
     item.tell.is_value = sim->asks_number[(sim->questions_count - 1) % 64];
-    return workload_submit(sim, member, &item);
+    return sim_submit(sim, member, &item);
 }
 
 static void change_later(struct sim *sim) {
@@ -126,7 +131,7 @@ void sim_on_change(struct sim *sim) {
         if (sim->liar[m] || sim->members[m].replica == NULL) continue;
         replica_status(sim->members[m].replica, &status);
         item.reconfigure = sim_epoch(sim, status.epoch)->change;
-        enum status submitted = workload_submit(sim, m, &item);
+        enum status submitted = sim_submit(sim, m, &item);
         (void)submitted;
     }
 }
@@ -150,12 +155,13 @@ static uint64_t draw_deadline_us(struct sim *sim) {
 void sim_on_submit(struct sim *sim, uint32_t member) {
     if (sim->quiet) return;
     submit_later(sim, member);
+    if (sim->config.has_topics) sim_topics_act(sim);
     if (prng_chance(&sim->workload, 1, 8)) workload_reveal(sim, member);
     if (prng_chance(&sim->workload, 1, 80)) workload_close_family(sim, member);
     char text[64];
     /* Half the observations are shared by all members, so that panels fill; the rest are private. */
     if (prng_chance(&sim->workload, 1, 2)) {
-        snprintf(text, sizeof text, "seen at %llu", (unsigned long long)(sim->now_us / SHARED_SIGHT_US));
+        snprintf(text, sizeof text, "seen at %llu", (unsigned long long)(sim->now_us / SIM_SHARED_SIGHT_US));
     } else {
         snprintf(text, sizeof text, "m%u says %llu", member, (unsigned long long)++sim->members[member].observations);
     }

@@ -43,6 +43,7 @@ static void world_handle_event(struct sim *sim, const struct sim_event *event) {
     case ON_ARRIVAL: sim_deliver(sim, event); break;
     case ON_SUBMIT: sim_on_submit(sim, event->body); break;
     case ON_ATTACK: sim_on_attack(sim, event); break;
+    case ON_ROUND: sim_on_round(sim); break;
     case ON_CHANGE: sim_on_change(sim); break;
     case ON_COMING:
     case ON_GOING: sim_on_coming_or_going(sim, event); break;
@@ -97,6 +98,7 @@ static void make_genesis(struct sim *sim) {
     genesis->vacant = sim->config.vacant;
     genesis->state_bytes_max = STATE_BYTES_MIN;
     genesis->rules = sim->config.rules;
+    genesis->engine = sim->config.is_external ? ENGINE_COMETBFT : ENGINE_NATIVE;
     for (uint32_t i = 0; i < genesis_heads(genesis); i++) {
         sim_key(i, 0, sim->secrets[i], genesis->keys[i]);
         snprintf(genesis->member_names[i], sizeof genesis->member_names[i], "m%u", i);
@@ -192,6 +194,7 @@ struct sim *sim_open(const struct sim_config *config, const struct sim_disk *dis
     plan_faults(sim);
     for (uint32_t i = 0; i < sim->bodies; i++) sim_body_restart(&sim->members[i]);
     sim_start_workload(sim);
+    if (config->is_external) sim_engine_open(sim);
     return sim;
 }
 
@@ -199,6 +202,7 @@ void sim_close(struct sim *sim) {
     if (sim == NULL) return;
     for (uint32_t i = 0; i < sim->bodies; i++) sim_body_close(&sim->members[i]);
     for (size_t i = 0; i < sim->events_count; i++) sim_frame_drop(sim->events[i].frame);
+    sim_engine_close(sim->engine);
     sim_audit_close(sim);
     sim_evidence_close(sim);
     sim_epochs_close(sim);

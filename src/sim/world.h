@@ -10,6 +10,10 @@
 #include "wire/frame.h"
 
 #define SIM_EPOCH_US UINT64_C(1700000000000000)
+/* How long an observation is shared. */
+#define SIM_SHARED_SIGHT_US UINT64_C(5000000)
+/* Subjects are named s0, s1 and so on. */
+enum { SIM_SUBJECTS = 8, SIM_TOPICS = 3 };
 
 enum event_kind {
     ON_TIMER,
@@ -22,6 +26,7 @@ enum event_kind {
     ON_LINK,
     ON_ATTACK,
     ON_CHANGE,
+    ON_ROUND,
     ON_COMING, /* `extra`: the epoch in which it joins or is gone */
     ON_GOING
 };
@@ -147,7 +152,10 @@ struct sim_member {
     uint64_t sampled;        /* the height of its last sample */
     bool *judged;            /* by question: the certificate of its verdict was verified */
     uint64_t judged_count;
-    uint64_t watched_view; /* last traced (watch.c), as are the next two */
+    uint64_t presented;           /* the external engine's newest height that it was given in this life */
+    uint64_t checked_height;      /* the newest that state_checks.c looked at */
+    uint64_t pruned[MEMBERS_MAX]; /* by lane: the seq up to which it can't look batches up in this life */
+    uint64_t watched_view;        /* last traced (watch.c), as are the next two */
     uint64_t watched_proposal;
 };
 
@@ -190,6 +198,7 @@ struct sim {
     int64_t *clock_us;         /* by member: offset of its wall clock */
     int64_t *drift;            /* by member: ppm, since drift_us */
     uint64_t *drift_us;        /* by member */
+    uint64_t latest_clock_us;  /* that an honest member has ever shown */
     uint8_t *side;             /* of the manual cut */
     uint8_t *blocked;          /* [from * n + to]: number of active blocks */
     struct sim_queue *queues;  /* [2 * (from * n + to) + is_bulky] */
@@ -219,6 +228,7 @@ struct sim {
     uint64_t frames_of[32];        /* of honest members in that second, by type */
     uint16_t *losses;              /* [from * n + to]: bitmask of frame kinds to drop; NULL: none */
     struct certificate_room *room; /* certificate buffers, allocated on first use */
+    struct sim_engine *engine;     /* NULL under the native one */
     enum sim_watch watch;
 
     struct sim_report report;
@@ -314,6 +324,11 @@ void sim_check_votes(struct sim_member *body, struct slice certificate);
 void sim_check_busy(struct sim *sim);
 void sim_check_limits(struct sim_member *body);
 
+/* state_checks.c */
+void sim_check_state(struct sim_member *body);
+/* Whether `body` has all contents that `owner` has of its own executed batches. */
+bool sim_has_contents(const struct sim_member *body, const struct sim_member *owner);
+
 /* certificates.c */
 void sim_check_certificates(struct sim_member *body, uint64_t certified);
 void sim_certificates_forget(struct sim_member *body);
@@ -327,7 +342,7 @@ uint64_t sim_newest_view(const struct sim *sim);
 /* audit.c */
 void sim_audit_sent(struct sim_member *body, struct slice frame);
 void sim_audit_said(struct sim_member *body, struct sim_member *receiver, struct slice frame);
-void sim_audit_heard(struct sim_member *body, struct slice frame);
+void sim_audit_heard(struct sim_member *body, uint32_t from, struct slice frame);
 void sim_audit_kept(struct sim_member *body, const struct header *header, const struct hash *hash);
 void sim_audit_proof(struct sim_member *body, uint32_t guilty);
 void sim_audit_crash(struct sim_member *body);
@@ -359,7 +374,20 @@ void sim_configure_keys(const struct sim_member *body, uint8_t room[3][SECRET_BY
 /* Switches to the next key once the roster lists it. */
 void sim_take_key(struct sim_member *body);
 
+/* engine.c */
+void sim_engine_open(struct sim *sim);
+void sim_engine_close(struct sim_engine *engine);
+void sim_engine_overhear(struct sim_engine *engine, struct flying *lie);
+void sim_on_round(struct sim *sim);
+
+/* topics.c */
+/* Any numbers will do. */
+struct item_subject sim_subject(uint64_t topic, uint64_t subject);
+void sim_topics_act(struct sim *sim);
+void sim_check_topics(struct sim_member *body);
+
 /* workload.c */
+enum status sim_submit(struct sim *sim, uint32_t number, const struct item *item) MUST_USE;
 void sim_start_workload(struct sim *sim);
 void sim_on_change(struct sim *sim);
 void sim_on_submit(struct sim *sim, uint32_t member);
@@ -368,6 +396,9 @@ void sim_on_submit(struct sim *sim, uint32_t member);
 void sim_attacker_new(struct sim_member *body, const char *attack);
 void sim_attacker_close(struct sim_member *body);
 void sim_attacker_send(struct sim_member *body, uint32_t to, struct flying *frame);
+void sim_attacker_hear(struct sim_member *body, struct flying *frame);
+/* Whether an attack writes the body's lane. Such a liar also takes part in changes of keys and members. */
+bool sim_attacker_owns_lane(const struct sim_member *body);
 void sim_on_attack(struct sim *sim, const struct sim_event *event);
 bool sim_attack_has_twin(const char *attack);
 bool sim_attack_known(const char *attack);

@@ -31,6 +31,10 @@ enum {
     OPTION_BYZANTINE,
     OPTION_ATTACK,
     OPTION_ACCIDENTS,
+    OPTION_TOPICS,
+    OPTION_PRUNE,
+    OPTION_UPGRADE,
+    OPTION_EXTERNAL,
     OPTION_ONLY,
     OPTION_SHRINK,
     OPTION_TRACE,
@@ -63,6 +67,10 @@ static const struct option_spec options[] = {
     {"attack", "NAME", "how they lie (default mix: a changing mixture)", 0},
     {"accidents", "N", "ledgers lost, damaged or rolled back per minute, never more at once than the group tolerates",
      0},
+    {"topics", NULL, "members also report in topics, change and end them, and attach contents", 0},
+    {"prune", NULL, "every other member forgets which batches it executed, as after pruning", 0},
+    {"upgrade", NULL, "the first of the --changes moves from --rules to the newest", 0},
+    {"external", NULL, "a stand-in for CometBFT orders the blocks", 0},
     {"only", "I,J...", "inject only these of the seed's faults; a failing run lists the ones needed", 0},
     {"shrink", "RUNS", "runs to spend narrowing down the faults behind a failure (default 200)", 0},
     {"trace", NULL, "print each final height, fault and refusal", 0},
@@ -214,6 +222,12 @@ static int read_config(const struct invocation *invocation, struct sim_config *r
     if (code != COMMAND_DONE) return code;
     if (members + vacant > MEMBERS_MAX)
         return command_misuse(invocation, "members and vacant places together can't exceed %d", MEMBERS_MAX);
+    c->has_topics = option_given(invocation, OPTION_TOPICS);
+    c->is_external = option_given(invocation, OPTION_EXTERNAL);
+    c->prunes = option_given(invocation, OPTION_PRUNE);
+    c->upgrades = option_given(invocation, OPTION_UPGRADE);
+    if (c->upgrades && (changes == 0 || rules == RULES_NEWEST))
+        return command_misuse(invocation, "--upgrade needs --changes and older --rules");
     c->members = (uint32_t)(members + vacant);
     c->vacant = (uint32_t)vacant;
     c->rules = (uint32_t)rules;

@@ -20,6 +20,7 @@ struct attacker {
     const uint8_t *secret;
     struct prng dice;
     const struct sim_attack *attack; /* the current one */
+    void *state;                     /* of an attack that has `open` */
     bool mixed;                      /* switches attacks periodically */
     uint64_t until_us;               /* next switch */
     struct flying *kept[KEPT_FRAMES];
@@ -40,13 +41,18 @@ struct sim_attack {
     void (*on_send)(struct attacker *a, uint32_t to, struct flying *bytes);
     /* Every 100 ms; may be NULL. */
     void (*on_tick)(struct attacker *a);
-    bool has_twin; /* a second copy of the member runs beside the first */
+    /* Sees a frame before its replica does. May be NULL, as may the next two. */
+    void (*on_hear)(struct attacker *a, struct flying *bytes);
+    void (*open)(struct attacker *a);
+    void (*close)(struct attacker *a);
+    bool owns_lane; /* its replica writes no batches */
+    bool has_twin;  /* a second copy of the member runs beside the first */
 };
 
 extern const struct sim_attack attack_double_signer, attack_double_voter, attack_equivocator, attack_fabricator,
-    attack_flooder, attack_forger, attack_forked_lane, attack_mutator, attack_oversizer, attack_perjurer,
-    attack_replayer, attack_shouter, attack_silent, attack_skipper, attack_slow_leader, attack_swapper, attack_twins,
-    attack_withholder_of_batches, attack_withholder_of_votes;
+    attack_flooder, attack_forger, attack_forked_lane, attack_improviser, attack_mutator, attack_oversizer,
+    attack_perjurer, attack_replayer, attack_shouter, attack_silent, attack_skipper, attack_slow_leader,
+    attack_swapper, attack_twins, attack_withholder_of_batches, attack_withholder_of_votes;
 
 /* Helpers. Any deviation from what the replica would have sent counts as a lie. */
 void attack_pass(struct attacker *a, uint32_t to, struct flying *frame);

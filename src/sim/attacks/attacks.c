@@ -29,7 +29,8 @@ static const struct sim_attack *const attacks[] = {
     &attack_twins,
     &attack_withholder_of_batches,
     &attack_withholder_of_votes,
-    &attack_double_signer, /* last: see take_another */
+    &attack_double_signer, /* these two last: see take_another */
+    &attack_improviser,
 };
 enum { ATTACKS = sizeof attacks / sizeof *attacks };
 
@@ -55,10 +56,10 @@ bool sim_attack_has_twin(const char *name) {
 
 /* --- lifecycle --- */
 
-/* Excludes twins, which need a second copy from the start. The double signer is known to break older rules, so there
+/* Excludes twins and the improviser, which act from the start. The double signer is known to break older rules, so there
  * it runs only if named. */
 static void take_another(struct attacker *a) {
-    uint64_t count = a->sim->config.rules >= RULES_UNSIGNED_LEAVES ? ATTACKS : ATTACKS - 1;
+    uint64_t count = a->sim->config.rules >= RULES_UNSIGNED_LEAVES ? ATTACKS - 1 : ATTACKS - 2;
     do {
         a->attack = attacks[prng_below(&a->dice, count)];
     } while (a->attack->has_twin);
@@ -100,6 +101,7 @@ void sim_attacker_new(struct sim_member *body, const char *name) {
     } else {
         a->attack = attacks_find(name);
         CHECK(a->attack != NULL);
+        if (a->attack->open != NULL) a->attack->open(a);
     }
     tick_later(a);
 }
@@ -108,6 +110,7 @@ void sim_attacker_close(struct sim_member *body) {
     struct attacker *a = body->attacker;
     if (a == NULL) return;
     for (uint32_t i = 0; i < KEPT_FRAMES; i++) sim_frame_drop(a->kept[i]);
+    if (a->attack->close != NULL) a->attack->close(a);
     free(a->frame);
     free(a->header);
     free(a->block);
@@ -133,6 +136,14 @@ void sim_attacker_send(struct sim_member *body, uint32_t to, struct flying *fram
     } else {
         a->attack->on_send(a, to, frame);
     }
+}
+
+void sim_attacker_hear(struct sim_member *body, struct flying *frame) {
+    if (body->attacker->attack->on_hear != NULL) body->attacker->attack->on_hear(body->attacker, frame);
+}
+
+bool sim_attacker_owns_lane(const struct sim_member *body) {
+    return body->attacker != NULL && body->attacker->attack->owns_lane;
 }
 
 void sim_on_attack(struct sim *sim, const struct sim_event *event) {

@@ -1,0 +1,208 @@
+/* The improviser's items: valid in form, about what the state holds, with values at the ends of their ranges. */
+#include "sim/attacks/improviser.h"
+
+#include <stdio.h>
+
+#include "base/check.h"
+#include "base/num.h"
+#include "belief/question.h"
+#include "codec/cbor.h"
+#include "machine/topic_reads.h"
+
+enum { ITEMS_MAX = 12, NAME_BYTES = 48, NEWEST_QUESTIONS = 4 };
+
+static struct machine *improvise_machine(const struct improviser *x) { return replica_machine(x->witness->replica); }
+
+static struct slice improvise_name(struct improviser *x, const char *stem, uint64_t number) {
+    char text[NAME_BYTES];
+    size_t from = x->pieces.bytes;
+    writer_put(&x->pieces, text, (size_t)snprintf(text, sizeof text, "%s%llu", stem, (unsigned long long)number));
+    return improvise_piece(x, from);
+}
+
+static int64_t improvise_quanta(struct improviser *x, int64_t usual) {
+    return improvise_is_odd(x) ? IMPROVISE_AMONG(x, int64_t, 1, 2, ITEM_LIMIT_QUANTA, PARAMETER_LIMIT_QUANTA) : usual;
+}
+
+static uint64_t improvise_duration(struct improviser *x, uint64_t usual) {
+    return improvise_is_odd(x) ? IMPROVISE_AMONG(x, uint64_t, 0, 1, 1000000, QUESTION_DURATION_MAX_US, UINT64_MAX)
+                               : usual;
+}
+
+/* Near those of the topic that every group has. */
+static void improvise_terms(struct improviser *x, struct topic_terms *ret_terms) {
+    struct terms *terms = &ret_terms->terms;
+    topic_terms_threats(ret_terms);
+    if (improvise_is_odd(x)) ret_terms->hypotheses_count = IMPROVISE_AMONG(x, uint32_t, 3, 3, HYPOTHESES_MAX);
+    for (uint32_t j = 2; j < ret_terms->hypotheses_count; j++) ret_terms->hypotheses[j] = improvise_name(x, "h", j);
+    if (improvise_is_odd(x))
+        ret_terms->mode = IMPROVISE_AMONG(x, enum question_mode, MODE_PANEL, MODE_PANEL, MODE_NUMBER);
+    ret_terms->lifetime_us = improvise_duration(x, ret_terms->lifetime_us);
+    terms->prior[0] = improvise_quanta(x, terms->prior[0]);
+    terms->prior[1] = -improvise_quanta(x, -terms->prior[1]);
+    terms->cap = improvise_quanta(x, terms->cap);
+    terms->decide_at = improvise_quanta(x, IMPROVISE_AMONG(x, int64_t, terms->decide_at, QUESTION_DECIDE_AT_DEFAULT));
+    if (improvise_is_odd(x)) terms->rho_thousandths = IMPROVISE_AMONG(x, uint32_t, 0, 1, 999, 1000);
+    terms->min_margin = improvise_member(x, 0);
+    terms->min_support = improvise_member(x, 0);
+    terms->min_contributors = improvise_member(x, terms->min_contributors);
+    terms->window_us = improvise_duration(x, terms->window_us);
+    terms->deadline_us = improvise_duration(x, terms->deadline_us);
+}
+
+static struct slice improvise_family(struct improviser *x) {
+    struct machine_family family;
+    uint32_t index = (uint32_t)improvise_below(x, machine_families_count(improvise_machine(x)) + 1);
+    return machine_family_at(improvise_machine(x), index, &family) == STATUS_OK ? family.name
+                                                                                : improvise_name(x, "f", index);
+}
+
+static uint32_t improvise_opening(struct improviser *x) {
+    return x->mood.is_reckless ? IMPROVISE_AMONG(x, uint32_t, 0, 1, HYPOTHESES_MAX - 1, OPENING_ORDINARY) : 1;
+}
+
+static void improvise_ask(struct improviser *x, struct item_ask *ask) {
+    static const uint8_t salt[COMMITMENT_SALT_BYTES];
+    struct topic_terms drawn;
+    improvise_terms(x, &drawn);
+    const struct terms *terms = &drawn.terms;
+    *ask = (struct item_ask){.hypotheses_count = drawn.mode == MODE_NUMBER ? 0 : drawn.hypotheses_count,
+                             .mode = drawn.mode,
+                             .cap = terms->cap,
+                             .rho_thousandths = terms->rho_thousandths,
+                             .decide_at = terms->decide_at,
+                             .min_margin = terms->min_margin,
+                             .min_support = terms->min_support,
+                             .window_us = terms->window_us,
+                             .deadline_us = terms->deadline_us,
+                             .about.is_number = drawn.mode == MODE_NUMBER};
+    memcpy(ask->hypotheses, drawn.hypotheses, sizeof ask->hypotheses);
+    memcpy(ask->prior, terms->prior, sizeof ask->prior);
+    ask->title = improvise_name(x, "s", improvise_below(x, SIM_SUBJECTS));
+    commitment_of(salt, improvise_opening(x), &ask->commitment);
+    if (improvise_below(x, 2) == 0) {
+        ask->about.subject = ask->title;
+        ask->about.lifetime_us = drawn.lifetime_us;
+        ask->round = (uint32_t)improvise_number(x, 0);
+    } else if (improvise_below(x, 2) == 0) {
+        ask->mode = MODE_PANEL;
+        ask->family = improvise_family(x);
+    }
+}
+
+static struct record_belief improvise_question(struct improviser *x) {
+    struct record_belief belief;
+    uint64_t count = machine_questions_count(improvise_machine(x)), subject;
+    if (improvise_is_odd(x) && machine_subject_next(improvise_machine(x), NULL, &subject) &&
+        machine_belief_at(improvise_machine(x), subject, &belief) == STATUS_OK)
+        return belief;
+    uint64_t back = improvise_below(x, improvise_is_odd(x) ? count + 1 : NEWEST_QUESTIONS);
+    if (back < count && machine_belief_at(improvise_machine(x), count - 1 - back, &belief) == STATUS_OK)
+        return belief;
+    return (struct record_belief){.hypotheses_count = 2};
+}
+
+static struct item_subject improvise_subject_name(struct improviser *x) {
+    uint64_t topic = improvise_below(x, SIM_TOPICS);
+    return sim_subject(topic, improvise_below(x, SIM_SUBJECTS));
+}
+
+/* Turns the question into a subject, which it may name wrongly or not at all. */
+static void improvise_subject(struct improviser *x, struct item_subject *name, struct record_belief *belief) {
+    struct machine_topic topic;
+    *name = improvise_subject_name(x);
+    if (machine_find_topic(improvise_machine(x), name->topic, &topic) != STATUS_OK || improvise_is_odd(x)) return;
+    *belief = (struct record_belief){.hypotheses_count = topic.record.terms.hypotheses_count};
+    MUST(machine_subject_id(improvise_machine(x), name, &belief->question));
+    if (improvise_is_odd(x))
+        *name = improvise_below(x, 2) == 0 ? improvise_subject_name(x) : (struct item_subject){0};
+}
+
+static void improvise_tell(struct improviser *x, struct item_tell *tell) {
+    struct record_belief belief = improvise_question(x);
+    if (improvise_below(x, 2) == 0) improvise_subject(x, &tell->subject, &belief);
+    tell->question = belief.question;
+    tell->observation = improvise_name(x, "seen at ", improvise_number(x, x->sim->now_us / SIM_SHARED_SIGHT_US));
+    tell->observed_us = improvise_number(x, 0);
+    tell->has_content = improvise_is_odd(x);
+    tell->is_value = improvise_number(x, belief.about.is_number) == 1;
+    tell->loglik_count = (uint32_t)num_min_u64(
+        improvise_number(x, belief.hypotheses_count > 2 ? belief.hypotheses_count : 1), HYPOTHESES_MAX);
+    int64_t most = tell->is_value ? VALUE_MAX : ITEM_LIMIT_QUANTA;
+    int64_t base = tell->loglik_count > 1 ? IMPROVISE_AMONG(x, int64_t, 0, INT64_MIN, INT64_MAX - most)
+                                          : IMPROVISE_AMONG(x, int64_t, 0, 0, -most);
+    for (uint32_t j = 0; j < tell->loglik_count; j++)
+        tell->loglik[j] = base + IMPROVISE_AMONG(x, int64_t, 0, 1, most, most);
+}
+
+static void improvise_retract(struct improviser *x, struct item *item) {
+    struct item_tell tell = {0};
+    improvise_tell(x, &tell);
+    item->retract.question = tell.question;
+    item->retract.observation = tell.observation;
+    item->retract.subject = tell.subject;
+}
+
+static void improvise_answer(struct improviser *x, struct item *item) {
+    if (machine_challenge(improvise_machine(x), x->attacker->number, &item->answer.height, &item->answer.digest) !=
+        STATUS_OK)
+        return;
+    item->answer.height = improvise_number(x, item->answer.height);
+    if (x->mood.is_reckless) item->answer.digest = improvise_hash(x, item->answer.digest);
+}
+
+static void improvise_change(struct improviser *x, struct reconfigure *change) {
+    uint64_t epoch = improvise_status(x).epoch;
+    *change = sim_epoch(x->sim, improvise_is_odd(x) ? improvise_below(x, epoch + 5) : epoch)->change;
+    change->member = improvise_member(x, change->member);
+    if (improvise_is_odd(x))
+        *change = (struct reconfigure){.change = CHANGE_RULES, .rules = (uint32_t)improvise_number(x, RULES_NEWEST)};
+    change->epoch = improvise_number(x, epoch);
+}
+
+/* It seconds a waiting proposal, or makes its own. */
+static void improvise_topic(struct improviser *x, struct item *item) {
+    struct item_topic *topic = &item->topic;
+    struct slice bytes;
+    if (!improvise_is_odd(x) && machine_topic_proposal(improvise_machine(x), x->witness->number, 0, item, &bytes))
+        return;
+    topic->name = improvise_is_odd(x) ? improvise_name(x, "t", improvise_below(x, TOPICS_MAX))
+                                      : improvise_subject_name(x).topic;
+    topic->is_end = improvise_is_odd(x);
+    improvise_terms(x, &topic->terms);
+}
+
+static void improvise_item(struct improviser *x, struct item *item) {
+    switch (item->kind) {
+    case ITEM_ASK: improvise_ask(x, &item->ask); break;
+    case ITEM_TELL: improvise_tell(x, &item->tell); break;
+    case ITEM_RETRACT: improvise_retract(x, item); break;
+    case ITEM_CLOSE: item->close.question = improvise_question(x).question; break;
+    case ITEM_ANSWER: improvise_answer(x, item); break;
+    case ITEM_LEVEL: item->level = (enum level)improvise_below(x, LEVELS); break;
+    case ITEM_RECONFIGURE: improvise_change(x, &item->reconfigure); break;
+    case ITEM_REVEAL:
+        item->reveal.question = improvise_question(x).question;
+        item->reveal.hypothesis = improvise_opening(x);
+        break;
+    case ITEM_CLOSE_FAMILY: item->close_family.family = improvise_family(x); break;
+    case ITEM_TOPIC: improvise_topic(x, item); break;
+    }
+}
+
+struct slice improvise_items(struct improviser *x, uint32_t rules, uint32_t *ret_count) {
+    struct item items[ITEMS_MAX];
+    uint32_t count = 0;
+    for (uint64_t left = improvise_below(x, ITEMS_MAX + 1); left > 0; left--) {
+        struct item *item = memset(&items[count], 0, sizeof *item);
+        item->kind = (enum item_kind)(ITEM_ASK + improvise_below(x, ITEM_TOPIC));
+        if ((x->mood.items >> item->kind & 1) == 0) item->kind = ITEM_TELL;
+        improvise_item(x, item);
+        count += item_valid(item) == STATUS_OK && item_rules(item) <= rules;
+    }
+    size_t from = x->pieces.bytes;
+    cbor_put_array(&x->pieces, count);
+    for (uint32_t i = 0; i < count; i++) item_put(&x->pieces, &items[i]);
+    *ret_count = count;
+    return improvise_piece(x, from);
+}
