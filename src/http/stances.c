@@ -8,7 +8,7 @@
 enum { STANCES_PER_PORTION = 8192 };
 /* Objections to more than one entry in this many are reported. */
 enum { OBJECTIONS_SHARE = 20 };
-/* A count is reused for about a hundred times as long as it took. */
+/* A count is reused for many times as long as it took. */
 enum { OBJECTIONS_FRESH_US_PER_ENTRY = 100 };
 
 struct stances {

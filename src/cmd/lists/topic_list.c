@@ -2,16 +2,15 @@
 #include "cmd/lists/topic_list.h"
 
 #include "cmd/lists/list_output.h"
+#include "cmd/options.h"
 #include "wire/line.h"
 
 int topic_list_get(const struct invocation *invocation, const char *topic, const char *resource,
                    struct reply *ret_reply) {
     char path[128];
     struct client *client;
-    if (!topic_name_valid(slice_of_text(topic)))
-        return command_misuse(invocation,
-                              "--topic takes a name of lower-case letters, digits and hyphens, like " TOPIC_THREATS);
-    int code = client_open(invocation, invocation->arguments[0], false, &client);
+    int code = options_check_topic(invocation, topic);
+    if (code == COMMAND_DONE) code = client_open(invocation, invocation->arguments[0], false, &client);
     if (code != COMMAND_DONE) return code;
     (void)snprintf(path, sizeof path, "/v1/topics/%s%s", topic, resource);
     code = client_get(client, path, ret_reply);
