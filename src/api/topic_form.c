@@ -100,7 +100,7 @@ static const struct json_field topic_fields[] = {
     {"withdraw", topic_take_true, false, "expected true"},
     {"prior", topic_take_prior, false, "expected a list of probabilities above 0 that add up to 1"},
     {"prior_quanta", topic_take_prior_quanta, false, NULL},
-    {"hypotheses", topic_take_hypotheses, false, "expected 2 to 64 texts of up to 128 bytes each"},
+    {"hypotheses", topic_take_hypotheses, false, "expected 2 to 64 texts of up to 128 bytes, none of which is blank"},
     {"cap", topic_take_cap, false, "expected nats above 0, up to 50000"},
     {"decide_at", topic_take_decide_at, false, "expected nats above 0, up to 50000"},
     {"rho", topic_take_rho, false, "expected a number from 0 to 1, with at most 3 decimals"},

@@ -12,6 +12,7 @@ PROSE_ERRORS = {"TOO_FINE", "OVER_ITEM_LIMIT", "WRONG_HYPOTHESES", "WANTS_HYPOTH
 PROSE_DETAILS = re.compile(
     r"is blank|^canary: the true|^prior: expected|^subject: expected|^threshold:|^place: expected|needs at least 4"
     r"|^name: expected 1 to|^does not fit the family|^this format can't hold|^format=entries has"
+    r"|^the same proposal is on its way"
 )
 DECIMALS = {"rho": 3, "window": 6, "deadline": 6, "lifetime": 6}
 
