@@ -26,7 +26,7 @@ struct route_argument {
     const char *fallback; /* the default, as a client would write it; NULL: none */
 };
 
-enum { ROUTE_KEYS_MAX = 2, ROUTE_ARGUMENTS_MAX = 10 };
+enum { ROUTE_KEYS_MAX = 2, ROUTE_ARGUMENTS_MAX = 12 };
 
 struct route {
     const char *method; /* GET answers HEAD as well */
