@@ -8,7 +8,7 @@
 #include "crypto/trie.h"
 #include "machine/topic_reads.h"
 
-/* Covers the head, the packed belief, the trie's node and an entry in the list. */
+/* Covers the head, the packed belief and the trie's node. An entry in a list fits the pool's reserve. */
 #define ROW_CHARGE 320u
 
 /* Set only while a block is executed. */

@@ -64,9 +64,6 @@ const struct listing *subjects_unpack(const struct machine *machine, const struc
 /* Brings the row's belief up to date with its reports. False if it was, and nothing else about the row has changed. */
 bool subjects_evaluate(const struct machine *machine, const struct row *row, struct record_belief *belief,
                        struct row_extra *extra);
-/* Fills and returns `ret_entry`, or returns NULL if the list has no entry for such a belief. */
-const struct list_entry *subjects_entry(const struct record_belief *belief, const struct row_extra *extra,
-                                        struct list_entry *ret_entry);
 /* Enters a row that came with its belief into the trie and the list. */
 void subjects_admit(struct machine *machine, struct row *row);
 /* Settles the touched rows, and a step of those that are due or swept. Without ports, nothing is logged. */

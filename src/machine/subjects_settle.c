@@ -50,8 +50,9 @@ bool subjects_evaluate(const struct machine *machine, const struct row *row, str
     return true;
 }
 
-const struct list_entry *subjects_entry(const struct record_belief *belief, const struct row_extra *extra,
-                                        struct list_entry *ret_entry) {
+/* Fills and returns `ret_entry`, or returns NULL if the list has no entry for such a belief. */
+static const struct list_entry *subjects_entry(const struct record_belief *belief, const struct row_extra *extra,
+                                               struct list_entry *ret_entry) {
     if (belief->status != QUESTION_DECIDED && !belief->is_disputed) return NULL;
     *ret_entry = (struct list_entry){.subject = belief->about.subject,
                                      .outcome = belief->is_disputed ? 0 : belief->top,

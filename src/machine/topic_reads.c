@@ -103,33 +103,21 @@ void machine_subject_report(const struct machine *machine, uint64_t index, uint3
 
 /* Lists. */
 
-static struct list_entry topic_entry_at(const struct machine *machine, const struct trie_leaf *leaf) {
-    const struct row *row = subjects_find(machine, &((const struct topic_listed *)leaf)->id);
-    struct record_belief belief;
-    struct row_extra extra;
-    struct list_entry buffer;
-    row_belief(row, subjects_topic(machine, row), &belief, &extra);
-    const struct list_entry *entry = subjects_entry(&belief, &extra, &buffer);
-    CHECK(entry != NULL);
-    return *entry;
-}
-
 struct topic_walk {
-    const struct machine *machine;
     machine_list_visit *visit;
     void *context;
 };
 
 static bool topic_walk_leaf(void *context, struct trie_leaf *leaf) {
     const struct topic_walk *walk = context;
-    struct list_entry entry = topic_entry_at(walk->machine, leaf);
-    walk->visit(walk->context, &entry, &((const struct topic_listed *)leaf)->id);
+    const struct topic_listed *listed = (const struct topic_listed *)leaf;
+    walk->visit(walk->context, &listed->entry, &listed->id);
     return true;
 }
 
 enum status machine_list_each(const struct machine *machine, struct slice topic, machine_list_visit *visit,
                               void *context) {
-    struct topic_walk walk = {machine, visit, context};
+    struct topic_walk walk = {visit, context};
     uint32_t slot;
     TRY(topic_table_find(&machine->topics, topic, &slot));
     trie_each(&machine->topics.slots[slot].list, TRIE_NEVER, topic_walk_leaf, &walk);
@@ -170,8 +158,7 @@ enum status machine_absence_proof(const struct machine *machine, const struct it
     const struct trie_leaf *neighbour = trie_prove(list, &key, &ret_absence->path);
     ret_absence->key = ret_absence->value = (struct hash){{0}};
     if (neighbour == NULL) return STATUS_OK;
-    struct list_entry entry = topic_entry_at(machine, neighbour);
-    list_entry_put(&writer, &entry);
+    list_entry_put(&writer, &((const struct topic_listed *)neighbour)->entry);
     ret_absence->key = neighbour->key;
     sha256_of(writer_slice(&writer), &ret_absence->value);
     return STATUS_OK;

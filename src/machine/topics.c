@@ -159,7 +159,7 @@ static void topic_unlist(struct topic_slot *topic, struct pool *pool, const stru
     struct hash key = topic_key_of_text(entry->subject);
     struct trie_leaf *leaf = trie_find(&topic->list, &key);
     trie_remove(&topic->list, pool, &key);
-    pool_give(pool, leaf, sizeof(struct topic_listed));
+    pool_give(pool, leaf, sizeof(struct topic_listed) + entry->subject.bytes);
     topic->shown.disputed -= entry->is_disputed;
     topic->shown.listed -= !entry->is_disputed && entry->outcome == 0;
 }
@@ -169,9 +169,10 @@ static void topic_enlist(struct topic_slot *topic, struct pool *pool, const stru
     uint8_t line[LIST_ENTRY_BYTES_MAX];
     struct writer writer = writer_of(line, sizeof line);
     struct hash key = topic_key_of_text(entry->subject);
-    struct topic_listed *listed = pool_take_raw(pool, sizeof *listed);
+    struct topic_listed *listed = pool_take_raw(pool, sizeof *listed + entry->subject.bytes);
     CHECK(listed != NULL);
-    *listed = (struct topic_listed){trie_leaf_new(&key), *id};
+    *listed = (struct topic_listed){trie_leaf_new(&key), *id, *entry};
+    listed->entry.subject.data = memcpy(listed->subject, entry->subject.data, entry->subject.bytes);
     list_entry_put(&writer, entry);
     trie_leaf_set(&listed->leaf, writer_slice(&writer), TRIE_NEVER);
     trie_put(&topic->list, pool, &listed->leaf);

@@ -25,10 +25,12 @@ struct topic_slot {
     uint8_t item[TOPIC_ITEM_BYTES_MAX]; /* the proposal that was adopted */
 };
 
-/* A leaf of a list. Its entry follows from the subject's row. */
+/* A leaf of a list. It has a copy of its entry, so that reading a list visits no row. */
 struct topic_listed {
     struct trie_leaf leaf;
     struct question_id id;
+    struct list_entry entry;
+    uint8_t subject[];
 };
 
 struct topic_proposal {
