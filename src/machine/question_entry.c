@@ -8,8 +8,8 @@
 /* Budget. */
 
 /* What a new question, or one tell beyond the doubling of its tables, can add at most: sums and reports of n members
- * with k values, bounds for n / 2 coalitions and for n numbers of members left out, a chunk of the table of what was told; each may be rounded up by a
- * half. */
+ * with k values, bounds for n / 2 coalitions and for n numbers of members left out, a chunk of the table of what
+ * was told; each may be rounded up by a half. */
 static uint64_t growth_bytes(uint32_t members, const struct question_parameters *parameters) {
     uint64_t n = members;
     uint64_t k = parameters->hypotheses;
