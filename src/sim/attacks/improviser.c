@@ -26,7 +26,7 @@ static void improviser_change_mood(struct improviser *x) {
     mood->parts = improviser_subset(x, 1 + improvise_below(x, 2));
     mood->oddity = IMPROVISE_AMONG(x, uint64_t, 2, 3, 6, 30);
     mood->pace = IMPROVISE_AMONG(x, uint64_t, 1, 2, 8) * x->attacker->members;
-    mood->writes = improvise_below(x, 4) != 0;
+    mood->writing = IMPROVISE_AMONG(x, uint64_t, 0, 1, 2, 5);
     mood->is_reckless = x->sim->now_us >= x->reckless_us && improvise_below(x, 2) == 0;
     member_set_clear(&mood->shunned);
     while (improvise_below(x, 3) == 0) member_set_add(&mood->shunned, attack_random_peer(x->attacker));
@@ -79,7 +79,7 @@ static bool improviser_meddles(const struct improviser *x, enum frame_type type)
 /* Writes, or sends a frame like `model`; if that is NULL, one of any type. */
 static void improviser_move(struct improviser *x, const struct flying *model) {
     struct frame *frame = memset(x->attacker->frame, 0, sizeof *frame);
-    if (x->mood.writes && improvise_below(x, 3) == 0) {
+    if (improvise_below(x, 6) < x->mood.writing) {
         if (improvise_writing(x, frame)) improviser_spread(x, frame);
         return;
     }
@@ -90,6 +90,17 @@ static void improviser_move(struct improviser *x, const struct flying *model) {
     if (improvise_frame(x, frame)) improviser_spread(x, frame);
 }
 
+/* It has moves to spare when an epoch is about to end. */
+static void improviser_look_for_change(struct improviser *x) {
+    struct reconfigure change;
+    uint64_t epoch = attack_epoch(x->attacker);
+    if (x->roused_epoch > epoch || machine_proposal(replica_machine(x->attacker->body->replica),
+                                                    attack_random_peer(x->attacker), &change) != STATUS_OK)
+        return;
+    x->roused_epoch = epoch + 1;
+    x->moves = MOVES_MAX;
+}
+
 static void improviser_on_hear(struct attacker *a, struct flying *bytes) {
     struct improviser *x = a->state;
     enum frame_type type = frame_type_of(slice_of(bytes->data, bytes->bytes));
@@ -98,6 +109,7 @@ static void improviser_on_hear(struct attacker *a, struct flying *bytes) {
         sim_frame_drop(x->seen[type]);
         x->seen[type] = bytes;
     }
+    improviser_look_for_change(x);
     if (type == FRAME_HEARTBEAT || !improviser_begin_move(x, type == FRAME_BATCH ? 1 : x->mood.pace)) return;
     improviser_move(x, improviser_meddles(x, type) && improvise_below(x, 2) == 0 ? bytes : NULL);
 }

@@ -9,13 +9,13 @@
 
 /* What it is inclined to for a while. Leaving most things out lets the rest go deep (swarm testing, Groce et al. 2012). */
 struct mood {
-    uint64_t frames;   /* types that it meddles with, as bits */
-    uint64_t items;    /* kinds that it writes */
-    uint64_t withheld; /* types of its replica's frames that it drops */
-    uint64_t parts;    /* of its batches that may be odd */
-    uint64_t oddity;   /* one field in so many is odd */
-    uint64_t pace;     /* it acts on one occasion in so many */
-    bool writes;
+    uint64_t frames;    /* types that it meddles with, as bits */
+    uint64_t items;     /* kinds that it writes */
+    uint64_t withheld;  /* types of its replica's frames that it drops */
+    uint64_t parts;     /* of its batches that may be odd */
+    uint64_t oddity;    /* one field in so many is odd */
+    uint64_t pace;      /* it acts on one occasion in so many */
+    uint64_t writing;   /* so many of six moves go into its lane */
     bool names_nothing; /* but odd deps, which keeps old batches within its reach */
     bool is_reckless;   /* it does not mind a proof against it */
     struct member_set shunned;
@@ -26,8 +26,9 @@ struct improviser {
     struct sim *sim;
     struct slice choices; /* what is left of sim_config.choices */
     struct mood mood;
-    uint32_t moves;       /* that it may still make; ticks add some */
-    uint64_t reckless_us; /* from then on a mood may be reckless */
+    uint32_t moves;        /* that it may still make; ticks add some */
+    uint64_t roused_epoch; /* one above the newest whose end it saw coming */
+    uint64_t reckless_us;  /* from then on a mood may be reckless */
     bool is_backdating;
     bool is_plain; /* nothing is odd in the part of a batch that it is making */
     uint64_t

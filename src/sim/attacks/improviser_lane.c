@@ -27,11 +27,14 @@ static void improvise_deps(struct improviser *x, struct header *header) {
     for (uint32_t m = 0; m <= x->attacker->members && m < MEMBERS_MAX; m++) {
         const struct replica_lane lane = improvise_lane(x, m);
         /* Lanes are told apart by their condition, so a mood follows a lane's change rather than its number. */
-        improvise_turn_to(x, PART_DEPS + 4u * (lane.tip.seq == 0) + 2u * lane.sealed + (lane.begun > 0));
+        improvise_turn_to(x, PART_DEPS + 2u * (lane.tip.seq == 0) + (lane.begun > 0));
+        if (lane.sealed) x->is_plain = false; /* no dep on it is usual */
         if (m == header->member || (x->is_plain && (x->mood.names_nothing || lane.tip.seq == 0)) ||
             improvise_below(x, 3) == 0)
             continue;
-        const struct tip dep = improvise_tip(x, m);
+        struct tip dep = improvise_tip(x, m);
+        while (lane.sealed && dep.seq == lane.tip.seq && hash_equal(&dep.hash, &lane.tip.hash))
+            dep = improvise_tip(x, m);
         bool is_odd = dep.seq != lane.tip.seq || !hash_equal(&dep.hash, &lane.tip.hash);
         if (x->mood.names_nothing && !is_odd) continue;
         if (dep.seq <= x->named[m] && (x->is_plain || improvise_below(x, 8 * x->mood.oddity) != 0)) continue;
