@@ -65,6 +65,7 @@ struct fetch_turn {
 struct agreement {
     struct agreement_config config;
     struct agreement_host host;
+    uint32_t large_blocks; /* in the pool, where more would take the room of votes */
     struct pool pool;
     uint32_t quorum;
 

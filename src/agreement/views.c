@@ -68,6 +68,8 @@ struct view_votes *agreement_votes_open(struct agreement *a, struct view *view, 
 
 struct agreement_block *agreement_block_new(struct agreement *a, const struct block *block, const struct hash *hash,
                                             struct slice bytes) {
+    bool is_large = bytes.bytes > block_plain_bytes(a->config.members);
+    if (is_large && a->large_blocks == LARGE_BLOCKS_MAX) return NULL;
     uint8_t *copy = pool_take_raw(&a->pool, views_block_bytes(a->config.members, bytes.bytes));
     if (copy == NULL) return NULL;
     struct agreement_block *held = pool_take_raw(&a->pool, sizeof *held);
@@ -75,6 +77,7 @@ struct agreement_block *agreement_block_new(struct agreement *a, const struct bl
         pool_give(&a->pool, copy, views_block_bytes(a->config.members, bytes.bytes));
         return NULL;
     }
+    a->large_blocks += is_large;
     memcpy(copy, bytes.data, bytes.bytes);
     *held = (struct agreement_block){.hash = *hash,
                                      .parent = block->parent,
@@ -88,6 +91,7 @@ struct agreement_block *agreement_block_new(struct agreement *a, const struct bl
 static void drop_block(struct agreement *a, struct agreement_block **block) {
     if (*block == NULL) return;
     struct slice bytes = (*block)->bytes;
+    a->large_blocks -= bytes.bytes > block_plain_bytes(a->config.members);
     pool_give(&a->pool, (void *)(uintptr_t)bytes.data, views_block_bytes(a->config.members, bytes.bytes));
     pool_give(&a->pool, *block, sizeof **block);
     *block = NULL;

@@ -33,7 +33,7 @@ struct machine *machine_init(void *memory, size_t bytes, const struct genesis *g
 
 /* Keys the hash tables with a secret, so that no member can choose names that collide. No result depends on it. Call it
  * before the first question is asked or loaded (checked). */
-void machine_key_tables(struct machine *machine, const struct hash *key);
+void machine_key_tables(struct machine *machine, struct slice secret);
 
 /* One batch that a block newly includes. Everything is borrowed for the time of the call. */
 struct machine_batch {

@@ -5,6 +5,8 @@
 #include "base/arena.h"
 #include "base/check.h"
 #include "belief/huber.h"
+#include "crypto/secret.h"
+#include "crypto/sha256.h"
 #include "machine/order.h"
 #include "machine/state.h"
 
@@ -129,8 +131,14 @@ struct machine *machine_init(void *memory, size_t bytes, const struct genesis *g
     return machine;
 }
 
-void machine_key_tables(struct machine *machine, const struct hash *key) {
+void machine_key_tables(struct machine *machine, struct slice secret) {
+    static const char purpose[] = "credimus/tables/1";
+    struct sha256 sha;
     CHECK(machine->registry.count == 0);
-    machine->registry.key = *key;
+    sha256_begin(&sha);
+    sha256_add(&sha, purpose, sizeof purpose - 1);
+    sha256_add(&sha, secret.data, secret.bytes);
+    sha256_end(&sha, &machine->registry.key);
+    crypto_wipe(&sha, sizeof sha);
     machine->pool.table_key = machine->families.key = &machine->registry.key;
 }

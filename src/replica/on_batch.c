@@ -35,7 +35,7 @@ static void remember_own(struct replica *r, struct slice body, uint32_t count) {
 /* The time to check a batch's date against. Final batches are exempt, as a quorum accepted them, and so are our
  * own. */
 static uint64_t clock_for(const struct replica *r, const struct header *header) {
-    bool agreed = header->seq <= r->final_cut.tips[header->member].seq;
+    bool agreed = header->seq <= cut_newest(&r->final_cut, header->member).seq;
     return agreed || r->restoring || header->member == r->self ? UINT64_MAX : r->now.wall_us;
 }
 

@@ -5,8 +5,6 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "base/rules.h"
-#include "crypto/secret.h"
-#include "crypto/sha256.h"
 #include "replica/state.h"
 
 #define DELTA_DEFAULT_US     UINT64_C(100000)
@@ -115,19 +113,6 @@ static void init_asking(struct replica *r, struct arena *arena) {
         pool_init(&r->holds[m].pool, arena_take(arena, HOLD_REGION_BYTES), HOLD_REGION_BYTES);
 }
 
-/* The member's secret is the one thing here that no other member knows. */
-static void key_tables_by_secret(struct replica *r) {
-    static const char purpose[] = "credimus/tables/1";
-    struct sha256 sha;
-    struct hash key;
-    sha256_begin(&sha);
-    sha256_add(&sha, purpose, sizeof purpose - 1);
-    sha256_add(&sha, r->secret, SECRET_BYTES);
-    sha256_end(&sha, &key);
-    crypto_wipe(&sha, sizeof sha);
-    machine_key_tables(r->machine, &key);
-}
-
 struct replica *replica_init(void *memory, size_t bytes, const struct replica_config *config,
                              const struct replica_ports *ports) {
     CHECK(bytes >= replica_bytes(config));
@@ -169,7 +154,7 @@ struct replica *replica_init(void *memory, size_t bytes, const struct replica_co
     init_asking(r, &arena);
     size_t size = machine_bytes(&r->genesis);
     r->machine = machine_init(arena_take(&arena, size), size, &r->genesis);
-    key_tables_by_secret(r);
+    machine_key_tables(r->machine, slice_of(r->secret, SECRET_BYTES));
     init_agreement(r, arena_take(&arena, agreement_bytes(n)), agreement_bytes(n));
     lanes_init(&r->lanes, arena_take(&arena, lanes_bytes(n)), lanes_bytes(n), n, read_history, r);
     own_init(&r->own, arena_take(&arena, own_bytes()), own_bytes());

@@ -60,12 +60,14 @@ static struct slice resubmit_content_of(struct frame_contents *contents, uint32_
     return *has_next && *next == index ? *content : slice_of(NULL, 0);
 }
 
-_Static_assert(BATCH_BYTES_MAX + BATCH_CONTENT_BYTES_MAX + 2 * CBOR_HEAD_BYTES_MAX <= FRAME_BYTES_MAX,
+/* A peer may return the batch with more contents than it left with, up to the limit without their heads. */
+enum { KEPT_BYTES_MAX = FRAME_BYTES_MAX - BATCH_BYTES_MAX - 2 * CBOR_HEAD_BYTES_MAX };
+_Static_assert(BATCH_CONTENT_BYTES_MAX + BATCH_ITEMS_MAX * CBOR_HEAD_BYTES_MAX <= KEPT_BYTES_MAX,
                "a batch fits the scratch");
 
 static void say_again(struct replica *r, struct slice header_bytes, struct slice body, struct slice encoded) {
     struct resubmit_list items = list_at(r->scratch, BATCH_BYTES_MAX);
-    struct resubmit_list kept = list_at(r->scratch + CBOR_HEAD_BYTES_MAX + BATCH_BYTES_MAX, BATCH_CONTENT_BYTES_MAX);
+    struct resubmit_list kept = list_at(r->scratch + CBOR_HEAD_BYTES_MAX + BATCH_BYTES_MAX, KEPT_BYTES_MAX);
     struct frame_contents contents;
     struct item_cursor cursor;
     struct item item;

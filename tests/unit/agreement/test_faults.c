@@ -297,6 +297,22 @@ static void every_leader_sends_the_largest_garbage_then_a_good_proposal_still_ha
     net_free(net);
 }
 
+static void large_blocks_that_are_kept_leave_room_for_votes(void **state) {
+    (void)state;
+    struct net *net = alone(0);
+    struct hash hash;
+    for (uint32_t view = 1; view <= 100; view++)
+        assert_int_equal(
+            agreement_restore_block(alone_of(net, 0), net_block_large(net, view, 1, &net->chain, view, &hash)),
+            STATUS_OK);
+    for (uint32_t view = 101; view < VIEWS_UNFINALIZED_MAX; view++)
+        assert_int_equal(agreement_restore_block(alone_of(net, 0), net_block(net, view, 1, &net->chain, 0, 1, &hash)),
+                         STATUS_OK);
+    nullify_views(net, 0, 1, 200);
+    assert_int_equal(agreement_view(alone_of(net, 0)), 201);
+    net_free(net);
+}
+
 static void unvoted_proposal_of_a_view_left_behind_then_forgotten_unless_named(void **state) {
     (void)state;
     struct net *net = alone(0);
@@ -490,6 +506,7 @@ int main(void) {
         cmocka_unit_test(muted_then_nothing_is_signed_until_unmuted_and_nothing_below_its_view),
         cmocka_unit_test(muted_past_its_timer_then_the_timer_runs_again_when_unmuted),
         cmocka_unit_test(every_leader_sends_the_largest_garbage_then_a_good_proposal_still_has_room),
+        cmocka_unit_test(large_blocks_that_are_kept_leave_room_for_votes),
         cmocka_unit_test(unvoted_proposal_of_a_view_left_behind_then_forgotten_unless_named),
         cmocka_unit_test(views_at_the_end_of_numbers_are_asked_for_then_answered_at_once),
         cmocka_unit_test(blocks_certificates_and_votes_are_garbage_then_statuses),

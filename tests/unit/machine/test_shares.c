@@ -70,7 +70,7 @@ static void another_key_changes_the_tables_but_not_the_root(void **state) {
     const struct machine *a = plain->machine, *b = keyed->machine;
     const struct item ask = make_ask("keyed", 2, MODE_POOL);
     const struct item tell = make_tell(book_item_of(book, 0, &ask), "seen", 1);
-    machine_key_tables(keyed->machine, &(struct hash){{1}});
+    machine_key_tables(keyed->machine, slice_of_text("a secret"));
     book_item(book, &tell);
     shares_families(plain, 0, 4, 2);
     world_block(keyed, 0, 1, NULL);

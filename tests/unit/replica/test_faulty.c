@@ -97,6 +97,31 @@ static void a_key_cannot_renew_the_lane_of_its_successor(void **state) {
     faulty_end();
 }
 
+static bool faulty_starves_first(void *context, uint32_t from, uint32_t to, const struct frame *frame) {
+    (void)context;
+    (void)from;
+    return to != 0 || frame->type != FRAME_BATCH;
+}
+
+/* The renewal would be void if the block before it ended the epoch. */
+static void a_final_renewal_does_not_excuse_a_future_date(void **state) {
+    (void)state;
+    faulty_begin(4, 0);
+    cluster_start(cluster, LIAR, MEMORY_WHOLE);
+    cluster->carries = faulty_starves_first;
+    assert_int_equal(cluster_tell(cluster, 1, question, "withheld"), STATUS_OK);
+    cluster_run(cluster, 3 * SECOND);
+    faulty_renew(0);
+    cluster_run(cluster, 2 * SECOND);
+    assert_int_equal(cluster_status(cluster, 0).finalized_height, cluster_height(cluster, 1));
+    faulty_draft(LIAR, NULL, &batch);
+    batch.header.wall_us += 1000 * SECOND;
+    forge_sign(cluster, &batch);
+    faulty_send(&batch.frame);
+    assert_int_equal(cluster_lane(cluster, 0, LIAR).tip.seq, 1);
+    cluster_free(cluster);
+}
+
 static void a_leaving_member_completes_the_handover(void **state) {
     (void)state;
     struct slice handover;
@@ -306,6 +331,7 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_batch_where_a_life_begins_is_no_rival),
         cmocka_unit_test(a_key_cannot_renew_the_lane_of_its_successor),
+        cmocka_unit_test(a_final_renewal_does_not_excuse_a_future_date),
         cmocka_unit_test(a_leaving_member_completes_the_handover),
         cmocka_unit_test(deps_on_a_place_that_is_being_filled_block_nobody),
         cmocka_unit_test(a_false_dep_counts_as_met_once_snapshots_lack_its_hash),
