@@ -237,12 +237,13 @@ static bool frame_is_blameless(enum status status) {
            status == STATUS_NOT_FOUND || status == STATUS_WRONG_EPOCH || status == STATUS_CORRUPT;
 }
 
-/* A member that has just left is heard for the handover's sake: its signature, and its requests for the last blocks. */
+/* A member that has just left is heard for the handover's sake: its signature or the whole, and its
+ * requests for the last blocks. */
 static bool frame_is_parting(struct replica *r, uint32_t from, struct slice bytes) {
     const struct roster *parting = replica_parting_roster(r);
     if (parting == NULL || !roster_has(parting, from) || PLANTED_BUG(LEAVER_NOT_HEARD)) return false;
     if (frame_read(bytes, r->frame) != STATUS_OK) return false;
-    return r->frame->type == FRAME_ATTESTATION || is_question(r->frame->type);
+    return r->frame->type == FRAME_ATTESTATION || r->frame->type == FRAME_HANDOVER || is_question(r->frame->type);
 }
 
 void replica_on_frame(struct replica *r, struct replica_time now, uint32_t from, struct slice bytes) {

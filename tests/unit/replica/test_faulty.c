@@ -122,14 +122,23 @@ static void a_final_renewal_does_not_excuse_a_future_date(void **state) {
     cluster_free(cluster);
 }
 
+static bool faulty_loses_last_signature(void *context, uint32_t from, uint32_t to, const struct frame *frame) {
+    (void)context;
+    (void)to;
+    return from != FIFTH || frame->type != FRAME_ATTESTATION;
+}
+
 static void a_leaving_member_completes_the_handover(void **state) {
     (void)state;
-    struct slice handover;
-    faulty_begin(5, 0);
-    faulty_change(CHANGE_REMOVE, FIFTH);
-    assert_int_equal(replica_handover(cluster->nodes[0].replica, 0, &handover), STATUS_OK);
-    assert_null(replica_parting_roster(cluster->nodes[0].replica));
-    faulty_end();
+    for (int is_lost = 0; is_lost < 2; is_lost++) {
+        struct slice handover;
+        faulty_begin(5, 0);
+        if (is_lost) cluster->carries = faulty_loses_last_signature;
+        faulty_change(CHANGE_REMOVE, FIFTH);
+        assert_int_equal(replica_handover(cluster->nodes[0].replica, 0, &handover), STATUS_OK);
+        assert_null(replica_parting_roster(cluster->nodes[0].replica));
+        faulty_end();
+    }
 }
 
 static void deps_on_a_place_that_is_being_filled_block_nobody(void **state) {
