@@ -27,7 +27,8 @@ static struct question_id mentions_test_id(uint32_t question) {
 static struct item mentions_test_item(enum item_kind kind, uint32_t question) {
     struct question_id id = mentions_test_id(question);
     if (kind == ITEM_CLOSE) return (struct item){.kind = kind, .close = {id}};
-    if (kind == ITEM_RETRACT) return (struct item){.kind = kind, .retract = {id, slice_of_text("o")}};
+    if (kind == ITEM_RETRACT)
+        return (struct item){.kind = kind, .retract = {.question = id, .observation = slice_of_text("o")}};
     return (struct item){.kind = kind,
                          .tell = {.question = id, .observation = slice_of_text("o"), .loglik_count = 1}};
 }

@@ -97,7 +97,7 @@ static void items_put_then_the_pinned_body_and_id(void **state) {
     item_put(&writer, &item);
     valid_tell(&item);
     item_put(&writer, &item);
-    item = (struct item){.kind = ITEM_RETRACT, .retract = {id, slice_of_text("obs-1")}};
+    item = (struct item){.kind = ITEM_RETRACT, .retract = {.question = id, .observation = slice_of_text("obs-1")}};
     item_put(&writer, &item);
     item = (struct item){.kind = ITEM_CLOSE, .close = {id}};
     item_put(&writer, &item);
