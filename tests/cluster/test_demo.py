@@ -112,12 +112,12 @@ def check_member_lost():
     os.kill(demo.note_children(8)[4], signal.SIGKILL)
     said = demo.end(1)
     # Whether its end is noticed, or that it does not answer, is a matter of when.
-    assert re.search("m4 (ended unexpectedly, by signal 9|does not answer)", said) and "8. What" not in said, said
+    assert re.search("m4 (ended unexpectedly, by signal 9|does not answer)", said) and "9. What" not in said, said
 
 
 def try_commands(said):
     """All that it proposes to try works, as it is printed; what needs members that run, when they run."""
-    lines = said.split("8. What to try next")[1].splitlines()
+    lines = said.split("9. What to try next")[1].splitlines()
     commands = [line.split("#")[0].split()[1:] for line in lines if line.startswith(f"    {BINARY} ")]
     assert len(commands) >= 5, said
     groups = []
