@@ -10,7 +10,7 @@
 #include "lab/group.h"
 #include "machine/topic_reads.h"
 
-enum { NAME_BYTES = 16, ARRAY_HEAD_BYTES = 5, FAMILIES = 2048 };
+enum { NAME_BYTES = HYPOTHESIS_BYTES_MAX + 1, ARRAY_HEAD_BYTES = 5, FAMILIES = 2048 };
 
 struct worst {
     struct group *group;
@@ -38,6 +38,13 @@ static struct item worst_ask(struct worst *w, uint32_t i) {
                                 .decide_at = PARAMETER_LIMIT_QUANTA,
                                 .window_us = QUESTION_WINDOW_DEFAULT_US}};
     for (uint32_t j = 0; j < w->hypotheses; j++) item.ask.hypotheses[j] = worst_name(w, 2 + j, j);
+    return item;
+}
+
+static struct item worst_ask_long(struct worst *w, uint32_t i) {
+    struct item item = worst_ask(w, i);
+    for (uint32_t j = 0; j < w->hypotheses; j++)
+        item.ask.hypotheses[j].bytes = (size_t)snprintf(w->names[2 + j], NAME_BYTES, "%0*x", HYPOTHESIS_BYTES_MAX, j);
     return item;
 }
 
@@ -138,6 +145,13 @@ static const struct worst_case {
      MODE_POOL,
      BATCH_ITEMS_MAX,
      {worst_ask, worst_tell},
+     1,
+     worst_close},
+    {"closes, each of 64 long hypotheses",
+     HYPOTHESES_MAX,
+     MODE_POOL,
+     BATCH_ITEMS_MAX,
+     {worst_ask_long, worst_tell},
      1,
      worst_close},
     {"false reveals, each on a pool of 64", HYPOTHESES_MAX, MODE_POOL, BATCH_ITEMS_MAX, {worst_ask}, 1, worst_reveal},

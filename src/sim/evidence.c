@@ -118,6 +118,8 @@ static bool evidence_is_settled(struct sim_member *body, const struct word *word
     enum status status = machine_check_item(machine, word->author, &word->item, word->bytes);
     sim_trace(body->sim, "m%u holds an unexecuted item of kind %d by m%u: %s", body->number, (int)word->item.kind,
               word->author, status_text(status));
+    /* A retraction has its way if the report is not in the state. */
+    if (word->item.kind == ITEM_RETRACT && status == STATUS_UNKNOWN_OBSERVATION) return true;
     return status == STATUS_DUPLICATE_OBSERVATION || status == STATUS_SEALED || status == STATUS_QUESTION_CLOSED ||
            status == STATUS_QUESTION_EXISTS;
 }
