@@ -68,6 +68,10 @@ foreach name, seed : {
     '--rules', '3', '--seed', seed, '--shrink', '0'], suite: 'scenario')
 endforeach
 
+test('clocks step forward under the external engine', sweep, args: ['--members', '4', '--byzantine', '1', '--attack', 'improviser',
+  '--topics', '--prune', '--external', '--seconds', '15', '--changes', '60', '--vacant', '1', '--faults', '10', '--seed', '274',
+  '--shrink', '0'], suite: 'scenario')
+
 # The sweep's stand-in signatures must not hide this attack.
 foreach version : ['3', '4']
   test('double signer under rules ' + version, sweep, args: ['--members', '4', '--byzantine', '1', '--attack', 'double-signer',
