@@ -1,5 +1,6 @@
 /* The agreement's callbacks: build a block, validate one, and say whether there is work (docs/protocol.md 3). */
 #include "base/check.h"
+#include "base/num.h"
 #include "replica/state.h"
 
 /* Verifies all proofs in a block, and collects the lanes that they seal. */
@@ -90,7 +91,7 @@ uint64_t replica_timely_seq(const struct replica *r, uint32_t member, uint64_t l
     const struct batch *batch = r->lanes.lanes[member].tip;
     int64_t now_us = (int64_t)r->now.mono_us;
     while (batch != NULL && batch->seq > last && r->taken_us != INT64_MAX &&
-           (int64_t)batch->wall_us - now_us > r->taken_us)
+           (int64_t)num_min_u64(batch->wall_us, INT64_MAX) - now_us > r->taken_us)
         batch = batch->parent;
     return batch != NULL && batch->seq > last ? batch->seq : last;
 }
