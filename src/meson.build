@@ -7,6 +7,7 @@ rooms = [
   'machine', 'library',
   'replica',
   'exchange', 'api',
+  'index',
   'ledger', 'transport', 'http', 'sim', 'lab', 'abci',
   'node',
   'cmd',

@@ -19,7 +19,7 @@ static void cache_release_entry(struct cached *cached) {
 const struct cached *cache_find(struct http *http, const struct question_id *id) {
     const struct cached *cached = cache_slot_of(http, id);
     /* Notes are incomplete until the lane has been read back. */
-    bool is_it = cached->ready != NULL && recall_is_whole(http) && question_id_equal(&cached->id, id) &&
+    bool is_it = cached->ready != NULL && recall_is_whole(http->index) && question_id_equal(&cached->id, id) &&
                  cached->height == machine_height(http_machine(http)) &&
                  cached->certified_height == http->certified_height;
     return is_it ? cached : NULL;

@@ -1,17 +1,17 @@
 /* Reads history from the lanes (docs/protocol.md 2 and 3): a question's evidence, and the newest batches with their
  * dependencies.
  *
- * Evidence is looked for only in batches that may have some (api/mentions.h). Each request reads a limited number of
+ * Evidence is looked for only in batches that may have some (index/mentions.h). Each request reads a limited number of
  * batches and bytes, so a page may be short or empty and still have a cursor. */
 #include <inttypes.h>
 #include <stdlib.h>
 
-#include "api/mentions.h"
 #include "api/purpose.h"
 #include "api/render.h"
 #include "base/check.h"
 #include "base/num.h"
 #include "http/resource.h"
+#include "index/mentions.h"
 
 /* The scan limit per request. */
 enum { BATCHES_LOOKED_AT = 2048, HEIGHTS_LOOKED_AT = 512 };
@@ -99,12 +99,8 @@ static bool is_about(const struct item *item, const struct question_id *question
     return mentioned != NULL && question_id_equal(mentioned, question);
 }
 
-void http_on_executed(struct http *http, uint32_t member, uint64_t seq, const struct item *items, uint32_t count) {
-    mentions_note_executed(http_mentions(http), member, seq, items, count);
-}
-
 static uint64_t history_skip(const struct request *request, uint32_t member, uint64_t seq) {
-    return mentions_skip(http_mentions(request->http), member, seq, &request->id);
+    return mentions_skip(&http_index(request->http)->mentions, member, seq, &request->id);
 }
 
 /* The items of one batch from at.least on. False when the page is full: then `at` is the next item to be put. */
@@ -117,7 +113,7 @@ static bool put_batch(struct history_portion *portion, const struct header *head
     portion->wall_us = header->wall_us;
     if (items_open(body, header->count, &cursor) != STATUS_OK) return true;
     if (portion->is_executed)
-        mentions_note_read(http_mentions(portion->request->http), header->member, header->seq, cursor);
+        mentions_note_read(&http_index(portion->request->http)->mentions, header->member, header->seq, cursor);
     if (history_skip(portion->request, header->member, header->seq) > header->seq) return true;
     for (; items_next(&cursor, &item, &bytes) == STATUS_OK; index++) {
         if (index < page->at.least || !is_about(&item, &portion->request->id)) continue;
@@ -138,7 +134,7 @@ static bool history_read_batch(struct history_portion *portion) {
     uint32_t member = (uint32_t)page->at.major;
     if (page->batches++ == BATCHES_LOOKED_AT || page->bytes > BODY_BYTES_LOOKED_AT) return false;
     replica_lane(http_replica(http), member, &lane);
-    enum status read = http_read_batch(http, member, page->at.minor, &batch, &header);
+    enum status read = index_read_batch(http_index(http), member, page->at.minor, &batch, &header);
     page->is_damaged = read == STATUS_CORRUPT;
     if (read != STATUS_OK) return !page->is_damaged; /* otherwise pruned */
     page->bytes += batch.body.bytes;
@@ -304,7 +300,7 @@ static bool put_newest(struct request *request, struct text *text, uint32_t memb
     for (uint64_t i = 0; i < request->limit && i < lane.tip.seq && *bytes < BODY_BYTES_LOOKED_AT; i++) {
         uint64_t seq = lane.tip.seq - i;
         uint64_t height = history_height_of(heights, lane.committed_seq, seq);
-        if (http_read_batch(http, member, seq, &batch, &header) != STATUS_OK) break;
+        if (index_read_batch(http_index(http), member, seq, &batch, &header) != STATUS_OK) break;
         *bytes += batch.header.bytes + batch.body.bytes;
         if (i > 0) text_put_text(text, ", ");
         put_header(text, &header, &batch.hash);

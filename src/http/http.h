@@ -28,6 +28,7 @@
 #include "base/bytes.h"
 #include "base/limits.h"
 #include "base/status.h"
+#include "index/index.h"
 #include "replica/replica.h"
 
 /* The default limit on a body. */
@@ -128,8 +129,6 @@ struct http_backend {
     /* Makes the commitment that hides `hypothesis`: a canary's true answer, or OPENING_ORDINARY. The same question
      * always gets the same one. */
     void (*commit)(void *context, const struct item_ask *ask, uint32_t hypothesis, struct hash *ret_commitment);
-    /* A leaf of the log, borrowed until the next call; also called by a timer. NULL: none can be read. */
-    enum status (*leaf)(void *context, uint64_t index, struct slice *ret_bytes);
     /* What the commitment of a question hides. STATUS_WRONG_OPENING: it was not made with this member's key. The salt
      * is a secret until it is submitted. */
     enum status (*open)(void *context, const struct record_belief *belief, uint8_t ret_salt[COMMITMENT_SALT_BYTES],
@@ -152,11 +151,6 @@ struct http_backend {
     /* Chunk `index` of the kept snapshot of that height; borrowed until the next call. NULL as above.
      * STATUS_NOT_FOUND: it is not kept, or has no such chunk. */
     enum status (*snapshot_chunk)(void *context, uint64_t height, uint64_t index, struct slice *ret_chunk);
-    /* Stores a note under a small number, replacing the previous one. It becomes durable with the block just
-     * executed. Called from http_on_event. NULL: nothing is stored. */
-    void (*keep_note)(void *context, uint32_t number, struct slice bytes);
-    /* Visits all notes, in any order, during http_open. May be NULL. */
-    void (*each_note)(void *context, void (*note)(void *user, uint32_t number, struct slice bytes), void *user);
     /* For the status; NULL: everything from height 1 on is kept, and no snapshot. */
     void (*kept)(void *context, struct http_kept *ret_kept);
     /* NULL: nothing is known of any. */
@@ -178,7 +172,7 @@ struct http_config {
     const char *token_write;            /* for writing; NULL: there is none */
     const char *token_read;             /* for reading from elsewhere; NULL: there is none */
     const struct http_backend *backend; /* copied */
-    const char *directory;              /* for the files of http/sidecar.h; copied; NULL: they are kept in memory */
+    struct index *index;                /* borrowed until http_close returns */
     enum http_readers readers;
     size_t body_bytes_max; /* 0: HTTP_BODY_BYTES_MAX */
     /* Per address, with bursts of twice that; 0: 5000, and unlimited for this machine. */
@@ -206,8 +200,6 @@ void http_close(struct http *http, void (*closed)(void *context), void *context)
 /* Every event of the replica goes through here; borrowed for the time of the call. Answers are sent later, by
  * http_committed or at the end of the turn of the loop. */
 void http_on_event(struct http *http, const struct replica_event *event);
-/* For the replica's port `executed`. Without it, pages of evidence read each batch once to learn the same. */
-void http_on_executed(struct http *http, uint32_t member, uint64_t seq, const struct item *items, uint32_t count);
 
 /* Call after each ledger commit: this member's lane is now durable up to `own` (replica_kept), which never decreases,
  * and so is its newest certificate. Only a committed certificate makes an answer final. */

@@ -22,15 +22,7 @@ static unsigned lookup_family(const struct subject *host) { return strchr(host->
 
 static unsigned lookup_bits(const struct subject *host) {
     const char *slash = strchr(host->text, '/');
-    return slash != NULL ? (unsigned)strtoul(slash + 1, NULL, 10) : LOOKUP_PREFIX_BITS;
-}
-
-void lookup_note(struct lookup_prefixes *prefixes, const struct record_belief *belief) {
-    struct slice text = belief->about.subject;
-    struct subject network;
-    if (belief->topic.bytes == 0 || !lookup_is_on_list(belief) || memchr(text.data, '/', text.bytes) == NULL) return;
-    if (subject_read(SUBJECT_NETWORK, text, &network) && lookup_bits(&network) < LOOKUP_PREFIX_BITS)
-        prefixes->is_used[lookup_family(&network)][lookup_bits(&network)] = true;
+    return slash != NULL ? (unsigned)strtoul(slash + 1, NULL, 10) : INDEX_PREFIX_BITS;
 }
 
 /* The belief's id is set even if nobody reports on the subject. */
@@ -71,7 +63,7 @@ static void lookup_put_subject(struct text *text, const struct subject *subject,
 
 /* The smallest first. Returns the number of searches. */
 static uint32_t lookup_put_networks(struct request *request, const struct subject *host) {
-    const bool *is_used = http_prefixes(request->http)->is_used[lookup_family(host)];
+    const bool *is_used = http_index(request->http)->has_prefix[lookup_family(host)];
     struct text *text = &request->lookup.text;
     uint32_t searches = 0, found = 0;
     for (unsigned bits = lookup_bits(host); bits-- > 0;) {

@@ -12,14 +12,6 @@ enum { LOOKUP_LINE_BYTES_MAX = 8192 };
 bool lookup_line_valid(struct slice line);
 #define LOOKUP_LINE_REFUSAL "line %zu: expected at most %d bytes of UTF-8 text"
 
-enum { LOOKUP_PREFIX_BITS = 128 };
-
-/* The prefix lengths of the networks that have been on a list since the start, for IPv4 and IPv6. Only these are tried. */
-struct lookup_prefixes {
-    bool is_used[2][LOOKUP_PREFIX_BITS];
-};
-void lookup_note(struct lookup_prefixes *prefixes, const struct record_belief *belief);
-
 /* A request, between its portions. */
 struct lookup_run {
     struct text text;

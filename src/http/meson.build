@@ -10,13 +10,13 @@ endforeach
 page_files = custom_target('page_files', input: page_sources, output: 'page_files.c',
   command: [find_program('../../scripts/embed'), '@OUTPUT@', '@INPUT@'], depend_files: files('../../scripts/embed'))
 
-http_needs = [api_dep, exchange_dep, libuv, microhttpd, sqlite]
+http_needs = [index_dep, libuv, microhttpd]
 http_lib = static_library('http', page_files,
-  'access.c', 'answer.c', 'arguments.c', 'cache.c', 'causes.c', 'certificates.c', 'collection.c', 'guard.c', 'head.c',
-  'history.c', 'listen.c', 'metrics.c', 'origin.c', 'page.c', 'problems.c', 'proofs.c', 'proposals.c', 'publisher.c',
-  'questions.c', 'reads.c', 'ready.c', 'recall.c', 'receipts.c', 'remember.c', 'resource.c', 'router.c', 'routes.c',
+  'access.c', 'answer.c', 'arguments.c', 'cache.c', 'causes.c', 'certificates.c', 'guard.c', 'head.c',
+  'history.c', 'listen.c', 'metrics.c', 'origin.c', 'page.c', 'problems.c', 'proofs.c', 'proposals.c',
+  'questions.c', 'reads.c', 'ready.c', 'receipts.c', 'resource.c', 'router.c', 'routes.c',
   'own_reports.c',
-  'server.c', 'sidecar.c', 'situation.c', 'snapshots.c', 'status.c', 'stream.c', 'taxii.c', 'taxii_head.c', 'timeline.c', 'topics.c', 'lookup.c',
+  'server.c', 'situation.c', 'snapshots.c', 'status.c', 'stream.c', 'taxii.c', 'taxii_head.c', 'topics.c', 'lookup.c',
   'portions.c', 'waiting.c', 'writes.c',
   'list_file.c', 'stances.c',
   include_directories: source_root, dependencies: http_needs)

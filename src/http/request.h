@@ -4,7 +4,6 @@
 
 #include <microhttpd.h>
 
-#include "api/catalog.h"
 #include "api/cursor.h"
 #include "http/http.h"
 #include "http/lists.h"
@@ -15,6 +14,7 @@
 #include "http/router.h"
 #include "http/snapshots.h"
 #include "http/taxii.h"
+#include "index/catalog.h"
 
 /* Acknowledgement levels; each implies the earlier ones (docs/protocol.md 2). */
 enum ack { ACK_NONE, ACK_LOCAL, ACK_AVAILABLE, ACK_COMMITTED, ACK_FINAL };

@@ -10,27 +10,14 @@ struct machine *http_machine(const struct http *http) {
 uint32_t http_self(const struct http *http) { return http->self; }
 uint64_t http_certified_height(const struct http *http) { return http->certified_height; }
 size_t http_body_bytes_max(const struct http *http) { return http->body_bytes_max; }
-struct catalog *http_catalog(struct http *http) {
-    return &http->catalog;
-}
-struct lookup_prefixes *http_prefixes(struct http *http) {
-    return &http->prefixes;
-}
-
-struct mentions *http_mentions(struct http *http) {
-    return &http->mentions;
+struct index *http_index(const struct http *http) {
+    return http->index;
 }
 struct lists *http_lists(struct http *http) {
     return &http->lists;
 }
-struct sidecar *http_timeline(struct http *http) {
-    return &http->timeline;
-}
 struct certified *http_certified(struct http *http) {
     return &http->certified;
-}
-struct publisher *http_publisher(struct http *http) {
-    return &http->publisher;
 }
 
 struct replica *http_replica(const struct http *http) {
@@ -54,14 +41,7 @@ struct http_kept http_kept(const struct http *http) {
 }
 
 struct notes http_notes(const struct http *http) {
-    return (struct notes){http_machine(http), http->self, &http->recent, &http->ignored};
-}
-
-enum status http_read_batch(const struct http *http, uint32_t member, uint64_t seq, struct replica_batch *ret_batch,
-                            struct header *ret_header) {
-    struct hash hash;
-    TRY(replica_batch(http_replica(http), member, seq, ret_batch));
-    return header_read(ret_batch->header, machine_chain(http_machine(http)), ret_header, &hash);
+    return (struct notes){http_machine(http), http->self, &http->index->recent, &http->index->ignored};
 }
 
 const struct metrics_http *http_metrics(struct http *http) {

@@ -27,9 +27,7 @@ struct machine *http_machine(const struct http *http);
 uint32_t http_self(const struct http *http);
 /* The newest certified height that is durable. */
 uint64_t http_certified_height(const struct http *http);
-/* A batch, borrowed until the next call of the replica, and its decoded header. */
-enum status http_read_batch(const struct http *http, uint32_t member, uint64_t seq, struct replica_batch *ret_batch,
-                            struct header *ret_header) MUST_USE;
+struct index *http_index(const struct http *http);
 struct replica *http_replica(const struct http *http);
 enum http_disk http_disk(const struct http *http);
 struct http_kept http_kept(const struct http *http);
@@ -41,13 +39,8 @@ void http_look(struct http *http, struct situation *ret_situation);
 /* The server, and the parts of it that belong to one resource each. */
 size_t http_body_bytes_max(const struct http *http);
 const struct metrics_http *http_metrics(struct http *http);
-struct catalog *http_catalog(struct http *http);
-struct lookup_prefixes *http_prefixes(struct http *http);
-struct mentions *http_mentions(struct http *http);
 struct lists *http_lists(struct http *http);
-struct sidecar *http_timeline(struct http *http);
 struct certified *http_certified(struct http *http);
-struct publisher *http_publisher(struct http *http);
 /* Schedules pending background work. */
 void http_hurry(struct http *http);
 
@@ -66,9 +59,6 @@ bool cache_answer(struct request *request, struct text *text, bool is_final);
 void cache_free(struct http *http);
 
 /* questions.c */
-void questions_load(struct http *http);
-/* The block that is being executed has changed this belief. */
-void questions_note(struct http *http, const struct record_belief *belief);
 /* The question that the path names. False: there is none, and the request is answered. */
 bool questions_find(struct request *request, uint64_t *ret_index, struct record_belief *ret_belief);
 void questions_handle_list(struct request *request);

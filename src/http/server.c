@@ -18,6 +18,7 @@
 #include "http/listen.h"
 #include "http/origin.h"
 #include "http/state.h"
+#include "index/timeline.h"
 
 /* Memory per connection: the headers and one read of the body. */
 enum { CONNECTION_BYTES = 32 * 1024 };
@@ -189,18 +190,20 @@ static void server_on_pulse(uv_timer_t *timer) {
         guard_sweep(&http->guard, now_ms);
         (void)http_lane_waits_us(http);
         stream_sweep(http, now_ms);
-        timeline_flush(&http->timeline);
+        timeline_flush(&http->index->timeline);
         server_trim_heap(http);
     }
-    bool is_more = recall_step(http);
-    is_more |= publisher_step(http);
+    uint64_t passes = http->index->publisher.passes;
+    bool is_more = recall_step(http->index);
+    is_more |= publisher_step(http->index);
+    if (http->index->publisher.passes != passes) http->has_news = http->has_news_for_reads = true;
     if (stream_settle(http)) http_pump(http);
     uint64_t wait_ms = is_more ? PULSE_SOON_MS : num_min_u64(stream_patience_ms(http), PULSE_MS);
     (void)uv_timer_start(&http->pulse, server_on_pulse, wait_ms, 0);
 }
 
 void http_hurry(struct http *http) {
-    bool is_publishing = http->publisher.passes < http->publisher.passes_wanted;
+    bool is_publishing = http->index->publisher.passes < http->index->publisher.passes_wanted;
     uint64_t wait_ms = is_publishing ? 0 : stream_patience_ms(http);
     if (wait_ms < PULSE_MS && !http->is_closing) (void)uv_timer_start(&http->pulse, server_on_pulse, wait_ms, 0);
 }
@@ -233,13 +236,6 @@ static void server_on_handle_closed(uv_handle_t *handle) {
     struct http *http = handle->data;
     if (--http->handles > 0) return;
     events_free(&http->events);
-    catalog_free(&http->catalog);
-    mentions_free(&http->mentions);
-    sidecar_free(&http->timeline);
-    sidecar_free(&http->publisher.collection);
-    dedup_free(&http->dedup);
-    recall_free(http);
-    remember_free(http);
     cache_free(http);
     list_file_free(&http->lists);
     stances_free(&http->lists);
@@ -333,6 +329,7 @@ static struct http *server_create(const struct http_config *config) {
     if (http == NULL) return NULL;
     http->loop = config->loop;
     http->backend = *config->backend;
+    http->index = config->index;
     http->body_bytes_max = config->body_bytes_max != 0 ? config->body_bytes_max : HTTP_BODY_BYTES_MAX;
     set_tokens(http, config);
     http->readers = config->readers;
@@ -343,12 +340,7 @@ static struct http *server_create(const struct http_config *config) {
     set_limits(http, config);
     http->metrics.started_us = http_now(http).mono_us;
     events_init(&http->events, http_replica(http), http_now(http).wall_us);
-    sidecar_init(&http->timeline, &timeline_layout, config->directory);
-    questions_load(http);
-    publisher_init(http, config->directory);
     certificates_note(http);
-    remember_recall(http);
-    recall_start(http);
     return http;
 }
 

@@ -2,14 +2,10 @@
 #ifndef HTTP_STATE_H
 #define HTTP_STATE_H
 
-#include "api/dedup.h"
 #include "api/events.h"
-#include "api/mentions.h"
 #include "http/guard.h"
 #include "http/metrics.h"
-#include "http/publisher.h"
 #include "http/resource.h"
-#include "http/timeline.h"
 
 /* Cached answers about questions. */
 enum { CACHE_SLOTS = 1024 };
@@ -26,6 +22,7 @@ struct streams {
 struct http {
     uv_loop_t *loop;
     struct http_backend backend;
+    struct index *index;
     struct hash tokens[ROLE_ADMIN + 1]; /* SHA-256 of each, so that comparing doesn't reveal lengths */
     enum http_readers readers;
     bool has_token[ROLE_ADMIN + 1];
@@ -77,31 +74,7 @@ struct http {
     uint64_t swept_ms;
     struct events events;
     struct streams streams;
-    struct catalog catalog;
-    struct lookup_prefixes prefixes;
-    struct mentions mentions;
-    struct sidecar timeline;
-    struct publisher publisher;
     struct lists lists;
-    struct dedup dedup;
-    struct recent recent;
-    struct ignored ignored;
-    struct refused_list {
-        struct refused_item {
-            uint64_t seq;
-            uint32_t index;
-            enum status why;
-        } * items;
-        size_t count;
-        size_t capacity;
-    } refused; /* own items, of the block that is being executed */
-    struct recall {
-        uint64_t seq;  /* of the batch that is read */
-        uint64_t last; /* the newest batch from before startup */
-        uint8_t *body; /* its items; NULL between batches */
-        struct item_cursor cursor;
-        uint32_t index;
-    } recall;
     struct certified certified; /* those of this run, for lists */
     struct cached cache[CACHE_SLOTS];
     uint8_t content[CONTENT_BYTES_MAX]; /* decoded content of the item that is being read */
@@ -130,20 +103,6 @@ void stream_free(struct request *request);
 bool writes_admit(struct request *request);
 /* Answers a waiting write if it has reached its acknowledgement or timed out. */
 void writes_resume(struct request *request);
-
-/* recall.c: reads back what this member has said before it was started, a little at a time. */
-void recall_start(struct http *http);
-/* True while there is more. */
-bool recall_step(struct http *http);
-bool recall_is_whole(const struct http *http);
-void recall_free(struct http *http);
-
-/* remember.c: notes a refused item of this member, to be looked up after its block. */
-void remember_refused(struct http *http, const struct replica_event *event);
-void remember_executed(struct http *http, uint64_t height);
-/* Loads the notes stored before startup. */
-void remember_recall(struct http *http);
-void remember_free(struct http *http);
 
 /* waiting.c */
 void waiting_remove(struct request *request);

@@ -6,8 +6,8 @@
 
 #include "api/render.h"
 #include "codec/rfc3339.h"
-#include "http/publisher.h"
 #include "http/resource.h"
+#include "index/publisher.h"
 
 #define TAXII_ALIAS "verdicts"
 /* How long a request waits for the publisher: less than the 30 s after which many clients give up. */
@@ -60,7 +60,7 @@ void taxii_handle_root(struct request *request) {
 
 /* The same at every member of the group; it points into `buffer`. */
 static const char *taxii_collection_id(const struct request *request, char buffer[INDICATOR_ID_BYTES]) {
-    indicator_id("collection", http_publisher(request->http)->chain, "", "", buffer);
+    indicator_id("collection", http_index(request->http)->publisher.chain, "", "", buffer);
     return buffer + strlen("collection--");
 }
 
@@ -167,7 +167,7 @@ static void taxii_answer_failure(struct request *request, int error) {
 
 /* Whether the collection has all that was certified when the request came. If not, it waits or is answered. */
 static bool taxii_is_current(struct request *request) {
-    struct publisher *publisher = http_publisher(request->http);
+    struct publisher *publisher = &http_index(request->http)->publisher;
     if (request->taxii.pass == 0) {
         request->taxii.pass = publisher_request(publisher);
         http_hurry(request->http);
@@ -184,7 +184,7 @@ static bool taxii_lacks_object(struct sidecar *collection, const char *id) {
 }
 
 static void taxii_serve(struct request *request, struct taxii_page page) {
-    struct sidecar *collection = &http_publisher(request->http)->collection;
+    struct sidecar *collection = &http_index(request->http)->publisher.collection;
     if (!taxii_find_collection(request) || !taxii_is_current(request)) return;
     bool is_found = sidecar_begin(collection) && !taxii_lacks_object(collection, request->taxii.object);
     bool has_more =

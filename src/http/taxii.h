@@ -4,8 +4,8 @@
 #define HTTP_TAXII_H
 
 #include "exchange/indicator.h"
-#include "http/collection.h"
 #include "http/router.h"
+#include "index/collection.h"
 
 #define TAXII_DISCOVERY  "/taxii2/"
 #define TAXII_ROOT       TAXII_DISCOVERY "root/"

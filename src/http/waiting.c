@@ -124,18 +124,14 @@ void http_on_event(struct http *http, const struct replica_event *event) {
     events_take(&http->events, http_replica(http), event);
     switch (event->kind) {
     case EVENT_CERTIFIED: certificates_note(http); return; /* http_committed brings the news */
-    case EVENT_BELIEF: questions_note(http, event->belief); return;
     case EVENT_BATCH_AVAILABLE:
         if (event->seq > http->available_seq) http->available_seq = event->seq;
         break;
     case EVENT_BATCH_EXECUTED: note_executed(http, event); break;
     case EVENT_REFUSED:
         if (event->member != http->self) break;
-        dedup_refused(&http->dedup, (struct dedup_place){event->seq, event->item});
-        remember_refused(http, event);
         note_refused(http, event);
         break;
-    case EVENT_EXECUTED: remember_executed(http, event->height); return;
     case EVENT_EPOCH:
     case EVENT_LANE: note_lane(http); break;
     default: return;

@@ -96,7 +96,7 @@ static void note_evidence(struct request *request, const struct item *item) {
     struct submission *s = &request->submission;
     const struct machine *machine = http_machine(http);
     if (item->kind != ITEM_TELL) return;
-    recent_add(&http->recent, item);
+    recent_add(&http->index->recent, item);
     if (s->ignored.status == STATUS_OK) (void)late_is_weightless(machine, http->self, &s->ignored);
 }
 
@@ -105,7 +105,7 @@ static struct hashed_item writes_hash(const struct http *http, const struct draf
     struct hashed_item hashed = hashed_item_of(&draft->item, draft->encoded);
     machine_foresee(http_machine(http), http->self, &hashed);
     if (draft->item.kind == ITEM_TELL) hashed.key = hashed_item_key(&hashed);
-    dedup_foresee(&http->dedup, &hashed);
+    dedup_foresee(&http->index->dedup, &hashed);
     if (draft->encoded.bytes > 0) return hashed;
     item_put(writer, &draft->item);
     hashed.bytes = writer_slice(writer);
@@ -129,7 +129,7 @@ static enum status submit_item(struct request *request, struct replica_time now,
     }
     s->accepted++;
     note_place(s, (struct dedup_place){seq, index});
-    dedup_add(&request->http->dedup, &hashed, (struct dedup_place){seq, index});
+    dedup_add(&request->http->index->dedup, &hashed, (struct dedup_place){seq, index});
     note_evidence(request, &draft->item);
     return STATUS_OK;
 }
@@ -201,7 +201,7 @@ static enum status judge_repeated(struct request *request, const struct draft *d
     struct writer writer = writer_of(bytes, sizeof bytes);
     struct dedup_place place;
     const struct hashed_item hashed = writes_hash(request->http, draft, &writer);
-    switch (dedup_find(&request->http->dedup, &hashed, &place)) {
+    switch (dedup_find(&request->http->index->dedup, &hashed, &place)) {
     case DEDUP_SAME:
         if (is_said_again(request->http, place.seq))
             return refusal_say(
@@ -227,7 +227,7 @@ static enum status judge_repeated(struct request *request, const struct draft *d
                            "this observation was retracted and can't be reported again; give it a new name");
     case DEDUP_UNKNOWN: break;
     }
-    if (recall_is_whole(request->http)) return refuse_draft(request, draft, why, ret_refusal);
+    if (recall_is_whole(request->http->index)) return refuse_draft(request, draft, why, ret_refusal);
     return refusal_say(ret_refusal, STATUS_BUSY,
                        "%s; the member has just started and is still loading its earlier reports", status_text(why));
 }
@@ -409,7 +409,7 @@ static void submit_list(struct request *request, struct form_list list) {
     struct submission *s = &request->submission;
     struct replica *replica = http_replica(request->http);
     struct replica_mark mark = replica_mark(replica);
-    dedup_mark(&request->http->dedup);
+    dedup_mark(&request->http->index->dedup);
     enum status ended = submit_all(request, &list, &s->refusal);
     if (ended != STATUS_NOT_FOUND || (!s->is_placed && s->asked.bytes == 0)) {
         if (ended == STATUS_NOT_FOUND)
@@ -422,7 +422,7 @@ static void submit_list(struct request *request, struct form_list list) {
     bool is_kept = !request->is_dry && (!s->is_cut_short || request->may_be_partial);
     if (!is_kept && s->accepted > 0) {
         replica_rewind(replica, mark);
-        dedup_rewind(&request->http->dedup);
+        dedup_rewind(&request->http->index->dedup);
         if (s->is_cut_short) s->accepted = 0;
     }
     if (request->is_dry && !s->is_cut_short) {
@@ -630,7 +630,7 @@ static void explain_refused(const struct request *request, uint64_t i, struct re
     const struct http *http = request->http;
     const struct submission *s = &request->submission;
     struct question_id id;
-    const struct ignored_item *item = ignored_at(&http->ignored, s->refused[i].seq, s->refused[i].index, &id);
+    const struct ignored_item *item = ignored_at(&http->index->ignored, s->refused[i].seq, s->refused[i].index, &id);
     if (item == NULL) {
         (void)refusal_of(ret_refusal, s->refused[i].why, NULL);
     } else {

@@ -28,7 +28,7 @@
 /* HTTP takes up to 1088 connections, peers and half-open ones come on top. */
 #define DESCRIPTORS_WANTED 4096
 
-static void time_now(void *context, struct replica_time *ret_now) {
+void node_time_now(void *context, struct replica_time *ret_now) {
     (void)context;
     struct timespec wall;
     clock_gettime(CLOCK_REALTIME, &wall);
@@ -38,7 +38,7 @@ static void time_now(void *context, struct replica_time *ret_now) {
 
 struct replica_time node_now(struct node *node) {
     struct replica_time now;
-    time_now(node, &now);
+    node_time_now(node, &now);
     return now;
 }
 
@@ -82,6 +82,7 @@ static void node_on_durable(void *context) {
     node_release(node);
     bridge_release(node->bridge);
     note_certified(node);
+    index_committed(node->index);
     http_committed(node->http, replica_kept(node->replica));
     if (node->forgetful) node_look_for_reminded(node);
 }
@@ -194,7 +195,7 @@ static struct replica *backend_replica(void *context) { return ((struct node *)c
 
 static void backend_submitted(void *context) { turn_touched(&((struct node *)context)->turn); }
 
-static enum http_disk backend_disk(void *context) {
+enum http_disk node_disk(void *context) {
     struct node *node = context;
     if (node->turn.state == TURN_WAITING) return HTTP_DISK_FULL;
     uint64_t now_us = uv_hrtime() / 1000;
@@ -215,7 +216,7 @@ static bool backend_lacks_engine(void *context) {
 static bool backend_accepting(void *context, enum status *ret_why) {
     struct node *node = context;
     bool open = !node->closing && node->turn.state != TURN_FAILED;
-    if (open && backend_disk(node) == HTTP_DISK_ROOM) return true;
+    if (open && node_disk(node) == HTTP_DISK_ROOM) return true;
     *ret_why = open ? STATUS_DISK_FULL : STATUS_UNAVAILABLE;
     return false;
 }
@@ -230,10 +231,6 @@ static void backend_commit(void *context, const struct item_ask *ask, uint32_t h
     commitment_make(((struct node *)context)->config->secret, &question, hypothesis, ret_hash);
 }
 
-static enum status backend_leaf(void *context, uint64_t index, struct slice *ret_bytes) {
-    return ledger_read_leaf(((struct node *)context)->ledger, index, ret_bytes);
-}
-
 /* The commitment may be from the previous key or a destroyed one. */
 static enum status backend_open(void *context, const struct record_belief *belief,
                                 uint8_t ret_salt[COMMITMENT_SALT_BYTES], uint32_t *ret_hypothesis) {
@@ -243,15 +240,6 @@ static enum status backend_open(void *context, const struct record_belief *belie
     for (size_t i = 0; i < sizeof secrets / sizeof secrets[0] && status == STATUS_WRONG_OPENING; i++)
         status = node_open_commitment(node, secrets[i], belief, ret_salt, ret_hypothesis);
     return status;
-}
-
-static void backend_keep_note(void *context, uint32_t number, struct slice bytes) {
-    ledger_keep_note(((struct node *)context)->ledger, number, bytes);
-}
-
-static void backend_each_note(void *context, void (*note)(void *user, uint32_t number, struct slice bytes),
-                              void *user) {
-    ledger_each_note(((struct node *)context)->ledger, note, user);
 }
 
 /* --- stopping --- */
@@ -342,21 +330,18 @@ static enum status open_http(struct node *node) {
     TRY(config_address_split(node->config->api, host, &port));
     const struct http_backend backend = {.context = node,
                                          .replica = backend_replica,
-                                         .now = time_now,
+                                         .now = node_time_now,
                                          .submitted = backend_submitted,
                                          .accepting = backend_accepting,
-                                         .disk = backend_disk,
+                                         .disk = node_disk,
                                          .lacks_engine = backend_lacks_engine,
                                          .commit = backend_commit,
-                                         .leaf = backend_leaf,
                                          .open = backend_open,
                                          .certificate = node_certificate,
                                          .certificate_family = node_certificate_family,
                                          .receipt = node_receipt,
                                          .snapshot = node_snapshot,
                                          .snapshot_chunk = node_snapshot_chunk,
-                                         .keep_note = backend_keep_note,
-                                         .each_note = backend_each_note,
                                          .kept = node_kept,
                                          .peer = node_peer};
     const struct http_config config = {.loop = node->loop,
@@ -366,7 +351,7 @@ static enum status open_http(struct node *node) {
                                        .token_write = node->config->token_write,
                                        .token_read = node->config->token_read,
                                        .backend = &backend,
-                                       .directory = node->config->directory,
+                                       .index = node->index,
                                        .readers = (enum http_readers)node->config->readers,
                                        .requests_per_second = node->config->requests_per_second};
     enum status status = http_open(&config, &node->http, detail, sizeof detail);
@@ -391,6 +376,7 @@ static enum status open_all(struct node *node) {
     TRY(open_replica(node));
     TRY(node_open_transport(node));
     TRY(bridge_attach(node->bridge, node));
+    node_index_open(node);
     return open_http(node);
 }
 
@@ -416,6 +402,7 @@ static enum status node_start(struct node *node, bool recover) {
 }
 
 static void free_node(struct node *node) {
+    index_close(node->index);
     ledger_close(node->ledger);
     if (node->drops_ledger) node_remove_ledger(node->config->ledger_path);
     witness_close(&node->witness);

@@ -134,13 +134,14 @@ static void on_event(void *context, const struct replica_event *event) {
     case EVENT_BATCH_EXECUTED:
     case EVENT_BELIEF: break;
     }
+    if (node->index != NULL) index_on_event(node->index, event);
     if (node->http != NULL) http_on_event(node->http, event);
 }
 
 static void ports_on_executed(void *context, uint32_t member, uint64_t seq, const struct item *items,
                               uint32_t count) {
     struct node *node = context;
-    if (node->http != NULL) http_on_executed(node->http, member, seq, items, count);
+    if (node->index != NULL) index_on_executed(node->index, member, seq, items, count);
 }
 
 struct replica_ports node_ports(struct node *node) {

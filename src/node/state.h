@@ -61,6 +61,7 @@ struct node {
     /* A failed start removes a ledger it created, or the next start would trust it. */
     bool drops_ledger;
     struct transport *transport;
+    struct index *index;
     struct http *http;
     struct replica *replica;
     void *memory;
@@ -100,6 +101,11 @@ struct node {
 
 /* node.c */
 struct replica_time node_now(struct node *node);
+void node_time_now(void *context, struct replica_time *ret_now);
+enum http_disk node_disk(void *context);
+
+/* indexing.c */
+void node_index_open(struct node *node);
 
 /* ports.c */
 struct replica_ports node_ports(struct node *node);

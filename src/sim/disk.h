@@ -1,4 +1,4 @@
-/* A simulated disk: an in-memory ledger that can lose uncommitted writes. The caller (floor 9 or a test) supplies it,
+/* A simulated disk: an in-memory ledger that can lose uncommitted writes. The caller (floor 10 or a test) supplies it,
  * because rooms on the same floor may not include each other. */
 #ifndef SIM_DISK_H
 #define SIM_DISK_H

@@ -1,5 +1,5 @@
 /* The genesis: the initial members and threshold. Its canonical CBOR is leaf 0 of the log and hashes to the chain id;
- * users write it as JSON, which floor 8 parses. Member i is the i-th of the list. Names are distinct and valid
+ * users write it as JSON, which floor 9 parses. Member i is the i-th of the list. Names are distinct and valid
  * signed-note key names; keys are distinct and checked once, here.
  *
  * A group that begins with rules 1 uses version 1:

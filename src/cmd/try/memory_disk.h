@@ -1,4 +1,4 @@
-/* The memory ledger as the disk of a simulated member: floor 9 joins the two rooms. */
+/* The memory ledger as the disk of a simulated member: floor 10 joins the two rooms. */
 #ifndef CMD_MEMORY_DISK_H
 #define CMD_MEMORY_DISK_H
 

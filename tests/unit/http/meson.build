@@ -1,4 +1,4 @@
-foreach name : ['causes', 'collection', 'guard', 'origin', 'receipts', 'router', 'timeline']
+foreach name : ['causes', 'guard', 'origin', 'receipts', 'router']
   test(name, executable('test_http_' + name, 'test_' + name + '.c', dependencies: [http_dep, cmocka, maths]),
     suite: 'http')
 endforeach

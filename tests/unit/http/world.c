@@ -41,6 +41,7 @@ struct http_world {
     uv_timer_t timer;
     uv_prepare_t prepare;
     uv_async_t stop;
+    struct index *index;
     struct http *http;
     uint16_t port;
     size_t body_bytes_max;
@@ -119,7 +120,9 @@ static void keep_snapshot(struct http_world *world) {
 static void http_world_on_event(void *context, const struct replica_event *event) {
     struct http_world_member *member = context;
     if (member->number == 0 && event->kind == EVENT_EXECUTED) keep_snapshot(member->world);
-    if (member->number == 0 && member->world->http != NULL) http_on_event(member->world->http, event);
+    if (member->number != 0 || member->world->http == NULL) return;
+    index_on_event(member->world->index, event);
+    http_on_event(member->world->http, event);
 }
 
 /* --- what the server asks --- */
@@ -187,6 +190,10 @@ static enum status get_certificate(void *context, const struct http_claim *claim
 static enum status read_log_leaf(void *context, uint64_t index, struct slice *ret_bytes) {
     return memory_ledger_read_leaf(context, index, ret_bytes);
 }
+static enum status http_world_leaf(void *context, uint64_t index, struct slice *ret_bytes) {
+    return read_log_leaf(((struct http_world *)context)->members[0].ledger, index, ret_bytes);
+}
+static bool world_has_room(void *context) { return get_disk(context) == HTTP_DISK_ROOM; }
 static enum status get_snapshot(void *context, struct slice *ret_file) {
     struct http_world *world = context;
     struct replica *replica = get_replica(world);
@@ -248,7 +255,9 @@ static void end_of_turn(struct http_world *world) {
         if (world->first == NULL) break;
         http_world_deliver(world);
     }
-    if (!atomic_load(&world->is_full)) http_committed(world->http, world->durable);
+    if (atomic_load(&world->is_full)) return;
+    index_committed(world->index);
+    http_committed(world->http, world->durable);
 }
 
 static void on_prepare(uv_prepare_t *prepare) { end_of_turn(prepare->data); }
@@ -282,6 +291,7 @@ static void on_timer(uv_timer_t *timer) {
 static void on_stop(uv_async_t *async) {
     struct http_world *world = async->data;
     http_close(world->http, NULL, NULL);
+    index_close(world->index);
     world->http = NULL;
     uv_close((uv_handle_t *)&world->timer, NULL);
     uv_close((uv_handle_t *)&world->prepare, NULL);
@@ -354,12 +364,19 @@ static void open_server(struct http_world *world) {
                                                   .snapshot = get_snapshot,
                                                   .snapshot_chunk = get_snapshot_chunk,
                                                   .kept = get_kept};
+    const struct index_source source = {.context = world,
+                                        .replica = get_replica(world),
+                                        .now = get_now,
+                                        .has_room = world_has_room,
+                                        .leaf = http_world_leaf};
+    world->index = index_open(&source, NULL);
     struct http_backend backend = functions;
     struct http_config config = {.loop = &world->loop,
                                  .token = WORLD_TOKEN,
                                  .token_write = WORLD_TOKEN_WRITE,
                                  .token_read = WORLD_TOKEN_READ,
                                  .backend = &backend,
+                                 .index = world->index,
                                  .body_bytes_max = world->body_bytes_max,
                                  .requests_per_second = world->requests_per_second};
     char detail[HTTP_DETAIL_BYTES];

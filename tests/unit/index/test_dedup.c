@@ -1,5 +1,5 @@
 /* What was said before, against a naive list. */
-#include "api/dedup.h"
+#include "index/dedup.h"
 
 #include <inttypes.h>
 #include <setjmp.h>

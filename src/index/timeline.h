@@ -2,11 +2,11 @@
  *
  * It is for charts and proves nothing. It lacks the blocks that this member did not execute itself, and a crash
  * loses the points since the last timeline_flush. */
-#ifndef HTTP_TIMELINE_H
-#define HTTP_TIMELINE_H
+#ifndef INDEX_TIMELINE_H
+#define INDEX_TIMELINE_H
 
 #include "api/text.h"
-#include "http/sidecar.h"
+#include "index/sidecar.h"
 #include "wire/record.h"
 
 /* Thinning leaves TIMELINE_POINTS points of a question, and is due after every TIMELINE_THIN_EVERY new ones. */

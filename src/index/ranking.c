@@ -1,5 +1,5 @@
-/* Two heaps that meet at an offset (api/ranking.h). */
-#include "api/ranking.h"
+/* Two heaps that meet at an offset (index/ranking.h). */
+#include "index/ranking.h"
 
 #include <stdlib.h>
 #include <string.h>

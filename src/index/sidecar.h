@@ -1,7 +1,7 @@
 /* Sidecar: an SQLite file beside the ledger, for what only readers of the API need. Consensus never depends on one,
  * so its failures never stop the member. */
-#ifndef HTTP_SIDECAR_H
-#define HTTP_SIDECAR_H
+#ifndef INDEX_SIDECAR_H
+#define INDEX_SIDECAR_H
 
 #include <sqlite3.h>
 #include <stdbool.h>

@@ -1,5 +1,5 @@
 /* Thinning the history of a belief. tests/cluster/test_reading.py covers restarts and damage. */
-#include "http/timeline.h"
+#include "index/timeline.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

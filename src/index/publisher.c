@@ -1,14 +1,16 @@
-/* From certified verdicts to indicators and their revocations (http/publisher.h). */
-#include "http/publisher.h"
+/* From certified verdicts to indicators and their revocations (index/publisher.h). */
+#include "index/publisher.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "api/form.h"
 #include "api/render.h"
 #include "base/check.h"
 #include "codec/rfc3339.h"
 #include "exchange/indicator.h"
-#include "http/state.h"
+#include "index/index.h"
+#include "machine/topic_reads.h"
 
 /* Verdicts in one turn of the loop, and in one commit. */
 enum { PUBLISHER_PORTION = 128 };
@@ -19,18 +21,18 @@ static const struct indicator_options publisher_options;
 
 /* The verdict as the log has it, which is the same at every member however the evidence has moved since. A member
  * that started from a snapshot may lack that leaf, and takes the current belief. */
-static void publisher_read_verdict(struct http *http, const struct question_id *id,
+static void publisher_read_verdict(struct index *index, const struct question_id *id,
                                    struct record_belief *ret_belief) {
-    const struct machine *machine = http_machine(http);
-    const struct http_backend *backend = &http->backend;
-    uint64_t index;
-    MUST(machine_find_question(machine, id, &index));
-    struct machine_question question = machine_question(machine, index);
+    const struct machine *machine = index_machine(index);
+    const struct index_source *source = &index->source;
+    uint64_t at;
+    MUST(machine_find_question(machine, id, &at));
+    struct machine_question question = machine_question(machine, at);
     enum record_kind kind;
     struct slice leaf;
-    if (backend->leaf == NULL || backend->leaf(backend->context, question.verdict_leaf, &leaf) != STATUS_OK ||
+    if (source->leaf(source->context, question.verdict_leaf, &leaf) != STATUS_OK ||
         record_belief_read(leaf, &kind, ret_belief) != STATUS_OK)
-        MUST(machine_belief_at(machine, index, ret_belief));
+        MUST(machine_belief_at(machine, at, ret_belief));
     if (ret_belief->about.lifetime_us == 0) ret_belief->verdict_time_us = question.ended_us;
 }
 
@@ -72,15 +74,15 @@ static json_t *publisher_revocation(json_t *indicator, const struct record_belie
 
 /* Only what was published as a threat is ever revoked, so a harmless subject never appears at all. A ledger that was
  * restored from a backup can be behind the collection: its verdicts are old news. */
-static void publisher_reconcile(struct http *http, const struct record_belief *belief, uint64_t height) {
-    struct publisher *publisher = &http->publisher;
+static void publisher_reconcile(struct index *index, const struct record_belief *belief, uint64_t height) {
+    struct publisher *publisher = &index->publisher;
     char question[2 * QUESTION_ID_BYTES + 1] = "";
     struct indicator_verdict verdict = {.chain = publisher->chain, .question = question};
     uint64_t published_height = 0;
     bytes_to_hex(belief->question.bytes, QUESTION_ID_BYTES, question);
     publisher_describe(belief, &verdict);
     struct machine_topic topic;
-    if (belief->topic.bytes > 0 && machine_find_topic(http_machine(http), belief->topic, &topic) == STATUS_OK)
+    if (belief->topic.bytes > 0 && machine_find_topic(index_machine(index), belief->topic, &topic) == STATUS_OK)
         verdict.marking = marking_names[topic.record.terms.marking];
     json_t *published = collection_latest(&publisher->collection, question, &published_height);
     bool is_live = published != NULL && !json_is_true(json_object_get(published, "revoked"));
@@ -88,36 +90,36 @@ static void publisher_reconcile(struct http *http, const struct record_belief *b
     if (height > published_height && is_live != fits) {
         json_t *object = is_live ? publisher_revocation(published, belief) : publisher_indicator(&verdict, belief);
         collection_add(&publisher->collection, object, (struct collection_origin){question, height},
-                       http_now(http).wall_us);
+                       index_now(index).wall_us);
         json_decref(object);
     }
     json_decref(published);
 }
 
-static void publisher_begin_pass(struct http *http) {
-    struct publisher *publisher = &http->publisher;
+static void publisher_begin_pass(struct index *index) {
+    struct publisher *publisher = &index->publisher;
     json_t *identity = indicator_identity(publisher->chain);
-    collection_add(&publisher->collection, identity, (struct collection_origin){0}, http_now(http).wall_us);
+    collection_add(&publisher->collection, identity, (struct collection_origin){0}, index_now(index).wall_us);
     json_decref(identity);
-    publisher->pass_height = http->certified_height;
+    publisher->pass_height = index->certified_height;
     publisher->is_in_pass = true;
     publisher->next = 0;
     publisher->live[0] = '\0';
 }
 
 /* A verdict without a certificate is left for a later pass. True at the end. */
-static bool publisher_visit_verdicts(struct http *http) {
-    struct publisher *publisher = &http->publisher;
+static bool publisher_visit_verdicts(struct index *index) {
+    struct publisher *publisher = &index->publisher;
     struct record_belief belief;
     for (unsigned read = 0; read < PUBLISHER_PORTION; read++) {
-        uint32_t at = catalog_next_verdict(&http->catalog, catalog_seek(&http->catalog, publisher->next),
+        uint32_t at = catalog_next_verdict(&index->catalog, catalog_seek(&index->catalog, publisher->next),
                                            publisher->done_height);
-        if (at == http->catalog.count) return true;
-        const struct catalog_row *row = &http->catalog.rows[at];
+        if (at == index->catalog.count) return true;
+        const struct catalog_row *row = &index->catalog.rows[at];
         publisher->next = row->number + 1;
-        publisher_read_verdict(http, &row->id, &belief);
-        if (belief.height <= http->certified_height)
-            publisher_reconcile(http, &belief, row->verdict_height);
+        publisher_read_verdict(index, &row->id, &belief);
+        if (belief.height <= index->certified_height)
+            publisher_reconcile(index, &belief, row->verdict_height);
         else
             publisher->pass_height = num_min_u64(publisher->pass_height, row->verdict_height - 1);
     }
@@ -127,45 +129,44 @@ static bool publisher_visit_verdicts(struct http *http) {
 /* A subject that was forgotten may be back, knowing nothing of its verdict. */
 static bool publisher_is_forgotten(const struct machine *machine, const struct question_id *id) {
     struct record_belief belief;
-    uint64_t index;
-    if (machine_find_question(machine, id, &index) != STATUS_OK) return true;
-    MUST(machine_belief_at(machine, index, &belief));
+    uint64_t at;
+    if (machine_find_question(machine, id, &at) != STATUS_OK) return true;
+    MUST(machine_belief_at(machine, at, &belief));
     return belief.topic.bytes > 0 && belief.verdict_height == 0;
 }
 
 /* Revokes the indicators of subjects that have left the state, once that is certified. True at the end. */
-static bool publisher_visit_published(struct http *http) {
-    struct publisher *publisher = &http->publisher;
-    const struct machine *machine = http_machine(http);
+static bool publisher_visit_published(struct index *index) {
+    struct publisher *publisher = &index->publisher;
+    const struct machine *machine = index_machine(index);
     uint64_t height = publisher->forgotten_height;
     struct record_belief lapse = {.verdict_height = height, .verdict_time_us = machine_time_us(machine)};
-    if (height <= publisher->done_height || height > http->certified_height) return true;
+    if (height <= publisher->done_height || height > index->certified_height) return true;
     for (unsigned read = 0; read < PUBLISHER_PORTION; read++) {
         if (!collection_next_live(&publisher->collection, publisher->live)) return true;
         if (form_read_question(slice_of_text(publisher->live), &lapse.question) == STATUS_OK &&
             publisher_is_forgotten(machine, &lapse.question))
-            publisher_reconcile(http, &lapse, height);
+            publisher_reconcile(index, &lapse, height);
     }
     return false;
 }
 
-static bool publisher_portion(struct http *http) {
-    if (!http->publisher.is_in_pass) publisher_begin_pass(http);
-    return publisher_visit_verdicts(http) && publisher_visit_published(http);
+static bool publisher_portion(struct index *index) {
+    if (!index->publisher.is_in_pass) publisher_begin_pass(index);
+    return publisher_visit_verdicts(index) && publisher_visit_published(index);
 }
 
-bool publisher_step(struct http *http) {
-    struct publisher *publisher = &http->publisher;
+bool publisher_step(struct index *index) {
+    struct publisher *publisher = &index->publisher;
     if (publisher->passes == publisher->passes_wanted) return false;
     /* Leave the remaining disk space to the ledger. */
-    if (http_disk(http) != HTTP_DISK_ROOM) (void)sidecar_check(&publisher->collection, SQLITE_FULL);
-    bool is_done = sidecar_begin(&publisher->collection) && publisher_portion(http);
+    if (!index_has_room(index)) (void)sidecar_check(&publisher->collection, SQLITE_FULL);
+    bool is_done = sidecar_begin(&publisher->collection) && publisher_portion(index);
     bool is_kept = sidecar_commit(&publisher->collection);
     if (is_kept && !is_done) return true;
     publisher->is_in_pass = false;
     publisher->done_height = publisher->pass_height;
     publisher->passes = is_kept ? publisher->passes + 1 : publisher->passes_wanted;
-    http->has_news = http->has_news_for_reads = true;
     return publisher->passes < publisher->passes_wanted;
 }
 
@@ -181,9 +182,9 @@ uint64_t publisher_request(struct publisher *publisher) {
     return publisher->passes_wanted;
 }
 
-void publisher_init(struct http *http, const char *directory) {
-    sidecar_init(&http->publisher.collection, &collection_layout, directory);
-    if (machine_roster(http_machine(http))->rules >= RULES_TOPICS)
-        http->publisher.forgotten_height = machine_height(http_machine(http));
-    bytes_to_hex(machine_chain(http_machine(http))->bytes, HASH_BYTES, http->publisher.chain);
+void publisher_init(struct index *index, const char *directory) {
+    sidecar_init(&index->publisher.collection, &collection_layout, directory);
+    if (machine_roster(index_machine(index))->rules >= RULES_TOPICS)
+        index->publisher.forgotten_height = machine_height(index_machine(index));
+    bytes_to_hex(machine_chain(index_machine(index))->bytes, HASH_BYTES, index->publisher.chain);
 }

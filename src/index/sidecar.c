@@ -1,5 +1,5 @@
-/* SQLite files beside the ledger (http/sidecar.h). */
-#include "http/sidecar.h"
+/* SQLite files beside the ledger (index/sidecar.h). */
+#include "index/sidecar.h"
 
 #include <fcntl.h>
 #include <stddef.h>

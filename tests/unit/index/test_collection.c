@@ -1,5 +1,5 @@
 /* The work of finding a page of TAXII objects, counted in SQLite's instructions. */
-#include "http/collection.h"
+#include "index/collection.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,5 +1,5 @@
 /* The index of mentions against a plain scan of the batches. */
-#include "api/mentions.h"
+#include "index/mentions.h"
 
 #include <inttypes.h>
 #include <setjmp.h>

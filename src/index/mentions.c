@@ -1,5 +1,5 @@
-/* The questions that batches have evidence for (api/mentions.h). */
-#include "api/mentions.h"
+/* The questions that batches have evidence for (index/mentions.h). */
+#include "index/mentions.h"
 
 #include <stdlib.h>
 

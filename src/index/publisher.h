@@ -3,12 +3,12 @@
  *
  * It compares the state with what was published instead of following events, so it doesn't matter whether the member
  * was down in between or started from a snapshot. */
-#ifndef HTTP_PUBLISHER_H
-#define HTTP_PUBLISHER_H
+#ifndef INDEX_PUBLISHER_H
+#define INDEX_PUBLISHER_H
 
-#include "http/collection.h"
+#include "index/collection.h"
 
-struct http;
+struct index;
 
 struct publisher {
     struct sidecar collection;
@@ -23,11 +23,11 @@ struct publisher {
     char live[COLLECTION_QUESTION_BYTES]; /* the last published question that this pass has looked for in the state */
 };
 
-void publisher_init(struct http *http, const char *directory);
+void publisher_init(struct index *index, const char *directory);
 /* Asks for a pass that begins now or later. It is finished when `passes` has reached the result. */
 uint64_t publisher_request(struct publisher *publisher);
 /* Does one portion. True while there is more. A failure ends all passes, and stays in the sidecar until the next
  * publisher_request. */
-bool publisher_step(struct http *http);
+bool publisher_step(struct index *index);
 
 #endif

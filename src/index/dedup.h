@@ -3,8 +3,8 @@
  *
  * Only a help: what was said is in the lane, and who may say what is the replica's to judge. What is not remembered
  * is merely refused as a second one. The newest DEDUP_GENERATION items are remembered, and up to as many before them. */
-#ifndef API_TOLD_H
-#define API_TOLD_H
+#ifndef INDEX_DEDUP_H
+#define INDEX_DEDUP_H
 
 #include <stdbool.h>
 #include <stddef.h>

@@ -2,13 +2,13 @@
  *
  * Invariants: a version never changes, and each is added later than the one before, whatever the clock does. So a
  * subscriber that asks for what came after its last object misses nothing. */
-#ifndef HTTP_COLLECTION_H
-#define HTTP_COLLECTION_H
+#ifndef INDEX_COLLECTION_H
+#define INDEX_COLLECTION_H
 
 #include <jansson.h>
 
 #include "base/bytes.h"
-#include "http/sidecar.h"
+#include "index/sidecar.h"
 
 extern const struct sidecar_layout collection_layout;
 

@@ -2,8 +2,8 @@
  * A cache in memory: it may not know a batch, and it may name a question that isn't there.
  *
  * Invariant: a batch with a tell or retract about a question is never skipped for that question. */
-#ifndef API_MENTIONS_H
-#define API_MENTIONS_H
+#ifndef INDEX_MENTIONS_H
+#define INDEX_MENTIONS_H
 
 #include "wire/item.h"
 

@@ -2,11 +2,11 @@
  * record. A search is one pass over the rows, in steps of bounded work.
  *
  * Invariant: rows may change between steps, and the page is still exact for the rows as they are at the last step. */
-#ifndef API_CATALOG_H
-#define API_CATALOG_H
+#ifndef INDEX_CATALOG_H
+#define INDEX_CATALOG_H
 
 #include "api/cursor.h"
-#include "api/ranking.h"
+#include "index/ranking.h"
 #include "wire/record.h"
 
 enum { CATALOG_PAGE_MAX = 1000 };

@@ -1,5 +1,5 @@
-/* Storing and finding the objects of the TAXII collection (http/collection.h). */
-#include "http/collection.h"
+/* Storing and finding the objects of the TAXII collection (index/collection.h). */
+#include "index/collection.h"
 
 #include <stdio.h>
 #include <stdlib.h>

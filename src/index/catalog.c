@@ -1,5 +1,5 @@
-/* Searching and sorting questions (api/catalog.h). */
-#include "api/catalog.h"
+/* Searching and sorting questions (index/catalog.h). */
+#include "index/catalog.h"
 
 #include <math.h>
 #include <stdlib.h>

@@ -1,6 +1,6 @@
 /* An item is represented by two 64-bit hashes, of its key and of its content. A client that finds a collision
  * confuses only its own member. */
-#include "api/dedup.h"
+#include "index/dedup.h"
 
 #include <stdlib.h>
 #include <string.h>

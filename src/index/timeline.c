@@ -1,5 +1,5 @@
-/* The history of beliefs (http/timeline.h). */
-#include "http/timeline.h"
+/* The history of beliefs (index/timeline.h). */
+#include "index/timeline.h"
 
 #include <inttypes.h>
 

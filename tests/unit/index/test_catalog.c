@@ -1,5 +1,5 @@
 /* The catalog against a naive filter and sort, page by page. */
-#include "api/catalog.h"
+#include "index/catalog.h"
 
 #include <inttypes.h>
 #include <setjmp.h>

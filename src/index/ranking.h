@@ -2,8 +2,8 @@
  *
  * Two binary heaps meet at a border, which is moved to the offset. Invariant: no skipped entry sorts after the
  * border, and no remaining one before it. */
-#ifndef API_RANKING_H
-#define API_RANKING_H
+#ifndef INDEX_RANKING_H
+#define INDEX_RANKING_H
 
 #include <stdbool.h>
 #include <stdint.h>

@@ -1,0 +1,3 @@
+foreach name : ['catalog', 'collection', 'dedup', 'mentions', 'timeline']
+  test(name, executable('test_index_' + name, 'test_' + name + '.c', dependencies: [index_dep, cmocka]), suite: 'index')
+endforeach
