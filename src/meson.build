@@ -10,6 +10,8 @@ rooms = [
   'index',
   'ledger', 'transport', 'http', 'sim', 'lab', 'abci',
   'node',
+  'client',
+  'import',
   'cmd',
 ]
 if get_option('python')

@@ -24,11 +24,7 @@ cmd_library_sources = files(
   # Vote on topics, and look subjects up.
   'lists/lookup.c', 'lists/topic.c',
   # Import files, follow feeds, export.
-  'import/convert.c', 'import/convert_options.c', 'import/deliver.c', 'import/evidence_row.c', 'import/export.c',
-  'import/feed.c', 'import/feed_misp.c', 'import/feed_run.c', 'import/feed_server.c', 'import/feed_taxii.c',
-  'import/destination.c', 'import/dossiers.c', 'import/dossiers_topic.c', 'import/feed_list.c', 'import/held.c',
-  'import/input.c', 'import/source.c',
-  'import/import.c', 'import/past.c', 'import/tally.c', 'import/telling.c', 'import/upload.c',
+  'import/convert_options.c', 'import/engine.c', 'import/export.c', 'import/feed.c', 'import/import.c',
   # Fetch certificates and proofs, and verify them offline.
   'verify/certificate.c', 'verify/pinned.c', 'verify/proof.c', 'verify/roster.c', 'verify/signers.c',
   'verify/shown.c', 'verify/verify.c',
@@ -41,7 +37,7 @@ cmd_library_sources = files(
 )
 cmd_deps = [compiler.find_library('m', required: false), base_dep, crypto_dep, codec_dep, quorum_dep, wire_dep,
   verifier_dep, machine_dep, ledger_dep, node_dep, sim_dep, lab_dep, exchange_dep, jansson, curl, libuv,
-  transport_dep, abci_dep, sqlite]
+  transport_dep, abci_dep, client_dep, import_dep, sqlite]
 cmd_lib = static_library('cmd', cmd_library_sources, include_directories: source_root, dependencies: cmd_deps,
   c_args: '-DCREDIMUS_VERSION="' + meson.project_version() + '"')
 cmd_dep = declare_dependency(link_with: cmd_lib, include_directories: source_root, dependencies: cmd_deps)

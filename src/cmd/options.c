@@ -10,6 +10,7 @@
 #include "base/check.h"
 #include "base/decimal.h"
 #include "base/num.h"
+#include "client/connection.h"
 #include "cmd/terminal/screen.h"
 #include "cmd/typo.h"
 
@@ -160,9 +161,7 @@ static enum status take_options(struct invocation *invocation, int count, char *
     }
 }
 
-bool options_is_url(const char *text) {
-    return strncmp(text, "http://", 7) == 0 || strncmp(text, "https://", 8) == 0;
-}
+bool options_is_url(const char *text) { return client_is_url(text); }
 
 bool options_is_directory(const char *path) {
     struct stat about;

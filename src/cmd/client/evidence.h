@@ -5,15 +5,11 @@
 
 #include <jansson.h>
 
+#include "client/submission.h"
 #include "cmd/client/client.h"
-
-/* The acknowledgement levels, weakest first; ends with NULL. */
-extern const char *const evidence_acks[];
 
 /* Splits "a,b,c" into an array of strings. Empty parts are kept, for the member to refuse. NULL gives NULL. */
 json_t *evidence_list(const char *text, char separator);
-/* Sets `name` to a text, unless it is NULL. */
-void evidence_set_text(json_t *object, const char *name, const char *text);
 /* Like evidence_set_text, converting a duration such as "90d" or "30m" to seconds. */
 void evidence_set_duration(json_t *object, const char *name, const char *text);
 /* Sets "content_base64" to the bytes of a file, at most CONTENT_BYTES_MAX. */
@@ -31,10 +27,5 @@ int evidence_set_target(const struct invocation *invocation, json_t *object);
 /* Runs a command whose first arguments are MEMBER_DIR and QUESTION: adds that to `object`, posts it to
  * /v1/`route` and prints the outcome. `option_ack` is the index of --ack. Takes ownership of `object`. */
 int evidence_say(const struct invocation *invocation, const char *route, uint32_t option_ack, json_t *object);
-
-/* Whether `reached` is at least as safe as `wanted`. */
-bool evidence_ack_reached(const char *reached, const char *wanted);
-/* Describes an acknowledgement level, like "stored by this member". */
-const char *evidence_ack_text(const char *ack);
 
 #endif

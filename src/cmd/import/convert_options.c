@@ -2,7 +2,7 @@
 #include "cmd/import/convert_options.h"
 
 #include "base/decimal.h"
-#include "cmd/import/source.h"
+#include "import/source.h"
 #include "wire/field.h"
 
 int convert_option_seconds(const struct invocation *invocation, uint32_t option, uint64_t otherwise_s,
@@ -36,20 +36,21 @@ static int convert_read_terms(const struct invocation *invocation, struct import
     return convert_option_seconds(invocation, CONVERT_LIFETIME, WISH_LIFETIME_S, &wish->lifetime_s);
 }
 
-static int convert_check_source(const struct convert *convert) {
+static int convert_check_source(const struct invocation *invocation, const struct convert *convert) {
     if (convert->replaces && convert->source == NULL)
-        return command_misuse(convert->invocation, "--replace needs --source NAME");
-    if (convert->forces && !convert->replaces) return command_misuse(convert->invocation, "--force needs --replace");
+        return command_misuse(invocation, "--replace needs --source NAME");
+    if (convert->forces && !convert->replaces) return command_misuse(invocation, "--force needs --replace");
     if (convert->source != NULL && !field_text_valid(slice_of_text(convert->source), SOURCE_NAME_BYTES_MAX))
-        return command_misuse(convert->invocation, "--source takes a name of 1 to %d bytes", SOURCE_NAME_BYTES_MAX);
+        return command_misuse(invocation, "--source takes a name of 1 to %d bytes", SOURCE_NAME_BYTES_MAX);
     return COMMAND_DONE;
 }
 
-int convert_options_read(const struct invocation *invocation, const char *list, struct convert *ret_convert) {
+int convert_options_read(struct engine_run *run, const char *list, struct convert *ret_convert) {
+    const struct invocation *invocation = run->invocation;
     const char *widest;
     const char *source = option_text(invocation, CONVERT_SOURCE, list);
     *ret_convert =
-        (struct convert){.invocation = invocation,
+        (struct convert){.importer = &run->importer,
                          .model_file = option_text(invocation, CONVERT_MODEL, NULL),
                          .source = source,
                          .replaces = list != NULL || option_given(invocation, CONVERT_REPLACE),
@@ -58,7 +59,7 @@ int convert_options_read(const struct invocation *invocation, const char *list, 
                          .wish.topic = option_text(invocation, CONVERT_TOPIC, source != NULL ? TOPIC_THREATS : NULL),
                          .is_dry = option_given(invocation, CONVERT_DRY_RUN)};
     int code = option_word(invocation, CONVERT_TLP, marking_names, marking_names[0], &widest);
-    if (code == COMMAND_DONE) code = convert_check_source(ret_convert);
+    if (code == COMMAND_DONE) code = convert_check_source(invocation, ret_convert);
     if (code != COMMAND_DONE) return code;
     while (strcmp(widest, marking_names[ret_convert->wish.widest]) != 0) ret_convert->wish.widest++;
     return convert_read_terms(invocation, &ret_convert->wish);

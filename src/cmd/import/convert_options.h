@@ -2,8 +2,9 @@
 #ifndef CMD_CONVERT_OPTIONS_H
 #define CMD_CONVERT_OPTIONS_H
 
-#include "cmd/import/convert.h"
+#include "cmd/import/engine.h"
 #include "cmd/options.h"
+#include "import/convert.h"
 
 enum {
     CONVERT_ASK,
@@ -42,7 +43,7 @@ static inline bool convert_options_ask(const struct invocation *invocation) {
 
 /* Fills what these options say, and zeroes the rest. Returns COMMAND_DONE, or prints the error and returns
  * COMMAND_USAGE. `list` is NULL, or it implies --replace and is the default of --source. */
-int convert_options_read(const struct invocation *invocation, const char *list, struct convert *ret_convert);
+int convert_options_read(struct engine_run *run, const char *list, struct convert *ret_convert);
 
 /* A length of time, rounded up to whole seconds; returns as above. */
 int convert_option_seconds(const struct invocation *invocation, uint32_t option, uint64_t otherwise_s,

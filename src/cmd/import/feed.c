@@ -4,10 +4,10 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "cmd/import/convert_options.h"
-#include "cmd/import/feed_run.h"
 #include "cmd/options.h"
 #include "cmd/terminal/interrupt.h"
 #include "crypto/sha256.h"
+#include "import/feed_run.h"
 
 enum {
     FEED_TAXII = CONVERT_OPTIONS,
@@ -160,14 +160,15 @@ static const char *feed_name_source(const char *url, struct feed *feed) {
     return feed->source;
 }
 
-static int feed_read_options(const struct invocation *invocation, struct feed *feed) {
+static int feed_read_options(struct engine_run *run, struct feed *feed) {
+    const struct invocation *invocation = run->invocation;
     bool is_taxii = option_given(invocation, FEED_TAXII);
     bool is_list = option_given(invocation, FEED_LIST);
     const char *url = option_text(invocation, is_list ? FEED_LIST : is_taxii ? FEED_TAXII : FEED_MISP, "");
     feed->protocol = is_list ? &feed_list : is_taxii ? &feed_taxii : &feed_misp;
     int code = feed_check_kind(invocation);
     if (code == COMMAND_DONE)
-        code = convert_options_read(invocation, is_list ? feed_name_source(url, feed) : NULL, &feed->convert);
+        code = convert_options_read(run, is_list ? feed_name_source(url, feed) : NULL, &feed->convert);
     if (code == COMMAND_DONE) code = feed_read_url(invocation, url, feed);
     if (code == COMMAND_DONE) code = feed_read_filter(invocation, feed);
     if (code == COMMAND_DONE) code = feed_read_access(invocation, &feed->access);
@@ -184,23 +185,26 @@ static int feed_read_options(const struct invocation *invocation, struct feed *f
 }
 
 /* With --every, a failed run is reported and the next one resumes it. */
-static int feed_follow(const struct feed *feed) {
+static int feed_follow(const struct engine_run *run, const struct feed *feed) {
     uint64_t pause_s;
     interrupt_catch();
     do {
-        int code = feed_run(feed, &pause_s);
+        int code = engine_exit(run, feed_run(feed, &pause_s));
+        (void)fflush(stdout);
         if (feed->every_s == 0) return code;
-    } while (feed_sleep(num_max_u64(feed->every_s, num_min_u64(pause_s, FEED_DAY_S))));
+    } while (feed_sleep(&run->importer, num_max_u64(feed->every_s, num_min_u64(pause_s, FEED_DAY_S))));
     return COMMAND_DONE;
 }
 
 static int feed_main(const struct invocation *invocation) {
     struct feed feed = {.url = curl_url()};
     CHECK(feed.url != NULL);
-    int code = feed_read_options(invocation, &feed);
-    if (code == COMMAND_DONE) code = client_open(invocation, invocation->arguments[0], true, &feed.convert.client);
-    if (code == COMMAND_DONE) code = feed_follow(&feed);
-    client_close(feed.convert.client);
+    struct engine_run run;
+    engine_begin(invocation, &run);
+    int code = feed_read_options(&run, &feed);
+    if (code == COMMAND_DONE) code = engine_connect(&run);
+    if (code == COMMAND_DONE) code = feed_follow(&run, &feed);
+    client_close(run.importer.client);
     json_decref(feed.filter);
     curl_url_cleanup(feed.url);
     return code;

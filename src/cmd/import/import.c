@@ -10,14 +10,13 @@
 #include "cmd/client/evidence.h"
 #include "cmd/command.h"
 #include "cmd/import/convert_options.h"
-#include "cmd/import/deliver.h"
-#include "cmd/import/input.h"
-#include "cmd/import/upload.h"
 #include "cmd/options.h"
-#include "cmd/terminal/progress.h"
 #include "cmd/terminal/screen.h"
 #include "exchange/sniff.h"
 #include "http/http.h"
+#include "import/deliver.h"
+#include "import/input.h"
+#include "import/upload.h"
 #include "node/keys.h"
 
 enum {
@@ -59,7 +58,7 @@ struct import {
     bool is_dry;
     bool is_converted; /* reports, which a model weighs */
     struct upload upload;
-    struct client *client;
+    struct engine_run run;
     json_t *asked; /* the question that was looked up last; may be NULL */
     struct delivery delivery;
 };
@@ -75,7 +74,7 @@ static int import_refuse(struct import *import, const struct reply *reply, size_
     char kept[128] = "; nothing was submitted";
     long long line = reply_whole(reply->json, "line");
     uint64_t accepted = import->delivery.accepted + (uint64_t)reply_whole(reply->json, "accepted");
-    progress_end(&import->delivery.progress);
+    deliver_hide(&import->delivery);
     if (!import->atomic) {
         (void)snprintf(kept, sizeof kept, "; earlier lines that were accepted and kept: %llu",
                        (unsigned long long)accepted);
@@ -95,7 +94,8 @@ static int send_lines(struct import *import, size_t from, size_t to) {
     size_t bytes = import->upload.lines[to - 1].end - begin;
     (void)snprintf(path, sizeof path, "evidence?ack=%s&atomic=%s%s", import->ack, import->atomic ? "true" : "false",
                    import->is_dry ? "&dry_run=true" : "");
-    int code = deliver_post(&import->delivery, path, slice_of(import->upload.text + begin, bytes), &reply);
+    int code = engine_exit(
+        &import->run, deliver_post(&import->delivery, path, slice_of(import->upload.text + begin, bytes), &reply));
     if (code != COMMAND_DONE) return code;
     if (deliver_is_taken(&reply)) {
         deliver_count(&import->delivery, &reply, bytes);
@@ -116,15 +116,15 @@ static int refuse_size(const struct import *import, size_t bytes) {
 static int send_all(struct import *import) {
     const struct upload *upload = &import->upload;
     if (import->atomic && upload->bytes > HTTP_BODY_BYTES_MAX) return refuse_size(import, upload->bytes);
-    import->delivery = deliver_begin(import->invocation, import->client, import->ack);
-    import->delivery.progress = progress_begin("importing", upload->bytes);
+    import->delivery = deliver_begin(&import->run.importer, import->ack);
+    deliver_show(&import->delivery, "importing", upload->bytes);
     for (size_t from = 0; from < upload->count;) {
         size_t to = import->atomic ? upload->count : upload_chunk(upload, from, CHUNK_BYTES, CHUNK_LINES);
         int code = send_lines(import, from, to);
         if (code != COMMAND_DONE) return code;
         from = to;
     }
-    progress_end(&import->delivery.progress);
+    deliver_hide(&import->delivery);
     return COMMAND_DONE;
 }
 
@@ -136,11 +136,13 @@ static const json_t *find_hypotheses(void *context, const char *question) {
     struct config_detail detail;
     if (import->asked != NULL && strcmp(reply_text(import->asked, "question", ""), question) == 0)
         return json_object_get(import->asked, "hypotheses");
-    if (import->client == NULL && client_open_quietly(import->invocation, import->invocation->arguments[0],
-                                                      &import->client, &detail) != STATUS_OK)
+    if (import->run.importer.client == NULL &&
+        client_open_quietly(import->invocation, import->invocation->arguments[0], &import->run.importer.client,
+                            &detail) != STATUS_OK)
         return NULL;
     (void)snprintf(path, sizeof path, "/v1/questions/%.32s", question);
-    if (client_call(import->client, path, slice_of(NULL, 0), NULL, &reply, &detail) != STATUS_OK) return NULL;
+    if (client_call(import->run.importer.client, path, slice_of(NULL, 0), NULL, &reply, &detail) != STATUS_OK)
+        return NULL;
     json_decref(import->asked);
     import->asked = json_incref(reply.json);
     reply_free(&reply);
@@ -232,15 +234,13 @@ static int run_dry(struct import *import) {
     struct reply reply;
     int code = judge_lines(import);
     if (code != COMMAND_DONE) return code;
-    enum status opened =
-        client_open_quietly(import->invocation, import->invocation->arguments[0], &import->client, &detail);
-    bool is_there = opened == STATUS_OK &&
-                    client_call(import->client, "/healthz", slice_of(NULL, 0), NULL, &reply, &detail) == STATUS_OK;
+    enum status opened = client_open_quietly(import->invocation, import->invocation->arguments[0],
+                                             &import->run.importer.client, &detail);
+    bool is_there = opened == STATUS_OK && client_call(import->run.importer.client, "/healthz", slice_of(NULL, 0),
+                                                       NULL, &reply, &detail) == STATUS_OK;
     if (is_there) {
         reply_free(&reply);
-        client_close(import->client);
-        import->client = NULL;
-        code = client_open(import->invocation, import->invocation->arguments[0], true, &import->client);
+        code = engine_connect(&import->run);
         if (code == COMMAND_DONE) code = send_all(import);
     } else if (!import->invocation->json) {
         (void)fprintf(stderr, "credimus import: the member is unreachable, so only the file was checked: %s\n",
@@ -313,8 +313,8 @@ static int check_options(const struct import *import, const char *format) {
 static int import_convert(struct import *import, const char *question) {
     const struct invocation *invocation = import->invocation;
     struct convert convert;
-    int code = convert_options_read(invocation, NULL, &convert);
-    if (code == COMMAND_DONE) code = client_open(invocation, invocation->arguments[0], true, &import->client);
+    int code = convert_options_read(&import->run, NULL, &convert);
+    if (code == COMMAND_DONE) code = engine_connect(&import->run);
     if (code != COMMAND_DONE) return code;
     convert.file = import->input.name;
     convert.text = import->input.text;
@@ -323,31 +323,28 @@ static int import_convert(struct import *import, const char *question) {
     convert.question = question;
     convert.ack = import->ack;
     convert.skips = option_given(invocation, OPTION_SKIP_UNKNOWN);
-    convert.client = import->client;
-    code = convert_begin(&convert);
-    if (code == COMMAND_DONE) code = convert_file(&convert);
+    enum status status = convert_begin(&convert);
+    if (status == STATUS_OK) status = convert_file(&convert);
     convert_end(&convert);
-    return code;
+    return engine_exit(&import->run, status);
 }
 
 static int tell_lines(struct import *import, const char *format, const char *question) {
     int code = read_lines(import, format, question);
     if (code != COMMAND_DONE) return code;
     if (import->is_dry) return run_dry(import);
-    client_close(import->client);
-    import->client = NULL;
-    code = client_open(import->invocation, import->invocation->arguments[0], true, &import->client);
+    code = engine_connect(&import->run);
     if (code == COMMAND_DONE) code = send_all(import);
-    return code == COMMAND_DONE ? deliver_report(&import->delivery) : code;
+    return code == COMMAND_DONE ? engine_exit(&import->run, deliver_report(&import->delivery)) : code;
 }
 
 static int run_with(struct import *import, const char *format, const char *question) {
-    int code = input_load(import->invocation, import->invocation->arguments[1], &import->input);
+    int code = engine_load(import->invocation, import->invocation->arguments[1], &import->input);
     if (code == COMMAND_DONE) code = find_format(import, &format);
     if (code == COMMAND_DONE) code = check_options(import, format);
     if (code == COMMAND_DONE)
         code = import->is_converted ? import_convert(import, question) : tell_lines(import, format, question);
-    client_close(import->client);
+    client_close(import->run.importer.client);
     json_decref(import->asked);
     upload_free(&import->upload);
     free(import->input.text);
@@ -357,6 +354,7 @@ static int run_with(struct import *import, const char *format, const char *quest
 static int import_run(const struct invocation *invocation) {
     static const char *const formats[] = {"jsonl", "csv", "stix", "misp", NULL};
     struct import import = {.invocation = invocation};
+    engine_begin(invocation, &import.run);
     char question[QUESTION_TEXT_BYTES];
     const char *format = "";
     const char *asked = option_text(invocation, OPTION_QUESTION, NULL);

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 
 #include "base/check.h"
-#include "cmd/import/input.h"
+#include "cmd/import/engine.h"
 #include "cmd/lists/list_output.h"
 #include "cmd/lists/overlap_view.h"
 #include "cmd/options.h"
@@ -37,7 +37,9 @@ static int combine_read(const struct invocation *invocation, struct combine *com
     for (uint32_t before = 0; before < i; before++)
         if (strcmp(place, invocation->arguments[before]) == 0)
             return command_misuse(invocation, "%s is given twice, and would count as two sources", combine->names[i]);
-    return input_claims(invocation, place, &combine->reports[i], &combine->claims[i]);
+    struct engine_run run;
+    engine_begin(invocation, &run);
+    return engine_exit(&run, input_claims(&run.importer, place, &combine->reports[i], &combine->claims[i]));
 }
 
 static void combine_print_overlap(const struct combine *combine, uint32_t count) {

@@ -6,7 +6,7 @@
 #include <sys/stat.h>
 
 #include "base/check.h"
-#include "cmd/import/input.h"
+#include "cmd/import/engine.h"
 #include "cmd/options.h"
 #include "cmd/terminal/output.h"
 #include "cmd/terminal/screen.h"
@@ -70,7 +70,7 @@ static int list_output_choose(const struct invocation *invocation, struct blockl
 static int list_output_allow_file(struct list_output *output, const char *path) {
     char error[ALLOWLIST_ERROR_BYTES];
     struct input input;
-    int code = input_load(output->invocation, path, &input);
+    int code = engine_load(output->invocation, path, &input);
     if (code != COMMAND_DONE) return code;
     enum status status = allowlist_read(&output->allowed, slice_of(input.text, input.bytes), error);
     free(input.text);

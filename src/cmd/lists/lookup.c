@@ -5,7 +5,7 @@
 #include "api/text.h"
 #include "base/check.h"
 #include "cmd/client/client.h"
-#include "cmd/import/input.h"
+#include "cmd/import/engine.h"
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
 #include "http/lookup.h"
@@ -54,7 +54,7 @@ static int lookup_ask(const struct invocation *invocation, struct client *client
 
 static int lookup_read_input(const struct invocation *invocation, struct client *client, struct text *lines) {
     struct input input;
-    int code = input_load(invocation, "-", &input);
+    int code = engine_load(invocation, "-", &input);
     if (code != COMMAND_DONE) return code;
     for (size_t at = 0, number = 1; at < input.bytes && code == COMMAND_DONE; number++) {
         const char *end = memchr(input.text + at, '\n', input.bytes - at);

@@ -8,7 +8,7 @@
 
 #include "base/check.h"
 #include "base/num.h"
-#include "cmd/import/input.h"
+#include "cmd/import/engine.h"
 #include "cmd/options.h"
 #include "cmd/terminal/screen.h"
 #include "exchange/plain.h"
@@ -105,7 +105,7 @@ static int labels_open_table(struct labels_table *table, const struct sheet_colu
     struct blame blame;
     struct input input;
     size_t bytes;
-    int code = input_load(table->invocation, table->path, &input);
+    int code = engine_load(table->invocation, table->path, &input);
     if (code != COMMAND_DONE) return code;
     table->text = plain_composed(slice_of(input.text, input.bytes), &bytes);
     free(input.text);

@@ -1,0 +1,272 @@
+/* The API client, over libcurl. Proxy settings and redirects are ignored, so only the member sees the token. Replies
+ * are limited in size before they are parsed. */
+#include "client/connection.h"
+
+#include <curl/curl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/check.h"
+#include "crypto/secret.h"
+#include "node/group_file.h"
+#include "node/keys.h"
+
+enum { TIMEOUT_SECONDS = 60, CONNECT_TIMEOUT_MS = 3000, URL_BYTES = 1024 };
+
+struct client {
+    CURL *curl;
+    const void *owner;
+    struct node_config config;
+    client_progress *progress;
+    void *progress_context;
+    long timeout_seconds;
+    char base[URL_BYTES / 2]; /* what comes before each path */
+    bool is_url;              /* there is no directory */
+    bool has_met;
+};
+
+size_t reply_append(char **text, size_t *bytes, size_t bytes_max, struct slice piece) {
+    if (piece.bytes > bytes_max - *bytes) return 0;
+    char *grown = realloc(*text, *bytes + piece.bytes + 1);
+    CHECK(grown != NULL);
+    memcpy(grown + *bytes, piece.data, piece.bytes);
+    *bytes += piece.bytes;
+    grown[*bytes] = '\0';
+    *text = grown;
+    return piece.bytes;
+}
+
+static size_t take_reply(char *data, size_t size, size_t count, void *context) {
+    struct reply *reply = context;
+    return reply_append(&reply->text, &reply->bytes, CLIENT_REPLY_BYTES_MAX, slice_of(data, size * count));
+}
+
+static int report_progress(void *context, curl_off_t down_total, curl_off_t down, curl_off_t up_total,
+                           curl_off_t up) {
+    const struct client *client = context;
+    (void)down_total;
+    (void)down;
+    if (client->progress != NULL) client->progress(client->progress_context, (size_t)up, (size_t)up_total);
+    return 0;
+}
+
+static struct client *client_new(const void *owner) {
+    struct client *client = calloc(1, sizeof *client);
+    CHECK(client != NULL);
+    client->owner = owner;
+    client->timeout_seconds = TIMEOUT_SECONDS;
+    return client;
+}
+
+static void connect_client(struct client *client) {
+    MUST(curl_global_init(CURL_GLOBAL_DEFAULT));
+    client->curl = curl_easy_init();
+    CHECK(client->curl != NULL);
+}
+
+enum status client_at_directory(const void *owner, const char *directory, client_loader *load, const char *token,
+                                struct client **ret_client, struct config_detail *ret_detail) {
+    struct client *client = client_new(owner);
+    enum status status = load(directory, &client->config, ret_detail);
+    if (status == STATUS_OK && token != NULL) status = token_load(token, client->config.token, ret_detail);
+    if (status != STATUS_OK) {
+        free(client);
+        return status;
+    }
+    (void)snprintf(client->base, sizeof client->base, "http://%s", client->config.api);
+    connect_client(client);
+    *ret_client = client;
+    return STATUS_OK;
+}
+
+bool client_is_url(const char *text) { return strncmp(text, "http://", 7) == 0 || strncmp(text, "https://", 8) == 0; }
+
+/* Parses "http://HOST:PORT" or, for a proxy, "https://HOST[:PORT][/PATH]". A trailing slash is dropped. */
+static enum status take_url(const char *url, struct client *client) {
+    char host[CONFIG_ADDRESS_BYTES];
+    uint16_t port;
+    bool is_plain = strncmp(url, "http://", 7) == 0;
+    size_t bytes = strlen(url), before = is_plain ? 7 : 8;
+    if (!client_is_url(url) || strpbrk(url, "?#@ ") != NULL) return STATUS_BAD_FORMAT;
+    while (bytes > before && url[bytes - 1] == '/') bytes--;
+    size_t address = strcspn(url + before, "/");
+    if (bytes >= sizeof client->base || address >= CONFIG_ADDRESS_BYTES) return STATUS_TOO_LARGE;
+    if (is_plain && before + address < bytes) return STATUS_BAD_FORMAT; /* only a proxy has a path prefix */
+    (void)snprintf(client->base, sizeof client->base, "%.*s", (int)bytes, url);
+    (void)snprintf(client->config.api, sizeof client->config.api, "%.*s", (int)address, url + before);
+    if (config_address_split(client->config.api, host, &port) == STATUS_OK) return STATUS_OK;
+    return is_plain || address == 0 || strchr(client->config.api, ':') != NULL ? STATUS_BAD_FORMAT : STATUS_OK;
+}
+
+enum status client_at_url(const void *owner, const char *url, const char *token, struct client **ret_client,
+                          struct config_detail *ret_detail) {
+    struct client *client = client_new(owner);
+    client->is_url = true;
+    enum status status = take_url(url, client) == STATUS_OK ? STATUS_OK : STATUS_USAGE;
+    if (status != STATUS_OK)
+        config_detail_set(ret_detail, "%s is not a valid API address; use http://HOST:PORT or https://HOST[/PATH]",
+                          url);
+    if (status == STATUS_OK && token != NULL) status = token_load(token, client->config.token, ret_detail);
+    if (status != STATUS_OK) {
+        free(client);
+        return status;
+    }
+    connect_client(client);
+    *ret_client = client;
+    return STATUS_OK;
+}
+
+const void *client_owner(const struct client *client) { return client->owner; }
+
+bool client_has_met(const struct client *client) { return !client->is_url || client->has_met; }
+
+enum status client_introduce(struct client *client, json_t *genesis, const json_t *status,
+                             struct config_detail *ret_detail) {
+    TRY(genesis_take(client->base, genesis, &client->config.genesis, ret_detail));
+    genesis_chain(&client->config.genesis, &client->config.chain);
+    client->config.member = (uint32_t)reply_whole(status, "member");
+    client->has_met = true;
+    return STATUS_OK;
+}
+
+void client_close(struct client *client) {
+    if (client == NULL) return;
+    curl_easy_cleanup(client->curl);
+    node_config_wipe(&client->config);
+    free(client);
+}
+
+const struct node_config *client_config(const struct client *client) { return &client->config; }
+
+void client_set_progress(struct client *client, client_progress *progress, void *context) {
+    client->progress = progress;
+    client->progress_context = context;
+}
+
+void client_set_timeout(struct client *client, long seconds) { client->timeout_seconds = seconds; }
+
+/* Options common to all requests. */
+static void set_common(CURL *curl, const char *url, struct reply *reply) {
+    (void)curl_easy_setopt(curl, CURLOPT_URL, url);
+    (void)curl_easy_setopt(curl, CURLOPT_NOPROXY, "*");
+    (void)curl_easy_setopt(curl, CURLOPT_FOLLOWLOCATION, 0L);
+    (void)curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
+    (void)curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, (long)CONNECT_TIMEOUT_MS);
+    (void)curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, take_reply);
+    (void)curl_easy_setopt(curl, CURLOPT_WRITEDATA, reply);
+}
+
+static struct curl_slist *headers_of(const struct client *client, const char *content_type) {
+    char line[256];
+    /* Without this libcurl asks for permission before a large body, and waits. */
+    struct curl_slist *headers = curl_slist_append(NULL, "Expect:");
+    if (client->config.token[0] != '\0') {
+        (void)snprintf(line, sizeof line, "Authorization: Bearer %s", client->config.token);
+        headers = curl_slist_append(headers, line);
+        crypto_wipe(line, sizeof line);
+    }
+    if (content_type != NULL) {
+        (void)snprintf(line, sizeof line, "Content-Type: %s", content_type);
+        headers = curl_slist_append(headers, line);
+    }
+    return headers;
+}
+
+static void set_request(struct client *client, struct slice body) {
+    CURL *curl = client->curl;
+    (void)curl_easy_setopt(curl, CURLOPT_TIMEOUT, client->timeout_seconds);
+    if (body.data != NULL) {
+        (void)curl_easy_setopt(curl, CURLOPT_POST, 1L);
+        (void)curl_easy_setopt(curl, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)body.bytes);
+        (void)curl_easy_setopt(curl, CURLOPT_POSTFIELDS, body.data);
+    } else {
+        (void)curl_easy_setopt(curl, CURLOPT_HTTPGET, 1L);
+    }
+    if (client->progress != NULL) {
+        (void)curl_easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
+        (void)curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, report_progress);
+        (void)curl_easy_setopt(curl, CURLOPT_XFERINFODATA, client);
+    }
+}
+
+static void client_explain_failure(const struct client *client, CURLcode code, struct config_detail *ret_detail) {
+    const struct node_config *config = &client->config;
+    bool is_founder = genesis_has(&config->genesis, config->member);
+    const char *name = is_founder ? config->genesis.member_names[config->member] : "this member";
+    if (config->directory[0] == '\0') {
+        config_detail_set(ret_detail, "no answer from %s (%s); check the address and that the member is running",
+                          client->base, curl_easy_strerror(code));
+    } else if (code == CURLE_COULDNT_CONNECT) {
+        config_detail_set(ret_detail, "%s does not answer at %s; is it running? (credimus start %s)", name,
+                          config->api, config->directory);
+    } else if (code == CURLE_OPERATION_TIMEDOUT) {
+        config_detail_set(ret_detail, "%s did not answer at %s in time; the request may or may not have gone through",
+                          name, config->api);
+    } else {
+        config_detail_set(ret_detail, "the request to %s at %s failed: %s", name, config->api,
+                          curl_easy_strerror(code));
+    }
+}
+
+enum status client_call(struct client *client, const char *path, struct slice body, const char *content_type,
+                        struct reply *ret_reply, struct config_detail *ret_detail) {
+    struct reply reply = {0};
+    size_t bytes = strlen(client->base) + strlen(path) + 1;
+    char *url = malloc(bytes);
+    CHECK(url != NULL);
+    (void)snprintf(url, bytes, "%s%s", client->base, path);
+    curl_easy_reset(client->curl);
+    set_common(client->curl, url, &reply);
+    set_request(client, body);
+    struct curl_slist *headers = headers_of(client, content_type);
+    (void)curl_easy_setopt(client->curl, CURLOPT_HTTPHEADER, headers);
+    CURLcode code = curl_easy_perform(client->curl);
+    curl_slist_free_all(headers);
+    free(url);
+    if (code != CURLE_OK) {
+        free(reply.text);
+        client_explain_failure(client, code, ret_detail);
+        return STATUS_UNAVAILABLE;
+    }
+    (void)curl_easy_getinfo(client->curl, CURLINFO_RESPONSE_CODE, &reply.status);
+    if (reply.text != NULL) reply.json = json_loadb(reply.text, reply.bytes, JSON_REJECT_DUPLICATES, NULL);
+    *ret_reply = reply;
+    return STATUS_OK;
+}
+
+void reply_free(struct reply *reply) {
+    json_decref(reply->json);
+    free(reply->text);
+    *reply = (struct reply){0};
+}
+
+const char *reply_error(const struct reply *reply) { return reply_text(reply->json, "error", "UNAVAILABLE"); }
+
+const char *reply_detail(const struct reply *reply) {
+    return reply_text(reply->json, "detail", "the reply did not come from a Credimus member; check the address");
+}
+
+void path_escape(const char *text, char *ret_path) {
+    static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~";
+    static const char digits[] = "0123456789ABCDEF";
+    for (; *text != '\0'; text++) {
+        if (strchr(plain, *text) != NULL) {
+            *ret_path++ = *text;
+        } else {
+            *ret_path++ = '%';
+            *ret_path++ = digits[(unsigned char)*text >> 4];
+            *ret_path++ = digits[(unsigned char)*text & 15];
+        }
+    }
+    *ret_path = '\0';
+}
+
+const char *reply_text(const json_t *json, const char *name, const char *otherwise) {
+    const char *text = json_string_value(json_object_get(json, name));
+    return text != NULL ? text : otherwise;
+}
+
+long long reply_whole(const json_t *json, const char *name) {
+    return json_integer_value(json_object_get(json, name));
+}

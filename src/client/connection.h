@@ -1,0 +1,71 @@
+/* The client of a running member's API. It prints nothing: a failure comes with one sentence that says what to do. */
+#ifndef CLIENT_CONNECTION_H
+#define CLIENT_CONNECTION_H
+
+#include <jansson.h>
+
+#include "node/config.h"
+
+/* A question's id in hex digits, with a NUL. */
+enum { QUESTION_TEXT_BYTES = 33 };
+
+/* More than any page of the API. */
+#define CLIENT_REPLY_BYTES_MAX ((size_t)256 * 1024 * 1024)
+
+struct client;
+
+/* What a member answered. `text` ends with a NUL that `bytes` does not count; `json` is NULL when it is not JSON. */
+struct reply {
+    long status; /* of HTTP */
+    char *text;
+    size_t bytes;
+    json_t *json;
+};
+
+/* Reports the progress of an upload; called often. */
+typedef void client_progress(void *context, size_t sent, size_t total);
+
+bool client_is_url(const char *text);
+
+/* Each of these makes a client, to be released with client_close. `owner` is the caller's own, and `token` is a token
+ * file or NULL. A URL is "http://HOST:PORT" or a proxy's "https://HOST/PATH"; any other gives STATUS_USAGE. */
+typedef enum status client_loader(const char *directory, struct node_config *ret_config,
+                                  struct config_detail *ret_detail);
+enum status client_at_directory(const void *owner, const char *directory, client_loader *load, const char *token,
+                                struct client **ret_client, struct config_detail *ret_detail) MUST_USE;
+enum status client_at_url(const void *owner, const char *url, const char *token, struct client **ret_client,
+                          struct config_detail *ret_detail) MUST_USE;
+const void *client_owner(const struct client *client);
+/* A client that was made from a URL lacks the member's identity until it is given /v1/genesis and /v1/status. */
+bool client_has_met(const struct client *client);
+enum status client_introduce(struct client *client, json_t *genesis, const json_t *status,
+                             struct config_detail *ret_detail) MUST_USE;
+/* NULL is ignored. */
+void client_close(struct client *client);
+const struct node_config *client_config(const struct client *client);
+/* Reports the progress of later uploads; NULL turns that off. */
+void client_set_progress(struct client *client, client_progress *progress, void *context);
+/* How long one call may take, in seconds, instead of 60. */
+void client_set_timeout(struct client *client, long seconds);
+
+/* GET if `body.data` is NULL, otherwise POST. `path` begins with '/'. Any reply, even a refusal, gives STATUS_OK;
+ * release it with reply_free. Fails with STATUS_UNAVAILABLE or STATUS_TOO_LARGE, and `ret_detail` says why. */
+enum status client_call(struct client *client, const char *path, struct slice body, const char *content_type,
+                        struct reply *ret_reply, struct config_detail *ret_detail) MUST_USE;
+void reply_free(struct reply *reply);
+/* For libcurl's write callbacks: appends `piece` and a NUL to a body on the heap. Returns the bytes taken, or 0 if the
+ * body would exceed `bytes_max`. */
+size_t reply_append(char **text, size_t *bytes, size_t bytes_max, struct slice piece);
+
+/* The fields of a refusal, or defaults if they are missing. */
+const char *reply_error(const struct reply *reply);
+const char *reply_detail(const struct reply *reply);
+
+/* A field of a reply; `otherwise` or 0 if it is missing. */
+const char *reply_text(const json_t *json, const char *name, const char *otherwise);
+long long reply_whole(const json_t *json, const char *name);
+
+/* Percent-encodes a text (RFC 3986). `ret_path` needs three times its length, plus a NUL. */
+void path_escape(const char *text, char *ret_path);
+
+#endif

@@ -1,0 +1,346 @@
+/* Converts files from sharing platforms to evidence. */
+#include "import/convert.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "base/check.h"
+#include "client/submission.h"
+#include "exchange/exchange.h"
+#include "import/input.h"
+#include "import/source.h"
+#include "import/telling.h"
+
+struct work {
+    const struct convert *convert;
+    struct reports reports;
+    struct past *past;
+    int64_t now_s;
+    struct dossiers dossiers;
+    struct telling telling;
+    uint32_t asks; /* questions to be asked */
+};
+
+/* Files. */
+
+enum status convert_refuse(const struct convert *convert, const char *name, enum status status,
+                           const struct blame *blame) {
+    return input_refuse(convert->importer, name, status, blame, "; nothing was submitted");
+}
+
+static enum status convert_read_model(const struct convert *convert, struct model *ret_model) {
+    struct input input;
+    model_default(ret_model);
+    if (convert->model_file == NULL) return STATUS_OK;
+    enum status code = input_load(convert->importer, convert->model_file, &input);
+    if (code != STATUS_OK) return code;
+    struct slice rest = slice_of(input.text, input.bytes);
+    struct tokens *tokens = malloc(sizeof *tokens);
+    CHECK(tokens != NULL);
+    tokens_init(tokens, source_of_slice(&rest));
+    enum status status = model_read(tokens, ret_model);
+    if (status != STATUS_OK) code = convert_refuse(convert, input.name, status, &tokens->blame);
+    free(tokens);
+    free(input.text);
+    return code;
+}
+
+static bool convert_recall_subject(void *context, struct slice id, char *ret_subject,
+                                   struct report_traits *ret_traits) {
+    return past_thing(context, id, ret_subject, ret_traits);
+}
+
+static enum status convert_read_all(struct work *work) {
+    const struct convert *convert = work->convert;
+    struct blame blame = {0};
+    work->reports.is_page = convert->is_page && convert->source == NULL;
+    work->reports.now_us = (uint64_t)work->now_s * 1000000;
+    work->reports.widest = convert->wish.widest;
+    work->reports.explain = convert_recall_subject;
+    work->reports.explain_context = work->past;
+    enum status status = exchange_read(convert->format, convert->text, convert->bytes, &work->reports, &blame);
+    if (status == STATUS_NOT_FOUND && convert->replaces) return STATUS_OK;
+    if (status == STATUS_OK && work->reports.is_list && convert->source == NULL)
+        status = reports_order(&work->reports, &blame.line);
+    return status == STATUS_OK ? STATUS_OK : convert_refuse(convert, convert->file, status, &blame);
+}
+
+/* Sightings in a later file may give only the id. */
+static void remember_things(struct work *work) {
+    const struct reports *reports = &work->reports;
+    for (uint32_t i = 0; i < reports->subjects_count; i++) {
+        const struct report_subject *row = &reports->subjects[i];
+        past_set_thing(work->past, reports_text(reports, row->id), reports_text(reports, row->subject), row->traits);
+    }
+}
+
+/* Questions. */
+
+static enum status find_questions(struct work *work) {
+    if (work->convert->question != NULL) return dossiers_use_question(&work->dossiers, work->convert->question);
+    enum status code = dossiers_use_model(&work->dossiers);
+    if (code == STATUS_OK && work->convert->destination.topic != NULL) code = dossiers_use_topic(&work->dossiers);
+    return code == STATUS_OK && work->convert->wish.topic == NULL ? dossiers_use_titles(&work->dossiers) : code;
+}
+
+/* An unresolved id would mean nothing to other members. */
+static bool is_explained(const struct work *work, const struct dossier *dossier) {
+    return !work->reports.list[dossier->from].is_unexplained;
+}
+
+static enum status refuse_dossier(const struct work *work, const struct dossier *dossier) {
+    const struct report *report = &work->reports.list[dossier->from];
+    char why[200] = "there is no question about this; "
+                    "create one with --ask, name one with --question, or use --skip-unknown";
+    if (!is_explained(work, dossier))
+        (void)snprintf(why, sizeof why,
+                       "unknown id; import the indicator or attribute first, or use --question or --skip-unknown");
+    if (dossier->foreign[0] != '\0')
+        (void)snprintf(
+            why, sizeof why,
+            "another member chose the terms of question %s; read them with `credimus show` and name it with --question, or use --ask",
+            dossier->foreign);
+    if (dossier->other[0] != '\0')
+        (void)snprintf(why, sizeof why,
+                       "the hypotheses of question %s don't match the model; use --ask or another --model",
+                       dossier->other);
+    return importer_fail(
+        work->convert->importer, dossier->other[0] != '\0' ? STATUS_WRONG_HYPOTHESES : STATUS_UNKNOWN_QUESTION,
+        "%s:%llu: %.*s: %s; nothing was submitted", work->convert->file, (unsigned long long)report->line,
+        (int)dossier->subject.bytes, (const char *)dossier->subject.data, why);
+}
+
+/* Unless every dossier has a question, will get one, or is skipped, nothing is asked at all. */
+static enum status convert_resolve_dossiers(struct work *work) {
+    uint64_t *counts = work->telling.tally.counts;
+    for (uint32_t i = 0; i < work->dossiers.count; i++) {
+        struct dossier *dossier = &work->dossiers.list[i];
+        uint32_t reports = dossier->to - dossier->from;
+        if (dossier->question[0] != '\0') continue;
+        dossier->is_skipped = true;
+        if (dossier->is_closed) {
+            counts[TALLY_CLOSED] += reports;
+        } else if (!telling_says_something(&work->telling, dossier)) {
+            continue;
+        } else if (work->convert->wish.asks && is_explained(work, dossier)) {
+            dossier->is_skipped = false;
+            dossier->is_new = true;
+            work->asks++;
+        } else if (work->convert->skips) {
+            counts[is_explained(work, dossier) ? TALLY_UNASKED : TALLY_UNEXPLAINED] += reports;
+        } else {
+            return refuse_dossier(work, dossier);
+        }
+    }
+    if (work->convert->question == NULL || counts[TALLY_CLOSED] == 0) return STATUS_OK;
+    return importer_fail(work->convert->importer, STATUS_QUESTION_CLOSED,
+                         "question %s is closed; nothing was submitted", work->convert->question);
+}
+
+/* What was left out. */
+
+static void convert_sum_up(struct work *work) {
+    struct reports *reports = &work->reports;
+    struct tally *tally = &work->telling.tally;
+    tally_add_reports(tally, reports);
+    input_print_notes(work->convert->importer, work->convert->file, reports);
+    if (work->convert->importer->is_json || work->convert->is_page) return;
+    if (reports->has_more)
+        importer_note(work->convert->importer,
+                      "this is one page, and the server has more; `credimus feed` fetches them all");
+    tally_print_notes(tally, work->convert->importer);
+}
+
+static uint64_t convert_skipped(const struct work *work) {
+    return work->telling.tally.counts[TALLY_UNASKED] + work->telling.tally.counts[TALLY_UNEXPLAINED];
+}
+
+void convert_add_about(const struct reports *reports, uint32_t index, json_t *ids) {
+    char id[OBSERVATION_BYTES_MAX + 1];
+    struct slice about = reports_text(reports, reports->list[index].about);
+    (void)snprintf(id, sizeof id, "%.*s", (int)about.bytes, (const char *)about.data);
+    if (id[0] != '\0') (void)json_object_set_new(ids, id, json_null());
+}
+
+static bool convert_finds_unknown(const struct work *work) {
+    static const char type[] = "indicator--";
+    const struct reports *reports = &work->reports;
+    for (uint32_t i = 0; i < reports->count && work->convert->unknown != NULL; i++) {
+        struct slice about = reports_text(reports, reports->list[i].about);
+        if (reports->list[i].is_unexplained && about.bytes > strlen(type) &&
+            memcmp(about.data, type, strlen(type)) == 0)
+            convert_add_about(reports, i, work->convert->unknown);
+    }
+    return json_object_size(work->convert->unknown) > 0;
+}
+
+/* Together. */
+
+static enum status convert_print_dry(const struct work *work, uint32_t questions) {
+    const struct telling *telling = &work->telling;
+    const uint64_t *counts = telling->tally.counts;
+    if (!work->convert->importer->is_json) telling_print(telling);
+    if (telling->is_page) return STATUS_OK;
+    if (work->convert->importer->is_json) {
+        (void)printf("{\"dry_run\": true, \"questions\": %u, \"skipped\": %" PRIu64, questions,
+                     convert_skipped(work) + counts[TALLY_CLOSED]);
+        tally_print_fields(&telling->tally);
+        (void)puts("}");
+        return STATUS_OK;
+    }
+    char asked[64] = "";
+    if (counts[TALLY_ASKED] > 0)
+        (void)snprintf(asked, sizeof asked, " (%" PRIu64 " new, shown with an id of zeros)", counts[TALLY_ASKED]);
+    importer_note(work->convert->importer, "dry run: would submit %" PRIu64 " item%s on %u question%s%s",
+                  counts[TALLY_ITEMS], tally_plural(counts[TALLY_ITEMS]), questions, tally_plural(questions), asked);
+    return STATUS_OK;
+}
+
+/* A report that has moved to a new subject is retracted from its old question, which may have closed. */
+static enum status convert_add_new(struct work *work) {
+    enum status code = work->convert->is_dry ? STATUS_OK : telling_ask(&work->telling, work->asks);
+    if (code != STATUS_OK) return code;
+    telling_plan(&work->telling, true);
+    return telling_try_retractions(&work->telling);
+}
+
+static enum status convert_finish(struct work *work) {
+    struct telling *telling = &work->telling;
+    remember_things(work);
+    past_keep(work->past);
+    telling->tally.counts[TALLY_LATE] += telling->delivery.refused;
+    return telling->is_page ? STATUS_OK : deliver_report(&telling->delivery);
+}
+
+/* The member checks the evidence for existing questions before any new question is asked. */
+static enum status convert_tell_reports(struct work *work) {
+    const struct convert *convert = work->convert;
+    struct telling *telling = &work->telling;
+    telling_plan(telling, false);
+    enum status code = telling_try(telling);
+    if (code == STATUS_OK && work->asks > 0) code = convert_add_new(work);
+    if (code != STATUS_OK) return code;
+    uint32_t questions = telling_sum_up(telling);
+    if (!convert->is_dry && !convert->is_page && !convert->importer->is_json) telling_print_asked(telling);
+    convert_sum_up(work);
+    if (convert->is_dry) return convert_print_dry(work, questions);
+    code = telling_send(telling);
+    return code == STATUS_OK ? convert_finish(work) : code;
+}
+
+static enum status convert_tell_source(struct work *work) {
+    struct telling *telling = &work->telling;
+    enum status code = source_submit(work->convert, &work->reports, work->past, &telling->delivery, &telling->tally);
+    if (code != STATUS_OK) return code;
+    convert_sum_up(work);
+    return work->convert->is_dry ? convert_print_dry(work, (uint32_t)telling->tally.counts[TALLY_ITEMS])
+                                 : convert_finish(work);
+}
+
+static enum status convert_run_steps(struct work *work) {
+    const struct convert *convert = work->convert;
+    work->now_s = time(NULL);
+    past_forget_aged(work->past, work->now_s);
+    enum status code = convert_read_all(work);
+    if (code != STATUS_OK || convert_finds_unknown(work)) return code;
+    work->dossiers = (struct dossiers){
+        .destination = &convert->destination, .reports = &work->reports, .past = work->past, .now_s = work->now_s};
+    work->telling = (struct telling){.file = convert->file,
+                                     .format = convert->format == SNIFFED_STIX   ? "stix"
+                                               : convert->format == SNIFFED_MISP ? "misp"
+                                                                                 : "csv",
+                                     .dossiers = &work->dossiers,
+                                     .reports = &work->reports,
+                                     .model = work->convert->model,
+                                     .past = work->past,
+                                     .is_page = convert->is_page,
+                                     .is_free = convert->question == NULL,
+                                     .now_s = work->now_s,
+                                     .delivery = deliver_begin(convert->importer, convert->ack)};
+    if (convert->source != NULL) return convert_tell_source(work);
+    dossiers_split(&work->dossiers);
+    code = find_questions(work);
+    if (code == STATUS_OK) code = convert_resolve_dossiers(work);
+    if (code == STATUS_OK) code = telling_check(&work->telling);
+    if (code != STATUS_OK) return code;
+    bool is_passed_over =
+        !work->reports.is_page && work->reports.count > 0 && convert_skipped(work) == work->reports.count;
+    if (!is_passed_over) return convert_tell_reports(work);
+    return importer_fail(
+        convert->importer, STATUS_NOT_FOUND,
+        "nothing in %s matches an open question (create questions with --ask); nothing was submitted", convert->file);
+}
+
+enum status convert_begin(struct convert *convert) {
+    struct importer *importer = convert->importer;
+    convert->model = malloc(sizeof *convert->model);
+    CHECK(convert->model != NULL);
+    convert->destination =
+        (struct destination){.importer = importer, .wish = &convert->wish, .model = convert->model};
+    enum status code = convert_read_model(convert, convert->model);
+    if (code == STATUS_OK && convert->wish.topic != NULL && convert->model->questions_count > 0)
+        return importer_fail(importer, STATUS_USAGE,
+                             "a model that names questions can't be used with --topic or --source");
+    if (code == STATUS_OK) code = destination_find(&convert->destination);
+    if (code == STATUS_OK && convert->wish.lifetime_s > 0 && convert->wish.has_lifetime &&
+        convert->destination.rules < RULES_SUBJECTS)
+        importer_note(importer, "--lifetime has no effect before rules %d", RULES_SUBJECTS);
+    return code;
+}
+
+void convert_end(struct convert *convert) {
+    json_decref(convert->destination.topics);
+    free(convert->model);
+}
+
+static enum status convert_meet(struct importer *importer) {
+    struct config_detail detail;
+    struct reply genesis = {0}, about = {0};
+    if (client_has_met(importer->client)) return STATUS_OK;
+    enum status status = importer_get(importer, "/v1/genesis", &genesis);
+    if (status == STATUS_OK) status = importer_get(importer, "/v1/status", &about);
+    if (status == STATUS_OK &&
+        (status = client_introduce(importer->client, genesis.json, about.json, &detail)) != STATUS_OK)
+        (void)importer_fail(importer, status, "%s", detail.text);
+    reply_free(&genesis);
+    reply_free(&about);
+    return status;
+}
+
+enum status convert_open_past(const struct convert *convert, struct past **ret_past) {
+    const struct node_config *config = client_config(convert->importer->client);
+    char path[PAST_PATH_BYTES] = "";
+    struct hash chain;
+    bool is_kept = true;
+    TRY(convert_meet(convert->importer));
+    genesis_chain(&config->genesis, &chain);
+    (void)past_path(convert->importer->directory, &chain, config->member, path);
+    *ret_past = past_open(path, &chain, &is_kept);
+    if (*ret_past == NULL)
+        return importer_fail(convert->importer, STATUS_BUSY,
+                             "another import is running for this member; try again when it has finished; "
+                             "nothing was submitted");
+    if (!is_kept && !convert->importer->is_json)
+        importer_note(convert->importer, "can't write %s, so the next run will start from scratch", path);
+    return STATUS_OK;
+}
+
+enum status convert_page(const struct convert *convert, struct tally *tally) {
+    struct work work = {.convert = convert};
+    enum status code = convert_open_past(convert, &work.past);
+    if (code == STATUS_OK) code = convert_run_steps(&work);
+    if (code == STATUS_OK) tally_add(tally, &work.telling.tally);
+    past_close(work.past);
+    telling_free(&work.telling);
+    reports_free(&work.reports);
+    free(work.dossiers.list);
+    return code;
+}
+
+enum status convert_file(const struct convert *convert) {
+    struct tally printed = {0};
+    return convert_page(convert, &printed);
+}

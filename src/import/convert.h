@@ -1,0 +1,56 @@
+/* Imports a file of reports. The whole file is read and weighed (src/exchange), each subject is matched to a
+ * question (import/dossiers.h), known reports are dropped (import/past.h), and the member checks the rest in a
+ * dry run. Only then is anything submitted. A named source goes its own way after reading (import/source.h).
+ *
+ * Invariant: a refused file leaves nothing behind. */
+#ifndef IMPORT_CONVERT_H
+#define IMPORT_CONVERT_H
+
+#include "exchange/report.h"
+#include "exchange/sniff.h"
+#include "import/dossiers.h"
+#include "import/tally.h"
+
+struct convert {
+    struct importer *importer;
+    const char *file;
+    char *text; /* of the file; reading may modify it */
+    size_t bytes;
+    enum sniffed format;
+    const char *model_file; /* NULL: the default model */
+    const char *question;   /* for everything in the file; NULL: by subject */
+    const char *ack;
+    const char *source; /* NULL: each report keeps its own observation */
+    bool replaces;      /* the file is all that the source lists */
+    bool forces;        /* even if nearly all is retracted */
+    bool skips;         /* skips subjects without a question */
+    bool is_dry;        /* prints what it would tell */
+    struct import_wish wish;
+    bool is_page; /* of a feed */
+    /* NULL, or an object. If the page refers to indicators that nobody has described, their ids become its keys and nothing is imported. */
+    json_t *unknown;
+    /* From convert_begin on. */
+    struct model *model;
+    struct destination destination;
+};
+
+/* Reads the model and finds the destination.
+ * Always call convert_end. */
+enum status convert_begin(struct convert *convert);
+void convert_end(struct convert *convert);
+
+/* Imports the file. */
+enum status convert_file(const struct convert *convert);
+
+/* The same for a page. It prints no result, but adds it to `tally`. */
+enum status convert_page(const struct convert *convert, struct tally *tally);
+
+/* Says why the file `name` is refused. */
+enum status convert_refuse(const struct convert *convert, const char *name, enum status status,
+                           const struct blame *blame);
+/* Opens and locks the record of the member's imports. */
+enum status convert_open_past(const struct convert *convert, struct past **ret_past);
+/* Adds the id of what report number `index` is about to the keys of `ids`. */
+void convert_add_about(const struct reports *reports, uint32_t index, json_t *ids);
+
+#endif

@@ -1,0 +1,60 @@
+/* The engine's caller (import/importer.h). */
+#include "import/importer.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+
+static void importer_describe(struct importer *importer, enum status status, const char *name, const char *format,
+                              va_list arguments) __attribute__((format(printf, 4, 0)));
+static void importer_describe(struct importer *importer, enum status status, const char *name, const char *format,
+                              va_list arguments) {
+    struct import_error error = {.status = status};
+    (void)snprintf(error.name, sizeof error.name, "%s", name);
+    (void)vsnprintf(error.text, sizeof error.text, format, arguments);
+    importer->error = error;
+}
+
+enum status importer_fail(struct importer *importer, enum status status, const char *format, ...) {
+    va_list arguments;
+    va_start(arguments, format);
+    importer_describe(importer, status, status_name(status), format, arguments);
+    va_end(arguments);
+    return status;
+}
+
+enum status importer_fail_as(struct importer *importer, const struct reply *reply, const char *format, ...) {
+    va_list arguments;
+    va_start(arguments, format);
+    importer_describe(importer, STATUS_NOT_ALLOWED, reply_error(reply), format, arguments);
+    va_end(arguments);
+    return STATUS_NOT_ALLOWED;
+}
+
+void importer_note(const struct importer *importer, const char *format, ...) {
+    char sentence[IMPORT_SENTENCE_BYTES];
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(sentence, sizeof sentence, format, arguments);
+    va_end(arguments);
+    importer->ports->note(importer->context, sentence);
+}
+
+enum status importer_demand(struct importer *importer, const char *path, struct slice body, const char *content_type,
+                            struct reply *ret_reply) {
+    struct config_detail detail;
+    struct reply reply;
+    enum status status = client_call(importer->client, path, body, content_type, &reply, &detail);
+    if (status != STATUS_OK) return importer_fail(importer, status, "%s", detail.text);
+    if (reply.status >= 200 && reply.status <= 299) {
+        *ret_reply = reply;
+        return STATUS_OK;
+    }
+    (void)importer_fail_as(importer, &reply, "%s", reply_detail(&reply));
+    importer->error.is_members = true;
+    reply_free(&reply);
+    return STATUS_NOT_ALLOWED;
+}
+
+enum status importer_get(struct importer *importer, const char *path, struct reply *ret_reply) {
+    return importer_demand(importer, path, slice_of(NULL, 0), NULL, ret_reply);
+}

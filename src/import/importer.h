@@ -1,0 +1,54 @@
+/* What the import engine has of its caller: a member, a way to speak to the user, and a place for the error.
+ *
+ * Every function of this room that takes or holds an importer and returns a status describes its failure in `error`.
+ * Results, such as a dry run's evidence, go to standard output. */
+#ifndef IMPORT_IMPORTER_H
+#define IMPORT_IMPORTER_H
+
+#include "client/connection.h"
+
+enum { IMPORT_ERROR_NAME_BYTES = 64, IMPORT_SENTENCE_BYTES = 4096 };
+
+struct import_error {
+    enum status status;                 /* STATUS_USAGE: the options contradict each other */
+    char name[IMPORT_ERROR_NAME_BYTES]; /* stable; a member may give one that this release lacks */
+    char text
+        [IMPORT_SENTENCE_BYTES]; /* quotes files and servers, so it is not safe for a terminal; empty: the result says it */
+    bool is_members;             /* the member's own words */
+};
+
+struct importer_ports {
+    /* One sentence, which is not safe for a terminal. */
+    void (*note)(void *context, char *sentence);
+    /* A total of 0 ends it. */
+    void (*progress)(void *context, const char *what, size_t done, size_t total);
+    bool (*is_interrupted)(void);
+};
+
+struct importer {
+    const struct importer_ports *ports;
+    void *context;
+    struct client *client; /* NULL: files are only read */
+    const char *directory; /* the member's; NULL: it is reached by URL */
+    bool is_json;          /* results are JSON, and notes that they hold are left out */
+    struct import_error error;
+};
+
+/* Fills `error` and returns `status`, which is not STATUS_OK. */
+enum status importer_fail(struct importer *importer, enum status status, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+/* The same under the name of a member's refusal. */
+enum status importer_fail_as(struct importer *importer, const struct reply *reply, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+void importer_note(const struct importer *importer, const char *format, ...) __attribute__((format(printf, 2, 3)));
+
+static inline bool importer_is_interrupted(const struct importer *importer) {
+    return importer->ports->is_interrupted();
+}
+
+/* Like client_call, but anything except a 2xx reply fails and leaves nothing to free. */
+enum status importer_demand(struct importer *importer, const char *path, struct slice body, const char *content_type,
+                            struct reply *ret_reply) MUST_USE;
+enum status importer_get(struct importer *importer, const char *path, struct reply *ret_reply) MUST_USE;
+
+#endif

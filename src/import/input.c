@@ -1,0 +1,131 @@
+/* Input (import/input.h). */
+#include "import/input.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "base/check.h"
+#include "base/num.h"
+#include "exchange/exchange.h"
+#include "exchange/unpack.h"
+#include "import/feed_server.h"
+#include "import/tally.h"
+
+enum { INPUT_FIRST_BYTES = 65536, INPUT_TIMEOUT_S = 300 };
+
+/* Returns 0 or an errno. */
+static int input_drain(int descriptor, struct input *input) {
+    struct stat about;
+    size_t capacity = 0;
+    if (fstat(descriptor, &about) != 0) return errno;
+    while ((uint64_t)about.st_size <= TOKENS_BYTES_MAX && input->bytes <= TOKENS_BYTES_MAX) {
+        if (input->bytes == capacity) {
+            capacity = num_min_size(2 * capacity + (size_t)about.st_size + INPUT_FIRST_BYTES, TOKENS_BYTES_MAX + 1);
+            char *grown = realloc(input->text, capacity);
+            if (grown == NULL) return ENOMEM;
+            input->text = grown;
+        }
+        ssize_t bytes = read(descriptor, input->text + input->bytes, capacity - input->bytes);
+        if (bytes == 0) return 0;
+        if (bytes < 0 && errno != EINTR) return errno;
+        if (bytes > 0) input->bytes += (size_t)bytes;
+    }
+    return EFBIG;
+}
+
+static enum status input_read(struct importer *importer, const char *path, struct input *input) {
+    bool is_standard = strcmp(path, "-") == 0;
+    struct blame blame;
+    (void)snprintf(input->name, sizeof input->name, "%s", is_standard ? "standard input" : path);
+    int descriptor = is_standard ? STDIN_FILENO : open(path, O_RDONLY | O_CLOEXEC);
+    int error = descriptor < 0 ? errno : input_drain(descriptor, input);
+    if (descriptor >= 0 && !is_standard) (void)close(descriptor);
+    if (error == EFBIG)
+        return importer_fail(importer, STATUS_TOO_LARGE, "%s is larger than 256 MiB; split it", input->name);
+    if (error != 0)
+        return importer_fail(importer, error == ENOENT ? STATUS_NOT_FOUND : STATUS_IO, "%s: %s", input->name,
+                             strerror(error));
+    enum status status = unpack_text(&input->text, &input->bytes, &blame);
+    return status == STATUS_OK ? STATUS_OK : input_refuse(importer, input->name, status, &blame, "");
+}
+
+static enum status input_download(struct importer *importer, const char *url, struct input *input) {
+    static const struct feed_dialect dialect = {0};
+    static const struct feed_access access = {.timeout_s = INPUT_TIMEOUT_S};
+    struct feed_server *server;
+    struct feed_page page;
+    struct feed_failure failure;
+    const char *host = strstr(url, "://") + 3;
+    if (host[strcspn(host, "@/?#")] == '@')
+        return importer_fail(importer, STATUS_USAGE,
+                             "other users can see credentials in a URL; use `credimus feed --user NAME --auth FILE`");
+    (void)snprintf(input->name, sizeof input->name, "%.*s", (int)strcspn(url, "?#"), url);
+    enum status code = feed_server_open(importer, &dialect, &access, &server);
+    if (code != STATUS_OK) return code;
+    bool is_there = feed_server_fetch(server, &(struct feed_request){.url = url}, &page, &failure);
+    feed_server_close(server);
+    if (!is_there)
+        return importer_fail(importer, failure.status, "%s: %s%s", input->name, failure.why,
+                             strstr(failure.why, "--") != NULL ? ", with `credimus feed --list URL`" : "");
+    input->text = page.text;
+    input->bytes = page.bytes;
+    return STATUS_OK;
+}
+
+enum status input_load(struct importer *importer, const char *place, struct input *ret_input) {
+    *ret_input = (struct input){.text = NULL};
+    enum status code = (client_is_url(place) ? input_download : input_read)(importer, place, ret_input);
+    if (code == STATUS_OK) return code;
+    free(ret_input->text);
+    ret_input->text = NULL;
+    return code;
+}
+
+enum status input_refuse(struct importer *importer, const char *name, enum status status, const struct blame *blame,
+                         const char *ending) {
+    char line[32] = "";
+    if (blame->line > 0) (void)snprintf(line, sizeof line, ":%" PRIu64, blame->line);
+    return importer_fail(importer, status, "%s%s: %s%s%s%s", name, line, blame->path,
+                         blame->path[0] != '\0' ? ": " : "", blame->text, ending);
+}
+
+static void input_print_columns(struct importer *importer, const char *what, const char *names) {
+    if (names[0] != '\0' && !importer->is_json) importer_note(importer, "%s: %s", what, names);
+}
+
+void input_print_notes(struct importer *importer, const char *name, const struct reports *reports) {
+    input_print_columns(importer, "subjects were found in the column", reports->found);
+    input_print_columns(importer, "ignored columns", reports->further);
+    for (uint32_t i = 0; i < reports->bad && i < REPORTS_BAD_NAMED; i++)
+        importer_note(importer, "%s:%" PRIu64 ": %s", name, reports->bad_lines[i].line, reports->bad_lines[i].text);
+}
+
+enum status input_claims(struct importer *importer, const char *place, struct reports *ret_reports,
+                         struct claims *ret_claims) {
+    static struct model model;
+    struct input input;
+    struct blame blame;
+    struct tally tally = {0};
+    *ret_reports = (struct reports){.now_us = (uint64_t)time(NULL) * 1000000};
+    *ret_claims = (struct claims){0};
+    if (model.hypotheses_count == 0) model_default(&model);
+    enum status code = input_load(importer, place, &input);
+    if (code != STATUS_OK) return code;
+    enum status status =
+        exchange_read(sniff_format(slice_of(input.text, input.bytes)), input.text, input.bytes, ret_reports, &blame);
+    free(input.text);
+    if (status == STATUS_NOT_FOUND) importer_note(importer, "%s: %s", input.name, blame.text);
+    if (status == STATUS_OK || status == STATUS_NOT_FOUND)
+        status = claims_of(ret_reports, &model, ret_claims, &blame);
+    if (status != STATUS_OK) return input_refuse(importer, input.name, status, &blame, "");
+    input_print_notes(importer, input.name, ret_reports);
+    tally.counts[TALLY_UNEXPLAINED] = ret_claims->unexplained;
+    tally_add_reports(&tally, ret_reports);
+    tally_print_notes(&tally, importer);
+    return STATUS_OK;
+}

@@ -1,0 +1,30 @@
+/* Loads what a user names as input: a file, "-" for standard input, or an http(s) URL. */
+#ifndef IMPORT_INPUT_H
+#define IMPORT_INPUT_H
+
+#include <limits.h>
+
+#include "exchange/claims.h"
+#include "import/importer.h"
+
+struct input {
+    char name[PATH_MAX]; /* for messages: a URL loses its query, which may hold a key */
+    char *text;          /* whole and unpacked (exchange/unpack.h); the caller frees it */
+    size_t bytes;
+};
+
+/* On failure there is no text. */
+enum status input_load(struct importer *importer, const char *place, struct input *ret_input);
+
+/* Fails with "NAME:LINE: why" and then `ending`. */
+enum status input_refuse(struct importer *importer, const char *name, enum status status, const struct blame *blame,
+                         const char *ending);
+/* Names the first bad lines on standard error, and says how a table was read. */
+void input_print_notes(struct importer *importer, const char *name, const struct reports *reports);
+
+/* Loads, reads and weighs any file of reports by the default model, and says on standard error what it left out. An
+ * empty list has no claims. Always call claims_free and reports_free. */
+enum status input_claims(struct importer *importer, const char *place, struct reports *ret_reports,
+                         struct claims *ret_claims);
+
+#endif

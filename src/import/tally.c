@@ -1,0 +1,76 @@
+/* Tallies (import/tally.h). */
+#include "import/tally.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+static const struct {
+    const char *field;
+    const char *noun; /* NULL: the command prints it itself */
+    const char *note;
+} tally_kinds[TALLY_KINDS] = {
+    [TALLY_ITEMS] = {"items", NULL, NULL},
+    [TALLY_ASKED] = {"asked", NULL, NULL},
+    [TALLY_INVALID] = {"invalid", "object", "skipped: invalid"},
+    [TALLY_BAD] = {"bad_lines", "bad line", "skipped"},
+    [TALLY_EXCEPTIONS] = {"exceptions", "line", "not listed: an exception, switched off or expired"},
+    [TALLY_NARROWER] = {"narrower", "rule", "skipped: not about a whole address, domain or URL"},
+    [TALLY_IGNORED] = {"ignored", "object", "skipped: not evidence"},
+    [TALLY_EXPIRED] = {"expired", "indicator", "skipped: expired"},
+    [TALLY_AMBER] = {"tlp_amber", "report", "withheld: TLP:amber (share with --tlp amber)"},
+    [TALLY_AMBER_STRICT] = {"tlp_amber_strict", "report",
+                            "withheld: TLP:amber+strict (share with --tlp amber+strict)"},
+    [TALLY_RED] = {"tlp_red", "report", "withheld: TLP:red (share with --tlp red)"},
+    [TALLY_CLOSED] = {"closed", "report", "skipped: the question is closed"},
+    [TALLY_UNASKED] = {"unasked", "report", "skipped: no question about the subject (create one with --ask)"},
+    [TALLY_UNEXPLAINED] = {"unknown_id", "report", "skipped: about an id that is not a known indicator"},
+    [TALLY_REISSUED] = {"reissued", "indicator", "skipped: the source keeps publishing the subject under new ids"},
+    [TALLY_FULL] = {"full", "report", "skipped: this member has reached its limit on the question"},
+    [TALLY_APART] = {"outside_topic", "report",
+                     "sent to questions outside the topic, whose list has a weaker TLP marking"},
+    [TALLY_OWN_TERMS] = {"own_terms", "report",
+                         "sent to this member's own questions, whose terms are not the import's"},
+    [TALLY_RENEWED] = {"renewed", "earlier report", "renewed"},
+    [TALLY_KNOWN] = {"known", "report", "unchanged since an earlier import"},
+    [TALLY_LATE] = {"late", "report", "too late: the observation is sealed or the question is decided"},
+    [TALLY_REPLACED] = {"replaced", "earlier report", "updated"},
+    [TALLY_RETRACTED] = {"taken_back", "earlier report", "retracted or replaced"},
+};
+
+void tally_add_reports(struct tally *tally, const struct reports *reports) {
+    struct tally left_out = {.first_invalid = reports->first_invalid};
+    left_out.counts[TALLY_INVALID] = reports->invalid;
+    left_out.counts[TALLY_BAD] = reports->bad;
+    left_out.counts[TALLY_EXCEPTIONS] = reports->exceptions;
+    left_out.counts[TALLY_NARROWER] = reports->narrower;
+    left_out.counts[TALLY_IGNORED] = reports->ignored;
+    left_out.counts[TALLY_EXPIRED] = reports->expired;
+    left_out.counts[TALLY_AMBER] = reports->kept_back[MARKING_AMBER];
+    left_out.counts[TALLY_AMBER_STRICT] = reports->kept_back[MARKING_AMBER_STRICT];
+    left_out.counts[TALLY_RED] = reports->kept_back[MARKING_RED];
+    tally_add(tally, &left_out);
+}
+
+void tally_add(struct tally *tally, const struct tally *more) {
+    if (tally->counts[TALLY_INVALID] == 0) tally->first_invalid = more->first_invalid;
+    for (unsigned i = 0; i < TALLY_KINDS; i++) tally->counts[i] += more->counts[i];
+    tally->claims_digest += more->claims_digest;
+}
+
+void tally_print_notes(const struct tally *tally, struct importer *importer) {
+    const struct blame *first = &tally->first_invalid;
+    for (unsigned i = 0; i < TALLY_KINDS; i++) {
+        if (tally->counts[i] == 0 || tally_kinds[i].noun == NULL) continue;
+        char example[sizeof *first + 32] = "";
+        if (i == TALLY_INVALID)
+            (void)snprintf(example, sizeof example, " (the first: %s%s%s)", first->path,
+                           first->path[0] != '\0' ? ": " : "", first->text);
+        importer_note(importer, "%" PRIu64 " %s%s %s%s", tally->counts[i], tally_kinds[i].noun,
+                      tally_plural(tally->counts[i]), tally_kinds[i].note, example);
+    }
+}
+
+void tally_print_fields(const struct tally *tally) {
+    for (unsigned i = 0; i < TALLY_KINDS; i++)
+        (void)printf(", \"%s\": %" PRIu64, tally_kinds[i].field, tally->counts[i]);
+}

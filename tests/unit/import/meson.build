@@ -1,0 +1,5 @@
+foreach name : ['past', 'upload']
+  test('import ' + name,
+    executable('test_import_' + name, 'test_' + name + '.c', dependencies: [import_dep, cmocka]),
+    suite: 'import')
+endforeach

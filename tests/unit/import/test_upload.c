@@ -1,0 +1,207 @@
+/* Files of evidence: what is sent for them, and the line that is named when they are wrong. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+
+#include <cmocka.h>
+
+#include "import/upload.h"
+
+static char sent[2048];
+static struct blame blame;
+static struct upload_reading reading;
+
+static const json_t *upload_test_hypotheses(void *context, const char *question) {
+    return strcmp(question, "q") == 0 ? context : NULL;
+}
+
+/* What is sent for a file's text, in `sent`. */
+static enum status convert(bool is_csv, const char *text, const char *question) {
+    char copy[1024];
+    struct upload upload;
+    json_t *names = json_pack("[ss]", "pass", "fail");
+    reading = (struct upload_reading){
+        .question = question, .certain = "0.9", .hypotheses = upload_test_hypotheses, .context = names};
+    blame = (struct blame){.line = 0};
+    (void)snprintf(copy, sizeof copy, "%s", text);
+    enum status status = is_csv ? upload_from_csv(copy, strlen(copy), &reading, &upload, &blame)
+                                : upload_from_json(copy, strlen(copy), &reading, &upload, &blame);
+    (void)snprintf(sent, sizeof sent, "%.*s", (int)upload.bytes, upload.text != NULL ? upload.text : "");
+    upload_free(&upload);
+    json_decref(names);
+    return status;
+}
+
+static void json(const char *text, const char *expected) {
+    if (convert(false, text, "q") != STATUS_OK) fail_msg("%s: %s", text, blame.text);
+    assert_string_equal(sent, expected);
+}
+
+static void csv(const char *text, const char *expected) {
+    if (convert(true, text, "q") != STATUS_OK) fail_msg("%s: %s", text, blame.text);
+    assert_string_equal(sent, expected);
+}
+
+#define A "{\"question\":\"q\",\"observation\":\"a\",\"llr\":\"1.85\"}\n"
+#define B "{\"question\":\"q\",\"observation\":\"b\",\"llr\":\"-0.4\"}\n"
+
+static void json_comes_in_lines_lists_and_pretty(void **state) {
+    (void)state;
+    json("{\"observation\":\"a\",\"llr\":1.85}\r\n\n  \n{\"observation\":\"b\",\"llr\":\"-0.4\"}", A B);
+    json("[{\"observation\":\"a\",\"llr\":1.85},{\"observation\":\"b\",\"llr\":-0.4}]", A B);
+    json("{\n  \"observation\": \"a\",\n  \"llr\": 1.85\n}\n", A);
+}
+
+static void digits_are_kept(void **state) {
+    (void)state;
+    json("{\"llr\": 0.1000000000000000055}", "{\"question\":\"q\",\"llr\":\"0.1000000000000000055\"}\n");
+    json("{\"loglik\": [0,-1.50,2e-1]}", "{\"question\":\"q\",\"loglik\":[\"0\",\"-1.50\",\"2e-1\"]}\n");
+}
+
+static void question_of_the_line_goes_before_that_of_the_command(void **state) {
+    (void)state;
+    json("{\"question\":\"b\",\"llr\":2}", "{\"question\":\"b\",\"llr\":\"2\"}\n");
+    csv("question,llr\n,1\nb,2\n", "{\"question\":\"q\",\"llr\":\"1\"}\n{\"question\":\"b\",\"llr\":\"2\"}\n");
+}
+
+static void further_fields_are_named_and_empty_ones_left_out(void **state) {
+    (void)state;
+    json("{\"judge\":\"n\",\"observation\":\"a\",\"llr\":1.85,\"content\":\"\",\"cost\":{\"a\":[1]}}{\"judge\":\"m\","
+         "\"observation\":\"b\",\"llr\":-0.4,\"content\":null}",
+         A B);
+    assert_string_equal(reading.further, "judge, cost");
+    csv("observation,llr,remark\na,1.85,swell\nb,-0.4,\n", A B);
+    assert_string_equal(reading.further, "remark");
+}
+
+static void tables_come_from_spreadsheets_and_people(void **state) {
+    static const char *const texts[] = {
+        "observation;llr\na;1,85\nb;-0,4\n",
+        "Observation,LLR\r\na,1.85\r\nb,-0.4\r\n",
+        "llr\tobservation\n1.85\ta\n-0.4\tb",
+        ("Tide gauges; March\n\nobservation;llr\n;\na; +1,85 \n\nb;\xe2\x88\x92"
+         "0,4\n;;\n"),
+        "sep=;\nobservation;llr;\na;1,85;\nb;-0,4;\nTotal;1,45;\nAverage;0,7\n",
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+        if (convert(true, texts[i], "q") != STATUS_OK) fail_msg("%s: %s", texts[i], blame.text);
+        char *plus = strstr(sent, "+1.85");
+        if (plus != NULL) memmove(plus, plus + 1, strlen(plus));
+        assert_string_equal(sent, A B);
+    }
+    assert_int_equal(reading.titles, 1);
+    assert_int_equal(reading.totals, 2);
+}
+
+static void rows_become_objects_without_their_empty_fields(void **state) {
+    (void)state;
+    csv("question,observation,llr,loglik,content\nq,o1,-0.50,,\"a \"\"b\"\", c\"\nq,o2,,0;-1.5;2,\n",
+        "{\"question\":\"q\",\"observation\":\"o1\",\"llr\":\"-0.50\",\"content\":\"a \\\"b\\\", c\"}\n"
+        "{\"question\":\"q\",\"observation\":\"o2\",\"loglik\":[\"0\",\"-1.5\",\"2\"]}\n");
+}
+
+static void names_that_look_the_same_are_the_same(void **state) {
+    (void)state;
+    csv("observation,llr\nZu\xcc\x88rich/4 ,1\n",
+        "{\"question\":\"q\",\"observation\":\"Z\xc3\xbcrich/4\",\"llr\":\"1\"}\n");
+    json("{\"observation\":\" Zu\\u0308rich/4\",\"llr\":1}",
+         "{\"question\":\"q\",\"observation\":\"Z\xc3\xbcrich/4\",\"llr\":\"1\"}\n");
+}
+
+static void times_are_understood(void **state) {
+    static const char *const texts[] = {"1772366400",           "1772366400000",    "1772366400000000",
+                                        "2026-03-01T12:00:00Z", "2026-03-01 12:00", "1.3.2026 13:00+01:00"};
+    char text[200];
+    (void)state;
+    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+        (void)snprintf(text, sizeof text, "llr,observed_at\n1,%s\n", texts[i]);
+        csv(text, "{\"question\":\"q\",\"llr\":\"1\",\"observed_at\":1772366400000000}\n");
+    }
+}
+
+static void votes_without_a_doubt_leave_one(void **state) {
+    (void)state;
+    json("{\"probability\":1}{\"probability\":0}{\"probability\":true}{\"probability\":0.7}",
+         "{\"question\":\"q\",\"probability\":\"0.9\"}\n{\"question\":\"q\",\"probability\":\"0.1\"}\n"
+         "{\"question\":\"q\",\"probability\":\"0.9\"}\n{\"question\":\"q\",\"probability\":\"0.7\"}\n");
+    assert_int_equal(reading.votes, 3);
+    csv("observation,vote\na,Pass\nb,fail\nc,80 %\n",
+        "{\"question\":\"q\",\"observation\":\"a\",\"probability\":\"0.9\"}\n{\"question\":\"q\",\"observation\":"
+        "\"b\",\"probability\":\"0.1\"}\n"
+        "{\"question\":\"q\",\"observation\":\"c\",\"probability\":\"0.8\"}\n");
+}
+
+static void wrong_files_are_refused_by_line_and_reason(void **state) {
+    static const struct {
+        bool is_csv;
+        const char *text;
+        enum status status;
+        uint64_t line;
+        const char *says;
+    } cases[] = {
+        {false, "{}\n\n{\"llr\":}\n", STATUS_BAD_FORMAT, 3, "not JSON"},
+        {false, "{}\n[1]\n", STATUS_BAD_TYPE, 2, "evidence must be an object"},
+        {false, "{}\n[[{}]]\n", STATUS_BAD_TYPE, 2, "evidence must be an object"},
+        {false, "{\"llr\":1,\"llr\":2}\n", STATUS_DUPLICATE, 1, "twice"},
+        {false, "{\"llr\":{}}\n", STATUS_BAD_TYPE, 1, "a string or a number"},
+        {false, "\n{\"vote\":\"maybe\"}\n", STATUS_BAD_VALUE, 2, "nor one of the hypotheses"},
+        {false, "{\"question\":\"b\",\"vote\":\"pass\"}\n", STATUS_MISSING, 1, "could not be fetched"},
+        {false, "{\"observed_at\":\"1/2/2026\"}\n", STATUS_BAD_VALUE, 1, "day and month"},
+        {true, "observation,lrr\n", STATUS_BAD_VALUE, 1, "unknown: lrr"},
+        {true, "name,value\na,1\n", STATUS_MISSING, 1, "no header row"},
+        {true, "llr,llr\n", STATUS_BAD_VALUE, 1, "appears twice"},
+        {true, "observation,llr\no1,1\no2\n", STATUS_BAD_FORMAT, 3, "1 fields, but the header has 2"},
+        {true, "observation,llr\no1,1,2\n", STATUS_BAD_FORMAT, 2, "3 fields"},
+        {true, "observation,llr\no1,\"1,234\"\n", STATUS_BAD_VALUE, 2, "decimal or thousands"},
+        {true, "observation,llr\no\"1,1\n", STATUS_BAD_FORMAT, 2, "quote"},
+        {true, "observation,llr\no1,1\n\"o2,2\n", STATUS_TRUNCATED, 3, "never closed"},
+        {true, "llr,content\n1,\xff\n", STATUS_BAD_FORMAT, 2, "UTF-8"},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        enum status status = convert(cases[i].is_csv, cases[i].text, "q");
+        if (status != cases[i].status || blame.line != cases[i].line || strstr(blame.text, cases[i].says) == NULL)
+            fail_msg("%s: %s at %u: %s", cases[i].text, status_name(status), (unsigned)blame.line, blame.text);
+    }
+}
+
+static void chunks_cover_every_line_and_remember_where_it_stood(void **state) {
+    struct upload upload = {0};
+    static const uint64_t lines[] = {1, 3, 4, 5};
+    static const char *const texts[] = {"aaaa", "bb", "cccccccccccc", "d"};
+    (void)state;
+    for (size_t i = 0; i < 4; i++) {
+        json_t *text = json_pack("[s]", texts[i]);
+        upload_add(&upload, text, lines[i]);
+        json_decref(text);
+    }
+    assert_int_equal(upload.count, 4);
+    assert_int_equal(upload.lines[1].line, 3);
+    assert_int_equal(upload_chunk(&upload, 0, 16, 10), 2); /* 9 + 7 bytes */
+    assert_int_equal(upload_chunk(&upload, 0, 15, 10), 1);
+    assert_int_equal(upload_chunk(&upload, 2, 1, 10), 3); /* a line is never split */
+    assert_int_equal(upload_chunk(&upload, 0, 1000, 3), 3);
+    assert_int_equal(upload_chunk(&upload, 3, 1000, 10), 4);
+    assert_int_equal(upload_begin(&upload, 2), 16);
+    upload_free(&upload);
+}
+
+int main(void) {
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(json_comes_in_lines_lists_and_pretty),
+        cmocka_unit_test(digits_are_kept),
+        cmocka_unit_test(question_of_the_line_goes_before_that_of_the_command),
+        cmocka_unit_test(further_fields_are_named_and_empty_ones_left_out),
+        cmocka_unit_test(tables_come_from_spreadsheets_and_people),
+        cmocka_unit_test(rows_become_objects_without_their_empty_fields),
+        cmocka_unit_test(names_that_look_the_same_are_the_same),
+        cmocka_unit_test(times_are_understood),
+        cmocka_unit_test(votes_without_a_doubt_leave_one),
+        cmocka_unit_test(wrong_files_are_refused_by_line_and_reason),
+        cmocka_unit_test(chunks_cover_every_line_and_remember_where_it_stood),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
