@@ -72,7 +72,7 @@ browser: ## test the web page and its verifier in Chromium, installing what is n
 	$(ENSURE) browser
 	@test -f $(BUILD)/build.ninja || $(CONFIGURE) $(BUILD) --buildtype=release -Dtests=true
 	@! grep -q '^tests = false' $(BUILD)/meson-private/cmd_line.txt || meson configure $(BUILD) -Dtests=true
-	@$(NINJA) $(BUILD) credimus
+	@$(NINJA) $(BUILD) credimus tests/vectors/claims.json
 	@scripts/install-npm $(BUILD)/browser
 	@scripts/run-tests $(BUILD) --suite browser
 
