@@ -191,9 +191,12 @@ class Member:
         for page in self._pages(f"/v1/questions/{_id(question)}/evidence", {}):
             yield from page.evidence
 
-    def certificate(self, question: str) -> bytes:
-        """The certificate of a question, to store or to pass to `verify`."""
-        return self._connection.fetch(f"/v1/certificates/{_id(question)}", {})
+    def certificate(self, question: str, *, first_epoch: int | None = None) -> bytes:
+        """The certificate of a question, to store or to pass to `verify`.
+
+        With `first_epoch` it leaves out earlier handovers, and takes a roster of that epoch or a later one to verify.
+        """
+        return self._connection.fetch(f"/v1/certificates/{_id(question)}", {"first_epoch": first_epoch})
 
     def receipt(self, question: str) -> tuple[bytes, bytes]:
         """This member's COSE Receipt for a question's verdict, and the log entry that it proves."""
@@ -282,9 +285,11 @@ class Member:
         query = {"format": syntax, "type": only, "min_support": min_support, "disputed": "true" if disputed else None}
         return self._connection.fetch(f"{_topic(topic)}/list", query)
 
-    def list_certificate(self, topic: str = "threats", subject: str | None = None) -> bytes:
+    def list_certificate(
+        self, topic: str = "threats", subject: str | None = None, *, first_epoch: int | None = None
+    ) -> bytes:
         """The certificate of a whole list, for `verify_list`, or of one subject, for `verify` or `verify_absence`."""
-        return self._connection.fetch(f"{_topic(topic)}/certificate", {"subject": subject})
+        return self._connection.fetch(f"{_topic(topic)}/certificate", {"subject": subject, "first_epoch": first_epoch})
 
     def overlap(self, topic: str = "threats") -> Overlap:
         """How far the members list the same subjects."""

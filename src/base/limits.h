@@ -111,7 +111,8 @@
 #define STATE_BYTES_DEFAULT (UINT64_C(1) << 30)
 #define STATE_BYTES_MAX     (UINT64_C(1) << 36)
 
-/* Keys can't be reused, so all past keys are remembered. Enough for 256 members to rotate 15 times each. */
+/* Keys can't be reused, so past keys are remembered. Enough for 256 members to rotate 15 times each; then, from rules 5
+ * on, the oldest retired one is forgotten. */
 #define KEYS_USED_MAX 4096
 /* Blocks between snapshots. Each costs every member a pass over the whole state, but a newcomer must replay half an
  * interval on average. */

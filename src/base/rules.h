@@ -30,6 +30,8 @@ enum {
 
     RULES_LATEST_DATE = 5, /* block time is the latest date in the block, which one member cannot hold back */
     RULES_SHARED_WORK = 5, /* each member has a share of the families, and of a block's work */
+
+    RULES_ENDLESS_KEYS = 5, /* the oldest retired key is forgotten to make room for a new one */
 };
 
 /* Whether this release supports them. */

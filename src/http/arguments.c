@@ -148,6 +148,10 @@ static enum status argument_take_count(const char *value, uint64_t most, uint64_
     return STATUS_OK;
 }
 
+static enum status argument_take_first_epoch(struct request *request, const char *value) {
+    return argument_take_epoch(slice_of_text(value), &request->epoch);
+}
+
 static enum status argument_take_from(struct request *request, const char *value) {
     return argument_take_count(value, INT64_MAX, &request->from.major);
 }
@@ -233,6 +237,7 @@ const struct argument_kind argument_atomic = {argument_take_atomic, "true or fal
 const struct argument_kind argument_batches = {argument_take_batches, "a whole number from 1 to 64"};
 const struct argument_kind argument_cursor = {argument_take_cursor, "the \"next\" of the previous page"};
 const struct argument_kind argument_dry_run = {argument_take_dry_run, "true or false"};
+const struct argument_kind argument_epoch = {argument_take_first_epoch, "a whole number, 0 or more"};
 const struct argument_kind argument_from = {argument_take_from, "a whole number, 0 or more"};
 const struct argument_kind argument_limit = {argument_take_limit, "a whole number from 1 to 1000"};
 const struct argument_kind argument_observation = {argument_take_observation, "UTF-8 text"};

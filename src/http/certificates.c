@@ -90,6 +90,7 @@ static void certificates_answer_claim(struct request *request, struct http_claim
     struct http_certificate certificate;
     if (!request->is_waiting) request->asked_height = machine_height(http_machine(request->http));
     claim.since = request->asked_height;
+    claim.first_epoch = request->epoch;
     if (request->is_late) claim.since = num_min_u64(claim.since, http_certified_height(request->http));
     enum status status = backend->certificate(backend->context, &claim, &certificate);
     if (status == STATUS_NOT_FINAL && waiting_add(request, wait_ms)) return;
@@ -144,7 +145,7 @@ void certificates_handle_family(struct request *request) {
         answer_refusal(request, &refusal);
         return;
     }
-    enum status status = backend->certificate_family(backend->context, index, &file);
+    enum status status = backend->certificate_family(backend->context, index, request->epoch, &file);
     if (status == STATUS_NOT_FINAL && waiting_add(request, HTTP_READ_WAIT_MS)) return;
     if (status == STATUS_OK) {
         answer_file(request, file);

@@ -76,6 +76,7 @@ struct http_claim {
     struct item_subject name;    /* a topic's list, or what it has on one subject */
     struct question_id question; /* if there is no topic */
     uint64_t since;              /* the lowest height that will do */
+    uint64_t first_epoch;        /* of the roster that the verifier has pinned */
 };
 
 /* The entry lines of a list, on the heap, shared by the member and by all answers that are sending them. */
@@ -134,7 +135,7 @@ struct http_backend {
     enum status (*open)(void *context, const struct record_belief *belief, uint8_t ret_salt[COMMITMENT_SALT_BYTES],
                         uint32_t *ret_hypothesis);
     /* The certificate file of a family, by its index; as below. */
-    enum status (*certificate_family)(void *context, uint32_t family, struct slice *ret_file);
+    enum status (*certificate_family)(void *context, uint32_t family, uint64_t first_epoch, struct slice *ret_file);
     /* A certificate, borrowed until the next call. STATUS_NOT_FINAL: ask again when a newer height is certified.
      * STATUS_BUSY: too many lists are being sent. STATUS_TOO_LARGE: no verifier would read this list. */
     enum status (*certificate)(void *context, const struct http_claim *claim,

@@ -6,6 +6,7 @@
 #define ROUTE_ACK(fallback) {"ack", &argument_ack, fallback}
 #define ROUTE_ATOMIC        {"atomic", &argument_atomic, "true"}
 #define ROUTE_DRY_RUN       {"dry_run", &argument_dry_run, "false"}
+#define ROUTE_FIRST_EPOCH   {"first_epoch", &argument_epoch, "0"}
 #define ROUTE_FROM          {"from", &argument_from, "0"}
 #define ROUTE_PAGED(limit)  {"cursor", &argument_cursor, NULL}, {"limit", &argument_limit, limit}
 #define ROUTE_TAXII_PAGED   {"added_after", &taxii_added_after, NULL}, {"limit", &taxii_limit, "1000"}, \
@@ -63,11 +64,12 @@ const struct route routes[] = {
 
     /* What can be verified offline. */
     {"GET", "/v1/certificates", ROLE_READ, .handle = certificates_handle_list, .arguments = {ROUTE_PAGED("100")}},
-    {"GET", "/v1/certificates/{question}", ROLE_READ, .handle = certificates_handle_question, .keys = {key_question}},
+    {"GET", "/v1/certificates/{question}", ROLE_READ, .handle = certificates_handle_question, .keys = {key_question},
+        .arguments = {ROUTE_FIRST_EPOCH}},
     {"GET", "/v1/certificates/families/{+family}", ROLE_READ, .handle = certificates_handle_family,
-        .keys = {key_family}},
+        .keys = {key_family}, .arguments = {ROUTE_FIRST_EPOCH}},
     {"GET", "/v1/topics/{topic}/certificate", ROLE_READ, .handle = certificates_handle_topic,
-        .keys = {key_topic}, .arguments = {{"subject", &argument_subject, NULL}}},
+        .keys = {key_topic}, .arguments = {{"subject", &argument_subject, NULL}, ROUTE_FIRST_EPOCH}},
     {"GET", "/v1/receipts/{+entry}", ROLE_READ, .handle = receipts_handle,
         .keys = {key_receipt}, .arguments = {{"alg", &argument_algorithm, NULL}}},
     {"GET", "/v1/proofs", ROLE_READ, .handle = proofs_handle_list, .arguments = {ROUTE_PAGED("1000")}},

@@ -47,12 +47,14 @@ static enum status put_handovers(const struct replica_storage *storage, const st
     struct certificate *certificate = calloc(1, sizeof *certificate);
     CHECK(certificate != NULL);
     enum status status = certificate_read(beginning->certificate, scratch, scratch_bytes, certificate);
-    if (status == STATUS_OK && (certificate->first_epoch > 0 || epoch > certificate->handovers_count))
-        status = STATUS_WRONG_EPOCH;
-    struct slice rest = certificate->handovers, handover;
+    struct slice rest = certificate->handovers, handover, none;
     for (uint64_t i = 0; status == STATUS_OK && i < epoch; i++) {
-        MUST(certificate_next_handover(certificate, &rest, &handover));
-        storage->persist_epoch(storage->context, i, 0, handover, slice_of(NULL, 0));
+        if (i >= certificate->first_epoch)
+            status = rest.bytes > 0 ? certificate_next_handover(certificate, &rest, &handover) : STATUS_WRONG_EPOCH;
+        else
+            status = beginning->earlier != NULL ? ledger_read_epoch(beginning->earlier, i, 0, &handover, &none)
+                                                : STATUS_WRONG_EPOCH;
+        if (status == STATUS_OK) storage->persist_epoch(storage->context, i, 0, handover, slice_of(NULL, 0));
     }
     free(certificate);
     return status;

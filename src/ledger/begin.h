@@ -11,6 +11,7 @@ struct ledger_beginning {
     struct slice bytes;
     /* The verified certificate file, whose handovers are stored. Unused in the first epoch. */
     struct slice certificate;
+    struct ledger *earlier; /* has the handovers that it leaves out; may be NULL */
     void *context;
     /* After each chunk; false ends it. May be NULL. */
     bool (*step)(void *context, size_t bytes);

@@ -358,6 +358,9 @@ static enum status check_everything(struct checking *checking) {
     TRY(checking_walk(checking, "leaf",
                       "SELECT bytes, idx FROM leaf WHERE substr(bytes, 1, 2) IN (x'8614', x'8714') ORDER BY idx",
                       check_find_roster));
+    /* Those of coming epochs, fetched for a snapshot. */
+    TRY(checking_walk(checking, "epoch", "SELECT bytes FROM epoch WHERE position = 0 ORDER BY epoch",
+                      find_earlier_roster));
     TRY(checking_batches(checking));
     TRY(checking_log(checking));
     return check_other_tables(checking);

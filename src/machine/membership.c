@@ -10,8 +10,23 @@ static bool was_used(const struct membership *membership, const uint8_t key[KEY_
     return false;
 }
 
+static bool membership_holds_key(const struct roster *roster, const uint8_t key[KEY_BYTES]) {
+    for (uint32_t m = 0; m < roster->members; m++)
+        if (roster_has(roster, m) && memcmp(roster->keys[m], key, KEY_BYTES) == 0) return true;
+    return false;
+}
+
+_Static_assert(KEYS_USED_MAX > MEMBERS_MAX, "one of them is retired");
+
+static void membership_forget_oldest_key(struct membership *membership) {
+    uint32_t i = 0;
+    while (i < MEMBERS_MAX && membership_holds_key(&membership->roster, membership->keys[i])) i++;
+    membership->keys_count--;
+    memmove(membership->keys + i, membership->keys + i + 1, (size_t)(membership->keys_count - i) * KEY_BYTES);
+}
+
 static void membership_mark_key_used(struct membership *membership, const uint8_t key[KEY_BYTES]) {
-    CHECK(membership->keys_count < KEYS_USED_MAX);
+    if (membership->keys_count == KEYS_USED_MAX) membership_forget_oldest_key(membership);
     memcpy(membership->keys[membership->keys_count++], key, KEY_BYTES);
 }
 
@@ -53,7 +68,7 @@ enum status membership_check(const struct membership *membership, uint32_t membe
     TRY(roster_check(roster, change));
     if (brings_key(change)) {
         if (was_used(membership, change->key)) return STATUS_KEY_USED;
-        if (membership->keys_count == KEYS_USED_MAX) return STATUS_TOO_MANY;
+        if (membership->keys_count == KEYS_USED_MAX && roster->rules < RULES_ENDLESS_KEYS) return STATUS_TOO_MANY;
     }
     return membership_proposes(membership, member, change) ? STATUS_DUPLICATE : STATUS_OK;
 }

@@ -24,7 +24,7 @@ struct membership {
     struct proposal proposals[MEMBERS_MAX];
     uint64_t filled[MEMBERS_MAX]; /* the epoch in which each place's current member joined */
     uint32_t keys_count;
-    uint8_t keys[KEYS_USED_MAX][KEY_BYTES]; /* every key that any member ever had */
+    uint8_t keys[KEYS_USED_MAX][KEY_BYTES]; /* the present keys and the newest retired ones */
 };
 
 /* Initialises the first epoch. */
@@ -36,7 +36,7 @@ const struct roster *membership_coming(const struct membership *membership);
  * roster, or
  *     STATUS_UNKNOWN_MEMBER  the proposer's place is vacant
  *     STATUS_KEY_USED        the key was used before
- *     STATUS_TOO_MANY        KEYS_USED_MAX keys were used
+ *     STATUS_TOO_MANY        KEYS_USED_MAX keys were used, before rules 5
  *     STATUS_DUPLICATE       the member has already proposed this
  * O(keys used). */
 enum status membership_check(const struct membership *membership, uint32_t member,

@@ -130,6 +130,7 @@ static enum status arrival_take_waiting(struct node *node, struct ledger *ledger
 static enum status arrival_fill_ledger(struct node *node, struct ledger *ledger, const struct machine *machine) {
     const struct arrival *arrival = &node->arrival;
     const struct ledger_beginning beginning = {.machine = machine,
+                                               .earlier = node->ledger,
                                                .record = arrival->record,
                                                .bytes = slice_of(arrival->memory, arrival->bytes),
                                                .certificate =

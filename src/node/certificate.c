@@ -21,6 +21,7 @@ enum { WANTED_KEPT_US = 10 * 1000000 };
 struct wanted {
     struct hash key;
     uint64_t asked_us;
+    uint64_t first_epoch;
     bool is_served; /* since the last capture, so the slot may be reused */
     struct certificate_capture capture;
     struct http_list *capture_list;
@@ -30,25 +31,35 @@ struct wanted {
     struct http_list *file_list;
 };
 
-/* Source and buffers for a file. */
+/* What a file is to prove: the state alone, a capture, or else a leaf. */
 struct making {
-    struct certificate_log log;
-    struct writer pieces;
-    struct writer file;
+    bool is_state;
+    const struct certificate_capture *capture;
+    uint64_t leaf;
+    uint64_t first_epoch;
 };
 
-static struct making making_of(struct node *node) {
-    return (struct making){.log = {node->ledger, ledger_read_leaf, ledger_read_node},
-                           .pieces = writer_of(node->pieces, CERTIFICATE_BYTES_MAX),
-                           .file = writer_of(node->certificate, CERTIFICATE_BYTES_MAX)};
+static enum status certificate_try_file(struct node *node, const struct making *making, struct slice *ret_file) {
+    const struct certificate_log log = {node->ledger, ledger_read_leaf, ledger_read_node, making->first_epoch};
+    struct writer pieces = writer_of(node->pieces, node->certificate_bytes);
+    struct writer file = writer_of(node->certificate, node->certificate_bytes);
+    TRY(making->is_state ? replica_state_certificate(node->replica, &log, &pieces, &file)
+                         : replica_certificate(node->replica, &log, making->capture, making->leaf, &pieces, &file));
+    *ret_file = writer_slice(&file);
+    return STATUS_OK;
 }
 
-static enum status certificate_make_file(struct node *node, const struct certificate_capture *capture, uint64_t leaf,
-                                         struct slice *ret_file) {
-    struct making making = making_of(node);
-    TRY(replica_certificate(node->replica, &making.log, capture, leaf, &making.pieces, &making.file));
-    *ret_file = writer_slice(&making.file);
-    return STATUS_OK;
+/* The buffers grow with the handovers. Before rules 5, verifiers would refuse a larger file. */
+static enum status certificate_make_file(struct node *node, struct making making, struct slice *ret_file) {
+    for (;;) {
+        enum status status = certificate_try_file(node, &making, ret_file);
+        if (status != STATUS_NO_SPACE || node->certificate_bytes >= CERTIFICATE_LIST_BYTES_MAX) return status;
+        if (replica_certified_roster(node->replica)->rules < RULES_TOPICS) return status;
+        node->certificate_bytes *= 2;
+        node->pieces = realloc(node->pieces, node->certificate_bytes);
+        node->certificate = realloc(node->certificate, node->certificate_bytes);
+        CHECK(node->pieces != NULL && node->certificate != NULL);
+    }
 }
 
 /* `ret_list` is borrowed, and NULL unless the claim is a list. */
@@ -85,6 +96,7 @@ static struct hash wanted_key(const struct http_claim *claim) {
     struct hash key;
     sha256_begin(&sha256);
     sha256_add(&sha256, claim->question.bytes, QUESTION_ID_BYTES);
+    sha256_add(&sha256, &claim->first_epoch, sizeof claim->first_epoch);
     sha256_add(&sha256, claim->name.topic.data, claim->name.topic.bytes);
     sha256_add(&sha256, "/", 1);
     sha256_add(&sha256, claim->name.text.data, claim->name.text.bytes);
@@ -106,12 +118,14 @@ static struct wanted *wanted_of(struct node *node, const struct http_claim *clai
     *slot = calloc(1, sizeof **slot);
     CHECK(*slot != NULL);
     (*slot)->key = key;
+    (*slot)->first_epoch = claim->first_epoch;
     return *slot;
 }
 
 static void wanted_make_file(struct node *node, struct wanted *wanted) {
     struct slice file;
-    if (certificate_make_file(node, &wanted->capture, 0, &file) != STATUS_OK) return;
+    const struct making making = {.capture = &wanted->capture, .first_epoch = wanted->first_epoch};
+    if (certificate_make_file(node, making, &file) != STATUS_OK) return;
     uint8_t *copy = realloc(wanted->file, file.bytes);
     CHECK(copy != NULL);
     memcpy(copy, file.data, file.bytes);
@@ -184,30 +198,25 @@ enum status node_certificate(void *context, const struct http_claim *claim,
     replica_status(node->replica, &status);
     if (status.certified_height != node->certified_height) return STATUS_NOT_FINAL;
     ret_certificate->list = NULL;
-    if (leaf > 0) return certificate_make_file(node, NULL, leaf, &ret_certificate->file);
+    const struct making making = {
+        .capture = leaf > 0 ? NULL : &capture, .leaf = leaf, .first_epoch = claim->first_epoch};
+    if (leaf > 0) return certificate_make_file(node, making, &ret_certificate->file);
     if (status.certified_height < machine_height(machine)) return certificate_await(node, claim, ret_certificate);
     TRY(certificate_capture_claim(node, claim, &capture, &ret_certificate->list));
-    return certificate_make_file(node, &capture, 0, &ret_certificate->file);
+    return certificate_make_file(node, making, &ret_certificate->file);
 }
 
-enum status node_certificate_family(void *context, uint32_t family, struct slice *ret_file) {
+enum status node_certificate_family(void *context, uint32_t family, uint64_t first_epoch, struct slice *ret_file) {
     struct node *node = context;
     struct machine_family closed;
     struct replica_status status;
     TRY(machine_family_at(replica_machine(node->replica), family, &closed));
     replica_status(node->replica, &status);
     if (closed.record.bytes == 0 || status.certified_height != node->certified_height) return STATUS_NOT_FINAL;
-    return certificate_make_file(node, NULL, closed.leaf, ret_file);
+    return certificate_make_file(node, (struct making){.leaf = closed.leaf, .first_epoch = first_epoch}, ret_file);
 }
 
 /* --- snapshots (docs/protocol.md 9) --- */
-
-static enum status make_state(struct node *node, struct slice *ret_file) {
-    struct making making = making_of(node);
-    TRY(replica_state_certificate(node->replica, &making.log, &making.pieces, &making.file));
-    *ret_file = writer_slice(&making.file);
-    return STATUS_OK;
-}
 
 /* Whether the ledger has the snapshot that the state names. STATUS_NOT_FOUND. */
 static enum status look_for_snapshot(struct node *node, const struct record_snapshot *named) {
@@ -227,7 +236,7 @@ enum status node_snapshot(void *context, struct slice *ret_file) {
     if (newest.height == 0) return STATUS_NOT_FOUND;
     replica_status(node->replica, &status);
     if (status.certified_height != node->certified_height) return STATUS_NOT_FINAL;
-    TRY(make_state(node, &file));
+    TRY(certificate_make_file(node, (struct making){.is_state = true}, &file));
     TRY(look_for_snapshot(node, &replica_certified_parameters(node->replica)->snapshot));
     *ret_file = file;
     return STATUS_OK;

@@ -452,6 +452,7 @@ static int run_once(const char *member_dir, struct node_run_options *running) {
     struct node *node = calloc(1, sizeof *node);
     CHECK(node != NULL);
     node->config = calloc(1, sizeof *node->config);
+    node->certificate_bytes = CERTIFICATE_BYTES_MAX;
     node->certificate = malloc(CERTIFICATE_BYTES_MAX);
     node->pieces = malloc(CERTIFICATE_BYTES_MAX);
     CHECK(node->config != NULL && node->certificate != NULL && node->pieces != NULL);

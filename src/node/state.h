@@ -95,8 +95,9 @@ struct node {
 
     struct wanted *wanted[WANTED_MAX]; /* owned, or NULL */
     struct list_copies lists;
-    uint8_t *certificate; /* CERTIFICATE_BYTES_MAX */
-    uint8_t *pieces;      /* decoded parts of it: records, note */
+    size_t certificate_bytes; /* of the next two: CERTIFICATE_BYTES_MAX or more */
+    uint8_t *certificate;
+    uint8_t *pieces; /* decoded parts of it: records, note */
 };
 
 /* node.c */
@@ -187,7 +188,7 @@ void node_arrival_free(struct node *node);
 
 /* certificate.c */
 enum status node_certificate(void *context, const struct http_claim *claim, struct http_certificate *ret_certificate);
-enum status node_certificate_family(void *context, uint32_t family, struct slice *ret_file);
+enum status node_certificate_family(void *context, uint32_t family, uint64_t first_epoch, struct slice *ret_file);
 enum status node_receipt(void *context, const struct http_entry *entry, struct slice *ret_receipt,
                          struct slice *ret_entry); /* receipt.c */
 enum status node_snapshot(void *context, struct slice *ret_file);

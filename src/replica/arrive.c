@@ -30,17 +30,27 @@ static void arrive_answer(struct replica *r, uint32_t to, uint64_t height, uint6
     replica_send_frame(r, to, r->out);
 }
 
-struct slice replica_snapshot_certificate(struct replica *r) {
+static enum status arrive_make_certificate(struct replica *r, uint64_t first_epoch, struct slice *ret_file) {
     const struct replica_storage *storage = &r->ports.storage;
-    const struct certificate_log log = {storage->context, storage->read_leaf, storage->read_node};
-    const struct record_snapshot *named = &r->certified_parameters.snapshot;
+    const struct certificate_log log = {storage->context, storage->read_leaf, storage->read_node, first_epoch};
     struct writer pieces = writer_of(r->scratch, CERTIFICATE_BYTES_MAX);
     struct writer file = writer_of(r->scratch + CERTIFICATE_BYTES_MAX, CERTIFICATE_BYTES_MAX);
+    TRY(replica_state_certificate(r, &log, &pieces, &file));
+    *ret_file = writer_slice(&file);
+    return STATUS_OK;
+}
+
+/* If the handovers don't fit, the asker fetches them one by one. */
+struct slice replica_snapshot_certificate(struct replica *r) {
+    const struct replica_storage *storage = &r->ports.storage;
+    const struct record_snapshot *named = &r->certified_parameters.snapshot;
+    struct slice file = slice_of(NULL, 0);
     struct record_snapshot kept;
     if (named->height == 0 || storage->read_snapshot(storage->context, named->height, &kept) != STATUS_OK ||
-        !record_snapshot_equal(&kept, named) || replica_state_certificate(r, &log, &pieces, &file) != STATUS_OK)
-        return slice_of(NULL, 0);
-    return writer_slice(&file);
+        !record_snapshot_equal(&kept, named))
+        return file;
+    if (arrive_make_certificate(r, 0, &file) == STATUS_NO_SPACE) (void)arrive_make_certificate(r, UINT64_MAX, &file);
+    return file;
 }
 
 struct slice replica_snapshot_chunks(struct replica *r, uint64_t height, uint64_t index) {
@@ -138,7 +148,7 @@ void replica_arrive_tick(struct replica *r) {
     if (a->begun_us != 0 && r->now.mono_us >= a->begun_us + PATIENCE_US) pass_on(r);
     if (a->begun_us != 0) {
         if (r->now.mono_us >= a->asked_us + ASK_AGAIN_US) arrive_request_next(r);
-    } else if (is_newcomer(r) ? next_peer(r) < r->members : is_stuck(r)) {
+    } else if ((is_newcomer(r) && next_peer(r) < r->members) || is_stuck(r)) {
         arrive_begin(r);
     }
 }
@@ -147,10 +157,20 @@ void replica_arrive_tick(struct replica *r) {
 
 _Static_assert(CERTIFICATE_BYTES_MAX + sizeof(struct verify_result) <= FRAME_BYTES_MAX, "both fit the scratch");
 
+/* The roster with which the certificate begins. STATUS_MISSING while the handovers before it are being fetched. */
+static enum status arrive_first_roster(struct replica *r, struct slice bytes, struct roster *ret_roster) {
+    struct certificate certificate;
+    TRY(certificate_read(bytes, r->scratch, CERTIFICATE_BYTES_MAX, &certificate));
+    if (!replica_want_handovers(r, certificate.first_epoch)) return STATUS_MISSING;
+    return replica_roster_at(r, certificate.first_epoch, ret_roster);
+}
+
 enum status replica_snapshot_named(struct replica *r, struct slice certificate, struct record_snapshot *ret_record) {
-    const struct verify_policy policy = {.is_snapshot = true};
+    struct roster first;
+    const struct verify_policy policy = {.is_snapshot = true, .pinned = &first};
     struct verify_result *result = (struct verify_result *)(void *)(r->scratch + CERTIFICATE_BYTES_MAX);
     enum verify_step step;
+    TRY(arrive_first_roster(r, certificate, &first));
     TRY(verify_certificate(certificate, &r->genesis, &policy, r->scratch, CERTIFICATE_BYTES_MAX, result, &step));
     *ret_record = result->parameters.snapshot;
     return STATUS_OK;
@@ -171,6 +191,7 @@ static enum status arrive_on_certificate(struct replica *r, struct slice certifi
     struct record_snapshot record = {.height = 0};
     enum status status = certificate.bytes > 0 ? replica_snapshot_named(r, certificate, &record) : STATUS_NOT_FOUND;
     a->without += certificate.bytes == 0;
+    if (status == STATUS_MISSING) return STATUS_OK; /* it is asked for again */
     if (status != STATUS_OK || record.height <= machine_height(r->machine)) {
         pass_on(r);
         return status == STATUS_OK ? STATUS_STALE : status;

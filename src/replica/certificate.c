@@ -4,6 +4,7 @@
 #include "replica/certificate.h"
 
 #include "base/check.h"
+#include "base/num.h"
 #include "machine/topic_reads.h"
 #include "wire/handover_file.h"
 
@@ -151,14 +152,16 @@ enum status replica_capture_topic(struct replica *replica, const struct item_sub
 }
 
 /* One for each epoch before the checkpoint's. The newest may still lack signatures. */
-static enum status add_handovers(struct replica *replica, struct writer *pieces, uint64_t epoch,
+static enum status add_handovers(struct replica *replica, struct writer *pieces, uint64_t first, uint64_t epoch,
                                  struct certificate *certificate) {
     size_t at = pieces->bytes;
     if (!certificate->has_topics && epoch > CERTIFICATE_HANDOVERS_MAX) return STATUS_TOO_MANY;
-    for (uint64_t ended = 0; ended < epoch; ended++) {
+    certificate->first_epoch = certificate->has_topics ? num_min_u64(first, epoch) : 0;
+    for (uint64_t ended = certificate->first_epoch; ended < epoch; ended++) {
         struct slice bytes;
         if (replica_handover(replica, ended, &bytes) != STATUS_OK) return STATUS_NOT_FINAL;
         handover_file_put(pieces, bytes);
+        TRY(writer_status(pieces));
     }
     certificate->handovers = slice_of(pieces->data + at, pieces->bytes - at);
     return writer_status(pieces);
@@ -180,7 +183,7 @@ static enum status add_rest(struct replica *replica, const struct certificate_lo
     if (!state.has_topics && certificate->claim != CLAIM_LEAF) return STATUS_NOT_FINAL;
     TRY(add_parameters(replica, pieces, certificate));
     TRY(add_members(replica, roster, pieces, certificate));
-    TRY(add_handovers(replica, pieces, checkpoint->epoch, certificate));
+    TRY(add_handovers(replica, pieces, log->first_epoch, checkpoint->epoch, certificate));
     size_t note_at = pieces->bytes;
     checkpoint_note_put(pieces, checkpoint, machine_chain(replica_machine(replica)), roster, signatures, count);
     certificate->note = slice_of(pieces->data + note_at, pieces->bytes - note_at);

@@ -16,6 +16,7 @@ struct certificate_log {
     void *context;
     enum status (*read_leaf)(void *context, uint64_t index, struct slice *ret_bytes);
     merkle_read *read_node;
+    uint64_t first_epoch; /* earlier handovers are left out, if the version of the file allows it */
 };
 
 /* A claim about the state at one height. It points into itself, so it can't be moved. */
@@ -43,8 +44,9 @@ enum status replica_capture_topic(struct replica *replica, const struct item_sub
                                   struct certificate_capture *ret_capture) MUST_USE;
 
 /* Builds a file from the newest certificate, for `capture` or, if that is NULL, for the verdict at `leaf`. `pieces`
- * (scratch) and `ret_file` need CERTIFICATE_BYTES_MAX each. STATUS_NOT_FINAL if the subject is not certified yet or
- * that height's member records are gone. Errors from reading the log are passed on. */
+ * (scratch) and `ret_file` need CERTIFICATE_BYTES_MAX each, and more for many handovers (STATUS_NO_SPACE).
+ * STATUS_NOT_FINAL if the subject is not certified yet or that height's member records are gone.
+ * Errors from reading the log are passed on. */
 enum status replica_certificate(struct replica *replica, const struct certificate_log *log,
                                 const struct certificate_capture *capture, uint64_t leaf, struct writer *pieces,
                                 struct writer *ret_file) MUST_USE;

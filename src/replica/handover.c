@@ -5,10 +5,13 @@
  * incomplete when the next epoch ends is fetched whole, and verified as a light client would: against the roster that
  * the previous one proves. */
 #include "base/check.h"
+#include "base/num.h"
 #include "replica/state.h"
 
 /* Interval between requests for a missing handover. */
 #define HANDOVER_US UINT64_C(1000000)
+/* Unanswered requests after which those of coming epochs are given up: a peer may have invented them. */
+enum { HANDOVER_TRIES = 5 };
 
 static bool is_open(const struct replica *r) { return r->pending.is_open; }
 
@@ -38,13 +41,24 @@ static struct slice handover_encode(struct replica *r) {
     return writer_slice(&writer);
 }
 
+static uint64_t handover_wanted_count(const struct replica *r) {
+    return num_max_u64(r->roster.epoch, r->handover_tries > 0 ? r->handovers_ahead : 0);
+}
+
 /* Advances r->handovers to the oldest missing one. */
 static bool is_missing_any(struct replica *r) {
     struct slice bytes, none;
-    while (r->handovers < r->roster.epoch &&
+    while (r->handovers < handover_wanted_count(r) &&
            r->ports.storage.read_epoch(r->ports.storage.context, r->handovers, 0, &bytes, &none) == STATUS_OK)
         r->handovers++;
-    return r->handovers < r->roster.epoch;
+    return r->handovers < handover_wanted_count(r);
+}
+
+bool replica_want_handovers(struct replica *r, uint64_t count) {
+    if (count <= r->handovers) return true;
+    r->handovers_ahead = num_max_u64(count, handover_wanted_count(r));
+    r->handover_tries = HANDOVER_TRIES;
+    return !is_missing_any(r) || count <= r->handovers;
 }
 
 static void handover_complete(struct replica *r, struct slice bytes) {
@@ -73,7 +87,7 @@ void replica_handover_begin(struct replica *r, const struct checkpoint *checkpoi
     uint64_t index;
     enum status found = machine_state_record(r->machine, &state, &index);
     CHECK(found == STATUS_OK && state.bytes <= sizeof r->pending.state);
-    r->pending = (struct pending_handover){.is_open = true,
+    r->pending = (struct pending_handover){.is_open = checkpoint->epoch >= r->handovers,
                                            .checkpoint = *checkpoint,
                                            .log = *machine_handover_log(r->machine),
                                            .state_bytes = state.bytes};
@@ -98,17 +112,18 @@ void replica_handover_start(struct replica *r) {
 }
 
 void replica_handover_tick(struct replica *r) {
-    if (r->handovers == r->roster.epoch || r->now.mono_us < r->pending.ask_us) return;
+    if (r->now.mono_us < replica_handover_deadline_us(r)) return;
     sign_again(r);
     if (!is_missing_any(r)) return;
     r->pending.ask_us = r->now.mono_us + HANDOVER_US;
+    r->handover_tries -= r->handover_tries > 0;
     r->out->type = FRAME_FETCH_HANDOVER;
     r->out->fetch_handover = r->handovers;
     replica_send_frame(r, REPLICA_EVERYONE, r->out);
 }
 
 uint64_t replica_handover_deadline_us(const struct replica *r) {
-    return r->handovers < r->roster.epoch ? r->pending.ask_us : UINT64_MAX;
+    return r->handovers < handover_wanted_count(r) ? r->pending.ask_us : UINT64_MAX;
 }
 
 /* Sends our signature on that epoch's last checkpoint, if we have it or still have the key. */
@@ -149,24 +164,25 @@ enum status replica_roster_before(struct replica *r, struct roster *ret_roster) 
     return replica_roster_at(r, before, ret_roster);
 }
 
-/* A handover from before the previous epoch. */
-static enum status take_older(struct replica *r, struct slice bytes) {
+/* A handover other than the one that this member is collecting. */
+static enum status handover_take_other(struct replica *r, struct slice bytes) {
     struct roster roster;
     uint64_t epoch = r->handover.checkpoint.epoch;
-    if (!is_missing_any(r) || epoch != r->handovers || epoch >= r->previous.epoch) return STATUS_STALE;
+    if (!is_missing_any(r) || epoch != r->handovers) return STATUS_STALE;
     TRY(replica_roster_at(r, epoch, &roster));
     TRY(handover_read(bytes, &r->handover));
     TRY(handover_verify(&r->handover, &r->chain, &roster, &roster));
     r->ports.storage.persist_epoch(r->ports.storage.context, epoch, 0, bytes, slice_of(NULL, 0));
     r->pending.ask_us = r->now.mono_us; /* for the next one */
+    if (r->handover_tries > 0) r->handover_tries = HANDOVER_TRIES;
     return STATUS_OK;
 }
 
 enum status replica_on_handover(struct replica *r, struct slice bytes) {
     struct roster next;
     TRY(handover_read(bytes, &r->handover));
-    if (r->handover.checkpoint.epoch != r->previous.epoch) return take_older(r, bytes);
-    if (!is_open(r) || !checkpoint_equal(&r->handover.checkpoint, &r->pending.checkpoint)) return STATUS_STALE;
+    if (!is_open(r) || r->handover.checkpoint.epoch != r->previous.epoch) return handover_take_other(r, bytes);
+    if (!checkpoint_equal(&r->handover.checkpoint, &r->pending.checkpoint)) return STATUS_STALE;
     TRY(handover_verify(&r->handover, &r->chain, &r->previous, &next));
     handover_complete(r, bytes);
     return STATUS_OK;

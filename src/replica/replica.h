@@ -271,7 +271,8 @@ enum status replica_block(const struct replica *replica, uint64_t height, struct
  * `index` on. Empty if there is none; valid as above. */
 struct slice replica_snapshot_certificate(struct replica *replica);
 struct slice replica_snapshot_chunks(struct replica *replica, uint64_t height, uint64_t index);
-/* Verifies a peer's snapshot certificate from the genesis. */
+/* Verifies a peer's snapshot certificate from the genesis. STATUS_MISSING: it leaves out handovers, which are being
+ * fetched now. */
 enum status replica_snapshot_named(struct replica *replica, struct slice certificate,
                                    struct record_snapshot *ret_record) MUST_USE;
 /* The k-th stored proof against a member; STATUS_NOT_FOUND past the last. */

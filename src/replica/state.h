@@ -212,6 +212,8 @@ struct replica {
     struct ed25519_tables *key_tables; /* NULL: none */
     struct pending_handover pending;
     uint64_t handovers;       /* stored for all epochs below this */
+    uint64_t handovers_ahead; /* so many are wanted for a snapshot, while there are tries left */
+    uint32_t handover_tries;
     struct handover handover; /* scratch */
     bool wants_history;       /* rather than a snapshot, while peers have it */
     bool leaves_lane_alone;
@@ -426,6 +428,8 @@ enum status replica_roster_before(struct replica *r, struct roster *ret_roster);
 enum status replica_on_fetch_handover(struct replica *r, uint32_t from, uint64_t epoch);
 /* The roster of any epoch that a stored handover leads to. */
 enum status replica_roster_at(struct replica *r, uint64_t epoch, struct roster *ret_roster);
+/* Whether the first `count` handovers are stored. If not, they are fetched, even those of epochs still to come. */
+bool replica_want_handovers(struct replica *r, uint64_t count);
 enum status replica_on_handover(struct replica *r, struct slice bytes);
 
 /* ack.c */

@@ -70,7 +70,7 @@ static bool certificates_check_question(struct sim_member *body, uint64_t questi
                                         const struct certificate_capture *capture, uint64_t leaf,
                                         uint64_t certified) {
     struct certificate_room *room = certificates_room_of(body->sim);
-    const struct certificate_log log = {body->disk, body->sim->disk->read_leaf, body->sim->disk->read_node};
+    const struct certificate_log log = {body->disk, body->sim->disk->read_leaf, body->sim->disk->read_node, 0};
     struct writer pieces = writer_of(room->pieces, sizeof room->pieces);
     struct writer file = writer_of(room->file, sizeof room->file);
     enum status made = replica_certificate(body->replica, &log, capture, leaf, &pieces, &file);
@@ -114,7 +114,7 @@ static enum status certificates_prove_topic(struct sim_member *body, const struc
                                             struct verify_result *ret_result) {
     struct sim *sim = body->sim;
     struct certificate_room *room = certificates_room_of(sim);
-    const struct certificate_log log = {body->disk, sim->disk->read_leaf, sim->disk->read_node};
+    const struct certificate_log log = {body->disk, sim->disk->read_leaf, sim->disk->read_node, 0};
     const struct verify_policy policy = {.wanted = WANTED_ANY, .topic = name->topic, .subject = name->text};
     struct writer pieces = writer_of(room->pieces, sizeof room->pieces), whole = pieces;
     struct writer file = writer_of(room->file, sizeof room->file);

@@ -6,8 +6,8 @@
 
 #include "wire/handover.h"
 
-/* About 10,000 epochs with four members, or 160 with 256. */
-#define HANDOVER_FILE_BYTES_MAX ((size_t)16 << 20)
+/* As much as a certificate can hold: about 200,000 epochs with four members, or 15,000 with 100. */
+#define HANDOVER_FILE_BYTES_MAX ((size_t)256 << 20)
 
 /* Consumes one line of `text` and advances `roster` by an epoch. `scratch` has HANDOVER_BYTES_MAX bytes. Returns
  * STATUS_NOT_FOUND at the end, STATUS_BAD_FORMAT for a malformed line, STATUS_TOO_LARGE, or an error from

@@ -21,6 +21,7 @@ foreach name, arguments : {
   'days': [],
   'demo': [],
   'disk': [],
+  'epochs': [],
   'exchange': [],
   'feed': [],
   'sources': [],

@@ -43,7 +43,7 @@ int snapshot_case_certify(const struct invocation *invocation, const char *what,
                           struct snapshot_case *judged) {
     const struct verify_policy policy = {.pinned = judged->pinned.trusted, .is_snapshot = true};
     enum verify_step step;
-    if (certificate.bytes == 0 || certificate.bytes > CERTIFICATE_BYTES_MAX)
+    if (certificate.bytes == 0 || certificate.bytes > CERTIFICATE_LIST_BYTES_MAX)
         return snapshot_case_refuse(invocation, what, STATUS_BAD_FORMAT, "its certificate is missing or damaged");
     enum status status = verify_certificate(certificate, &judged->genesis, &policy, judged->scratch,
                                             sizeof judged->scratch, &judged->result, &step);
@@ -119,9 +119,10 @@ static int read_open(const struct invocation *invocation, const char *path, int 
     size_t bytes = 0;
     if (fstat(file, &about) != 0 || !S_ISREG(about.st_mode))
         return command_refuse(invocation, status_name(STATUS_IO), "%s is not a regular file", path);
-    uint8_t *beginning = malloc(SNAPSHOT_FILE_BEGINNING_BYTES);
+    size_t wanted = (size_t)num_min_u64(SNAPSHOT_FILE_BEGINNING_BYTES, (uint64_t)about.st_size + 1);
+    uint8_t *beginning = malloc(wanted);
     CHECK(beginning != NULL);
-    enum status status = snapshot_case_read_at(file, 0, beginning, SNAPSHOT_FILE_BEGINNING_BYTES, &bytes);
+    enum status status = snapshot_case_read_at(file, 0, beginning, wanted, &bytes);
     int code = status == STATUS_OK
                    ? snapshot_case_read_parts(invocation, path, file, slice_of(beginning, bytes),
                                               (uint64_t)about.st_size, judged)

@@ -1,5 +1,6 @@
 /* credimus certificate: fetches the certificate of a question, a closed family or a topic into a file that anyone can
  * verify offline. */
+#include <inttypes.h>
 #include <stdio.h>
 
 #include "base/check.h"
@@ -9,12 +10,13 @@
 #include "cmd/terminal/output.h"
 #include "exchange/subject.h"
 
-enum { OPTION_OUTPUT, OPTION_FAMILY, OPTION_TOPIC };
+enum { OPTION_OUTPUT, OPTION_FAMILY, OPTION_TOPIC, OPTION_FIRST_EPOCH };
 
 static const struct option_spec options[] = {
     {"output", "FILE", "the file to write; an existing one is replaced", 'o'},
     {"family", "NAME", "certify this family's calibration instead of a question", 0},
     {"topic", "NAME", "certify this topic's complete list or, with a SUBJECT, its verdict or that it has none", 0},
+    {"first-epoch", "N", "leave out earlier handovers, for a verifier with the roster of epoch N or later", 0},
     {0},
 };
 
@@ -23,7 +25,7 @@ struct certificate_target {
     const char *name;
     struct subject subject; /* empty: none */
     char question[QUESTION_TEXT_BYTES];
-    char path[3 * SUBJECT_BYTES_MAX + TOPIC_NAME_BYTES_MAX + 64];
+    char path[3 * SUBJECT_BYTES_MAX + TOPIC_NAME_BYTES_MAX + 128];
 };
 
 static int certificate_aim_at_topic(const struct invocation *invocation, struct certificate_target *target) {
@@ -60,15 +62,26 @@ static int certificate_aim(const struct invocation *invocation, struct certifica
     return COMMAND_DONE;
 }
 
+static int certificate_shorten(const struct invocation *invocation, struct certificate_target *target) {
+    uint64_t epoch = 0;
+    size_t at = strlen(target->path);
+    int code = option_number(invocation, OPTION_FIRST_EPOCH, 0, INT64_MAX, 0, &epoch);
+    if (code != COMMAND_DONE || epoch == 0) return code;
+    (void)snprintf(target->path + at, sizeof target->path - at, "%cfirst_epoch=%" PRIu64,
+                   target->subject.bytes > 0 ? '&' : '?', epoch);
+    return COMMAND_DONE;
+}
+
 static void certificate_report(const struct invocation *invocation, const struct certificate_target *target,
                                const char *directory, const struct reply *reply) {
     const char *output = option_text(invocation, OPTION_OUTPUT, "");
     bool has_topic = option_given(invocation, OPTION_TOPIC);
     bool is_absent = target->subject.bytes > 0 && strstr(reply->text, "\nabsent ") != NULL;
     if (!invocation->json) {
-        (void)printf("%s: %zu bytes%s; check it with: credimus verify %s --genesis %s%s" GENESIS_FILE "%s%s\n",
+        (void)printf("%s: %zu bytes%s; check it with: credimus verify %s --genesis %s%s" GENESIS_FILE "%s%s%s\n",
                      output, reply->bytes, is_absent ? ", proof that there is no verdict" : "", output, directory,
-                     directory[0] != '\0' ? "/" : "", has_topic ? " --topic " : "", has_topic ? target->name : "");
+                     directory[0] != '\0' ? "/" : "", has_topic ? " --topic " : "", has_topic ? target->name : "",
+                     strstr(reply->text, "\nfirst-epoch ") != NULL ? " --roster FILE" : "");
         return;
     }
     json_t *json = json_pack("{s:s, s:I}", target->kind, target->name, "bytes", (json_int_t)reply->bytes);
@@ -85,6 +98,7 @@ static int certificate_run(const struct invocation *invocation) {
     const char *output = option_text(invocation, OPTION_OUTPUT, NULL);
     if (output == NULL) return command_misuse(invocation, "missing option: -o FILE");
     int code = certificate_aim(invocation, &target);
+    if (code == COMMAND_DONE) code = certificate_shorten(invocation, &target);
     if (code == COMMAND_DONE) code = client_open(invocation, invocation->arguments[0], false, &client);
     if (code != COMMAND_DONE) return code;
     code = client_get(client, target.path, &reply);

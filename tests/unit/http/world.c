@@ -166,7 +166,9 @@ static enum status open_commitment(void *context, const struct record_belief *be
     }
     return STATUS_WRONG_OPENING;
 }
-static enum status get_family_certificate(void *context, uint32_t family, struct slice *ret_file) {
+static enum status get_family_certificate(void *context, uint32_t family, uint64_t first_epoch,
+                                          struct slice *ret_file) {
+    (void)first_epoch;
     struct http_world *world = context;
     (void)snprintf(world->certificate, sizeof world->certificate, "certificate of family %u\n", (unsigned)family);
     *ret_file = slice_of_text(world->certificate);
@@ -197,7 +199,7 @@ static bool world_has_room(void *context) { return get_disk(context) == HTTP_DIS
 static enum status get_snapshot(void *context, struct slice *ret_file) {
     struct http_world *world = context;
     struct replica *replica = get_replica(world);
-    const struct certificate_log log = {world->members[0].ledger, read_log_leaf, memory_ledger_read_node};
+    const struct certificate_log log = {world->members[0].ledger, read_log_leaf, memory_ledger_read_node, 0};
     struct writer pieces = writer_of(world->pieces, CERTIFICATE_BYTES_MAX);
     struct writer file = writer_of(world->file, CERTIFICATE_BYTES_MAX);
     if (world->kept.height == 0 || atomic_load(&world->is_forgotten)) return STATUS_NOT_FOUND;

@@ -316,6 +316,26 @@ static void keys_beyond_those_that_are_remembered_then_refused(void **state) {
     assert_true(membership.is_decided);
 }
 
+static void newest_rules_forget_the_oldest_retired_key(void **state) {
+    (void)state;
+    static struct membership membership;
+    struct genesis genesis;
+    genesis_of(&genesis);
+    genesis.rules = RULES_ENDLESS_KEYS;
+    membership_init(&membership, &genesis);
+    struct membership_test_said said = {.change = CHANGE_KEY, .key = FIRST};
+    for (; said.key < KEYS_USED_MAX + 2; said.key++, said.epoch++) {
+        for (uint32_t m = 0; !membership.is_decided; m++)
+            assert_int_equal(membership_test_propose(&membership, m, &said, said.epoch + 1), STATUS_OK);
+        membership_begin(&membership);
+    }
+    /* Place 0 began with key 0 and then had key FIRST. The other places still hold theirs. */
+    for (said.key = 0; said.key < FIRST + 3; said.key++) {
+        bool is_forgotten = said.key == 0 || said.key == FIRST;
+        assert_int_equal(membership_test_check(&membership, 0, &said) == STATUS_OK, is_forgotten);
+    }
+}
+
 static void proof_against_who_was_at_the_place_before_then_it_convicts_nobody(void **state) {
     (void)state;
     static struct membership membership;
@@ -363,6 +383,7 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(random_changes_then_as_the_naive_model),
         cmocka_unit_test(keys_beyond_those_that_are_remembered_then_refused),
+        cmocka_unit_test(newest_rules_forget_the_oldest_retired_key),
         cmocka_unit_test(proof_against_who_was_at_the_place_before_then_it_convicts_nobody),
     };
     return cmocka_run_group_tests_name("membership", tests, NULL, NULL);

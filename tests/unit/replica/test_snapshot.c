@@ -294,7 +294,7 @@ static struct test_cluster *cluster_with_snapshot(struct question_id *ret_questi
 static void joiner_certify(struct test_cluster *cluster) {
     static uint8_t pieces[CERTIFICATE_BYTES_MAX], file[CERTIFICATE_BYTES_MAX], scratch[CERTIFICATE_BYTES_MAX];
     struct cluster_node *node = &cluster->nodes[0];
-    const struct certificate_log log = {node->ledger, memory_ledger_read_leaf, memory_ledger_read_node};
+    const struct certificate_log log = {node->ledger, memory_ledger_read_leaf, memory_ledger_read_node, 0};
     struct writer to = writer_of(file, sizeof file), room = writer_of(pieces, sizeof pieces);
     const struct verify_policy policy = {.is_snapshot = true};
     struct verify_result result;
