@@ -55,8 +55,8 @@ static enum status fuzz_snapshot_read_leaf(void *context, uint64_t index, struct
 }
 
 static void fuzz_snapshot_execute(struct machine *machine, uint32_t member, uint64_t later_us) {
-    const struct machine_ports ports = {NULL, fuzz_snapshot_read_batch, leaf, fuzz_snapshot_read_leaf, NULL, NULL,
-                                        NULL};
+    const struct machine_ports ports = {
+        NULL, fuzz_snapshot_read_batch, leaf, fuzz_snapshot_read_leaf, NULL, NULL, NULL, NULL};
     static struct block block;
     struct machine_lane lane;
     struct checkpoint checkpoint;
@@ -74,9 +74,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     struct slice input = slice_of(data, bytes);
     struct machine *machine = fresh_machine();
     if (machine_load(machine, input) != STATUS_OK) return 0;
-    struct writer writer = writer_for(input.bytes);
-    machine_save(machine, fuzz_snapshot_append, &writer);
-    require_same(&writer, input);
+    if (!machine_has_row_pages(machine)) {
+        struct writer writer = writer_for(input.bytes);
+        machine_save(machine, fuzz_snapshot_append, &writer);
+        require_same(&writer, input);
+    }
     /* Windows end, then deadlines, then what is kept for canaries. */
     for (uint32_t b = 0; b < BLOCKS; b++) fuzz_snapshot_execute(machine, b % genesis.members, UINT64_C(1) << (2 * b));
     return 0;

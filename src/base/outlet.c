@@ -17,6 +17,14 @@ void outlet_close(struct outlet *outlet) {
     if (outlet->filled > 0) hand_on(outlet);
 }
 
+void outlet_fill(struct outlet *outlet) {
+    if (outlet->filled == 0) return;
+    memset(outlet->data + outlet->filled, 0, outlet->capacity - outlet->filled);
+    outlet->bytes += outlet->capacity - outlet->filled;
+    outlet->filled = outlet->capacity;
+    hand_on(outlet);
+}
+
 void outlet_put(struct outlet *outlet, const void *data, size_t bytes) {
     const uint8_t *from = data;
     outlet->bytes += bytes;

@@ -34,6 +34,9 @@ void outlet_open(struct outlet *outlet, void *buffer, size_t capacity, outlet_pi
 /* Flushes the rest. */
 void outlet_close(struct outlet *outlet);
 
+/* Completes the current chunk with zeros, if it has begun. */
+void outlet_fill(struct outlet *outlet);
+
 void outlet_put(struct outlet *outlet, const void *data, size_t bytes);
 void outlet_put_u8(struct outlet *outlet, uint8_t value);
 void outlet_put_u16(struct outlet *outlet, uint16_t value);

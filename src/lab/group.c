@@ -266,8 +266,8 @@ void group_block(struct group *group) {
     size_t count = emitted_count(group);
     uint64_t height = machine_height(group->machine) + 1;
     struct hash block_hash;
-    struct machine_ports ports = {group, group_read_batch, group_on_leaf, group_read_leaf, group_on_refused, NULL,
-                                  NULL};
+    struct machine_ports ports = {
+        group, group_read_batch, group_on_leaf, group_read_leaf, group_on_refused, NULL, NULL, NULL};
     memset(&block, 0, sizeof block);
     block.view = height;
     block.height = height;

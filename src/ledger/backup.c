@@ -187,11 +187,11 @@ static enum status fold_copy(const struct backup_job *copying, struct ledger_cop
     int code = sqlite3_open_v2(copying->name, &database, SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX, NULL);
     enum status status = database_status(database, code);
     uint64_t application = 0;
-    bool has_waiting;
+    uint32_t version;
     if (status == STATUS_OK) status = database_execute(database, TEXT);
     if (status == STATUS_OK) status = database_number(database, "PRAGMA application_id", &application);
     if (status == STATUS_OK && application != SCHEMA_APPLICATION_ID) status = STATUS_BAD_FORMAT;
-    if (status == STATUS_OK) status = database_version(database, &has_waiting);
+    if (status == STATUS_OK) status = database_version(database, &version);
     if (status == STATUS_OK)
         status = database_number(database, "SELECT coalesce(max(height), 0) FROM height", &copied->height);
     status = detail_explain(copying->detail, status, "reading the copy",
@@ -224,12 +224,12 @@ static enum status same_schema(sqlite3 *database, bool *ret_same) {
     char *texts = calloc(2, SCHEMA_TEXT_BYTES);
     sqlite3 *fresh = NULL;
     if (texts == NULL) return STATUS_IO;
-    bool has_waiting = false;
+    uint32_t version = 0;
     enum status status = database_status(fresh, sqlite3_open(":memory:", &fresh));
     for (size_t i = 0; status == STATUS_OK && i < SCHEMA_TABLES_COUNT; i++)
         status = database_execute(fresh, SCHEMA_TABLES[i]);
-    if (status == STATUS_OK) status = database_version(database, &has_waiting);
-    if (status == STATUS_OK && has_waiting) status = database_execute(fresh, SCHEMA_WAITING);
+    if (status == STATUS_OK) status = database_version(database, &version);
+    if (status == STATUS_OK) status = database_migrate(fresh, SCHEMA_VERSION, version);
     if (status == STATUS_OK) status = schema_text(fresh, texts);
     if (status == STATUS_OK) status = schema_text(database, texts + SCHEMA_TEXT_BYTES);
     if (status == STATUS_OK) *ret_same = strcmp(texts, texts + SCHEMA_TEXT_BYTES) == 0;
@@ -287,13 +287,13 @@ static enum status backup_absorb_into(struct backup_job *copying, sqlite3 *datab
     char source[PATH_MAX];
     uint64_t version = 0;
     TRY(database_number(database, "PRAGMA user_version", &version));
-    if (version != SCHEMA_VERSION_SEGMENTS) return STATUS_OK;
+    if (version < SCHEMA_VERSION_SEGMENTS) return STATUS_OK;
     if (realpath(copying->copy->source, source) == NULL)
         return backup_explain_errno(copying, "reading the ledger", errno);
     TRY(segment_attach(database, source));
     TRY(database_execute(database, "PRAGMA cell_size_check = ON; PRAGMA journal_mode = OFF; BEGIN"));
     TRY(backup_absorb_bodies(copying, database));
-    TRY(database_set_version(database, SCHEMA_VERSION_WAITING));
+    if (version == SCHEMA_VERSION_SEGMENTS) TRY(database_set_version(database, SCHEMA_VERSION_WAITING));
     return database_execute(database, "COMMIT");
 }
 

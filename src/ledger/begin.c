@@ -28,11 +28,23 @@ static void put_seed(struct ledger *ledger, const struct ledger_beginning *begin
     ledger_seed(ledger, &seed);
 }
 
+static void begin_put_page(struct ledger *ledger, uint64_t height, struct slice page) {
+    struct hash leaf;
+    merkle_leaf(page, &leaf);
+    (void)ledger_persist_page(ledger, height, &leaf, page);
+    ledger_persist_shared(ledger, &leaf);
+}
+
+/* Later snapshots will refer to the pages, which come last. */
 static enum status put_chunks(struct ledger *ledger, const struct ledger_beginning *beginning) {
     const struct slice bytes = beginning->bytes;
+    uint64_t first_page = snapshot_chunks(bytes.bytes) - machine_snapshot_pages(beginning->machine);
     for (uint64_t i = 0; i < snapshot_chunks(bytes.bytes); i++) {
         struct slice chunk = slice_of(bytes.data + i * SNAPSHOT_CHUNK_BYTES, snapshot_chunk_bytes(bytes.bytes, i));
-        ledger_persist_snapshot_chunk(ledger, chunk);
+        if (i < first_page)
+            ledger_persist_snapshot_chunk(ledger, chunk);
+        else
+            begin_put_page(ledger, beginning->record.height, chunk);
         if (beginning->step != NULL && !beginning->step(beginning->context, chunk.bytes)) return STATUS_UNAVAILABLE;
     }
     return STATUS_OK;

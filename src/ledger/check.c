@@ -271,7 +271,7 @@ static enum status check_other_tables(struct checking *checking) {
     };
     for (size_t i = 0; i < sizeof TABLES / sizeof TABLES[0]; i++)
         TRY(checking_walk(checking, TABLES[i].table, TABLES[i].text, TABLES[i].row));
-    if (!checking->has_waiting) return STATUS_OK;
+    if (checking->version < SCHEMA_VERSION_WAITING) return STATUS_OK;
     return checking_walk(checking, "waiting", "SELECT id, hash, item, sha256, content FROM waiting", check_waiting);
 }
 
@@ -344,7 +344,7 @@ static enum status open_to_read(struct checking *checking, const char *path) {
     uint64_t application = 0;
     TRY(database_number(checking->database, "PRAGMA application_id", &application));
     if (application != SCHEMA_APPLICATION_ID) return STATUS_BAD_FORMAT;
-    return database_version(checking->database, &checking->has_waiting);
+    return database_version(checking->database, &checking->version);
 }
 
 static enum status check_everything(struct checking *checking) {

@@ -19,7 +19,7 @@ struct log {
     uint64_t nodes;
     uint64_t first;      /* the first height that is kept */
     bool leaves_ended;   /* stepping a finished statement would restart it */
-    bool began_late;     /* from a snapshot, so earlier leaves are absent */
+    bool began_late;     /* from a snapshot or pruned, so the first leaves are absent */
     bool root_is_broken; /* reported once: all later roots differ as well */
 };
 
@@ -39,6 +39,26 @@ static void check_node(struct log *log, uint32_t level, uint64_t index, const st
     (void)checking_require(log->checking, "node", index << level, same, "not the hash of its two children");
 }
 
+/* Where leaves were dropped or never there, the largest subtrees that fill the gap stand for them. */
+static void check_log_bridge_gap(struct log *log, uint64_t end) {
+    struct merkle_frontier *frontier = &log->frontier;
+    while (frontier->count < end) {
+        uint64_t at = frontier->count;
+        uint32_t level = 63 - (uint32_t)__builtin_clzll(end - at);
+        struct hash hash = {{0}};
+        while (at % (UINT64_C(1) << level) != 0) level--;
+        (void)checking_require(log->checking, "node", at,
+                               check_log_read_node(log, level, at >> level, &hash) == STATUS_OK,
+                               "a node is missing that stands for leaves which are not kept");
+        frontier->count += UINT64_C(1) << level;
+        for (; (at >> level & 1) != 0; level++) {
+            merkle_node(&frontier->peaks[level], &hash, &hash);
+            check_node(log, level + 1, at >> (level + 1), &hash);
+        }
+        frontier->peaks[level] = hash;
+    }
+}
+
 /* Checks the statement's current row. */
 static void check_leaf(struct log *log) {
     uint64_t index = column_number(log->leaves, 0);
@@ -49,7 +69,8 @@ static void check_leaf(struct log *log) {
     bool same = column_hash(log->leaves, 1, &kept) == STATUS_OK && hash_equal(&found, &kept);
     (void)checking_require(log->checking, "leaf", index, same, "the bytes do not match the hash");
     /* In a log that began with a snapshot, a gap follows the genesis. */
-    if (index == 0 && log->frontier.count > 0) return;
+    if (index == 0 && log->began_late) return;
+    if (log->first > 1 && log->height == log->first && index <= INT64_MAX) check_log_bridge_gap(log, index);
     (void)checking_require(log->checking, "leaf", index, index == log->frontier.count, "the leaves have a gap");
     uint64_t position = log->frontier.count;
     uint32_t levels = merkle_append_nodes(&log->frontier, &found, nodes);
@@ -176,21 +197,7 @@ static enum status check_log_prepare(struct log *log) {
     return STATUS_OK;
 }
 
-/* Loads the peaks, which are all that is stored of the log before the base snapshot. */
-static enum status take_peaks(struct log *log, uint64_t leaves) {
-    log->frontier.count = leaves;
-    for (uint32_t level = 0; level < MERKLE_LEVELS_MAX; level++) {
-        if ((leaves >> level & 1) == 0) continue;
-        enum status status = check_log_read_node(log, level, (leaves >> level) - 1, &log->frontier.peaks[level]);
-        if (status == STATUS_NOT_FOUND)
-            checking_found(log->checking, "node", leaves, "a node is missing that the log began with");
-        else
-            TRY(status);
-    }
-    return STATUS_OK;
-}
-
-/* A ledger that does not go back to the first block was pruned, and has all leaves, or began with a snapshot. */
+/* A ledger that does not go back to the first block was pruned, or began with a snapshot. */
 static enum status check_log_find_beginning(struct log *log) {
     sqlite3 *database = log->checking->database;
     uint64_t leaves = 0, snapshots = 0;
@@ -203,7 +210,7 @@ static enum status check_log_find_beginning(struct log *log) {
                            "the heights before are missing, and there is no snapshot to begin with");
     TRY(database_number(database, "SELECT coalesce(min(idx), 1) FROM leaf WHERE idx > 0", &leaves));
     log->began_late = leaves > 1;
-    return log->began_late ? take_peaks(log, leaves) : STATUS_OK;
+    return STATUS_OK;
 }
 
 enum status checking_log(struct checking *checking) {

@@ -11,7 +11,7 @@ struct checking {
     sqlite3 *database;
     struct hash chain;
     uint64_t member;
-    bool has_waiting; /* the table */
+    uint32_t version; /* of the schema */
     /* Indexed by epoch. Empty if leaf 0 is missing, in which case no signature can be verified. */
     struct roster *rosters;
     size_t rosters_count;

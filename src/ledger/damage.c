@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "ledger/database.h"
+#include "ledger/page.h"
 #include "ledger/tree.h"
 #include "ledger/write.h"
 #include "wire/frame.h"
@@ -42,8 +43,11 @@ void ledger_health(const struct ledger *ledger, struct ledger_health *ret_health
                                          .scrub_ended_us = ledger->scrub.ended_us};
 }
 
+/* Peers keep only their newest snapshots, so a page is looked for anew each time. */
 enum status damage_read(void *context, uint32_t k, struct damage *ret_damage) {
-    const struct damages *damages = &((struct ledger *)context)->damages;
+    struct damages *damages = &((struct ledger *)context)->damages;
+    while (k < damages->count && damages->rows[k].kind == DAMAGE_PAGE && !page_locate(context, &damages->rows[k]))
+        damages->rows[k] = damages->rows[--damages->count];
     if (k >= damages->count) return STATUS_NOT_FOUND;
     *ret_damage = damages->rows[k];
     return STATUS_OK;
@@ -54,14 +58,20 @@ static void note_mended(struct ledger *ledger, const struct damage *damage) {
     ledger->damages.last = *damage;
 }
 
-void damage_mend(void *context, const struct damage *damage, const struct slice pieces[3]) {
-    struct ledger *ledger = context;
+void damage_settle(struct ledger *ledger, const struct damage *damage) {
     struct damages *damages = &ledger->damages;
     uint32_t place = damage_place_of(damages, damage->kind, &damage->hash);
-    ledger_persist(
-        ledger, &(struct write){.kind = WRITE_MEND, .damage = *damage, .pieces = {pieces[0], pieces[1], pieces[2]}});
     note_mended(ledger, damage);
     if (place < damages->count) damages->rows[place] = damages->rows[--damages->count];
+}
+
+void damage_mend(void *context, const struct damage *damage, const struct slice pieces[3]) {
+    const struct write row = {.kind = WRITE_MEND, .damage = *damage, .pieces = {pieces[0], pieces[1], pieces[2]}};
+    const struct write page = {.kind = WRITE_PAGE,
+                               .page = {.height = damage->number, .leaf = damage->hash},
+                               .pieces = {slice_of(damage->hash.bytes, HASH_BYTES), pieces[0]}};
+    ledger_persist(context, damage->kind == DAMAGE_PAGE ? &page : &row);
+    damage_settle(context, damage);
 }
 
 void damage_mend_hash(struct ledger *ledger, uint64_t id, const struct damage *damage) {

@@ -38,5 +38,7 @@ void damage_drop(struct ledger *ledger, uint64_t id, const struct damage *damage
 void damage_mend(void *context, const struct damage *damage, const struct slice pieces[3]);
 void damage_recall_leaf(void *context, uint64_t index, struct slice bytes, const struct hash *leaf_hash);
 enum status damage_read(void *context, uint32_t k, struct damage *ret_damage) MUST_USE;
+/* Counts a repair that the caller writes. */
+void damage_settle(struct ledger *ledger, const struct damage *damage);
 
 #endif

@@ -92,18 +92,31 @@ enum status database_number(sqlite3 *database, const char *text, uint64_t *ret_n
     return status;
 }
 
-enum status database_version(sqlite3 *database, bool *ret_has_waiting) {
+enum status database_version(sqlite3 *database, uint32_t *ret_version) {
     uint64_t version = 0;
     TRY(database_number(database, "PRAGMA user_version", &version));
-    if (version < SCHEMA_VERSION || version > SCHEMA_VERSION_SEGMENTS) return STATUS_VERSION;
-    *ret_has_waiting = version >= SCHEMA_VERSION_WAITING;
+    if (version < SCHEMA_VERSION || version > SCHEMA_VERSION_NEWEST) return STATUS_VERSION;
+    *ret_version = (uint32_t)version;
     return STATUS_OK;
 }
 
-enum status database_set_version(sqlite3 *database, int version) {
+enum status database_set_version(sqlite3 *database, uint32_t version) {
     char text[64];
-    (void)snprintf(text, sizeof text, "PRAGMA user_version = %d", version);
+    (void)snprintf(text, sizeof text, "PRAGMA user_version = %u", version);
     return database_execute(database, text);
+}
+
+enum status database_migrate(sqlite3 *database, uint32_t from, uint32_t to) {
+    for (uint32_t version = from + 1; version <= to; version++)
+        TRY(database_execute(database, SCHEMA_MIGRATIONS[version].text));
+    return database_set_version(database, to);
+}
+
+enum status ledger_migrate(struct ledger *ledger, uint32_t version) {
+    if (ledger->now.version >= version) return STATUS_OK;
+    TRY(database_migrate(ledger->database, ledger->now.version, version));
+    ledger->now.version = version;
+    return ledger_prepare(ledger);
 }
 
 uint64_t column_number(sqlite3_stmt *statement, int column) {
@@ -161,8 +174,10 @@ void ledger_release(struct ledger *ledger) {
     ledger->held = NULL;
 }
 
-enum status ledger_prepare(struct ledger *ledger, enum statement first, enum statement end) {
-    for (enum statement i = first; i < end; i++) {
+/* Some are prepared already, also if the transaction that migrated was rolled back. */
+enum status ledger_prepare(struct ledger *ledger) {
+    for (enum statement i = 0; i < SCHEMA_MIGRATIONS[ledger->now.version].statements_end; i++) {
+        if (ledger->statements[i] != NULL) continue;
         int code = sqlite3_prepare_v3(ledger->database, STATEMENT_TEXTS[i], -1, SQLITE_PREPARE_PERSISTENT,
                                       &ledger->statements[i], NULL);
         TRY(database_status(ledger->database, code));

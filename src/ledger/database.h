@@ -14,6 +14,7 @@
 #include "ledger/schema.h"
 #include "ledger/scrub.h"
 #include "ledger/segment.h"
+#include "ledger/tidy.h"
 #include "wire/checkpoint.h"
 
 enum { LEDGER_ERROR_BYTES = 256 };
@@ -22,12 +23,11 @@ enum { LEDGER_ERROR_BYTES = 256 };
 struct ledger_position {
     uint64_t height;      /* executed */
     uint64_t epoch, view; /* of that block; 0 if unknown */
-    uint64_t base;        /* first stored height; 0 if none */
+    uint64_t base;        /* first height that is kept; 0 if none */
     struct merkle_frontier frontier;
     struct ledger_reach reach; /* except its height */
     uint32_t rows_until_prune; /* of ledger/round.h; a run's first commit prunes */
-    bool has_waiting;          /* the table */
-    bool has_segments;         /* this run has set the schema version for them */
+    uint32_t version;          /* of the schema */
 };
 
 /* Encoded contents, put together from their rows. */
@@ -57,6 +57,7 @@ struct ledger {
     uint32_t next_chunk; /* of it */
     struct damages damages;
     struct scrub scrub;
+    struct tidy tidy;
     struct pending pending;
     struct cache cache;
     struct segment segment;
@@ -87,9 +88,11 @@ enum status database_execute(sqlite3 *database, const char *text) MUST_USE;
 /* The first column of the first row as a number. */
 enum status database_number(sqlite3 *database, const char *text, uint64_t *ret_number) MUST_USE;
 
-/* Checks the schema version (ledger/schema.c) and reports whether the `waiting` table exists. STATUS_VERSION. */
-enum status database_version(sqlite3 *database, bool *ret_has_waiting) MUST_USE;
-enum status database_set_version(sqlite3 *database, int version) MUST_USE;
+/* The schema's version (ledger/schema.h). STATUS_VERSION if it is unknown. */
+enum status database_version(sqlite3 *database, uint32_t *ret_version) MUST_USE;
+enum status database_set_version(sqlite3 *database, uint32_t version) MUST_USE;
+/* Runs the migrations after `from`, up to `to`. */
+enum status database_migrate(sqlite3 *database, uint32_t from, uint32_t to) MUST_USE;
 
 uint64_t column_number(sqlite3_stmt *statement, int column);
 /* Valid until the statement moves on. */
@@ -105,8 +108,10 @@ enum { SIGNATURE_ENTRY_BYTES = 4 + SIGNATURE_BYTES };
 
 /* Invalidates the columns returned by the last read. */
 void ledger_release(struct ledger *ledger);
-/* Prepares the kept statements from `first` on. */
-enum status ledger_prepare(struct ledger *ledger, enum statement first, enum statement end) MUST_USE;
+/* Prepares the kept statements that the schema's version allows. */
+enum status ledger_prepare(struct ledger *ledger) MUST_USE;
+/* Brings the schema to at least that version, in the open transaction. */
+enum status ledger_migrate(struct ledger *ledger, uint32_t version) MUST_USE;
 /* As database_row, for a cached statement. Its columns stay valid until ledger_release; with no row it is reset. */
 enum status ledger_row(struct ledger *ledger, enum statement statement) MUST_USE;
 /* Encodes the contents of the batch with this id as an array in `buffer`. STATUS_CORRUPT if they exceed the limits. */

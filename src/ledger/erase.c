@@ -174,8 +174,9 @@ static enum status erase_rewrite(struct erase_search *search) {
 enum status ledger_erase(struct ledger *ledger, const struct ledger_erasure *erasure,
                          struct ledger_erased *ret_erased) {
     CHECK(!ledger->writing);
-    struct erase_search search = {
-        .ledger = ledger, .erasure = erasure, .places = ledger->now.has_waiting ? PLACES : WAITING};
+    struct erase_search search = {.ledger = ledger,
+                                  .erasure = erasure,
+                                  .places = ledger->now.version >= SCHEMA_VERSION_WAITING ? PLACES : WAITING};
     ledger_release(ledger);
     if (!fold_keep_copies_away(ledger)) return STATUS_LOCKED;
     fold_neglect(ledger); /* a fold would release the lock */

@@ -45,9 +45,9 @@ static struct journal_entry entry_share(const struct journal_entry *entry) {
 }
 
 static void state_give(struct state *state) {
-    struct journal_list *lists[] = {&state->leaves,       &state->heights,   &state->votes,
-                                    &state->certificates, &state->blocks,    &state->proofs,
-                                    &state->epochs,       &state->snapshots, &state->waiting};
+    struct journal_list *lists[] = {&state->leaves,  &state->heights, &state->votes,  &state->certificates,
+                                    &state->blocks,  &state->proofs,  &state->epochs, &state->snapshots,
+                                    &state->waiting, &state->pages};
     for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++) free(lists[i]->entries);
     for (size_t i = 0; i < MEMBERS_MAX; i++) free(state->lanes[i].entries);
     for (size_t i = 0; i < MERKLE_LEVELS_MAX; i++) free(state->nodes[i]);
@@ -158,6 +158,7 @@ static void journal_apply(struct memory_ledger *ledger, size_t position) {
     case ENTRY_PROOF: list_add(&state->proofs, position); break;
     case ENTRY_EPOCH: list_add(&state->epochs, position); break;
     case ENTRY_SNAPSHOT: list_add(&state->snapshots, position); break;
+    case ENTRY_PAGE: list_add(&state->pages, position); break;
     case ENTRY_CHUNK: break;
     }
 }
@@ -181,13 +182,20 @@ const struct journal_entry *journal_snapshot(const struct memory_ledger *ledger,
     return NULL;
 }
 
+struct journal_entry *journal_next_chunk(const struct memory_ledger *ledger, const struct journal_entry *entry) {
+    size_t at = (size_t)(entry - ledger->journal) + 1;
+    while (at < ledger->count && ledger->journal[at].kind == ENTRY_PAGE) at++;
+    return at < ledger->count && ledger->journal[at].kind == ENTRY_CHUNK ? &ledger->journal[at] : NULL;
+}
+
 /* --- Opening, closing, commits and crashes --- */
 
 static void forget_snapshot(struct memory_ledger *ledger, size_t position) {
-    ledger->journal[position].is_forgotten = true;
-    for (size_t i = position + 1; i < ledger->count && ledger->journal[i].kind == ENTRY_CHUNK; i++) {
-        entry_give(&ledger->journal[i]);
-        memset(ledger->journal[i].blobs, 0, sizeof ledger->journal[i].blobs);
+    struct journal_entry *entry = &ledger->journal[position];
+    entry->is_forgotten = true;
+    while ((entry = journal_next_chunk(ledger, entry)) != NULL) {
+        entry_give(entry);
+        memset(entry->blobs, 0, sizeof entry->blobs);
     }
 }
 

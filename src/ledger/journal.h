@@ -24,8 +24,9 @@ enum entry_kind {
     ENTRY_CERTIFIED,
     ENTRY_PROOF,
     ENTRY_EPOCH,
-    ENTRY_SNAPSHOT, /* its chunks follow it */
+    ENTRY_SNAPSHOT, /* its chunks follow it, among its new pages */
     ENTRY_CHUNK,
+    ENTRY_PAGE,
 };
 
 enum { ENTRY_BLOBS = 3 };
@@ -73,6 +74,7 @@ struct state {
     struct journal_list proofs;
     struct journal_list epochs;
     struct journal_list snapshots;
+    struct journal_list pages;
     struct hash *nodes[MERKLE_LEVELS_MAX];
     size_t nodes_capacity[MERKLE_LEVELS_MAX];
     struct merkle_frontier frontier;
@@ -100,6 +102,8 @@ struct blob *journal_blob(struct slice bytes);
 void journal_append(struct memory_ledger *ledger, struct journal_entry entry);
 /* The entry of the newest stored snapshot at or below height `most`, or NULL. */
 const struct journal_entry *journal_snapshot(const struct memory_ledger *ledger, uint64_t most);
+/* The chunk after a snapshot or one of its chunks, or NULL. */
+struct journal_entry *journal_next_chunk(const struct memory_ledger *ledger, const struct journal_entry *entry);
 /* NULL when it is not held. */
 struct batch_slot *journal_batch(struct memory_ledger *ledger, const struct hash *hash);
 /* The entry of an executed height, or NULL. */

@@ -108,11 +108,12 @@ static enum status ledger_recognize_file(struct ledger *ledger, const struct det
     if (status == STATUS_OK) status = database_number(database, "PRAGMA application_id", &application);
     if (status != STATUS_OK) return detail_explain(detail, status, "reading the ledger", sqlite3_errmsg(database));
     ledger->is_new = objects == 0;
+    ledger->now.version = SCHEMA_VERSION;
     if (ledger->is_new)
         return detail_explain(detail, fill_tables(ledger), "creating the tables", sqlite3_errmsg(database));
     if (application != SCHEMA_APPLICATION_ID)
         return detail_explain(detail, STATUS_BAD_FORMAT, "reading the ledger", "another kind of database");
-    status = database_version(database, &ledger->now.has_waiting);
+    status = database_version(database, &ledger->now.version);
     return detail_explain(detail, status, "reading the ledger",
                           status == STATUS_VERSION ? "" : sqlite3_errmsg(database));
 }
@@ -146,8 +147,9 @@ static enum status check_structure(struct ledger *ledger, const struct detail *d
         return quick_check(ledger->database, "PRAGMA quick_check(1)", detail);
     for (size_t i = 0; i < sizeof SMALL_TABLES / sizeof SMALL_TABLES[0]; i++)
         TRY(quick_check(ledger->database, SMALL_TABLES[i], detail));
-    return ledger->now.has_waiting ? quick_check(ledger->database, "PRAGMA quick_check('waiting')", detail)
-                                   : STATUS_OK;
+    return ledger->now.version >= SCHEMA_VERSION_WAITING
+               ? quick_check(ledger->database, "PRAGMA quick_check('waiting')", detail)
+               : STATUS_OK;
 }
 
 static enum status check_meta(struct ledger *ledger, const struct detail *detail) {
@@ -172,7 +174,7 @@ static enum status check_meta(struct ledger *ledger, const struct detail *detail
 }
 
 static enum status ledger_prepare_all(struct ledger *ledger, const struct detail *detail) {
-    enum status status = ledger_prepare(ledger, 0, ledger->now.has_waiting ? STATEMENT_COUNT : STATEMENT_ADD_WAITING);
+    enum status status = ledger_prepare(ledger);
     return detail_explain(detail, status, "reading the tables", sqlite3_errmsg(ledger->database));
 }
 
@@ -218,7 +220,11 @@ static enum status load_position(struct ledger *ledger, const struct detail *det
     enum status status =
         database_number(database, "SELECT coalesce(max(height), 0) FROM height", &ledger->now.height);
     if (status == STATUS_OK)
-        status = database_number(database, "SELECT coalesce(min(height), 0) FROM height", &ledger->now.base);
+        status = database_number(
+            database,
+            "SELECT coalesce(min(height), 0) FROM height WHERE height >= "
+            "coalesce((SELECT value FROM meta WHERE key = 'base' AND value IN (SELECT height FROM snapshot)), 0)",
+            &ledger->now.base);
     if (status == STATUS_OK)
         status = database_number(database, "SELECT coalesce(max(idx) + 1, 0) FROM leaf", &leaves);
     if (status == STATUS_OK) status = load_frontier(ledger, leaves);
@@ -237,6 +243,7 @@ enum status ledger_open(const char *path, const struct hash *chain, uint32_t mem
     if (ledger == NULL) return detail_explain(&detail, STATUS_IO, "opening the ledger", "out of memory");
     ledger->chain = *chain;
     ledger->member = member;
+    ledger->tidy.is_due = ledger->tidy.has_bodies_gone = true; /* the last run may have been cut short */
     ledger->file = ledger->segment.file = -1;
     enum status status = create_file(path, &detail);
     if (status == STATUS_OK) status = open_lock(ledger, path, &detail);

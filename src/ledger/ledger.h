@@ -103,6 +103,8 @@ enum status ledger_read_height(void *context, uint64_t height, struct slice *ret
 
 /* The log. ledger_read_node is a merkle_read of crypto/merkle.h, for inclusion and consistency proofs. */
 uint64_t ledger_leaves(const struct ledger *ledger);
+/* The first stored leaf from `least` on: a snapshot and retention leave gaps. STATUS_NOT_FOUND. */
+enum status ledger_next_leaf(struct ledger *ledger, uint64_t least, uint64_t *ret_index) MUST_USE;
 enum status ledger_read_leaf(void *context, uint64_t index, struct slice *ret_bytes) MUST_USE;
 enum status ledger_read_node(void *context, uint32_t level, uint64_t index, struct hash *ret_hash) MUST_USE;
 

@@ -256,10 +256,30 @@ static void memory_persist_chunk(void *context, struct slice chunk) {
     journal_append(ledger, (struct journal_entry){.kind = ENTRY_CHUNK, .blobs = {journal_blob(chunk)}});
 }
 
-static bool memory_persist_page(void *context, const struct hash *leaf, struct slice bytes) {
-    (void)leaf;
-    if (bytes.bytes > 0) memory_persist_chunk(context, bytes);
-    return bytes.bytes > 0;
+static struct blob *memory_find_page(const struct memory_ledger *ledger, const struct hash *leaf) {
+    for (size_t i = ledger->state.pages.count; i-- > 0;) {
+        const struct journal_entry *entry = &ledger->journal[ledger->state.pages.entries[i]];
+        if (hash_equal(&entry->hash, leaf)) return entry->blobs[0];
+    }
+    return NULL;
+}
+
+static bool memory_persist_page(void *context, uint64_t height, const struct hash *leaf, struct slice bytes) {
+    struct memory_ledger *ledger = context;
+    (void)height;
+    if (ledger->failure != STATUS_OK || memory_find_page(ledger, leaf) != NULL) return true;
+    if (bytes.bytes == 0) return false;
+    journal_append(ledger, (struct journal_entry){.kind = ENTRY_PAGE, .hash = *leaf, .blobs = {journal_blob(bytes)}});
+    return true;
+}
+
+static void memory_persist_shared(void *context, const struct hash *leaf) {
+    struct memory_ledger *ledger = context;
+    if (ledger->failure != STATUS_OK) return;
+    struct blob *page = memory_find_page(ledger, leaf);
+    CHECK(page != NULL);
+    page->owners++;
+    journal_append(ledger, (struct journal_entry){.kind = ENTRY_CHUNK, .hash = *leaf, .blobs = {page}});
 }
 
 /* --- Reads --- */
@@ -339,8 +359,9 @@ enum status memory_ledger_read_chunk(void *context, uint64_t height, uint64_t in
     struct memory_ledger *ledger = context;
     const struct journal_entry *entry = journal_snapshot(ledger, height);
     if (entry == NULL || entry->number != height || index >= snapshot_chunks(entry->member)) return STATUS_NOT_FOUND;
-    const struct journal_entry *chunk = entry + 1 + index;
-    if (chunk >= ledger->journal + ledger->count || chunk->kind != ENTRY_CHUNK) return STATUS_NOT_FOUND;
+    const struct journal_entry *chunk = entry;
+    for (uint64_t i = 0; i <= index && chunk != NULL; i++) chunk = journal_next_chunk(ledger, chunk);
+    if (chunk == NULL) return STATUS_NOT_FOUND;
     *ret_chunk = journal_bytes(chunk->blobs[0]);
     return STATUS_OK;
 }
@@ -380,6 +401,7 @@ struct replica_storage memory_ledger_storage(struct memory_ledger *ledger) {
                                     .persist_snapshot = memory_persist_snapshot,
                                     .persist_chunk = memory_persist_chunk,
                                     .persist_page = memory_persist_page,
+                                    .persist_shared = memory_persist_shared,
                                     .read_batch = memory_ledger_read_batch,
                                     .read_lane = memory_ledger_read_lane,
                                     .read_next = memory_ledger_read_next,

@@ -9,8 +9,9 @@
 static struct slice memory_start_join_chunks(const struct memory_ledger *ledger, const struct journal_entry *snapshot,
                                              uint8_t *memory) {
     struct writer writer = writer_of(memory, snapshot->member);
-    for (const struct journal_entry *chunk = snapshot + 1; writer.bytes < snapshot->member; chunk++) {
-        CHECK(chunk < ledger->journal + ledger->count && chunk->kind == ENTRY_CHUNK);
+    for (const struct journal_entry *chunk = snapshot; writer.bytes < snapshot->member;) {
+        chunk = journal_next_chunk(ledger, chunk);
+        CHECK(chunk != NULL);
         writer_put(&writer, chunk->blobs[0]->data, chunk->blobs[0]->bytes);
     }
     CHECK(writer_status(&writer) == STATUS_OK);

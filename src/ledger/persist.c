@@ -26,6 +26,7 @@ static enum status ledger_take_write(struct ledger *ledger, const struct write *
     const struct write *copy;
     enum status status = pending_add(&ledger->pending, write, &copy);
     ledger_release(ledger);
+    for (size_t i = 0; i < WRITE_PIECES; i++) ledger->tidy.written_bytes += write->pieces[i].bytes;
     if (status == STATUS_OK && !ledger->writing) status = ledger_begin_transaction(ledger);
     return status == STATUS_OK ? write_apply(ledger, copy) : status;
 }
@@ -46,9 +47,13 @@ void ledger_persist(struct ledger *ledger, const struct write *write) {
         [WRITE_EPOCH] = "keeping the end of an epoch",
         [WRITE_SNAPSHOT] = "keeping a snapshot",
         [WRITE_CHUNK] = "keeping a snapshot",
-        [WRITE_PAGE] = "keeping a snapshot",
+        [WRITE_PAGE] = "keeping a page of the state",
+        [WRITE_SHARED] = "keeping a snapshot",
+        [WRITE_DROP_PAGE] = "dropping a damaged page",
         [WRITE_FORGET] = "forgetting older snapshots",
         [WRITE_PRUNE] = "pruning",
+        [WRITE_TIDY] = "pruning",
+        [WRITE_GAP] = "pruning the log",
         [WRITE_SEED] = "beginning with a snapshot",
         [WRITE_NODE] = "mending the log",
         [WRITE_ROOT] = "mending the root of a height",
@@ -160,6 +165,7 @@ struct replica_storage ledger_storage(struct ledger *ledger) {
                                     .mend = damage_mend,
                                     .recall_leaf = damage_recall_leaf,
                                     .persist_page = ledger_persist_page,
+                                    .persist_shared = ledger_persist_shared,
                                     .read_batch = ledger_read_batch,
                                     .read_lane = ledger_read_lane,
                                     .read_next = ledger_read_next,
@@ -190,44 +196,6 @@ void ledger_persist_snapshot_chunk(void *context, struct slice chunk) {
     ledger_persist(
         ledger,
         &(struct write){.kind = WRITE_CHUNK, .chunk = {ledger->announced, ledger->next_chunk++}, .pieces = {chunk}});
-}
-
-/* Whether the page is stored. `ret_taken`: some page occupies its slot. */
-static bool has_page(struct ledger *ledger, const struct hash *leaf, bool *ret_taken) {
-    sqlite3_stmt *statement = ledger->statements[STATEMENT_FIND_PAGE];
-    struct hash kept;
-    ledger_release(ledger);
-    database_bind_number(statement, 1, database_prefix(leaf));
-    *ret_taken = ledger_row(ledger, STATEMENT_FIND_PAGE) == STATUS_OK;
-    bool is_it = *ret_taken && column_hash(statement, 0, &kept) == STATUS_OK && hash_equal(&kept, leaf);
-    ledger_release(ledger);
-    return is_it;
-}
-
-bool ledger_persist_page(void *context, const struct hash *leaf, struct slice bytes) {
-    struct ledger *ledger = context;
-    bool is_taken;
-    if (ledger->announced == 0) return true;
-    bool is_kept = has_page(ledger, leaf, &is_taken);
-    if (!is_kept && bytes.bytes == 0) return false;
-    if (!is_kept && is_taken) {
-        ledger_persist_snapshot_chunk(ledger, bytes);
-        return true;
-    }
-    ledger_persist(ledger, &(struct write){.kind = WRITE_PAGE,
-                                           .chunk = {ledger->announced, ledger->next_chunk++},
-                                           .pieces = {slice_of(leaf->bytes, sizeof leaf->bytes), bytes}});
-    return true;
-}
-
-bool ledger_mend_page(void *context, const struct hash *leaf, struct slice bytes) {
-    struct ledger *ledger = context;
-    bool is_taken;
-    if (has_page(ledger, leaf, &is_taken) || is_taken) return true;
-    if (bytes.bytes > 0)
-        ledger_persist(ledger, &(struct write){.kind = WRITE_PAGE,
-                                               .pieces = {slice_of(leaf->bytes, sizeof leaf->bytes), bytes}});
-    return bytes.bytes > 0;
 }
 
 void ledger_forget_snapshots(struct ledger *ledger, uint64_t from, uint64_t below) {

@@ -177,6 +177,15 @@ static enum status read_leaf_row(struct ledger *ledger, uint64_t index, struct s
     return STATUS_OK;
 }
 
+enum status ledger_next_leaf(struct ledger *ledger, uint64_t least, uint64_t *ret_index) {
+    ledger_release(ledger);
+    database_bind_number(ledger->statements[STATEMENT_NEXT_LEAF], 1, least);
+    TRY(ledger_row(ledger, STATEMENT_NEXT_LEAF));
+    *ret_index = column_number(ledger->statements[STATEMENT_NEXT_LEAF], 0);
+    ledger_release(ledger);
+    return STATUS_OK;
+}
+
 enum status ledger_read_leaf(void *context, uint64_t index, struct slice *ret_bytes) {
     struct ledger *ledger = context;
     ledger_release(ledger);

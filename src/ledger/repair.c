@@ -154,6 +154,7 @@ enum status repair_row(struct ledger *ledger, const struct write *write) {
     case DAMAGE_BATCH: status = repair_known(ledger, write); break;
     case DAMAGE_BLOCK: status = repair_numbered(ledger, STATEMENT_MEND_HEIGHT, write); break;
     case DAMAGE_LEAF: status = repair_numbered(ledger, STATEMENT_MEND_LEAF, write); break;
+    case DAMAGE_PAGE: break; /* it comes as WRITE_PAGE */
     }
     return status == STATUS_NOT_FOUND ? STATUS_OK : status;
 }

@@ -5,8 +5,9 @@
  * separate. So are contents, which can be erased (set to NULL) without breaking verification: only their hash is
  * signed.
  *
- * The statements must never change, because backups are compared with them, so additions are documented here. In
- * `meta`, 'doubt' flags suspect data from the previous run (ledger/mend.h), 'patrol' and 'patrolled' track the scrub
+ * A released statement never changes, because backups are compared with it: a change is a further migration. In
+ * `meta`, 'base' is the height up to which history is pruned or about to be,
+ * 'doubt' flags suspect data from the previous run (ledger/mend.h), 'patrol' and 'patrolled' track the scrub
  * (ledger/scrub.h), and 'note 0', 'note 1' and so on are local notes (ledger_keep_note). `body.items` of a large batch
  * is an integer, its place in a segment (ledger/segment.h). */
 #include "ledger/schema.h"
@@ -154,13 +155,29 @@ const char *const SCHEMA_TABLES[SCHEMA_TABLES_COUNT] = {
     "  ORDER BY h.height;\n",
 };
 
-const char SCHEMA_WAITING[] = "CREATE TABLE waiting (\n"
-                              "  id INTEGER PRIMARY KEY,  -- own items that are in no batch yet, in their order\n"
-                              "  hash BLOB NOT NULL,      -- of item, SHA-256\n"
-                              "  item BLOB NOT NULL,\n"
-                              "  sha256 BLOB,             -- of its content; NULL: it came without\n"
-                              "  content BLOB             -- NULL: none, or erased\n"
-                              ");\n";
+static const char SCHEMA_WAITING[] =
+    "CREATE TABLE waiting (\n"
+    "  id INTEGER PRIMARY KEY,  -- own items that are in no batch yet, in their order\n"
+    "  hash BLOB NOT NULL,      -- of item, SHA-256\n"
+    "  item BLOB NOT NULL,\n"
+    "  sha256 BLOB,             -- of its content; NULL: it came without\n"
+    "  content BLOB             -- NULL: none, or erased\n"
+    ");\n";
+
+static const char SCHEMA_PAGES[] =
+    "CREATE TABLE page (\n"
+    "  idx INTEGER PRIMARY KEY,    -- chunk.idx at height 0, which has this hash and then the bytes\n"
+    "  hash BLOB NOT NULL UNIQUE,  -- SHA-256(00 || bytes)\n"
+    "  height INTEGER              -- that stored it; NULL: no longer needed\n"
+    ");\n"
+    "INSERT OR IGNORE INTO page SELECT idx, substr(bytes, 1, 32), 1 FROM chunk WHERE height = 0;\n";
+
+const struct migration SCHEMA_MIGRATIONS[SCHEMA_VERSION_NEWEST + 1] = {
+    [SCHEMA_VERSION] = {"", STATEMENT_ADD_WAITING},
+    [SCHEMA_VERSION_WAITING] = {SCHEMA_WAITING, STATEMENT_FIND_PAGE},
+    [SCHEMA_VERSION_SEGMENTS] = {"", STATEMENT_FIND_PAGE},
+    [SCHEMA_VERSION_PAGES] = {SCHEMA_PAGES, STATEMENT_COUNT},
+};
 
 /* Shared pages are stored at height 0, prefixed by their leaf hash; a snapshot's chunk then holds the page's index. */
 #define CHUNK_BYTES                                                                                                  \
@@ -228,17 +245,14 @@ const char *const STATEMENT_TEXTS[STATEMENT_COUNT] = {
         "SELECT height, bytes, root FROM snapshot WHERE height <= ?1 ORDER BY height DESC LIMIT 1",
     [STATEMENT_OLDEST_SNAPSHOT] =
         "SELECT height, bytes, root FROM snapshot WHERE height >= ?1 ORDER BY height LIMIT 1",
-    [STATEMENT_FIND_PAGE] = "SELECT substr(bytes, 1, 32) FROM chunk WHERE height = 0 AND idx = ?1",
+    [STATEMENT_READ_STORED_CHUNK] = "SELECT bytes FROM chunk WHERE height = ?1 AND idx = ?2",
     [STATEMENT_READ_CHUNK] = ("SELECT " CHUNK_BYTES " FROM chunk c WHERE height = ?1 AND idx = ?2"),
-    [STATEMENT_PRUNE_CONTENTS] = "DELETE FROM content WHERE batch IN (SELECT id FROM batch WHERE height <= ?1)",
-    [STATEMENT_PRUNE_BODIES] = "DELETE FROM body WHERE batch IN (SELECT id FROM batch WHERE height <= ?1)",
-    [STATEMENT_PRUNE_BATCHES] = "DELETE FROM batch WHERE height <= ?1",
     [STATEMENT_DROP_CONTENTS] = "DELETE FROM content WHERE batch = ?1",
     [STATEMENT_DROP_BODY] = "DELETE FROM body WHERE batch = ?1",
     [STATEMENT_DROP_BATCH] = "DELETE FROM batch WHERE id = ?1",
-    [STATEMENT_PRUNE_HEIGHTS] = "DELETE FROM height WHERE height < ?1",
-    [STATEMENT_PRUNE_SNAPSHOTS] =
-        "DELETE FROM snapshot WHERE height >= ?1 AND height < ?2 AND height <> (SELECT min(height) FROM height)",
+    [STATEMENT_OLDEST_HEIGHT] =
+        "SELECT height, length(block) + length(finalization), 0 FROM height WHERE height < ?1 ORDER BY height LIMIT 1",
+    [STATEMENT_PRUNE_SNAPSHOTS] = "DELETE FROM snapshot WHERE height >= ?1 AND height < ?2 AND height <> ?3",
     [STATEMENT_FIND_CONTENT] = "SELECT bytes FROM content WHERE batch = ?1 AND item = ?2",
     [STATEMENT_MEND_BODY] = "UPDATE body SET header = ?2, items = ?3 WHERE batch = ?1",
     [STATEMENT_FIND_PLACE] = "SELECT id FROM batch WHERE member = ?1 AND seq = ?2 AND height IS NOT NULL",
@@ -252,12 +266,30 @@ const char *const STATEMENT_TEXTS[STATEMENT_COUNT] = {
     [STATEMENT_MEND_NODE] = "UPDATE node SET hash = ?2 WHERE level = ?3 AND idx = ?1",
     [STATEMENT_SET_SCRUB] = "INSERT OR REPLACE INTO meta (key, value) VALUES ('patrol', ?1), ('patrolled', ?2)",
     [STATEMENT_SET_NOTE] = "INSERT OR REPLACE INTO meta (key, value) VALUES ('note ' || ?1, ?2)",
-    [STATEMENT_PRUNE_CHUNKS] = ("DELETE FROM chunk WHERE height > 0 AND height >= ?1 AND height < ?2 "
-                                "AND height <> (SELECT min(height) FROM height)"),
-    [STATEMENT_PRUNE_PAGES] = ("DELETE FROM chunk WHERE height = 0 AND idx NOT IN "
-                               "(SELECT bytes FROM chunk WHERE height > 0 AND typeof(bytes) = 'integer')"),
+    [STATEMENT_PRUNE_CHUNKS] = "DELETE FROM chunk WHERE height >= max(?1, 1) AND height < ?2 AND height <> ?3",
     [STATEMENT_ADD_WAITING] = "INSERT INTO waiting (id, hash, item, sha256, content) VALUES (?1, ?2, ?3, ?4, ?5)",
     [STATEMENT_FORGET_WAITING] = "DELETE FROM waiting WHERE id < ?1",
+    [STATEMENT_FIND_PAGE] =
+        ("SELECT idx, height, EXISTS (SELECT 1 FROM chunk c WHERE c.height = 0 AND c.idx = p.idx) "
+         "FROM page p WHERE hash = ?1"),
+    [STATEMENT_NAME_PAGE] = "SELECT hash FROM page WHERE idx = ?1",
+    [STATEMENT_LOCATE_PAGE] = ("SELECT height, idx FROM chunk WHERE height = (SELECT max(height) FROM snapshot) "
+                               "AND typeof(bytes) = 'integer' AND bytes = (SELECT idx FROM page WHERE hash = ?1)"),
+    [STATEMENT_ENTER_PAGE] = ("INSERT INTO page (idx, hash, height) VALUES (?1, ?2, ?3) "
+                              "ON CONFLICT (hash) DO UPDATE SET height = ?3 ON CONFLICT DO NOTHING"),
+    [STATEMENT_ADD_PAGE] = "INSERT OR REPLACE INTO chunk (height, idx, bytes) VALUES (0, ?1, ?2)",
+    [STATEMENT_MARK_PAGES] = ("UPDATE page SET height = NULL WHERE height <= (SELECT max(height) FROM snapshot) AND "
+                              "idx NOT IN (SELECT bytes FROM chunk WHERE height > 0 AND typeof(bytes) = 'integer')"),
+    [STATEMENT_UNUSED_PAGE] = "SELECT idx, 0, 0 FROM page WHERE idx >= ?1 AND height IS NULL ORDER BY idx LIMIT 1",
+    [STATEMENT_DROP_PAGE] = "DELETE FROM chunk WHERE height = 0 AND idx = ?1",
+    [STATEMENT_DROP_PAGE_ENTRY] = "DELETE FROM page WHERE idx = ?1",
+    [STATEMENT_SET_BASE] = "INSERT OR REPLACE INTO meta (key, value) VALUES ('base', ?1)",
+    [STATEMENT_OLDEST_BATCH] =
+        ("SELECT id, height, bytes + (SELECT total(length(c.bytes)) FROM content c WHERE c.batch = b.id) "
+         "FROM batch b WHERE member = ?1 AND height IS NOT NULL ORDER BY seq LIMIT 1"),
+    [STATEMENT_LEAF_TO_NODE] = "INSERT OR IGNORE INTO node SELECT 0, idx, hash FROM leaf WHERE idx = ?1",
+    [STATEMENT_DROP_LEAVES] = "DELETE FROM leaf WHERE idx >= ?1 AND idx < ?2",
+    [STATEMENT_DROP_NODES] = "DELETE FROM node WHERE level = ?3 AND idx >= ?1 AND idx < ?2",
 };
 
 const char VISIT_HEIGHTS[] =

@@ -2,19 +2,21 @@
 #ifndef LEDGER_SCHEMA_H
 #define LEDGER_SCHEMA_H
 
-/* Raised with every change of the tables; a ledger of an unknown version is refused. */
-#define SCHEMA_VERSION 2
-/* Adds the `waiting` table when an item is first queued. Until then the previous release can still open the ledger. */
-#define SCHEMA_VERSION_WAITING 3
-/* The same tables; set once a body is stored in a segment (ledger/segment.h). */
-#define SCHEMA_VERSION_SEGMENTS 4
+/* A ledger is created with the first version, and migrated when it first needs what a later one adds, so the previous
+ * release can open it for as long as possible. An unknown version is refused. */
+enum {
+    SCHEMA_VERSION = 2,
+    SCHEMA_VERSION_WAITING = 3,  /* an item was queued */
+    SCHEMA_VERSION_SEGMENTS = 4, /* a body is stored in a segment (ledger/segment.h) */
+    SCHEMA_VERSION_PAGES = 5,    /* a page was stored (ledger/page.h), or history was pruned (ledger/tidy.h) */
+    SCHEMA_VERSION_NEWEST = 5,
+};
 /* "cred": how `file` and SQLite tell a ledger from other databases. */
 #define SCHEMA_APPLICATION_ID 0x63726564
 
 /* Each entry creates a table with its indexes, or a view. */
 enum { SCHEMA_TABLES_COUNT = 17 };
 extern const char *const SCHEMA_TABLES[SCHEMA_TABLES_COUNT];
-extern const char SCHEMA_WAITING[];
 /* The bytes and the index of each chunk of the snapshot of a height. */
 extern const char SNAPSHOT_CHUNKS[];
 
@@ -57,17 +59,14 @@ enum statement {
     STATEMENT_READ_NODE,
     STATEMENT_ADD_SNAPSHOT,
     STATEMENT_ADD_CHUNK,
-    STATEMENT_FIND_PAGE,
     STATEMENT_NEWEST_SNAPSHOT,
     STATEMENT_OLDEST_SNAPSHOT,
     STATEMENT_READ_CHUNK,
-    STATEMENT_PRUNE_CONTENTS,
-    STATEMENT_PRUNE_BODIES,
-    STATEMENT_PRUNE_BATCHES,
+    STATEMENT_READ_STORED_CHUNK,
     STATEMENT_DROP_CONTENTS,
     STATEMENT_DROP_BODY,
     STATEMENT_DROP_BATCH,
-    STATEMENT_PRUNE_HEIGHTS,
+    STATEMENT_OLDEST_HEIGHT,
     STATEMENT_PRUNE_SNAPSHOTS,
     STATEMENT_PRUNE_CHUNKS,
     STATEMENT_FIND_CONTENT,
@@ -83,13 +82,33 @@ enum statement {
     STATEMENT_MEND_NODE,
     STATEMENT_SET_SCRUB,
     STATEMENT_SET_NOTE,
-    STATEMENT_PRUNE_PAGES,
-    STATEMENT_ADD_WAITING, /* the rest need the `waiting` table */
+    STATEMENT_ADD_WAITING, /* the rest need migrations */
     STATEMENT_FORGET_WAITING,
+    STATEMENT_FIND_PAGE,
+    STATEMENT_NAME_PAGE,
+    STATEMENT_LOCATE_PAGE,
+    STATEMENT_ENTER_PAGE,
+    STATEMENT_ADD_PAGE,
+    STATEMENT_MARK_PAGES,
+    STATEMENT_UNUSED_PAGE,
+    STATEMENT_DROP_PAGE,
+    STATEMENT_DROP_PAGE_ENTRY,
+    STATEMENT_SET_BASE,
+    STATEMENT_OLDEST_BATCH,
+    STATEMENT_LEAF_TO_NODE,
+    STATEMENT_DROP_LEAVES,
+    STATEMENT_DROP_NODES,
     STATEMENT_COUNT,
 };
 
 extern const char *const STATEMENT_TEXTS[STATEMENT_COUNT];
+
+/* What leads to each version from the one before. */
+struct migration {
+    const char *text;
+    enum statement statements_end; /* those below it can be prepared afterwards */
+};
+extern const struct migration SCHEMA_MIGRATIONS[SCHEMA_VERSION_NEWEST + 1];
 
 extern const char VISIT_HEIGHTS[];
 extern const char VISIT_BATCHES[];

@@ -2,9 +2,12 @@
 
 #include "crypto/sha256.h"
 #include "ledger/database.h"
+#include "ledger/snapshot.h"
 #include "ledger/write.h"
 #include "wire/block.h"
 #include "wire/handover.h"
+
+enum { SCRUB_PAGES_EVERY = 1 << 18 }; /* leaves; about half an hour */
 
 struct scrub_step {
     struct ledger *ledger;
@@ -163,14 +166,18 @@ static void look_at_leaf(struct scrub_step *look, uint64_t leaf) {
     }
 }
 
-/* A ledger that began with a snapshot has a gap in its leaves. */
-static bool find_leaf(struct ledger *ledger, uint64_t *ret_leaf) {
+/* The state's pages are stored once and may be needed for years, so a pass over the log does not wait for its end to
+ * come back to them. Returns whether it has been through the newest snapshot. */
+static bool scrub_look_at_pages(struct ledger *ledger) {
+    struct scrub *scrub = &ledger->scrub;
+    struct record_snapshot newest;
+    struct slice chunk;
+    if (ledger_find_snapshot(ledger, INT64_MAX, &newest) != STATUS_OK) return true;
+    uint64_t count = snapshot_chunks(newest.bytes);
+    for (uint32_t i = 0; i < SCRUB_BYTES / SNAPSHOT_CHUNK_BYTES && scrub->next_chunk < count; i++)
+        if (ledger_read_snapshot(ledger, newest.height, scrub->next_chunk++, &chunk) != STATUS_OK) break;
     ledger_release(ledger);
-    database_bind_number(ledger->statements[STATEMENT_NEXT_LEAF], 1, ledger->scrub.next);
-    if (ledger_row(ledger, STATEMENT_NEXT_LEAF) != STATUS_OK) return false;
-    *ret_leaf = column_number(ledger->statements[STATEMENT_NEXT_LEAF], 0);
-    ledger_release(ledger);
-    return true;
+    return scrub->next_chunk >= count;
 }
 
 static void scrub_save_position(struct ledger *ledger) {
@@ -182,10 +189,12 @@ bool ledger_scrub(struct ledger *ledger, uint64_t wall_us) {
     struct scrub *scrub = &ledger->scrub;
     struct scrub_step look = {.ledger = ledger};
     uint64_t leaf;
+    bool is_through_pages = scrub_look_at_pages(ledger);
     while (look.rows < SCRUB_ROWS && look.bytes < SCRUB_BYTES) {
         if (ledger->damages.count == DAMAGES_MAX) return false;
-        if (!find_leaf(ledger, &leaf)) {
-            scrub->next = 0;
+        if (ledger_next_leaf(ledger, scrub->next, &leaf) != STATUS_OK) {
+            if (!is_through_pages) return false;
+            scrub->next = scrub->next_chunk = 0;
             scrub->ended_us = wall_us;
             scrub_save_position(ledger);
             return true;
@@ -193,6 +202,7 @@ bool ledger_scrub(struct ledger *ledger, uint64_t wall_us) {
         look_at_leaf(&look, leaf);
         scrub->next = leaf + 1;
         if (scrub->next % SCRUB_KEPT_EVERY == 0) scrub_save_position(ledger);
+        if (scrub->next % SCRUB_PAGES_EVERY == 0 && is_through_pages) scrub->next_chunk = 0;
     }
     return false;
 }

@@ -1,8 +1,8 @@
 /* A background scrub of everything the log refers to, to find damaged rows before they are needed. It uses ordinary
  * reads, so a row that fails its hash is repaired, or listed until peers supply it (ledger_health).
  *
- * For each leaf it checks the bytes, the nodes it completes, and its batch or height. Everything else is read at each
- * start or constantly rewritten. */
+ * For each leaf it checks the bytes, the nodes it completes, and its batch or height. Beside that it checks the newest
+ * snapshot's pages. Everything else is read at each start or constantly rewritten. */
 #ifndef LEDGER_SCRUB_H
 #define LEDGER_SCRUB_H
 
@@ -15,8 +15,9 @@ struct ledger;
 enum { SCRUB_ROWS = 16, SCRUB_BYTES = 256 * 1024 };
 
 struct scrub {
-    uint64_t next;     /* leaf */
-    uint64_t ended_us; /* wall clock, when it last came to the end of the log; 0: never */
+    uint64_t next;       /* leaf */
+    uint64_t next_chunk; /* of the newest snapshot */
+    uint64_t ended_us;   /* wall clock, when it last came to the end of the log; 0: never */
     bool has_roster;
     struct roster roster; /* last used to verify a signature */
 };

@@ -7,6 +7,7 @@
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "base/limits.h"
@@ -160,6 +161,16 @@ void segment_committed(struct segment *segment) {
 }
 
 void segment_roll_back(struct segment *segment) { segment->end = segment->committed_end; }
+
+uint64_t segment_total_bytes(const char *ledger_path) {
+    char name[PATH_MAX];
+    struct stat found;
+    uint64_t bytes = 0;
+    DIR *listing = segment_list(ledger_path);
+    for (uint32_t number; segment_next(listing, ledger_path, &number);)
+        if (stat(segment_name(ledger_path, number, name), &found) == 0) bytes += (uint64_t)found.st_size;
+    return bytes;
+}
 
 /* Sweeping. */
 

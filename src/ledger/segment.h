@@ -48,6 +48,9 @@ void segment_roll_back(struct segment *segment);
 void segment_sweep(const struct segment *segment, sqlite3 *database);
 void segment_close(struct segment *segment);
 
+/* The size of all of a ledger's segments. */
+uint64_t segment_total_bytes(const char *ledger_path);
+
 /* For renaming a closed ledger. Linking gives each segment a second name, beside `other_path`; STATUS_IO. */
 enum status segment_link_all(const char *ledger_path, const char *other_path) MUST_USE;
 void segment_remove_all(const char *ledger_path);

@@ -1,9 +1,7 @@
 #include "ledger/snapshot.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 
-#include "base/check.h"
 #include "base/num.h"
 #include "ledger/database.h"
 
@@ -80,13 +78,13 @@ enum status ledger_start_snapshot(struct ledger *ledger, uint64_t below, struct 
 
 void ledger_thin_snapshots(struct ledger *ledger, uint64_t certified, uint64_t step) {
     struct record_snapshot newest, before, start = {.height = 0}, each;
-    uint64_t kept = 0;
+    uint64_t kept = ledger->now.base > 1 ? ledger->now.base : 0;
     if (ledger_find_snapshot(ledger, INT64_MAX, &newest) != STATUS_OK) return;
     if (ledger_find_snapshot(ledger, newest.height - 1, &before) != STATUS_OK) return;
     if (ledger_find_snapshot(ledger, certified, &start) != STATUS_OK) start.height = 0;
     for (uint64_t from = 0; ledger_next_snapshot(ledger, from, &each) == STATUS_OK; from = each.height + 1) {
         if (each.height >= before.height) return;
-        if (each.height == start.height || (step > 0 && each.height - kept >= step)) {
+        if (each.height == start.height || (step > 0 && each.height >= kept + step)) {
             kept = each.height;
         } else {
             ledger_forget_snapshots(ledger, each.height, each.height + 1);
@@ -94,23 +92,31 @@ void ledger_thin_snapshots(struct ledger *ledger, uint64_t certified, uint64_t s
     }
 }
 
-enum status ledger_read_snapshot(void *context, uint64_t height, uint64_t index, struct slice *ret_chunk) {
-    struct ledger *ledger = context;
+static enum status stored_snapshot_read_chunk(struct ledger *ledger, enum statement which, uint64_t height,
+                                              uint64_t index, struct slice *ret_chunk) {
+    sqlite3_stmt *statement = ledger->statements[which];
     ledger_release(ledger);
-    sqlite3_stmt *statement = ledger->statements[STATEMENT_READ_CHUNK];
     database_bind_number(statement, 1, height);
     database_bind_number(statement, 2, index);
-    TRY(ledger_row(ledger, STATEMENT_READ_CHUNK));
+    TRY(ledger_row(ledger, which));
+    if (sqlite3_column_type(statement, 0) == SQLITE_INTEGER)
+        return page_read(ledger, column_number(statement, 0), ret_chunk);
     *ret_chunk = column_bytes(statement, 0);
     return STATUS_OK;
 }
 
+enum status ledger_read_snapshot(void *context, uint64_t height, uint64_t index, struct slice *ret_chunk) {
+    if (height == 0) return STATUS_NOT_FOUND;
+    return stored_snapshot_read_chunk(context, STATEMENT_READ_STORED_CHUNK, height, index, ret_chunk);
+}
+
+/* Pages are not checked one by one: the caller has the root. */
 static enum status stored_snapshot_load(struct ledger *ledger, const struct record_snapshot *record,
                                         void (*step)(void *context, uint64_t done), void *context, uint8_t *bytes) {
     uint64_t at = 0;
     for (uint64_t index = 0; at < record->bytes; index++) {
         struct slice chunk;
-        enum status status = ledger_read_snapshot(ledger, record->height, index, &chunk);
+        enum status status = stored_snapshot_read_chunk(ledger, STATEMENT_READ_CHUNK, record->height, index, &chunk);
         if (status != STATUS_OK) return status == STATUS_NOT_FOUND ? STATUS_CORRUPT : status;
         if (chunk.bytes != snapshot_chunk_bytes(record->bytes, index)) return STATUS_CORRUPT;
         memcpy(bytes + at, chunk.data, chunk.bytes);
@@ -132,47 +138,6 @@ enum status ledger_load_snapshot(struct ledger *ledger, const struct record_snap
         free(bytes);
     }
     return status;
-}
-
-static bool is_damaged(struct slice row) {
-    struct hash leaf;
-    if (row.bytes <= HASH_BYTES) return true;
-    merkle_leaf(slice_of(row.data + HASH_BYTES, row.bytes - HASH_BYTES), &leaf);
-    return memcmp(leaf.bytes, row.data, HASH_BYTES) != 0;
-}
-
-/* Finds the next damaged page in index order; STATUS_NOT_FOUND if there is none. */
-static enum status next_damaged(sqlite3_stmt *statement, uint64_t *ret_place) {
-    enum status status;
-    while ((status = database_row(statement)) == STATUS_OK) {
-        if (!is_damaged(column_bytes(statement, 1))) continue;
-        *ret_place = column_number(statement, 0);
-        return STATUS_OK;
-    }
-    return status;
-}
-
-static bool drop_page(struct ledger *ledger, uint64_t place) {
-    char text[96];
-    (void)snprintf(text, sizeof text, "DELETE FROM chunk WHERE height = 0 AND idx = %lld", (long long)place);
-    return database_execute(ledger->database, text) == STATUS_OK;
-}
-
-uint32_t ledger_drop_damaged_pages(struct ledger *ledger) {
-    static const char TEXT[] = "SELECT idx, bytes FROM chunk WHERE height = 0";
-    sqlite3_stmt *statement = NULL;
-    uint32_t dropped = 0;
-    uint64_t place;
-    CHECK(!ledger->writing);
-    ledger_release(ledger);
-    if (sqlite3_prepare_v2(ledger->database, TEXT, -1, &statement, NULL) != SQLITE_OK) return 0;
-    while (next_damaged(statement, &place) == STATUS_OK) {
-        (void)sqlite3_reset(statement);
-        if (!drop_page(ledger, place)) break;
-        dropped++;
-    }
-    (void)sqlite3_finalize(statement);
-    return dropped;
 }
 
 uint64_t ledger_base(const struct ledger *ledger) { return ledger->now.base > 1 ? ledger->now.base + 1 : 1; }

@@ -1,12 +1,11 @@
 /* Stored snapshots (docs/protocol.md 9). The newest are kept, a ledger may begin with one, and older history may be
  * pruned.
  *
- * Invariant: a ledger without the full history has a snapshot of one of its heights, and everything after it. Pruning
- * keeps the log's nodes and leaves, so old entries remain provable. */
+ * Invariant: a ledger without the full history has a snapshot of one of its heights, and everything after it. */
 #ifndef LEDGER_SNAPSHOT_H
 #define LEDGER_SNAPSHOT_H
 
-#include "ledger/ledger.h"
+#include "ledger/page.h"
 #include "wire/snapshot.h"
 
 /* A snapshot that the state of the newest height names; its chunks follow, ascending, in the same commit. Writes as in
@@ -15,9 +14,6 @@ void ledger_persist_snapshot(void *context, const struct record_snapshot *record
 /* Appends a chunk to the snapshot begun by ledger_persist_snapshot or ledger_seed. An outlet_piece whose `context` is
  * the ledger. */
 void ledger_persist_snapshot_chunk(void *context, struct slice chunk);
-
-/* Likewise, for a chunk stored once and shared between snapshots. A machine_page. */
-bool ledger_persist_page(void *context, const struct hash *leaf, struct slice bytes);
 
 /* The newest snapshot at or below height `most`; the oldest at or above `least`. STATUS_NOT_FOUND. */
 enum status ledger_find_snapshot(void *context, uint64_t most, struct record_snapshot *ret_record) MUST_USE;
@@ -32,18 +28,13 @@ enum status snapshot_to_start(const struct replica_storage *storage, const struc
 /* The same, for heights under `below` that the newest certificate covers. STATUS_NOT_FOUND. */
 enum status ledger_start_snapshot(struct ledger *ledger, uint64_t below, struct record_snapshot *ret_record) MUST_USE;
 /* Chunk `index` (SNAPSHOT_CHUNK_BYTES each, the last one fewer) of the kept snapshot of that height. Valid until the
- * next call; STATUS_NOT_FOUND. */
+ * next call; STATUS_NOT_FOUND, STATUS_CORRUPT for a damaged page. */
 enum status ledger_read_snapshot(void *context, uint64_t height, uint64_t index, struct slice *ret_chunk) MUST_USE;
 /* Loads a whole snapshot; the caller frees it. STATUS_CORRUPT if its length differs from the record's. `step`, if not
  * NULL, gets the running byte count after each chunk. */
 enum status ledger_load_snapshot(struct ledger *ledger, const struct record_snapshot *record,
                                  void (*step)(void *context, uint64_t done), void *context,
                                  uint8_t **ret_bytes) MUST_USE;
-
-/* Drops pages that don't match their leaf. Before anything is written (checked). Returns how many; O(pages). */
-uint32_t ledger_drop_damaged_pages(struct ledger *ledger);
-/* Restores a missing page that snapshots refer to. A machine_page. */
-bool ledger_mend_page(void *context, const struct hash *leaf, struct slice bytes);
 
 /* The first height stored with its block and batches: 1, or the one after the snapshot that the ledger began with or
  * was pruned to. */
@@ -54,7 +45,8 @@ void ledger_forget_snapshots(struct ledger *ledger, uint64_t from, uint64_t belo
 /* Keeps the newest snapshot at or below height `certified` and the two newest overall, since peers may still be
  * fetching the second. A nonzero `step` also keeps one per `step` blocks, so that pruning never waits long for one. */
 void ledger_thin_snapshots(struct ledger *ledger, uint64_t certified, uint64_t step);
-/* Drops blocks below `height` and batches executed up to it. There must be a snapshot of that height, or else nothing
+/* Gives up the blocks below `height` and the batches executed up to it; ledger/tidy.h deletes most of them.
+ * There must be a snapshot of that height, or else nothing
  * is pruned and the commit fails with STATUS_CONFLICT. */
 void ledger_prune(struct ledger *ledger, uint64_t height);
 

@@ -145,7 +145,7 @@ enum status ledger_visit_from(struct ledger *ledger, uint64_t from, const struct
     if (visitor->batch != NULL) status = visit_rows(&visit, VISIT_BATCHES, 0, visit_batch);
     free(visit.contents.data);
     if (status != STATUS_OK) return status;
-    if (visitor->waiting != NULL && ledger->now.has_waiting)
+    if (visitor->waiting != NULL && ledger->now.version >= SCHEMA_VERSION_WAITING)
         TRY(visit_rows(&visit, VISIT_WAITING, 0, visit_waiting_row));
     if (ledger->failure == STATUS_OK) TRY(round_settle(ledger));
     if (visitor->block != NULL) TRY(visit_rows(&visit, VISIT_BLOCKS, 0, visit_block));

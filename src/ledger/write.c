@@ -6,6 +6,7 @@
 #include "crypto/sha256.h"
 #include "ledger/database.h"
 #include "ledger/ledger.h"
+#include "ledger/page.h"
 #include "ledger/reach.h"
 #include "ledger/repair.h"
 #include "ledger/round.h"
@@ -44,16 +45,6 @@ static enum status add_contents(struct ledger *ledger, uint64_t batch, struct sl
     return status == STATUS_NOT_FOUND ? STATUS_OK : status;
 }
 
-static enum status make_place_to_wait(struct ledger *ledger) {
-    if (ledger->now.has_waiting) return STATUS_OK;
-    TRY(database_execute(ledger->database, SCHEMA_WAITING));
-    TRY(database_set_version(ledger->database, SCHEMA_VERSION_WAITING));
-    ledger->now.has_waiting = true;
-    /* Already prepared if the transaction that created the table was rolled back. */
-    if (ledger->statements[STATEMENT_ADD_WAITING] != NULL) return STATUS_OK;
-    return ledger_prepare(ledger, STATEMENT_ADD_WAITING, STATEMENT_COUNT);
-}
-
 /* Older releases must refuse a ledger with segments, or they would take its large batches for damaged. */
 static enum status write_bind_body(struct ledger *ledger, sqlite3_stmt *statement, int parameter, struct slice body) {
     uint64_t place;
@@ -62,10 +53,7 @@ static enum status write_bind_body(struct ledger *ledger, sqlite3_stmt *statemen
         return STATUS_OK;
     }
     database_bind_number(statement, parameter, place);
-    if (ledger->now.has_segments) return STATUS_OK;
-    ledger->now.has_segments = true;
-    TRY(make_place_to_wait(ledger));
-    return database_set_version(ledger->database, SCHEMA_VERSION_SEGMENTS);
+    return ledger_migrate(ledger, SCHEMA_VERSION_SEGMENTS);
 }
 
 static enum status write_add_batch(struct ledger *ledger, const struct write *write) {
@@ -114,7 +102,7 @@ static enum status keep_batch(struct ledger *ledger, const struct write *write) 
 
 /* Without a content both of its columns stay NULL. */
 static enum status keep_waiting(struct ledger *ledger, const struct write *write) {
-    TRY(make_place_to_wait(ledger));
+    TRY(ledger_migrate(ledger, SCHEMA_VERSION_WAITING));
     sqlite3_stmt *add = ledger->statements[STATEMENT_ADD_WAITING];
     struct hash hash, sha256;
     sha256_of(write->pieces[0], &hash);
@@ -133,7 +121,7 @@ static enum status keep_waiting(struct ledger *ledger, const struct write *write
 
 static enum status write_forget_waiting(struct ledger *ledger, const struct write *write) {
     sqlite3_stmt *forget = ledger->statements[STATEMENT_FORGET_WAITING];
-    if (!ledger->now.has_waiting) return STATUS_OK;
+    if (ledger->now.version < SCHEMA_VERSION_WAITING) return STATUS_OK;
     database_bind_number(forget, 1, write->waiting.number);
     return database_run(forget);
 }
@@ -321,30 +309,6 @@ static enum status keep_chunk(struct ledger *ledger, const struct write *write) 
     return database_run(add);
 }
 
-/* A page is stored at height 0 as leaf hash || bytes, indexed by the hash prefix. The snapshot's chunk holds that
- * index. */
-static enum status keep_page(struct ledger *ledger, const struct write *write) {
-    sqlite3_stmt *add = ledger->statements[STATEMENT_ADD_CHUNK];
-    struct hash leaf;
-    CHECK(write->pieces[0].bytes == sizeof leaf.bytes);
-    memcpy(leaf.bytes, write->pieces[0].data, sizeof leaf.bytes);
-    uint64_t place = database_prefix(&leaf);
-    if (write->pieces[1].bytes > 0) {
-        /* The copied pieces are contiguous (ledger/pending.h). */
-        struct slice joined = slice_of(write->pieces[0].data, sizeof leaf.bytes + write->pieces[1].bytes);
-        CHECK(write->pieces[1].data == write->pieces[0].data + sizeof leaf.bytes);
-        database_bind_number(add, 1, 0);
-        database_bind_number(add, 2, place);
-        database_bind_bytes(add, 3, joined);
-        TRY(database_run(add));
-    }
-    if (write->chunk.height == 0) return STATUS_OK; /* snapshots already refer to it */
-    database_bind_number(add, 1, write->chunk.height);
-    database_bind_number(add, 2, write->chunk.index);
-    database_bind_number(add, 3, place);
-    return database_run(add);
-}
-
 static enum status run_each(struct ledger *ledger, const enum statement *statements, size_t count, uint64_t number) {
     for (size_t i = 0; i < count; i++) {
         database_bind_number(ledger->statements[statements[i]], 1, number);
@@ -360,23 +324,12 @@ static enum status drop_batch(struct ledger *ledger, const struct write *write) 
 
 static enum status forget_snapshots(struct ledger *ledger, const struct write *write) {
     static const enum statement STATEMENTS[] = {STATEMENT_PRUNE_SNAPSHOTS, STATEMENT_PRUNE_CHUNKS};
-    for (size_t i = 0; i < sizeof STATEMENTS / sizeof STATEMENTS[0]; i++)
+    for (size_t i = 0; i < sizeof STATEMENTS / sizeof STATEMENTS[0]; i++) {
         database_bind_number(ledger->statements[STATEMENTS[i]], 2, write->forget.below);
+        database_bind_number(ledger->statements[STATEMENTS[i]], 3, ledger->now.base);
+    }
     TRY(run_each(ledger, STATEMENTS, sizeof STATEMENTS / sizeof STATEMENTS[0], write->forget.from));
-    return database_run(ledger->statements[STATEMENT_PRUNE_PAGES]);
-}
-
-static enum status prune_heights(struct ledger *ledger, const struct write *write) {
-    static const enum statement STATEMENTS[] = {STATEMENT_PRUNE_CONTENTS, STATEMENT_PRUNE_BODIES,
-                                                STATEMENT_PRUNE_BATCHES, STATEMENT_PRUNE_HEIGHTS};
-    struct record_snapshot record;
-    if (write->below <= ledger->now.base) return STATUS_OK;
-    TRY(ledger_find_snapshot(ledger, write->below, &record));
-    if (record.height != write->below) return STATUS_CONFLICT;
-    TRY(run_each(ledger, STATEMENTS, sizeof STATEMENTS / sizeof STATEMENTS[0], write->below));
-    ledger->now.base = write->below;
-    ledger->owes_sweep = true;
-    return STATUS_OK;
+    return page_mark_unused(ledger);
 }
 
 /* Writes the earlier log's peaks, then the height's state record as the next leaf. */
@@ -434,11 +387,15 @@ enum status write_apply(struct ledger *ledger, const struct write *write) {
         [WRITE_EPOCH] = keep_epoch,
         [WRITE_SNAPSHOT] = write_snapshot_row,
         [WRITE_CHUNK] = keep_chunk,
-        [WRITE_PAGE] = keep_page,
+        [WRITE_PAGE] = page_keep,
+        [WRITE_SHARED] = page_keep_reference,
+        [WRITE_DROP_PAGE] = page_drop,
         [WRITE_WAITING] = keep_waiting,
         [WRITE_NOT_WAITING] = write_forget_waiting,
         [WRITE_FORGET] = forget_snapshots,
-        [WRITE_PRUNE] = prune_heights,
+        [WRITE_PRUNE] = tidy_move_base,
+        [WRITE_TIDY] = tidy_rows,
+        [WRITE_GAP] = tidy_gap,
         [WRITE_SEED] = write_seed_log,
         [WRITE_ROOT] = repair_root,
         [WRITE_HASH] = repair_hash,

@@ -25,10 +25,13 @@ enum write_kind {
     WRITE_EPOCH,
     WRITE_SNAPSHOT,
     WRITE_CHUNK,
-    /* A chunk shared between snapshots. Pieces: its leaf, and its bytes unless already stored. */
     WRITE_PAGE,
+    WRITE_SHARED,
+    WRITE_DROP_PAGE,
     WRITE_FORGET,
     WRITE_PRUNE,
+    WRITE_TIDY,
+    WRITE_GAP,
     WRITE_SEED,
     WRITE_NODE,
     WRITE_ROOT,
@@ -113,6 +116,13 @@ struct write_chunk {
     uint32_t index;
 };
 
+/* Pieces of WRITE_PAGE: its leaf, and its bytes unless they are stored already. */
+struct write_page {
+    uint64_t height; /* that stores it; WRITE_SHARED: of the snapshot */
+    uint32_t index;  /* in that snapshot */
+    struct hash leaf;
+};
+
 /* A hash of the log's tree that was damaged, the root of a height, or the hash of a batch. */
 struct write_node {
     uint32_t level;
@@ -147,18 +157,20 @@ struct write {
         struct write_proof proof;
         struct write_epoch epoch;
         struct record_snapshot snapshot;
-        struct write_chunk chunk; /* of WRITE_PAGE as well */
+        struct write_chunk chunk;
+        struct write_page page;
         struct {
             uint64_t from;
             uint64_t below;
-        } forget;
+        } forget; /* snapshots; WRITE_GAP: leaves */
         struct write_node node;
         struct damage damage; /* WRITE_MEND; pieces: as of the port */
         struct write_scrub scrub;
         struct write_note note;
-        uint64_t below;   /* WRITE_PRUNE: prune below this height */
-        uint64_t dropped; /* WRITE_DROP: batch.id */
-        uint64_t covered; /* WRITE_COVERED: the height whose finalization is damaged */
+        uint64_t below;      /* WRITE_PRUNE: prune below this height */
+        uint64_t dropped;    /* WRITE_DROP: batch.id; WRITE_DROP_PAGE: its place */
+        uint64_t step_bytes; /* WRITE_TIDY */
+        uint64_t covered;    /* WRITE_COVERED: the height whose finalization is damaged */
     };
     struct slice pieces[WRITE_PIECES]; /* empty where there is none */
 };

@@ -484,6 +484,7 @@ void machine_execute(struct machine *machine, const struct block *block, const s
     close_families(machine, ports);
     settle_members(machine, block_hash, size, ports);
     append_roster(machine, ports);
+    extents_settle(machine, ports);
     machine_commit_snapshot(machine);
     machine_finish_block(machine);
     hand_out_state(machine, ports);

@@ -52,6 +52,12 @@ struct machine_origin {
     uint64_t wall_us;
 };
 
+/* A page is a chunk that snapshots share, known by its leaf hash (crypto/merkle.h). This stores one that the state of
+ * `height` has. Without `bytes`, it returns whether the page is stored already. */
+typedef bool machine_page(void *context, uint64_t height, const struct hash *leaf, struct slice bytes);
+/* The next chunk of a snapshot is this page. */
+typedef void machine_shared(void *context, const struct hash *leaf);
+
 /* Where the bytes of a batch come from and where the results go. The functions are called in the order of execution.
  */
 struct machine_ports {
@@ -71,6 +77,8 @@ struct machine_ports {
     /* These items of the batch were executed, whether they were refused or not; an empty batch has one empty run.
      * Unlike the other ports, it must leave the batch's bytes valid. May be NULL. */
     void (*executed)(void *context, const struct machine_batch *batch, const struct hashed_run *run);
+    /* A page of rows that later snapshots may refer to. The machine keeps no copy. May be NULL. */
+    machine_page *page;
 };
 
 /* Executes one block. `batches` are all newly included batches in any order; they are sorted here: topologically by
@@ -258,17 +266,22 @@ void machine_counts(const struct machine *machine, struct machine_counts *ret_co
 void machine_snapshot_every(struct machine *machine, uint64_t blocks);
 /* Likewise for the work that triggers an early snapshot (SNAPSHOT_WORK). */
 void machine_snapshot_after(struct machine *machine, uint64_t work);
+/* Likewise for the rows that fill a page. */
+void machine_pack_after(struct machine *machine, uint32_t rows);
 /* The newest snapshot that the state commits to; height 0: none. */
 void machine_snapshot(const struct machine *machine, struct record_snapshot *ret_snapshot);
+/* How many of its chunks, the last ones, are pages. */
+uint32_t machine_snapshot_pages(const struct machine *machine);
 /* Length of the snapshot of the last executed height, which is at least 1 and ends no epoch (checked). O(state). */
 uint64_t machine_snapshot_bytes(const struct machine *machine);
-/* Writes it in chunks of SNAPSHOT_CHUNK_BYTES, the last one shorter. `chunk` must not call the machine. O(state). */
+/* Hands it over in chunks of SNAPSHOT_CHUNK_BYTES, the last one shorter: the leading ones to `chunk`, and the pages to
+ * `shared`. Pages that did not go through the port `page` are first offered here. None of them may call the machine. */
+void machine_keep(struct machine *machine, outlet_piece *chunk, machine_page *page, machine_shared *shared,
+                  void *context);
+/* Whether pages of rows are part of it. Never so before rules 5, nor in a founding state. */
+bool machine_has_row_pages(const struct machine *machine);
+/* Writes all chunks of a state without such pages (checked). O(state). */
 void machine_save(const struct machine *machine, outlet_piece *chunk, void *context);
-/* An incremental machine_save, for callers that keep earlier snapshots. `chunk` receives the leading chunks. For each
- * remaining one, `page` is called with only its leaf hash (crypto/merkle.h), and again with the bytes if it returns
- * false. O(new data). */
-typedef bool machine_page(void *context, const struct hash *leaf, struct slice bytes);
-void machine_keep(struct machine *machine, outlet_piece *chunk, machine_page *page, void *context);
 /* Loads a snapshot into a machine that was just initialised with the genesis of the chain (checked). Strict: what
  * machine_save would not have written is refused, and sizes are bounded by the genesis before use: STATUS_VERSION,
  * STATUS_WRONG_CHAIN, STATUS_TRUNCATED, STATUS_TRAILING_BYTES, STATUS_BAD_VALUE, STATUS_BAD_HASH, STATUS_DUPLICATE,

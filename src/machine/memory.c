@@ -51,7 +51,7 @@ static struct sizes sizes_of(const struct genesis *genesis) {
         .pool = arena_rounded(pool_region_bytes(alive)),
         /* A preview starts with an empty pool and ends soon: it has no history to make room for. */
         .preview = arena_rounded(2 * alive),
-        .pages = pages_bytes(genesis->state_bytes_max),
+        .pages = pages_bytes(genesis->state_bytes_max) + extents_bytes(genesis->state_bytes_max / ROW_CHARGE),
     };
 }
 
@@ -125,6 +125,7 @@ struct machine *machine_init(void *memory, size_t bytes, const struct genesis *g
     machine->preview.region = arena_need(&arena, sizes.preview);
     machine->preview.region_bytes = sizes.preview;
     pages_init(&machine->pages, &arena, genesis->state_bytes_max);
+    extents_init(&machine->extents, &arena, machine->subjects.capacity);
     init_setting(machine);
     init_trees(machine);
     init_log(machine);

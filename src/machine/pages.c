@@ -59,7 +59,7 @@ static struct slice make_page(const struct pages *pages, const struct question *
 }
 
 static void pages_write_page(struct pages *pages, const struct question_entry *entry, const struct page_leaf *wanted,
-                             pages_visit *visit, void *context) {
+                             const struct pages_visitor *visitor) {
     struct page_leaf *place = pages_place_of(pages, wanted);
     struct slice bytes = slice_of(NULL, 0);
     bool is_known = place->page == wanted->page && place->version == wanted->version &&
@@ -69,13 +69,16 @@ static void pages_write_page(struct pages *pages, const struct question_entry *e
         *place = *wanted;
         merkle_leaf(bytes, &place->leaf);
     }
-    if (visit(context, &place->leaf, slice_of(NULL, 0))) return;
-    if (is_known) bytes = make_page(pages, entry->question, wanted->page - 1);
-    (void)visit(context, &place->leaf, bytes);
+    if (visitor->store != NULL &&
+        !visitor->store(visitor->context, visitor->height, &place->leaf, slice_of(NULL, 0))) {
+        if (is_known) bytes = make_page(pages, entry->question, wanted->page - 1);
+        (void)visitor->store(visitor->context, visitor->height, &place->leaf, bytes);
+    }
+    visitor->shared(visitor->context, &place->leaf);
 }
 
-void pages_each(struct pages *pages, const struct registry *registry, uint64_t epoch, pages_visit *visit,
-                void *context) {
+void pages_each(struct pages *pages, const struct registry *registry, uint64_t epoch,
+                const struct pages_visitor *visitor) {
     for (uint32_t i = 0; i < registry->count; i++) {
         const struct question_entry *entry = &registry->entries[i];
         uint32_t count = entry->question != NULL ? question_pages(entry->question) : 0;
@@ -83,7 +86,6 @@ void pages_each(struct pages *pages, const struct registry *registry, uint64_t e
         /* A new epoch can also change the evidence. */
         struct page_leaf wanted = {.question = entry->id,
                                    .version = question_pages_version(entry->question) ^ epoch << 40};
-        for (wanted.page = 1; wanted.page <= count; wanted.page++)
-            pages_write_page(pages, entry, &wanted, visit, context);
+        for (wanted.page = 1; wanted.page <= count; wanted.page++) pages_write_page(pages, entry, &wanted, visitor);
     }
 }

@@ -28,10 +28,14 @@ size_t pages_bytes(uint64_t state_bytes);
 void pages_init(struct pages *pages, struct arena *arena, uint64_t state_bytes);
 
 uint32_t pages_count(const struct registry *registry);
-/* Visits all pages, in the questions' creation order. `visit` is first called with empty `bytes`. If it returns
- * false, it is called again with the page, borrowed for that call. */
-typedef bool pages_visit(void *context, const struct hash *leaf, struct slice bytes);
-void pages_each(struct pages *pages, const struct registry *registry, uint64_t epoch, pages_visit *visit,
-                void *context);
+/* Visits all pages, in the questions' creation order, as machine_keep does. `store` may be NULL. */
+struct pages_visitor {
+    void *context;
+    uint64_t height;
+    machine_page *store;
+    machine_shared *shared;
+};
+void pages_each(struct pages *pages, const struct registry *registry, uint64_t epoch,
+                const struct pages_visitor *visitor);
 
 #endif

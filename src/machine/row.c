@@ -37,11 +37,13 @@ static struct row *row_copy(struct row_home home, const struct row *row, size_t 
 /* Replaces `removed` bytes of the data with others. The caller then corrects the counts. */
 static struct row *row_splice(struct row_home home, struct row *row, size_t at, size_t removed, struct slice added) {
     size_t before = row_bytes(row), after = before - removed + added.bytes, head = offsetof(struct row, data) + at;
+    extents_loosen(home.extents, row);
     struct row *to = pool_rounded(before) == pool_rounded(after) ? row : row_copy(home, row, head, after);
     if (to != row || removed != added.bytes)
         memmove(to->data + at + added.bytes, row->data + at + removed, before - head - removed);
     if (added.bytes > 0) memcpy(to->data + at, added.data, added.bytes);
     if (to != row) pool_give(home.pool, row, before);
+    extents_follow(home.extents, to);
     return to;
 }
 
@@ -67,6 +69,7 @@ struct row *row_create(struct row_home home, const struct question_id *id, uint3
                              .flags = ROW_CHANGED};
     struct row *row = row_copy(home, &head, offsetof(struct row, data), row_bytes(&head));
     memcpy(row->data, subject.data, subject.bytes);
+    extents_add(home.extents, row);
     *home.charged += row_charge(hypotheses, subject.bytes, 0);
     return row;
 }
@@ -77,6 +80,7 @@ struct row *row_clone(struct row_home home, const struct row *row) {
 
 void row_delete(struct row_home home, struct row *row) {
     *home.charged -= row_charge(row->hypotheses, row->subject_bytes, row->reports);
+    extents_remove(home.extents, row);
     trie_remove(home.trie, home.pool, &row->leaf.key);
     pool_give(home.pool, row, row_bytes(row));
 }
@@ -302,6 +306,10 @@ struct row *row_set_belief(struct row_home home, struct row *row, struct record_
 }
 
 /* Snapshots. */
+
+size_t row_saved_bytes(const struct row *row) {
+    return 4 + 2 + row->reports * row_report_bytes(row->hypotheses) + row->belief_bytes;
+}
 
 void row_save(const struct row *row, struct outlet *outlet) {
     outlet_put_u32(outlet, row->reports);

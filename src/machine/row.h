@@ -6,6 +6,7 @@
 #define MACHINE_ROW_H
 
 #include "crypto/trie.h"
+#include "machine/extents.h"
 #include "machine/topic_reads.h"
 
 /* Covers the head, the packed belief and the trie's node. An entry in a list fits the pool's reserve. */
@@ -20,6 +21,8 @@ enum row_flag {
 
 struct row {
     struct trie_leaf leaf;
+    struct extent *extent; /* NULL: loose */
+    uint32_t place;        /* in it, or among the loose rows */
     uint32_t reports;
     uint16_t subject_bytes;
     uint16_t belief_bytes; /* 0 before its first evaluation */
@@ -35,6 +38,7 @@ struct row_home {
     struct pool *pool;
     struct trie *trie;
     uint64_t *charged;
+    struct extents *extents; /* must hear of every change to what is saved; NULL in a preview */
 };
 
 uint64_t row_charge(uint32_t hypotheses, size_t subject_bytes, uint32_t reports);
@@ -82,6 +86,7 @@ struct row *row_set_belief(struct row_home home, struct row *row, struct record_
 
 /* Reports and belief, for snapshots. Loading fills a row that was just created, and refuses reports of other members
  * than the roster's or from after `now_us`, and more of them than `room_bytes`. */
+size_t row_saved_bytes(const struct row *row);
 void row_save(const struct row *row, struct outlet *outlet);
 enum status row_load(struct row_home home, struct row **row, const struct roster *roster, uint64_t now_us,
                      uint64_t room_bytes, struct reader *reader) MUST_USE;

@@ -23,7 +23,7 @@ OUTLET_COVERS(struct machine, sizeof(struct genesis) + sizeof(struct membership)
                                   sizeof(struct fixed_tables) + sizeof(struct merkle_tree) +
                                   MEMBERS_MAX * sizeof(struct machine_member) + sizeof(struct record_snapshot) +
                                   3 * sizeof(struct merkle_frontier) + sizeof(struct checkpoint) +
-                                  RECORD_STATE_BYTES_MAX + sizeof(struct preview) + 240);
+                                  RECORD_STATE_BYTES_MAX + sizeof(struct preview) + sizeof(struct extents) + 240);
 
 /* Saving. */
 
@@ -34,6 +34,10 @@ static bool snapshot_is_committed_to(const struct machine *machine) {
 
 /* Rules 1 have no pages. */
 static bool is_paged(const struct machine *machine) { return machine->membership.roster.rules > 1; }
+
+static uint32_t snapshot_pages_count(const struct machine *machine) {
+    return is_paged(machine) ? pages_count(&machine->registry) + machine->extents.pages : 0;
+}
 
 /* Whether the work since the last snapshot justifies another. Pages count as free. */
 static bool is_worth_it(const struct machine *machine) {
@@ -74,7 +78,7 @@ static void save_previous(const struct machine *machine, struct outlet *outlet) 
 
 static void save_pages(const struct machine *machine, struct outlet *outlet) {
     if (!is_paged(machine)) return;
-    outlet_put_u32(outlet, pages_count(&machine->registry));
+    outlet_put_u32(outlet, snapshot_pages_count(machine));
     if (snapshot_is_committed_to(machine)) return;
     outlet_put_u32(outlet, machine->snapshot_pages);
     outlet_put_u64(outlet, machine->work);
@@ -93,12 +97,6 @@ static void save_registry(const struct machine *machine, struct outlet *outlet) 
         entry_save(&registry->entries[i], machine->genesis.members, is_paged(machine), outlet);
 }
 
-/* Pads to a chunk boundary. */
-static void fill_chunk(const struct machine *machine, struct outlet *outlet) {
-    if (!is_paged(machine) || pages_count(&machine->registry) == 0) return;
-    while (outlet->bytes % SNAPSHOT_CHUNK_BYTES != 0) outlet_put_u8(outlet, 0);
-}
-
 /* Without the pages. `is_finished`: the state record is in the log already. */
 static void save_rest(const struct machine *machine, bool is_finished, struct outlet *outlet) {
     CHECK(machine->setting.height > 0 && !machine->is_unusable);
@@ -114,9 +112,10 @@ static void save_rest(const struct machine *machine, bool is_finished, struct ou
     save_registry(machine, outlet);
     families_save(&machine->families, outlet);
     subjects_save(machine, outlet);
-    fill_chunk(machine, outlet);
+    if (snapshot_pages_count(machine) > 0) outlet_fill(outlet);
 }
 
+/* Without the pages of rows. */
 static void snapshot_save_state(const struct machine *machine, bool is_finished, struct outlet *outlet) {
     save_rest(machine, is_finished, outlet);
     for (uint32_t i = 0; is_paged(machine) && i < machine->registry.count; i++) {
@@ -129,53 +128,53 @@ static void snapshot_save_state(const struct machine *machine, bool is_finished,
 _Static_assert(SNAPSHOT_CHUNK_BYTES + MEMBERSHIP_SCRATCH_BYTES <= SCRATCH_BYTES,
                "a chunk and a record fit the scratch");
 
+bool machine_has_row_pages(const struct machine *machine) { return machine->extents.pages > 0; }
+
 void machine_save(const struct machine *machine, outlet_piece *chunk, void *context) {
     struct outlet outlet;
+    CHECK(!machine_has_row_pages(machine));
     outlet_open(&outlet, machine->scratch, SNAPSHOT_CHUNK_BYTES, chunk, context);
     snapshot_save_state(machine, true, &outlet);
     outlet_close(&outlet);
 }
 
-void machine_keep(struct machine *machine, outlet_piece *chunk, machine_page *page, void *context) {
+static void snapshot_hand_over(struct machine *machine, bool is_finished, outlet_piece *chunk,
+                               const struct pages_visitor *visitor) {
     struct outlet outlet;
-    outlet_open(&outlet, machine->scratch, SNAPSHOT_CHUNK_BYTES, chunk, context);
-    save_rest(machine, true, &outlet);
+    outlet_open(&outlet, machine->scratch, SNAPSHOT_CHUNK_BYTES, chunk, visitor->context);
+    save_rest(machine, is_finished, &outlet);
     outlet_close(&outlet);
-    if (is_paged(machine))
-        pages_each(&machine->pages, &machine->registry, machine->membership.roster.epoch, page, context);
+    if (is_paged(machine)) pages_each(&machine->pages, &machine->registry, machine->membership.roster.epoch, visitor);
+    extents_each_page(&machine->extents, visitor->shared, visitor->context);
+}
+
+void machine_keep(struct machine *machine, outlet_piece *chunk, machine_page *page, machine_shared *shared,
+                  void *context) {
+    snapshot_hand_over(machine, true, chunk, &(struct pages_visitor){context, machine->setting.height, page, shared});
 }
 
 uint64_t machine_snapshot_bytes(const struct machine *machine) {
     struct outlet outlet;
     outlet_open(&outlet, machine->scratch, SNAPSHOT_CHUNK_BYTES, NULL, NULL);
     snapshot_save_state(machine, true, &outlet);
-    return outlet.bytes;
+    return outlet.bytes + (uint64_t)machine->extents.pages * SNAPSHOT_CHUNK_BYTES;
 }
 
 static void commit_to(struct machine *machine, const struct record_snapshot *record) {
     machine->snapshot = *record;
-    machine->snapshot_pages = is_paged(machine) ? pages_count(&machine->registry) : 0;
+    machine->snapshot_pages = snapshot_pages_count(machine);
     machine->challenge_from = machine->log.count;
     machine->work = 0;
 }
 
-/* Only the page's leaf hash is needed. */
-static bool hash_page(void *context, const struct hash *leaf, struct slice bytes) {
-    (void)bytes;
-    snapshot_hash_leaf(context, leaf);
-    return true;
-}
+static void snapshot_hash_page(void *context, const struct hash *leaf) { snapshot_hash_leaf(context, leaf); }
 
 static void commit_snapshot(struct machine *machine) {
     struct snapshot_hasher hasher;
-    struct outlet outlet;
     machine->snapshot = (struct record_snapshot){.height = machine->setting.height};
     snapshot_hasher_init(&hasher);
-    outlet_open(&outlet, machine->scratch, SNAPSHOT_CHUNK_BYTES, snapshot_hash_chunk, &hasher);
-    save_rest(machine, false, &outlet);
-    outlet_close(&outlet);
-    if (is_paged(machine))
-        pages_each(&machine->pages, &machine->registry, machine->membership.roster.epoch, hash_page, &hasher);
+    snapshot_hand_over(machine, false, snapshot_hash_chunk,
+                       &(struct pages_visitor){.context = &hasher, .shared = snapshot_hash_page});
     struct record_snapshot record = snapshot_hasher_record(&hasher, machine->setting.height);
     commit_to(machine, &record);
 }
@@ -307,7 +306,7 @@ static enum status load_parts(struct machine *machine, const struct hash *chain,
     TRY(challenge_round_load(&machine->challenge, members, &now, reader));
     TRY(load_registry(machine, reader, is_paged(machine) ? &pages : NULL));
     TRY(families_load(&machine->families, &machine->registry, &machine->pool, machine->log.count, reader));
-    TRY(subjects_load(machine, reader));
+    TRY(subjects_load(machine, reader, &pages));
     TRY(load_end(reader, &pages, had_pages));
     return settle_registry(machine);
 }
@@ -337,7 +336,9 @@ static enum status save_again(const struct machine *machine, struct slice bytes,
     outlet_open(&outlet, machine->scratch, SNAPSHOT_CHUNK_BYTES, snapshot_compare_chunk, &comparison);
     snapshot_save_state(machine, false, &outlet);
     outlet_close(&outlet);
-    if (comparison.differs || comparison.rest.bytes > 0) return STATUS_NOT_CANONICAL;
+    if (comparison.differs || comparison.rest.bytes != (uint64_t)machine->extents.pages * SNAPSHOT_CHUNK_BYTES)
+        return STATUS_NOT_CANONICAL;
+    extents_each_page(&machine->extents, snapshot_hash_page, &comparison.hasher);
     *ret_record = snapshot_hasher_record(&comparison.hasher, machine->setting.height);
     return STATUS_OK;
 }
@@ -398,6 +399,7 @@ void machine_refound(struct machine *machine, const struct genesis *heir) {
     machine->view = 0;
     machine->setting.height++;
     subjects_settle(machine, NULL);
+    extents_dissolve_all(machine);
     machine->snapshot = (struct record_snapshot){.height = machine->setting.height};
     machine->before_log = machine->log;
 }
@@ -406,7 +408,8 @@ static enum status snapshot_found_successor(struct machine *machine, struct slic
     struct reader reader = reader_of(bytes);
     TRY(load_parts(machine, &no_chain, &reader));
     bool is_first = machine->setting.height == machine->genesis.after.height + 1 &&
-                    snapshot_is_committed_to(machine) && machine->membership.roster.epoch == 0 && machine->view == 0;
+                    snapshot_is_committed_to(machine) && machine->membership.roster.epoch == 0 &&
+                    machine->view == 0 && !machine_has_row_pages(machine);
     if (!is_first) return STATUS_CONFLICT;
     machine->block = machine->chain;
     machine_append_genesis(machine);
@@ -442,6 +445,8 @@ void machine_snapshot_after(struct machine *machine, uint64_t work) {
 void machine_snapshot(const struct machine *machine, struct record_snapshot *ret_snapshot) {
     *ret_snapshot = machine->snapshot;
 }
+
+uint32_t machine_snapshot_pages(const struct machine *machine) { return machine->snapshot_pages; }
 
 const struct merkle_frontier *machine_log_before(const struct machine *machine) { return &machine->before_log; }
 

@@ -56,6 +56,7 @@ struct machine {
     uint64_t snapshot_interval; /* in blocks */
     uint64_t snapshot_work;     /* work that triggers an early snapshot, from rules 2 on */
     struct pages pages;
+    struct extents extents;
     uint32_t snapshot_pages; /* of the newest one */
     uint64_t work;           /* since the newest one (base/limits.h) */
     struct record_snapshot snapshot;

@@ -19,7 +19,7 @@ void subjects_init(struct subjects *subjects, struct arena *arena, uint64_t budg
 }
 
 struct row_home subjects_home(struct machine *machine) {
-    return (struct row_home){&machine->pool, &machine->subjects.trie, &machine->setting.charged};
+    return (struct row_home){&machine->pool, &machine->subjects.trie, &machine->setting.charged, &machine->extents};
 }
 
 struct row *subjects_find(const struct machine *machine, const struct question_id *id) {

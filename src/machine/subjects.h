@@ -81,7 +81,11 @@ void subjects_convert(struct machine *machine);
 
 /* subjects_snapshot.c: with the topics, after the registry. Nothing before rules 5. */
 void subjects_save(const struct machine *machine, struct outlet *outlet);
-enum status subjects_load(struct machine *machine, struct reader *reader) MUST_USE;
+enum status subjects_load(struct machine *machine, struct reader *reader, struct reader *pages) MUST_USE;
+/* One row, for machine/extents.h. A loaded one is the last loose one. */
+size_t subjects_saved_bytes(const struct row *row);
+void subjects_save_row(const struct row *row, struct outlet *outlet);
+enum status subjects_load_row(struct machine *machine, struct reader *reader) MUST_USE;
 
 /* topic_reads.c: between rows and the indexes that callers get. */
 uint64_t subjects_index(const struct machine *machine, const struct row *row);

@@ -13,13 +13,13 @@ static void subjects_save_sweep(const struct subjects_sweep *sweep, uint32_t mem
     if (sweep->has_begun) outlet_put_hash(outlet, &sweep->after);
 }
 
-static bool subjects_save_row(void *context, struct trie_leaf *leaf) {
-    const struct row *row = (const struct row *)leaf;
-    outlet_put_u8(context, row->topic);
-    outlet_put_u16(context, row->subject_bytes);
-    outlet_put(context, row->data, row->subject_bytes);
-    row_save(row, context);
-    return true;
+size_t subjects_saved_bytes(const struct row *row) { return 1 + 2 + row->subject_bytes + row_saved_bytes(row); }
+
+void subjects_save_row(const struct row *row, struct outlet *outlet) {
+    outlet_put_u8(outlet, row->topic);
+    outlet_put_u16(outlet, row->subject_bytes);
+    outlet_put(outlet, row->data, row->subject_bytes);
+    row_save(row, outlet);
 }
 
 void subjects_save(const struct machine *machine, struct outlet *outlet) {
@@ -28,8 +28,7 @@ void subjects_save(const struct machine *machine, struct outlet *outlet) {
     outlet_put_u64s(outlet, machine->registry.numbers, machine->registry.count);
     topic_table_save(&machine->topics, outlet);
     subjects_save_sweep(&machine->subjects.sweep, machine->genesis.members, outlet);
-    outlet_put_u64(outlet, machine->subjects.trie.count);
-    trie_each(&machine->subjects.trie, TRIE_NEVER, subjects_save_row, outlet);
+    extents_save(&machine->extents, outlet);
 }
 
 static enum status subjects_load_numbers(struct registry *registry, struct reader *reader) {
@@ -57,9 +56,10 @@ static enum status subjects_check_loaded(const struct machine *machine, const st
     return extra.number < machine->registry.next_number ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
-/* `charged_max` bounds the total charge. */
-static enum status subjects_load_row(struct machine *machine, uint64_t charged_max, struct reader *reader) {
+/* A group that moves to newer rules may overdraw its budget, but not what the pool holds. */
+enum status subjects_load_row(struct machine *machine, struct reader *reader) {
     const struct setting *setting = &machine->setting;
+    uint64_t charged_max = 2 * setting->budget;
     struct question_id id;
     struct slice subject;
     uint64_t index;
@@ -70,6 +70,7 @@ static enum status subjects_load_row(struct machine *machine, uint64_t charged_m
     TRY(reader_take(reader, subject_bytes, &subject));
     if (!topic_table_has(&machine->topics, topic) || !field_text_valid(subject, SUBJECT_BYTES_MAX))
         return STATUS_BAD_VALUE;
+    if (machine->subjects.trie.count == machine->subjects.capacity) return STATUS_STATE_FULL;
     subjects_id(machine, topic, subject, &id);
     if (machine_find_question(machine, &id, &index) == STATUS_OK) return STATUS_DUPLICATE;
     uint32_t hypotheses = machine->topics.slots[topic].shown.record.terms.hypotheses_count;
@@ -82,14 +83,12 @@ static enum status subjects_load_row(struct machine *machine, uint64_t charged_m
     return STATUS_OK;
 }
 
-enum status subjects_load(struct machine *machine, struct reader *reader) {
-    uint64_t count, charged_max = machine->setting.charged + machine->setting.budget;
+enum status subjects_load(struct machine *machine, struct reader *reader, struct reader *pages) {
     if (machine->setting.rules < RULES_TOPICS) return machine->topics.used == 0 ? STATUS_OK : STATUS_CONFLICT;
     TRY(subjects_load_numbers(&machine->registry, reader));
     TRY(topic_table_load(&machine->topics, &machine->setting, machine_roster(machine), reader));
     TRY(subjects_load_sweep(machine, reader));
-    TRY(reader_u64_to(reader, machine->subjects.capacity, &count));
-    for (uint64_t i = 0; i < count; i++) TRY(subjects_load_row(machine, charged_max, reader));
+    TRY(extents_load(machine, reader, pages));
     subjects_seal(machine);
     return STATUS_OK;
 }

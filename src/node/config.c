@@ -13,6 +13,7 @@
 
 #include "abci/address.h"
 #include "base/check.h"
+#include "base/num.h"
 #include "crypto/secret.h"
 #include "ledger/ledger.h"
 #include "node/keys.h"
@@ -175,16 +176,59 @@ static enum status requests_take(const struct config_source *source, const json_
     return STATUS_OK;
 }
 
+/* The largest first. There is no "m", which might be months or megabytes. */
+static const struct config_retain_suffix {
+    const char *text;
+    struct retention each;
+} config_retain_suffixes[] = {
+    {"d", {RETAIN_SECONDS, 86400}},
+    {"h", {RETAIN_SECONDS, 3600}},
+    {"s", {RETAIN_SECONDS, 1}},
+    {"TB", {RETAIN_BYTES, 1000000000000}},
+    {"GB", {RETAIN_BYTES, 1000000000}},
+    {"MB", {RETAIN_BYTES, 1000000}},
+    {NULL, {RETAIN_ALL, 0}},
+};
+
+static bool config_read_retain_text(const char *text, struct retention *ret_retention) {
+    size_t digits = strspn(text, "0123456789");
+    uint64_t count = digits <= 9 ? strtoull(text, NULL, 10) : 0;
+    const struct config_retain_suffix *suffix = config_retain_suffixes;
+    while (suffix->text != NULL && strcmp(text + digits, suffix->text) != 0) suffix++;
+    ret_retention->unit = suffix->each.unit;
+    return num_mul_u64(count, suffix->each.amount, &ret_retention->amount) && ret_retention->amount > 0;
+}
+
+void config_retain_text(struct retention retention, char ret_text[CONFIG_RETAIN_TEXT_BYTES]) {
+    const struct config_retain_suffix *suffix = config_retain_suffixes;
+    while (suffix->text != NULL &&
+           (suffix->each.unit != retention.unit || retention.amount % suffix->each.amount != 0))
+        suffix++;
+    (void)snprintf(ret_text, CONFIG_RETAIN_TEXT_BYTES, "%" PRIu64 "%s",
+                   retention.amount / num_max_u64(suffix->each.amount, 1), suffix->text != NULL ? suffix->text : "");
+}
+
+static json_t *config_retain_json(struct retention retention) {
+    char text[CONFIG_RETAIN_TEXT_BYTES];
+    config_retain_text(retention, text);
+    return retention.unit <= RETAIN_BLOCKS ? json_integer((json_int_t)retention.amount) : json_string(text);
+}
+
 static enum status retain_take(const struct config_source *source, const json_t *value, struct node_config *config,
                                struct config_detail *ret_detail) {
-    json_int_t retain = json_is_integer(value) ? json_integer_value(value) : -1;
-    if (retain < 0 || retain > CONFIG_RETAIN_MAX || (retain > 0 && retain < SNAPSHOT_INTERVAL)) {
+    json_int_t blocks = json_is_integer(value) ? json_integer_value(value) : -1;
+    struct retention retention = {blocks > 0 ? RETAIN_BLOCKS : RETAIN_ALL, (uint64_t)blocks};
+    bool is_valid = json_is_string(value)
+                        ? config_read_retain_text(json_string_value(value), &retention)
+                        : blocks == 0 || (blocks >= SNAPSHOT_INTERVAL && blocks <= CONFIG_RETAIN_MAX);
+    if (!is_valid) {
         config_detail_set(ret_detail,
-                          "%s, line %u: \"retain\" must be 0, to keep every block, or an integer from %d to %d",
+                          "%s, line %u: \"retain\" must be 0, to keep every block, or an integer from %d to %d. "
+                          "An age is written like \"90d\" or \"12h\", and a size like \"500MB\" or \"20GB\"",
                           source->path, source->line, SNAPSHOT_INTERVAL, CONFIG_RETAIN_MAX);
         return STATUS_BAD_VALUE;
     }
-    config->retain = (uint32_t)retain;
+    config->retain = retention;
     return STATUS_OK;
 }
 
@@ -578,7 +622,8 @@ enum status node_config_write(const struct node_config *config, struct config_de
         MUST(json_object_set_new(json, "log_format", json_string(log_format_name(config->log_format))));
     if (config->lines[CONFIG_REQUESTS] != 0)
         MUST(json_object_set_new(json, "requests_per_second", json_integer(config->requests_per_second)));
-    if (config->lines[CONFIG_RETAIN] != 0) MUST(json_object_set_new(json, "retain", json_integer(config->retain)));
+    if (config->lines[CONFIG_RETAIN] != 0)
+        MUST(json_object_set_new(json, "retain", config_retain_json(config->retain)));
     if (config->lines[CONFIG_READERS] != 0)
         MUST(json_object_set_new(json, "reads_without_token", json_string(config_readers_name(config->readers))));
     if (config->cometbft.abci[0] != '\0') {

@@ -17,7 +17,7 @@
  *                                                               trailing vacant places may be omitted
  *      "log_level": "info", "log_format": "text",               optional: debug, info, warning, error; text, json
  *      "requests_per_second": 0,                                optional: per address, http/http.h
- *      "retain": 0,                                             optional: minimum blocks kept; 0: all
+ *      "retain": 0,                                             optional: blocks kept, or "90d", or "20GB"
  *      "cometbft": {"abci": "unix://abci.sock",                 exactly when the genesis names that engine
  *                   "rpc": "tcp://127.0.0.1:26657"},
  *      "reads_without_token": "people"}                         optional: people, machine, nobody
@@ -35,6 +35,7 @@
 #include "base/bytes.h"
 #include "base/limits.h"
 #include "base/status.h"
+#include "ledger/retention.h"
 #include "node/log.h"
 #include "wire/genesis.h"
 #include "wire/roster.h"
@@ -87,6 +88,9 @@ extern const struct config_key_about config_keys[CONFIG_KEYS];
 
 /* Must match the order in http/http.h. */
 enum config_readers { CONFIG_READERS_PEOPLE, CONFIG_READERS_MACHINE, CONFIG_READERS_NOBODY, CONFIG_READERS_COUNT };
+/* As config.json has it, without quotes. */
+enum { CONFIG_RETAIN_TEXT_BYTES = 32 };
+void config_retain_text(struct retention retention, char ret_text[CONFIG_RETAIN_TEXT_BYTES]);
 const char *config_readers_name(enum config_readers readers);
 
 /* How a member and its CometBFT node reach each other. Empty with the native engine. */
@@ -118,9 +122,9 @@ struct node_config {
     enum log_level log_level;
     enum log_format log_format;
     uint32_t requests_per_second; /* 0 .. CONFIG_REQUESTS_MAX; 0: what http/http.h says */
-    uint32_t retain;              /* minimum blocks kept, SNAPSHOT_INTERVAL or more; 0: all */
-    enum config_readers readers;  /* who may read without a token */
-    uint32_t lines[CONFIG_KEYS];  /* each key's line in config.json, from 1; 0: absent, default applies */
+    struct retention retain;
+    enum config_readers readers; /* who may read without a token */
+    uint32_t lines[CONFIG_KEYS]; /* each key's line in config.json, from 1; 0: absent, default applies */
 };
 
 /* A one-sentence error message: which file, what is wrong, what to do. Written on failure only. */

@@ -8,6 +8,7 @@ static const char *health_name_of(enum damage_kind kind) {
     case DAMAGE_BATCH: return "batch";
     case DAMAGE_BLOCK: return "block";
     case DAMAGE_LEAF: return "leaf";
+    case DAMAGE_PAGE: return "a page of height";
     }
     return "row";
 }

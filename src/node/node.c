@@ -259,6 +259,7 @@ static void node_stop(struct node *node, int exit_status) {
     node->transport = NULL;
     node_close_handle((uv_handle_t *)&node->timer);
     node_close_handle((uv_handle_t *)&node->scrub);
+    node_close_handle((uv_handle_t *)&node->tidy);
     node_close_handle((uv_handle_t *)&node->prepare);
     node_close_handle((uv_handle_t *)&node->interrupted);
     node_close_handle((uv_handle_t *)&node->terminated);
@@ -361,10 +362,11 @@ static enum status open_http(struct node *node) {
 
 static void node_open_handles(struct node *node) {
     MUST(uv_timer_init(node->loop, &node->timer));
+    MUST(uv_timer_init(node->loop, &node->tidy));
     MUST(uv_prepare_init(node->loop, &node->prepare));
     MUST(uv_signal_init(node->loop, &node->interrupted));
     MUST(uv_signal_init(node->loop, &node->terminated));
-    node->timer.data = node->prepare.data = node->interrupted.data = node->terminated.data = node;
+    node->timer.data = node->tidy.data = node->prepare.data = node->interrupted.data = node->terminated.data = node;
     node_scrub_open(node);
     node_service_open(node);
 }
@@ -397,6 +399,7 @@ static enum status node_start(struct node *node, bool recover) {
              roster_heads(replica_roster(node->replica)), node->config->listen, node->config->api);
     node_tell_membership(node);
     node_scrub_begin(node);
+    node_tidy_soon(node);
     node_service_ready(node);
     return STATUS_OK;
 }

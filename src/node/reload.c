@@ -19,7 +19,7 @@ static bool has_changed(const struct node_config *old, const struct node_config 
     case CONFIG_LOG_LEVEL: return old->log_level != fresh->log_level;
     case CONFIG_LOG_FORMAT: return old->log_format != fresh->log_format;
     case CONFIG_REQUESTS: return old->requests_per_second != fresh->requests_per_second;
-    case CONFIG_RETAIN: return old->retain != fresh->retain;
+    case CONFIG_RETAIN: return old->retain.unit != fresh->retain.unit || old->retain.amount != fresh->retain.amount;
     case CONFIG_READERS: return old->readers != fresh->readers;
     case CONFIG_COMETBFT: return memcmp(&old->cometbft, &fresh->cometbft, sizeof old->cometbft) != 0;
     case CONFIG_KEYS: break;

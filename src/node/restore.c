@@ -180,7 +180,8 @@ static enum status restore_begin(struct restoring *restoring, uint64_t *ret_next
         enum status status = restore_load_snapshot(restoring, &record);
         if (status == STATUS_OK) return STATUS_OK;
         node_log(LOG_WARNING, "skipping the snapshot of height %" PRIu64 ": %s", record.height, status_text(status));
-        (void)ledger_drop_damaged_pages(node->ledger);
+        uint32_t dropped = restoring->mends ? 0 : ledger_drop_damaged_pages(node->ledger);
+        if (dropped > 0) node_log(LOG_WARNING, "%" PRIu32 " stored pages of the state are damaged", dropped);
         restoring->mends = true;
         TRY(restore_make_replica(node));
     }
@@ -198,11 +199,16 @@ static void drop_chunk(void *context, struct slice chunk) {
     (void)chunk;
 }
 
-/* Restores the snapshots' shared pages from the replayed state. */
+static void restore_drop_shared(void *context, const struct hash *leaf) {
+    (void)context;
+    (void)leaf;
+}
+
+/* Restores the pages of open questions from the replayed state. Those of rows came with the replay. */
 static void mend_pages(struct node *node) {
     struct machine *machine = replica_machine(node->replica);
     if (machine_height(machine) == 0 || machine_next_roster(machine) != NULL) return;
-    machine_keep(machine, drop_chunk, ledger_mend_page, node->ledger);
+    machine_keep(machine, drop_chunk, ledger_persist_page, restore_drop_shared, node->ledger);
 }
 
 /* Replays the stored heights. A member that can't read them all can't know how it voted after them either. */

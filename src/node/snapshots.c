@@ -1,43 +1,35 @@
-/* Snapshot retention and pruning: history older than `retain` blocks is dropped once a certified snapshot covers it
- * (docs/protocol.md 9).
- *
- * Invariant: this member can start from its ledger alone, whatever was pruned. */
+/* Applies `retain` at each snapshot (ledger/retention.h), and has the ledger delete what that frees, a step a turn. */
 #include <inttypes.h>
 
-#include "base/num.h"
+#include "base/check.h"
 #include "ledger/snapshot.h"
 #include "node/state.h"
 
-/* Snapshots kept per `retain` blocks, so that pruning never waits long for one. */
-enum { STEPS = 8 };
+enum { TIDY_REST_MS = 10 };
 
-static uint64_t snapshots_certified_height(const struct node *node) {
-    struct replica_status status;
-    replica_status(node->replica, &status);
-    return status.certified_height;
+static void snapshots_on_tidy(uv_timer_t *timer) {
+    struct node *node = timer->data;
+    if (!turn_is_open(&node->turn)) return;
+    if (ledger_retain_step(node->ledger, node->config->retain, replica_machine(node->replica)))
+        turn_touched(&node->turn);
+    else
+        MUST(uv_timer_stop(timer));
 }
 
-/* Uncertified blocks stay: they may have to be replayed. */
-static void snapshots_prune(struct node *node, uint64_t height) {
-    struct record_snapshot base;
-    uint64_t retain = node->config->retain;
-    if (retain == 0 || height <= retain) return;
-    uint64_t most = num_min_u64(height - retain, snapshots_certified_height(node));
-    if (ledger_find_snapshot(node->ledger, most, &base) != STATUS_OK || base.height < ledger_base(node->ledger))
-        return;
-    ledger_prune(node->ledger, base.height);
-    ledger_forget_snapshots(node->ledger, 0, base.height);
-    replica_pruned(node->replica);
-    node_log(LOG_INFO, "pruned the blocks below height %" PRIu64 " and their batches", base.height);
+void node_tidy_soon(struct node *node) {
+    if (!node->closing) MUST(uv_timer_start(&node->tidy, snapshots_on_tidy, TIDY_REST_MS, TIDY_REST_MS));
 }
 
 void node_snapshot_executed(struct node *node) {
-    uint64_t retain = node->config->retain;
     const struct machine *machine = replica_machine(node->replica);
     struct record_snapshot record;
+    struct replica_status status;
     machine_snapshot(machine, &record);
     if (record.height == 0 || record.height != machine_height(machine)) return;
     node_log(LOG_INFO, "snapshot of height %" PRIu64 ": %" PRIu64 " bytes", record.height, record.bytes);
-    ledger_thin_snapshots(node->ledger, snapshots_certified_height(node), retain > 0 ? retain / STEPS : 0);
-    snapshots_prune(node, record.height);
+    replica_status(node->replica, &status);
+    node_tidy_soon(node);
+    if (!ledger_retain(node->ledger, node->config->retain, machine, status.certified_height)) return;
+    replica_pruned(node->replica);
+    node_log(LOG_INFO, "pruned the blocks below height %" PRIu64 " and their batches", ledger_base(node->ledger) - 1);
 }

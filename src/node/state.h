@@ -55,8 +55,9 @@ struct node {
     uv_signal_t terminated;
     uv_signal_t hangup; /* service.c */
     uv_timer_t tell;    /* service.c */
-    uv_timer_t scrub;   /* scrub.c */
-    int hold;           /* of its directory: node/directory.h */
+    uv_timer_t tidy;
+    uv_timer_t scrub; /* scrub.c */
+    int hold;         /* of its directory: node/directory.h */
     struct ledger *ledger;
     /* A failed start removes a ledger it created, or the next start would trust it. */
     bool drops_ledger;
@@ -196,6 +197,7 @@ enum status node_snapshot_chunk(void *context, uint64_t height, uint64_t index, 
 void node_kept(void *context, struct http_kept *ret_kept);
 /* snapshots.c: a height was executed. */
 void node_snapshot_executed(struct node *node);
+void node_tidy_soon(struct node *node);
 void node_certificate_certified(struct node *node, uint64_t height);
 void node_certificate_free(struct node *node);
 

@@ -247,7 +247,8 @@ static enum status arrive_on_bytes(struct replica *r, struct slice bytes) {
 enum status replica_on_snapshot(struct replica *r, uint32_t from, const struct frame *frame) {
     struct arriving *a = &r->arriving;
     const struct slice bytes = frame->snapshot.bytes;
-    if (a->is_here || a->begun_us == 0 || from != a->peer) return STATUS_STALE;
+    if (a->is_here || a->begun_us == 0 || from != a->peer)
+        return replica_heal_page(r, bytes) ? STATUS_OK : STATUS_STALE;
     if (!a->is_offered) return frame->snapshot.height == 0 ? arrive_on_certificate(r, bytes) : STATUS_STALE;
     bool is_next =
         frame->snapshot.height == a->record.height && frame->snapshot.index == a->hasher.bytes / SNAPSHOT_CHUNK_BYTES;

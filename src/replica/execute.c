@@ -94,6 +94,11 @@ static void execute_on_leaf(void *context, uint64_t index, struct slice bytes, c
     }
 }
 
+static bool execute_on_page(void *context, uint64_t height, const struct hash *leaf, struct slice bytes) {
+    const struct replica_storage *storage = &((struct execution *)context)->replica->ports.storage;
+    return storage->persist_page(storage->context, height, leaf, bytes);
+}
+
 static enum status execute_read_leaf(void *context, uint64_t index, struct slice *ret_bytes) {
     struct replica *r = ((struct execution *)context)->replica;
     return r->ports.storage.read_leaf(r->ports.storage.context, index, ret_bytes);
@@ -204,7 +209,8 @@ static void execute_keep_snapshot(const struct replica *r) {
     machine_snapshot(r->machine, &record);
     if (record.height != machine_height(r->machine)) return;
     storage->persist_snapshot(storage->context, &record);
-    machine_keep(r->machine, storage->persist_chunk, storage->persist_page, storage->context);
+    machine_keep(r->machine, storage->persist_chunk, storage->persist_page, storage->persist_shared,
+                 storage->context);
 }
 
 static void execute_finish_height(struct replica *r, const struct queued_block *queued,
@@ -259,7 +265,8 @@ bool replica_execute_next(struct replica *r) {
                                   .read_leaf = execute_read_leaf,
                                   .refused = execute_on_refused,
                                   .changed = execute_on_changed,
-                                  .executed = execute_on_run};
+                                  .executed = execute_on_run,
+                                  .page = execute_on_page};
     struct checkpoint checkpoint;
     machine_execute(r->machine, r->block, &queued->hash, r->batches, r->batches_count, &ports, &checkpoint);
     execute_finish_height(r, queued, &checkpoint);

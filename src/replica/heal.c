@@ -40,7 +40,8 @@ void replica_recall_state(struct replica *r) {
 /* --- asking --- */
 
 static bool can_answer(const struct replica *r, uint32_t peer, enum damage_kind kind) {
-    return peer != r->self && r->known[peer].link_up && (kind != DAMAGE_LEAF || r->known[peer].rules >= 2);
+    return peer != r->self && r->known[peer].link_up &&
+           (kind == DAMAGE_BATCH || kind == DAMAGE_BLOCK || r->known[peer].rules >= 2);
 }
 
 /* Each row and each retry starts at a different peer. */
@@ -60,6 +61,11 @@ static void heal_request(struct replica *r, uint32_t first, const struct damage 
     case DAMAGE_LEAF:
         r->out->type = FRAME_FETCH_LEAF;
         r->out->fetch_leaf = damage->number;
+        break;
+    case DAMAGE_PAGE:
+        r->out->type = FRAME_FETCH_SNAPSHOT;
+        r->out->fetch_snapshot.height = damage->number;
+        r->out->fetch_snapshot.index = damage->member;
         break;
     }
     replica_send_frame(r, peer, r->out);
@@ -114,6 +120,17 @@ bool replica_heal_block(struct replica *r, struct slice block) {
     sha256_of(block, &hash);
     if (!find_damage(r, DAMAGE_BLOCK, &hash, &damage)) return false;
     heal_mend(r, &damage, block, slice_of(NULL, 0), slice_of(NULL, 0));
+    return true;
+}
+
+bool replica_heal_page(struct replica *r, struct slice chunks) {
+    struct damage damage;
+    struct hash hash;
+    if (chunks.bytes < SNAPSHOT_CHUNK_BYTES || read_damage(r, 0, &damage) != STATUS_OK) return false;
+    const struct slice page = slice_of(chunks.data, SNAPSHOT_CHUNK_BYTES);
+    merkle_leaf(page, &hash);
+    if (!find_damage(r, DAMAGE_PAGE, &hash, &damage)) return false;
+    heal_mend(r, &damage, page, slice_of(NULL, 0), slice_of(NULL, 0));
     return true;
 }
 

@@ -55,11 +55,11 @@ struct replica_event {
 };
 
 /* A ledger row that no longer matches its hash. Reads return STATUS_CORRUPT until it is repaired. */
-enum damage_kind { DAMAGE_BATCH, DAMAGE_BLOCK, DAMAGE_LEAF };
+enum damage_kind { DAMAGE_BATCH, DAMAGE_BLOCK, DAMAGE_LEAF, DAMAGE_PAGE };
 struct damage {
     enum damage_kind kind;
-    uint32_t member; /* a batch's lane */
-    uint64_t number; /* batch seq, block height or leaf index */
+    uint32_t member; /* a batch's lane, or a page's index in a snapshot */
+    uint64_t number; /* batch seq, block height, leaf index, or the height of that snapshot */
     struct hash hash;
 };
 
@@ -98,12 +98,13 @@ struct replica_storage {
     /* The snapshot that the state of the newest height names, in one transaction with that height; then its chunks, one by one. */
     void (*persist_snapshot)(void *context, const struct record_snapshot *record);
     void (*persist_chunk)(void *context, struct slice chunk);
-    /* Repairs a row with bytes that match its hash: a batch's header, body and contents, or a block, or a leaf. */
+    /* Repairs a row with bytes that match its hash: a batch's header, body and contents, or a block, leaf or page. */
     void (*mend)(void *context, const struct damage *damage, const struct slice pieces[3]);
     /* Offers a recomputed leaf, which repairs the stored one if damaged. */
     void (*recall_leaf)(void *context, uint64_t index, struct slice bytes, const struct hash *leaf_hash);
-    /* A snapshot page (machine_page), which earlier snapshots may share. */
-    bool (*persist_page)(void *context, const struct hash *leaf, struct slice bytes);
+    /* Stores a page (machine_page), also during a replay; and makes it the snapshot's next chunk (machine_shared). */
+    bool (*persist_page)(void *context, uint64_t height, const struct hash *leaf, struct slice bytes);
+    void (*persist_shared)(void *context, const struct hash *leaf);
 
     /* --- Reads. Slices are valid until the next call to any port. STATUS_NOT_FOUND if absent, STATUS_CORRUPT if
      * damaged. --- */

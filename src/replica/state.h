@@ -530,6 +530,7 @@ void replica_recall_state(struct replica *r);
 void replica_heal_tick(struct replica *r);
 /* `hash` is that of r->header, which was read from the frame. */
 bool replica_heal_batch(struct replica *r, const struct frame *frame, const struct hash *hash);
+bool replica_heal_page(struct replica *r, struct slice chunks);
 bool replica_heal_block(struct replica *r, struct slice block);
 enum status replica_on_fetch_leaf(struct replica *r, uint32_t from, uint64_t index);
 enum status replica_on_leaf(struct replica *r, const struct frame *frame);

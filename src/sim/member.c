@@ -137,6 +137,7 @@ static struct replica *body_boot(struct sim_member *body) {
     sim_configure_keys(body, secrets, &config);
     struct replica *replica = replica_init(body->memory, sim->replica_bytes, &config, &ports);
     machine_snapshot_every(replica_machine(replica), SNAPSHOT_EVERY);
+    machine_pack_after(replica_machine(replica), 4); /* so that a few subjects already fill pages */
     return replica;
 }
 

@@ -98,9 +98,14 @@ static void port_chunk(void *context, struct slice chunk) {
     body->storage.persist_chunk(body->disk, chunk);
 }
 
-static bool port_page(void *context, const struct hash *leaf, struct slice bytes) {
+static bool port_page(void *context, uint64_t height, const struct hash *leaf, struct slice bytes) {
     struct sim_member *body = context;
-    return body->storage.persist_page(body->disk, leaf, bytes);
+    return body->storage.persist_page(body->disk, height, leaf, bytes);
+}
+
+static void port_shared(void *context, const struct hash *leaf) {
+    struct sim_member *body = context;
+    body->storage.persist_shared(body->disk, leaf);
 }
 
 static void port_forget_waiting(void *context, uint64_t number) {
@@ -174,6 +179,7 @@ struct replica_ports sim_ports_of(struct sim_member *body) {
                                             .persist_snapshot = port_snapshot,
                                             .persist_chunk = port_chunk,
                                             .persist_page = port_page,
+                                            .persist_shared = port_shared,
                                             .read_epoch = port_read_epoch,
                                             .read_batch = port_read_batch,
                                             .read_lane = port_read_lane,

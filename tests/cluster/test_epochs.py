@@ -35,8 +35,8 @@ def takes_a_newcomer(cluster: Cluster, question: str) -> None:
     until_height(cluster, cluster.members, question, (first.status()["height"] // INTERVAL + 1) * INTERVAL + 5)
     same_root(cluster, cluster.members)
     file = os.path.join(cluster.directory, "state.snap")
-    cluster.run("snapshot", "save", first.directory, "-o", file)
-    cluster.run("snapshot", "check", file, "--genesis", cluster.genesis)
+    cluster.run("snapshot", "save", file, "--genesis", cluster.genesis, "--member", first.directory)
+    cluster.run("snapshot", "verify", file, "--genesis", cluster.genesis)
     late.kill(signal.SIGTERM)
     for name in os.listdir(late.directory):
         if name.startswith("ledger.db"):

@@ -136,7 +136,7 @@ enum abci_outcome consensus_commit(struct node *node, const struct abci_request 
     uint64_t base = ledger_base(node->ledger);
     (void)request;
     bridge->committed = bridge->finalized;
-    if (node->config->retain == 0 || base <= 1) return ABCI_ANSWERED;
+    if (node->config->retain.unit == RETAIN_ALL || base <= 1) return ABCI_ANSWERED;
     if (base != bridge->base) bridge->base_view = state_sync_view(node, base - 1);
     bridge->base = base;
     abci_put_retain_height(response, bridge->base_view);

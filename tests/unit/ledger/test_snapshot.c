@@ -227,8 +227,9 @@ static void keep_with_page(struct snapshot_bench *bench, const struct hash *leaf
     *ret_record = snapshot_record_of(slice_of(all, sizeof all), bench->sample.height);
     ledger_persist_snapshot(bench->ledger, ret_record);
     ledger_persist_snapshot_chunk(bench->ledger, slice_of(all, SNAPSHOT_CHUNK_BYTES));
-    assert_int_equal(ledger_persist_page(bench->ledger, leaf, slice_of(NULL, 0)), is_known);
-    if (!is_known) assert_true(ledger_persist_page(bench->ledger, leaf, page));
+    assert_int_equal(ledger_persist_page(bench->ledger, ret_record->height, leaf, slice_of(NULL, 0)), is_known);
+    if (!is_known) assert_true(ledger_persist_page(bench->ledger, ret_record->height, leaf, page));
+    ledger_persist_shared(bench->ledger, leaf);
     assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
 }
 
@@ -252,7 +253,7 @@ static void page_of_two_snapshots_then_kept_once_until_the_last_is_forgotten(voi
     assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
     stored_test_reopen(bench);
     expect_whole(bench, &second);
-    /* Another page whose leaf begins alike has no place of its own, and is kept all the same. */
+    /* Another page whose leaf begins alike takes the next place. */
     other = leaf;
     other.bytes[HASH_BYTES - 1] ^= 1;
     page[5] ^= 1;
@@ -261,8 +262,9 @@ static void page_of_two_snapshots_then_kept_once_until_the_last_is_forgotten(voi
     expect_whole(bench, &second);
     page[5] ^= 1;
     ledger_forget_snapshots(bench->ledger, 0, first.height);
+    assert_true(ledger_tidy(bench->ledger, NULL, NULL));
     assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
-    assert_false(ledger_persist_page(bench->ledger, &leaf, slice_of(NULL, 0)));
+    assert_false(ledger_persist_page(bench->ledger, first.height, &leaf, slice_of(NULL, 0)));
     expect_whole(bench, &first);
 }
 
@@ -282,8 +284,8 @@ static void damaged_page_then_dropped_and_put_back(void **state) {
     assert_int_equal(snapshot_check(&first, slice_of(bytes, first.bytes)), STATUS_BAD_HASH);
     free(bytes);
     assert_int_equal(ledger_drop_damaged_pages(bench->ledger), 1);
-    assert_false(ledger_mend_page(bench->ledger, &leaf, slice_of(NULL, 0)));
-    assert_true(ledger_mend_page(bench->ledger, &leaf, slice_of(page, sizeof page)));
+    assert_false(ledger_persist_page(bench->ledger, first.height, &leaf, slice_of(NULL, 0)));
+    assert_true(ledger_persist_page(bench->ledger, first.height, &leaf, slice_of(page, sizeof page)));
     expect_whole(bench, &first);
     keep_with_page(bench, &leaf, slice_of(page, sizeof page), true, &second);
     expect_whole(bench, &second);
@@ -311,7 +313,7 @@ static void begun_with_a_snapshot_then_the_log_goes_on(void **state) {
     bench->sample.parent = bench->seed.block;
     for (int i = 0; i < 5; i++) height(bench, late);
     assert_int_equal(ledger_commit(late), STATUS_OK);
-    assert_false(late->now.has_segments);
+    assert_false(late->now.version >= SCHEMA_VERSION_SEGMENTS);
     for (int round = 0; round < 2; round++) {
         assert_int_equal(ledger_base(late), SNAPSHOT_HEIGHT + 1);
         assert_int_equal(ledger_read_height(late, SNAPSHOT_HEIGHT, &block, &finalization), STATUS_NOT_FOUND);

@@ -68,6 +68,7 @@ void twins_mend(const struct twins *twins, const struct damage *damage) {
     case DAMAGE_BLOCK:
         assert_int_equal(ledger_read_height(whole, damage->number, &pieces[0], &finalization), STATUS_OK);
         break;
+    case DAMAGE_PAGE: break;
     case DAMAGE_LEAF: assert_int_equal(ledger_read_leaf(whole, damage->number, &pieces[0]), STATUS_OK); break;
     }
     storage.mend(storage.context, damage, pieces);

@@ -353,15 +353,24 @@ static void snapshot_test_keep_chunk(void *context, struct slice chunk) {
     writer_put(&keeper->all, chunk.data, chunk.bytes);
 }
 
-static bool snapshot_test_keep_page(void *context, const struct hash *leaf, struct slice bytes) {
+static uint32_t snapshot_test_find_page(const struct keeper *keeper, const struct hash *leaf) {
+    uint32_t i = 0;
+    while (i < keeper->count && !hash_equal(&keeper->leaves[i], leaf)) i++;
+    return i;
+}
+
+static void snapshot_test_share_page(void *context, const struct hash *leaf) {
+    struct keeper *keeper = context;
+    uint32_t i = snapshot_test_find_page(keeper, leaf);
+    assert_true(i < keeper->count);
+    writer_put(&keeper->all, keeper->pages[i], SNAPSHOT_CHUNK_BYTES);
+}
+
+static bool snapshot_test_keep_page(void *context, uint64_t height, const struct hash *leaf, struct slice bytes) {
     struct keeper *keeper = context;
     struct hash found;
-    for (uint32_t i = 0; i < keeper->count && bytes.bytes == 0; i++) {
-        if (!hash_equal(&keeper->leaves[i], leaf)) continue;
-        writer_put(&keeper->all, keeper->pages[i], SNAPSHOT_CHUNK_BYTES);
-        return true;
-    }
-    if (bytes.bytes == 0) return false;
+    (void)height;
+    if (bytes.bytes == 0) return snapshot_test_find_page(keeper, leaf) < keeper->count;
     assert_int_equal(bytes.bytes, SNAPSHOT_CHUNK_BYTES);
     assert_true(keeper->count < PAGES_MAX);
     merkle_leaf(bytes, &found);
@@ -369,7 +378,6 @@ static bool snapshot_test_keep_page(void *context, const struct hash *leaf, stru
     memcpy(keeper->pages[keeper->count], bytes.data, bytes.bytes);
     keeper->leaves[keeper->count++] = *leaf;
     keeper->fresh++;
-    writer_put(&keeper->all, bytes.data, bytes.bytes);
     return true;
 }
 
@@ -380,7 +388,7 @@ static void assert_kept(struct keeper *keeper, const struct world *world, struct
     assert_non_null(memory);
     keeper->all = writer_of(memory, saved.bytes);
     keeper->fresh = 0;
-    machine_keep(world->machine, snapshot_test_keep_chunk, snapshot_test_keep_page, keeper);
+    machine_keep(world->machine, snapshot_test_keep_chunk, snapshot_test_keep_page, snapshot_test_share_page, keeper);
     assert_int_equal(writer_status(&keeper->all), STATUS_OK);
     assert_true(slice_equal(writer_slice(&keeper->all), saved));
     machine_snapshot(world->machine, &named);

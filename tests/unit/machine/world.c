@@ -253,11 +253,49 @@ static void append_chunk(void *context, struct slice chunk) {
     writer_put(writer, chunk.data, chunk.bytes);
 }
 
+/* Pages are known by their hashes, so all worlds share one store, for as long as the test runs. */
+static struct world_page {
+    struct hash leaf;
+    uint8_t *bytes;
+} * world_pages;
+static size_t world_pages_count;
+
+static const uint8_t *world_find_page(const struct hash *leaf) {
+    for (size_t i = 0; i < world_pages_count; i++)
+        if (hash_equal(&world_pages[i].leaf, leaf)) return world_pages[i].bytes;
+    return NULL;
+}
+
+static bool world_store_page(void *context, uint64_t height, const struct hash *leaf, struct slice bytes) {
+    (void)context;
+    (void)height;
+    if (world_find_page(leaf) != NULL) return true;
+    if (bytes.bytes == 0) return false;
+    uint8_t *copy = malloc(SNAPSHOT_CHUNK_BYTES);
+    world_pages = realloc(world_pages, (world_pages_count + 1) * sizeof *world_pages);
+    assert_true(world_pages != NULL && copy != NULL && bytes.bytes == SNAPSHOT_CHUNK_BYTES);
+    world_pages[world_pages_count++] = (struct world_page){*leaf, memcpy(copy, bytes.data, bytes.bytes)};
+    return true;
+}
+
+static bool world_count_page(void *context, uint64_t height, const struct hash *leaf, struct slice bytes) {
+    ((struct world *)context)->pages++;
+    return world_store_page(NULL, height, leaf, bytes);
+}
+
+static void world_append_page(void *context, const struct hash *leaf) {
+    assert_non_null(world_find_page(leaf));
+    append_chunk(context, slice_of(world_find_page(leaf), SNAPSHOT_CHUNK_BYTES));
+}
+
 struct slice world_save(const struct world *world) {
     uint64_t bytes = machine_snapshot_bytes(world->machine);
     struct writer writer = writer_of(malloc(bytes), bytes);
     assert_non_null(writer.data);
-    machine_save(world->machine, append_chunk, &writer);
+    if (machine_has_row_pages(world->machine))
+        machine_keep(world->machine, append_chunk, world_store_page, world_append_page, &writer);
+    else
+        machine_save(world->machine, append_chunk, &writer);
     assert_int_equal(writer_status(&writer), STATUS_OK);
     assert_int_equal(writer.bytes, bytes);
     return writer_slice(&writer);
@@ -291,7 +329,8 @@ static void world_run(struct world *world, size_t from, size_t to, struct prng *
         .view = 1, .height = machine_height(world->machine) + 1, .epoch = world->checkpoint.epoch + (next != NULL)};
     struct hash block_hash = {{(uint8_t)block.height, 0xb1}};
     struct machine_ports ports = {
-        world, world_read_batch, world_keep_leaf, world_read_leaf, keep_refusal, count_changed, NULL};
+        world, world_read_batch, world_keep_leaf, world_read_leaf, keep_refusal, count_changed,
+        NULL,  world_count_page};
     assert_non_null(batches);
     for (size_t i = 0; i < count; i++) {
         batches[i] = world->book->made[from + i].batch;

@@ -68,6 +68,7 @@ struct world {
     size_t refusals_count;
     size_t refusals_capacity;
     uint64_t changed; /* reports of changed beliefs */
+    uint64_t pages;   /* of rows, handed out */
     struct checkpoint checkpoint;
 };
 

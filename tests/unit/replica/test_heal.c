@@ -53,6 +53,7 @@ static enum status heal_test_read_damage(void *context, uint32_t k, struct damag
 static void mend(void *context, const struct damage *damage, const struct slice pieces[3]) {
     struct slice kept[3] = {{0}}, none;
     switch (damage->kind) {
+    case DAMAGE_PAGE: break;
     case DAMAGE_BATCH:
         assert_int_equal(memory_ledger_read_batch(context, &damage->hash, &kept[0], &kept[1], &kept[2]), STATUS_OK);
         break;

@@ -1,0 +1,29 @@
+/* How much history a member keeps (docs/protocol.md 9). History can end only at a certified snapshot, so a few old ones
+ * are kept for it to end at.
+ *
+ * Invariant: the member can start from its ledger alone, whatever was pruned. */
+#ifndef LEDGER_RETENTION_H
+#define LEDGER_RETENTION_H
+
+#include "ledger/ledger.h"
+#include "machine/machine.h"
+
+enum retention_unit {
+    RETAIN_ALL,
+    RETAIN_BLOCKS,  /* at least so many; the log stays whole */
+    RETAIN_SECONDS, /* at least so many of block time */
+    RETAIN_BYTES,   /* about so many, in ledger_used_bytes */
+};
+
+struct retention {
+    enum retention_unit unit;
+    uint64_t amount;
+};
+
+/* Call it when the machine has just taken a snapshot. Forgets older ones, and returns whether ledger_base has moved. */
+bool ledger_retain(struct ledger *ledger, struct retention retention, const struct machine *machine,
+                   uint64_t certified_height);
+/* One step of ledger_tidy. The log keeps the verdicts and calibrations that the machine refers to. */
+bool ledger_retain_step(struct ledger *ledger, struct retention retention, struct machine *machine);
+
+#endif
