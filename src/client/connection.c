@@ -80,8 +80,6 @@ enum status client_at_directory(const void *owner, const char *directory, client
     return STATUS_OK;
 }
 
-bool client_is_url(const char *text) { return strncmp(text, "http://", 7) == 0 || strncmp(text, "https://", 8) == 0; }
-
 /* Parses "http://HOST:PORT" or, for a proxy, "https://HOST[:PORT][/PATH]". A trailing slash is dropped. */
 static enum status take_url(const char *url, struct client *client) {
     char host[CONFIG_ADDRESS_BYTES];

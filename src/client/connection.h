@@ -25,7 +25,9 @@ struct reply {
 /* Reports the progress of an upload; called often. */
 typedef void client_progress(void *context, size_t sent, size_t total);
 
-bool client_is_url(const char *text);
+static inline bool client_is_url(const char *text) {
+    return strncmp(text, "http://", 7) == 0 || strncmp(text, "https://", 8) == 0;
+}
 
 /* Each of these makes a client, to be released with client_close. `owner` is the caller's own, and `token` is a token
  * file or NULL. A URL is "http://HOST:PORT" or a proxy's "https://HOST/PATH"; any other gives STATUS_USAGE. */
