@@ -3,6 +3,7 @@
 #define CLIENT_CONNECTION_H
 
 #include <jansson.h>
+#include <string.h>
 
 #include "node/config.h"
 
