@@ -13,7 +13,7 @@ static void envelope_check(struct slice input, envelope_reader *read, const char
         check_blame(&tokens, input.bytes);
         return;
     }
-    json_t *page = json_loadb((const char *)input.data, input.bytes, 0, NULL);
+    json_t *page = json_loadb((const char *)input.data, input.bytes, JSON_REJECT_DUPLICATES, NULL);
     const json_t *list = json_object_get(page, key);
     if (json_is_object(list)) list = json_object_get(list, "Attribute");
     require(page == NULL || json_array_size(list) == envelope.count);
@@ -21,8 +21,23 @@ static void envelope_check(struct slice input, envelope_reader *read, const char
     json_decref(page);
 }
 
+/* An event that passes must not hold its feed up. */
+static void envelope_check_event(struct slice input) {
+    static struct tokens tokens;
+    struct envelope envelope;
+    struct reports reports = {.is_page = true};
+    struct slice rest = input;
+    tokens_init(&tokens, source_of_slice(&rest));
+    if (envelope_read_event(&tokens, &envelope) != STATUS_OK) return;
+    rest = input;
+    tokens_init(&tokens, source_of_slice(&rest));
+    require(exchange_read_misp(&tokens, &reports) == STATUS_OK);
+    reports_free(&reports);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t bytes) {
     envelope_check(slice_of(data, bytes), envelope_read_taxii, "objects");
     envelope_check(slice_of(data, bytes), envelope_read_misp, "response");
+    envelope_check_event(slice_of(data, bytes));
     return 0;
 }

@@ -1,6 +1,7 @@
 /* Envelopes (exchange/envelope.h). */
 #include "exchange/envelope.h"
 
+#include "base/decimal.h"
 #include "crypto/sha256.h"
 
 /* A list of these ends with a NULL name. */
@@ -34,8 +35,14 @@ static enum status envelope_take_objects(struct tokens *tokens, enum token token
     if (token == TOKEN_NULL) return STATUS_OK;
     if (token != TOKEN_ARRAY) return tokens_blame(tokens, STATUS_BAD_TYPE, "a list of objects was expected");
     sha256_begin(&sha256);
-    while (tokens->depth >= depth) {
+    for (bool is_id = false; tokens->depth >= depth;) {
+        int64_t number;
         TRY(tokens_next(tokens, &token));
+        if (is_id && (token == TOKEN_TEXT || token == TOKEN_NUMBER) &&
+            decimal_parse(tokens_text(tokens), 0, &number) == STATUS_OK && number > 0)
+            envelope->last_number = (uint64_t)number;
+        if (envelope->count == 0) envelope->first_number = envelope->last_number;
+        is_id = token == TOKEN_KEY && tokens->depth == depth + 1 && tokens_text_is(tokens, "id");
         uint8_t kind = (uint8_t)token;
         sha256_add(&sha256, &kind, 1);
         if (token == TOKEN_TEXT || token == TOKEN_NUMBER) sha256_add(&sha256, tokens->text, tokens->text_bytes);
@@ -66,10 +73,18 @@ static enum status envelope_take_response(struct tokens *tokens, enum token toke
     return envelope_take_fields(tokens, token, fields, false, envelope);
 }
 
+static enum status envelope_take_event(struct tokens *tokens, enum token token, struct envelope *envelope) {
+    if (token != TOKEN_OBJECT && token != TOKEN_ARRAY)
+        return tokens_blame(tokens, STATUS_BAD_TYPE, "an event or its attributes were expected");
+    envelope->count = 1;
+    return tokens_skip(tokens, token);
+}
+
 static enum status envelope_read(struct tokens *tokens, const struct envelope_field *fields, bool may_be_empty,
                                  struct envelope *ret_envelope) {
     enum token token;
     *ret_envelope = (struct envelope){0};
+    tokens->is_lenient = true;
     TRY(tokens_next(tokens, &token));
     TRY(envelope_take_fields(tokens, token, fields, may_be_empty, ret_envelope));
     return tokens_next(tokens, &token);
@@ -79,6 +94,12 @@ enum status envelope_read_taxii(struct tokens *tokens, struct envelope *ret_enve
     static const struct envelope_field fields[] = {
         {"objects", envelope_take_objects}, {"more", envelope_take_more}, {"next", envelope_take_next}, {0}};
     return envelope_read(tokens, fields, true, ret_envelope);
+}
+
+enum status envelope_read_event(struct tokens *tokens, struct envelope *ret_envelope) {
+    static const struct envelope_field fields[] = {
+        {"Event", envelope_take_event}, {"Attribute", envelope_take_event}, {"Object", envelope_take_event}, {0}};
+    return envelope_read(tokens, fields, false, ret_envelope);
 }
 
 enum status envelope_read_misp(struct tokens *tokens, struct envelope *ret_envelope) {

@@ -8,9 +8,11 @@
 enum { ENVELOPE_NEXT_BYTES_MAX = 2048 };
 
 struct envelope {
-    uint32_t count;     /* of objects */
-    struct hash digest; /* of the objects: the same for a page that is sent again */
-    bool has_more;      /* TAXII only, like `next` */
+    uint32_t count;        /* of objects */
+    struct hash digest;    /* of the objects: the same for a page that is sent again */
+    uint64_t first_number; /* the "id" of the first object and of the last, if it is a number as in MISP; else 0 */
+    uint64_t last_number;
+    bool has_more; /* TAXII only, like `next` */
     char next[ENVELOPE_NEXT_BYTES_MAX + 1];
 };
 
@@ -21,5 +23,7 @@ typedef enum status envelope_reader(struct tokens *tokens, struct envelope *ret_
 enum status envelope_read_taxii(struct tokens *tokens, struct envelope *ret_envelope) MUST_USE;
 /* {"response": {"Attribute": [...]}} or {"response": [...]}: the result of a restSearch. */
 enum status envelope_read_misp(struct tokens *tokens, struct envelope *ret_envelope) MUST_USE;
+/* {"Event": {...}}, or the event alone: a file of a static feed, which counts as one object. */
+enum status envelope_read_event(struct tokens *tokens, struct envelope *ret_envelope) MUST_USE;
 
 #endif

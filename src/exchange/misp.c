@@ -4,7 +4,8 @@
  * may be in it, in nested objects, or anywhere in the enclosing attribute.
  *
  * An attribute with "to_ids" is an indicator published by its organisation. One without is context, such as a link or
- * a comment; neither it nor its sightings count as evidence.
+ * a comment; neither it nor having seen it counts as evidence. The same goes for one that is deleted, alone or with its
+ * object, and for one past an expiration that its publisher has given it.
  *
  * Deviation: a sighting without an id gets one from its content, so identical ones count once. */
 #include "exchange/exchange.h"
@@ -14,6 +15,7 @@
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "base/num.h"
 #include "crypto/sha256.h"
 #include "exchange/misp_value.h"
 #include "exchange/moment.h"
@@ -50,6 +52,8 @@ struct misp_frame {
     unsigned field;        /* whose value comes next; NO_FIELD: none of ours */
     uint32_t reports_from; /* how many reports there were before it */
     uint32_t subjects_from;
+    uint64_t flaws;       /* of the tokens, before it */
+    bool is_withdrawn;    /* by the attribute or object that it holds */
     enum marking marking; /* the strictest of its tags */
     struct value fields[FIELDS];
     struct value organisation; /* uuid of an Organisation or Orgc within */
@@ -146,8 +150,8 @@ static enum status misp_take_id(struct misp *misp, const struct misp_frame *fram
 
 /* Derives the subject from a type and value, and records it under the uuid for later references. */
 static enum status misp_take_thing(struct misp *misp, const struct value *type, const struct value *value,
-                                   struct report_text uuid, struct report_text *ret_subject) {
-    struct report_subject row = {.id = uuid};
+                                   struct report_subject row, struct report_text *ret_subject) {
+    TRY(value_check_whole(misp->tokens, "value", value, value_text(value)));
     struct subject *subject = malloc(sizeof *subject);
     CHECK(subject != NULL);
     misp_value_subject(type != NULL && type->kind == VALUE_TEXT ? value_text(type) : slice_of(NULL, 0),
@@ -156,7 +160,7 @@ static enum status misp_take_thing(struct misp *misp, const struct value *type, 
     free(subject);
     TRY(status);
     *ret_subject = row.subject;
-    if (uuid.bytes > 0 && row.subject.bytes > 0) status = reports_add_subject(misp->reports, &row);
+    if (row.id.bytes > 0 && row.subject.bytes > 0) status = reports_add_subject(misp->reports, &row);
     if (status == STATUS_OK) return STATUS_OK;
     return tokens_blame(misp->tokens, status, "more than %u attributes in one file; split it", REPORTS_MAX);
 }
@@ -174,7 +178,9 @@ static enum status misp_take_subject(struct misp *misp, const struct misp_frame 
     }
     const struct value *value = has_value ? &frame->fields[VALUE] : &frame->content;
     if (!is_said(value) || value->is_cut) return STATUS_OK;
-    return misp_take_thing(misp, has_value ? NULL : &frame->kind, value, report->about, &report->subject);
+    struct report_subject row = {.id = report->about,
+                                 .traits.fate = frame->is_withdrawn ? FATE_WITHDRAWN : FATE_STANDS};
+    return misp_take_thing(misp, has_value ? NULL : &frame->kind, value, row, &report->subject);
 }
 
 static bool misp_is_known(const struct report *report) {
@@ -240,29 +246,25 @@ static bool is_false(const struct value *value) {
     return value_is_there(value) && value->kind != VALUE_NULL && !is_true(value);
 }
 
-/* The organisation is filled in from the event. An attribute that lost "to_ids" or was deleted is no longer an
- * indicator. */
-static enum status misp_publish(struct misp *misp, const struct misp_frame *frame, const struct report *named) {
-    struct report report = {.kind = REPORT_PUBLISHED,
-                            .count = 1,
-                            .confidence = CONFIDENCE_FULL,
-                            .line = frame->line,
-                            .about = named->about,
-                            .subject = named->subject,
-                            .id = named->about};
-    if (!value_is_there(&frame->fields[TO_IDS])) return STATUS_OK;
-    if (value_is_there(&frame->fields[TIMESTAMP]))
-        TRY(misp_take_date(misp, "timestamp", &frame->fields[TIMESTAMP], &report.at_us));
-    report.version_us = report.at_us;
-    report.is_withdrawn = is_true(&frame->fields[DELETED]) || !is_true(&frame->fields[TO_IDS]);
+static bool misp_is_withdrawn(const struct misp_frame *frame) {
+    if (frame->is_withdrawn || is_true(&frame->fields[DELETED])) return true;
+    return frame->role == ROLE_ATTRIBUTE && is_false(&frame->fields[TO_IDS]);
+}
+
+/* The organisation is filled in from the event. */
+static enum status misp_publish(struct misp *misp, const struct misp_frame *frame, struct report report) {
+    if (!value_is_there(&frame->fields[TO_IDS]))
+        return misp->reports->is_page ? value_missing(misp->tokens, "to_ids") : STATUS_OK;
+    report.id = report.about;
+    report.is_withdrawn = misp_is_withdrawn(frame) || !is_true(&frame->fields[TO_IDS]);
     TRY(derive_id(misp, &report));
     return misp_add_report(misp, &report);
 }
 
-/* Gives an attribute's sightings its subject. */
+/* Gives an attribute's sightings its subject. They fall with it through its uuid; without one they have to go now. */
 static enum status name_sightings(struct misp *misp, const struct misp_frame *frame, const struct report *named) {
     struct reports *reports = misp->reports;
-    bool is_context = is_false(&frame->fields[TO_IDS]);
+    bool fall_now = misp_is_withdrawn(frame) && (named->about.bytes == 0 || named->subject.bytes == 0);
     uint32_t kept = frame->reports_from;
     for (uint32_t i = kept; i < reports->count; i++) {
         struct report report = reports->list[i];
@@ -271,7 +273,7 @@ static enum status name_sightings(struct misp *misp, const struct misp_frame *fr
         if (!misp_is_known(&report))
             return tokens_blame(misp->tokens, STATUS_MISSING, "an attribute has sightings but no uuid or value");
         TRY(derive_id(misp, &report));
-        bool says_nothing = is_context && report.kind == REPORT_SEEN;
+        bool says_nothing = fall_now && report_kind_leans(report.kind);
         reports->ignored += says_nothing;
         if (!says_nothing) reports->list[kept++] = report;
     }
@@ -279,16 +281,46 @@ static enum status name_sightings(struct misp *misp, const struct misp_frame *fr
     return STATUS_OK;
 }
 
+/* Even without a timestamp, an attribute is a newer version than what a sighting says about it. */
 static enum status judge_attribute(struct misp *misp, const struct misp_frame *frame) {
     const struct value *value = &frame->fields[VALUE];
-    struct report named = {0};
+    struct report named = {.kind = REPORT_PUBLISHED, .count = 1, .confidence = CONFIDENCE_FULL, .line = frame->line};
+    TRY(value_check_keys(misp->tokens, frame->flaws));
+    if (misp->reports->is_page && !value_is_there(value)) return value_missing(misp->tokens, "value");
     if (is_said(&frame->fields[UUID])) TRY(keep_field(misp, "uuid", "", &frame->fields[UUID], &named.about));
-    if (is_said(value) && !value->is_cut)
-        TRY(misp_take_thing(misp, &frame->fields[TYPE], value, named.about, &named.subject));
+    if (value_is_there(&frame->fields[TIMESTAMP]) && value_is_there(&frame->fields[TO_IDS]))
+        TRY(misp_take_date(misp, "timestamp", &frame->fields[TIMESTAMP], &named.at_us));
+    named.version_us = num_max_u64(named.at_us, 1);
+    struct report_subject row = {.id = named.about,
+                                 .version_us = named.version_us,
+                                 .traits.fate = misp_is_withdrawn(frame) ? FATE_WITHDRAWN : FATE_STANDS};
+    bool is_odd_context = misp_is_withdrawn(frame) && is_said(value) && tokens_is_mended(value_text(value));
+    if (is_said(value) && !value->is_cut && !is_odd_context)
+        TRY(misp_take_thing(misp, &frame->fields[TYPE], value, row, &named.subject));
     TRY(name_sightings(misp, frame, &named));
-    if (named.subject.bytes > 0) return misp_publish(misp, frame, &named);
+    if (named.subject.bytes > 0) return misp_publish(misp, frame, named);
     misp->reports->ignored++;
     return STATUS_OK;
+}
+
+/* A deleted object takes its attributes with it. */
+static void misp_delete_within(struct misp *misp, const struct misp_frame *frame) {
+    struct reports *reports = misp->reports;
+    for (uint32_t i = frame->reports_from; i < reports->count; i++)
+        reports->list[i].is_withdrawn |= reports->list[i].kind == REPORT_PUBLISHED;
+    for (uint32_t i = frame->subjects_from; i < reports->subjects_count; i++)
+        reports->subjects[i].traits.fate = FATE_WITHDRAWN;
+}
+
+/* Anybody may add an expiration, but only the publisher's ends the attribute, unless it was edited since. Its
+ * sightings come just before it in the list. */
+static void misp_expire(struct reports *reports, struct report *attribute) {
+    for (const struct report *at = attribute; at > reports->list && (--at)->kind != REPORT_PUBLISHED;) {
+        if (at->about.at != attribute->about.at || at->about.bytes == 0) return;
+        bool is_own = slice_equal(reports_text(reports, at->source), reports_text(reports, attribute->source));
+        if (at->kind == REPORT_EXPIRED && is_own && at->at_us >= attribute->at_us)
+            attribute->until_us = num_max_u64(attribute->until_us, at->at_us);
+    }
 }
 
 /* Events. */
@@ -321,8 +353,12 @@ static enum status misp_hand_down(struct misp *misp, const struct misp_frame *fr
 static enum status name_sources(struct misp *misp) {
     struct report_text unknown;
     TRY(value_keep(misp->tokens, misp->reports, slice_of_text("unknown"), &unknown));
-    for (uint32_t i = 0; i < misp->reports->count; i++)
-        if (misp->reports->list[i].source.bytes == 0) misp->reports->list[i].source = unknown;
+    for (uint32_t i = 0; i < misp->reports->count; i++) {
+        struct report *report = &misp->reports->list[i];
+        if (report->kind == REPORT_PUBLISHED && !report->is_withdrawn) misp_expire(misp->reports, report);
+        if (report->source.bytes == 0) report->source = unknown;
+        report->object = report->id;
+    }
     return STATUS_OK;
 }
 
@@ -336,6 +372,8 @@ static void open_object(struct misp *misp) {
     frame->field = NO_FIELD;
     frame->reports_from = misp->reports->count;
     frame->subjects_from = misp->reports->subjects_count;
+    frame->flaws = misp->tokens->flaws;
+    frame->is_withdrawn = false;
     frame->marking = MARKING_GREEN;
     for (unsigned i = 0; i < FIELDS; i++) frame->fields[i].kind = VALUE_ABSENT;
     frame->organisation.kind = frame->attribute.kind = frame->kind.kind = frame->content.kind = VALUE_ABSENT;
@@ -352,6 +390,8 @@ static void tell_around(const struct misp_frame *frame, struct misp_frame *aroun
     bool is_parent = frame->role == ROLE_EVENT || frame->role == ROLE_OBJECT || frame->role == ROLE_ATTRIBUTE;
     if (is_parent && (around->role == ROLE_ATTRIBUTE || around->role == ROLE_SIGHTING))
         around->marking = marking_stricter(around->marking, marking_of(frame));
+    if (is_parent && (around->role == ROLE_ATTRIBUTE || around->role == ROLE_SIGHTING))
+        around->is_withdrawn |= misp_is_withdrawn(frame);
     if (frame->role == ROLE_EVENT && around->role == ROLE_ATTRIBUTE) around->organisation = frame->organisation;
     if (frame->role != ROLE_ATTRIBUTE) return;
     around->attribute = frame->fields[UUID];
@@ -370,6 +410,8 @@ static enum status misp_judge(struct misp *misp, const struct misp_frame *frame,
         TRY(misp_finish_sighting(misp, frame));
     } else if (frame->role == ROLE_ATTRIBUTE && (around == NULL || around->role != ROLE_SIGHTING)) {
         TRY(judge_attribute(misp, frame));
+    } else if (frame->role == ROLE_OBJECT && misp_is_withdrawn(frame)) {
+        misp_delete_within(misp, frame);
     }
     return misp_hand_down(misp, frame);
 }
@@ -396,7 +438,9 @@ static void misp_take_key(struct misp *misp) {
 static enum status misp_take_scalar(struct misp *misp, enum token token) {
     struct tokens *tokens = misp->tokens;
     if (stands_under(misp, tokens->depth, "Sighting"))
-        return tokens_blame(tokens, STATUS_BAD_TYPE, "a sighting, or a list of them, was expected");
+        return reports_tolerate(misp->reports,
+                                tokens_blame(tokens, STATUS_BAD_TYPE, "a sighting, or a list of them, was expected"),
+                                &tokens->blame);
     if (tokens->depth == 0) return tokens_blame(tokens, STATUS_BAD_TYPE, "an object or a list was expected");
     if (!tokens->levels[tokens->depth - 1].is_object) return STATUS_OK;
     struct misp_frame *frame = frame_at(misp, tokens->depth - 1);
@@ -439,6 +483,7 @@ enum status exchange_read_misp(struct tokens *tokens, struct reports *reports) {
     CHECK(misp != NULL);
     misp->tokens = tokens;
     misp->reports = reports;
+    tokens->is_lenient = reports->is_page;
     enum status status = misp_walk(misp);
     if (status == STATUS_OK) status = name_sources(misp);
     free(misp);
@@ -450,5 +495,6 @@ enum status exchange_read_misp(struct tokens *tokens, struct reports *reports) {
     status = reports_order(reports, &line);
     if (status == STATUS_OK) return STATUS_OK;
     tokens->line = line;
+    if (status != STATUS_CONFLICT) return tokens_blame(tokens, status, "%s", REPORTS_TOO_MANY_RECALLED);
     return tokens_blame(tokens, status, "an earlier sighting has the same id but different content");
 }

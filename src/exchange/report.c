@@ -166,13 +166,30 @@ static enum status drop_repetitions(struct reports *reports, uint64_t *ret_line)
     return STATUS_OK;
 }
 
+/* A new version of an object may be about other things, or fewer. Its reports are adjacent. */
+static void drop_superseded(struct reports *reports) {
+    uint32_t kept = 0;
+    for (uint32_t from = 0, to = 0; from < reports->count;) {
+        struct report_text object = reports->list[from].object;
+        uint64_t newest_us = 0;
+        for (; to < reports->count && compare_texts(reports, reports->list[to].object, object) == 0; to++)
+            newest_us = num_max_u64(newest_us, reports->list[to].version_us);
+        for (; from < to; from++) {
+            bool is_old = object.bytes > 0 && reports->list[from].version_us < newest_us;
+            reports->superseded += is_old;
+            if (!is_old) reports->list[kept++] = reports->list[from];
+        }
+    }
+    reports->count = kept;
+}
+
 /* 2^20 counts of less than 2^30 stay below 2^50. */
 static void count_before(struct reports *reports) {
     for (uint32_t i = 0; i < reports->count; i++) {
         struct report *report = &reports->list[i];
         const struct report *last = i > 0 ? &reports->list[i - 1] : NULL;
         bool goes_on = last != NULL && by_group(reports, last, report) == 0;
-        report->before = goes_on ? last->before + last->count : 0;
+        report->before = goes_on ? last->before + (last->is_withdrawn ? 0 : last->count) : 0;
     }
 }
 
@@ -245,47 +262,78 @@ static bool turn_round(struct report *report) {
     return true;
 }
 
-/* Resolves an id to a subject from this file or an earlier one; otherwise the id itself is the subject. */
-static enum status reports_resolve_subject(struct reports *reports, const struct report_subject *found,
-                                           struct report *report, struct report_traits *traits) {
+/* Resolves an id to a subject from this file or an earlier one; otherwise the id itself is the subject. A dated
+ * description overrules what the report itself says about the subject. */
+static enum status reports_resolve_subject(struct reports *reports, struct report *report,
+                                           struct report_traits *ret_traits) {
     char subject[SUBJECT_BYTES_MAX + 1];
-    if (report->subject.bytes > 0) return STATUS_OK;
-    report->subject = found != NULL ? found->subject : report->about;
-    report->is_unexplained = found == NULL;
-    if (found != NULL || reports->explain == NULL) return STATUS_OK;
-    report->is_unexplained =
-        !reports->explain(reports->explain_context, reports_text(reports, report->about), subject, traits);
-    if (report->is_unexplained) return STATUS_OK;
-    return reports_keep(reports, slice_of_text(subject), &report->subject);
+    struct slice about = reports_text(reports, report->about);
+    const struct report_subject *found = reports_find_subject(reports, about);
+    bool is_named = report->subject.bytes > 0;
+    *ret_traits = found != NULL ? found->traits : (struct report_traits){0};
+    if (found != NULL && (!is_named || found->version_us > 0)) report->subject = found->subject;
+    if (found != NULL || (is_named && report->object.bytes == 0)) return STATUS_OK;
+    bool is_known =
+        reports->explain != NULL && reports->explain(reports->explain_context, about, subject, ret_traits);
+    if (is_named) return STATUS_OK;
+    report->subject = report->about;
+    report->is_unexplained = !is_known;
+    return is_known ? reports_keep(reports, slice_of_text(subject), &report->subject) : STATUS_OK;
+}
+
+/* Passes the end of each publication on to the reports about it. */
+static void reports_pass_on_ends(struct reports *reports) {
+    for (const struct report *report = reports->list; report < reports->list + reports->count; report++) {
+        if (report->until_us == 0) continue;
+        const struct report_subject *found = reports_find_subject(reports, reports_text(reports, report->about));
+        if (found != NULL) reports->subjects[found - reports->subjects].traits.until_us = report->until_us;
+    }
+}
+
+static bool reports_has_passed(const struct reports *reports, uint64_t until_us) {
+    return until_us > 0 && reports->now_us > until_us;
+}
+
+static void report_void(struct report *report, uint32_t *count) {
+    *count += report_is_counted(report);
+    report->is_void = report->is_withdrawn = true;
+}
+
+static bool report_falls(const struct reports *reports, const struct report *report, struct report_traits traits) {
+    if (traits.fate == FATE_VANISHED) return true;
+    return report_kind_leans(report->kind) &&
+           (traits.fate == FATE_WITHDRAWN || reports_has_passed(reports, traits.until_us));
 }
 
 static enum status find_subjects(struct reports *reports) {
-    uint32_t kept = 0;
-    for (uint32_t i = 0; i < reports->count; i++) {
-        struct report report = reports->list[i];
-        const struct report_subject *found = reports_find_subject(reports, reports_text(reports, report.about));
-        struct report_traits traits = found != NULL ? found->traits : (struct report_traits){0};
-        TRY(reports_resolve_subject(reports, found, &report, &traits));
-        report.marking = marking_stricter(report.marking, traits.marking);
-        if (traits.is_benign && !turn_round(&report)) {
-            reports->ignored++;
-            continue;
-        }
-        reports->list[kept++] = report;
+    for (struct report *report = reports->list; report < reports->list + reports->count; report++) {
+        struct report_traits traits;
+        TRY(reports_resolve_subject(reports, report, &traits));
+        report->marking = marking_stricter(report->marking, traits.marking);
+        if (report->until_us == REPORT_ENDED || reports_has_passed(reports, report->until_us))
+            report_void(report, &reports->expired);
+        else if (report_falls(reports, report, traits) || (traits.is_benign && !turn_round(report)))
+            report_void(report, &reports->ignored);
     }
-    reports->count = kept;
     return STATUS_OK;
+}
+
+static void drop_void(struct reports *reports) {
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < reports->count; i++)
+        if (!reports->list[i].is_void) reports->list[kept++] = reports->list[i];
+    reports->count = kept;
 }
 
 static void drop_marked(struct reports *reports) {
     uint32_t kept = 0;
     for (uint32_t i = 0; i < reports->count; i++) {
-        const struct report *report = &reports->list[i];
+        struct report *report = &reports->list[i];
         if (report->marking > reports->widest) {
-            reports->kept_back[report->marking]++;
-        } else {
-            reports->list[kept++] = *report;
+            reports->kept_back[report->marking] += report_is_counted(report);
+            if (reports->withhold == NULL || !reports->withhold(reports->explain_context, reports, report)) continue;
         }
+        reports->list[kept++] = *report;
     }
     reports->count = kept;
 }
@@ -302,18 +350,13 @@ static uint32_t end_of_subject(const struct reports *reports, uint32_t from, boo
     return to;
 }
 
-static void drop_summaries(struct reports *reports) {
-    uint32_t kept = 0;
+static void void_summaries(struct reports *reports) {
     for (uint32_t from = 0; from < reports->count;) {
         bool has_single;
         uint32_t to = end_of_subject(reports, from, &has_single);
-        for (; from < to; from++) {
-            bool is_counted = reports->list[from].is_summary && has_single;
-            if (is_counted) reports->ignored++;
-            if (!is_counted) reports->list[kept++] = reports->list[from];
-        }
+        for (; from < to; from++)
+            if (reports->list[from].is_summary && has_single) report_void(&reports->list[from], &reports->ignored);
     }
-    reports->count = kept;
 }
 
 static void reports_sort_by(struct reports *reports, int (*compare)(const void *a, const void *b, void *context)) {
@@ -324,10 +367,14 @@ enum status reports_order(struct reports *reports, uint64_t *ret_line) {
     order_subjects(reports);
     reports_sort_by(reports, by_id);
     TRY(drop_repetitions(reports, ret_line));
+    drop_superseded(reports);
+    reports_pass_on_ends(reports);
+    if (reports->recall != NULL) TRY(reports->recall(reports->explain_context, reports));
     TRY(find_subjects(reports));
     drop_marked(reports);
     reports_sort_by(reports, by_time);
-    drop_summaries(reports);
+    void_summaries(reports);
+    if (!reports->keeps_void) drop_void(reports);
     count_before(reports);
     return STATUS_OK;
 }

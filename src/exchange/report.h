@@ -47,6 +47,8 @@ enum report_channel report_kind_channel(enum report_kind kind);
 enum status report_kind_find(struct slice name, enum report_kind *ret_kind) MUST_USE;
 
 enum { CONFIDENCE_FULL = 100 };
+/* As `until_us`: it has ended, whatever the time is. */
+#define REPORT_ENDED UINT64_C(1)
 
 static inline enum marking marking_stricter(enum marking a, enum marking b) { return a > b ? a : b; }
 /* Of "TLP:RED", "tlp:amber+strict" and the like; MARKING_GREEN for any other text. */
@@ -73,11 +75,19 @@ struct report {
     uint64_t count;      /* 1 .. REPORT_COUNT_MAX */
     uint64_t at_us;      /* when it was first seen or said; 0: unknown */
     uint64_t version_us; /* among reports with one id, the newest version wins */
+    uint64_t until_us;   /* a publication ends then; 0: never */
     uint64_t line;       /* in the file */
     enum marking marking;
-    bool is_summary;            /* it sums up others, and does not count beside them */
-    bool is_withdrawn;          /* its source has withdrawn it */
-    bool is_unexplained;        /* it refers to an unresolved id */
+    bool is_summary;     /* it sums up others, and does not count beside them */
+    bool is_withdrawn;   /* its source has withdrawn it */
+    bool is_unexplained; /* it refers to an unresolved id */
+    bool is_void;        /* withdrawn here, and counted as ignored or expired */
+    /* For the caller's memory (`recall`). */
+    bool is_recalled;           /* it is from an earlier file, and enters no count */
+    bool is_moved;              /* it only marks a subject that the report has left */
+    bool is_doubted;            /* an import that was cut short may have changed it */
+    bool is_held;               /* the group is known to have it */
+    struct report_text object;  /* the start of `id` that names an object with versions; empty in tables and lists */
     struct report_text id;      /* what becomes the observation: 1 .. OBSERVATION_BYTES_MAX bytes, printable */
     struct report_text about;   /* the file's own name for the subject; may be empty if `subject` is set */
     struct report_text subject; /* what it is about (exchange/subject.h); until reports_order it may be empty */
@@ -85,10 +95,21 @@ struct report {
     uint64_t before;            /* counts of the same kind, source and subject that come before it: reports_order */
 };
 
+static inline bool report_is_counted(const struct report *report) { return !report->is_recalled && !report->is_void; }
+/* Whether it only confirms the claim that it refers to, and so falls with it. An objection stands by itself. */
+static inline bool report_kind_leans(enum report_kind kind) {
+    return kind == REPORT_SEEN || kind == REPORT_AGREE || kind == REPORT_STRONGLY_AGREE;
+}
+
+/* What has become of an object's claim. These numbers are stored. */
+enum report_fate { FATE_STANDS, FATE_WITHDRAWN, FATE_VANISHED };
+
 /* What an object passes on to the reports about it. */
 struct report_traits {
     bool is_benign;       /* agreeing with it speaks against malicious */
     enum marking marking; /* a report about it would disclose it */
+    enum report_fate fate;
+    uint64_t until_us; /* it is withdrawn from then on; 0: never */
 };
 
 /* The subject that one of the file's ids stands for. */
@@ -106,7 +127,13 @@ struct reports {
     /* Resolves an id that the file doesn't define, into SUBJECT_BYTES_MAX + 1 bytes; false if unknown. May be
      * NULL. */
     bool (*explain)(void *context, struct slice id, char *ret_subject, struct report_traits *ret_traits);
-    void *explain_context;
+    /* Sees the newest version of each report and subject, still unresolved. It may change them, and add reports of
+     * earlier files. May be NULL, like the next. */
+    enum status (*recall)(void *context, struct reports *reports);
+    /* Sees each report that is dropped for its marking. True: it has put a withdrawal in its place, which stays. */
+    bool (*withhold)(void *context, const struct reports *reports, struct report *report);
+    void *explain_context; /* of all three */
+    bool keeps_void;       /* what carries no evidence stays in the list, as withdrawn */
     /* A page of a feed, which the user can't correct: it may hold no reports, and invalid objects are skipped. */
     bool is_page;
 
@@ -118,6 +145,7 @@ struct reports {
     uint32_t subjects_capacity;
     uint32_t ignored;             /* irrelevant objects, such as identities and relationships */
     uint32_t expired;             /* indicators past their validity */
+    uint32_t superseded;          /* reports of which there is a newer version */
     uint32_t kept_back[MARKINGS]; /* reports that are not for the group */
     uint32_t invalid;             /* objects of a page that were skipped */
     struct blame first_invalid;
@@ -153,6 +181,10 @@ void reports_note_bad(struct reports *reports, uint64_t line, struct slice text)
 /* STATUS_MISSING unless there are no bad lines, or more good ones. */
 enum status reports_judge_bad(const struct reports *reports, uint32_t good, struct blame *ret_blame) MUST_USE;
 
+/* What a failure of `recall` means. */
+#define REPORTS_TOO_MANY_RECALLED                                                                                    \
+    "too many reports, together with the earlier ones on the same subjects; split the file"
+
 /* Resolves one of the file's ids, or returns NULL. Call after reports_order. */
 const struct report_subject *reports_find_subject(const struct reports *reports, struct slice id);
 
@@ -160,7 +192,8 @@ const struct report_subject *reports_find_subject(const struct reports *reports,
 bool reports_mention(const struct reports *reports, struct slice subject);
 
 /* Call once all reports are added. Resolves subjects (an undefined id stands for itself); drops restricted reports,
- * old versions, duplicates and redundant summaries; sorts by subject, source, kind, time and id; and fills `before`.
+ * old versions and duplicates; voids redundant summaries, expired publications and what leans on a withdrawn one;
+ * sorts by subject, source, kind, time and id; and fills `before`.
  * STATUS_CONFLICT if two reports with one id and version differ, with the second one's line in `ret_line`. O(n log
  * n). */
 enum status reports_order(struct reports *reports, uint64_t *ret_line) MUST_USE;

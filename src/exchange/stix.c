@@ -15,10 +15,12 @@
 
 #include "base/check.h"
 #include "base/num.h"
+#include "exchange/array.h"
 #include "exchange/subject.h"
 #include "exchange/words.h"
 
-enum { REFS_MAX = 64, ID_BYTES_MAX = 120 };
+/* An opinion on a report may name all that the report holds. */
+enum { REFS_MAX = 16384, ID_BYTES_MAX = 120 };
 
 enum stix_field {
     TYPE,
@@ -39,13 +41,30 @@ enum stix_field {
     VALUE,
     SUMMARY,
     NEGATIVE,
+    SIGHTING_OF_OBSERVABLE,
     FIELDS,
 };
 
 static const char *const names[FIELDS] = {
-    "type",       "id",           "spec_version", "modified",   "created",   "created_by_ref",
-    "confidence", "revoked",      "count",        "first_seen", "last_seen", "sighting_of_ref",
-    "opinion",    "pattern_type", "valid_until",  "value",      "summary",   "x_opencti_negative",
+    "type",
+    "id",
+    "spec_version",
+    "modified",
+    "created",
+    "created_by_ref",
+    "confidence",
+    "revoked",
+    "count",
+    "first_seen",
+    "last_seen",
+    "sighting_of_ref",
+    "opinion",
+    "pattern_type",
+    "valid_until",
+    "value",
+    "summary",
+    "x_opencti_negative",
+    "x_opencti_sighting_of_ref",
 };
 
 /* A list of references, which must be strings. */
@@ -53,7 +72,7 @@ struct refs {
     enum value_kind kind;
     uint64_t line;
     uint32_t count;
-    struct value list[REFS_MAX];
+    struct value *list;
 };
 
 struct stix {
@@ -62,6 +81,7 @@ struct stix {
     struct value fields[FIELDS];
     struct refs where;    /* where_sighted_refs */
     struct refs objects;  /* object_refs */
+    uint32_t unclear;     /* indicators so far that say nothing */
     const char *bad_list; /* too long or not all strings; checked once the type is known */
     enum marking marking; /* the strictest of object_marking_refs */
     bool says_benign;     /* the words of indicator_types and labels */
@@ -84,6 +104,7 @@ static enum status take_refs(struct stix *stix, enum token token, const char *na
         if (token == TOKEN_ARRAY_END) return STATUS_OK;
         bool fits = refs->count < REFS_MAX && token == TOKEN_TEXT;
         if (!fits) stix->bad_list = name;
+        if (fits) refs->list = array_extended(refs->list, refs->count, sizeof *refs->list);
         TRY(value_take(tokens, token, fits ? &refs->list[refs->count++] : &other));
     }
 }
@@ -267,7 +288,8 @@ static enum status take_common(struct stix *stix, struct report *report, bool *r
     *ret_revoked = false;
     if (!value_is_there(field_of(stix, ID))) return value_missing(tokens, "id");
     TRY(check_id(stix, "id", field_of(stix, ID)));
-    if (value_is_there(version)) {
+    /* OpenTAXII 0.9 writes the type there. */
+    if (value_is_there(version) && !slice_equal(value_text(version), value_text(field_of(stix, TYPE)))) {
         TRY(value_as_text(tokens, "spec_version", version, ID_BYTES_MAX));
         if (version->bytes != 3 || memcmp(version->text, "2.", 2) != 0)
             return value_blame(tokens, "spec_version", version, STATUS_VERSION,
@@ -292,6 +314,7 @@ static enum status stix_add_report(struct stix *stix, struct report *report, str
     int bytes =
         snprintf(id, sizeof id, index > 0 ? "%.*s#%u" : "%.*s", (int)own->bytes, own->text, (unsigned)index + 1);
     TRY(value_keep(stix->tokens, stix->reports, slice_of(id, (size_t)bytes), &report->id));
+    report->object = (struct report_text){report->id.at, own->bytes};
     TRY(value_keep(stix->tokens, stix->reports, about, &report->about));
     TRY(value_keep(stix->tokens, stix->reports, source, &report->source));
     enum status status = reports_add(stix->reports, report);
@@ -305,8 +328,10 @@ static struct slice creator_of(const struct stix *stix) {
 }
 
 /* What the object's id stands for. */
-static enum status add_subject(struct stix *stix, struct slice text, uint64_t version_us, bool is_benign) {
-    struct report_subject row = {.version_us = version_us, .traits = {is_benign, stix->marking}};
+static enum status add_subject(struct stix *stix, struct slice text, uint64_t version_us,
+                               struct report_traits traits) {
+    struct report_subject row = {.version_us = version_us, .traits = traits};
+    row.traits.marking = stix->marking;
     struct subject *subject = malloc(sizeof *subject);
     CHECK(subject != NULL);
     subject_of(text, subject);
@@ -322,9 +347,11 @@ static enum status add_subject(struct stix *stix, struct slice text, uint64_t ve
 /* "valid_until" (4.7) is when the indicator "should no longer be considered a valid indicator". Platforms then also
  * set "revoked", which alone (3.2) means that its creator withdraws it. So an indicator revoked early is withdrawn,
  * while one that ran out has merely expired, which doesn't mean that it was wrong. */
-static bool has_expired(const struct stix *stix, const struct report *report, bool is_revoked, uint64_t until_us) {
-    if (!value_is_there(field_of(stix, VALID_UNTIL))) return false;
-    return is_revoked ? report->version_us >= until_us : stix->reports->now_us > until_us;
+static uint64_t stix_end_of(const struct stix *stix, const struct report *report, bool is_revoked,
+                            uint64_t until_us) {
+    if (!value_is_there(field_of(stix, VALID_UNTIL))) return 0;
+    if (is_revoked) return report->version_us >= until_us ? REPORT_ENDED : 0;
+    return num_max_u64(until_us, REPORT_ENDED);
 }
 
 /* An indicator (4.7) is a claim of its creator. That its type is "benign" (10.9) says that what it matches is "not suspicious or
@@ -338,16 +365,17 @@ static enum status judge_indicator(struct stix *stix) {
     if (!value_is_there(&stix->pattern)) return value_missing(stix->tokens, "pattern");
     if (stix->pattern.kind != VALUE_TEXT || stix->pattern.bytes == 0)
         return value_blame(stix->tokens, "pattern", &stix->pattern, STATUS_BAD_TYPE, "a string was expected");
-    bool is_unclear = stix->pattern_bytes == 0 || (stix->says_benign && stix->says_malicious);
-    bool is_expired = has_expired(stix, &report, is_revoked, until_us);
-    if (stix->pattern_bytes > 0)
-        TRY(add_subject(stix, slice_of(stix->pattern_text, stix->pattern_bytes), report.version_us,
-                        stix->says_benign && !is_unclear));
-    if (is_unclear || is_expired) {
-        stix->reports->ignored += is_unclear;
-        stix->reports->expired += is_expired && !is_unclear;
-        return STATUS_OK;
-    }
+    struct slice pattern = slice_of(stix->pattern_text, stix->pattern_bytes);
+    TRY(value_check_whole(stix->tokens, "pattern", &stix->pattern, pattern));
+    bool is_unclear = pattern.bytes == 0 || (stix->says_benign && stix->says_malicious);
+    stix->reports->ignored += is_unclear;
+    if (pattern.bytes == 0) return STATUS_OK;
+    TRY(add_subject(stix, pattern, report.version_us,
+                    (struct report_traits){.is_benign = stix->says_benign && !is_unclear,
+                                           .fate = is_revoked ? FATE_WITHDRAWN : FATE_STANDS}));
+    stix->unclear += is_unclear;
+    report.is_void = report.is_withdrawn = is_unclear;
+    report.until_us = stix_end_of(stix, &report, is_revoked, until_us);
     report.kind = is_revoked ? REPORT_REVOKED : stix->says_benign ? REPORT_BENIGN : REPORT_PUBLISHED;
     return stix_add_report(stix, &report, value_text(field_of(stix, ID)), creator_of(stix), 0);
 }
@@ -358,12 +386,21 @@ static enum status judge_observable(struct stix *stix) {
     stix->reports->ignored++;
     if (value->kind != VALUE_TEXT || value->is_cut || value->bytes == 0) return STATUS_OK;
     TRY(check_id(stix, "id", field_of(stix, ID)));
-    return add_subject(stix, value_text(value), 0, false);
+    TRY(value_check_whole(stix->tokens, "value", value, value_text(value)));
+    return add_subject(stix, value_text(value), 0, (struct report_traits){0});
 }
 
 /* The observer is the sighting's only location or, with several or none, its creator. */
 static struct slice observer_of(const struct stix *stix) {
     return stix->where.count == 1 ? value_text(&stix->where.list[0]) : creator_of(stix);
+}
+
+/* STIX has no sightings of observables, so OpenCTI names a placeholder, and the observable in a field of its own. */
+static enum stix_field stix_sighted_field(const struct stix *stix) {
+    struct slice placeholder = slice_of_text("indicator--c1034564-a9fb-429b-a1c1-c80116cc8e1e");
+    bool is_placeholder = slice_equal(value_text(field_of(stix, SIGHTING_OF_REF)), placeholder);
+    return is_placeholder && value_is_there(field_of(stix, SIGHTING_OF_OBSERVABLE)) ? SIGHTING_OF_OBSERVABLE
+                                                                                    : SIGHTING_OF_REF;
 }
 
 /* A sighting (5.2). A count of 0 says that it was looked for and not seen; one that is revoked is taken back. "summary" means that it sums
@@ -377,7 +414,8 @@ static enum status stix_finish_sighting(struct stix *stix) {
     TRY(value_as_bool(tokens, "summary", field_of(stix, SUMMARY), &report.is_summary));
     TRY(value_as_bool(tokens, "x_opencti_negative", field_of(stix, NEGATIVE), &is_negative));
     if (!value_is_there(field_of(stix, SIGHTING_OF_REF))) return value_missing(tokens, "sighting_of_ref");
-    TRY(check_id(stix, "sighting_of_ref", field_of(stix, SIGHTING_OF_REF)));
+    enum stix_field sighted = stix_sighted_field(stix);
+    TRY(check_id(stix, names[sighted], field_of(stix, sighted)));
     TRY(check_list(stix, "where_sighted_refs", &stix->where));
     TRY(value_as_whole(tokens, "count", field_of(stix, COUNT), REPORT_COUNT_MAX, &report.count));
     TRY(value_as_moment(tokens, "first_seen", field_of(stix, FIRST_SEEN), &report.at_us));
@@ -387,7 +425,7 @@ static enum status stix_finish_sighting(struct stix *stix) {
         return value_blame(tokens, "last_seen", field_of(stix, LAST_SEEN), STATUS_BAD_VALUE, "before first_seen");
     report.kind = is_negative ? REPORT_FALSE_POSITIVE : report.count == 0 ? REPORT_NOT_SEEN : REPORT_SEEN;
     if (report.count == 0) report.count = 1;
-    return stix_add_report(stix, &report, value_text(field_of(stix, SIGHTING_OF_REF)), observer_of(stix), 0);
+    return stix_add_report(stix, &report, value_text(field_of(stix, sighted)), observer_of(stix), 0);
 }
 
 static enum status find_opinion(struct stix *stix, enum report_kind *ret_kind) {
@@ -442,15 +480,24 @@ static enum status stix_take_list(struct stix *stix) {
     for (;;) {
         TRY(tokens_next(stix->tokens, &token));
         if (token == TOKEN_ARRAY_END) return STATUS_OK;
-        if (token != TOKEN_OBJECT) return tokens_blame(stix->tokens, STATUS_BAD_TYPE, "an object was expected");
-        TRY(take_fields(stix));
-        TRY(reports_tolerate(stix->reports, judge_object(stix), &stix->tokens->blame));
+        uint64_t flaws = stix->tokens->flaws;
+        enum status status;
+        if (token == TOKEN_OBJECT) {
+            TRY(take_fields(stix));
+            status = value_check_keys(stix->tokens, flaws);
+            if (status == STATUS_OK) status = judge_object(stix);
+        } else {
+            if (stix->reports->is_page) TRY(tokens_skip(stix->tokens, token));
+            status = tokens_blame(stix->tokens, STATUS_BAD_TYPE, "an object was expected");
+        }
+        TRY(reports_tolerate(stix->reports, status, &stix->tokens->blame));
     }
 }
 
 static enum status take_objects(struct stix *stix) {
     enum token token;
     TRY(tokens_next(stix->tokens, &token));
+    if (token == TOKEN_NULL && stix->reports->is_page) return STATUS_OK;
     if (token != TOKEN_ARRAY) return tokens_blame(stix->tokens, STATUS_BAD_TYPE, "a list of objects was expected");
     return stix_take_list(stix);
 }
@@ -508,14 +555,19 @@ enum status exchange_read_stix(struct tokens *tokens, struct reports *reports) {
     CHECK(stix != NULL);
     stix->tokens = tokens;
     stix->reports = reports;
+    tokens->is_lenient = reports->is_page;
     enum status status = take_document(stix);
+    bool is_empty = reports->count == stix->unclear;
+    free(stix->where.list);
+    free(stix->objects.list);
     free(stix);
     TRY(status);
     tokens->line = 0;
-    if (reports->count == 0 && reports->expired == 0 && !reports->is_page)
+    if (is_empty && !reports->is_page)
         return tokens_blame(tokens, STATUS_NOT_FOUND, "the bundle holds no indicator, sighting or opinion");
     status = reports_order(reports, &line);
     if (status == STATUS_OK) return STATUS_OK;
     tokens->line = line;
+    if (status != STATUS_CONFLICT) return tokens_blame(tokens, status, "%s", REPORTS_TOO_MANY_RECALLED);
     return tokens_blame(tokens, status, "an earlier object has the same id and version but different content");
 }

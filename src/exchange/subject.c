@@ -41,6 +41,12 @@ static void subject_set(enum subject_kind kind, struct slice text, struct subjec
     ret_subject->bytes = (uint32_t)bytes;
 }
 
+bool subject_is_shortened(struct slice text) {
+    static const char mark[] = "\xe2\x80\xa6 (sha256 ";
+    return text.bytes > CUT_BYTES &&
+           memcmp(text.data + text.bytes - (sizeof mark + HASH_HEX_BYTES), mark, sizeof mark - 1) == 0;
+}
+
 /* Kinds. */
 
 static bool read_url(struct slice text, struct subject *ret_subject) {

@@ -48,6 +48,9 @@ bool subject_read(enum subject_kind kind, struct slice text, struct subject *ret
 /* The value of an object that has no kind here, as STIX names its property: "mutex:name". */
 void subject_of_property(const char *property, struct slice value, struct subject *ret_subject);
 
+/* Whether a canonical text is the prefix and hash of a longer one. */
+bool subject_is_shortened(struct slice text);
+
 static inline struct slice subject_text(const struct subject *subject) {
     return slice_of(subject->text, subject->bytes);
 }

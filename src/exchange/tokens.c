@@ -185,35 +185,50 @@ static void keep_code_point(struct tokens *tokens, uint32_t point) {
     tokens_keep_character(tokens, bytes, count);
 }
 
+static enum status tokens_mend(struct tokens *tokens, const char *fault) {
+    if (!tokens->is_lenient) return blame_here(tokens, STATUS_BAD_FORMAT, fault);
+    keep_code_point(tokens, 0xfffd);
+    return STATUS_OK;
+}
+
+static enum status tokens_take_letter(struct tokens *tokens, int byte) {
+    static const char letters[] = "\"\\/bfnrt";
+    static const char meanings[] = "\"\\/\b\f\n\r\t";
+    const char *found = byte > 0 ? strchr(letters, byte) : NULL;
+    if (found == NULL) return blame_byte(tokens, byte, "one of \"\\/bfnrtu after a backslash was");
+    tokens_keep_character(tokens, (const uint8_t *)&meanings[found - letters], 1);
+    return STATUS_OK;
+}
+
+/* After the "u". What follows half a pair is read as if it stood alone. */
 static enum status tokens_take_code_point(struct tokens *tokens) {
+    static const char unpaired[] = "an unpaired surrogate in a \\u escape";
     uint32_t point = 0;
     TRY(tokens_take_hex(tokens, &point));
-    if (point == 0) return blame_here(tokens, STATUS_BAD_FORMAT, "\\u0000 in a string");
-    if (point >= 0xd800 && point <= 0xdfff) {
-        int backslash = NOTHING;
-        int letter = NOTHING;
-        uint32_t low = 0;
-        if (point <= 0xdbff) TRY(tokens_take_byte(tokens, &backslash));
-        if (backslash == '\\') TRY(tokens_take_byte(tokens, &letter));
-        if (letter == 'u') TRY(tokens_take_hex(tokens, &low));
-        if (low < 0xdc00 || low > 0xdfff)
-            return blame_here(tokens, STATUS_BAD_FORMAT, "an unpaired surrogate in a \\u escape");
-        point = 0x10000 + ((point - 0xd800) << 10) + (low - 0xdc00);
+    while (point >= 0xd800 && point <= 0xdbff) {
+        uint32_t high = point;
+        int byte = NOTHING;
+        TRY(tokens_peek_byte(tokens, &byte));
+        if (byte != '\\') return tokens_mend(tokens, unpaired);
+        tokens->at++;
+        TRY(tokens_take_byte(tokens, &byte));
+        if (byte == 'u') TRY(tokens_take_hex(tokens, &point));
+        if (byte == 'u' && point >= 0xdc00 && point <= 0xdfff)
+            point = 0x10000 + ((high - 0xd800) << 10) + (point - 0xdc00);
+        else
+            TRY(tokens_mend(tokens, unpaired));
+        if (byte != 'u') return tokens_take_letter(tokens, byte);
     }
+    if (point == 0) return tokens_mend(tokens, "\\u0000 in a string");
+    if (point >= 0xdc00 && point <= 0xdfff) return tokens_mend(tokens, unpaired);
     keep_code_point(tokens, point);
     return STATUS_OK;
 }
 
 static enum status tokens_take_escape(struct tokens *tokens) {
-    static const char letters[] = "\"\\/bfnrt";
-    static const char meanings[] = "\"\\/\b\f\n\r\t";
     int byte = NOTHING;
     TRY(tokens_take_byte(tokens, &byte));
-    if (byte == 'u') return tokens_take_code_point(tokens);
-    const char *found = byte > 0 ? strchr(letters, byte) : NULL;
-    if (found == NULL) return blame_byte(tokens, byte, "one of \"\\/bfnrtu after a backslash was");
-    tokens_keep_character(tokens, (const uint8_t *)&meanings[found - letters], 1);
-    return STATUS_OK;
+    return byte == 'u' ? tokens_take_code_point(tokens) : tokens_take_letter(tokens, byte);
 }
 
 /* Reads a multi-byte character whose `first` byte is already consumed. */
@@ -227,7 +242,7 @@ static enum status tokens_take_character(struct tokens *tokens, int first) {
         tokens->at++;
         bytes[i] = (uint8_t)byte;
     }
-    if (!utf8_valid(slice_of(bytes, count))) return blame_here(tokens, STATUS_BAD_FORMAT, "a string is not UTF-8");
+    if (!utf8_valid(slice_of(bytes, count))) return tokens_mend(tokens, "a string is not UTF-8");
     tokens_keep_character(tokens, bytes, count);
     return STATUS_OK;
 }
@@ -240,8 +255,9 @@ static enum status tokens_take_text(struct tokens *tokens) {
         TRY(tokens_take_byte(tokens, &byte));
         if (byte == '"') break;
         if (byte == NOTHING) return blame_here(tokens, STATUS_TRUNCATED, "the file ends inside a string");
-        if (byte < ' ') return blame_here(tokens, STATUS_BAD_FORMAT, "a control character or line break in a string");
-        if (byte == '\\') {
+        if (byte < ' ') {
+            TRY(tokens_mend(tokens, "a control character or line break in a string"));
+        } else if (byte == '\\') {
             TRY(tokens_take_escape(tokens));
         } else if (byte < 0x80) {
             uint8_t plain = (uint8_t)byte;
@@ -375,10 +391,14 @@ static enum status remember_key(struct tokens *tokens) {
     struct tokens_level *level = &tokens->levels[tokens->depth - 1];
     uint64_t *keys = tokens->keys[tokens->depth - 1];
     name_level(level, tokens);
-    for (uint32_t i = 0; i < level->keys; i++) {
-        if (keys[i] == tokens->text_hash)
-            return tokens_blame(tokens, STATUS_DUPLICATE, "this key appears twice in one object");
+    if (tokens->is_map && tokens->depth == 1) return STATUS_OK;
+    bool is_repeated = false;
+    for (uint32_t i = 0; i < level->keys && !is_repeated; i++) is_repeated = keys[i] == tokens->text_hash;
+    if (tokens->is_lenient && tokens->depth > 1 && (is_repeated || level->keys == TOKENS_KEYS_MAX)) {
+        tokens->flaws++;
+        return STATUS_OK;
     }
+    if (is_repeated) return tokens_blame(tokens, STATUS_DUPLICATE, "this key appears twice in one object");
     if (level->keys == TOKENS_KEYS_MAX)
         return tokens_blame(tokens, STATUS_TOO_MANY, "an object with more than %d keys", TOKENS_KEYS_MAX);
     keys[level->keys++] = tokens->text_hash;

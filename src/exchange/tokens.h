@@ -4,7 +4,7 @@
  * document ("objects[3].count").
  *
  * Invariants: it accepts exactly the grammar of RFC 8259, with valid UTF-8 and no U+0000, lone surrogates or
- * duplicate keys. Numbers are returned as text. */
+ * duplicate keys, unless it is told to be lenient. Numbers are returned as text. */
 #ifndef EXCHANGE_TOKENS_H
 #define EXCHANGE_TOKENS_H
 
@@ -65,7 +65,7 @@ struct tokens_level {
     char key[TOKENS_KEY_BYTES];
 };
 
-/* Private, except that callers may read `text`, `text_bytes`, `text_cut`, `line`, `depth` and `blame`. */
+/* Private, except that callers may read `text`, `text_bytes`, `text_cut`, `line`, `depth`, `flaws` and `blame`. */
 struct tokens {
     struct byte_source source;
     struct encoding encoding;
@@ -78,6 +78,11 @@ struct tokens {
     uint64_t bytes;   /* handed out by the source so far */
     bool at_end;      /* of the source */
     bool is_sequence; /* set after tokens_init: any number of documents, one after another */
+    /* Set after tokens_init, for what nobody can correct. A character that no string may hold becomes U+FFFD. Below the
+     * root, a repeated key or one too many only adds to `flaws`. */
+    bool is_lenient;
+    bool is_map; /* set after tokens_init: the root may have any number of keys, which are not compared */
+    uint64_t flaws;
     bool has_root;
     bool has_key; /* a key was read, its value comes next */
     uint32_t depth;
@@ -104,6 +109,10 @@ enum status tokens_skip(struct tokens *tokens, enum token token) MUST_USE;
 /* The text of the token that was read last. */
 static inline struct slice tokens_text(const struct tokens *tokens) {
     return slice_of(tokens->text, tokens->text_bytes);
+}
+/* Whether a text has U+FFFD, and so may not be what its author wrote. */
+static inline bool tokens_is_mended(struct slice text) {
+    return text.bytes > 0 && memmem(text.data, text.bytes, "\xef\xbf\xbd", 3) != NULL;
 }
 /* Whether that text is `word`. */
 bool tokens_text_is(const struct tokens *tokens, const char *word);

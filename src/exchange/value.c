@@ -45,6 +45,16 @@ enum status value_missing(struct tokens *tokens, const char *name) {
     return tokens_blame(tokens, STATUS_MISSING, "%s is missing", name);
 }
 
+enum status value_check_keys(struct tokens *tokens, uint64_t flaws) {
+    if (tokens->flaws == flaws) return STATUS_OK;
+    return tokens_blame(tokens, STATUS_DUPLICATE, "a key appears twice, or there are more than %d", TOKENS_KEYS_MAX);
+}
+
+enum status value_check_whole(struct tokens *tokens, const char *name, const struct value *value, struct slice text) {
+    if (!tokens->is_lenient || !tokens_is_mended(text)) return STATUS_OK;
+    return value_blame(tokens, name, value, STATUS_BAD_FORMAT, "it has a broken character");
+}
+
 enum status value_as_whole(struct tokens *tokens, const char *name, const struct value *value, uint64_t most,
                            uint64_t *ret_whole) {
     int64_t whole = 0;

@@ -30,6 +30,12 @@ enum status value_blame(struct tokens *tokens, const char *name, const struct va
 /* The whole object, or a field that is not there. */
 enum status value_missing(struct tokens *tokens, const char *name) MUST_USE;
 
+/* Refuses the object just read if the lenient tokens have counted a flaw since they had `flaws`. */
+enum status value_check_keys(struct tokens *tokens, uint64_t flaws) MUST_USE;
+/* Refuses a subject in which lenient tokens may have replaced a character. */
+enum status value_check_whole(struct tokens *tokens, const char *name, const struct value *value,
+                              struct slice text) MUST_USE;
+
 /* Each refuses a field of another kind; one that is absent leaves the output alone. */
 enum status value_as_whole(struct tokens *tokens, const char *name, const struct value *value, uint64_t most,
                            uint64_t *ret_whole) MUST_USE;

@@ -8,9 +8,12 @@
 #include <time.h>
 
 #include "base/check.h"
+#include "base/num.h"
 #include "client/submission.h"
+#include "crypto/sha256.h"
 #include "exchange/exchange.h"
 #include "import/input.h"
+#include "import/mirror.h"
 #include "import/source.h"
 #include "import/telling.h"
 
@@ -19,9 +22,11 @@ struct work {
     struct reports reports;
     struct past *past;
     int64_t now_s;
+    struct import_mirror mirror;
     struct dossiers dossiers;
     struct telling telling;
-    uint32_t asks; /* questions to be asked */
+    uint32_t asks;    /* questions to be asked */
+    uint32_t foreign; /* reports about objects that stand for no subject */
 };
 
 /* Files. */
@@ -31,13 +36,23 @@ enum status convert_refuse(const struct convert *convert, const char *name, enum
     return input_refuse(convert->importer, name, status, blame, "; nothing was submitted");
 }
 
-static enum status convert_read_model(const struct convert *convert, struct model *ret_model) {
+uint64_t convert_digest(struct slice text) {
+    struct hash hash;
+    uint64_t number;
+    sha256_of(text, &hash);
+    struct reader reader = reader_of(slice_of(hash.bytes, HASH_BYTES));
+    MUST(reader_u64(&reader, &number));
+    return number;
+}
+
+static enum status convert_read_model(struct convert *convert, struct model *ret_model) {
     struct input input;
     model_default(ret_model);
     if (convert->model_file == NULL) return STATUS_OK;
     enum status code = input_load(convert->importer, convert->model_file, &input);
     if (code != STATUS_OK) return code;
     struct slice rest = slice_of(input.text, input.bytes);
+    convert->model_digest = convert_digest(rest);
     struct tokens *tokens = malloc(sizeof *tokens);
     CHECK(tokens != NULL);
     tokens_init(tokens, source_of_slice(&rest));
@@ -48,9 +63,33 @@ static enum status convert_read_model(const struct convert *convert, struct mode
     return code;
 }
 
-static bool convert_recall_subject(void *context, struct slice id, char *ret_subject,
-                                   struct report_traits *ret_traits) {
-    return past_thing(context, id, ret_subject, ret_traits);
+uint64_t convert_scope(const struct convert *convert) {
+    char text[256];
+    const struct import_wish *wish = &convert->wish;
+    const struct destination *destination = &convert->destination;
+    (void)snprintf(text, sizeof text, "%d %" PRIu64 " %d %s %s %" PRId64 " %s %" PRId64 " %" PRIu64,
+                   convert->format == SNIFFED_STIX, convert->model_digest, (int)wish->widest,
+                   convert->question != NULL ? convert->question : "",
+                   destination->topic != NULL ? destination->topic : "", destination->height, wish->mode,
+                   wish->rho_thousandths, wish->lifetime_s);
+    return convert_digest(slice_of_text(text));
+}
+
+/* A source is all in its file, and the rows of tables and lists have no versions. */
+static bool convert_is_mirrored(const struct convert *convert) {
+    return convert->source == NULL && (convert->format == SNIFFED_STIX || convert->format == SNIFFED_MISP);
+}
+
+static void convert_attach_mirror(struct work *work) {
+    const struct convert *convert = work->convert;
+    const struct destination *destination = &convert->destination;
+    work->mirror = (struct import_mirror){
+        .past = work->past,
+        .scope = convert_scope(convert),
+        .now_s = work->now_s,
+        .lifetime_s = destination->topic != NULL ? destination->lifetime_s : (int64_t)convert->wish.lifetime_s,
+        .place = convert->place};
+    mirror_attach(&work->mirror, &work->reports);
 }
 
 static enum status convert_read_all(struct work *work) {
@@ -59,8 +98,10 @@ static enum status convert_read_all(struct work *work) {
     work->reports.is_page = convert->is_page && convert->source == NULL;
     work->reports.now_us = (uint64_t)work->now_s * 1000000;
     work->reports.widest = convert->wish.widest;
-    work->reports.explain = convert_recall_subject;
+    work->reports.explain = past_explain;
     work->reports.explain_context = work->past;
+    work->reports.keeps_void = true;
+    if (convert_is_mirrored(convert)) convert_attach_mirror(work);
     enum status status = exchange_read(convert->format, convert->text, convert->bytes, &work->reports, &blame);
     if (status == STATUS_NOT_FOUND && convert->replaces) return STATUS_OK;
     if (status == STATUS_OK && work->reports.is_list && convert->source == NULL)
@@ -73,7 +114,11 @@ static void remember_things(struct work *work) {
     const struct reports *reports = &work->reports;
     for (uint32_t i = 0; i < reports->subjects_count; i++) {
         const struct report_subject *row = &reports->subjects[i];
-        past_set_thing(work->past, reports_text(reports, row->id), reports_text(reports, row->subject), row->traits);
+        struct slice id = reports_text(reports, row->id);
+        struct past_thing known;
+        if (!past_thing(work->past, id, &known) || known.version_us <= row->version_us)
+            past_set_thing(work->past, id, reports_text(reports, row->subject), row->traits,
+                           num_min_u64(row->version_us, reports->now_us));
     }
 }
 
@@ -113,12 +158,26 @@ static enum status refuse_dossier(const struct work *work, const struct dossier 
         (int)dossier->subject.bytes, (const char *)dossier->subject.data, why);
 }
 
+/* Malware, reports, observed data and the like: no later file will give them a subject. */
+static bool convert_is_foreign(const struct work *work, const struct dossier *dossier) {
+    static const char type[] = "indicator--";
+    return work->convert->format == SNIFFED_STIX && !is_explained(work, dossier) &&
+           (dossier->subject.bytes < strlen(type) || memcmp(dossier->subject.data, type, strlen(type)) != 0);
+}
+
+/* How many of the reports [from, to) the file itself has brought. */
+static uint32_t convert_count_own(const struct work *work, uint32_t from, uint32_t to) {
+    uint32_t count = 0;
+    for (uint32_t i = from; i < to; i++) count += report_is_counted(&work->reports.list[i]);
+    return count;
+}
+
 /* Unless every dossier has a question, will get one, or is skipped, nothing is asked at all. */
 static enum status convert_resolve_dossiers(struct work *work) {
     uint64_t *counts = work->telling.tally.counts;
     for (uint32_t i = 0; i < work->dossiers.count; i++) {
         struct dossier *dossier = &work->dossiers.list[i];
-        uint32_t reports = dossier->to - dossier->from;
+        uint32_t reports = convert_count_own(work, dossier->from, dossier->to);
         if (dossier->question[0] != '\0') continue;
         dossier->is_skipped = true;
         if (dossier->is_closed) {
@@ -129,7 +188,10 @@ static enum status convert_resolve_dossiers(struct work *work) {
             dossier->is_skipped = false;
             dossier->is_new = true;
             work->asks++;
-        } else if (work->convert->skips) {
+        } else if (convert_is_foreign(work, dossier)) {
+            counts[TALLY_IGNORED] += reports;
+            work->foreign += reports;
+        } else if (work->convert->skips || reports == 0) {
             counts[is_explained(work, dossier) ? TALLY_UNASKED : TALLY_UNEXPLAINED] += reports;
         } else {
             return refuse_dossier(work, dossier);
@@ -158,10 +220,9 @@ static uint64_t convert_skipped(const struct work *work) {
     return work->telling.tally.counts[TALLY_UNASKED] + work->telling.tally.counts[TALLY_UNEXPLAINED];
 }
 
-void convert_add_about(const struct reports *reports, uint32_t index, json_t *ids) {
+void convert_add_key(const struct reports *reports, struct report_text text, json_t *ids) {
     char id[OBSERVATION_BYTES_MAX + 1];
-    struct slice about = reports_text(reports, reports->list[index].about);
-    (void)snprintf(id, sizeof id, "%.*s", (int)about.bytes, (const char *)about.data);
+    (void)snprintf(id, sizeof id, "%.*s", (int)text.bytes, (const char *)reports_text(reports, text).data);
     if (id[0] != '\0') (void)json_object_set_new(ids, id, json_null());
 }
 
@@ -170,9 +231,9 @@ static bool convert_finds_unknown(const struct work *work) {
     const struct reports *reports = &work->reports;
     for (uint32_t i = 0; i < reports->count && work->convert->unknown != NULL; i++) {
         struct slice about = reports_text(reports, reports->list[i].about);
-        if (reports->list[i].is_unexplained && about.bytes > strlen(type) &&
+        if (reports->list[i].is_unexplained && !reports->list[i].is_recalled && about.bytes > strlen(type) &&
             memcmp(about.data, type, strlen(type)) == 0)
-            convert_add_about(reports, i, work->convert->unknown);
+            convert_add_key(reports, reports->list[i].about, work->convert->unknown);
     }
     return json_object_size(work->convert->unknown) > 0;
 }
@@ -209,7 +270,10 @@ static enum status convert_add_new(struct work *work) {
 
 static enum status convert_finish(struct work *work) {
     struct telling *telling = &work->telling;
-    remember_things(work);
+    if (convert_is_mirrored(work->convert))
+        mirror_settle(&work->mirror);
+    else
+        remember_things(work);
     past_keep(work->past);
     telling->tally.counts[TALLY_LATE] += telling->delivery.refused;
     return telling->is_page ? STATUS_OK : deliver_report(&telling->delivery);
@@ -219,6 +283,7 @@ static enum status convert_finish(struct work *work) {
 static enum status convert_tell_reports(struct work *work) {
     const struct convert *convert = work->convert;
     struct telling *telling = &work->telling;
+    telling_plan_leaving(telling, work->mirror.leaving);
     telling_plan(telling, false);
     enum status code = telling_try(telling);
     if (code == STATUS_OK && work->asks > 0) code = convert_add_new(work);
@@ -261,13 +326,15 @@ static enum status convert_run_steps(struct work *work) {
                                      .now_s = work->now_s,
                                      .delivery = deliver_begin(convert->importer, convert->ack)};
     if (convert->source != NULL) return convert_tell_source(work);
+    mirror_pass_doubts(&work->mirror, &work->reports);
+    if (convert->is_page && !convert->is_dry) mirror_expect_changes(&work->mirror);
     dossiers_split(&work->dossiers);
     code = find_questions(work);
     if (code == STATUS_OK) code = convert_resolve_dossiers(work);
     if (code == STATUS_OK) code = telling_check(&work->telling);
     if (code != STATUS_OK) return code;
-    bool is_passed_over =
-        !work->reports.is_page && work->reports.count > 0 && convert_skipped(work) == work->reports.count;
+    uint32_t own = convert_count_own(work, 0, work->reports.count);
+    bool is_passed_over = !work->reports.is_page && own > 0 && convert_skipped(work) + work->foreign == own;
     if (!is_passed_over) return convert_tell_reports(work);
     return importer_fail(
         convert->importer, STATUS_NOT_FOUND,
@@ -334,6 +401,7 @@ enum status convert_page(const struct convert *convert, struct tally *tally) {
     if (code == STATUS_OK) code = convert_run_steps(&work);
     if (code == STATUS_OK) tally_add(tally, &work.telling.tally);
     past_close(work.past);
+    mirror_free(&work.mirror);
     telling_free(&work.telling);
     reports_free(&work.reports);
     free(work.dossiers.list);

@@ -9,6 +9,7 @@
 #include "exchange/report.h"
 #include "exchange/sniff.h"
 #include "import/dossiers.h"
+#include "import/served.h"
 #include "import/tally.h"
 
 struct convert {
@@ -29,7 +30,9 @@ struct convert {
     bool is_page; /* of a feed */
     /* NULL, or an object. If the page refers to indicators that nobody has described, their ids become its keys and nothing is imported. */
     json_t *unknown;
+    struct served_place place; /* of a page */
     /* From convert_begin on. */
+    uint64_t model_digest;
     struct model *model;
     struct destination destination;
 };
@@ -45,12 +48,17 @@ enum status convert_file(const struct convert *convert);
 /* The same for a page. It prints no result, but adds it to `tally`. */
 enum status convert_page(const struct convert *convert, struct tally *tally);
 
+/* 64 bits of its SHA-256. */
+uint64_t convert_digest(struct slice text);
+/* The scope of its reports in the mirror (import/mirror.h). */
+uint64_t convert_scope(const struct convert *convert);
+
 /* Says why the file `name` is refused. */
 enum status convert_refuse(const struct convert *convert, const char *name, enum status status,
                            const struct blame *blame);
 /* Opens and locks the record of the member's imports. */
 enum status convert_open_past(const struct convert *convert, struct past **ret_past);
-/* Adds the id of what report number `index` is about to the keys of `ids`. */
-void convert_add_about(const struct reports *reports, uint32_t index, json_t *ids);
+/* Adds one of the reports' ids to the keys of `ids`. */
+void convert_add_key(const struct reports *reports, struct report_text text, json_t *ids);
 
 #endif

@@ -38,6 +38,18 @@ static void dossier_compare(const struct dossiers *dossiers, const char *questio
     }
 }
 
+/* imports.db may be lost or older than the state, and a withdrawal has to work all the same. */
+static void dossier_adopt(const struct dossiers *dossiers, const struct dossier *dossier, const json_t *subject) {
+    for (uint32_t i = dossier->from; i < dossier->to; i++) {
+        char observation[OBSERVATION_BYTES_MAX + 1];
+        const struct report *report = &dossiers->reports->list[i];
+        struct slice id = reports_text(dossiers->reports, report->id);
+        if (!report->is_withdrawn && report->kind != REPORT_REVOKED) continue;
+        past_name_revision(id, 0, observation);
+        if (held_report(subject, observation) != NULL) past_adopt(dossiers->past, dossier->subject_id, id);
+    }
+}
+
 static void dossier_take_subject(const struct dossiers *dossiers, struct dossier *dossier, const json_t *subject) {
     const struct destination *destination = dossiers->destination;
     bool exists = json_is_true(json_object_get(subject, "exists"));
@@ -48,6 +60,7 @@ static void dossier_take_subject(const struct dossiers *dossiers, struct dossier
         dossier_compare(dossiers, dossier->subject_id, subject);
         past_set_compared(dossiers->past, dossier->subject_id, dossier->subject, destination->height);
     }
+    dossier_adopt(dossiers, dossier, subject);
     memcpy(dossier->question, dossier->subject_id, sizeof dossier->question);
     dossier->is_in_topic = dossier->replaces = true;
     dossier->is_unheard_of = !exists;
@@ -72,7 +85,8 @@ static enum status dossiers_look_up_some(struct dossiers *dossiers, uint32_t *fr
         if (!dossier_may_be_subject(&dossiers->list[*from])) continue;
         const json_t *subject = json_array_get(json_object_get(reply.json, "subjects"), answered++);
         if (subject == NULL) break;
-        if (!*is_settled && dossier_needs_comparing(dossiers, reply_text(subject, "question", ""))) {
+        bool is_doubted = dossiers->reports->list[dossiers->list[*from].from].is_doubted;
+        if (!*is_settled && (is_doubted || dossier_needs_comparing(dossiers, reply_text(subject, "question", "")))) {
             code = held_settle(dossiers->destination);
             *is_settled = true;
             break;

@@ -6,19 +6,6 @@
 
 #include "import/feed_run.h"
 #include "import/source.h"
-#include "wire/field.h"
-
-enum { FEED_CONDITION_BYTES = FEED_TAG_BYTES + 32 };
-
-/* A file that was modified in the second of the answer may change again under the same date (RFC 9110, 8.8.2.2). */
-static void feed_list_condition(const struct feed_page *page, char ret_condition[FEED_CONDITION_BYTES]) {
-    ret_condition[0] = '\0';
-    if (field_text_valid(slice_of_text(page->tag), FEED_TAG_BYTES))
-        (void)snprintf(ret_condition, FEED_CONDITION_BYTES, "If-None-Match: %s", page->tag);
-    else if (field_text_valid(slice_of_text(page->modified), FEED_TIME_BYTES) &&
-             curl_getdate(page->modified, NULL) < page->date_s)
-        (void)snprintf(ret_condition, FEED_CONDITION_BYTES, "If-Modified-Since: %s", page->modified);
-}
 
 static bool feed_list_import(struct feed_run *run, const struct feed_page *page) {
     char condition[FEED_CONDITION_BYTES];
@@ -30,7 +17,7 @@ static bool feed_list_import(struct feed_run *run, const struct feed_page *page)
     if (convert_page(&convert, &run->tally) != STATUS_OK) return false;
     run->pages = 1;
     run->objects = counts[TALLY_ITEMS] + counts[TALLY_KNOWN];
-    feed_list_condition(page, condition);
+    feed_condition(page, condition);
     return feed_save(run,
                      json_pack("{s:s,s:I}", "condition", condition, "digest", (json_int_t)run->tally.claims_digest));
 }

@@ -3,10 +3,14 @@
 
 #include <inttypes.h>
 #include <stdlib.h>
+#include <sys/random.h>
 #include <time.h>
 
 #include "base/check.h"
 #include "base/num.h"
+#include "exchange/exchange.h"
+#include "import/mirror.h"
+#include "wire/field.h"
 
 /* Pages. */
 
@@ -39,22 +43,37 @@ bool feed_fetch(struct feed_run *run, CURLU *url, struct feed_request request, s
     return is_there;
 }
 
+/* A file that was modified in the second of the answer may change again under the same date (RFC 9110, 8.8.2.2). */
+void feed_condition(const struct feed_page *page, char ret_condition[FEED_CONDITION_BYTES]) {
+    ret_condition[0] = '\0';
+    if (field_text_valid(slice_of_text(page->tag), FEED_TAG_BYTES))
+        (void)snprintf(ret_condition, FEED_CONDITION_BYTES, "If-None-Match: %s", page->tag);
+    else if (field_text_valid(slice_of_text(page->modified), FEED_TIME_BYTES) &&
+             curl_getdate(page->modified, NULL) < page->date_s)
+        (void)snprintf(ret_condition, FEED_CONDITION_BYTES, "If-Modified-Since: %s", page->modified);
+}
+
+bool feed_count_page(struct feed_run *run) {
+    if (run->pages == run->feed->pages_max)
+        return feed_fail(&run->failure, STATUS_TOO_MANY,
+                         "the feed has not ended after %" PRIu64 " page%s (--max-pages)", run->pages,
+                         tally_plural(run->pages));
+    run->pages++;
+    return true;
+}
+
 /* An empty page that leads on is known by its cursor. One with objects is not: some servers keep one cursor for all. */
 bool feed_admit(struct feed_run *run, const struct feed_page *page) {
     const struct envelope *envelope = &page->envelope;
     char digest[2 * HASH_BYTES + 1];
-    if (envelope->count == 0 && !envelope->has_more) return true;
+    if (envelope->count == 0 && !envelope->has_more) return !page->is_filtered || feed_count_page(run);
     bytes_to_hex(envelope->digest.bytes, HASH_BYTES, digest);
     const char *name = envelope->count > 0 ? digest : envelope->next;
     if (json_object_get(run->seen, name) != NULL)
         return feed_fail(&run->failure, STATUS_DUPLICATE,
                          "the server sent the same page twice, so its paging is broken");
-    if (run->pages == run->feed->pages_max)
-        return feed_fail(&run->failure, STATUS_TOO_MANY,
-                         "the feed has not ended after %" PRIu64 " page%s (--max-pages)", run->pages,
-                         tally_plural(run->pages));
+    if (!feed_count_page(run)) return false;
     MUST(json_object_set_new(run->seen, name, json_null()));
-    run->pages++;
     run->objects += envelope->count;
     return true;
 }
@@ -65,6 +84,28 @@ bool feed_import(struct feed_run *run, const struct feed_page *page, json_t *unk
     convert.bytes = page->bytes;
     convert.unknown = unknown;
     return page->envelope.count == 0 || convert_page(&convert, &run->tally) == STATUS_OK;
+}
+
+bool feed_settle(struct feed_run *run) {
+    char nothing[] = "[]";
+    struct past *past;
+    if (run->convert.source != NULL || run->convert.is_dry) return true;
+    if (convert_open_past(&run->convert, &past) != STATUS_OK) return false;
+    bool has_work = mirror_has_work(past, convert_scope(&run->convert), time(NULL));
+    past_close(past);
+    return !has_work ||
+           feed_import(run, &(struct feed_page){.text = nothing, .bytes = strlen(nothing), .envelope.count = 1},
+                       NULL);
+}
+
+bool feed_collect(struct feed_run *run, const struct feed_page *page, bool is_by_about, json_t *ids) {
+    struct reports reports = {.is_page = true, .widest = MARKING_RED, .keeps_void = true};
+    struct blame blame;
+    enum status status = exchange_read(run->convert.format, page->text, page->bytes, &reports, &blame);
+    for (uint32_t i = 0; i < reports.count && status == STATUS_OK; i++)
+        convert_add_key(&reports, is_by_about ? reports.list[i].about : reports.list[i].id, ids);
+    reports_free(&reports);
+    return status == STATUS_OK || feed_fail(&run->failure, status, "%s: %s", blame.path, blame.text);
 }
 
 bool feed_look_up(struct feed_run *run, json_t *ids, size_t most,
@@ -82,10 +123,14 @@ bool feed_look_up(struct feed_run *run, json_t *ids, size_t most,
 
 /* The bookmark lives beside the record of what was submitted, so neither outlasts the other. */
 
+bool feed_is_baffled(const struct feed_run *run) {
+    return run->tally.counts[TALLY_INVALID] > 0 && run->tally.understood == 0;
+}
+
 bool feed_save(struct feed_run *run, json_t *fields) {
     struct past *past;
     MUST(json_object_update_new(run->bookmark, fields));
-    if (run->feed->convert.is_dry) return true;
+    if (run->feed->convert.is_dry || feed_is_baffled(run)) return true;
     if (convert_open_past(&run->feed->convert, &past) != STATUS_OK) return false;
     char *text = json_dumps(run->bookmark, JSON_COMPACT);
     CHECK(text != NULL);
@@ -106,32 +151,51 @@ static json_int_t feed_rescan_s(const struct feed_run *run) {
     return (json_int_t)(lifetime_s > 0 ? num_min_u64(WEEK_S, lifetime_s / 4) : WEEK_S);
 }
 
-/* A full read starts from an empty bookmark. It renews evidence that ages, and finds what the server backdated. */
+/* Under new terms the topic may have lost reports, and in a new scope the mirror has none. A full read that is under way
+ * is finished first. */
+static bool feed_starts_afresh(const struct feed_run *run, json_int_t scope, json_int_t now_s) {
+    bool is_due = !feed_is_scanning(run) && now_s - reply_whole(run->bookmark, "scanned") >= feed_rescan_s(run);
+    return is_due || (feed_rescan_s(run) == 0 && !feed_is_scanning(run)) || !json_is_object(run->bookmark) ||
+           reply_whole(run->bookmark, "terms") != run->convert.destination.height ||
+           reply_whole(run->bookmark, "scope") != scope;
+}
+
+/* A full read starts from an empty bookmark. It renews evidence that ages, and finds what the server backdated or
+ * deleted. */
 static bool feed_load(struct feed_run *run) {
     const struct feed *feed = run->feed;
     char text[PAST_BOOKMARK_BYTES] = "";
     struct past *past;
-    json_int_t now_s = time(NULL);
+    json_int_t now_s = time(NULL), stamp;
+    json_int_t scope = run->convert.source == NULL ? (json_int_t)convert_scope(&run->convert) : 0;
     if (convert_open_past(&feed->convert, &past) != STATUS_OK) return false;
     (void)past_bookmark(past, feed->key, text);
-    past_close(past);
     run->bookmark = json_loads(text, 0, NULL);
-    json_int_t scanned_s = reply_whole(run->bookmark, "scanned");
-    bool is_due = feed_rescan_s(run) == 0 || (scanned_s > 0 && now_s - scanned_s >= feed_rescan_s(run));
-    /* Under new terms the topic may have lost reports. */
-    json_int_t terms = run->convert.destination.height;
-    if (is_due || reply_whole(run->bookmark, "terms") != terms || !json_is_object(run->bookmark)) {
+    if (feed_starts_afresh(run, scope, now_s)) {
+        MUST(getentropy(&stamp, sizeof stamp));
         json_decref(run->bookmark);
-        run->bookmark = json_pack("{s:I,s:I}", "terms", terms, "start",
-                                  feed->since_s > 0 ? now_s - (json_int_t)feed->since_s : 0);
+        run->bookmark =
+            json_pack("{s:I,s:I,s:I,s:I}", "terms", (json_int_t)run->convert.destination.height, "scope", scope,
+                      "stamp", stamp, "start", feed->since_s > 0 ? now_s - (json_int_t)feed->since_s : 0);
     }
     run->start_s = reply_whole(run->bookmark, "start");
+    run->convert.place = (struct served_place){feed->identity, "", (uint64_t)reply_whole(run->bookmark, "stamp")};
+    bool is_one_part = feed->protocol->dialect.read != NULL;
+    if (is_one_part && !feed->convert.is_dry && served_stamp(past, feed->identity, "") != run->convert.place.stamp) {
+        served_set_stamp(past, &run->convert.place);
+        past_keep(past);
+    }
+    past_close(past);
     return true;
 }
 
-static bool feed_note_scan(struct feed_run *run) {
-    return reply_whole(run->bookmark, "scanned") > 0 ||
-           feed_save(run, json_pack("{s:I}", "scanned", (json_int_t)time(NULL)));
+static bool feed_finish(struct feed_run *run) {
+    const struct blame *first = &run->tally.first_invalid;
+    if (!feed_settle(run)) return false;
+    if (feed_is_baffled(run))
+        return feed_fail(&run->failure, STATUS_BAD_FORMAT, "none of its reports could be read (%s%s%s)", first->path,
+                         first->path[0] != '\0' ? ": " : "", first->text);
+    return !feed_is_scanning(run) || feed_save(run, json_pack("{s:I}", "scanned", (json_int_t)time(NULL)));
 }
 
 /* The result. */
@@ -176,7 +240,9 @@ static enum status feed_report(struct feed_run *run, bool is_complete) {
     if (importer_is_interrupted(convert->importer)) (void)feed_fail(&run->failure, STATUS_UNAVAILABLE, "interrupted");
     if (run->failure.status == STATUS_OK) return convert->importer->error.status;
     return importer_fail(convert->importer, run->failure.status, "%s: %s%s", convert->file, run->failure.why,
-                         run->pages > 0 && !convert->is_dry ? "; the next run resumes from here" : "");
+                         run->pages == 0 || convert->is_dry ? ""
+                         : feed_is_baffled(run)             ? "; the next run reads the same again"
+                                                            : "; the next run resumes from here");
 }
 
 enum status feed_run(const struct feed *feed, uint64_t *ret_pause_s) {
@@ -186,7 +252,7 @@ enum status feed_run(const struct feed *feed, uint64_t *ret_pause_s) {
     if (code != STATUS_OK) return code;
     run.seen = json_object();
     code = feed_report(&run, convert_begin(&run.convert) == STATUS_OK && feed_load(&run) &&
-                                 feed->protocol->read(&run) && feed_note_scan(&run));
+                                 feed->protocol->read(&run) && feed_finish(&run));
     (void)fflush(stdout);
     *ret_pause_s = run.failure.retry_after_s;
     convert_end(&run.convert);

@@ -23,6 +23,7 @@ struct feed_protocol {
 
 extern const struct feed_protocol feed_taxii;
 extern const struct feed_protocol feed_misp;
+extern const struct feed_protocol feed_events;
 extern const struct feed_protocol feed_list;
 
 /* What the command line says. */
@@ -40,6 +41,8 @@ struct feed {
     uint64_t page_size;
     uint64_t pages_max;
     char key[2 * HASH_BYTES + 1]; /* of the bookmark */
+    uint64_t identity;            /* of what it serves, whatever the options that weigh it (import/served.h) */
+    bool keeps_vanished;
 };
 
 struct feed_run {
@@ -47,9 +50,11 @@ struct feed_run {
     struct convert convert; /* the feed's, begun */
     struct feed_server *server;
     struct feed_failure failure;
-    json_t *bookmark; /* an object, with fields of the protocol's choosing */
-    int64_t start_s;  /* where to begin while it has none; 0: at the beginning */
-    json_t *seen;     /* digests of pages, as keys */
+    json_t *bookmark;      /* an object, with fields of the protocol's choosing */
+    int64_t start_s;       /* where to begin while it has none; 0: at the beginning */
+    json_t *seen;          /* digests of pages, as keys */
+    json_t *found;         /* as keys, the ids of the reports that a search has found */
+    bool is_found_partial; /* the server can't search */
     uint64_t pages;
     uint64_t objects;
     struct tally tally;
@@ -63,6 +68,8 @@ enum status feed_run(const struct feed *feed, uint64_t *ret_pause_s);
 /* A copy of the feed's URL whose path ends with `ending`; feed_fetch frees it. */
 CURLU *feed_url(const struct feed_run *run, const char *ending);
 bool feed_fetch(struct feed_run *run, CURLU *url, struct feed_request request, struct feed_page *ret_page);
+/* Fails beyond --max-pages. */
+bool feed_count_page(struct feed_run *run);
 /* Counts a page of the main sequence; fails when it came before or exceeds --max-pages. */
 bool feed_admit(struct feed_run *run, const struct feed_page *page);
 /* `unknown` may be NULL; see struct convert. */
@@ -70,7 +77,28 @@ bool feed_import(struct feed_run *run, const struct feed_page *page, json_t *unk
 /* Calls `look_up` with the keys of `ids`, in arrays of at most `most`. */
 bool feed_look_up(struct feed_run *run, json_t *ids, size_t most,
                   bool (*look_up)(struct feed_run *run, json_t *batch));
-/* Adds `fields` to the bookmark and saves it. Steals the reference. */
+/* Adds the ids of the page's reports, or of what they are about, to the keys of `ids`. */
+bool feed_collect(struct feed_run *run, const struct feed_page *page, bool is_by_about, json_t *ids);
+/* Whether the run has met invalid objects, and no report that it could read. */
+bool feed_is_baffled(const struct feed_run *run);
+/* Adds `fields` to the bookmark and saves it, unless the run is baffled. Steals the reference. */
 bool feed_save(struct feed_run *run, json_t *fields);
+
+/* The header that asks whether the file has changed since this answer; empty: there is none. */
+enum { FEED_CONDITION_BYTES = FEED_TAG_BYTES + 32 };
+void feed_condition(const struct feed_page *page, char ret_condition[FEED_CONDITION_BYTES]);
+
+/* How to ask a server whether it still has reports. */
+struct feed_search {
+    bool is_by_about; /* it takes the ids of what they are about, and not those of their objects */
+    size_t most;
+    bool (*look_for)(struct feed_run *run, json_t *batch); /* adds to run->found */
+};
+/* Whether this run continues or begins a read of the whole feed. */
+static inline bool feed_is_scanning(const struct feed_run *run) { return reply_whole(run->bookmark, "scanned") == 0; }
+/* After such a read: retracts what it did not find. `search` is NULL if the read leaves no doubt. */
+bool feed_sweep(struct feed_run *run, const struct feed_search *search);
+/* Submits the changes that no page brings: of what has expired or vanished, or was cut short. */
+bool feed_settle(struct feed_run *run);
 
 #endif

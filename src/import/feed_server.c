@@ -58,6 +58,14 @@ static bool feed_copy_header(struct slice line, const char *name, char *ret_valu
     return true;
 }
 
+/* 0 if the line is something else. A number of more than five digits is a date, where it is not nonsense. */
+static uint64_t feed_header_number(struct slice line, const char *name) {
+    char text[8];
+    if (!feed_copy_header(line, name, text, sizeof text)) return 0;
+    size_t digits = strspn(text, "0123456789");
+    return digits <= 5 && text[digits] == '\0' ? strtoul(text, NULL, 10) : 0;
+}
+
 static size_t feed_take_header(char *data, size_t size, size_t count, void *context) {
     struct feed_page *page = context;
     struct slice line = slice_of(data, size * count);
@@ -67,6 +75,8 @@ static size_t feed_take_header(char *data, size_t size, size_t count, void *cont
     (void)feed_copy_header(line, "X-TAXII-Date-Added-Last:", page->added_last, sizeof page->added_last);
     (void)feed_copy_header(line, "ETag:", page->tag, sizeof page->tag);
     (void)feed_copy_header(line, "Last-Modified:", page->modified, sizeof page->modified);
+    page->is_filtered |= feed_header_number(line, "X-Skipped-Elements-Count:") > 0;
+    page->reset_s = num_max_u64(page->reset_s, feed_header_number(line, "X-Rate-Limit-Reset:"));
     page->header_bytes += line.bytes;
     return page->header_bytes <= FEED_HEADER_BYTES_MAX ? line.bytes : 0;
 }
@@ -212,6 +222,7 @@ static bool feed_judge_status(const struct feed_server *server, const struct fee
     (void)curl_easy_getinfo(server->curl, CURLINFO_RESPONSE_CODE, &status);
     (void)curl_easy_getinfo(server->curl, CURLINFO_RETRY_AFTER, &wait_s);
     if (status == 200) return true;
+    if (status == 429 && wait_s <= 0) wait_s = (curl_off_t)page->reset_s;
     failure->retry_after_s = wait_s > 0 ? (uint64_t)wait_s : 0;
     if (curl_easy_getinfo(server->curl, CURLINFO_REDIRECT_URL, &location) == CURLE_OK && location != NULL)
         return feed_fail(failure, STATUS_NOT_ALLOWED,

@@ -48,6 +48,8 @@ struct feed_page {
     size_t bytes_max;
     struct envelope envelope;
     int64_t date_s;                   /* the server's clock; ours if it sends none or is ahead */
+    bool is_filtered;                 /* MISP has left something out after cutting the page */
+    uint64_t reset_s;                 /* until MISP's rate limit starts afresh; 0: not said */
     char added_last[FEED_TIME_BYTES]; /* X-TAXII-Date-Added-Last; empty: none */
 };
 

@@ -29,23 +29,35 @@ static void taxii_add_argument(CURLU *url, const char *name, const char *value) 
     free(argument);
 }
 
-/* Imports objects by id, whenever they were added. A server that can't do that leaves them unknown. */
-static bool taxii_look_up(struct feed_run *run, json_t *ids) {
+/* Fetches objects by id, whenever they were added. A server that can't do that gives a page without text. */
+static bool taxii_fetch_ids(struct feed_run *run, json_t *ids, struct feed_page *ret_page) {
     char list[TAXII_IDS_MAX * (OBSERVATION_BYTES_MAX + 1) + 1] = "";
     struct writer writer = writer_of(list, sizeof list - 1);
-    struct feed_page page;
     CURLU *url = feed_url(run, "/objects/");
     for (size_t i = 0; i < json_array_size(ids); i++) {
         if (i > 0) writer_put_u8(&writer, ',');
         writer_put_text(&writer, json_string_value(json_array_get(ids, i)));
     }
     taxii_add_argument(url, "match[id]", list);
-    if (!feed_fetch(run, url, (struct feed_request){0}, &page)) {
-        bool is_unsupported = run->failure.status == STATUS_BAD_VALUE || run->failure.status == STATUS_NOT_FOUND;
-        if (is_unsupported) run->failure.status = STATUS_OK;
-        return is_unsupported;
-    }
-    bool is_done = feed_import(run, &page, NULL);
+    *ret_page = (struct feed_page){0};
+    if (feed_fetch(run, url, (struct feed_request){0}, ret_page)) return true;
+    bool is_unsupported = run->failure.status == STATUS_BAD_VALUE || run->failure.status == STATUS_NOT_FOUND;
+    if (is_unsupported) run->failure.status = STATUS_OK;
+    return is_unsupported;
+}
+
+static bool taxii_look_up(struct feed_run *run, json_t *ids) {
+    struct feed_page page;
+    bool is_done = taxii_fetch_ids(run, ids, &page) && feed_import(run, &page, NULL);
+    free(page.text);
+    return is_done;
+}
+
+static bool taxii_look_for(struct feed_run *run, json_t *ids) {
+    struct feed_page page;
+    bool is_done =
+        taxii_fetch_ids(run, ids, &page) && (page.text == NULL || feed_collect(run, &page, false, run->found));
+    run->is_found_partial |= page.text == NULL || page.envelope.has_more;
     free(page.text);
     return is_done;
 }
@@ -120,7 +132,7 @@ static bool taxii_read(struct feed_run *run) {
         (void)json_object_clear(run->seen);
         position = again;
     }
-    return true;
+    return !feed_is_scanning(run) || feed_sweep(run, &(struct feed_search){false, TAXII_IDS_MAX, taxii_look_for});
 }
 
 const struct feed_protocol feed_taxii = {

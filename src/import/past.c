@@ -10,9 +10,11 @@
 #include <unistd.h>
 
 #include "base/check.h"
+#include "base/num.h"
 #include "exchange/subject.h"
+#include "import/past_sql.h"
 
-enum { BUSY_TIMEOUT_MS = 60000, QUESTION_BYTES = 33, VERSION = 3 };
+enum { BUSY_TIMEOUT_MS = 60000, QUESTION_BYTES = 33, VERSION = 3, PAST_BOUND_MAX = 48 };
 
 /* The group that the imports went to. */
 static const char chain_schema[] = "CREATE TABLE IF NOT EXISTS chain (id TEXT NOT NULL, version INTEGER NOT NULL);";
@@ -43,7 +45,24 @@ static const char past_upgrade[] =
 /* Additions that older releases can ignore, and that therefore need no version. */
 static const char past_additions[] =
     "CREATE TABLE IF NOT EXISTS compared (question TEXT PRIMARY KEY, subject TEXT, height INTEGER) WITHOUT ROWID;"
-    "CREATE INDEX IF NOT EXISTS report_question ON report (question, id);";
+    "CREATE INDEX IF NOT EXISTS report_question ON report (question, id);"
+    /* The rest of a thing. */
+    "CREATE TABLE IF NOT EXISTS fate (id TEXT PRIMARY KEY, fate, until, version) WITHOUT ROWID;"
+    /* The mirror. `due` is an `until` that is still to come, and `kept` the second at which a row may be dropped. */
+    "CREATE TABLE IF NOT EXISTS said (id TEXT, object TEXT, about TEXT, subject TEXT, source TEXT, kind, count,"
+    " confidence, at, version, marking, summary, withdrawn, scope INTEGER, until, widest, turn, kept, due,"
+    " UNIQUE (id, scope));"
+    "CREATE INDEX IF NOT EXISTS said_subject ON said (subject, scope);"
+    "CREATE INDEX IF NOT EXISTS said_about ON said (about);"
+    "CREATE INDEX IF NOT EXISTS said_kept ON said (kept);"
+    "CREATE INDEX IF NOT EXISTS said_due ON said (scope, due) WHERE due IS NOT NULL;"
+    "CREATE TABLE IF NOT EXISTS unsettled (scope INTEGER, subject TEXT, id TEXT, doubted,"
+    " PRIMARY KEY (scope, subject, id)) WITHOUT ROWID;"
+    "CREATE TABLE IF NOT EXISTS served (id TEXT, feed INTEGER, part TEXT, stamp INTEGER, seen,"
+    " PRIMARY KEY (id, feed)) WITHOUT ROWID;"
+    "CREATE TABLE IF NOT EXISTS part (feed INTEGER, name TEXT, stamp INTEGER, PRIMARY KEY (feed, name)) WITHOUT ROWID;"
+    "CREATE TRIGGER IF NOT EXISTS said_gone AFTER DELETE ON said WHEN NOT EXISTS (SELECT 1 FROM said WHERE id = old.id)"
+    " BEGIN DELETE FROM served WHERE id = old.id; END;";
 
 enum query {
     FIND,
@@ -57,12 +76,6 @@ enum query {
     ELSEWHERE,
     AGED,
     FORGET,
-    THING,
-    SET_THING,
-    ADD_SIGHTING,
-    HAS_SINGLE,
-    SUMMARY,
-    DROP_SUMMARY,
     INDEX,
     INDEXED,
     SEEK,
@@ -88,12 +101,6 @@ static const char *const queries[QUERIES] = {
          " WHERE r.id = ?1 AND r.told AND coalesce(c.subject, s.text) <> ?2 AND r.question <> ?3 LIMIT 1"),
     [AGED] = "SELECT question, voice, count FROM report WHERE told AND ends <= ?1",
     [FORGET] = "DELETE FROM report WHERE told AND ends <= ?1",
-    [THING] = "SELECT subject, benign, marking FROM thing WHERE id = ?1",
-    [SET_THING] = "REPLACE INTO thing VALUES (?1, ?2, ?3, ?4)",
-    [ADD_SIGHTING] = "INSERT OR IGNORE INTO sighting VALUES (?1, ?2)",
-    [HAS_SINGLE] = "SELECT summary FROM sighting WHERE question = ?1 AND summary = ''",
-    [SUMMARY] = "SELECT summary FROM sighting WHERE question = ?1 AND summary > '' LIMIT 1",
-    [DROP_SUMMARY] = "DELETE FROM sighting WHERE question = ?1 AND summary = ?2",
     [INDEX] = "INSERT OR IGNORE INTO listed (name, position) VALUES (?1, ?2)",
     [INDEXED] = "SELECT position + 1 FROM listed ORDER BY position DESC LIMIT 1",
     [SEEK] = "SELECT position FROM listed WHERE name = ?1 AND position >= ?2 ORDER BY position LIMIT 1",
@@ -103,7 +110,8 @@ static const char *const queries[QUERIES] = {
 
 struct past {
     sqlite3 *database;
-    sqlite3_stmt *statements[QUERIES];
+    sqlite3_stmt *statements[QUERIES + PAST_BOUND_MAX];
+    const char *bound[PAST_BOUND_MAX]; /* the texts of those after the queries */
 };
 
 /* Statements. A failure means a broken disk or file. Nothing has been submitted yet, and continuing would submit
@@ -136,7 +144,24 @@ static void bind_number(sqlite3_stmt *statement, int place, uint64_t number) {
     MUST(sqlite3_bind_int64(statement, place, (sqlite3_int64)number));
 }
 
-static bool past_step(const struct past *past, sqlite3_stmt *statement) {
+sqlite3_stmt *past_bind(struct past *past, const char *sql, const struct past_value *values, size_t count) {
+    size_t at = 0;
+    while (at < PAST_BOUND_MAX && past->bound[at] != NULL && past->bound[at] != sql) at++;
+    CHECK(at < PAST_BOUND_MAX);
+    sqlite3_stmt **statement = &past->statements[QUERIES + at];
+    if (*statement == NULL) past_check_sqlite(past, sqlite3_prepare_v2(past->database, sql, -1, statement, NULL));
+    past->bound[at] = sql;
+    (void)sqlite3_reset(*statement);
+    for (size_t i = 0; i < count; i++) {
+        if (values[i].is_text)
+            bind_text(*statement, (int)i + 1, values[i].text.bytes > 0 ? values[i].text : slice_of_text(""));
+        else
+            bind_number(*statement, (int)i + 1, values[i].number);
+    }
+    return *statement;
+}
+
+bool past_step(const struct past *past, sqlite3_stmt *statement) {
     enum status code = sqlite3_step(statement);
     past_check_sqlite(past, code);
     return code == SQLITE_ROW;
@@ -213,7 +238,9 @@ static void begin_chain(struct past *past, const struct hash *chain) {
     if (version != 2) {
         past_execute_sql(past,
                          "DROP TABLE IF EXISTS report; DROP TABLE IF EXISTS heard; DROP TABLE IF EXISTS subject;"
-                         "DROP TABLE IF EXISTS thing; DROP TABLE IF EXISTS compared");
+                         "DROP TABLE IF EXISTS thing; DROP TABLE IF EXISTS compared; DROP TABLE IF EXISTS fate;"
+                         "DROP TABLE IF EXISTS said; DROP TABLE IF EXISTS unsettled; DROP TABLE IF EXISTS served;"
+                         "DROP TABLE IF EXISTS part");
         past_execute_sql(past, schema);
     }
     past_execute_sql(past, past_upgrade);
@@ -242,14 +269,20 @@ struct past *past_open(const char *path, const struct hash *chain, bool *ret_is_
 
 void past_close(struct past *past) {
     if (past == NULL) return;
-    for (unsigned i = 0; i < QUERIES; i++) (void)sqlite3_finalize(past->statements[i]);
+    for (unsigned i = 0; i < QUERIES + PAST_BOUND_MAX; i++) (void)sqlite3_finalize(past->statements[i]);
     (void)sqlite3_close(past->database); /* which rolls back */
     free(past);
 }
 
 void past_keep(struct past *past) {
-    for (unsigned i = 0; i < QUERIES; i++) (void)sqlite3_reset(past->statements[i]);
+    for (unsigned i = 0; i < QUERIES + PAST_BOUND_MAX; i++) (void)sqlite3_reset(past->statements[i]);
     past_execute_sql(past, "COMMIT");
+}
+
+void past_keep_so_far(struct past *past) {
+    past_execute_sql(past, "PRAGMA locking_mode = EXCLUSIVE");
+    past_keep(past);
+    past_execute_sql(past, "BEGIN IMMEDIATE");
 }
 
 /* Reports. */
@@ -318,6 +351,14 @@ void past_unsay(struct past *past, const char *question, struct slice id) {
     past_note(past, question, id, &report);
 }
 
+void past_adopt(struct past *past, const char *question, struct slice id) {
+    struct past_report report = {.again_s = PAST_NEVER, .ends_s = PAST_NEVER};
+    if (past_find(past, question, id, &report) && report.is_told) return;
+    report.is_told = true;
+    report.digest = report.count = 0;
+    past_note(past, question, id, &report);
+}
+
 bool past_next_told(struct past *past, const char *question, char id[OBSERVATION_BYTES_MAX + 1],
                     struct past_report *ret_report) {
     sqlite3_stmt *statement = past_begin_query(past, NEXT_TOLD);
@@ -337,9 +378,16 @@ void past_forget_aged(struct past *past, int64_t now_s) {
         past_copy_text(aged, 0, question, sizeof question);
         past_count_voice(past, question, (uint64_t)sqlite3_column_int64(aged, 1), -sqlite3_column_int64(aged, 2));
     }
+    PAST_RUN(past, "DELETE FROM said WHERE id IN (SELECT id FROM report WHERE told AND ends <= ?1)",
+             PAST_NUMBER(now_s));
     sqlite3_stmt *forget = past_begin_query(past, FORGET);
     bind_number(forget, 1, (uint64_t)now_s);
     (void)past_step(past, forget);
+    PAST_RUN(past,
+             "UPDATE said SET kept = (SELECT max(ends) FROM report WHERE id = said.id AND told)"
+             " WHERE kept <= ?1 AND EXISTS (SELECT 1 FROM report WHERE id = said.id AND told)",
+             PAST_NUMBER(now_s));
+    PAST_RUN(past, "DELETE FROM said WHERE kept <= ?1", PAST_NUMBER(now_s));
 }
 
 uint64_t past_heard(struct past *past, const char *question, uint64_t voice) {
@@ -392,36 +440,36 @@ bool past_find_elsewhere(struct past *past, struct slice id, struct slice subjec
     return true;
 }
 
-bool past_thing(struct past *past, struct slice id, char *ret_subject, struct report_traits *ret_traits) {
-    if (!find_text(past, THING, id, ret_subject, SUBJECT_BYTES_MAX + 1)) return false;
-    int marking = sqlite3_column_int(past->statements[THING], 2);
-    ret_traits->is_benign = sqlite3_column_int(past->statements[THING], 1) != 0;
-    ret_traits->marking = marking >= 0 && marking < MARKINGS ? (enum marking)marking : MARKING_RED;
+bool past_thing(struct past *past, struct slice id, struct past_thing *ret_thing) {
+    sqlite3_stmt *row = PAST_QUERY(
+        past,
+        "SELECT subject, benign, marking, fate, until, version FROM thing LEFT JOIN fate USING (id) WHERE id = ?1",
+        PAST_TEXT(id));
+    if (!past_step(past, row)) return false;
+    past_copy_text(row, 0, ret_thing->subject, sizeof ret_thing->subject);
+    ret_thing->traits =
+        (struct report_traits){.is_benign = past_number_at(row, 1) != 0,
+                               .marking = past_marking(past_number_at(row, 2)),
+                               .fate = (enum report_fate)num_min_u64(past_number_at(row, 3), FATE_VANISHED),
+                               .until_us = past_number_at(row, 4)};
+    ret_thing->version_us = past_number_at(row, 5);
     return true;
 }
 
-void past_set_thing(struct past *past, struct slice id, struct slice subject, struct report_traits traits) {
-    sqlite3_stmt *statement = past_begin_query(past, SET_THING);
-    bind_number(statement, 3, traits.is_benign);
-    bind_number(statement, 4, traits.marking);
-    set_text(past, SET_THING, id, subject);
-}
-
-/* Summaries. */
-
-void past_add_sighting(struct past *past, const char *question, struct slice summary) {
-    set_text(past, ADD_SIGHTING, slice_of_text(question), summary);
-}
-
-bool past_has_single(struct past *past, const char *question) {
-    char nothing[1];
-    return find_text(past, HAS_SINGLE, slice_of_text(question), nothing, sizeof nothing);
-}
-
-bool past_pop_summary(struct past *past, const char *question, char ret_id[OBSERVATION_BYTES_MAX + 1]) {
-    if (!find_text(past, SUMMARY, slice_of_text(question), ret_id, OBSERVATION_BYTES_MAX + 1)) return false;
-    set_text(past, DROP_SUMMARY, slice_of_text(question), slice_of_text(ret_id));
+bool past_explain(void *past, struct slice id, char *ret_subject, struct report_traits *ret_traits) {
+    struct past_thing thing;
+    if (!past_thing(past, id, &thing)) return false;
+    memcpy(ret_subject, thing.subject, sizeof thing.subject);
+    *ret_traits = thing.traits;
     return true;
+}
+
+void past_set_thing(struct past *past, struct slice id, struct slice subject, struct report_traits traits,
+                    uint64_t version_us) {
+    PAST_RUN(past, "REPLACE INTO thing VALUES (?1, ?2, ?3, ?4)", PAST_TEXT(id), PAST_TEXT(subject),
+             PAST_NUMBER(traits.is_benign), PAST_NUMBER(traits.marking));
+    PAST_RUN(past, "REPLACE INTO fate VALUES (?1, ?2, ?3, ?4)", PAST_TEXT(id), PAST_NUMBER(traits.fate),
+             PAST_NUMBER(traits.until_us), PAST_NUMBER(version_us));
 }
 
 /* The index of questions. */

@@ -48,6 +48,8 @@ bool past_path(const char *directory, const struct hash *chain, uint32_t member,
 void past_close(struct past *past);
 /* The last call before past_close. */
 void past_keep(struct past *past);
+/* Saves the changes so far, and keeps the lock. */
+void past_keep_so_far(struct past *past);
 
 /* Drops expired reports, as if they had never been submitted. */
 void past_forget_aged(struct past *past, int64_t now_s);
@@ -61,6 +63,8 @@ void past_unsay(struct past *past, const char *question, struct slice id);
 /* Moves `id` on to the next report that stands on the question; it is empty before the first. False after the last. */
 bool past_next_told(struct past *past, const char *question, char id[OBSERVATION_BYTES_MAX + 1],
                     struct past_report *ret_report);
+/* Notes that the group may have the report although nothing here says so, so that it can be retracted. */
+void past_adopt(struct past *past, const char *question, struct slice id);
 /* How often a voice was heard on a question. */
 uint64_t past_heard(struct past *past, const char *question, uint64_t voice);
 
@@ -76,15 +80,22 @@ void past_set_question(struct past *past, struct slice subject, const char *ques
 bool past_find_elsewhere(struct past *past, struct slice id, struct slice subject, const char *question,
                          char ret_question[33]);
 
-/* What an id stood for in an earlier file; false: nothing is known. `ret_subject` has room for SUBJECT_BYTES_MAX and a NUL. */
-bool past_thing(struct past *past, struct slice id, char *ret_subject, struct report_traits *ret_traits);
-void past_set_thing(struct past *past, struct slice id, struct slice subject, struct report_traits traits);
-
-/* A summary of sightings counts only while the question has no single sightings. `summary` is its id; empty for a single one. */
-void past_add_sighting(struct past *past, const char *question, struct slice summary);
-bool past_has_single(struct past *past, const char *question);
-/* Removes one summary of the question and returns its id; false: there is none. */
-bool past_pop_summary(struct past *past, const char *question, char ret_id[OBSERVATION_BYTES_MAX + 1]);
+/* What an id stood for in an earlier file. */
+struct past_thing {
+    char subject[SUBJECT_BYTES_MAX + 1];
+    struct report_traits traits;
+    uint64_t version_us;
+};
+/* False: nothing is known. */
+bool past_thing(struct past *past, struct slice id, struct past_thing *ret_thing);
+/* The same, as the `explain` of struct reports. */
+bool past_explain(void *past, struct slice id, char *ret_subject, struct report_traits *ret_traits);
+void past_set_thing(struct past *past, struct slice id, struct slice subject, struct report_traits traits,
+                    uint64_t version_us);
+/* A number that is no marking counts as the strictest. */
+static inline enum marking past_marking(uint64_t stored) {
+    return stored < MARKINGS ? (enum marking)stored : MARKING_RED;
+}
 
 /* An index of the group's questions outside topics, by the names that each could be about. That list only grows,
  * except when the group gets topics: past_index_begin then empties the index. */
@@ -96,7 +107,7 @@ uint64_t past_indexed(struct past *past);
 bool past_seek(struct past *past, struct slice name, uint64_t *position);
 
 /* Where a feed resumes; false if it has no bookmark. */
-enum { PAST_BOOKMARK_BYTES = 512 };
+enum { PAST_BOOKMARK_BYTES = 1024 };
 bool past_bookmark(struct past *past, const char *feed, char ret_bookmark[PAST_BOOKMARK_BYTES]);
 void past_set_bookmark(struct past *past, const char *feed, const char *bookmark);
 

@@ -12,8 +12,7 @@
 #include "import/held.h"
 #include "import/upload.h"
 
-/* A real list has been seen to drop 89 % of its entries in a day. */
-enum { SOURCE_RETRACTED_PERCENT_MAX = 95, SOURCE_NATS_SCALE = 9 };
+enum { SOURCE_NATS_SCALE = 9 };
 
 struct source_change {
     const struct convert *convert;

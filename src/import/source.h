@@ -6,6 +6,9 @@
 #define IMPORT_SOURCE_H
 
 #include "import/convert.h"
+
+/* Retracting more needs --force. A real list has been seen to drop 89 % of its entries in a day. */
+enum { SOURCE_RETRACTED_PERCENT_MAX = 95 };
 #include "import/deliver.h"
 
 enum { SOURCE_NAME_BYTES_MAX = 64 };

@@ -4,6 +4,8 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "exchange/subject.h"
+
 static const struct {
     const char *field;
     const char *noun; /* NULL: the command prints it itself */
@@ -17,6 +19,7 @@ static const struct {
     [TALLY_NARROWER] = {"narrower", "rule", "skipped: not about a whole address, domain or URL"},
     [TALLY_IGNORED] = {"ignored", "object", "skipped: not evidence"},
     [TALLY_EXPIRED] = {"expired", "indicator", "skipped: expired"},
+    [TALLY_SUPERSEDED] = {"superseded", "report", "skipped: a newer version is known"},
     [TALLY_AMBER] = {"tlp_amber", "report", "withheld: TLP:amber (share with --tlp amber)"},
     [TALLY_AMBER_STRICT] = {"tlp_amber_strict", "report",
                             "withheld: TLP:amber+strict (share with --tlp amber+strict)"},
@@ -30,6 +33,9 @@ static const struct {
                      "sent to questions outside the topic, whose list has a weaker TLP marking"},
     [TALLY_OWN_TERMS] = {"own_terms", "report",
                          "sent to this member's own questions, whose terms are not the import's"},
+    [TALLY_SHORTENED] = {"shortened", "report",
+                         "on a subject that is too long: it is shortened, so lists and TAXII can't serve it"},
+    [TALLY_VANISHED] = {"vanished", "report", "no longer on the server"},
     [TALLY_RENEWED] = {"renewed", "earlier report", "renewed"},
     [TALLY_KNOWN] = {"known", "report", "unchanged since an earlier import"},
     [TALLY_LATE] = {"late", "report", "too late: the observation is sealed or the question is decided"},
@@ -45,6 +51,14 @@ void tally_add_reports(struct tally *tally, const struct reports *reports) {
     left_out.counts[TALLY_NARROWER] = reports->narrower;
     left_out.counts[TALLY_IGNORED] = reports->ignored;
     left_out.counts[TALLY_EXPIRED] = reports->expired;
+    left_out.counts[TALLY_SUPERSEDED] = reports->superseded;
+    left_out.understood = reports->expired + reports->superseded;
+    for (unsigned i = 0; i < MARKINGS; i++) left_out.understood += reports->kept_back[i];
+    for (const struct report *report = reports->list; report < reports->list + reports->count; report++) {
+        left_out.understood += !report->is_recalled;
+        left_out.counts[TALLY_SHORTENED] += report_is_counted(report) && !report->is_withdrawn &&
+                                            subject_is_shortened(reports_text(reports, report->subject));
+    }
     left_out.counts[TALLY_AMBER] = reports->kept_back[MARKING_AMBER];
     left_out.counts[TALLY_AMBER_STRICT] = reports->kept_back[MARKING_AMBER_STRICT];
     left_out.counts[TALLY_RED] = reports->kept_back[MARKING_RED];
@@ -54,6 +68,7 @@ void tally_add_reports(struct tally *tally, const struct reports *reports) {
 void tally_add(struct tally *tally, const struct tally *more) {
     if (tally->counts[TALLY_INVALID] == 0) tally->first_invalid = more->first_invalid;
     for (unsigned i = 0; i < TALLY_KINDS; i++) tally->counts[i] += more->counts[i];
+    tally->understood += more->understood;
     tally->claims_digest += more->claims_digest;
 }
 

@@ -15,6 +15,7 @@ enum tally_kind {
     TALLY_NARROWER,
     TALLY_IGNORED,
     TALLY_EXPIRED,
+    TALLY_SUPERSEDED,
     TALLY_AMBER,
     TALLY_AMBER_STRICT,
     TALLY_RED,
@@ -25,6 +26,8 @@ enum tally_kind {
     TALLY_FULL,
     TALLY_APART,
     TALLY_OWN_TERMS,
+    TALLY_SHORTENED,
+    TALLY_VANISHED,
     TALLY_KNOWN,
     TALLY_RENEWED,
     TALLY_LATE,
@@ -36,6 +39,7 @@ enum tally_kind {
 struct tally {
     uint64_t counts[TALLY_KINDS];
     struct blame first_invalid;
+    uint64_t understood;    /* reports that were read, whatever became of them */
     uint64_t claims_digest; /* of all that a source's file claims */
 };
 

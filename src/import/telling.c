@@ -7,6 +7,7 @@
 
 #include "base/check.h"
 #include "base/decimal.h"
+#include "base/num.h"
 #include "client/submission.h"
 #include "crypto/sha256.h"
 #include "exchange/subject.h"
@@ -20,6 +21,8 @@ enum {
     /* A feed that changes its ids would fill the ledger with repetitions that weigh next to nothing. */
     REISSUES_MAX = 8,
 };
+
+#define TELLING_ANY_PLACE UINT64_MAX
 
 /* The placeholder id for a subject that has no question yet. */
 static const char nobody[] = "00000000000000000000000000000000";
@@ -67,8 +70,8 @@ enum status telling_check(const struct telling *telling) {
     uint32_t count;
     for (uint32_t i = 0; i < telling->reports->count; i++) {
         const struct report *report = &telling->reports->list[i];
-        bool needs_row = !report->is_withdrawn && report->kind != REPORT_REVOKED;
-        enum status status = telling_weigh(telling, report, quanta, &count);
+        bool needs_row = report->kind != REPORT_REVOKED;
+        enum status status = report->is_withdrawn ? STATUS_OK : telling_weigh(telling, report, quanta, &count);
         if (status != STATUS_OK && (needs_row || status != STATUS_NOT_FOUND))
             return refuse_weight(telling, report, status);
     }
@@ -179,26 +182,14 @@ static void telling_revoke_rows(struct telling *telling, const struct dossier *d
     }
 }
 
-/* A summary does not count beside the sightings that it sums up, whichever file or page brings them first. */
-static void telling_settle_summaries(struct telling *telling, const char *question, struct report *report) {
-    char id[OBSERVATION_BYTES_MAX + 1];
-    struct past_report summary;
-    if (report->kind != REPORT_SEEN || report->is_withdrawn) return;
-    if (report->is_summary) {
-        report->is_withdrawn = past_has_single(telling->past, question);
-        telling->tally.counts[TALLY_IGNORED] += report->is_withdrawn;
-        if (!report->is_withdrawn)
-            past_add_sighting(telling->past, question, reports_text(telling->reports, report->id));
-        return;
-    }
-    past_add_sighting(telling->past, question, slice_of_text(""));
-    while (past_pop_summary(telling->past, question, id)) {
-        if (slice_equal(slice_of_text(id), reports_text(telling->reports, report->id))) continue;
-        if (!past_find(telling->past, question, slice_of_text(id), &summary) || !summary.is_told) continue;
-        take_back(telling, question, slice_of_text(id), summary.revision, UINT32_MAX);
-        summary.is_told = false;
-        past_note(telling->past, question, slice_of_text(id), &summary);
-    }
+/* Outside topics the member can't say what it has reported. So a withdrawn report of which nothing is known, perhaps
+ * because imports.db was lost, is retracted on the off chance. */
+static void telling_adopt(const struct telling *telling, const struct dossier *dossier, const struct report *report) {
+    struct slice id = reports_text(telling->reports, report->id);
+    struct past_report there;
+    if (dossier->is_in_topic || dossier->is_new || (report->object.bytes == 0 && !report->is_moved)) return;
+    if (report->is_doubted || !past_find(telling->past, dossier->question, id, &there))
+        past_adopt(telling->past, dossier->question, id);
 }
 
 /* How many repetitions come before it. A report that is renewed keeps its place, and so its weight. */
@@ -209,12 +200,23 @@ static uint64_t telling_place(const struct telling *telling, const char *questio
     return past_heard(telling->past, question, now->voice) - (is_counted ? before->count : 0);
 }
 
-static bool telling_is_reissue(const struct telling *telling, const struct report *report) {
+static bool telling_is_reissue(const struct telling *telling, const char *question, const struct report *report) {
     return telling->is_page && report_kind_channel(report->kind) == CHANNEL_PUBLICATION &&
-           report->before >= REISSUES_MAX;
+           past_heard(telling->past, question, voice_of(telling, report)) >= REISSUES_MAX;
 }
 
-static void plan_report(struct telling *telling, uint32_t dossier_index, uint32_t index, const char *question) {
+static bool telling_is_rows(const struct telling *telling) { return strcmp(telling->format, "csv") == 0; }
+
+/* Only a report that its source has just sent is renewed. */
+static bool telling_is_current(const struct telling *telling, const struct dossier *dossier,
+                               const struct report *report, const struct past_report *before) {
+    if (report->is_doubted && dossier->replaces && before->is_told) return false;
+    return report->is_recalled || before->again_s > telling->now_s;
+}
+
+/* `place` is how many repetitions come before it, or TELLING_ANY_PLACE. Returns whether it stands afterwards. */
+static bool plan_report(struct telling *telling, uint32_t dossier_index, uint32_t index, const char *question,
+                        uint64_t place) {
     const struct dossier *dossier = &telling->dossiers->list[dossier_index];
     struct report *report = &telling->reports->list[index];
     struct slice id = reports_text(telling->reports, report->id);
@@ -223,21 +225,21 @@ static void plan_report(struct telling *telling, uint32_t dossier_index, uint32_
                               .voice = voice_of(telling, report),
                               .count = report->count,
                               .is_told = telling_speaks(telling, report)};
-    bool is_row = strcmp(telling->format, "csv") == 0;
-    if (is_row && report->kind == REPORT_REVOKED) telling_revoke_rows(telling, dossier, question, *report);
     bool is_repeated = past_find(telling->past, question, id, &before);
-    bool is_same = is_repeated && before.digest == now.digest;
-    if (is_same && before.again_s > telling->now_s) {
-        telling->tally.counts[TALLY_KNOWN]++;
-        return;
+    bool is_same =
+        is_repeated && before.digest == now.digest && (place == TELLING_ANY_PLACE || place == before.before);
+    if (is_same && telling_is_current(telling, dossier, report, &before)) {
+        telling->tally.counts[TALLY_KNOWN] += report_is_counted(report);
+        return before.is_told;
     }
     /* A row of a table is named after its source and time, which rows about other subjects share. */
-    if (telling->is_free && !is_row)
+    if (telling->is_free && !telling_is_rows(telling))
         leave_elsewhere(telling, now.is_told ? dossier->subject : slice_of_text(""), question, id);
-    report->before = now.before = telling_place(telling, question, &before, &now);
-    if (!is_repeated && now.is_told && telling_is_reissue(telling, report)) {
-        telling->tally.counts[TALLY_REISSUED]++;
-        return;
+    report->before = now.before =
+        place != TELLING_ANY_PLACE ? place : telling_place(telling, question, &before, &now);
+    if (!is_repeated && now.is_told && telling_is_reissue(telling, question, report)) {
+        telling->tally.counts[TALLY_REISSUED] += report_is_counted(report);
+        return false;
     }
     bool is_replaced = dossier->replaces && now.is_told;
     if (before.is_told && !is_replaced)
@@ -250,24 +252,93 @@ static void plan_report(struct telling *telling, uint32_t dossier_index, uint32_
     telling->tally.counts[TALLY_RENEWED] += now.is_told && is_same;
     telling->tally.counts[TALLY_APART] += now.is_told && dossier_is_apart(telling->dossiers, dossier);
     telling->tally.counts[TALLY_OWN_TERMS] += now.is_told && dossier->has_other_terms;
+    return now.is_told;
+}
+
+/* Whether repetitions can be weighed anew in their order of time: the question replaces reports, and the mirror has
+ * brought all that were told. */
+static bool telling_may_reorder(const struct telling *telling, const struct dossier *dossier) {
+    return dossier->replaces && !telling_is_rows(telling);
+}
+
+/* First goes what no longer counts for its voice, so that the others can close the gap. */
+static void telling_plan_leavers(struct telling *telling, uint32_t dossier_index, const char *question) {
+    const struct dossier *dossier = &telling->dossiers->list[dossier_index];
+    for (uint32_t r = dossier->from; r < dossier->to; r++) {
+        const struct report *report = &telling->reports->list[r];
+        struct slice id = reports_text(telling->reports, report->id);
+        struct past_report there;
+        if (report->is_moved && !telling->is_free) continue;
+        if (telling_is_rows(telling) && report->kind == REPORT_REVOKED)
+            telling_revoke_rows(telling, dossier, question, *report);
+        if (!telling_speaks(telling, report)) {
+            telling_adopt(telling, dossier, report);
+            if (report->is_moved)
+                telling_leave(telling, question, id);
+            else
+                (void)plan_report(telling, dossier_index, r, question, TELLING_ANY_PLACE);
+        } else if (dossier->to - dossier->from > 1 && telling_may_reorder(telling, dossier) &&
+                   past_find(telling->past, question, id, &there) && there.voice != voice_of(telling, report)) {
+            there.count = 0;
+            past_note(telling->past, question, id, &there);
+        }
+    }
+}
+
+/* Plans the reports of the voice that begins at `from`, and returns the index after them. */
+static uint32_t telling_plan_voice(struct telling *telling, uint32_t dossier_index, uint32_t from,
+                                   const char *question) {
+    const struct dossier *dossier = &telling->dossiers->list[dossier_index];
+    const struct reports *reports = telling->reports;
+    uint64_t voice = voice_of(telling, &reports->list[from]);
+    bool may_reorder = telling_may_reorder(telling, dossier);
+    uint64_t others = may_reorder ? past_heard(telling->past, question, voice) : 0;
+    uint32_t to = from;
+    for (; to < dossier->to && (to == from || voice_of(telling, &reports->list[to]) == voice); to++) {
+        struct past_report there;
+        if (others > 0 && !reports->list[to].is_moved &&
+            past_find(telling->past, question, reports_text(reports, reports->list[to].id), &there) &&
+            there.is_told && there.voice == voice)
+            others -= there.count;
+    }
+    uint64_t place = may_reorder && others == 0 ? 0 : TELLING_ANY_PLACE;
+    for (uint32_t r = from; r < to; r++) {
+        bool stands =
+            telling_speaks(telling, &reports->list[r]) && plan_report(telling, dossier_index, r, question, place);
+        if (stands && place != TELLING_ANY_PLACE) place += reports->list[r].count;
+    }
+    return to;
+}
+
+void telling_plan_leaving(struct telling *telling, json_t *ids) {
+    for (void *at = json_object_iter(ids); at != NULL; at = json_object_iter_next(ids, at))
+        leave_elsewhere(telling, slice_of_text(""), "", slice_of_text(json_object_iter_key(at)));
+}
+
+/* A report may stand somewhere although its subject has no question for it now. */
+static void telling_plan_homeless(struct telling *telling, const struct dossier *dossier) {
+    for (uint32_t r = dossier->from; r < dossier->to; r++) {
+        const struct report *report = &telling->reports->list[r];
+        struct slice id = reports_text(telling->reports, report->id);
+        /* It may have entered the topic before it was marked, or before there were topics. */
+        if (dossier_is_apart(telling->dossiers, dossier)) telling_leave(telling, dossier->subject_id, id);
+        if (dossier->is_skipped && report->object.bytes > 0)
+            leave_elsewhere(telling, telling_speaks(telling, report) ? dossier->subject : slice_of_text(""), "", id);
+    }
 }
 
 void telling_plan(struct telling *telling, bool is_new) {
     for (uint32_t i = 0; i < telling->dossiers->count; i++) {
         const struct dossier *dossier = &telling->dossiers->list[i];
         char key[SUBJECT_BYTES_MAX + 1];
-        /* A report may have entered the topic before it was marked, or before there were topics. */
-        for (uint32_t r = dossier->from; r < dossier->to && dossier_is_apart(telling->dossiers, dossier); r++)
-            telling_leave(telling, dossier->subject_id, reports_text(telling->reports, telling->reports->list[r].id));
+        if (!is_new) telling_plan_homeless(telling, dossier);
         if (dossier->is_skipped || dossier->is_new != is_new) continue;
         /* A dry run has no question yet, only what it would be about. */
         (void)snprintf(key, sizeof key, "%.*s", (int)dossier->subject.bytes, (const char *)dossier->subject.data);
         const char *question = dossier->question[0] != '\0' ? dossier->question : key;
         if (telling->is_free && !dossier->is_in_topic) past_set_question(telling->past, dossier->subject, question);
-        for (uint32_t r = dossier->from; r < dossier->to; r++) {
-            telling_settle_summaries(telling, question, &telling->reports->list[r]);
-            plan_report(telling, i, r, question);
-        }
+        telling_plan_leavers(telling, i, question);
+        for (uint32_t r = dossier->from; r < dossier->to;) r = telling_plan_voice(telling, i, r, question);
     }
 }
 
@@ -351,7 +422,7 @@ static uint32_t fill_items(const struct telling *telling, uint32_t from, struct 
 static uint32_t fill_taken(const struct telling *telling, uint32_t from, struct upload *ret_upload) {
     *ret_upload = (struct upload){0};
     uint32_t to = from;
-    for (; to < telling->taken_count && ret_upload->count < DELIVER_LINES; to++) {
+    for (; to < telling->taken_count && ret_upload->count < telling->taken_at_once; to++) {
         json_t *line = json_object();
         evidence_set_text(line, "question", telling->taken[to].question);
         evidence_set_text(line, "observation", telling->taken[to].observation);
@@ -486,7 +557,9 @@ static bool drop_taken(struct telling *telling, uint32_t index, const struct rep
     return true;
 }
 
+/* The member names only the first that fails, so requests stay short while many do. */
 enum status telling_try_retractions(struct telling *telling) {
+    telling->taken_at_once = DELIVER_LINES;
     for (uint32_t from = 0; from < telling->taken_count;) {
         struct reply reply;
         uint32_t to;
@@ -494,6 +567,8 @@ enum status telling_try_retractions(struct telling *telling) {
         if (code != STATUS_OK) return code;
         uint32_t bad = from + (uint32_t)reply_whole(reply.json, "index");
         bool is_taken = deliver_is_taken(&reply);
+        telling->taken_at_once =
+            is_taken ? (uint32_t)num_min_u64(2 * (uint64_t)telling->taken_at_once, DELIVER_LINES) : 4;
         if (!is_taken && (bad >= to || !drop_taken(telling, bad, &reply)))
             code = telling_refuse(telling, &reply, 0, "nothing was submitted");
         reply_free(&reply);
@@ -526,6 +601,7 @@ static enum status telling_post_all(struct telling *telling, enum delivery_kind 
 
 /* New subjects are waited for, so that the next command finds them. */
 enum status telling_send(struct telling *telling) {
+    telling->taken_at_once = DELIVER_LINES;
     telling->delivery.is_paced = telling->tally.counts[TALLY_ASKED] > 0 || telling->count > DELIVER_LINES;
     deliver_show(&telling->delivery, "importing", telling->taken_count + telling->count);
     enum status code = telling_post_all(telling, DELIVER_RETRACTIONS, fill_taken, telling->taken_count);

@@ -39,7 +39,8 @@ struct telling {
     struct telling_taken *taken;
     uint32_t taken_count;
     uint32_t taken_capacity;
-    bool is_page; /* a feed page, which one report must not hold up */
+    uint32_t taken_at_once; /* in one request */
+    bool is_page;           /* a feed page, which one report must not hold up */
     struct tally tally;
 };
 
@@ -50,6 +51,8 @@ enum status telling_check(const struct telling *telling);
 /* Whether any report is evidence; withdrawing an unknown report is no reason to ask a question. */
 bool telling_says_something(const struct telling *telling, const struct dossier *dossier);
 
+/* Plans to retract the reports whose ids are the keys of `ids`, wherever they stand. */
+void telling_plan_leaving(struct telling *telling, json_t *ids);
 /* Plans the submissions and retractions, for either the existing questions or the new ones. */
 void telling_plan(struct telling *telling, bool is_new);
 /* Sends the plan to the member as a dry run. */

@@ -33,6 +33,24 @@ class Reader:
         print(said, end="")
         assert words in said, (words, said)
 
+    def load(self, content: object, *options: str, expect: int = 0) -> str:
+        """Imports it as a file."""
+        path = pathlib.Path(self.cluster.directory, "file.json")
+        path.write_text(json.dumps(content))
+        command = ("import", self.member.directory, str(path), "--ask", "--ack", "committed")
+        return self.cluster.run(*command, *options, expect=expect)
+
+    def held(self, ending: str) -> dict[str, dict[str, int]]:
+        """The member's reports in the topic, on subjects with this ending: quanta by subject and observation tag."""
+        found, cursor = {}, ""
+        while cursor is not None:
+            page = self.member.get("/v1/topics/threats/reports" + (cursor and f"?cursor={cursor}"))
+            for row in page["subjects"]:
+                if row["subject"].endswith(ending):
+                    found[row["subject"]] = {report["tag"]: report["ratios_quanta"][0] for report in row["reports"]}
+            cursor = page["next"]
+        return found
+
     def questions(self, text: str) -> list[Json]:
         return self.member.get(f"/v1/questions?text={text}&limit=1000")["questions"]
 

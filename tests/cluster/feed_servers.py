@@ -101,6 +101,9 @@ class Taxii(Server):
         rows = [{"added": f"{added:%Y-%m-%dT%H:%M:%S.%fZ}", "object": thing} for thing in objects]
         self.rows = [row for row in self.rows if row["object"]["id"] not in ids] + rows
 
+    def delete(self, thing: Json) -> None:
+        self.rows = [row for row in self.rows if row["object"]["id"] != thing["id"]]
+
     def answer(self, request: Request) -> None:
         asked = request.arguments
         assert request.path == f"/api/collections/{COLLECTION}/objects/", request.path
@@ -124,6 +127,8 @@ class Misp(Server):
 
     ORGANISATION = {"id": "2", "name": "Harbor CERT", "uuid": uuid_of("harbor")}
     limit_max = 1000  # a role's cap on the size of a page
+    allowance: int | None = None  # searches for attributes until the rate limit
+    added = 0
 
     @property
     def options(self) -> list[str]:
@@ -131,7 +136,8 @@ class Misp(Server):
 
     def add(self, domain: str, age: int = 0, event: Json | None = None, **fields: object) -> Json:
         """An attribute in an event of its own."""
-        number, stamp = str(len(self.rows) + 1), str(int(time.time()) - age)
+        self.added += 1
+        number, stamp = str(self.added), str(int(time.time()) - age)
         context = {
             "id": number,
             "uuid": uuid_of(number),
@@ -196,10 +202,18 @@ class Misp(Server):
             del row["Sighting"]
         return row
 
-    def attributes(self, asked: Json) -> Json:
+    def page(self, asked: Json) -> list[Json]:
         limit = min(asked.get("limit", self.limit_max), self.limit_max)
-        rows = [row for row in self.rows if self.matches(row, asked)][(asked.get("page", 1) - 1) * limit :][:limit]
-        return {"response": {"Attribute": [self.shown(row, asked) for row in rows]}}
+        return [row for row in self.rows if self.matches(row, asked)][(asked.get("page", 1) - 1) * limit :][:limit]
+
+    @staticmethod
+    def is_skipped(row: Json, asked: Json) -> bool:
+        """Decided only after the page is cut."""
+        return bool(asked.get("excludeDecayed") and row.get("decayed"))
+
+    def attributes(self, asked: Json) -> Json:
+        rows = [self.shown(row, asked) for row in self.page(asked) if not self.is_skipped(row, asked)]
+        return {"response": {"Attribute": rows}}
 
     def sightings(self, asked: Json) -> Json:
         found = []
@@ -218,5 +232,45 @@ class Misp(Server):
         return {"/attributes/restSearch": self.attributes, "/sightings/restSearch": self.sightings}
 
     def answer(self, request: Request) -> None:
-        route = self.routes().get(request.path)
-        request.send(route(request.arguments) if route else {"message": "Not Found"}, 200 if route else 404)
+        route, asked, headers = self.routes().get(request.path), request.arguments, {}
+        if request.path == "/attributes/restSearch":
+            if self.allowance == 0:
+                return request.send({"message": "Rate limit exceeded."}, 429, {"X-Rate-Limit-Reset": 900})
+            self.allowance = self.allowance and self.allowance - 1
+            headers["X-Skipped-Elements-Count"] = sum(self.is_skipped(row, asked) for row in self.page(asked))
+        return request.send(route(asked) if route else {"message": "Not Found"}, 200 if route else 404, headers)
+
+
+class Events(Misp):
+    """The same attributes as a static feed. Deleted ones are left out, and a file that is in `broken` is that text."""
+
+    def __init__(self) -> None:
+        self.broken: dict[str, bytes | None] = {}
+        self.paths: list[str] = []
+        super().__init__()
+
+    @property
+    def options(self) -> list[str]:
+        return ["--misp", f"{self.root}/feed/manifest.json", "--allow-http"]
+
+    def events(self) -> dict[str, Json]:
+        events: dict[str, Json] = {}
+        for row in self.rows:
+            event = events.setdefault(row["Event"]["uuid"], row["Event"] | {"Attribute": []})
+            if not row["deleted"]:
+                event["Attribute"].append({key: value for key, value in row.items() if key != "Event"})
+        return events
+
+    def answer(self, request: Request) -> None:
+        self.paths.append(name := request.path.removeprefix("/feed/").removesuffix(".json"))
+        if name != "manifest":
+            body = self.broken.get(name, {"Event": self.events().get(name)})
+            return request.send(body, 200 if body else 404)
+        manifest = {
+            key: {"Orgc": event["Orgc"], "info": event["info"], "timestamp": event["publish_timestamp"]}
+            for key, event in self.events().items()
+        }
+        tag = f'"{uuid_of(json.dumps(manifest))}"'
+        if request.headers.get("If-None-Match") == tag:
+            return request.send(b"", 304)
+        return request.send(manifest or [], headers={"ETag": tag})

@@ -39,7 +39,6 @@ static int convert_read_terms(const struct invocation *invocation, struct import
 static int convert_check_source(const struct invocation *invocation, const struct convert *convert) {
     if (convert->replaces && convert->source == NULL)
         return command_misuse(invocation, "--replace needs --source NAME");
-    if (convert->forces && !convert->replaces) return command_misuse(invocation, "--force needs --replace");
     if (convert->source != NULL && !field_text_valid(slice_of_text(convert->source), SOURCE_NAME_BYTES_MAX))
         return command_misuse(invocation, "--source takes a name of 1 to %d bytes", SOURCE_NAME_BYTES_MAX);
     return COMMAND_DONE;

@@ -27,7 +27,7 @@ enum {
     {"topic", "NAME", "report into this topic and nowhere else; implies --ask (default threats)", 0}, \
     {"source", "NAME", "the list's name: it gets one report a subject; implies --ask", 0}, \
     {"replace", NULL, "with --source: retract what the source no longer lists", 0}, \
-    {"force", NULL, "with --replace: even if that is more than 95 % of it", 0}, \
+    {"force", NULL, "retract what is no longer listed even if that is more than 95 % of it", 0}, \
     {"mode", "panel|pool", "with --ask: use panel if all members import the same feed (default pool)", 0}, \
     {"rho", "SHARE", "with --ask: how much the members' evidence overlaps, from 0 to 1 (default 0.2)", 0}, \
     {"lifetime", "TIME", "with --ask: how long evidence counts; 0 is forever (default 180d; needs rules 3)", 0}, \

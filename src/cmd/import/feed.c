@@ -26,14 +26,16 @@ enum {
     FEED_MAX_PAGES,
     FEED_TIMEOUT,
     FEED_RETRIES,
+    FEED_KEEP_VANISHED,
 };
 
-enum { FEED_DAY_S = 86400 };
+enum { FEED_DAY_S = 86400, FEED_PAGES_MAX = 1000000 };
 
 static const struct option_spec feed_options[] = {
     CONVERT_OPTION_SPECS,
     {"taxii", "URL", "read this TAXII 2.1 collection: https://HOST/ROOT/collections/ID/", 0},
-    {"misp", "URL", "read the published events of this MISP server: https://HOST/", 0},
+    {"misp", "URL",
+     "read the published events of this MISP server, https://HOST/, or of a static feed's manifest.json", 0},
     {"list", "URL", "follow this block list; implies --ask and --replace", 0},
     {"filter", "JSON", "with --misp: extra restSearch conditions, such as tags or org", 0},
     {"auth", "FILE", "file with the server's bearer token, MISP key or password (mode 0600)", 0},
@@ -48,6 +50,7 @@ static const struct option_spec feed_options[] = {
     {"max-pages", "N", "stop a run after this many pages (default 1000)", 0},
     {"timeout", "TIME", "limit for each request (default 2m)", 0},
     {"retries", "N", "how often to repeat a failed request (default 5)", 0},
+    {"keep-vanished", NULL, "don't retract what is no longer on the server, which keeps only recent reports", 0},
     {0},
 };
 
@@ -77,6 +80,8 @@ static int feed_read_url(const struct invocation *invocation, const char *url, s
 static int feed_read_filter(const struct invocation *invocation, struct feed *feed) {
     static const char *const reserved[] = {"page",    "limit", "order",       "published", "publish_timestamp",
                                            "deleted", "uuid",  "returnFormat"};
+    if (option_given(invocation, FEED_FILTER) && feed->protocol == &feed_events)
+        return command_misuse(invocation, "--filter needs a MISP server; a static feed can't search");
     if (option_given(invocation, FEED_FILTER) && feed->protocol != &feed_misp)
         return command_misuse(invocation,
                               "--filter needs --misp; TAXII filters go in the URL: ?match[type]=indicator");
@@ -108,7 +113,10 @@ static int feed_read_pace(const struct invocation *invocation, struct feed *feed
     if (code == COMMAND_DONE) code = convert_option_seconds(invocation, FEED_SINCE, 0, &feed->since_s);
     if (code == COMMAND_DONE) code = convert_option_seconds(invocation, FEED_EVERY, 0, &feed->every_s);
     if (code == COMMAND_DONE) code = option_number(invocation, FEED_PAGE_SIZE, 1, 10000, 1000, &feed->page_size);
-    if (code == COMMAND_DONE) code = option_number(invocation, FEED_MAX_PAGES, 1, 1000000, 1000, &feed->pages_max);
+    /* A manifest says where it ends. */
+    uint64_t pages = feed->protocol == &feed_events ? FEED_PAGES_MAX : 1000;
+    if (code == COMMAND_DONE)
+        code = option_number(invocation, FEED_MAX_PAGES, 1, FEED_PAGES_MAX, pages, &feed->pages_max);
     return code;
 }
 
@@ -136,14 +144,27 @@ static void feed_name_bookmark(const struct invocation *invocation, struct feed 
     bytes_to_hex(hash.bytes, HASH_BYTES, feed->key);
 }
 
+static uint64_t feed_identity(const struct invocation *invocation) {
+    static const uint32_t serving[] = {FEED_TAXII, FEED_MISP, FEED_FILTER, FEED_USER, CONVERT_TOPIC};
+    uint64_t identity = 0;
+    for (size_t i = 0; i < sizeof serving / sizeof serving[0]; i++)
+        identity = 31 * identity + convert_digest(slice_of_text(option_text(invocation, serving[i], "")));
+    return identity | 1;
+}
+
+static bool feed_is_manifest(const char *url) {
+    static const char name[] = "/manifest.json";
+    size_t bytes = strcspn(url, "?#");
+    return bytes >= strlen(name) && memcmp(url + bytes - strlen(name), name, strlen(name)) == 0;
+}
+
 static int feed_check_kind(const struct invocation *invocation) {
-    static const uint32_t of_lists[] = {CONVERT_SOURCE, CONVERT_REPLACE, CONVERT_FORCE};
-    static const uint32_t of_pages[] = {FEED_SINCE, FEED_PAGE_SIZE, FEED_MAX_PAGES};
-    _Static_assert(sizeof of_lists == sizeof of_pages, "one loop checks either");
+    static const uint32_t of_lists[] = {CONVERT_SOURCE, CONVERT_REPLACE};
+    static const uint32_t of_pages[] = {FEED_SINCE, FEED_PAGE_SIZE, FEED_MAX_PAGES, FEED_KEEP_VANISHED};
     bool is_list = option_given(invocation, FEED_LIST);
     if (is_list + option_given(invocation, FEED_TAXII) + option_given(invocation, FEED_MISP) != 1)
         return command_misuse(invocation, "give either --taxii URL or --misp URL, or --list URL");
-    for (size_t i = 0; i < sizeof of_lists / sizeof of_lists[0]; i++) {
+    for (size_t i = 0; i < (is_list ? sizeof of_pages : sizeof of_lists) / sizeof(uint32_t); i++) {
         uint32_t option = (is_list ? of_pages : of_lists)[i];
         if (option_given(invocation, option))
             return command_misuse(invocation, "--%s needs %s", feed_options[option].name,
@@ -165,7 +186,10 @@ static int feed_read_options(struct engine_run *run, struct feed *feed) {
     bool is_taxii = option_given(invocation, FEED_TAXII);
     bool is_list = option_given(invocation, FEED_LIST);
     const char *url = option_text(invocation, is_list ? FEED_LIST : is_taxii ? FEED_TAXII : FEED_MISP, "");
-    feed->protocol = is_list ? &feed_list : is_taxii ? &feed_taxii : &feed_misp;
+    feed->protocol = is_list                 ? &feed_list
+                     : is_taxii              ? &feed_taxii
+                     : feed_is_manifest(url) ? &feed_events
+                                             : &feed_misp;
     int code = feed_check_kind(invocation);
     if (code == COMMAND_DONE)
         code = convert_options_read(run, is_list ? feed_name_source(url, feed) : NULL, &feed->convert);
@@ -180,6 +204,8 @@ static int feed_read_options(struct engine_run *run, struct feed *feed) {
     feed->convert.is_page = true;
     /* The next page may replace or retract what this one says, and must not outrun the group. */
     feed->convert.ack = "committed";
+    feed->keeps_vanished = option_given(invocation, FEED_KEEP_VANISHED);
+    feed->identity = feed_identity(invocation);
     feed_name_bookmark(invocation, feed);
     return code;
 }

@@ -314,6 +314,8 @@ static int import_convert(struct import *import, const char *question) {
     const struct invocation *invocation = import->invocation;
     struct convert convert;
     int code = convert_options_read(&import->run, NULL, &convert);
+    if (code == COMMAND_DONE && convert.forces && !convert.replaces)
+        return command_misuse(invocation, "--force needs --replace");
     if (code == COMMAND_DONE) code = engine_connect(&import->run);
     if (code != COMMAND_DONE) return code;
     convert.file = import->input.name;

@@ -106,13 +106,14 @@ static void what_an_id_stood_for_is_known(void **state) {
     struct report_traits traits;
     (void)state;
     struct past *past = open_past(&chain);
-    assert_false(past_thing(past, slice_of_text("indicator--1"), subject, &traits));
-    past_set_thing(past, slice_of_text("indicator--1"), slice_of_text("a.example"), (struct report_traits){0});
+    assert_false(past_explain(past, slice_of_text("indicator--1"), subject, &traits));
+    past_set_thing(past, slice_of_text("indicator--1"), slice_of_text("a.example"), (struct report_traits){0}, 1);
     past_set_thing(past, slice_of_text("indicator--1"), slice_of_text("b.example"),
-                   (struct report_traits){true, MARKING_RED});
-    assert_true(past_thing(past, slice_of_text("indicator--1"), subject, &traits));
+                   (struct report_traits){true, MARKING_RED, FATE_WITHDRAWN, 7}, 2);
+    assert_true(past_explain(past, slice_of_text("indicator--1"), subject, &traits));
     assert_string_equal(subject, "b.example");
-    assert_true(traits.is_benign && traits.marking == MARKING_RED);
+    assert_true(traits.is_benign && traits.marking == MARKING_RED && traits.fate == FATE_WITHDRAWN &&
+                traits.until_us == 7);
     past_close(past);
 }
 
