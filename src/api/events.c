@@ -22,11 +22,6 @@ uint64_t events_oldest(const struct events *events) {
     return events->appended >= EVENTS_KEPT ? events->appended - EVENTS_KEPT + 1 : 1;
 }
 
-const struct api_event *events_at(const struct events *events, uint64_t number) {
-    CHECK(number >= events_oldest(events) && number <= events->appended);
-    return &events->ring[number % EVENTS_KEPT];
-}
-
 bool events_publish(struct events *events) {
     if (events->published == events->appended) return false;
     events->published = events->appended;
@@ -38,46 +33,69 @@ void events_free(struct events *events) {
 }
 
 /* The slot's memory is reused. */
-static struct text *events_begin(struct events *events, enum event_type type) {
-    uint64_t number = ++events->appended;
+static struct api_event *events_append(struct events *events, enum event_type type) {
+    struct api_event *event = &events->ring[++events->appended % EVENTS_KEPT];
+    *event = (struct api_event){.type = type, .text = {.data = event->text.data, .capacity = event->text.capacity}};
+    return event;
+}
+
+static struct text *events_put_head(struct events *events, uint64_t number) {
     struct api_event *event = &events->ring[number % EVENTS_KEPT];
-    event->type = type;
-    event->text.bytes = 0;
-    event->text.failed = false;
-    text_format(&event->text, "id: %s-%" PRIu64 "\nevent: %s\ndata: {", events->boot, number, names[type]);
+    text_format(&event->text, "id: %s-%" PRIu64 "\nevent: %s\ndata: {", events->boot, number, names[event->type]);
     return &event->text;
+}
+
+static struct text *events_begin(struct events *events, enum event_type type) {
+    (void)events_append(events, type);
+    return events_put_head(events, events->appended);
 }
 
 static void events_end(struct text *text) { text_put_text(text, "}\n\n"); }
 
 /* Questions. */
 
-static struct text *begin_question(struct events *events, enum event_type type, const struct record_belief *belief) {
-    struct text *text = events_begin(events, type);
-    events->ring[events->appended % EVENTS_KEPT].question = belief->question;
+/* Under load most are overwritten unread, and spelling their numbers would cost a tenth of a report. */
+static void events_take_belief(struct events *events, enum event_type type, const struct record_belief *belief) {
+    uint8_t bytes[RECORD_BELIEF_BYTES_MAX];
+    struct writer writer = writer_of(bytes, sizeof bytes);
+    struct api_event *event = events_append(events, type);
+    record_belief_put(&writer, RECORD_QUESTION, belief);
+    text_put(&event->text, bytes, writer.bytes);
+    event->question = belief->question;
+    event->is_record = !event->text.failed;
+}
+
+static void events_put_belief(struct text *text, enum event_type type, const struct record_belief *belief) {
     text_put_text(text, "\"question\": ");
     text_put_hex(text, belief->question.bytes, QUESTION_ID_BYTES);
     text_format(text, ", \"height\": %" PRIu64, belief->height);
-    return text;
-}
-
-static void events_take_posterior(struct events *events, const struct record_belief *belief) {
-    struct text *text = begin_question(events, TYPE_POSTERIOR, belief);
-    render_probabilities(text, "probabilities", belief);
+    if (type == TYPE_POSTERIOR) {
+        render_probabilities(text, "probabilities", belief);
+    } else {
+        text_put_text(text, ", \"hypothesis\": ");
+        purpose_put_outcome(text, belief);
+    }
     text_format(text, ", \"margin\": %" PRIu32, belief->flip_margin);
-    if (belief->about.is_number && belief->contributors > 0) {
+    if (type == TYPE_POSTERIOR && belief->about.is_number && belief->contributors > 0) {
         text_put_text(text, ", \"value\": ");
         purpose_put_value(text, &belief->about, belief->value);
     }
     events_end(text);
 }
 
-static void events_take_verdict(struct events *events, const struct record_belief *belief) {
-    struct text *text = begin_question(events, TYPE_VERDICT, belief);
-    text_put_text(text, ", \"hypothesis\": ");
-    purpose_put_outcome(text, belief);
-    text_format(text, ", \"margin\": %" PRIu32, belief->flip_margin);
-    events_end(text);
+const struct api_event *events_at(struct events *events, uint64_t number) {
+    CHECK(number >= events_oldest(events) && number <= events->appended);
+    struct api_event *event = &events->ring[number % EVENTS_KEPT];
+    struct text record = event->text;
+    struct record_belief belief;
+    enum record_kind kind;
+    if (!event->is_record) return event;
+    event->is_record = false;
+    event->text =
+        (struct text){.failed = record_belief_read(slice_of(record.data, record.bytes), &kind, &belief) != STATUS_OK};
+    if (!event->text.failed) events_put_belief(events_put_head(events, number), event->type, &belief);
+    text_free(&record);
+    return event;
 }
 
 /* A reveal changes a closed question, but its verdict was already announced. A standing question announces every
@@ -197,8 +215,9 @@ static void events_take_executed(struct events *events, struct replica *replica)
 void events_take(struct events *events, struct replica *replica, const struct replica_event *event) {
     switch (event->kind) {
     case EVENT_BELIEF:
-        events_take_posterior(events, event->belief);
-        if (events_has_new_verdict(event->belief)) events_take_verdict(events, event->belief);
+        if (event->belief->height != event->height) break; /* it leaves the state unchanged */
+        events_take_belief(events, TYPE_POSTERIOR, event->belief);
+        if (events_has_new_verdict(event->belief)) events_take_belief(events, TYPE_VERDICT, event->belief);
         break;
     case EVENT_CERTIFIED: events_take_certificate(events, replica); break;
     case EVENT_LEVEL:

@@ -37,6 +37,7 @@ struct api_event {
     enum event_type type;
     struct question_id question; /* of the first two types */
     struct text text;            /* the whole of what a stream gets */
+    bool is_record;              /* until events_at has seen it, the text holds the belief as a record */
 };
 
 struct events {
@@ -63,7 +64,7 @@ void events_free(struct events *events);
 /* The oldest that is kept; appended + 1 when there is none. */
 uint64_t events_oldest(const struct events *events);
 /* oldest <= number <= appended. */
-const struct api_event *events_at(const struct events *events, uint64_t number);
+const struct api_event *events_at(struct events *events, uint64_t number);
 
 /* Parses "posterior,verdict" as a set. STATUS_BAD_VALUE for an unknown type. */
 enum status events_read_types(const char *text, uint32_t *ret_types) MUST_USE;

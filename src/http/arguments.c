@@ -181,12 +181,12 @@ static enum status argument_take_status(struct request *request, const char *val
 
 static enum status argument_take_order(struct request *request, const char *value) {
     static const char *const words[] = {
-        [CATALOG_OLDEST] = "oldest", [CATALOG_NEWEST] = "newest",     [CATALOG_CHANGED] = "changed",
-        [CATALOG_SUREST] = "surest", [CATALOG_UNSUREST] = "unsurest", [CATALOG_MARGIN] = "margin",
-        [CATALOG_TITLE] = "title"};
+        [SEARCH_OLDEST] = "oldest", [SEARCH_NEWEST] = "newest",     [SEARCH_CHANGED] = "changed",
+        [SEARCH_SUREST] = "surest", [SEARCH_UNSUREST] = "unsurest", [SEARCH_MARGIN] = "margin",
+        [SEARCH_TITLE] = "title"};
     unsigned word;
     TRY(argument_take_word(value, words, sizeof words / sizeof words[0], &word));
-    request->questions.order = (enum catalog_order)word;
+    request->questions.order = (enum search_order)word;
     return STATUS_OK;
 }
 
@@ -222,7 +222,7 @@ static enum status argument_take_observation(struct request *request, const char
 }
 
 static enum status argument_take_limit(struct request *request, const char *value) {
-    TRY(argument_take_count(value, CATALOG_PAGE_MAX, &request->limit));
+    TRY(argument_take_count(value, SEARCH_PAGE_MAX, &request->limit));
     return request->limit > 0 ? STATUS_OK : STATUS_BAD_VALUE;
 }
 

@@ -103,7 +103,9 @@ static void certificates_answer_claim(struct request *request, struct http_claim
 }
 
 void certificates_handle_question(struct request *request) {
-    certificates_answer_claim(request, (struct http_claim){.question = request->id}, HTTP_READ_WAIT_MS);
+    struct index_question question;
+    if (questions_find(request, &question))
+        certificates_answer_claim(request, (struct http_claim){.question = request->id}, HTTP_READ_WAIT_MS);
 }
 
 void certificates_handle_topic(struct request *request) {

@@ -193,22 +193,26 @@ static void history_put_counted(struct text *text, const struct machine *machine
     text_put_text(text, "]");
 }
 
-static void history_begin_page(struct request *request, uint64_t question) {
+static void history_begin_page(struct request *request) {
+    uint64_t at;
     const struct machine *machine = http_machine(request->http);
     struct history_page *page = &request->evidence;
     page->at = request->from;
     text_put_text(&page->text, "{\"question\": ");
     text_put_hex(&page->text, request->id.bytes, QUESTION_ID_BYTES);
-    history_put_counted(&page->text, machine, machine_question(machine, question).evidence);
+    bool is_in_state = machine_find_question(machine, &request->id, &at) == STATUS_OK;
+    history_put_counted(&page->text, machine, is_in_state ? machine_question(machine, at).evidence : NULL);
     text_put_text(&page->text, ", \"evidence\": [");
 }
 
 static bool history_put_portion(struct request *request) {
-    struct record_belief belief;
-    uint64_t question;
-    if (!questions_find(request, &question, &belief)) return true;
-    if (!request->has_begun) history_begin_page(request, question);
-    struct history_portion portion = {.request = request, .page = &request->evidence, .about = belief.about};
+    struct index_question question;
+    if (!index_look(http_index(request->http), &request->id, &question)) {
+        answer_status(request, STATUS_UNKNOWN_QUESTION, NULL);
+        return true;
+    }
+    if (!request->has_begun) history_begin_page(request);
+    struct history_portion portion = {.request = request, .page = &request->evidence, .about = question.belief.about};
     while (portion.work < HISTORY_PORTION)
         if (!history_advance(&portion)) return true;
     return false;
@@ -216,6 +220,8 @@ static bool history_put_portion(struct request *request) {
 
 void history_handle_evidence(struct request *request) {
     struct history_page *page = &request->evidence;
+    struct index_question question;
+    if (!request->is_long_read && !questions_find(request, &question)) return;
     if (!portions_run(request, history_put_portion) || request->is_answered) return;
     if (page->is_damaged && page->put == 0) {
         answer_sentence(request, STATUS_UNAVAILABLE,

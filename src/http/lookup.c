@@ -18,11 +18,9 @@ static bool lookup_is_on_list(const struct record_belief *belief) {
     return belief->is_disputed || (belief->status == QUESTION_DECIDED && belief->top == 0);
 }
 
-static unsigned lookup_family(const struct subject *host) { return strchr(host->text, ':') != NULL; }
-
 static unsigned lookup_bits(const struct subject *host) {
     const char *slash = strchr(host->text, '/');
-    return slash != NULL ? (unsigned)strtoul(slash + 1, NULL, 10) : INDEX_PREFIX_BITS;
+    return slash != NULL ? (unsigned)strtoul(slash + 1, NULL, 10) : STORE_PREFIX_BITS;
 }
 
 /* The belief's id is set even if nobody reports on the subject. */
@@ -63,14 +61,13 @@ static void lookup_put_subject(struct text *text, const struct subject *subject,
 
 /* The smallest first. Returns the number of searches. */
 static uint32_t lookup_put_networks(struct request *request, const struct subject *host) {
-    const bool *is_used = http_index(request->http)->has_prefix[lookup_family(host)];
     struct text *text = &request->lookup.text;
     uint32_t searches = 0, found = 0;
     for (unsigned bits = lookup_bits(host); bits-- > 0;) {
         char spelling[64];
         struct subject network;
         struct record_belief belief;
-        if (!is_used[bits]) continue;
+        if (!index_may_have_prefix(http_index(request->http), strchr(host->text, ':') != NULL, bits)) continue;
         searches++;
         (void)snprintf(spelling, sizeof spelling, "%.*s/%u", (int)strcspn(host->text, "/"), host->text, bits);
         if (!subject_read(SUBJECT_NETWORK, slice_of_text(spelling), &network)) continue;

@@ -110,13 +110,6 @@ static void answer_committed(struct request *request, const struct record_belief
     if (!cache_answer(request, &text, finality == FINALITY_FINAL)) answer_status(request, STATUS_BUSY, NULL);
 }
 
-static enum status committed_belief(struct request *request, struct record_belief *ret_belief) {
-    struct machine *machine = http_machine(request->http);
-    uint64_t index;
-    TRY(machine_find_question(machine, &request->id, &index));
-    return machine_belief_at(machine, index, ret_belief);
-}
-
 static bool beliefs_equal(const struct record_belief *a, const struct record_belief *b) {
     uint8_t bytes[2][RECORD_BELIEF_BYTES_MAX];
     struct writer first = writer_of(bytes[0], RECORD_BELIEF_BYTES_MAX);
@@ -126,20 +119,18 @@ static bool beliefs_equal(const struct record_belief *a, const struct record_bel
     return slice_equal(writer_slice(&first), writer_slice(&second));
 }
 
-/* If this member has no uncommitted evidence to add, the belief keeps its committed finality. */
-static void handle_local(struct request *request) {
-    struct replica *replica = http_replica(request->http);
+/* If this member has no uncommitted evidence to add, the belief keeps its committed finality. False if the state doesn't
+ * have the question. */
+static bool reads_answer_local(struct request *request) {
     struct record_belief local;
-    struct record_belief committed;
-    enum status status = replica_local_belief(replica, &request->id, &local);
-    if (status != STATUS_OK) {
-        answer_status(request, status, NULL);
-        return;
-    }
-    bool is_local = committed_belief(request, &committed) != STATUS_OK || !beliefs_equal(&local, &committed);
+    struct index_question committed;
+    if (replica_local_belief(http_replica(request->http), &request->id, &local) != STATUS_OK) return false;
+    bool is_local =
+        !index_look(http_index(request->http), &request->id, &committed) || !beliefs_equal(&local, &committed.belief);
     struct text text =
         reads_render_belief(request, &local, render_finality(&local, is_local, http_certified_height(request->http)));
     answer_json(request, MHD_HTTP_OK, &text);
+    return true;
 }
 
 /* The first few of those who have not signed: "; missing: m6, m7 and 3 more". Cut off where it does not fit. */
@@ -184,27 +175,20 @@ static void answer_not_final(struct request *request, const struct record_belief
 }
 
 void reads_handle_question(struct request *request) {
-    struct record_belief belief;
-    if (request->read == READ_LOCAL) {
-        handle_local(request);
-        return;
-    }
+    struct index_question question;
+    if (request->read == READ_LOCAL && reads_answer_local(request)) return;
     /* Most reads end here. */
     const struct cached *cached = cache_find(request->http, &request->id);
-    if (cached != NULL && (request->read == READ_COMMITTED || cached->is_final)) {
+    if (cached != NULL && (request->read != READ_FINAL || cached->is_final)) {
         answer_ready(request, cached->ready);
         return;
     }
-    enum status status = committed_belief(request, &belief);
-    if (status != STATUS_OK) {
-        answer_status(request, status, NULL);
-        return;
-    }
+    if (!questions_find(request, &question)) return;
     uint64_t certified = http_certified_height(request->http);
-    enum finality finality = render_finality(&belief, false, certified);
-    if (request->read == READ_COMMITTED || finality == FINALITY_FINAL) {
-        answer_committed(request, &belief, finality);
+    enum finality finality = render_finality(&question.belief, false, certified);
+    if (request->read != READ_FINAL || finality == FINALITY_FINAL) {
+        answer_committed(request, &question.belief, finality);
     } else if (!waiting_add(request, HTTP_READ_WAIT_MS)) {
-        answer_not_final(request, &belief, certified);
+        answer_not_final(request, &question.belief, certified);
     }
 }

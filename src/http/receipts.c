@@ -73,6 +73,10 @@ void receipts_handle(struct request *request) {
     enum status status = STATUS_UNAVAILABLE;
     if (backend->receipt != NULL) status = backend->receipt(backend->context, &wanted->entry, &receipt, &entry);
     if (status == STATUS_NOT_FINAL && waiting_add(request, HTTP_READ_WAIT_MS)) return;
+    if (status == STATUS_BUSY) {
+        waiting_for_index(request);
+        return;
+    }
     if (status != STATUS_OK) {
         receipts_refuse(request, status);
         return;

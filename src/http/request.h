@@ -14,7 +14,7 @@
 #include "http/router.h"
 #include "http/snapshots.h"
 #include "http/taxii.h"
-#include "index/catalog.h"
+#include "index/search.h"
 
 /* Acknowledgement levels; each implies the earlier ones (docs/protocol.md 2). */
 enum ack { ACK_NONE, ACK_LOCAL, ACK_AVAILABLE, ACK_COMMITTED, ACK_FINAL };
@@ -98,7 +98,7 @@ struct request {
     const char *observation; /* NULL: any */
     struct cursor from;
     uint64_t limit;
-    struct catalog_query questions;
+    struct search_query questions;
     uint32_t types; /* a set of enum event_type; 0: all */
     bool is_of_question;
     char instance[REFUSAL_INSTANCE_BYTES]; /* the path, for problems */
@@ -129,10 +129,12 @@ struct request {
     bool is_long_read; /* it waits for its next portion */
     bool has_begun;    /* its first portion is done */
     uint64_t deadline_ms;
-    uint64_t asked_height; /* the newest executed one when it asked for a certificate */
+    uint64_t asked_height; /* the newest executed one when it asked for a certificate or a list */
     struct request *next;
     struct request *previous;
     struct submission submission;
+    struct search *search;
+    const struct search_page *page;
     struct history_page evidence;
     struct lookup_run lookup;
 };
@@ -172,6 +174,8 @@ void access_handle_token(struct request *request);
 
 /* waiting.c: suspends the request until there is news. False if it is late or too many are waiting: answer it now. */
 bool waiting_add(struct request *request, uint64_t wait_ms);
+/* The request waits until the index is rebuilt, or is answered. */
+void waiting_for_index(struct request *request);
 
 /* portions.c: does one portion of a long read if it is this request's turn; `portion` returns true after the last.
  * False: the request is refused, or its handler will be called again. */

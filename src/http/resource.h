@@ -59,8 +59,8 @@ bool cache_answer(struct request *request, struct text *text, bool is_final);
 void cache_free(struct http *http);
 
 /* questions.c */
-/* The question that the path names. False: there is none, and the request is answered. */
-bool questions_find(struct request *request, uint64_t *ret_index, struct record_belief *ret_belief);
+/* The question that the path names. False: there is none, and the request waits or is answered. */
+bool questions_find(struct request *request, struct index_question *ret_question);
 void questions_handle_list(struct request *request);
 void questions_handle_history(struct request *request);
 

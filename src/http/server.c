@@ -18,7 +18,6 @@
 #include "http/listen.h"
 #include "http/origin.h"
 #include "http/state.h"
-#include "index/timeline.h"
 
 /* Memory per connection: the headers and one read of the body. */
 enum { CONNECTION_BYTES = 32 * 1024 };
@@ -147,6 +146,7 @@ static void server_on_completed(void *context, struct MHD_Connection *connection
     text_free(&request->submission.asked);
     text_free(&request->evidence.text);
     text_free(&request->lookup.text);
+    search_free(request->search);
     ready_release(request->ready);
     free(request);
     *state = NULL;
@@ -171,7 +171,7 @@ static void server_on_connection(void *context, struct MHD_Connection *connectio
 /* The interval of background work when idle, and when more is pending. */
 enum { PULSE_MS = 1000, PULSE_SOON_MS = 1 };
 
-/* An import leaves megabytes of freed buffers between the catalog's words, which glibc would keep. Under load they are
+/* An import leaves megabytes of freed buffers between lasting ones, which glibc would keep. Under load they are
  * better reused, so this waits for a pulse without a block. */
 static void server_trim_heap(struct http *http) {
     bool is_quiet = http->pulse_height == http->durable_height;
@@ -190,21 +190,21 @@ static void server_on_pulse(uv_timer_t *timer) {
         guard_sweep(&http->guard, now_ms);
         (void)http_lane_waits_us(http);
         stream_sweep(http, now_ms);
-        timeline_flush(&http->index->timeline);
         server_trim_heap(http);
     }
     uint64_t passes = http->index->publisher.passes;
-    bool is_more = recall_step(http->index);
-    is_more |= publisher_step(http->index);
-    if (http->index->publisher.passes != passes) http->has_news = http->has_news_for_reads = true;
+    bool is_more = index_step(http->index);
+    bool is_whole = follow_is_whole(http->index);
+    if (http->index->publisher.passes != passes || (is_whole && http->awaits_index))
+        http->has_news = http->has_news_for_reads = true;
+    if (is_whole) http->awaits_index = false;
     if (stream_settle(http)) http_pump(http);
     uint64_t wait_ms = is_more ? PULSE_SOON_MS : num_min_u64(stream_patience_ms(http), PULSE_MS);
     (void)uv_timer_start(&http->pulse, server_on_pulse, wait_ms, 0);
 }
 
 void http_hurry(struct http *http) {
-    bool is_publishing = http->index->publisher.passes < http->index->publisher.passes_wanted;
-    uint64_t wait_ms = is_publishing ? 0 : stream_patience_ms(http);
+    uint64_t wait_ms = index_is_due(http->index) ? 0 : stream_patience_ms(http);
     if (wait_ms < PULSE_MS && !http->is_closing) (void)uv_timer_start(&http->pulse, server_on_pulse, wait_ms, 0);
 }
 

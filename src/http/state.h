@@ -46,6 +46,7 @@ struct http {
     /* News since the last answers went out. */
     bool has_news;
     bool has_news_for_reads;      /* a durable certificate, or a finished pass of the publisher */
+    bool awaits_index;            /* a request waits until it is rebuilt */
     struct replica_place durable; /* of this member's lane */
     uint64_t certified_height;    /* durable */
     uint64_t available_seq;

@@ -122,23 +122,11 @@ static void status_put_partition(struct text *text, struct replica *replica, str
                 status_bool(partition.is_enhanced));
 }
 
-/* Verdicts that no certificate covers yet. */
-static uint64_t status_count_provisional(struct replica *replica) {
-    struct checkpoint certified;
-    struct checkpoint_signature signatures[MEMBERS_MAX];
-    uint32_t signers;
-    const struct machine *machine = replica_machine(replica);
-    uint64_t questions = machine_questions_count(machine), count = 0, leaf;
-    bool any = replica_certified(replica, &certified, signatures, &signers) == STATUS_OK;
-    for (uint64_t q = 0; q < questions; q++)
-        count += machine_verdict_index(machine, q, &leaf) == STATUS_OK && (!any || leaf >= certified.size);
-    return count;
-}
-
-static void status_put(struct text *text, struct replica *replica, const struct situation *situation,
+static void status_put(struct text *text, const struct index *index, const struct situation *situation,
                        const struct http_kept *kept, const struct http_backend *backend) {
     static const char *const disks[] = {
         [HTTP_DISK_ROOM] = "room", [HTTP_DISK_LOW] = "low", [HTTP_DISK_FULL] = "full"};
+    struct replica *replica = index_replica(index);
     struct machine *machine = replica_machine(replica);
     const struct roster *roster = replica_roster(replica);
     struct checkpoint checkpoint;
@@ -161,7 +149,7 @@ static void status_put(struct text *text, struct replica *replica, const struct 
     status_put_peers(text, replica, situation->now, status.self, backend);
     status_put_lanes(text, replica);
     status_put_partition(text, replica, situation->now);
-    text_format(text, ", \"provisional\": %" PRIu64, status_count_provisional(replica));
+    text_format(text, ", \"provisional\": %" PRIu64, index_count_provisional(index));
     status_put_misbehaviour(text, replica);
     text_format(text,
                 ", \"questions\": %" PRIu64 ", \"outstanding_batches\": %" PRIu32 ", \"waiting_items\": %" PRIu32,
@@ -181,6 +169,6 @@ void status_handle(struct request *request) {
     struct situation situation;
     http_look(request->http, &situation);
     stances_look(request->http, &situation);
-    status_put(&text, http_replica(request->http), &situation, &kept, http_backend(request->http));
+    status_put(&text, http_index(request->http), &situation, &kept, http_backend(request->http));
     answer_json(request, MHD_HTTP_OK, &text);
 }

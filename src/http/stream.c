@@ -52,7 +52,7 @@ static bool is_overtaken(const struct stream *stream) {
 
 /* Skips unwanted events; empty if none is left. */
 static struct slice next_event(struct stream *stream) {
-    const struct events *events = &stream->request->http->events;
+    struct events *events = &stream->request->http->events;
     while (stream->number <= events->published) {
         const struct api_event *event = events_at(events, stream->number);
         if (stream_wants_event(stream, event) && !event->text.failed)

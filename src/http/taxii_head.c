@@ -128,7 +128,7 @@ static enum status taxii_take_next(struct request *request, const char *value) {
 /* Asking for more than a page holds is not an error (3.4). */
 static enum status taxii_take_limit(struct request *request, const char *value) {
     TRY(form_read_number(slice_of_text(value), INT64_MAX, &request->limit));
-    request->limit = num_min_u64(request->limit, CATALOG_PAGE_MAX);
+    request->limit = num_min_u64(request->limit, SEARCH_PAGE_MAX);
     return request->limit > 0 ? STATUS_OK : STATUS_BAD_VALUE;
 }
 

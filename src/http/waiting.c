@@ -4,6 +4,8 @@
 #include "http/state.h"
 
 enum { DEADLINES_EVERY_MS = 50 };
+/* Less than the 30 s after which many clients give up. */
+enum { INDEX_WAIT_MS = 20000 };
 
 static void on_deadlines(uv_timer_t *timer) {
     struct http *http = timer->data;
@@ -31,6 +33,13 @@ bool waiting_add(struct request *request, uint64_t wait_ms) {
     http->waiting = request;
     http->waiting_count++;
     return true;
+}
+
+void waiting_for_index(struct request *request) {
+    request->http->awaits_index = true;
+    http_hurry(request->http);
+    if (!waiting_add(request, INDEX_WAIT_MS))
+        answer_sentence(request, STATUS_BUSY, "this member is rebuilding its index; try again in a moment");
 }
 
 void waiting_remove(struct request *request) {

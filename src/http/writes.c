@@ -129,7 +129,7 @@ static enum status submit_item(struct request *request, struct replica_time now,
     }
     s->accepted++;
     note_place(s, (struct dedup_place){seq, index});
-    dedup_add(&request->http->index->dedup, &hashed, (struct dedup_place){seq, index});
+    recall_submitted(request->http->index, &hashed, (struct dedup_place){seq, index});
     note_evidence(request, &draft->item);
     return STATUS_OK;
 }

@@ -1,4 +1,4 @@
-/* Searching and sorting questions (index/catalog.h). */
+/* Rows, counts and ranks of questions (index/catalog.h). */
 #include "index/catalog.h"
 
 #include <math.h>
@@ -7,21 +7,16 @@
 
 #include "base/check.h"
 #include "base/num.h"
-#include "crypto/sha256.h"
 
-/* Work is counted in comparisons of keys. Comparing words costs several, as does searching them. */
-enum { CATALOG_WORDS_WORK = 4, CATALOG_BYTES_PER_WORK = 16 };
-/* Rows that locate an offset to within a few percent of the list. */
-enum { CATALOG_SAMPLE = 256 };
-/* Rows that catalog_next_verdict passes over at once. */
-enum { CATALOG_SECTION = 256 };
-/* Rows that are gone are removed once they are this share of all. */
-enum { CATALOG_GONE_SHARE = 8 };
+_Static_assert(CATALOG_CLASSES == 9, "the store's walks have an arm for each class");
+_Static_assert((int)CATALOG_KEYS <= (int)STORE_KEYS_MAX, "the position has a mark for each key");
 
-/* Rows. */
+/* Rows that are ranked at once: a few milliseconds. */
+enum { CATALOG_PORTION = 512 };
 
-/* A new string in which "Straße" and "STRASSE" are the same. */
-static char *catalog_fold(const char *text) {
+/* Describing a belief. */
+
+char *catalog_fold(const char *text) {
     size_t bytes = strlen(text) + 1;
     bool is_ascii = true;
     for (size_t i = 0; i < bytes; i++) is_ascii &= (uint8_t)text[i] < 0x80;
@@ -33,7 +28,7 @@ static char *catalog_fold(const char *text) {
     return folded;
 }
 
-static char *catalog_words(const struct record_belief *belief) {
+static void catalog_put_words(const struct record_belief *belief, struct catalog_row *row) {
     uint8_t words[TITLE_BYTES_MAX + SUBJECT_BYTES_MAX + 2];
     struct writer writer = writer_of(words, sizeof words - 1);
     struct slice subject = belief->about.subject;
@@ -43,308 +38,235 @@ static char *catalog_words(const struct record_belief *belief) {
         writer_put(&writer, subject.data, subject.bytes);
     }
     words[writer.bytes] = '\0';
-    return catalog_fold((const char *)words);
+    char *folded = catalog_fold((const char *)words);
+    row->words_bytes = strnlen(folded, CATALOG_WORDS_BYTES - 1);
+    memcpy(row->words, folded, row->words_bytes);
+    row->words[row->words_bytes] = '\0';
+    free(folded);
 }
 
-static uint64_t catalog_hash(struct slice text) {
+int64_t catalog_outcome(struct slice outcome) {
     struct hash hash;
-    uint64_t number;
-    sha256_of(text, &hash);
-    memcpy(&number, hash.bytes, sizeof number);
-    return number;
+    int64_t number = 0;
+    sha256_of(outcome, &hash);
+    for (size_t i = 0; i < 6; i++) number = number << 8 | hash.bytes[i];
+    return number >> 1 | 1; /* six bytes in the file */
 }
 
 /* The log-odds of the leader against all others together, shifted above 0. Probabilities would all round to 1. */
-static uint64_t catalog_sureness(const struct record_belief *belief) {
+static int64_t catalog_sureness(const struct record_belief *belief) {
     double rest = -INFINITY;
     if (belief->about.is_number) return 0;
     for (uint32_t h = 0; h < belief->hypotheses_count; h++) {
         double nats = (double)belief->log_odds[h] / (double)QUANTA_PER_NAT;
         if (h != belief->top) rest = fmax(rest, nats) + log1p(exp(-fabs(rest - nats)));
     }
-    return (uint64_t)((log(HYPOTHESES_MAX) - rest) * (double)QUANTA_PER_NAT);
+    return (int64_t)((log(HYPOTHESES_MAX) - rest) * (double)QUANTA_PER_NAT);
 }
 
-static void catalog_append(struct catalog *catalog, uint64_t number, const struct record_belief *belief) {
-    catalog->next_number = number + 1;
-    if (catalog->count == catalog->capacity) {
-        catalog->capacity = catalog->capacity == 0 ? CATALOG_SECTION : 2 * catalog->capacity;
-        struct catalog_row *rows = realloc(catalog->rows, catalog->capacity * sizeof *rows);
-        uint64_t *heights = realloc(catalog->verdict_heights, catalog->capacity / CATALOG_SECTION * sizeof *heights);
-        CHECK(rows != NULL && heights != NULL);
-        catalog->verdict_heights = heights;
-        catalog->rows = rows;
-        if (catalog->search.is_running) ranking_reserve(&catalog->ranking, catalog->capacity);
-    }
-    if (catalog->count % CATALOG_SECTION == 0) catalog->verdict_heights[catalog->count / CATALOG_SECTION] = 0;
-    char *words = catalog_words(belief);
-    catalog->rows[catalog->count++] = (struct catalog_row){
-        .words = words, .words_bytes = (uint16_t)strlen(words), .id = belief->question, .number = number};
-}
-
-uint32_t catalog_seek(const struct catalog *catalog, uint64_t number) {
-    uint32_t low = number < catalog->next_number ? 0 : catalog->count, high = catalog->count;
-    while (low < high) {
-        uint32_t middle = low + (high - low) / 2;
-        if (catalog->rows[middle].number < number)
-            low = middle + 1;
-        else
-            high = middle;
-    }
-    return low;
-}
-
-static void catalog_note_verdict(struct catalog *catalog, uint32_t index) {
-    uint64_t *greatest = &catalog->verdict_heights[index / CATALOG_SECTION];
-    *greatest = num_max_u64(*greatest, catalog->rows[index].verdict_height);
-}
-
-static void catalog_update(struct catalog_row *row, const struct record_belief *belief, bool is_own) {
+void catalog_describe(const struct record_belief *belief, bool is_own, struct catalog_row *row) {
     uint8_t value[ABOUT_VALUE_BYTES_MAX];
     bool has_ended = belief->about.lifetime_us == 0 && belief->status != QUESTION_OPEN;
-    row->height = belief->height;
-    row->verdict_height = has_ended ? belief->height : belief->verdict_height;
+    enum catalog_origin asker = is_own ? CATALOG_OF_OWN : CATALOG_OF_OTHERS;
+    row->class = catalog_class(belief->status, belief->topic.bytes > 0 ? CATALOG_OF_TOPIC : asker);
+    row->outcome = belief->status == QUESTION_DECIDED ? catalog_outcome(record_outcome(belief, value)) : 0;
+    row->height = (int64_t)belief->height;
+    row->verdict_height = (int64_t)(has_ended ? belief->height : belief->verdict_height);
     row->sureness = catalog_sureness(belief);
-    row->outcome = belief->status == QUESTION_DECIDED ? catalog_hash(record_outcome(belief, value)) : 0;
-    row->changes++;
-    row->margin = (uint16_t)belief->flip_margin;
-    row->status = (uint8_t)belief->status;
-    row->is_own = is_own;
-    row->is_in_topic = belief->topic.bytes > 0;
+    row->margin = belief->flip_margin;
+    row->id = belief->question;
+    catalog_put_words(belief, row);
 }
 
-/* Orders. */
+/* Counts. */
 
-/* The first bytes, in the order of the words. */
-static uint64_t catalog_initials(const struct catalog_row *row) {
-    uint64_t key = 0;
-    for (size_t i = 0; i < sizeof key; i++) key = key << 8 | (i < row->words_bytes ? (uint8_t)row->words[i] : 0u);
-    return key;
-}
-
-static struct ranking_entry catalog_entry_of(const struct catalog *catalog, uint32_t index) {
-    enum catalog_order order = catalog->search.query.order;
-    const struct catalog_row *row = &catalog->rows[index];
-    const uint64_t keys[CATALOG_ORDERS] = {
-        [CATALOG_OLDEST] = row->number,
-        [CATALOG_CHANGED] = UINT64_MAX - row->height,
-        [CATALOG_SUREST] = UINT64_MAX - row->sureness,
-        [CATALOG_UNSUREST] = row->sureness > 0 ? row->sureness : UINT64_MAX,
-        [CATALOG_MARGIN] = UINT64_MAX - row->margin,
-        [CATALOG_TITLE] = order == CATALOG_TITLE ? catalog_initials(row) : 0,
-    };
-    return (struct ranking_entry){keys[order], order == CATALOG_TITLE ? row->words : NULL, index};
-}
-
-/* Filters. */
-
-static bool catalog_id_begins(const struct question_id *id, const char *text) {
-    for (size_t i = 0; text[i] != '\0'; i++) {
-        if (i / 2 == QUESTION_ID_BYTES) return false;
-        if (text[i] != "0123456789abcdef"[id->bytes[i / 2] >> (i % 2 == 0 ? 4 : 0) & 15]) return false;
+void catalog_settle(struct catalog *catalog) {
+    struct index_store *store = catalog->store;
+    for (size_t i = 0; i < catalog->tallies_count; i++) {
+        const struct catalog_tally *tally = &catalog->tallies[i];
+        (void)store_step(store, STORE_BIND(store, STORE_TALLY_ADD, tally->outcome, tally->class, tally->change));
+        (void)store_step(store, STORE_BIND(store, STORE_TALLY_TRIM, tally->outcome, tally->class));
     }
+    catalog->tallies_count = 0;
+}
+
+static void catalog_add_tally(struct catalog *catalog, struct catalog_tally tally) {
+    for (size_t i = 0; i < catalog->tallies_count; i++) {
+        if (catalog->tallies[i].outcome != tally.outcome || catalog->tallies[i].class != tally.class) continue;
+        catalog->tallies[i].change += tally.change;
+        return;
+    }
+    if (catalog->tallies_count == CATALOG_TALLIES_PENDING) catalog_settle(catalog);
+    catalog->tallies[catalog->tallies_count++] = tally;
+}
+
+static void catalog_tally_row(struct catalog *catalog, const struct catalog_row *row, int64_t change) {
+    catalog_add_tally(catalog, (struct catalog_tally){0, row->class, change});
+    if (row->outcome != 0) catalog_add_tally(catalog, (struct catalog_tally){row->outcome, row->class, change});
+}
+
+void catalog_count(struct catalog *catalog, int64_t outcome, uint64_t ret_counts[CATALOG_CLASSES]) {
+    catalog_settle(catalog);
+    memset(ret_counts, 0, CATALOG_CLASSES * sizeof *ret_counts);
+    sqlite3_stmt *result = STORE_BIND(catalog->store, STORE_TALLY_GET, outcome);
+    while (store_step(catalog->store, result))
+        ret_counts[(unsigned)sqlite3_column_int(result, 0) % CATALOG_CLASSES] =
+            (uint64_t)sqlite3_column_int64(result, 1);
+}
+
+/* Ranks. */
+
+/* Inverted, with an end that is above every inverted byte, so that reading backwards goes from A to Z. */
+void catalog_rank_words(struct slice words, struct catalog_rank *rank) {
+    for (size_t i = 0; i < words.bytes; i++) rank->title[i] = (uint8_t)~words.data[i];
+    rank->title[words.bytes] = UINT8_MAX;
+    rank->title_bytes = words.bytes + 1;
+}
+
+static int64_t catalog_key_of(const struct catalog_row *row, enum catalog_key key) {
+    const int64_t keys[CATALOG_KEYS] = {
+        [CATALOG_BY_HEIGHT] = row->height,
+        [CATALOG_BY_SURENESS] = row->sureness,
+        [CATALOG_BY_DOUBT] = row->sureness > 0 ? -row->sureness : INT64_MIN,
+        [CATALOG_BY_MARGIN] = row->margin,
+        [CATALOG_BY_VERDICT] = row->verdict_height,
+    };
+    return keys[key];
+}
+
+void catalog_rank_of(const struct catalog_row *row, enum catalog_key key, struct catalog_rank *ret_rank) {
+    ret_rank->key = catalog_key_of(row, key);
+    ret_rank->number = row->number;
+    ret_rank->title_bytes = 0;
+    if (key == CATALOG_BY_TITLE) catalog_rank_words(slice_of(row->words, row->words_bytes), ret_rank);
+}
+
+static sqlite3_stmt *catalog_bind_rank(struct catalog *catalog, enum store_statement name,
+                                       const struct catalog_rank *rank, unsigned facet, int64_t last) {
+    sqlite3_stmt *statement = STORE_BIND(catalog->store, name, rank->key, rank->number, facet);
+    if (name != STORE_RANK_DELETE) (void)sqlite3_bind_int64(statement, 4, last);
+    if (rank->title_bytes > 0)
+        (void)sqlite3_bind_blob(statement, 1, rank->title, (int)rank->title_bytes, SQLITE_TRANSIENT);
+    return statement;
+}
+
+/* `name` puts or deletes. */
+static void catalog_write_rank(struct catalog *catalog, enum store_statement name, const struct catalog_row *row,
+                               enum catalog_key key) {
+    struct catalog_rank rank;
+    catalog_rank_of(row, key, &rank);
+    unsigned facet = key * CATALOG_CLASSES + row->class;
+    (void)store_step(catalog->store, catalog_bind_rank(catalog, name, &rank, facet, row->outcome));
+}
+
+bool catalog_rank_all(struct catalog *catalog, enum catalog_key key) {
+    int64_t *below = &catalog->store->position.ranked_below[key];
+    struct catalog_row row;
+    if (*below == INT64_MAX) return true;
+    sqlite3_stmt *result = STORE_BIND(catalog->store, STORE_ROWS_FROM, *below);
+    *below = INT64_MAX;
+    for (unsigned i = 1; store_step(catalog->store, result); i++) {
+        catalog_take_row(result, &row);
+        catalog_write_rank(catalog, STORE_RANK_PUT, &row, key);
+        if (i < CATALOG_PORTION) continue;
+        *below = row.number + 1;
+        break;
+    }
+    (void)sqlite3_reset(result);
+    return *below == INT64_MAX;
+}
+
+sqlite3_stmt *catalog_walk(struct catalog *catalog, const struct catalog_walk *walk,
+                           const struct catalog_rank *from) {
+    return catalog_bind_rank(catalog, walk->is_ascending ? STORE_RANKS_UP : STORE_RANKS_DOWN, from,
+                             walk->key * CATALOG_CLASSES, walk->classes);
+}
+
+bool catalog_next(struct catalog *catalog, sqlite3_stmt *ranks, struct catalog_rank *ret_rank, int64_t *ret_outcome) {
+    if (!store_step(catalog->store, ranks)) return false;
+    if (sqlite3_column_type(ranks, 0) == SQLITE_BLOB) {
+        struct slice title = store_column_bytes(ranks, 0);
+        ret_rank->title_bytes = num_min_size(title.bytes, sizeof ret_rank->title);
+        memcpy(ret_rank->title, title.data, ret_rank->title_bytes);
+    } else {
+        ret_rank->key = sqlite3_column_int64(ranks, 0);
+    }
+    ret_rank->number = sqlite3_column_int64(ranks, 1);
+    *ret_outcome = sqlite3_column_int64(ranks, 2);
     return true;
 }
 
-/* The subject is the last line of a row's words. */
-static bool catalog_is_about(const struct catalog_row *row, const char *subject) {
-    const char *line = strrchr(row->words, '\n');
-    return strcmp(line != NULL ? line + 1 : row->words, subject) == 0;
+bool catalog_next_verdict(struct catalog *catalog, struct catalog_place *place, struct catalog_row *ret_row) {
+    const struct catalog_walk walk = {CATALOG_BY_VERDICT, true, (1u << CATALOG_CLASSES) - 1};
+    struct catalog_rank rank = {.key = place->verdict_height, .number = place->number};
+    int64_t outcome;
+    sqlite3_stmt *ranks = catalog_walk(catalog, &walk, &rank);
+    if (!catalog_next(catalog, ranks, &rank, &outcome)) return false;
+    (void)sqlite3_reset(ranks);
+    *place = (struct catalog_place){rank.key, rank.number};
+    return catalog_get(catalog, rank.number, ret_row);
 }
 
-/* Every filter but the status. */
-static bool catalog_passes(const struct catalog_search *search, const struct catalog_row *row) {
-    if ((search->query.is_own && !row->is_own) || (search->query.skips_topics && row->is_in_topic) ||
-        (search->has_outcome && row->outcome != search->outcome))
-        return false;
-    return catalog_id_begins(&row->id, search->text) || strstr(row->words, search->text) != NULL ||
-           (search->has_subject && catalog_is_about(row, search->subject));
+/* Rows. */
+
+void catalog_begin(struct catalog *catalog) {
+    catalog->tallies_count = 0;
+    catalog->store->position.ranked_below[CATALOG_BY_NUMBER] = INT64_MAX;
 }
 
-static bool catalog_wants_status(const struct catalog_query *query, unsigned status) {
-    return !query->has_status || status == query->status;
+void catalog_take_row(sqlite3_stmt *result, struct catalog_row *ret_row) {
+    ret_row->number = sqlite3_column_int64(result, 0);
+    ret_row->class = (unsigned)sqlite3_column_int(result, 1) % CATALOG_CLASSES;
+    ret_row->outcome = sqlite3_column_int64(result, 2);
+    ret_row->height = sqlite3_column_int64(result, 3);
+    ret_row->verdict_height = sqlite3_column_int64(result, 4);
+    ret_row->sureness = sqlite3_column_int64(result, 5);
+    ret_row->margin = sqlite3_column_int64(result, 6);
+    ret_row->changes = sqlite3_column_int64(result, 7);
+    struct slice id = store_column_bytes(result, CATALOG_COLUMN_ID);
+    struct slice words = store_column_bytes(result, CATALOG_COLUMN_WORDS);
+    ret_row->id = (struct question_id){0};
+    if (id.bytes == QUESTION_ID_BYTES) memcpy(ret_row->id.bytes, id.data, id.bytes);
+    ret_row->words_bytes = num_min_size(words.bytes, CATALOG_WORDS_BYTES - 1);
+    if (words.bytes > 0) memcpy(ret_row->words, words.data, ret_row->words_bytes);
+    ret_row->words[ret_row->words_bytes] = '\0';
 }
 
-/* Searches. A cursor is {number, key, 1} of the last entry of the page before. */
-
-enum catalog_tally { CATALOG_WITHDRAW = -1, CATALOG_ENTER = 1 };
-
-/* Enters a row into the search's counts and ranking, or undoes that. */
-static void catalog_tally_row(struct catalog *catalog, uint32_t index, enum catalog_tally tally) {
-    struct catalog_search *search = &catalog->search;
-    const struct catalog_row *row = &catalog->rows[index];
-    if (row->is_gone || !catalog_passes(search, row)) return;
-    search->by_status[row->status] += (uint32_t)tally;
-    if (!catalog_wants_status(&search->query, row->status)) return;
-    struct ranking_entry entry = catalog_entry_of(catalog, index);
-    if (search->has_cursor && !ranking_precedes(&search->cursor, &entry)) return;
-    if (tally == CATALOG_ENTER)
-        ranking_add(&catalog->ranking, &entry);
-    else
-        ranking_remove(&catalog->ranking, index);
+bool catalog_get(struct catalog *catalog, int64_t number, struct catalog_row *ret_row) {
+    sqlite3_stmt *result = STORE_BIND(catalog->store, STORE_ROW_GET, number);
+    if (!store_step(catalog->store, result)) return false;
+    catalog_take_row(result, ret_row);
+    (void)sqlite3_reset(result);
+    return true;
 }
 
-static void catalog_search_clear(struct catalog *catalog) {
-    free(catalog->search.text);
-    free(catalog->search.subject);
-    catalog->search = (struct catalog_search){.is_running = false};
-    ranking_reset(&catalog->ranking, NULL);
+static void catalog_put_row(struct catalog *catalog, const struct catalog_row *row) {
+    sqlite3_stmt *put = STORE_BIND(catalog->store, STORE_ROW_PUT, row->number, row->class, row->outcome, row->height,
+                                   row->verdict_height, row->sureness, row->margin, row->changes);
+    store_bind_bytes(put, 1 + CATALOG_COLUMN_ID, slice_of(row->id.bytes, QUESTION_ID_BYTES));
+    store_bind_bytes(put, 1 + CATALOG_COLUMN_WORDS, slice_of(row->words, row->words_bytes));
+    (void)store_step(catalog->store, put);
 }
 
-/* Runs the search on a sample, and keeps only the border. A bad estimate costs steps, but changes no result. */
-static void catalog_estimate_border(struct catalog *catalog) {
-    struct catalog_search *search = &catalog->search;
-    uint32_t stride = catalog->count / CATALOG_SAMPLE + 1;
-    if (search->offset < stride) return;
-    for (uint32_t i = 0; i < catalog->count; i += stride) catalog_tally_row(catalog, i, CATALOG_ENTER);
-    while (ranking_seek(&catalog->ranking, search->offset / stride)) continue;
-    ranking_reset(&catalog->ranking, &catalog->ranking.border);
-    memset(search->by_status, 0, sizeof search->by_status);
+static bool catalog_ranks_alike(const struct catalog_row *a, const struct catalog_row *b, enum catalog_key key) {
+    return a->class == b->class && a->outcome == b->outcome && catalog_key_of(a, key) == catalog_key_of(b, key) &&
+           (key != CATALOG_BY_TITLE || strcmp(a->words, b->words) == 0);
 }
 
-/* If the cursor's row is removed, the order by title goes on from its initials: it may repeat rows, but skips none. */
-static void catalog_search_rewind(struct catalog *catalog) {
-    struct catalog_search *search = &catalog->search;
-    search->low = 0;
-    search->high = catalog->count;
-    memset(search->by_status, 0, sizeof search->by_status);
-    ranking_reset(&catalog->ranking, NULL);
-    if (!search->has_cursor) {
-        search->offset = search->from.major;
-        catalog_estimate_border(catalog);
+void catalog_replace(struct catalog *catalog, const struct catalog_row *old, const struct catalog_row *row) {
+    struct index_store *store = catalog->store;
+    int64_t number = row != NULL ? row->number : old->number;
+    for (enum catalog_key key = 0; key < CATALOG_KEYS; key++) {
+        if (number >= store->position.ranked_below[key]) continue;
+        if (old != NULL && row != NULL && catalog_ranks_alike(old, row, key)) continue;
+        if (old != NULL) catalog_write_rank(catalog, STORE_RANK_DELETE, old, key);
+        if (row != NULL) catalog_write_rank(catalog, STORE_RANK_PUT, row, key);
+    }
+    if (old != NULL) catalog_tally_row(catalog, old, -1);
+    if (row == NULL) {
+        (void)store_step(store, STORE_BIND(store, STORE_ROW_DELETE, number));
         return;
     }
-    uint32_t index = catalog_seek(catalog, search->from.major);
-    bool is_there = index < catalog->count && catalog->rows[index].number == search->from.major;
-    search->cursor = (struct ranking_entry){search->from.minor, NULL, index};
-    if (search->query.order == CATALOG_TITLE) search->cursor.words = is_there ? catalog->rows[index].words : "";
-}
-
-void catalog_search_begin(struct catalog *catalog, const struct catalog_query *query, const struct cursor *from) {
-    struct catalog_search *search = &catalog->search;
-    catalog_search_clear(catalog);
-    *search = (struct catalog_search){
-        .is_running = true,
-        .query = {.has_status = query->has_status,
-                  .status = query->status,
-                  .is_own = query->is_own,
-                  .skips_topics = query->skips_topics,
-                  .order = query->order},
-        .text = catalog_fold(query->text != NULL ? query->text : ""),
-        .subject = catalog_fold(query->subject != NULL ? query->subject : ""),
-        .has_outcome = query->outcome != NULL,
-        .outcome = query->outcome != NULL ? catalog_hash(slice_of_text(query->outcome)) : 0,
-        .has_cursor = from->least != 0 && from->major < catalog->next_number,
-        .from = *from,
-    };
-    if (catalog->capacity > 0) ranking_reserve(&catalog->ranking, catalog->capacity);
-    search->has_subject = strstr(search->subject, search->text) == NULL;
-    catalog_search_rewind(catalog);
-}
-
-/* Rows are visited in the order that breaks ties, since a heap takes sorted entries fastest. Returns the work done
- * outside the ranking. */
-static uint64_t catalog_visit_next(struct catalog *catalog) {
-    struct catalog_search *search = &catalog->search;
-    uint32_t index = search->query.order == CATALOG_OLDEST ? search->low++ : --search->high;
-    catalog_tally_row(catalog, index, CATALOG_ENTER);
-    bool reads_words = search->text[0] != '\0' || search->query.order == CATALOG_TITLE;
-    return reads_words ? CATALOG_WORDS_WORK + catalog->rows[index].words_bytes / CATALOG_BYTES_PER_WORK : 1;
-}
-
-bool catalog_search_step(struct catalog *catalog, uint64_t work) {
-    const struct catalog_search *search = &catalog->search;
-    struct ranking *ranking = &catalog->ranking;
-    uint64_t before = ranking->comparisons, weight = search->query.order == CATALOG_TITLE ? CATALOG_WORDS_WORK : 1;
-    CHECK(search->is_running);
-    for (uint64_t visits = 0; visits + (ranking->comparisons - before) * weight < work;) {
-        if (search->low < search->high)
-            visits += catalog_visit_next(catalog);
-        else if (!ranking_seek(ranking, search->offset))
-            return true;
-    }
-    return false;
-}
-
-void catalog_search_end(struct catalog *catalog, uint32_t limit, struct catalog_page *ret_page) {
-    const struct catalog_search *search = &catalog->search;
-    CHECK(search->is_running && limit <= CATALOG_PAGE_MAX);
-    *ret_page = (struct catalog_page){.count = (uint32_t)num_min_u64(limit, catalog->ranking.remaining.count)};
-    for (unsigned status = 0; status <= QUESTION_UNDECIDED; status++) {
-        ret_page->by_status[status] = search->by_status[status];
-        if (catalog_wants_status(&search->query, status)) ret_page->matched += search->by_status[status];
-    }
-    for (uint32_t i = 0; i < ret_page->count; i++) {
-        struct ranking_entry entry = ranking_take(&catalog->ranking);
-        ret_page->questions[i] = entry.index;
-        ret_page->next = (struct cursor){catalog->rows[entry.index].number, entry.key, 1};
-    }
-    ret_page->has_next = catalog->ranking.remaining.count > 0;
-    catalog_search_clear(catalog);
-}
-
-/* Changes. */
-
-static bool catalog_is_tallied(const struct catalog_search *search, uint32_t index) {
-    return search->is_running && (index < search->low || index >= search->high);
-}
-
-uint32_t catalog_note(struct catalog *catalog, uint64_t number, const struct record_belief *belief, bool is_own) {
-    const struct catalog_search *search = &catalog->search;
-    uint32_t index = catalog_seek(catalog, number);
-    bool is_tallied = catalog_is_tallied(search, index);
-    if (index == catalog->count)
-        catalog_append(catalog, number, belief);
-    else if (is_tallied)
-        catalog_tally_row(catalog, index, CATALOG_WITHDRAW);
-    CHECK(catalog->rows[index].number == number);
-    catalog_update(&catalog->rows[index], belief, is_own);
-    catalog_note_verdict(catalog, index);
-    if (!is_tallied) return index;
-    catalog_tally_row(catalog, index, CATALOG_ENTER);
-    /* Make up for this change, so that the search ends however fast the rows change. */
-    if (search->low == search->high) (void)ranking_seek(&catalog->ranking, search->offset);
-    return index;
-}
-
-static void catalog_compact(struct catalog *catalog) {
-    uint32_t count = catalog->count;
-    catalog->count = catalog->gone = 0;
-    for (uint32_t i = 0; i < count; i++) {
-        if (catalog->rows[i].is_gone) {
-            free(catalog->rows[i].words);
-            continue;
-        }
-        catalog->rows[catalog->count] = catalog->rows[i];
-        catalog_note_verdict(catalog, catalog->count++);
-    }
-    if (catalog->search.is_running) catalog_search_rewind(catalog);
-}
-
-void catalog_forget(struct catalog *catalog, uint32_t index) {
-    CHECK(index < catalog->count && !catalog->rows[index].is_gone);
-    if (catalog_is_tallied(&catalog->search, index)) catalog_tally_row(catalog, index, CATALOG_WITHDRAW);
-    catalog->rows[index].is_gone = true;
-    catalog->rows[index].verdict_height = 0;
-    if (++catalog->gone > CATALOG_SECTION + catalog->count / CATALOG_GONE_SHARE) catalog_compact(catalog);
-}
-
-uint32_t catalog_next_verdict(const struct catalog *catalog, uint32_t index, uint64_t height) {
-    while (index < catalog->count) {
-        if (catalog->verdict_heights[index / CATALOG_SECTION] <= height)
-            index += CATALOG_SECTION - index % CATALOG_SECTION;
-        else if (catalog->rows[index].verdict_height <= height)
-            index++;
-        else
-            return index;
-    }
-    return catalog->count;
-}
-
-void catalog_free(struct catalog *catalog) {
-    catalog_search_clear(catalog);
-    ranking_free(&catalog->ranking);
-    for (uint32_t i = 0; i < catalog->count; i++) free(catalog->rows[i].words);
-    free(catalog->rows);
-    free(catalog->verdict_heights);
+    catalog_tally_row(catalog, row, 1);
+    catalog_put_row(catalog, row);
 }

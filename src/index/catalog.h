@@ -1,112 +1,108 @@
-/* Catalog: one small row for each question, so that a list can be searched, counted and sorted without decoding a
- * record. A search is one pass over the rows, in steps of bounded work.
+/* Catalog: one small row in index.db for each question, with counts by class and outcome, and ranks by each sort key.
  *
- * Invariant: rows may change between steps, and the page is still exact for the rows as they are at the last step. */
+ * Only the order of creation is ranked from the start. Any other key costs nothing until somebody first sorts by it;
+ * from then on it is kept up to date. */
 #ifndef INDEX_CATALOG_H
 #define INDEX_CATALOG_H
 
-#include "api/cursor.h"
-#include "index/ranking.h"
+#include "index/store.h"
 #include "wire/record.h"
 
-enum { CATALOG_PAGE_MAX = 1000 };
+enum catalog_origin { CATALOG_OF_OTHERS, CATALOG_OF_OWN, CATALOG_OF_TOPIC, CATALOG_ORIGINS };
+/* A row's class is its status and its origin. A filter is a set of classes. */
+enum { CATALOG_CLASSES = (QUESTION_UNDECIDED + 1) * CATALOG_ORIGINS };
+static inline unsigned catalog_class(enum question_status status, enum catalog_origin origin) {
+    return (unsigned)status * CATALOG_ORIGINS + origin;
+}
 
-/* Among equals the newest comes first. Numbers have no probability: by sureness they come last, either way. */
-enum catalog_order {
-    CATALOG_OLDEST,
-    CATALOG_NEWEST,
-    CATALOG_CHANGED,
-    CATALOG_SUREST,
-    CATALOG_UNSUREST,
-    CATALOG_MARGIN,
-    CATALOG_TITLE,
-    CATALOG_ORDERS
+/* Ranks are sorted by key and then by number. Lists read them backwards, so that among equals the newest comes first. */
+enum catalog_key {
+    CATALOG_BY_NUMBER,
+    CATALOG_BY_HEIGHT,
+    CATALOG_BY_SURENESS,
+    CATALOG_BY_DOUBT,
+    CATALOG_BY_MARGIN,
+    CATALOG_BY_TITLE,
+    CATALOG_BY_VERDICT,
+    CATALOG_KEYS
 };
+
+/* Folding can make a text longer; the rest is cut off. */
+enum { CATALOG_WORDS_BYTES = 4 * (TITLE_BYTES_MAX + SUBJECT_BYTES_MAX) };
 
 struct catalog_row {
-    char *words; /* case-folded: the title, a newline, the subject */
+    int64_t number; /* as in struct machine_question; below 0 for a question that is known from the log alone */
+    unsigned class;
+    int64_t outcome;        /* catalog_outcome; 0 unless it is decided */
+    int64_t height;         /* of the last change */
+    int64_t verdict_height; /* since when the verdict, or its lapse, is as it is; 0: there never was one */
+    int64_t sureness;       /* grows with the probability of the leading hypothesis; 0 for a number */
+    int64_t margin;
+    int64_t changes;
     struct question_id id;
-    uint64_t number;         /* as in struct machine_question */
-    uint64_t height;         /* of the last change */
-    uint64_t verdict_height; /* since when the verdict, or its lapse, is as it is; 0: there never was one */
-    uint64_t sureness;       /* grows with the probability of the leading hypothesis; 0 for a number */
-    uint64_t outcome;        /* a hash of it */
-    uint16_t words_bytes;
-    uint16_t margin;
-    uint8_t changes; /* calls of catalog_note, modulo 256 */
-    uint8_t status;  /* enum question_status */
-    bool is_own : 1;
-    bool is_in_topic : 1;
-    bool is_gone : 1;
+    size_t words_bytes;
+    char words[CATALOG_WORDS_BYTES]; /* case-folded: the title, a newline, the subject */
 };
 
-/* All zeros: every question, oldest first. */
-struct catalog_query {
-    /* A part of the title or the subject in any letter case, or the beginning of the id. */
-    const char *text;
-    const char *subject; /* the canonical spelling of the text, which matches too; NULL: none */
-    const char *outcome; /* decided for exactly this */
-    bool has_status;
-    enum question_status status;
-    bool is_own;
-    bool skips_topics;
-    enum catalog_order order;
+/* A place among the ranks of one key. */
+struct catalog_rank {
+    int64_t key;
+    int64_t number;
+    size_t title_bytes; /* 0 unless the key is CATALOG_BY_TITLE */
+    uint8_t title[CATALOG_WORDS_BYTES];
 };
 
-struct catalog_page {
-    uint32_t questions[CATALOG_PAGE_MAX]; /* indexes of rows */
-    uint32_t count;
-    uint32_t matched;                           /* on all pages */
-    uint32_t by_status[QUESTION_UNDECIDED + 1]; /* those that pass every filter but the status */
-    bool has_next;
-    struct cursor next;
-};
-
-/* Private to catalog.c. */
-struct catalog_search {
-    bool is_running;
-    struct catalog_query query; /* without its texts */
-    char *text;                 /* case-folded */
-    char *subject;              /* case-folded */
-    bool has_subject;           /* it can find rows that the text doesn't */
-    bool has_outcome;
-    uint64_t outcome;
-    struct cursor from;
-    bool has_cursor;
-    struct ranking_entry cursor; /* the last entry of the page before */
-    uint64_t offset;
-    uint32_t low, high; /* the rows from `low` up to `high` are still to be visited */
-    uint32_t by_status[QUESTION_UNDECIDED + 1];
-};
-
-/* All zeros is empty. */
+enum { CATALOG_TALLIES_PENDING = 16 };
 struct catalog {
-    struct catalog_row *rows;  /* in the order of creation */
-    uint64_t *verdict_heights; /* for each section of the rows, the greatest so far */
-    uint32_t count;
-    uint32_t capacity;
-    uint32_t gone; /* rows that wait to be removed */
-    uint64_t next_number;
-    struct catalog_search search;
-    struct ranking ranking; /* the search's matches after its cursor */
+    struct index_store *store;
+    struct catalog_tally {
+        int64_t outcome;
+        unsigned class;
+        int64_t change;
+    } tallies[CATALOG_TALLIES_PENDING];
+    size_t tallies_count;
 };
 
-void catalog_free(struct catalog *catalog);
-/* A question has changed, or is newer than all others (checked). Returns its row's index. */
-uint32_t catalog_note(struct catalog *catalog, uint64_t number, const struct record_belief *belief, bool is_own);
-/* The question has left the state. Other rows may get other indexes. */
-void catalog_forget(struct catalog *catalog, uint32_t index);
-/* The index of the first row whose number is not less, or `count`. */
-uint32_t catalog_seek(const struct catalog *catalog, uint64_t number);
-/* The first question from `index` on whose verdict_height is above `height`, or `count`. */
-uint32_t catalog_next_verdict(const struct catalog *catalog, uint32_t index, uint64_t height);
+/* A new string in which "Straße" and "STRASSE" are the same. */
+char *catalog_fold(const char *text);
+/* A hash above 0. */
+int64_t catalog_outcome(struct slice outcome);
+/* Fills all but the number and the changes. */
+void catalog_describe(const struct record_belief *belief, bool is_own, struct catalog_row *row);
 
-/* Replaces any running search. `from` is the `next` of the page before, which new questions don't shift, or just an
- * offset in `major`. */
-void catalog_search_begin(struct catalog *catalog, const struct catalog_query *query, const struct cursor *from);
-/* Does about `work` row visits and comparisons. True when the page is ready. */
-bool catalog_search_step(struct catalog *catalog, uint64_t work);
-/* Call right after the step that returned true. */
-void catalog_search_end(struct catalog *catalog, uint32_t limit, struct catalog_page *ret_page);
+/* After store_renew. */
+void catalog_begin(struct catalog *catalog);
+bool catalog_get(struct catalog *catalog, int64_t number, struct catalog_row *ret_row);
+/* Decodes a result of STORE_ROW_GET or STORE_ROWS_FROM. */
+enum { CATALOG_COLUMN_ID = 8, CATALOG_COLUMN_WORDS };
+void catalog_take_row(sqlite3_stmt *result, struct catalog_row *ret_row);
+/* `old` is the row as catalog_get gave it, or NULL for a new one; `row` is NULL to delete it. */
+void catalog_replace(struct catalog *catalog, const struct catalog_row *old, const struct catalog_row *row);
+/* Writes the pending counts; call it before a commit. */
+void catalog_settle(struct catalog *catalog);
+/* The rows of each class with this outcome; with 0, all of them. */
+void catalog_count(struct catalog *catalog, int64_t outcome, uint64_t ret_counts[CATALOG_CLASSES]);
+
+/* Ranks a portion of the rows by this key. True once all are ranked. */
+bool catalog_rank_all(struct catalog *catalog, enum catalog_key key);
+void catalog_rank_of(const struct catalog_row *row, enum catalog_key key, struct catalog_rank *ret_rank);
+/* Words as a title key. */
+void catalog_rank_words(struct slice words, struct catalog_rank *rank);
+
+struct catalog_walk {
+    enum catalog_key key;
+    bool is_ascending;
+    uint32_t classes; /* a bit for each */
+};
+/* The ranks beyond `from`, which is copied. Step through them with catalog_next, and reset the statement if you stop early. */
+sqlite3_stmt *catalog_walk(struct catalog *catalog, const struct catalog_walk *walk, const struct catalog_rank *from);
+bool catalog_next(struct catalog *catalog, sqlite3_stmt *ranks, struct catalog_rank *ret_rank, int64_t *ret_outcome);
+
+struct catalog_place {
+    int64_t verdict_height;
+    int64_t number;
+};
+/* Moves on to the next row in the order of CATALOG_BY_VERDICT, which must be ranked. False at the end. */
+bool catalog_next_verdict(struct catalog *catalog, struct catalog_place *place, struct catalog_row *ret_row);
 
 #endif

@@ -7,7 +7,14 @@
 #include "base/check.h"
 #include "codec/rfc3339.h"
 
-enum { COLLECTION_INSERT, COLLECTION_SUPERSEDE, COLLECTION_LATEST, COLLECTION_NEXT_LIVE };
+enum {
+    COLLECTION_INSERT,
+    COLLECTION_SUPERSEDE,
+    COLLECTION_LATEST,
+    COLLECTION_NEXT_LIVE,
+    COLLECTION_NEXT_OLD,
+    COLLECTION_FORGET
+};
 
 /* Commits are synced: an indicator that was served and then forgotten would never be revoked. */
 const struct sidecar_layout collection_layout = {
@@ -26,6 +33,10 @@ const struct sidecar_layout collection_layout = {
             [COLLECTION_LATEST] = "SELECT json, height FROM object WHERE question = ? ORDER BY added_us DESC LIMIT 1",
             [COLLECTION_NEXT_LIVE] = ("SELECT question FROM object WHERE question > ? AND is_first AND is_last "
                                       "ORDER BY question LIMIT 1"),
+            /* The newest object stays, since the next one must be added after it. */
+            [COLLECTION_NEXT_OLD] = ("SELECT added_us, json FROM object WHERE added_us > ?1 AND added_us < ?2 AND "
+                                     "added_us < (SELECT max(added_us) FROM object) ORDER BY added_us LIMIT 1"),
+            [COLLECTION_FORGET] = "DELETE FROM object WHERE id = (SELECT id FROM object WHERE added_us = ?)",
         },
 };
 
@@ -60,6 +71,24 @@ void collection_add(struct sidecar *collection, const json_t *object, struct col
     (void)sqlite3_bind_int64(insert, 6, (int64_t)now_us);
     (void)sidecar_step(collection, insert);
     free(json);
+}
+
+bool collection_forget(struct sidecar *collection, uint64_t before_us, unsigned limit, uint64_t *added_us) {
+    sqlite3_stmt *row = collection->statements[COLLECTION_NEXT_OLD],
+                 *drop = collection->statements[COLLECTION_FORGET];
+    for (; limit > 0; limit--) {
+        (void)sqlite3_bind_int64(row, 1, (int64_t)*added_us);
+        (void)sqlite3_bind_int64(row, 2, (int64_t)before_us);
+        if (!sidecar_step(collection, row)) return false;
+        *added_us = (uint64_t)sqlite3_column_int64(row, 0);
+        struct slice text = collection_text(row, 1);
+        json_t *object = json_loadb((const char *)text.data, text.bytes, 0, NULL);
+        (void)sqlite3_reset(row);
+        (void)sqlite3_bind_int64(drop, 1, (int64_t)*added_us);
+        if (json_is_true(json_object_get(object, "revoked"))) (void)sidecar_step(collection, drop);
+        json_decref(object);
+    }
+    return true;
 }
 
 /* An indicator's only second version is its revocation. */

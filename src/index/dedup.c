@@ -14,11 +14,15 @@ _Static_assert(BATCH_ITEMS_MAX <= 1 << 16, "an index fits the low bits of a plac
 
 enum { SLOTS_FIRST = 1024 };
 
+bool dedup_remembers(enum item_kind kind) {
+    return kind == ITEM_TELL || kind == ITEM_RETRACT || kind == ITEM_CLOSE || kind == ITEM_RECONFIGURE;
+}
+
 /* 0 for a kind that is not remembered. A member proposes one thing at a time in an epoch. */
 static uint64_t dedup_key_of(const struct hashed_item *hashed) {
     enum item_kind kind = hashed->item->kind;
     if (kind == ITEM_RECONFIGURE) return hashed_key_of_number(kind, hashed->item->reconfigure.epoch);
-    return kind == ITEM_TELL || kind == ITEM_RETRACT || kind == ITEM_CLOSE ? hashed_item_key(hashed) : 0;
+    return dedup_remembers(kind) ? hashed_item_key(hashed) : 0;
 }
 
 static uint64_t dedup_pack_place(struct dedup_place place) { return place.seq << 16 | place.index; }

@@ -52,7 +52,9 @@ struct dedup {
         refused[DEDUP_REFUSED_SLOTS]; /* places whose items execution refused; a newer one may displace another */
 };
 
-/* Records an item's position. Ignores kinds other than tell, retract, close and reconfigure. */
+/* Tells, retractions, closings and proposals. */
+bool dedup_remembers(enum item_kind kind);
+/* Records an item's position. Ignores other kinds. */
 void dedup_add(struct dedup *dedup, const struct hashed_item *hashed, struct dedup_place place);
 /* Sets the point to rewind to. */
 void dedup_mark(struct dedup *dedup);

@@ -1,11 +1,59 @@
-/* Keeps the catalog and the timeline in step with the machine. */
+/* Queues, writes and rebuilds the rows of index.db (index/follow.h). */
+#include "index/follow.h"
+
+#include <inttypes.h>
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "base/num.h"
+#include "base/rules.h"
 #include "exchange/subject.h"
 #include "index/index.h"
 #include "index/timeline.h"
 #include "machine/topic_reads.h"
+
+/* Questions in one portion: a few milliseconds. Under load a portion grows with what came since the last one, and in
+ * the end with the queue, which bounds that. */
+enum { FOLLOW_PORTION = 512, FOLLOW_PORTION_BUSY = 8192, FOLLOW_QUEUE_SHARE = 64 };
+/* Unless a reader waits, changes are collected for this long, or until there are this many. */
+enum { FOLLOW_EVERY_US = 1000000, FOLLOW_COLLECTED_MAX = 4096 };
+/* Rows of all tables in one transaction, which bounds the pause of its commit. */
+enum { FOLLOW_COMMIT_CHANGES = 16384 };
+/* A small index is rebuilt before the first request. */
+enum { FOLLOW_PORTIONS_AT_START = 16 };
+/* Questions that are known from the log alone are numbered by their leaves, before all others. */
+#define FOLLOW_FIRST_FROM_LOG (-(INT64_C(1) << 46))
+
+struct follow_change {
+    int64_t number;
+    struct question_id id;
+    uint64_t height;
+    void *row; /* on the heap: a struct catalog_row up to the end of its words; NULL: it has to be looked up */
+};
+
+/* Rows are written in the order of the file. */
+static bool follow_is_earlier(const void *first, const void *second) {
+    const struct follow_change *a = first, *b = second;
+    return a->number != b->number ? a->number < b->number : a->height < b->height;
+}
+
+static size_t follow_row_bytes(const struct catalog_row *row) {
+    return offsetof(struct catalog_row, words) + row->words_bytes + 1;
+}
+
+static void *follow_pack_row(const struct record_belief *belief, bool is_own) {
+    struct catalog_row row;
+    catalog_describe(belief, is_own, &row);
+    void *packed = malloc(follow_row_bytes(&row));
+    CHECK(packed != NULL);
+    return memcpy(packed, &row, follow_row_bytes(&row));
+}
+
+static void follow_free_queue(struct priority_queue *queue) {
+    const struct follow_change *changes = priority_top(queue);
+    for (size_t i = 0; i < queue->count; i++) free(changes[i].row);
+    priority_free(queue);
+}
 
 static void follow_note_prefix(struct index *index, const struct record_belief *belief) {
     struct slice text = belief->about.subject;
@@ -13,66 +61,331 @@ static void follow_note_prefix(struct index *index, const struct record_belief *
     bool is_on_list = belief->is_disputed || (belief->status == QUESTION_DECIDED && belief->top == 0);
     if (belief->topic.bytes == 0 || !is_on_list || memchr(text.data, '/', text.bytes) == NULL) return;
     const char *slash = subject_read(SUBJECT_NETWORK, text, &network) ? strchr(network.text, '/') : NULL;
-    unsigned long bits = slash != NULL ? strtoul(slash + 1, NULL, 10) : INDEX_PREFIX_BITS;
-    if (bits < INDEX_PREFIX_BITS) index->has_prefix[strchr(network.text, ':') != NULL][bits] = true;
+    unsigned long bits = slash != NULL ? strtoul(slash + 1, NULL, 10) : STORE_PREFIX_BITS;
+    if (bits < STORE_PREFIX_BITS) index->store.position.has_prefix[strchr(network.text, ':') != NULL][bits] = true;
 }
 
-_Static_assert(256 % TIMELINE_THIN_EVERY == 0, "a row counts its changes in one byte");
+/* Hearing of blocks. */
 
-struct follow_place {
-    uint64_t number;
-    uint64_t at;
-    bool is_own;
-};
+bool follow_hears(const struct index *index, uint64_t height) { return height - 1 == index->follower.heard; }
 
-static struct follow_place follow_place_of(const struct index *index, uint64_t at) {
-    struct machine_question question = machine_question(index_machine(index), at);
-    return (struct follow_place){question.number, at, question.asker == index->self};
-}
-
-static int follow_by_number(const void *a, const void *b) {
-    const struct follow_place *first = a, *second = b;
-    return (first->number > second->number) - (first->number < second->number);
-}
-
-void follow_load(struct index *index) {
-    const struct machine *machine = index_machine(index);
-    uint64_t count = machine_questions_count(machine), at;
-    struct follow_place *places = calloc(count + machine_subjects_count(machine) + 1, sizeof *places);
-    CHECK(places != NULL);
-    for (uint64_t i = 0; i < count; i++) places[i] = follow_place_of(index, i);
-    for (struct question_id id, *after = NULL; machine_subject_next(machine, after, &at); after = &id) {
-        places[count++] = follow_place_of(index, at);
-        id = machine_subject(machine, at).id;
-    }
-    qsort(places, count, sizeof *places, follow_by_number);
-    for (uint64_t i = 0; i < count; i++) {
-        struct record_belief belief;
-        MUST(machine_belief_at(machine, places[i].at, &belief));
-        (void)catalog_note(&index->catalog, places[i].number, &belief, places[i].is_own);
-        follow_note_prefix(index, &belief);
-    }
-    free(places);
-}
-
-void follow_note(struct index *index, const struct record_belief *belief) {
+void follow_note(struct index *index, const struct record_belief *belief, uint64_t height) {
     const struct machine *machine = index_machine(index);
     uint64_t at;
+    if (!follow_hears(index, height)) return;
     MUST(machine_find_question(machine, &belief->question, &at));
     struct machine_question question = machine_question(machine, at);
-    uint32_t row = catalog_note(&index->catalog, question.number, belief, question.asker == index->self);
+    void *row = question.is_forgotten ? NULL : follow_pack_row(belief, question.asker == index->self);
+    priority_push(&index->follower.filling,
+                  &(struct follow_change){(int64_t)question.number, belief->question, height, row});
+    index->follower.queued++;
     follow_note_prefix(index, belief);
-    if (question.is_forgotten) {
-        catalog_forget(&index->catalog, row);
-        if (belief->verdict_height > 0) index->publisher.forgotten_height = belief->height;
-    }
-    /* Leave the remaining disk space to the ledger. */
+    if (question.is_forgotten && ended_is_final(belief) && question.verdict_leaf > 0)
+        ended_put(&index->catalog,
+                  &(struct index_question){(int64_t)question.number, question.verdict_leaf,
+                                           question.asker == index->self, question.ended_us, *belief});
+    else if (question.is_forgotten && belief->verdict_height > 0)
+        index->publisher.forgotten_height = height;
     if (!index_has_room(index)) return;
-    if (question.is_forgotten) {
+    if (question.is_forgotten)
         timeline_forget(&index->timeline, question.number, belief);
+    else
+        timeline_add(&index->timeline, question.number, belief, machine_time_us(machine));
+}
+
+void follow_executed(struct index *index, uint64_t height) {
+    struct follower *follower = &index->follower;
+    if (height > follower->heard) follower->heard = follow_hears(index, height) ? height : STORE_NO_HEIGHT;
+}
+
+/* Writing rows. */
+
+/* False if the question is gone. */
+static bool follow_unpack_row(struct index *index, const struct follow_change *change, struct catalog_row *ret_row) {
+    struct index_question question;
+    if (change->row != NULL) {
+        memcpy(ret_row, change->row, offsetof(struct catalog_row, words));
+        memcpy(ret_row, change->row, follow_row_bytes(ret_row));
+        return true;
+    }
+    if (!index_look(index, &change->id, &question) || question.number != change->number) return false;
+    catalog_describe(&question.belief, question.is_own, ret_row);
+    follow_note_prefix(index, &question.belief);
+    return true;
+}
+
+static void follow_write(struct index *index, const struct follow_change *change, int64_t changes) {
+    struct catalog_row old, row;
+    bool is_known = catalog_get(&index->catalog, change->number, &old);
+    if (!is_known) ended_supersede(&index->catalog, &change->id, change->number);
+    if (!follow_unpack_row(index, change, &row)) {
+        if (is_known) catalog_replace(&index->catalog, &old, NULL);
         return;
     }
-    timeline_add(&index->timeline, question.number, belief, machine_time_us(machine));
-    if (index->catalog.rows[row].changes % TIMELINE_THIN_EVERY == 0)
-        timeline_thin(&index->timeline, question.number, belief);
+    changes += is_known ? old.changes : 0;
+    row.number = change->number;
+    row.changes = changes % TIMELINE_THIN_EVERY;
+    catalog_replace(&index->catalog, is_known ? &old : NULL, &row);
+    if (changes >= TIMELINE_THIN_EVERY && index_has_room(index))
+        timeline_thin(&index->timeline, (uint64_t)row.number,
+                      &(struct record_belief){.question = row.id, .height = (uint64_t)row.height});
+}
+
+/* Takes all changes of the first question, and returns their number. */
+static int64_t follow_take_newest(struct priority_queue *queue, struct follow_change *ret_change) {
+    for (int64_t count = 1;; count++) {
+        priority_pop(queue, ret_change);
+        const struct follow_change *next = priority_top(queue);
+        if (next == NULL || next->number != ret_change->number) return count;
+        free(ret_change->row);
+    }
+}
+
+static void follow_begin_drain(struct index *index) {
+    struct follower *follower = &index->follower;
+    struct priority_queue empty = follower->draining;
+    follower->draining = follower->filling;
+    follower->filling = empty;
+    follower->draining_height = follower->heard;
+    follower->is_draining = true;
+    follower->drained_us = index_now(index).mono_us;
+}
+
+static void follow_drain(struct index *index) {
+    struct follower *follower = &index->follower;
+    struct priority_queue *queue = &follower->draining;
+    size_t portion = num_max_u64(num_min_size(follower->queued, FOLLOW_PORTION_BUSY), FOLLOW_PORTION);
+    portion = num_max_u64(portion, follower->filling.count / FOLLOW_QUEUE_SHARE);
+    follower->queued = 0;
+    for (; portion > 0 && queue->count > 0; portion--) {
+        struct follow_change change;
+        int64_t changes = follow_take_newest(queue, &change);
+        follow_write(index, &change, changes);
+        free(change.row);
+    }
+    if (queue->count > 0) return;
+    priority_free(queue);
+    follower->is_draining = false;
+    index->store.position.height = follower->draining_height;
+}
+
+/* Rebuilding. */
+
+/* A file that fails while it is being rebuilt would fail again. */
+static void follow_rebuild(struct index *index, const char *objection) {
+    struct follower *follower = &index->follower;
+    const struct machine *machine = index_machine(index);
+    struct checkpoint checkpoint;
+    bool is_in_memory = follower->is_rebuilding || !index_has_room(index);
+    machine_checkpoint(machine, &checkpoint);
+    if (checkpoint.height > 0 || is_in_memory || strcmp(objection, STORE_MISSING) != 0)
+        index_log(index, INDEX_LOG_WARNING, STORE_FILE " %s: rebuilding it %s", objection,
+                  is_in_memory ? "in memory, until the next start" : "from the ledger");
+    store_renew(&index->store, is_in_memory);
+    catalog_begin(&index->catalog);
+    index->store.position.unread_leaves = machine_roster(machine)->rules >= RULES_TOPICS ? checkpoint.size : 0;
+    follow_free_queue(&follower->filling);
+    follow_free_queue(&follower->draining);
+    *follower = (struct follower){.heard = checkpoint.height,
+                                  .filling = follower->filling,
+                                  .draining = follower->draining,
+                                  .is_rebuilding = true,
+                                  .is_loading = true,
+                                  .asked_left = machine_questions_count(machine),
+                                  .has_room = true,
+                                  .committed_height = STORE_NO_HEIGHT};
+    follow_begin_drain(index);
+}
+
+/* Asked questions are taken from the last position down, since a deletion can only move one to a lower position. */
+static bool follow_load_next(struct index *index, uint64_t *ret_at) {
+    struct follower *follower = &index->follower;
+    const struct machine *machine = index_machine(index);
+    follower->asked_left = num_min_u64(follower->asked_left, machine_questions_count(machine));
+    if (follower->asked_left > 0) {
+        *ret_at = --follower->asked_left;
+        return true;
+    }
+    if (!machine_subject_next(machine, follower->has_after ? &follower->after : NULL, ret_at)) return false;
+    follower->after = machine_subject(machine, *ret_at).id;
+    follower->has_after = true;
+    return true;
+}
+
+static void follow_load(struct index *index) {
+    const struct machine *machine = index_machine(index);
+    struct follower *follower = &index->follower;
+    struct record_belief belief;
+    uint64_t at;
+    for (unsigned i = 0; i < 2 * FOLLOW_PORTION && follower->is_loading; i++) {
+        follower->is_loading = follow_load_next(index, &at);
+        if (!follower->is_loading || machine_belief_at(machine, at, &belief) != STATUS_OK) continue;
+        priority_push(&follower->draining, &(struct follow_change){(int64_t)machine_question(machine, at).number,
+                                                                   belief.question, 0, NULL});
+    }
+}
+
+/* False if nothing before this leaf is kept. A block's last leaf is its state. */
+static bool follow_read_leaf(struct index *index, uint64_t leaf) {
+    struct store_position *position = &index->store.position;
+    struct index_question ended = {
+        .number = FOLLOW_FIRST_FROM_LOG + (int64_t)leaf, .verdict_leaf = leaf, .ended_us = position->unread_time_us};
+    struct record_state state;
+    struct index_question known;
+    enum record_kind kind;
+    struct slice bytes;
+    enum status status = index->source.leaf(index->source.context, leaf, &bytes);
+    if (status == STATUS_NOT_FOUND) return false;
+    if (status != STATUS_OK) {
+        index_log(index, INDEX_LOG_WARNING,
+                  STORE_FILE " lacks leaf %" PRIu64 " of the log (%s): remove the file once the ledger is repaired",
+                  leaf, status_text(status));
+        return true;
+    }
+    if (record_state_read(bytes, &state) == STATUS_OK) {
+        position->unread_time_us = state.time_us;
+        return state.height >= position->kept_from;
+    }
+    if (record_belief_read(bytes, &kind, &ended.belief) != STATUS_OK) return true;
+    if (!ended_is_final(&ended.belief) || index_look(index, &ended.belief.question, &known)) return true;
+    ended_put(&index->catalog, &ended);
+    follow_write(index, &(struct follow_change){ended.number, ended.belief.question, 0, NULL}, 0);
+    return true;
+}
+
+/* From the newest leaf back, so that the last use of an id is found first. */
+static void follow_read_log(struct index *index) {
+    uint64_t *unread = &index->store.position.unread_leaves;
+    for (unsigned i = 0; i<FOLLOW_PORTION && * unread> 0; i++)
+        if (!follow_read_leaf(index, --*unread)) *unread = 0;
+}
+
+bool follow_is_whole(const struct index *index) {
+    const struct store_position *position = &index->store.position;
+    return position->height != STORE_NO_HEIGHT && position->unread_leaves == 0 &&
+           store_failure(&index->store) == NULL;
+}
+
+static void follow_end_rebuild(struct index *index) {
+    index->follower.is_rebuilding = false;
+    if (index->store.position.height == 0) return;
+    index_log(index, INDEX_LOG_INFO, STORE_FILE " is rebuilt up to height %" PRIu64, index->store.position.height);
+    pruning_sweep(index);
+}
+
+/* Steps. */
+
+/* A restart replays only the blocks after the newest snapshot, so the position should not stay behind that. */
+static uint64_t follow_snapshot_height(const struct index *index) {
+    struct record_snapshot snapshot;
+    machine_snapshot(index_machine(index), &snapshot);
+    return snapshot.height;
+}
+
+bool follow_is_due(const struct index *index) {
+    const struct follower *follower = &index->follower;
+    uint64_t height = index->store.position.height;
+    if (follower->is_draining || follower->is_rebuilding || !follow_is_whole(index)) return true;
+    return height < follower->heard &&
+           (follower->filling.count >= FOLLOW_COLLECTED_MAX || height < follow_snapshot_height(index) ||
+            index_now(index).mono_us - follower->drained_us >= FOLLOW_EVERY_US);
+}
+
+static void follow_look_at_disk(struct index *index) {
+    if (index->follower.has_room == index_has_room(index)) return;
+    index->follower.has_room = !index->follower.has_room;
+    store_set_room(&index->store, index->follower.has_room);
+}
+
+void follow_step(struct index *index) {
+    struct follower *follower = &index->follower;
+    if (store_failure(&index->store) != NULL) follow_rebuild(index, store_failure(&index->store));
+    follow_look_at_disk(index);
+    bool reads_log = index->store.position.unread_leaves > 0 && follower->filling.count < FOLLOW_COLLECTED_MAX;
+    if (!follower->is_draining && !reads_log) follow_begin_drain(index);
+    if (follower->is_loading)
+        follow_load(index);
+    else if (follower->is_draining)
+        follow_drain(index);
+    else
+        follow_read_log(index);
+    follower->is_dirty = true;
+    follow_commit(index);
+    if (follower->is_rebuilding && follow_is_whole(index)) follow_end_rebuild(index);
+}
+
+static void follow_commit_now(struct index *index) {
+    struct follower *follower = &index->follower;
+    if (machine_height(index_machine(index)) > index->durable_height || !index_has_room(index)) return;
+    catalog_settle(&index->catalog);
+    store_commit(&index->store);
+    follower->is_dirty = false;
+    follower->committed_us = index_now(index).mono_us;
+    follower->committed_height = index->store.position.height;
+    follower->committed_changes = store_changes(&index->store);
+}
+
+void follow_commit(struct index *index) {
+    const struct follower *follower = &index->follower;
+    int64_t changes = store_changes(&index->store) - follower->committed_changes;
+    if (!follower->is_dirty && changes == 0) return;
+    uint64_t snapshot = follow_snapshot_height(index), height = index->store.position.height;
+    bool is_first = follower->committed_height == STORE_NO_HEIGHT && height != STORE_NO_HEIGHT;
+    if (changes >= FOLLOW_COMMIT_CHANGES || is_first ||
+        (follower->committed_height < snapshot && snapshot <= height) ||
+        index_now(index).mono_us - follower->committed_us >= FOLLOW_EVERY_US)
+        follow_commit_now(index);
+}
+
+static bool follow_has_reached(const struct index *index, uint64_t height) {
+    return follow_is_whole(index) && index->store.position.height >= height;
+}
+
+bool follow_reach(struct index *index, uint64_t height, enum catalog_key key) {
+    height = num_min_u64(height, index->follower.heard);
+    if (!follow_has_reached(index, height)) follow_step(index);
+    if (!follow_has_reached(index, height)) return false;
+    follow_look_at_disk(index);
+    bool is_ranked = catalog_rank_all(&index->catalog, key);
+    if (!is_ranked) follow_commit(index);
+    return is_ranked;
+}
+
+/* Starting and stopping. */
+
+void follow_open(struct index *index, const char *objection) {
+    const struct priority_queue queue = {.entry_bytes = sizeof(struct follow_change), .is_above = follow_is_earlier};
+    uint64_t height = objection == NULL ? index->store.position.height : STORE_NO_HEIGHT;
+    index->follower = (struct follower){.heard = height,
+                                        .filling = queue,
+                                        .draining = queue,
+                                        .objection = objection,
+                                        .has_room = true,
+                                        .committed_height = height,
+                                        .committed_changes = store_changes(&index->store)};
+}
+
+void follow_start(struct index *index) {
+    struct follower *follower = &index->follower;
+    uint64_t height = machine_height(index_machine(index));
+    if (follower->objection != NULL)
+        follow_rebuild(index, follower->objection);
+    else if (follower->heard != height)
+        follow_rebuild(index, index->store.position.height > height ? "is ahead of the ledger"
+                                                                    : "is behind the ledger's snapshot");
+    else
+        follower->is_rebuilding = !follow_is_whole(index);
+    for (unsigned i = 0; i < FOLLOW_PORTIONS_AT_START && !follow_is_whole(index); i++) follow_step(index);
+}
+
+void follow_close(struct index *index) {
+    struct follower *follower = &index->follower;
+    const struct index_store *store = &index->store;
+    while (index->is_started && store_failure(store) == NULL && store->position.height < follower->heard) {
+        if (!follower->is_draining) follow_begin_drain(index);
+        follow_drain(index);
+    }
+    if (index->is_started) follow_commit_now(index);
+    follow_free_queue(&follower->filling);
+    follow_free_queue(&follower->draining);
 }

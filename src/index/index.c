@@ -1,12 +1,33 @@
 /* Opening the index, and handing the member's events to its parts (index/index.h). */
 #include "index/index.h"
 
+#include <stdarg.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "base/num.h"
+#include "base/rules.h"
 #include "index/timeline.h"
 
-const struct machine *index_machine(const struct index *index) { return replica_machine(index->source.replica); }
+enum { INDEX_FLUSH_EVERY_US = 900000, INDEX_MESSAGE_BYTES = 256 };
+
+/* The member. */
+
+struct replica *index_replica(const struct index *index) {
+    return index->source.replica(index->source.context);
+}
+
+const struct machine *index_machine(const struct index *index) { return replica_machine(index_replica(index)); }
+
+void index_log(const struct index *index, enum index_log_level level, const char *format, ...) {
+    char message[INDEX_MESSAGE_BYTES];
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(message, sizeof message, format, arguments);
+    va_end(arguments);
+    if (index->source.log != NULL) index->source.log(index->source.context, level, message);
+}
 
 struct replica_time index_now(const struct index *index) {
     struct replica_time now;
@@ -21,29 +42,110 @@ bool index_has_room(const struct index *index) {
 enum status index_read_batch(const struct index *index, uint32_t member, uint64_t seq,
                              struct replica_batch *ret_batch, struct header *ret_header) {
     struct hash hash;
-    TRY(replica_batch(index->source.replica, member, seq, ret_batch));
+    TRY(replica_batch(index_replica(index), member, seq, ret_batch));
     return header_read(ret_batch->header, machine_chain(index_machine(index)), ret_header, &hash);
 }
 
+/* Look-ups. */
+
+bool index_look(struct index *index, const struct question_id *id, struct index_question *ret_question) {
+    const struct machine *machine = index_machine(index);
+    uint64_t at;
+    if (machine_find_question(machine, id, &at) == STATUS_OK) {
+        struct machine_question question = machine_question(machine, at);
+        MUST(machine_belief_at(machine, at, &ret_question->belief));
+        ret_question->number = (int64_t)question.number;
+        ret_question->verdict_leaf = question.verdict_leaf;
+        ret_question->is_own = question.asker == index->self;
+        ret_question->ended_us = question.ended_us;
+        return true;
+    }
+    return ended_get(&index->store, id, index->record, ret_question);
+}
+
+/* Before rules 5 nothing leaves the state. */
+enum status index_find(struct index *index, const struct question_id *id, struct index_question *ret_question) {
+    if (index_look(index, id, ret_question)) return STATUS_OK;
+    bool is_sure = follow_is_whole(index) || machine_roster(index_machine(index))->rules < RULES_TOPICS;
+    return is_sure ? STATUS_UNKNOWN_QUESTION : STATUS_BUSY;
+}
+
+enum status index_find_verdict(struct index *index, const struct question_id *id, uint64_t *ret_leaf) {
+    struct index_question question;
+    TRY(index_find(index, id, &question));
+    if (!ended_is_final(&question.belief) || question.verdict_leaf == 0) return STATUS_TOO_EARLY;
+    *ret_leaf = question.verdict_leaf;
+    return STATUS_OK;
+}
+
+bool index_may_have_prefix(const struct index *index, bool is_ipv6, unsigned bits) {
+    return index->store.position.height == STORE_NO_HEIGHT || index->store.position.has_prefix[is_ipv6][bits];
+}
+
+/* Provisional verdicts. A member starts from a certified snapshot, so the replay brings them all. */
+
+static bool index_is_lower_leaf(const void *a, const void *b) { return *(const uint64_t *)a < *(const uint64_t *)b; }
+
+static void index_note_verdict(struct index *index, const struct record_belief *belief) {
+    uint64_t leaf;
+    if (!ended_is_final(belief) || index_find_verdict(index, &belief->question, &leaf) != STATUS_OK) return;
+    if (leaf < index->uncovered_from) return;
+    priority_push(&index->provisional, &leaf);
+    index->uncovered_from = leaf + 1;
+}
+
+static void index_note_certified(struct index *index) {
+    struct checkpoint certified;
+    struct checkpoint_signature signatures[MEMBERS_MAX];
+    uint32_t signers;
+    if (replica_certified(index_replica(index), &certified, signatures, &signers) != STATUS_OK) return;
+    index->uncovered_from = num_max_u64(index->uncovered_from, certified.size);
+    for (uint64_t leaf;
+         index->provisional.count > 0 && index_is_lower_leaf(priority_top(&index->provisional), &certified.size);)
+        priority_pop(&index->provisional, &leaf);
+    if (index->provisional.count == 0) priority_free(&index->provisional);
+}
+
+uint64_t index_count_provisional(const struct index *index) { return index->provisional.count; }
+
+/* Opening and closing. */
+
 struct index *index_open(const struct index_source *source, const char *directory) {
     struct index *index = calloc(1, sizeof *index);
-    struct replica_status status;
     CHECK(index != NULL);
-    replica_status(source->replica, &status);
     index->source = *source;
-    index->self = status.self;
-    index->certified_height = status.certified_height;
+    index->self = source->self;
+    index->catalog.store = &index->store;
+    index->provisional = (struct priority_queue){.entry_bytes = sizeof(uint64_t), .is_above = index_is_lower_leaf};
     sidecar_init(&index->timeline, &timeline_layout, directory);
-    follow_load(index);
-    publisher_init(index, directory);
+    sidecar_init(&index->publisher.collection, &collection_layout, directory);
+    struct replica_time now = index_now(index);
+    follow_open(index, store_open(&index->store, directory, &source->chain, source->self, now.wall_us - now.mono_us));
+    return index;
+}
+
+static void index_note_durable(struct index *index) {
+    struct replica_status status;
+    replica_status(index_replica(index), &status);
+    index->durable_height = status.checkpoint.height;
+    index->certified_height = status.certified_height;
+}
+
+void index_start(struct index *index) {
+    index->is_started = true;
+    index_note_durable(index);
+    index_note_certified(index);
+    follow_start(index);
+    publisher_start(index);
     remember_recall(index);
     recall_start(index);
-    return index;
 }
 
 void index_close(struct index *index) {
     if (index == NULL) return;
-    catalog_free(&index->catalog);
+    follow_close(index);
+    store_close(&index->store);
+    priority_free(&index->provisional);
     mentions_free(&index->mentions);
     sidecar_free(&index->timeline);
     sidecar_free(&index->publisher.collection);
@@ -53,18 +155,47 @@ void index_close(struct index *index) {
     free(index);
 }
 
+/* Events and background work. */
+
+/* Refusals in replayed blocks are in the ledger's notes already. */
 void index_on_event(struct index *index, const struct replica_event *event) {
-    if (event->kind == EVENT_BELIEF) follow_note(index, event->belief);
+    if (event->kind == EVENT_BELIEF) {
+        follow_note(index, event->belief, event->height);
+        index_note_verdict(index, event->belief);
+    }
+    if (event->kind == EVENT_EXECUTED) follow_executed(index, event->height);
+    if (!index->is_started) return;
     if (event->kind == EVENT_EXECUTED) remember_executed(index, event->height);
     if (event->kind == EVENT_REFUSED && event->member == index->self) remember_refused(index, event);
+    if (event->kind == EVENT_CERTIFIED) index_note_certified(index);
 }
 
 void index_on_executed(struct index *index, uint32_t member, uint64_t seq, const struct item *items, uint32_t count) {
+    if (!index->is_started) return;
     mentions_note_executed(&index->mentions, member, seq, items, count);
+    if (member == index->self) recall_executed(index, seq, items, count);
 }
 
 void index_committed(struct index *index) {
-    struct replica_status status;
-    replica_status(index->source.replica, &status);
-    index->certified_height = status.certified_height;
+    index_note_durable(index);
+    follow_commit(index);
+}
+
+bool index_is_due(const struct index *index) {
+    return follow_is_due(index) || !recall_is_whole(index) ||
+           index->publisher.passes < index->publisher.passes_wanted;
+}
+
+bool index_step(struct index *index) {
+    uint64_t now_us = index_now(index).mono_us;
+    if (now_us - index->flushed_us >= INDEX_FLUSH_EVERY_US) {
+        index->flushed_us = now_us;
+        timeline_flush(&index->timeline);
+    }
+    if (follow_is_due(index)) follow_step(index);
+    bool is_more = pruning_step(index);
+    is_more |= recall_step(index);
+    is_more |= publisher_step(index);
+    follow_commit(index);
+    return is_more || follow_is_due(index);
 }

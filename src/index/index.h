@@ -1,5 +1,8 @@
-/* Index: all that a member derives from its ledger for the readers of its API. Consensus never reads it, so its failures
- * never stop the member. It knows nothing of HTTP or of the event loop. */
+/* Index: all that a member derives from its ledger for the readers of its API (docs/ARCHITECTURE.md). It follows the
+ * replica's events and knows nothing of HTTP or of the event loop. Consensus never reads it, so its failures never stop
+ * the member.
+ *
+ * index.db is rebuilt whenever it can't be believed. history.db and taxii.db can't be, and are kept as they are. */
 #ifndef INDEX_INDEX_H
 #define INDEX_INDEX_H
 
@@ -7,14 +10,21 @@
 #include "api/recent.h"
 #include "index/catalog.h"
 #include "index/dedup.h"
+#include "index/ended.h"
+#include "index/follow.h"
 #include "index/mentions.h"
+#include "index/pruning.h"
 #include "index/publisher.h"
 #include "replica/replica.h"
+
+enum index_log_level { INDEX_LOG_INFO, INDEX_LOG_WARNING };
 
 /* The index's interface to its member. */
 struct index_source {
     void *context;
-    struct replica *replica;
+    struct hash chain;
+    uint32_t self;
+    struct replica *(*replica)(void *context);
     void (*now)(void *context, struct replica_time *ret_now);
     /* False: the remaining disk space is left to the ledger. NULL: always true. */
     bool (*has_room)(void *context);
@@ -23,19 +33,26 @@ struct index_source {
     /* Stores a note under a small number, replacing the previous one. It becomes durable with the block just
      * executed. NULL: nothing is stored. */
     void (*keep_note)(void *context, uint32_t number, struct slice bytes);
-    /* Visits all notes, in any order, during index_open. May be NULL. */
+    /* Visits all notes, in any order, during index_start. May be NULL. */
     void (*each_note)(void *context, void (*note)(void *user, uint32_t number, struct slice bytes), void *user);
+    /* May be NULL. */
+    void (*log)(void *context, enum index_log_level level, const char *message);
 };
-
-enum { INDEX_PREFIX_BITS = 128 };
 
 struct index {
     struct index_source source;
     uint32_t self;
+    bool is_started;
+    uint64_t durable_height;
     uint64_t certified_height; /* durable */
+    uint64_t flushed_us;
+    struct index_store store;
     struct catalog catalog;
-    /* The prefix lengths of the networks that have been on a list, for IPv4 and IPv6. */
-    bool has_prefix[2][INDEX_PREFIX_BITS];
+    struct follower follower;
+    struct pruning pruning;
+    struct priority_queue provisional;       /* the leaves of final verdicts that no certificate covers yet */
+    uint64_t uncovered_from;                 /* leaves below this are certified or counted */
+    uint8_t record[RECORD_BELIEF_BYTES_MAX]; /* of the ended question that was found last */
     struct mentions mentions;
     struct sidecar timeline;
     struct publisher publisher;
@@ -52,16 +69,23 @@ struct index {
         size_t capacity;
     } refused; /* own items, of the block that is being executed */
     struct recall {
-        uint64_t seq;  /* of the batch that is read */
-        uint64_t last; /* the newest batch from before startup */
-        uint8_t *body; /* its items; NULL between batches */
+        bool is_seeking;    /* `done` is still moving back */
+        uint64_t items;     /* that it has passed */
+        uint64_t done;      /* the last batch that was read */
+        uint64_t last;      /* the newest one to be read */
+        uint64_t said_from; /* the first batch whose items were submitted since the start */
+        uint8_t *body;      /* of the batch after `done`; NULL between batches */
+        uint64_t seq;
         struct item_cursor cursor;
         uint32_t index;
     } recall;
 };
 
-/* After the replica is restored. `directory` is for the files of index/sidecar.h; NULL: they are kept in memory. */
+/* Call before the replica is restored, and pass it the events of the replay. `directory` is for the files of
+ * index/sidecar.h; NULL: they are kept in memory. */
 struct index *index_open(const struct index_source *source, const char *directory);
+/* The replica is restored. Only events may come before this. */
+void index_start(struct index *index);
 /* NULL is ignored. */
 void index_close(struct index *index);
 
@@ -72,20 +96,40 @@ void index_on_executed(struct index *index, uint32_t member, uint64_t seq, const
 /* Call after each commit of the ledger. */
 void index_committed(struct index *index);
 
+/* Whether index_step should be called at once. Otherwise once a second is enough. */
+bool index_is_due(const struct index *index);
+/* Does a portion of the background work. True while there is more. */
+bool index_step(struct index *index);
+
+/* A question of the state, or an ended one that has left it; its texts are valid until the next call or execution. STATUS_UNKNOWN_QUESTION, or STATUS_BUSY if that can't be
+ * told before the index is rebuilt. */
+enum status index_find(struct index *index, const struct question_id *id,
+                       struct index_question *ret_question) MUST_USE;
+/* The same, as far as it is known. */
+bool index_look(struct index *index, const struct question_id *id, struct index_question *ret_question);
+/* The leaf of an ended question's verdict. As index_find, or STATUS_TOO_EARLY. */
+enum status index_find_verdict(struct index *index, const struct question_id *id, uint64_t *ret_leaf) MUST_USE;
+/* Final verdicts that no certificate covers yet. */
+uint64_t index_count_provisional(const struct index *index);
+/* Whether a network with a prefix of this length may be on a list. */
+bool index_may_have_prefix(const struct index *index, bool is_ipv6, unsigned bits);
+
+struct replica *index_replica(const struct index *index);
 const struct machine *index_machine(const struct index *index);
+void index_log(const struct index *index, enum index_log_level level, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
 struct replica_time index_now(const struct index *index);
 bool index_has_room(const struct index *index);
 /* A batch, borrowed until the next call of the replica, and its decoded header. */
 enum status index_read_batch(const struct index *index, uint32_t member, uint64_t seq,
                              struct replica_batch *ret_batch, struct header *ret_header) MUST_USE;
 
-/* follow.c: keeps the catalog and the timeline in step with the machine. */
-void follow_load(struct index *index);
-/* The block that is being executed has changed this belief. */
-void follow_note(struct index *index, const struct record_belief *belief);
-
-/* recall.c: reads back what this member has said before it was started, a little at a time. */
+/* recall.c: keeps `dedup` and `recent` filled with this member's newest items. */
 void recall_start(struct index *index);
+/* An item was submitted. */
+void recall_submitted(struct index *index, const struct hashed_item *hashed, struct dedup_place place);
+/* These items of an own batch were executed. */
+void recall_executed(struct index *index, uint64_t seq, const struct item *items, uint32_t count);
 /* True while there is more. */
 bool recall_step(struct index *index);
 bool recall_is_whole(const struct index *index);

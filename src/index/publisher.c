@@ -21,19 +21,18 @@ static const struct indicator_options publisher_options;
 
 /* The verdict as the log has it, which is the same at every member however the evidence has moved since. A member
  * that started from a snapshot may lack that leaf, and takes the current belief. */
-static void publisher_read_verdict(struct index *index, const struct question_id *id,
+static bool publisher_read_verdict(struct index *index, const struct question_id *id,
                                    struct record_belief *ret_belief) {
-    const struct machine *machine = index_machine(index);
     const struct index_source *source = &index->source;
-    uint64_t at;
-    MUST(machine_find_question(machine, id, &at));
-    struct machine_question question = machine_question(machine, at);
+    struct index_question question;
     enum record_kind kind;
     struct slice leaf;
+    if (!index_look(index, id, &question)) return false;
     if (source->leaf(source->context, question.verdict_leaf, &leaf) != STATUS_OK ||
         record_belief_read(leaf, &kind, ret_belief) != STATUS_OK)
-        MUST(machine_belief_at(machine, at, ret_belief));
+        *ret_belief = question.belief;
     if (ret_belief->about.lifetime_us == 0) ret_belief->verdict_time_us = question.ended_us;
+    return true;
 }
 
 static void publisher_describe(const struct record_belief *belief, struct indicator_verdict *verdict) {
@@ -103,7 +102,7 @@ static void publisher_begin_pass(struct index *index) {
     json_decref(identity);
     publisher->pass_height = index->certified_height;
     publisher->is_in_pass = true;
-    publisher->next = 0;
+    publisher->after = (struct catalog_place){(int64_t)publisher->done_height, INT64_MAX};
     publisher->live[0] = '\0';
 }
 
@@ -111,28 +110,25 @@ static void publisher_begin_pass(struct index *index) {
 static bool publisher_visit_verdicts(struct index *index) {
     struct publisher *publisher = &index->publisher;
     struct record_belief belief;
+    struct catalog_row row;
     for (unsigned read = 0; read < PUBLISHER_PORTION; read++) {
-        uint32_t at = catalog_next_verdict(&index->catalog, catalog_seek(&index->catalog, publisher->next),
-                                           publisher->done_height);
-        if (at == index->catalog.count) return true;
-        const struct catalog_row *row = &index->catalog.rows[at];
-        publisher->next = row->number + 1;
-        publisher_read_verdict(index, &row->id, &belief);
+        if (!catalog_next_verdict(&index->catalog, &publisher->after, &row))
+            return store_failure(&index->store) == NULL;
+        if (!publisher_read_verdict(index, &row.id, &belief)) continue;
         if (belief.height <= index->certified_height)
-            publisher_reconcile(index, &belief, row->verdict_height);
+            publisher_reconcile(index, &belief, (uint64_t)row.verdict_height);
         else
-            publisher->pass_height = num_min_u64(publisher->pass_height, row->verdict_height - 1);
+            publisher->pass_height = num_min_u64(publisher->pass_height, (uint64_t)row.verdict_height - 1);
     }
     return false;
 }
 
 /* A subject that was forgotten may be back, knowing nothing of its verdict. */
-static bool publisher_is_forgotten(const struct machine *machine, const struct question_id *id) {
-    struct record_belief belief;
-    uint64_t at;
-    if (machine_find_question(machine, id, &at) != STATUS_OK) return true;
-    MUST(machine_belief_at(machine, at, &belief));
-    return belief.topic.bytes > 0 && belief.verdict_height == 0;
+static bool publisher_is_forgotten(struct index *index, const struct question_id *id) {
+    struct index_question question;
+    enum status status = index_find(index, id, &question);
+    if (status != STATUS_OK) return status == STATUS_UNKNOWN_QUESTION;
+    return question.belief.topic.bytes > 0 && question.belief.verdict_height == 0;
 }
 
 /* Revokes the indicators of subjects that have left the state, once that is certified. True at the end. */
@@ -145,7 +141,7 @@ static bool publisher_visit_published(struct index *index) {
     for (unsigned read = 0; read < PUBLISHER_PORTION; read++) {
         if (!collection_next_live(&publisher->collection, publisher->live)) return true;
         if (form_read_question(slice_of_text(publisher->live), &lapse.question) == STATUS_OK &&
-            publisher_is_forgotten(machine, &lapse.question))
+            publisher_is_forgotten(index, &lapse.question))
             publisher_reconcile(index, &lapse, height);
     }
     return false;
@@ -153,6 +149,7 @@ static bool publisher_visit_published(struct index *index) {
 
 static bool publisher_portion(struct index *index) {
     if (!index->publisher.is_in_pass) publisher_begin_pass(index);
+    if (!follow_reach(index, index->publisher.pass_height, CATALOG_BY_VERDICT)) return false;
     return publisher_visit_verdicts(index) && publisher_visit_published(index);
 }
 
@@ -182,8 +179,7 @@ uint64_t publisher_request(struct publisher *publisher) {
     return publisher->passes_wanted;
 }
 
-void publisher_init(struct index *index, const char *directory) {
-    sidecar_init(&index->publisher.collection, &collection_layout, directory);
+void publisher_start(struct index *index) {
     if (machine_roster(index_machine(index))->rules >= RULES_TOPICS)
         index->publisher.forgotten_height = machine_height(index_machine(index));
     bytes_to_hex(machine_chain(index_machine(index))->bytes, HASH_BYTES, index->publisher.chain);

@@ -6,6 +6,7 @@
 #ifndef INDEX_PUBLISHER_H
 #define INDEX_PUBLISHER_H
 
+#include "index/catalog.h"
 #include "index/collection.h"
 
 struct index;
@@ -19,11 +20,11 @@ struct publisher {
     uint64_t pass_height;      /* the same, once the current pass is finished */
     uint64_t forgotten_height; /* when a subject that once had a verdict last left the state, at the latest */
     bool is_in_pass;
-    uint64_t next;                        /* the number of a question */
+    struct catalog_place after;           /* the last verdict of this pass */
     char live[COLLECTION_QUESTION_BYTES]; /* the last published question that this pass has looked for in the state */
 };
 
-void publisher_init(struct index *index, const char *directory);
+void publisher_start(struct index *index);
 /* Asks for a pass that begins now or later. It is finished when `passes` has reached the result. */
 uint64_t publisher_request(struct publisher *publisher);
 /* Does one portion. True while there is more. A failure ends all passes, and stays in the sidecar until the next

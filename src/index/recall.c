@@ -1,17 +1,23 @@
-/* Reads this member's lane back in the background after a start, oldest first, so that retries are recognised across
- * a restart (index/dedup.h). */
+/* Reads this member's newest items back in the background, oldest first, so that retries are recognised (index/dedup.h):
+ * those from before the start, and those that other members return after a lost ledger. */
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "base/num.h"
 #include "index/index.h"
 
 /* In one turn of the loop: about ten milliseconds. */
 enum { ITEMS_A_STEP = 8192, BATCHES_A_STEP = 64 };
 
-/* Moves to the next batch; a restarted lane skips numbers. */
-static void go_on(struct index *index) {
-    uint64_t next = replica_next_batch(index->source.replica, index->self, index->recall.seq);
-    index->recall.seq = next != 0 ? next : UINT64_MAX;
+void recall_submitted(struct index *index, const struct hashed_item *hashed, struct dedup_place place) {
+    index->recall.said_from = num_min_u64(index->recall.said_from, place.seq);
+    dedup_add(&index->dedup, hashed, place);
+}
+
+void recall_executed(struct index *index, uint64_t seq, const struct item *items, uint32_t count) {
+    struct recall *recall = &index->recall;
+    for (uint32_t i = 0; i < count && seq > recall->last && seq < recall->said_from; i++)
+        if (dedup_remembers(items[i].kind)) recall->last = seq;
 }
 
 /* Queued items come after everything that is read back. */
@@ -22,18 +28,47 @@ static void recall_waiting(void *context, struct replica_place place, struct sli
     struct index *index = context;
     recent_add(&index->recent, &item);
     const struct hashed_item hashed = hashed_item_of(&item, bytes);
-    dedup_add(&index->dedup, &hashed, (struct dedup_place){place.seq, place.index});
+    recall_submitted(index, &hashed, (struct dedup_place){place.seq, place.index});
 }
 
 void recall_start(struct index *index) {
     struct replica_lane lane;
-    replica_each_waiting(index->source.replica, recall_waiting, index);
-    replica_lane(index->source.replica, index->self, &lane);
-    index->recall = (struct recall){.last = lane.tip.seq};
-    go_on(index);
+    replica_lane(index_replica(index), index->self, &lane);
+    index->recall =
+        (struct recall){.is_seeking = true, .done = lane.tip.seq, .last = lane.tip.seq, .said_from = UINT64_MAX};
+    replica_each_waiting(index_replica(index), recall_waiting, index);
 }
 
-bool recall_is_whole(const struct index *index) { return index->recall.seq > index->recall.last; }
+bool recall_is_whole(const struct index *index) {
+    const struct recall *recall = &index->recall;
+    return !recall->is_seeking && recall->done >= recall->last;
+}
+
+/* The newest batch up to `seq`, or 0. A restarted lane skips numbers. */
+static uint64_t recall_find_before(const struct index *index, uint64_t seq) {
+    uint64_t found = 0;
+    for (uint64_t probe = seq; found < seq; probe = seq - (seq - found) / 2) {
+        uint64_t next = replica_next_batch(index_replica(index), index->self, probe - 1);
+        if (next != 0 && next <= seq)
+            found = next;
+        else
+            seq = probe - 1;
+    }
+    return found;
+}
+
+/* Moves `done` back by one batch, until as many items follow it as are remembered. Returns their number. */
+static uint32_t recall_seek(struct index *index) {
+    struct recall *recall = &index->recall;
+    struct replica_batch batch;
+    struct header header = {.count = 0};
+    uint64_t seq = recall_find_before(index, recall->done);
+    if (seq != 0 && index_read_batch(index, index->self, seq, &batch, &header) != STATUS_OK) header.count = 0;
+    recall->done = seq != 0 ? seq - 1 : 0;
+    recall->items += num_max_u64(header.count, 1);
+    recall->is_seeking = recall->done > 0 && recall->items < DEDUP_GENERATION;
+    return header.count;
+}
 
 void recall_free(struct index *index) {
     free(index->recall.body);
@@ -42,7 +77,7 @@ void recall_free(struct index *index) {
 
 static void end_batch(struct index *index) {
     recall_free(index);
-    go_on(index);
+    index->recall.done = index->recall.seq;
 }
 
 /* The body is copied, because the replica's next call invalidates it. */
@@ -50,8 +85,13 @@ static void begin_batch(struct index *index) {
     struct recall *recall = &index->recall;
     struct replica_batch batch;
     struct header header;
+    recall->seq = replica_next_batch(index_replica(index), index->self, recall->done);
+    if (recall->seq == 0 || recall->seq > recall->last) {
+        recall->done = recall->last;
+        return;
+    }
     if (index_read_batch(index, index->self, recall->seq, &batch, &header) != STATUS_OK || header.count == 0) {
-        go_on(index); /* pruned or empty */
+        end_batch(index); /* pruned or empty */
         return;
     }
     recall->body = malloc(batch.body.bytes);
@@ -71,7 +111,10 @@ bool recall_step(struct index *index) {
     for (unsigned i = 0; i < ITEMS_A_STEP && !recall_is_whole(index); i++) {
         if (recall->body == NULL) {
             if (batches++ == BATCHES_A_STEP) break;
-            begin_batch(index);
+            if (recall->is_seeking)
+                i += recall_seek(index) / 4;
+            else
+                begin_batch(index);
         } else if (items_next(&recall->cursor, &item, &bytes) == STATUS_OK) {
             recent_add(&index->recent, &item);
             const struct hashed_item hashed = hashed_item_of(&item, bytes);

@@ -25,7 +25,7 @@ bool sidecar_check(struct sidecar *sidecar, int result) {
     return sidecar->error == SQLITE_OK;
 }
 
-static bool sidecar_run(struct sidecar *sidecar, const char *sql) {
+bool sidecar_run(struct sidecar *sidecar, const char *sql) {
     return sidecar->error == SQLITE_OK && sidecar_check(sidecar, sqlite3_exec(sidecar->db, sql, NULL, NULL, NULL));
 }
 
@@ -35,16 +35,20 @@ static bool sidecar_open(struct sidecar *sidecar) {
     const char *path = sidecar->path != NULL ? sidecar->path : ":memory:";
     int file = sidecar->path != NULL ? open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600) : -1;
     if (file >= 0) (void)close(file);
-    bool is_open =
-        sidecar_check(sidecar,
-                      sqlite3_open_v2(path, &sidecar->db, SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX, NULL)) &&
-        sidecar_run(sidecar,
-                    "PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA temp_store = MEMORY") &&
-        sidecar_run(sidecar, layout->setup);
+    bool is_open = sidecar_check(
+        sidecar, sqlite3_open_v2(path, &sidecar->db, SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX, NULL));
+    if (is_open && layout->has_page_sums) page_sums_attach(&sidecar->sums, sidecar->db);
+    is_open = sidecar_run(sidecar,
+                          "PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA temp_store = MEMORY") &&
+              sidecar_run(sidecar, layout->setup);
     for (int i = 0; is_open && i < SIDECAR_STATEMENTS_MAX && layout->statements[i] != NULL; i++)
         is_open = sidecar_check(
             sidecar, sqlite3_prepare_v2(sidecar->db, layout->statements[i], -1, &sidecar->statements[i], NULL));
     return is_open;
+}
+
+bool sidecar_exists(const struct sidecar *sidecar) {
+    return sidecar->db != NULL || (sidecar->path != NULL && access(sidecar->path, F_OK) == 0);
 }
 
 bool sidecar_begin(struct sidecar *sidecar) {

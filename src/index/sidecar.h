@@ -6,10 +6,13 @@
 #include <sqlite3.h>
 #include <stdbool.h>
 
-enum { SIDECAR_STATEMENTS_MAX = 4 };
+#include "index/page_sums.h"
+
+enum { SIDECAR_STATEMENTS_MAX = 32 };
 
 struct sidecar_layout {
     const char *file;
+    bool has_page_sums;
     const char *setup; /* run at every opening */
     const char *statements[SIDECAR_STATEMENTS_MAX];
 };
@@ -21,12 +24,15 @@ struct sidecar {
     sqlite3_stmt *statements[SIDECAR_STATEMENTS_MAX];
     /* SQLite's code for the first failure; from then on nothing runs until sidecar_close. */
     int error;
+    struct page_sums sums;
 };
 
 /* Touches no file yet. `directory` NULL: the data is kept in memory. */
 void sidecar_init(struct sidecar *sidecar, const struct sidecar_layout *layout, const char *directory);
 void sidecar_free(struct sidecar *sidecar);
 
+/* Whether it is open, or there is a file to open. */
+bool sidecar_exists(const struct sidecar *sidecar);
 /* Opens the file and a transaction, unless they are open. False after a failure. */
 bool sidecar_begin(struct sidecar *sidecar);
 /* False after a failure. */
@@ -36,6 +42,8 @@ void sidecar_close(struct sidecar *sidecar);
 /* Closes and deletes it. */
 void sidecar_remove(struct sidecar *sidecar);
 
+/* Runs statements without results. False after a failure. */
+bool sidecar_run(struct sidecar *sidecar, const char *sql);
 /* Notes a result of SQLite's. False after a failure. */
 bool sidecar_check(struct sidecar *sidecar, int result);
 /* True when there is a row; otherwise the statement is reset. */

@@ -6,10 +6,12 @@
 #include "api/purpose.h"
 #include "api/render.h"
 
-enum { TIMELINE_INSERT, TIMELINE_SELECT, TIMELINE_DELETE, TIMELINE_FORGET };
+enum { TIMELINE_INSERT, TIMELINE_SELECT, TIMELINE_DELETE, TIMELINE_FORGET, TIMELINE_AFTER };
 enum { POINT_HEIGHT, POINT_TIME, POINT_STATUS, POINT_MARGIN, POINT_CONTRIBUTORS, POINT_VALUE, POINT_LOG_ODDS };
 /* A restart postpones thinning, so a question can have more points than one round adds. */
 enum { TIMELINE_THINNED_MAX = 1024 };
+enum { TIMELINE_SWEPT_MAX = 1024 };
+enum { TIMELINE_ID_BYTES = 3 };
 
 const struct sidecar_layout timeline_layout = {
     .file = "history.db",
@@ -23,6 +25,7 @@ const struct sidecar_layout timeline_layout = {
                                  "FROM point WHERE question = ? AND height <= ? ORDER BY height"),
             [TIMELINE_DELETE] = "DELETE FROM point WHERE question = ? AND height = ?",
             [TIMELINE_FORGET] = "DELETE FROM point WHERE question = ? AND height <= ?",
+            [TIMELINE_AFTER] = "SELECT question, height FROM point WHERE (question, height) > (?, ?) ORDER BY 1, 2",
         },
 };
 
@@ -32,7 +35,7 @@ static sqlite3_stmt *timeline_statement(struct sidecar *timeline, int name, uint
                                         const struct record_belief *belief) {
     sqlite3_stmt *statement = timeline->statements[name];
     uint64_t key = number;
-    for (int i = 0; i < 3; i++) key = key << 8 | belief->question.bytes[i];
+    for (int i = 0; i < TIMELINE_ID_BYTES; i++) key = key << 8 | belief->question.bytes[i];
     (void)sqlite3_bind_int64(statement, 1, (int64_t)key);
     (void)sqlite3_bind_int64(statement, 2, (int64_t)belief->height);
     return statement;
@@ -56,6 +59,29 @@ void timeline_add(struct sidecar *timeline, uint64_t number, const struct record
 void timeline_forget(struct sidecar *timeline, uint64_t number, const struct record_belief *belief) {
     if (sidecar_begin(timeline))
         (void)sidecar_step(timeline, timeline_statement(timeline, TIMELINE_FORGET, number, belief));
+}
+
+static sqlite3_stmt *timeline_at(struct sidecar *timeline, int name, struct timeline_place place) {
+    (void)sqlite3_bind_int64(timeline->statements[name], 1, place.question);
+    (void)sqlite3_bind_int64(timeline->statements[name], 2, place.height);
+    return timeline->statements[name];
+}
+
+bool timeline_sweep(struct sidecar *timeline, struct timeline_place *place,
+                    bool (*keeps)(void *context, uint64_t number, uint64_t height), void *context) {
+    struct timeline_place points[TIMELINE_SWEPT_MAX];
+    size_t count = 0;
+    if (!sidecar_exists(timeline) || !sidecar_begin(timeline)) return false;
+    sqlite3_stmt *row = timeline_at(timeline, TIMELINE_AFTER, *place);
+    while (count < TIMELINE_SWEPT_MAX && sidecar_step(timeline, row))
+        points[count++] = (struct timeline_place){sqlite3_column_int64(row, 0), sqlite3_column_int64(row, 1)};
+    (void)sqlite3_reset(row);
+    for (size_t i = 0; i < count; i++) {
+        *place = points[i];
+        if (!keeps(context, (uint64_t)place->question >> 8 * TIMELINE_ID_BYTES, (uint64_t)place->height))
+            (void)sidecar_step(timeline, timeline_at(timeline, TIMELINE_DELETE, *place));
+    }
+    return count == TIMELINE_SWEPT_MAX;
 }
 
 void timeline_flush(struct sidecar *timeline) {

@@ -19,6 +19,14 @@ void timeline_add(struct sidecar *timeline, uint64_t number, const struct record
 /* Drops points where they are closest in time. The first and the last stay; changes of status go last. */
 void timeline_thin(struct sidecar *timeline, uint64_t number, const struct record_belief *belief);
 void timeline_forget(struct sidecar *timeline, uint64_t number, const struct record_belief *belief);
+/* Looks at a portion of the points after `place`, which starts as zeros, and drops those that `keeps` refuses. True while
+ * there are more. */
+struct timeline_place {
+    int64_t question;
+    int64_t height;
+};
+bool timeline_sweep(struct sidecar *timeline, struct timeline_place *place,
+                    bool (*keeps)(void *context, uint64_t number, uint64_t height), void *context);
 /* Commits, and recovers from a failure: a damaged file is replaced by an empty one. */
 void timeline_flush(struct sidecar *timeline);
 /* A JSON array of points, oldest first. The last one is always `belief`. */

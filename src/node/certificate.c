@@ -176,15 +176,13 @@ static enum status certificate_await(struct node *node, const struct http_claim 
 }
 
 /* `ret_leaf` is the place of a question's final verdict in the log, and otherwise 0. */
-static enum status certificate_find_claim(const struct machine *machine, const struct http_claim *claim,
-                                          uint64_t *ret_leaf) {
+static enum status certificate_find_claim(struct node *node, const struct http_claim *claim, uint64_t *ret_leaf) {
     struct machine_topic topic;
-    uint64_t index;
     *ret_leaf = 0;
-    if (claim->name.topic.bytes > 0) return machine_find_topic(machine, claim->name.topic, &topic);
-    TRY(machine_find_question(machine, &claim->question, &index));
-    enum status status = machine_verdict_index(machine, index, ret_leaf);
-    return status == STATUS_NOT_FOUND ? STATUS_OK : status;
+    if (claim->name.topic.bytes > 0)
+        return machine_find_topic(replica_machine(node->replica), claim->name.topic, &topic);
+    enum status status = index_find_verdict(node->index, &claim->question, ret_leaf);
+    return status == STATUS_TOO_EARLY ? STATUS_OK : status;
 }
 
 enum status node_certificate(void *context, const struct http_claim *claim,
@@ -194,7 +192,7 @@ enum status node_certificate(void *context, const struct http_claim *claim,
     struct certificate_capture capture;
     struct replica_status status;
     uint64_t leaf;
-    TRY(certificate_find_claim(machine, claim, &leaf));
+    TRY(certificate_find_claim(node, claim, &leaf));
     replica_status(node->replica, &status);
     if (status.certified_height != node->certified_height) return STATUS_NOT_FINAL;
     ret_certificate->list = NULL;

@@ -1,4 +1,5 @@
 /* Connects the index (index/index.h) to the ledger, the clock and the disk. */
+#include "ledger/snapshot.h"
 #include "node/state.h"
 
 static bool indexing_has_room(void *context) { return node_disk(context) == HTTP_DISK_ROOM; }
@@ -16,13 +17,31 @@ static void indexing_each_note(void *context, void (*note)(void *user, uint32_t 
     ledger_each_note(((struct node *)context)->ledger, note, user);
 }
 
+static void indexing_log(void *context, enum index_log_level level, const char *message) {
+    (void)context;
+    node_log(level == INDEX_LOG_WARNING ? LOG_WARNING : LOG_INFO, "%s", message);
+}
+
 void node_index_open(struct node *node) {
     const struct index_source source = {.context = node,
-                                        .replica = node->replica,
+                                        .chain = node->config->chain,
+                                        .self = node->config->member,
+                                        .replica = node_replica,
                                         .now = node_time_now,
                                         .has_room = indexing_has_room,
                                         .leaf = indexing_leaf,
                                         .keep_note = indexing_keep_note,
-                                        .each_note = indexing_each_note};
+                                        .each_note = indexing_each_note,
+                                        .log = indexing_log};
     node->index = index_open(&source, node->config->directory);
+}
+
+/* Retention by blocks leaves the log whole, and with it the side files. */
+void node_index_prune(struct node *node) {
+    struct checkpoint checkpoint;
+    enum retention_unit unit = node->config->retain.unit;
+    uint64_t base = ledger_base(node->ledger), time_us;
+    bool is_pruned = (unit == RETAIN_SECONDS || unit == RETAIN_BYTES) && base > 1 &&
+                     ledger_read_checkpoint(node->ledger, base - 1, &checkpoint, &time_us) == STATUS_OK;
+    pruning_forget(node->index, is_pruned ? base : 0, is_pruned ? time_us : 0);
 }

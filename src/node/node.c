@@ -191,7 +191,9 @@ static void node_on_transport_refused(void *context, const char *peer_address, e
                  refusal_text(why), node_link_roster(node)->epoch, learning_text(node, why));
 }
 
-static struct replica *backend_replica(void *context) { return ((struct node *)context)->replica; }
+struct replica *node_replica(void *context) {
+    return ((struct node *)context)->replica;
+}
 
 static void backend_submitted(void *context) { turn_touched(&((struct node *)context)->turn); }
 
@@ -330,7 +332,7 @@ static enum status open_http(struct node *node) {
     uint16_t port;
     TRY(config_address_split(node->config->api, host, &port));
     const struct http_backend backend = {.context = node,
-                                         .replica = backend_replica,
+                                         .replica = node_replica,
                                          .now = node_time_now,
                                          .submitted = backend_submitted,
                                          .accepting = backend_accepting,
@@ -375,10 +377,12 @@ static enum status open_all(struct node *node) {
     TRY(open_ledger(node));
     node->drops_ledger = ledger_is_new(node->ledger);
     TRY(node_found(node));
+    node_index_open(node);
     TRY(open_replica(node));
+    node_index_prune(node);
+    index_start(node->index);
     TRY(node_open_transport(node));
     TRY(bridge_attach(node->bridge, node));
-    node_index_open(node);
     return open_http(node);
 }
 

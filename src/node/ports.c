@@ -138,6 +138,11 @@ static void on_event(void *context, const struct replica_event *event) {
     if (node->http != NULL) http_on_event(node->http, event);
 }
 
+static void ports_on_replayed(void *context, const struct replica_event *event) {
+    struct node *node = context;
+    if (node->index != NULL) index_on_event(node->index, event);
+}
+
 static void ports_on_executed(void *context, uint32_t member, uint64_t seq, const struct item *items,
                               uint32_t count) {
     struct node *node = context;
@@ -149,6 +154,7 @@ struct replica_ports node_ports(struct node *node) {
                                   .context = node,
                                   .send = outbox_put,
                                   .event = on_event,
+.replayed = ports_on_replayed,
                                   .executed = ports_on_executed,
                                   .trace = node_trace};
     if (node->takes_snapshots && node->config->genesis.engine == ENGINE_NATIVE) {

@@ -53,13 +53,6 @@ static enum status receipt_find_batch(struct node *node, const struct http_entry
     return entry->is_header ? ledger_check_signature(node->ledger, &batch, writer_slice(ret_header)) : STATUS_OK;
 }
 
-static enum status find_verdict(struct node *node, const struct question_id *id, uint64_t *ret_leaf) {
-    const struct machine *machine = replica_machine(node->replica);
-    uint64_t question;
-    TRY(machine_find_question(machine, id, &question));
-    return machine_verdict_index(machine, question, ret_leaf) == STATUS_OK ? STATUS_OK : STATUS_TOO_EARLY;
-}
-
 /* The newest checkpoint that a quorum certified, once it is durable here. */
 static enum status receipt_newest_checkpoint(const struct node *node, struct checkpoint *ret_checkpoint) {
     struct checkpoint_signature signatures[MEMBERS_MAX];
@@ -97,7 +90,7 @@ enum status node_receipt(void *context, const struct http_entry *entry, struct s
     replica_status(node->replica, &status);
     if (!status.is_member) return STATUS_NOT_ALLOWED; /* only members can sign */
     TRY(entry->is_batch ? receipt_find_batch(node, entry, &leaf, &writer)
-                        : find_verdict(node, &entry->question, &leaf));
+                        : index_find_verdict(node->index, &entry->question, &leaf));
     TRY(receipt_newest_checkpoint(node, &checkpoint));
     if (leaf >= checkpoint.size) return STATUS_NOT_FINAL;
     TRY(ledger_read_leaf(node->ledger, leaf, &bytes));

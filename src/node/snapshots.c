@@ -31,5 +31,6 @@ void node_snapshot_executed(struct node *node) {
     node_tidy_soon(node);
     if (!ledger_retain(node->ledger, node->config->retain, machine, status.certified_height)) return;
     replica_pruned(node->replica);
+    node_index_prune(node);
     node_log(LOG_INFO, "pruned the blocks below height %" PRIu64 " and their batches", ledger_base(node->ledger) - 1);
 }

@@ -104,10 +104,13 @@ struct node {
 /* node.c */
 struct replica_time node_now(struct node *node);
 void node_time_now(void *context, struct replica_time *ret_now);
+struct replica *node_replica(void *context);
 enum http_disk node_disk(void *context);
 
 /* indexing.c */
 void node_index_open(struct node *node);
+/* Lets the side files forget what the ledger has pruned. */
+void node_index_prune(struct node *node);
 
 /* ports.c */
 struct replica_ports node_ports(struct node *node);

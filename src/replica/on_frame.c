@@ -23,6 +23,7 @@ void replica_send_frame(struct replica *r, uint32_t to, const struct frame *fram
 }
 
 void replica_event(struct replica *r, const struct replica_event *event) {
+    if (r->restoring && r->ports.replayed != NULL) r->ports.replayed(r->ports.context, event);
     if (r->restoring) return;
     replica_defer_event(r, event->kind);
     r->ports.event(r->ports.context, event);

@@ -139,6 +139,8 @@ struct replica_ports {
     void (*send)(void *context, uint32_t to, struct slice frame);
 
     void (*event)(void *context, const struct replica_event *event);
+    /* Gets the events instead while the replica is being restored. May be NULL. */
+    void (*replayed)(void *context, const struct replica_event *event);
     /* The next items of the batch that is being executed, refused ones included; called at least once for each batch.
      * It must not use the replica or its storage. May be NULL. */
     void (*executed)(void *context, uint32_t member, uint64_t seq, const struct item *items, uint32_t count);

@@ -5,6 +5,7 @@ foreach name, arguments : {
   'abci': [],
   'anywhere': [],
   'api': [],
+  'index': [],
   'kill': [],
   'late': [],
   'learn': [],

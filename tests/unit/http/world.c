@@ -367,11 +367,12 @@ static void open_server(struct http_world *world) {
                                                   .snapshot_chunk = get_snapshot_chunk,
                                                   .kept = get_kept};
     const struct index_source source = {.context = world,
-                                        .replica = get_replica(world),
+                                        .replica = get_replica,
                                         .now = get_now,
                                         .has_room = world_has_room,
                                         .leaf = http_world_leaf};
     world->index = index_open(&source, NULL);
+    index_start(world->index);
     struct http_backend backend = functions;
     struct http_config config = {.loop = &world->loop,
                                  .token = WORLD_TOKEN,

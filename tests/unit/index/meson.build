@@ -1,3 +1,3 @@
-foreach name : ['catalog', 'collection', 'dedup', 'mentions', 'timeline']
+foreach name : ['collection', 'dedup', 'mentions', 'search', 'store', 'timeline']
   test(name, executable('test_index_' + name, 'test_' + name + '.c', dependencies: [index_dep, cmocka]), suite: 'index')
 endforeach

@@ -1,0 +1,70 @@
+/* Storing and finding ended questions (index/ended.h). */
+#include "index/ended.h"
+
+#include "base/check.h"
+
+bool ended_is_final(const struct record_belief *belief) {
+    return belief->topic.bytes == 0 && !record_belief_is_open(belief);
+}
+
+static sqlite3_stmt *ended_select(struct index_store *store, const struct question_id *id) {
+    sqlite3_stmt *result = store->file.statements[STORE_ENDED_GET];
+    store_bind_bytes(result, 1, slice_of(id->bytes, QUESTION_ID_BYTES));
+    return store_step(store, result) ? result : NULL;
+}
+
+/* Takes the number from the first column of a result. */
+static void ended_drop(struct catalog *catalog, sqlite3_stmt *result) {
+    struct catalog_row row;
+    int64_t number = sqlite3_column_int64(result, 0);
+    (void)sqlite3_reset(result);
+    (void)store_step(catalog->store, STORE_BIND(catalog->store, STORE_ENDED_DELETE, number));
+    if (catalog_get(catalog, number, &row)) catalog_replace(catalog, &row, NULL);
+}
+
+void ended_supersede(struct catalog *catalog, const struct question_id *id, int64_t number) {
+    sqlite3_stmt *result = ended_select(catalog->store, id);
+    if (result != NULL && sqlite3_column_int64(result, 0) < number)
+        ended_drop(catalog, result);
+    else
+        (void)sqlite3_reset(result);
+}
+
+bool ended_drop_below(struct catalog *catalog, uint64_t height) {
+    sqlite3_stmt *result = STORE_BIND(catalog->store, STORE_ENDED_OLDEST, (int64_t)height);
+    if (!store_step(catalog->store, result)) return false;
+    ended_drop(catalog, result);
+    return true;
+}
+
+void ended_put(struct catalog *catalog, const struct index_question *question) {
+    const struct record_belief *belief = &question->belief;
+    uint8_t bytes[RECORD_BELIEF_BYTES_MAX];
+    struct writer writer = writer_of(bytes, sizeof bytes);
+    record_belief_put(&writer, RECORD_QUESTION, belief);
+    CHECK(writer_status(&writer) == STATUS_OK);
+    ended_supersede(catalog, &belief->question, INT64_MAX);
+    sqlite3_stmt *put = STORE_BIND(catalog->store, STORE_ENDED_PUT, question->number, (int64_t)question->verdict_leaf,
+                                   question->is_own, (int64_t)question->ended_us, (int64_t)belief->height);
+    store_bind_bytes(put, 6, slice_of(belief->question.bytes, QUESTION_ID_BYTES));
+    store_bind_bytes(put, 7, writer_slice(&writer));
+    (void)store_step(catalog->store, put);
+}
+
+bool ended_get(struct index_store *store, const struct question_id *id, uint8_t buffer[RECORD_BELIEF_BYTES_MAX],
+               struct index_question *ret_question) {
+    sqlite3_stmt *result = ended_select(store, id);
+    struct writer writer = writer_of(buffer, RECORD_BELIEF_BYTES_MAX);
+    enum record_kind kind;
+    if (result == NULL) return false;
+    ret_question->number = sqlite3_column_int64(result, 0);
+    ret_question->verdict_leaf = (uint64_t)sqlite3_column_int64(result, 1);
+    ret_question->is_own = sqlite3_column_int(result, 2) != 0;
+    ret_question->ended_us = (uint64_t)sqlite3_column_int64(result, 3);
+    struct slice record = store_column_bytes(result, 4);
+    writer_put(&writer, record.data, record.bytes);
+    (void)sqlite3_reset(result);
+    if (record_belief_read(writer_slice(&writer), &kind, &ret_question->belief) == STATUS_OK) return true;
+    store_fail(store);
+    return false;
+}

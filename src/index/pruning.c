@@ -1,0 +1,68 @@
+/* Passes over the side files (index/pruning.h). */
+#include "index/pruning.h"
+
+#include "base/num.h"
+#include "index/index.h"
+
+enum { PRUNING_PORTION = 256 };
+/* A pass reads all history, so the next one waits until this share of the kept heights is overdue. */
+enum { PRUNING_SHARE = 16 };
+
+void pruning_sweep(struct index *index) {
+    index->pruning = (struct pruning){
+        .before_us = index->pruning.before_us, .below = index->store.position.kept_from, .stage = PRUNING_TIMELINE};
+}
+
+void pruning_forget(struct index *index, uint64_t height, uint64_t time_us) {
+    index->store.position.kept_from = height;
+    index->pruning.before_us = time_us;
+}
+
+/* A verdict that is dropped lapses for subscribers. */
+static bool pruning_drop_ended(struct index *index) {
+    for (unsigned i = 0; i < PRUNING_PORTION; i++) {
+        if (!ended_drop_below(&index->catalog, index->store.position.kept_from)) return false;
+        index->publisher.forgotten_height = machine_height(index_machine(index));
+    }
+    return true;
+}
+
+static bool pruning_keeps_point(void *context, uint64_t number, uint64_t height) {
+    struct index *index = context;
+    struct catalog_row row;
+    if (height < index->store.position.kept_from) return false;
+    return height > index->store.position.height || catalog_get(&index->catalog, (int64_t)number, &row) ||
+           store_failure(&index->store) != NULL;
+}
+
+static bool pruning_drop_revoked(struct index *index) {
+    struct pruning *pruning = &index->pruning;
+    struct sidecar *collection = &index->publisher.collection;
+    if (pruning->before_us == 0 || !sidecar_exists(collection) || !sidecar_begin(collection)) return false;
+    bool is_more = collection_forget(collection, pruning->before_us, PRUNING_PORTION, &pruning->added_us);
+    return sidecar_commit(collection) && is_more;
+}
+
+static bool pruning_is_overdue(const struct index *index) {
+    uint64_t kept_from = index->store.position.kept_from, height = machine_height(index_machine(index));
+    return kept_from > index->store.position.swept_below + (height - num_min_u64(kept_from, height)) / PRUNING_SHARE;
+}
+
+bool pruning_step(struct index *index) {
+    struct pruning *pruning = &index->pruning;
+    bool is_more = false;
+    if (!follow_is_whole(index) || !index_has_room(index)) return false;
+    if (pruning_drop_ended(index)) return true;
+    if (pruning->stage == PRUNING_IDLE && pruning_is_overdue(index)) pruning_sweep(index);
+    switch (pruning->stage) {
+    case PRUNING_IDLE: return false;
+    case PRUNING_TIMELINE:
+        is_more = timeline_sweep(&index->timeline, &pruning->point, pruning_keeps_point, index);
+        break;
+    case PRUNING_COLLECTION: is_more = pruning_drop_revoked(index); break;
+    }
+    if (is_more) return true;
+    pruning->stage = pruning->stage == PRUNING_COLLECTION ? PRUNING_IDLE : pruning->stage + 1;
+    if (pruning->stage == PRUNING_IDLE) index->store.position.swept_below = pruning->below;
+    return true;
+}

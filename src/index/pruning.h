@@ -1,0 +1,27 @@
+/* Pruning: drops from the side files what lies before the ledger's first height, a portion at a time. */
+#ifndef INDEX_PRUNING_H
+#define INDEX_PRUNING_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "index/timeline.h"
+
+struct index;
+
+struct pruning {
+    uint64_t before_us;
+    uint64_t below; /* kept_from when this pass began */
+    enum pruning_stage { PRUNING_IDLE, PRUNING_TIMELINE, PRUNING_COLLECTION } stage;
+    struct timeline_place point;
+    uint64_t added_us; /* of the last TAXII object looked at */
+};
+
+/* Forgets ended questions and points of history below `height`, and indicators that were revoked before `time_us`. */
+void pruning_forget(struct index *index, uint64_t height, uint64_t time_us);
+/* Begins a pass, which also drops the history of questions that left the state unnoticed. */
+void pruning_sweep(struct index *index);
+/* True while there is more. */
+bool pruning_step(struct index *index);
+
+#endif

@@ -1,0 +1,229 @@
+/* Opening, judging and committing index.db (index/store.h). */
+#include "index/store.h"
+
+#include "base/check.h"
+
+/* Raise it with any change of the tables, the position or the meaning of a column; older files are then rebuilt. */
+enum { STORE_VERSION = 1 };
+enum { STORE_POSITION_BYTES = 1024 };
+/* The time of booting follows from two clocks, and moves when one of them is set. */
+#define STORE_BOOT_SLACK_US UINT64_C(2000000)
+
+/* One arm for each class of rows, which SQLite merges. ?1 and ?2 are the key and the number to go on from, ?3 is the
+ * first facet of the sort key, and ?4 has a bit for each class that is wanted. */
+#define STORE_ARM(class, beyond)                                                                                     \
+    "SELECT key, number, outcome FROM rank WHERE ?4 >> " #class " & 1 AND facet = ?3 + " #class                      \
+        " AND (key, number) " beyond " (?1, ?2)"
+#define STORE_ARMS_OF(a, b, c, beyond)                                                                               \
+    STORE_ARM(a, beyond) " UNION ALL " STORE_ARM(b, beyond) " UNION ALL " STORE_ARM(c, beyond)
+#define STORE_ARMS(beyond)                                                                                           \
+    STORE_ARMS_OF(0, 1, 2, beyond)                                                                                   \
+    " UNION ALL " STORE_ARMS_OF(3, 4, 5, beyond) " UNION ALL " STORE_ARMS_OF(6, 7, 8, beyond)
+
+static const struct sidecar_layout store_layout = {
+    .file = STORE_FILE,
+    .has_page_sums = true,
+    .setup =
+        "PRAGMA synchronous = OFF; PRAGMA cache_size = -8192; PRAGMA journal_size_limit = 16777216;"
+        "CREATE TABLE IF NOT EXISTS position (only INTEGER PRIMARY KEY, bytes);"
+        "CREATE TABLE IF NOT EXISTS question (number INTEGER PRIMARY KEY, class, outcome, height, verdict_height,"
+        " sureness, margin, changes, id, words);"
+        "CREATE TABLE IF NOT EXISTS rank (facet, key, number, outcome, PRIMARY KEY (facet, key, number))"
+        " WITHOUT ROWID;"
+        "CREATE TABLE IF NOT EXISTS tally (outcome, class, count, PRIMARY KEY (outcome, class)) WITHOUT ROWID;"
+        "CREATE TABLE IF NOT EXISTS ended (number INTEGER PRIMARY KEY, leaf, is_own, ended_us, height,"
+        " id UNIQUE, record);"
+        "CREATE INDEX IF NOT EXISTS ended_height ON ended (height)",
+    .statements =
+        {
+            [STORE_POSITION_GET] = "SELECT bytes FROM position",
+            [STORE_POSITION_PUT] = "REPLACE INTO position VALUES (1, ?)",
+            [STORE_ROW_GET] = "SELECT * FROM question WHERE number = ?",
+            [STORE_ROW_PUT] = "REPLACE INTO question VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+            [STORE_ROW_DELETE] = "DELETE FROM question WHERE number = ?",
+            [STORE_ROWS_FROM] = "SELECT * FROM question WHERE number >= ?",
+            [STORE_RANK_PUT] = "INSERT INTO rank VALUES (?3, ?1, ?2, ?4)",
+            [STORE_RANK_DELETE] = "DELETE FROM rank WHERE facet = ?3 AND key = ?1 AND number = ?2",
+            [STORE_RANKS_UP] = STORE_ARMS(">") " ORDER BY 1, 2",
+            [STORE_RANKS_DOWN] = STORE_ARMS("<") " ORDER BY 1 DESC, 2 DESC",
+            [STORE_TALLY_ADD] = "INSERT INTO tally VALUES (?1, ?2, ?3) ON CONFLICT DO UPDATE SET count = count + ?3",
+            [STORE_TALLY_TRIM] = "DELETE FROM tally WHERE outcome = ? AND class = ? AND count = 0",
+            [STORE_TALLY_GET] = "SELECT class, count FROM tally WHERE outcome = ?",
+            [STORE_ENDED_GET] = "SELECT number, leaf, is_own, ended_us, record FROM ended WHERE id = ?",
+            [STORE_ENDED_PUT] = "INSERT INTO ended VALUES (?, ?, ?, ?, ?, ?, ?)",
+            [STORE_ENDED_DELETE] = "DELETE FROM ended WHERE number = ?",
+            [STORE_ENDED_OLDEST] = "SELECT number FROM ended WHERE height < ? LIMIT 1",
+        },
+};
+
+/* Statements. */
+
+sqlite3_stmt *store_bind(struct index_store *store, enum store_statement name, const int64_t *values, size_t count) {
+    sqlite3_stmt *statement = store->file.statements[name];
+    for (size_t i = 0; i < count; i++) (void)sqlite3_bind_int64(statement, (int)i + 1, values[i]);
+    return statement;
+}
+
+void store_bind_bytes(sqlite3_stmt *statement, int parameter, struct slice bytes) {
+    (void)sqlite3_bind_blob(statement, parameter, bytes.data, (int)bytes.bytes, SQLITE_STATIC);
+}
+
+struct slice store_column_bytes(sqlite3_stmt *row, int column) {
+    const void *data = sqlite3_column_blob(row, column);
+    return slice_of(data, (size_t)sqlite3_column_bytes(row, column));
+}
+
+bool store_step(struct index_store *store, sqlite3_stmt *statement) { return sidecar_step(&store->file, statement); }
+
+int64_t store_changes(const struct index_store *store) {
+    return store->file.db != NULL ? sqlite3_total_changes64(store->file.db) : 0;
+}
+
+void store_fail(struct index_store *store) { (void)sidecar_check(&store->file, SQLITE_CORRUPT); }
+
+const char *store_failure(const struct index_store *store) {
+    switch (store->file.error) {
+    case SQLITE_OK: return NULL;
+    case SQLITE_FULL: return "doesn't fit on the disk";
+    case SQLITE_CANTOPEN:
+    case SQLITE_READONLY: return "can't be written";
+    default: return "is damaged";
+    }
+}
+
+/* The position. */
+
+static void store_put_position(struct index_store *store) {
+    const struct store_position *position = &store->position;
+    uint8_t bytes[STORE_POSITION_BYTES];
+    struct writer writer = writer_of(bytes, sizeof bytes);
+    writer_put_u32(&writer, STORE_VERSION);
+    writer_put(&writer, position->chain.bytes, HASH_BYTES);
+    writer_put_u32(&writer, position->member);
+    writer_put_u64(&writer, position->height);
+    writer_put_u64(&writer, position->booted_us);
+    writer_put_u64(&writer, position->unread_leaves);
+    writer_put_u64(&writer, position->unread_time_us);
+    writer_put_u64(&writer, position->kept_from);
+    writer_put_u64(&writer, position->swept_below);
+    for (size_t i = 0; i < STORE_KEYS_MAX; i++) writer_put_u64(&writer, (uint64_t)position->ranked_below[i]);
+    for (size_t i = 0; i < STORE_PREFIX_BITS; i++)
+        writer_put_u8(&writer, (uint8_t)(position->has_prefix[0][i] | position->has_prefix[1][i] << 1));
+    CHECK(writer_status(&writer) == STATUS_OK);
+    sqlite3_stmt *put = store->file.statements[STORE_POSITION_PUT];
+    store_bind_bytes(put, 1, writer_slice(&writer));
+    (void)store_step(store, put);
+}
+
+static enum status store_take_position(struct reader *reader, struct store_position *position) {
+    uint32_t version;
+    struct slice chain;
+    TRY(reader_u32(reader, &version));
+    if (version != STORE_VERSION) return STATUS_VERSION;
+    TRY(reader_take(reader, HASH_BYTES, &chain));
+    memcpy(position->chain.bytes, chain.data, HASH_BYTES);
+    TRY(reader_u32(reader, &position->member));
+    TRY(reader_u64(reader, &position->height));
+    TRY(reader_u64(reader, &position->booted_us));
+    TRY(reader_u64(reader, &position->unread_leaves));
+    TRY(reader_u64(reader, &position->unread_time_us));
+    TRY(reader_u64(reader, &position->kept_from));
+    TRY(reader_u64(reader, &position->swept_below));
+    for (size_t i = 0; i < STORE_KEYS_MAX; i++) TRY(reader_u64(reader, (uint64_t *)&position->ranked_below[i]));
+    for (size_t i = 0; i < STORE_PREFIX_BITS; i++) {
+        uint8_t families;
+        TRY(reader_u8(reader, &families));
+        position->has_prefix[0][i] = families & 1;
+        position->has_prefix[1][i] = families & 2;
+    }
+    return reader_end(reader);
+}
+
+static enum status store_get_position(struct index_store *store, struct store_position *position) {
+    sqlite3_stmt *row = store->file.statements[STORE_POSITION_GET];
+    if (!store_step(store, row)) return STATUS_NOT_FOUND;
+    struct reader reader = reader_of(store_column_bytes(row, 0));
+    enum status status = store_take_position(&reader, position);
+    (void)sqlite3_reset(row);
+    return status;
+}
+
+void store_commit(struct index_store *store) {
+    store_put_position(store);
+    (void)(sidecar_commit(&store->file) && sidecar_begin(&store->file));
+}
+
+/* Commits the position, and waits until the disk has it and everything before it. */
+static void store_sync(struct index_store *store) {
+    struct sidecar *file = &store->file;
+    store_put_position(store);
+    (void)(sidecar_commit(file) &&
+           sidecar_run(file,
+                       "PRAGMA synchronous = FULL; PRAGMA wal_checkpoint(TRUNCATE); PRAGMA synchronous = OFF") &&
+           sidecar_begin(file));
+}
+
+/* Opening and closing. */
+
+/* Writes are not synced, so after a power failure any of them may be missing. A killed process loses none. */
+static const char *store_judge(struct index_store *store, const struct store_position *own) {
+    struct store_position *stored = &store->position;
+    enum status status = sidecar_begin(&store->file) ? store_get_position(store, stored) : STATUS_IO;
+    if (status == STATUS_VERSION || store->file.error == SQLITE_ERROR) return "is of another version";
+    if (store_failure(store) != NULL) return store_failure(store);
+    if (status != STATUS_OK) return "is damaged";
+    if (!hash_equal(&stored->chain, &own->chain) || stored->member != own->member) return "is of another member";
+    if (stored->height == STORE_NO_HEIGHT) return "is unfinished";
+    bool is_same_boot = stored->booted_us + STORE_BOOT_SLACK_US - own->booted_us <= 2 * STORE_BOOT_SLACK_US;
+    return stored->booted_us == 0 || is_same_boot ? NULL : "was open when the machine went down";
+}
+
+const char *store_open(struct index_store *store, const char *directory, const struct hash *chain, uint32_t member,
+                       uint64_t booted_us) {
+    const struct store_position own = {.chain = *chain, .member = member, .booted_us = booted_us | 1};
+    sidecar_init(&store->file, &store_layout, directory);
+    const char *objection = sidecar_exists(&store->file) ? store_judge(store, &own) : STORE_MISSING;
+    if (objection != NULL) {
+        store->position = own;
+        return objection;
+    }
+    store->position.booted_us = own.booted_us;
+    store_sync(store);
+    return store_failure(store);
+}
+
+/* A new file needs no sync: whatever position reaches the disk says that it is open. */
+void store_renew(struct index_store *store, bool is_in_memory) {
+    const struct store_position old = store->position;
+    store->renewals++;
+    sidecar_remove(&store->file);
+    if (is_in_memory) {
+        sidecar_free(&store->file);
+        sidecar_init(&store->file, &store_layout, NULL);
+    }
+    store->position = (struct store_position){.chain = old.chain,
+                                              .member = old.member,
+                                              .height = STORE_NO_HEIGHT,
+                                              .booted_us = old.booted_us,
+                                              .kept_from = old.kept_from};
+    for (size_t i = 0; i < STORE_KEYS_MAX; i++) store->position.ranked_below[i] = INT64_MIN;
+    if (sidecar_begin(&store->file)) store_commit(store);
+}
+
+void store_set_room(struct index_store *store, bool has_room) {
+    (void)sidecar_run(&store->file, has_room ? "PRAGMA cache_spill = 1" : "PRAGMA cache_spill = 2000000000");
+}
+
+/* The rows must be on the disk before the position that says so. */
+void store_close(struct index_store *store) {
+    struct sidecar *file = &store->file;
+    if (file->db != NULL && sidecar_run(file, "ROLLBACK; BEGIN") &&
+        store_get_position(store, &store->position) == STATUS_OK) {
+        store->position.booted_us ^= 2; /* SQLite syncs only what has changed */
+        store_sync(store);
+        store->position.booted_us = 0;
+        store_sync(store);
+    }
+    sidecar_close(file);
+    sidecar_free(file);
+}
