@@ -10,7 +10,8 @@ void render_word(struct text *text, const char *field, const char *word) {
     if (word == NULL) {
         text_format(text, ", \"%s\": null", field);
     } else {
-        text_format(text, ", \"%s\": \"%s\"", field, word);
+        text_format(text, ", \"%s\": ", field);
+        text_put_string(text, slice_of_text(word));
     }
 }
 

@@ -108,7 +108,10 @@ void refusal_open(struct text *text, const struct refusal *refusal, const char *
     text_put_string(text, slice_of_text(status_text(refusal->status)));
     text_format(text, ", \"status\": %u, \"detail\": ", refusal_code_of(refusal));
     text_put_string(text, slice_of_text(refusal->detail));
-    if (instance[0] != '\0') text_format(text, ", \"instance\": \"%s\"", instance);
+    if (instance[0] != '\0') {
+        text_put_text(text, ", \"instance\": ");
+        text_put_string(text, slice_of_text(instance));
+    }
     text_format(text, ", \"error\": \"%s\"", name);
 }
 

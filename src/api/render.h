@@ -44,7 +44,7 @@ void render_threshold(struct text *text, const char *name, struct threshold thre
 void render_rules_known(struct text *text, uint32_t newest);
 /* , "name": [{"member", "name"} ...] */
 void render_set(struct text *text, const char *name, const struct roster *roster, const struct member_set *set);
-/* , "field": "word", or null when there is none. The word needs no escaping. */
+/* , "field": "word", or null when there is none. */
 void render_word(struct text *text, const char *field, const char *word);
 /* A share with 16 fractional bits. */
 void render_share(struct text *text, uint32_t share);

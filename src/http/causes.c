@@ -235,8 +235,8 @@ void causes_put(struct text *text, const struct situation *situation, bool has_n
     unsigned count = causes_judge(situation, causes);
     text_put_text(text, ", \"causes\": [");
     for (unsigned i = 0; i < count; i++) {
-        text_format(text, "%s{\"cause\": \"%s\", \"detail\": \"%s\"", i > 0 ? ", " : "", causes[i].name,
-                    causes[i].detail);
+        text_format(text, "%s{\"cause\": \"%s\"", i > 0 ? ", " : "", causes[i].name);
+        render_word(text, "detail", causes[i].detail);
         if (has_names) render_set(text, "members", situation->roster, &causes[i].members);
         text_put_text(text, "}");
     }

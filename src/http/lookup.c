@@ -147,7 +147,9 @@ void lookup_handle(struct request *request) {
         answer_sentence(request, STATUS_BAD_FORMAT, "subject: give the subject to look up");
         return;
     }
-    text_format(&run->text, "], \"topic\": \"%s\", \"marking\": \"%s\", \"height\": %" PRIu64 "}\n", request->topic,
-                marking_names[topic.record.terms.marking], machine_height(http_machine(request->http)));
+    text_put_text(&run->text, "]");
+    render_word(&run->text, "topic", request->topic);
+    render_word(&run->text, "marking", marking_names[topic.record.terms.marking]);
+    text_format(&run->text, ", \"height\": %" PRIu64 "}\n", machine_height(http_machine(request->http)));
     answer_json(request, MHD_HTTP_OK, &run->text);
 }

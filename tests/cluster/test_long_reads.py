@@ -2,7 +2,9 @@
 
 import json
 import os
+import pathlib
 import signal
+import subprocess
 
 from cluster import Cluster, Member
 
@@ -34,6 +36,24 @@ def check_lists(member: Member) -> None:
     pages = read_together(member, [f"/v1/questions?limit=50&{query}" for query in expected])
     for page, (query, titles) in zip(pages, expected.items(), strict=True):
         assert [question["title"] for question in page["questions"]] == titles[:50], query
+
+
+def check_export(cluster: Cluster) -> None:
+    """It is written in pieces, which must make the document that one piece would. An interruption leaves nothing."""
+    folder = pathlib.Path(cluster.directory, "exports")
+    folder.mkdir()
+    command = ["export", cluster.members[0].directory, "-o", str(folder / "all.json")]
+    with subprocess.Popen([cluster.binary, *command]) as export:
+        cluster.wait_until(lambda: any(folder.iterdir()), "the export has begun")
+        export.terminate()
+    assert [file.name for file in folder.iterdir()] in ([], ["all.json"])
+    summary = json.loads(cluster.run(*command, "--json"))
+    text = (folder / "all.json").read_text()
+    document = json.loads(text)
+    assert [belief["title"] for belief in document["questions"]] == TITLES
+    assert all(len(belief["certificate_sha256"]) == 64 for belief in document["questions"])
+    assert text == json.dumps(document, indent=2) + "\n"
+    assert summary == {"questions": len(TITLES), "passed": 0, "bytes": len(text)}
 
 
 def tell_many(member: Member, question: str, first: int, count: int) -> list[str]:
@@ -82,4 +102,5 @@ with Cluster(4, rules=3) as group:
     group.members[0].post("/v1/questions", asks)
     group.settle()
     check_lists(group.members[0])
+    check_export(group)
     check_evidence(group)

@@ -1,14 +1,17 @@
 /* credimus export: writes the group's beliefs as STIX 2.1 indicators, CSV or JSON, reading through the API. Block
  * lists are left to cmd/lists/topic_list.h.
  *
- * Invariant: the SHA-256 exported with a belief belongs to a certificate of exactly that belief. The belief is read
- * before and after the certificate, and must be final and unchanged. */
+ * It holds one page of beliefs at a time.
+ *
+ * Invariant: the SHA-256 exported with a belief belongs to a certificate of exactly that belief. The belief must be
+ * final, and either of the certificate's height or unchanged when it is read again after it. */
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "base/check.h"
 #include "cmd/client/client.h"
@@ -23,6 +26,7 @@
 #include "crypto/sha256.h"
 #include "exchange/indicator.h"
 #include "exchange/pattern.h"
+#include "wire/certificate.h"
 
 enum {
     OPTION_FORMAT,
@@ -36,7 +40,7 @@ enum {
     OPTION_MIN_SUPPORT
 };
 
-enum { PAGE = 1000, TRIES = 3, PATH_BYTES = 4096, HEX_BYTES = 65 };
+enum { PAGE = 500, TRIES = 3, PATH_BYTES = 4096, HEX_BYTES = 65 };
 
 static const struct option_spec options[] = {
     {"format", "stix|csv|json|" LIST_OUTPUT_FORMATS, "default json; the last five are block lists", 0},
@@ -56,19 +60,32 @@ static const struct option_spec options[] = {
 struct export {
     const struct invocation *invocation;
     struct client *client;
-    json_t *beliefs; /* as the API gives them, with "certificate_sha256" */
+    const struct export_format *format;
     const char *chain;
     json_t *status;
     json_t *markings; /* by topic; null for one that has ended */
     uint64_t min_support;
     uint64_t time_us;
     char time[RFC3339_BYTES];
-    FILE *out;
+    FILE *out; /* collects `piece` */
+    char *piece;
+    size_t piece_bytes;
+    struct output output;
+    size_t bytes;     /* written so far */
+    size_t questions; /* that pass the filters */
+    size_t elements;  /* of the JSON array */
     struct progress progress;
     uint32_t passed; /* questions that are not in the output */
 };
 
-/* Collecting. */
+/* Each function writes to `out`. A belief is as the API gives it, with "certificate_sha256". */
+struct export_format {
+    void (*begin)(struct export *export);
+    /* False if the belief has no place in this format. */
+    bool (*put)(struct export *export, const json_t *belief);
+    void (*end)(struct export *export);
+    const char *if_empty; /* why nothing is written without a belief; NULL: it is */
+};
 
 static int export_get(struct export *export, const char *path, struct reply *ret_reply) {
     return client_get(export->client, path, ret_reply);
@@ -83,46 +100,6 @@ static int export_get_unless_gone(struct export *export, const char *path, struc
         return COMMAND_DONE;
     int code = client_refuse(export->invocation, ret_reply);
     reply_free(ret_reply);
-    return code;
-}
-
-static int collect_one(struct export *export, const char *text) {
-    char question[QUESTION_TEXT_BYTES];
-    char path[64];
-    struct reply reply;
-    int code = question_parse(export->invocation, text, question);
-    if (code != COMMAND_DONE) return code;
-    (void)snprintf(path, sizeof path, "/v1/questions/%s", question);
-    code = export_get(export, path, &reply);
-    if (code != COMMAND_DONE) return code;
-    MUST(json_array_append(export->beliefs, reply.json));
-    reply_free(&reply);
-    return COMMAND_DONE;
-}
-
-static int collect_all(struct export *export) {
-    char path[160];
-    char cursor[64] = "";
-    do {
-        struct reply reply;
-        (void)snprintf(path, sizeof path, "/v1/questions?limit=%d%s%s", PAGE, cursor[0] != '\0' ? "&cursor=" : "",
-                       cursor);
-        int code = export_get(export, path, &reply);
-        if (code != COMMAND_DONE) return code;
-        (void)json_array_extend(export->beliefs, json_object_get(reply.json, "questions"));
-        (void)snprintf(cursor, sizeof cursor, "%s", reply_text(reply.json, "next", ""));
-        reply_free(&reply);
-    } while (cursor[0] != '\0');
-    return COMMAND_DONE;
-}
-
-static int export_collect(struct export *export) {
-    const struct invocation *invocation = export->invocation;
-    int code = COMMAND_DONE;
-    if (invocation->arguments_count == 1) return collect_all(export);
-    for (uint32_t i = 1; i < invocation->arguments_count && code == COMMAND_DONE; i++) {
-        code = collect_one(export, invocation->arguments[i]);
-    }
     return code;
 }
 
@@ -144,7 +121,21 @@ static int export_keep_certificate(const struct export *export, const char *id, 
     return output_write(export->invocation, path, slice_of(certificate->text, certificate->bytes));
 }
 
-/* Reads the certificate and the belief; sets `ret_again` if the belief changed in between. A missing certificate is
+/* The height of the belief that a certificate is about; -1 if it can't be read. */
+static long long export_certified_height(const struct reply *reply) {
+    static struct certificate certificate;
+    struct record_belief belief;
+    enum record_kind kind;
+    uint8_t *scratch = malloc(reply->bytes + 1);
+    CHECK(scratch != NULL);
+    bool is_read =
+        certificate_read(slice_of(reply->text, reply->bytes), scratch, reply->bytes, &certificate) == STATUS_OK &&
+        record_belief_read(certificate.belief, &kind, &belief) == STATUS_OK;
+    free(scratch);
+    return is_read ? (long long)belief.height : -1;
+}
+
+/* Reads the certificate and, if needed, the belief; sets `ret_again` if the belief changed in between. A missing certificate is
  * not an error. A belief that has vanished is emptied. */
 static int try_certificate(struct export *export, json_t *belief, bool *ret_again) {
     char path[64];
@@ -159,8 +150,9 @@ static int try_certificate(struct export *export, json_t *belief, bool *ret_agai
     enum status status = client_call(export->client, path, slice_of(NULL, 0), NULL, &certificate, &detail);
     if (status != STATUS_OK) return command_refuse(export->invocation, status_name(status), "%s", detail.text);
     (void)snprintf(path, sizeof path, "/v1/questions/%s", id);
-    int code = export_get_unless_gone(export, path, &now);
-    if (code == COMMAND_DONE) {
+    bool is_same = certificate.status == 200 && export_certified_height(&certificate) == height;
+    int code = is_same ? COMMAND_DONE : export_get_unless_gone(export, path, &now);
+    if (!is_same && code == COMMAND_DONE) {
         *ret_again = now.status == 404 || reply_whole(now.json, "height") != height;
         MUST(now.status == 404 ? json_object_clear(belief) : json_object_update(belief, now.json));
         reply_free(&now);
@@ -212,35 +204,39 @@ static bool export_wants(const struct export *export, const json_t *belief) {
            (topic == NULL || strcmp(topic, reply_text(belief, "topic", "")) == 0);
 }
 
-/* Each step can change the belief, and so whether it is wanted. */
-static int add_certificates(struct export *export) {
-    int code = COMMAND_DONE;
-    size_t count = json_array_size(export->beliefs);
-    json_t *kept = json_array();
-    export->progress = progress_begin("exporting", count);
-    for (size_t i = 0; i < count && code == COMMAND_DONE; i++) {
-        json_t *belief = json_array_get(export->beliefs, i);
-        if (export_wants(export, belief)) code = add_certificate(export, belief);
-        if (code == COMMAND_DONE && export_wants(export, belief)) code = export_add_marking(export, belief);
-        if (export_wants(export, belief)) MUST(json_array_append(kept, belief));
-        progress_step(&export->progress, 1);
+/* JSON. The formats that use it are an object whose last field is a long array. */
+
+static int export_put_indented(const char *text, size_t bytes, void *out) {
+    for (const char *end; (end = memchr(text, '\n', bytes)) != NULL; text = end + 1) {
+        (void)fprintf(out, "%.*s\n    ", (int)(end - text), text);
+        bytes -= (size_t)(end - text) + 1;
     }
-    progress_end(&export->progress);
-    json_decref(export->beliefs);
-    export->beliefs = kept;
-    return code;
+    (void)fwrite(text, 1, bytes, out);
+    return 0;
 }
 
-/* JSON. */
+/* Takes the object, whose last field must be an empty array. */
+static void export_begin_array(struct export *export, json_t *object) {
+    char *text = json_dumps(object, JSON_INDENT(2));
+    CHECK(text != NULL);
+    (void)fwrite(text, 1, (size_t)(strrchr(text, ']') - text), export->out);
+    free(text);
+    json_decref(object);
+}
 
-static int write_json(struct export *export) {
-    json_t *document = json_pack("{s:s, s:s, s:O}", "chain", export->chain, "exported_at", export->time, "questions",
-                                 export->beliefs);
-    CHECK(document != NULL);
-    (void)json_dumpf(document, export->out, JSON_INDENT(2));
-    (void)fputc('\n', export->out);
-    json_decref(document);
-    return COMMAND_DONE;
+static bool export_put_element(struct export *export, const json_t *element) {
+    (void)fputs(export->elements++ > 0 ? ",\n    " : "\n    ", export->out);
+    (void)json_dump_callback(element, export_put_indented, export->out, JSON_INDENT(2));
+    return true;
+}
+
+static void export_end_array(struct export *export) {
+    (void)fputs(export->elements > 0 ? "\n  ]\n}\n" : "]\n}\n", export->out);
+}
+
+static void export_begin_json(struct export *export) {
+    export_begin_array(
+        export, json_pack("{s:s, s:s, s:[]}", "chain", export->chain, "exported_at", export->time, "questions"));
 }
 
 /* CSV (RFC 4180). */
@@ -274,17 +270,16 @@ static void put_row(FILE *out, const json_t *belief, size_t h) {
                   reply_text(belief, "certificate_sha256", ""));
 }
 
-static int write_csv(struct export *export) {
-    size_t i;
-    json_t *belief;
+static void export_begin_csv(struct export *export) {
     (void)fputs("question,title,mode,status,outcome,finality,height,hypothesis,posterior,log_odds_quanta,flip_margin,"
                 "contributors,items,certificate_sha256\r\n",
                 export->out);
-    json_array_foreach(export->beliefs, i, belief) {
-        size_t count = json_array_size(json_object_get(belief, "hypotheses"));
-        for (size_t h = 0; h < count; h++) put_row(export->out, belief, h);
-    }
-    return COMMAND_DONE;
+}
+
+static bool export_put_csv(struct export *export, const json_t *belief) {
+    for (size_t h = 0; h < json_array_size(json_object_get(belief, "hypotheses")); h++)
+        put_row(export->out, belief, h);
+    return true;
 }
 
 /* STIX 2.1. */
@@ -310,8 +305,8 @@ static struct indicator_verdict export_verdict(const struct export *export, cons
     return verdict;
 }
 
-/* Appends the belief's indicator and returns NULL, or returns why it has none. */
-static const char *export_indicator(const struct export *export, const json_t *belief, json_t *objects) {
+/* Writes the belief's indicator and returns NULL, or returns why it has none. */
+static const char *export_indicator(struct export *export, const json_t *belief) {
     static const char *const objections[] = {
         [INDICATOR_NO_HYPOTHESIS] = "no hypothesis names a threat or matches --hypothesis",
         [INDICATOR_NO_PATTERN] = "STIX has no pattern for its subject (give one with --pattern)",
@@ -331,57 +326,130 @@ static const char *export_indicator(const struct export *export, const json_t *b
     json_t *url = prefix != NULL ? json_sprintf("%s/%s.cert", prefix, verdict.question) : NULL;
     verdict.certificate_url = json_string_value(url);
     indicator_id("indicator", export->chain, verdict.question, export->time, id);
-    MUST(json_array_append_new(objects, indicator_of(&verdict, &chosen, &version)));
+    json_t *indicator = indicator_of(&verdict, &chosen, &version);
+    (void)export_put_element(export, indicator);
+    json_decref(indicator);
     json_decref(url);
     return NULL;
 }
 
 static void export_skip(struct export *export, const json_t *belief, const char *why) {
     char title[256];
-    export->passed++;
     if (export->invocation->json) return;
     (void)fprintf(stderr, "credimus export: %s is not exported: %s: %s\n", reply_text(belief, "question", ""), why,
                   screen_cleaned(reply_text(belief, "title", ""), title, sizeof title));
 }
 
-static int write_stix(struct export *export) {
-    size_t i;
-    json_t *belief;
+static void export_begin_stix(struct export *export) {
     char id[INDICATOR_ID_BYTES];
-    json_t *objects = json_pack("[o]", indicator_identity(export->chain));
-    json_array_foreach(export->beliefs, i, belief) {
-        const char *why = export_indicator(export, belief, objects);
-        if (why != NULL) export_skip(export, belief, why);
-    }
-    size_t count = json_array_size(objects);
+    json_t *identity = indicator_identity(export->chain);
     indicator_id("bundle", export->chain, "", export->time, id);
-    json_t *bundle = json_pack("{s:s, s:s, s:o}", "type", "bundle", "id", id, "objects", objects);
-    CHECK(bundle != NULL);
-    (void)json_dumpf(bundle, export->out, JSON_INDENT(2));
-    (void)fputc('\n', export->out);
-    json_decref(bundle);
-    if (count > 1) return COMMAND_DONE;
-    return command_refuse(export->invocation, status_name(STATUS_NOT_FOUND),
-                          "no question qualifies as an indicator, so nothing was written");
+    export_begin_array(export, json_pack("{s:s, s:s, s:[]}", "type", "bundle", "id", id, "objects"));
+    (void)export_put_element(export, identity);
+    json_decref(identity);
+}
+
+static bool export_put_stix(struct export *export, const json_t *belief) {
+    const char *why = export_indicator(export, belief);
+    if (why != NULL) export_skip(export, belief, why);
+    return why == NULL;
+}
+
+/* Streaming. */
+
+/* main reports a failure of the standard output. */
+static int export_flush(struct export *export) {
+    MUST(fflush(export->out));
+    struct slice piece = slice_of(export->piece, export->piece_bytes);
+    export->bytes += piece.bytes;
+    rewind(export->out);
+    if (export->output.path != NULL) return output_put(&export->output, piece);
+    (void)fwrite(piece.data, 1, piece.bytes, stdout);
+    return COMMAND_DONE;
+}
+
+/* Each step can change the belief, and so whether it is wanted. */
+static int export_take(struct export *export, json_t *belief) {
+    int code = export_wants(export, belief) ? add_certificate(export, belief) : COMMAND_DONE;
+    if (code == COMMAND_DONE && export_wants(export, belief)) code = export_add_marking(export, belief);
+    if (code != COMMAND_DONE || !export_wants(export, belief)) return code;
+    export->questions++;
+    export->passed += !export->format->put(export, belief);
+    return COMMAND_DONE;
+}
+
+static int export_take_named(struct export *export, const char *text) {
+    char question[QUESTION_TEXT_BYTES];
+    char path[64];
+    struct reply reply;
+    int code = question_parse(export->invocation, text, question);
+    if (code != COMMAND_DONE) return code;
+    (void)snprintf(path, sizeof path, "/v1/questions/%s", question);
+    code = export_get(export, path, &reply);
+    if (code != COMMAND_DONE) return code;
+    code = export_take(export, reply.json);
+    reply_free(&reply);
+    return code;
+}
+
+static int export_take_page(struct export *export, const json_t *page) {
+    const json_t *beliefs = json_object_get(page, "questions");
+    int code = COMMAND_DONE;
+    if (export->progress.base == 0) export->progress.total = (size_t)reply_whole(page, "total");
+    for (size_t i = 0; i < json_array_size(beliefs) && code == COMMAND_DONE; i++) {
+        code = export_take(export, json_array_get(beliefs, i));
+        progress_step(&export->progress, 1);
+    }
+    return code;
+}
+
+/* The oldest come first, so it can stop after as many as there were at the start, however fast new ones come. */
+static int export_take_all(struct export *export) {
+    char path[160];
+    char cursor[64] = "";
+    int code;
+    export->progress = progress_begin("exporting", 1);
+    export->progress.visible &= export->output.path != NULL || !isatty(STDOUT_FILENO);
+    do {
+        struct reply reply;
+        (void)snprintf(path, sizeof path, "/v1/questions?limit=%d%s%s", PAGE, cursor[0] != '\0' ? "&cursor=" : "",
+                       cursor);
+        code = export_get(export, path, &reply);
+        if (code != COMMAND_DONE) break;
+        code = export_take_page(export, reply.json);
+        (void)snprintf(cursor, sizeof cursor, "%s", reply_text(reply.json, "next", ""));
+        reply_free(&reply);
+        if (code == COMMAND_DONE && export->questions > export->passed) code = export_flush(export);
+    } while (code == COMMAND_DONE && cursor[0] != '\0' && export->progress.base < export->progress.total && ferror(stdout) == 0);
+    progress_end(&export->progress);
+    return code;
+}
+
+static int export_write(struct export *export) {
+    const struct invocation *invocation = export->invocation;
+    export->format->begin(export);
+    int code = invocation->arguments_count == 1 ? export_take_all(export) : COMMAND_DONE;
+    for (uint32_t i = 1; i < invocation->arguments_count && code == COMMAND_DONE; i++)
+        code = export_take_named(export, invocation->arguments[i]);
+    if (code != COMMAND_DONE) return code;
+    if (export->questions == export->passed && export->format->if_empty != NULL)
+        return command_refuse(invocation, status_name(STATUS_NOT_FOUND), "%s", export->format->if_empty);
+    if (export->format->end != NULL) export->format->end(export);
+    return export_flush(export);
 }
 
 /* The command. */
 
-static int export_deliver(struct export *export, int (*write)(struct export *export)) {
-    char *text = NULL;
-    size_t bytes = 0;
-    const char *output = option_text(export->invocation, OPTION_OUTPUT, NULL);
-    export->out = open_memstream(&text, &bytes);
+static int export_deliver(struct export *export) {
+    export->output = output_of(export->invocation, option_text(export->invocation, OPTION_OUTPUT, NULL));
+    export->out = open_memstream(&export->piece, &export->piece_bytes);
     CHECK(export->out != NULL);
-    int code = write(export);
+    int code = output_end(&export->output, export_write(export));
     MUST(fclose(export->out));
-    if (code == COMMAND_DONE && output != NULL)
-        code = output_write(export->invocation, output, slice_of(text, bytes));
-    if (code == COMMAND_DONE && output == NULL) (void)fwrite(text, 1, bytes, stdout);
-    if (code == COMMAND_DONE && output != NULL && export->invocation->json)
-        (void)printf("{\"questions\": %zu, \"passed\": %u, \"bytes\": %zu}\n", json_array_size(export->beliefs),
-                     export->passed, bytes);
-    free(text);
+    free(export->piece);
+    if (code == COMMAND_DONE && export->output.path != NULL && export->invocation->json)
+        (void)printf("{\"questions\": %zu, \"passed\": %u, \"bytes\": %zu}\n", export->questions, export->passed,
+                     export->bytes);
     return code;
 }
 
@@ -428,7 +496,10 @@ static int export_read_filters(struct export *export) {
 
 static int export_run(const struct invocation *invocation) {
     static const char *const formats[] = {"stix", "csv", "json", "list", "hosts", "nft", "rpz", "suricata", NULL};
-    static int (*const writers[])(struct export * export) = {write_stix, write_csv, write_json};
+    static const struct export_format writers[] = {{export_begin_stix, export_put_stix, export_end_array,
+                                                    "no question qualifies as an indicator, so nothing was written"},
+                                                   {export_begin_csv, export_put_csv, NULL, NULL},
+                                                   {export_begin_json, export_put_element, export_end_array, NULL}};
     struct export export = {.invocation = invocation};
     const char *format;
     size_t index = 0;
@@ -447,16 +518,13 @@ static int export_run(const struct invocation *invocation) {
     if (code != COMMAND_DONE) return code;
     code = client_open(invocation, invocation->arguments[0], false, &export.client);
     if (code != COMMAND_DONE) return code;
-    export.beliefs = json_array();
+    export.format = &writers[index];
     export.markings = json_object();
     export.time_us = command_wall_us();
     rfc3339_put(export.time_us, RFC3339_MILLIS, export.time);
     code = read_group(&export);
-    if (code == COMMAND_DONE) code = export_collect(&export);
-    if (code == COMMAND_DONE) code = add_certificates(&export);
-    if (code == COMMAND_DONE) code = export_deliver(&export, writers[index]);
+    if (code == COMMAND_DONE) code = export_deliver(&export);
     client_close(export.client);
-    json_decref(export.beliefs);
     json_decref(export.status);
     json_decref(export.markings);
     return code;

@@ -9,35 +9,80 @@
 
 #include "node/keys.h"
 
+static const int output_signals[OUTPUT_SIGNALS] = {SIGHUP, SIGINT, SIGTERM};
+static const char *volatile output_unfinished;
+
+static void output_on_signal(int number) {
+    (void)unlink(output_unfinished);
+    (void)raise(number);
+}
+
+/* A signal that the command handles or ignores is left alone. */
+static void output_catch_signals(struct output *output) {
+    const struct sigaction action = {.sa_handler = output_on_signal, .sa_flags = (int)SA_RESETHAND};
+    output_unfinished = output->temporary;
+    for (size_t i = 0; i < OUTPUT_SIGNALS; i++) {
+        (void)sigaction(output_signals[i], NULL, &output->actions[i]);
+        if (output->actions[i].sa_handler == SIG_DFL) (void)sigaction(output_signals[i], &action, NULL);
+    }
+}
+
+static int output_refuse(const struct output *output, const char *what) {
+    enum status status = errno == ENOSPC || errno == EDQUOT ? STATUS_DISK_FULL : STATUS_IO;
+    bool is_file = output->temporary[0] != '\0';
+    return command_refuse(output->invocation, status_name(is_file ? status : STATUS_IO), "%s %s: %s", output->path,
+                          what, strerror(errno));
+}
+
 /* A terminal, a pipe or /dev/stdout is written directly, not replaced. */
-static int write_through(const struct invocation *invocation, const char *path, struct slice bytes) {
-    int file = open(path, O_WRONLY | O_CLOEXEC | O_NOCTTY);
-    int error = file < 0 ? errno : 0;
-    while (error == 0 && bytes.bytes > 0) {
-        ssize_t written = write(file, bytes.data, bytes.bytes);
-        if (written < 0 && errno != EINTR) error = errno;
+static int output_open(struct output *output) {
+    struct stat about;
+    if (stat(output->path, &about) == 0 && !S_ISREG(about.st_mode) && !S_ISDIR(about.st_mode)) {
+        output->file = open(output->path, O_WRONLY | O_CLOEXEC | O_NOCTTY);
+        return output->file >= 0 ? COMMAND_DONE : output_refuse(output, "can't be written");
+    }
+    int bytes = snprintf(output->temporary, sizeof output->temporary, "%s.%ld.tmp", output->path, (long)getpid());
+    if (bytes >= (int)sizeof output->temporary)
+        return command_misuse(output->invocation, "the output path is too long");
+    output->file = open(output->temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0644);
+    if (output->file < 0) return output_refuse(output, "cannot be created");
+    output_catch_signals(output);
+    return fchmod(output->file, 0644) == 0 ? COMMAND_DONE : output_refuse(output, "can't be written");
+}
+
+struct output output_of(const struct invocation *invocation, const char *path) {
+    return (struct output){.invocation = invocation, .path = path, .file = -1};
+}
+
+int output_put(struct output *output, struct slice bytes) {
+    int code = output->file < 0 ? output_open(output) : COMMAND_DONE;
+    while (code == COMMAND_DONE && bytes.bytes > 0) {
+        ssize_t written = write(output->file, bytes.data, bytes.bytes);
+        if (written < 0 && errno != EINTR) code = output_refuse(output, "can't be written");
         if (written > 0) bytes = slice_of(bytes.data + written, bytes.bytes - (size_t)written);
     }
-    if (file >= 0 && close(file) != 0 && error == 0) error = errno;
-    if (error == 0) return COMMAND_DONE;
-    return command_refuse(invocation, status_name(STATUS_IO), "%s can't be written: %s", path, strerror(error));
+    return code;
+}
+
+int output_end(struct output *output, int code) {
+    bool is_file = output->temporary[0] != '\0';
+    if (output->file < 0) return code;
+    if (code == COMMAND_DONE && is_file && fsync(output->file) != 0) code = output_refuse(output, "can't be written");
+    if (close(output->file) != 0 && code == COMMAND_DONE) code = output_refuse(output, "can't be written");
+    if (!is_file) return code;
+    if (code == COMMAND_DONE && rename(output->temporary, output->path) != 0)
+        code = output_refuse(output, "cannot be replaced");
+    if (code == COMMAND_DONE && file_sync_name(output->path) != STATUS_OK)
+        code = output_refuse(output, "can't be written");
+    if (code != COMMAND_DONE) (void)unlink(output->temporary);
+    for (size_t i = 0; i < OUTPUT_SIGNALS; i++) (void)sigaction(output_signals[i], &output->actions[i], NULL);
+    output_unfinished = NULL;
+    return code;
 }
 
 int output_write(const struct invocation *invocation, const char *path, struct slice bytes) {
-    struct stat about;
-    if (stat(path, &about) == 0 && !S_ISREG(about.st_mode) && !S_ISDIR(about.st_mode))
-        return write_through(invocation, path, bytes);
-    char temporary[CONFIG_PATH_BYTES];
-    struct config_detail detail;
-    if (snprintf(temporary, sizeof temporary, "%s.%ld.tmp", path, (long)getpid()) >= (int)sizeof temporary) {
-        return command_misuse(invocation, "the output path is too long");
-    }
-    enum status status = file_create(temporary, 0644, bytes, &detail);
-    if (status != STATUS_OK) return command_refuse(invocation, status_name(status), "%s", detail.text);
-    if (rename(temporary, path) == 0) return COMMAND_DONE;
-    int error = errno;
-    (void)unlink(temporary);
-    return command_refuse(invocation, status_name(STATUS_IO), "%s cannot be replaced: %s", path, strerror(error));
+    struct output output = output_of(invocation, path);
+    return output_end(&output, output_put(&output, bytes));
 }
 
 /* Unlike rename, link never replaces an existing file. */
