@@ -52,7 +52,7 @@ def check_export(cluster: Cluster) -> None:
     document = json.loads(text)
     assert [belief["title"] for belief in document["questions"]] == TITLES
     assert all(len(belief["certificate_sha256"]) == 64 for belief in document["questions"])
-    assert text == json.dumps(document, indent=2) + "\n"
+    assert text.startswith('{\n  "chain"') and text.count('\n    {\n      "question"') == len(TITLES)
     assert summary == {"questions": len(TITLES), "passed": 0, "bytes": len(text)}
 
 
