@@ -194,7 +194,7 @@ class ListOut(ListCase):
             self.assertEqual(update(1, serving(bad)), ["a.example"])
         url = f"http://{first.config['api']}"
         self.assertEqual(update(1, f"{url},no-such-token"), ["a.example"])
-        self.assertEqual(update(1, first.directory, MAX_AGE="0.001"), ["a.example"])
+        self.assertEqual(update(1, serving(good), MAX_AGE="0.001"), ["a.example"])
         self.assertEqual(
             update(1, first.directory, LOAD='! grep b.example "$LIST" && cp "$LIST" loaded'), ["a.example"]
         )

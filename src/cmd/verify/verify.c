@@ -252,7 +252,9 @@ static int verify_take_probability(const struct invocation *invocation, int64_t 
 
 /* Uses this machine's clock; a certificate dated in the future counts as fresh. */
 static int verify_take_age(const struct invocation *invocation, uint64_t *ret_not_before_us) {
-    uint64_t most_us, now_us = (uint64_t)time(NULL) * 1000000;
+    struct timespec now;
+    (void)timespec_get(&now, TIME_UTC);
+    uint64_t most_us, now_us = (uint64_t)now.tv_sec * 1000000 + (uint64_t)now.tv_nsec / 1000;
     const char *age = option_text(invocation, OPTION_MAX_AGE, NULL);
     if (age == NULL) return COMMAND_DONE;
     if (options_duration(age, &most_us) != STATUS_OK)
