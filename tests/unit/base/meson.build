@@ -1,4 +1,4 @@
-foreach name : ['arena', 'bytes', 'check', 'decimal', 'num', 'outlet', 'pool', 'prng', 'status']
+foreach name : ['arena', 'bytes', 'check', 'decimal', 'num', 'outlet', 'pool', 'prng', 'size', 'status']
   test('base/' + name,
     executable('test_base_' + name, 'test_' + name + '.c',
       include_directories: source_root,
