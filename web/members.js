@@ -35,11 +35,13 @@ function connectionOf({ member }) {
 /** @param {Member} who */
 function memberRow(who) {
   const meter = (share, tone) => html('span', { class: 'meter' }, bar(share, tone), `${Math.round(100 * share)}%`);
+  const { room } = group.status;
   const lane = group.status.lanes.find(({ member }) => member === who.member);
   return [
     [theirs(nameOf(who)), who.proof && html('p', { class: 'hint bad' }, explain(OFFENCES, who.proof))],
     connectionOf(who), meter(who.weight, 'decided'), meter(who.reputation),
     [meter(who.suspicion, who.alarmed ? 'bad' : 'warn'), who.suspicion > 0 && hint(explain(SUSPICIONS, who.reason))],
+    meter(Math.min(1, (room.members.find(({ member }) => member === who.member)?.held ?? 0) / room.common)),
     lane && [figure(lane.seq), lane.sealed ? ', sealed' : lane.forked && ', forked'],
   ];
 }
@@ -53,13 +55,14 @@ function membersSummary() {
 }
 
 function membersFigures() {
-  const { unreachable, threshold, base_threshold: base, provisional, height, final_height: certified } = group.status;
+  const { unreachable, threshold, base_threshold: base, provisional, room, height, final_height: certified } = group.status;
   return facts({
     Connected: `${group.members.length - unreachable.length} of ${group.members.length}`,
     'Needed to decide': `${group.quorum}`,
     'Signing threshold': threshold === base ? threshold : html('span', { class: 'warn' }, `${threshold}, up from ${base}`),
     'Provisional verdicts': figure(provisional),
     'Blocks certified': `${figure(certified)} of ${figure(height)}`,
+    'Room used': `${Math.round(100 * room.used / room.common)}%`,
   });
 }
 
@@ -89,7 +92,7 @@ export function membersView() {
     draw: () => render(element,
       html('div', { class: 'intro' }, html('h1', {}, 'Members'), html('p', { class: 'soft' }, membersSummary())),
       html('div', { class: 'card figures' }, membersFigures()),
-      html('div', { class: 'card', id: 'members' }, table(['Member', 'Connection', 'Weight', 'Reputation', 'Suspicion', 'Batches'], group.members.map(memberRow)),
+      html('div', { class: 'card', id: 'members' }, table(['Member', 'Connection', 'Weight', 'Reputation', 'Suspicion', 'Room taken', 'Batches'], group.members.map(memberRow)),
         hint('Weight is how much a member’s evidence counts. It follows reputation, falls with suspicion, and drops to zero on proof of cheating.')),
       card('proofs', 'Proven misbehaviour', proofs.map(proofLine), proofs.length > 0
         ? hint('Anyone can check a proof with ', html('code', {}, 'credimus proof verify'), '.') : noProofsHint())),

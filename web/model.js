@@ -126,6 +126,7 @@ export const readStatus = object({
   member: count, name: text, chain: like(/^[0-9a-f]{64}$/), epoch: count, height: count, final_height: count,
   peers: perMember({ heard_ms_ago: maybe(number), trouble: maybe(text) }),
   lanes: perMember({ seq: count, committed_seq: count, forked: isTrue, sealed: isTrue }), unreachable: perMember({}),
+  room: object({ used: count, common: count, members: perMember({ held: count }) }),
   threshold: text, base_threshold: text, apart: count, provisional: count, causes: listOf(object({ detail: text, cause: maybe(text), members: maybe(perMember({})) }), NOTES_MAX),
 });
 

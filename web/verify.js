@@ -936,7 +936,7 @@ const STEPS = [
 
 /** The time up to which the claim is known to hold. An ended subject can come back under the same id. */
 function asOfUs({ file, state, belief }) {
-  if (file.claim !== 'leaf') return state.settledUs < state.timeUs ? state.settledUs : state.timeUs;
+  if (file.claim !== 'leaf' || belief.kind !== 12n) return state.settledUs < state.timeUs ? state.settledUs : state.timeUs;
   return belief.kind === 12n && belief.topic && belief.standing ? belief.standing.sinceUs : state.timeUs;
 }
 

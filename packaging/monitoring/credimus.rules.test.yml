@@ -373,6 +373,23 @@ tests:
             exp_annotations:
               summary: "m3 holds back 25% of threats"
               description: "Its objections keep these entries out of the block lists."
+  - name: a state that fills is one alert, well before the end
+    interval: 1m
+    input_series:
+      - series: 'credimus_state_used_bytes{instance="a", job="credimus"}'
+        values: "790x20 850x20"
+      - series: 'credimus_state_common_bytes{instance="a", job="credimus"}'
+        values: "1000x41"
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: CredimusStateFilling
+      - eval_time: 35m
+        alertname: CredimusStateFilling
+        exp_alerts:
+          - exp_labels: {severity: "warning", job: "credimus"}
+            exp_annotations:
+              summary: "the state of credimus is 85% full"
+              description: "Once it is full, each member can add only its share."
   - name: clients that are turned away all the time
     interval: 1m
     input_series:

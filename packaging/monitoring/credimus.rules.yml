@@ -155,6 +155,15 @@ groups:
         annotations:
           summary: "{{ $labels.name }} holds back {{ $value | humanizePercentage }} of {{ $labels.topic }}"
           description: Its objections keep these entries out of the block lists.
+      - alert: CredimusStateFilling
+        expr: >-
+          max by (job) (credimus_state_used_bytes / credimus_state_common_bytes) > 0.8
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "the state of {{ $labels.job }} is {{ $value | humanizePercentage }} full"
+          description: Once it is full, each member can add only its share.
       - alert: CredimusApiFailing
         expr: >-
           sum by (instance, job) (rate(credimus_http_answers_total{code="5xx"}[5m]))

@@ -6,13 +6,11 @@
 #include "api/number.h"
 #include "crypto/ed25519.h"
 
-#define CHANGES ((unsigned)CHANGE_RULES + 1)
+#define CHANGES ((unsigned)CHANGE_BUDGET + 1)
 
-static const char *const change_names[CHANGES] = {[CHANGE_ADD] = "add",
-                                                  [CHANGE_REMOVE] = "remove",
-                                                  [CHANGE_KEY] = "key",
-                                                  [CHANGE_THRESHOLD] = "threshold",
-                                                  [CHANGE_RULES] = "rules"};
+static const char *const change_names[CHANGES] = {
+    [CHANGE_ADD] = "add",     [CHANGE_REMOVE] = "remove", [CHANGE_KEY] = "key", [CHANGE_THRESHOLD] = "threshold",
+    [CHANGE_RULES] = "rules", [CHANGE_BUDGET] = "budget"};
 
 const char *proposal_change_name(enum change change) {
     return change >= CHANGE_ADD && (unsigned)change < CHANGES ? change_names[change] : "unknown";
@@ -84,6 +82,13 @@ static enum status proposal_form_take_rules(struct json *json, void *form) {
     return STATUS_OK;
 }
 
+static enum status proposal_form_take_budget(struct json *json, void *form) {
+    int64_t budget;
+    TRY(number_take(json, 0, STATE_BYTES_MIN, STATE_BYTES_MAX, &budget));
+    ((struct form *)form)->change.budget = (uint64_t)budget;
+    return STATUS_OK;
+}
+
 enum {
     FIELD_CHANGE,
     FIELD_PLACE,
@@ -92,12 +97,14 @@ enum {
     FIELD_KEY,
     FIELD_THRESHOLD,
     FIELD_RULES,
+    FIELD_BUDGET,
     FIELD_EPOCH,
     FIELDS
 };
 
 static const struct json_field fields[FIELDS] = {
-    [FIELD_CHANGE] = {"change", proposal_form_take_change, true, "expected add, remove, key, threshold or rules"},
+    [FIELD_CHANGE] = {"change", proposal_form_take_change, true,
+                      "expected add, remove, key, threshold, rules or budget"},
     [FIELD_PLACE] = {"place", proposal_form_take_place, false, NULL},
     [FIELD_NAME] = {"name", proposal_form_take_name, false, "expected text of 1 to 64 bytes"},
     [FIELD_MEMBER] = {"member", proposal_form_take_member, false, NULL},
@@ -105,6 +112,7 @@ static const struct json_field fields[FIELDS] = {
     [FIELD_THRESHOLD] = {"threshold", proposal_form_take_threshold, false,
                          "expected a fraction above 2/3 and at most 1, such as 4/5"},
     [FIELD_RULES] = {"rules", proposal_form_take_rules, false, "expected a whole number, 2 or more"},
+    [FIELD_BUDGET] = {"budget", proposal_form_take_budget, false, "expected bytes, from 1 MiB to 64 GiB"},
     [FIELD_EPOCH] = {"epoch", proposal_form_take_epoch, false, NULL},
 };
 
@@ -120,6 +128,7 @@ static const struct {
     [CHANGE_KEY] = {BIT(FIELD_MEMBER) | BIT(FIELD_KEY), 0},
     [CHANGE_THRESHOLD] = {BIT(FIELD_THRESHOLD), 0},
     [CHANGE_RULES] = {BIT(FIELD_RULES), 0},
+    [CHANGE_BUDGET] = {BIT(FIELD_BUDGET), 0},
 };
 
 static enum status check_fields(enum change change, uint32_t present, struct refusal *ret_refusal) {
@@ -170,6 +179,7 @@ static enum status proposal_form_find_place(const struct roster *roster, const s
                                             uint32_t *ret_place, struct refusal *ret_refusal) {
     switch (form->change.change) {
     case CHANGE_THRESHOLD:
+    case CHANGE_BUDGET:
     case CHANGE_RULES: return STATUS_OK;
     case CHANGE_REMOVE:
     case CHANGE_KEY: return proposal_form_find_member(roster, form->member, ret_place, ret_refusal);
@@ -237,6 +247,9 @@ enum status proposal_explain(const struct roster *roster, const struct reconfigu
         return refusal_say(ret_refusal, STATUS_NOT_ALLOWED,
                            "this member's key is not in the roster of epoch %" PRIu64 ", so it can't propose changes",
                            roster->epoch);
+    case STATUS_OLDER_RULES:
+        return refusal_say(ret_refusal, status, "budget: it can be changed once the group has moved to rules %d",
+                           RULES_SHARES);
     case STATUS_KEY_USED: return refusal_of(ret_refusal, status, "key");
     case STATUS_STALE:
         return refusal_say(ret_refusal, status,

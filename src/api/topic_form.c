@@ -177,6 +177,9 @@ enum status topic_explain(struct slice name, enum status status, struct refusal 
     case STATUS_OLDER_RULES:
         return refusal_say(ret_refusal, status, "topics need rules %d, to which the members can vote to move",
                            RULES_TOPICS);
+    case STATUS_BUSY:
+        return refusal_say(ret_refusal, status,
+                           "the topic's last change has not reached all its subjects yet; try again in a moment");
     case STATUS_TOO_MANY:
         return refusal_say(ret_refusal, status, "a group has at most %d topics: end one", TOPICS_MAX);
     case STATUS_WRONG_HYPOTHESES:

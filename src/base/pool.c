@@ -25,6 +25,13 @@ void pool_init(struct pool *pool, void *region, size_t capacity) {
     *pool = (struct pool){.region = region, .capacity = capacity};
 }
 
+void pool_continue(struct pool *pool, void *region, size_t capacity) {
+    CHECK(region != NULL && (uintptr_t)region % 16 == 0);
+    pool->region = region;
+    pool->capacity = capacity;
+    pool->used = 0;
+}
+
 void *pool_take_raw(struct pool *pool, size_t bytes) {
     CHECK(bytes > 0 && bytes <= (size_t)1 << POOL_MAX_BITS);
     size_t class = class_of(bytes);

@@ -24,6 +24,8 @@ struct pool {
 
 /* `region` must outlive the pool and be aligned to 16 bytes. */
 void pool_init(struct pool *pool, void *region, size_t capacity);
+/* Takes new pieces from another such region. Those of the old one stay valid, and are reused. */
+void pool_continue(struct pool *pool, void *region, size_t capacity);
 /* A piece of at least `bytes` (1 .. 2^26), cleared to zeros, aligned to 16 bytes; NULL when the region is used up. */
 void *pool_take(struct pool *pool, size_t bytes);
 /* The same without zeroing, so untouched pages cost nothing. Write before reading. */

@@ -32,6 +32,9 @@ enum {
     RULES_SHARED_WORK = 5, /* each member has a share of the families, and of a block's work */
 
     RULES_ENDLESS_KEYS = 5, /* the oldest retired key is forgotten to make room for a new one */
+    RULES_SHARES = 5,       /* and of the state's budget, which a quorum can change */
+    RULES_FORGETTING = 5,   /* spent questions, closed families and old readings leave the state */
+    RULES_STEPS = 5,        /* expiry, and changes of members, weights and terms, are settled in bounded steps */
 };
 
 /* Whether this release supports them. */

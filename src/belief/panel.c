@@ -368,13 +368,21 @@ uint32_t panel_settle(struct question *question, struct holder holder, const str
     return settled;
 }
 
-void panel_age(struct question *question, struct holder holder) {
-    while (queue_is_due(&question->counting, &question->table, question->now_us)) {
-        uint32_t number = question->counting.oldest;
-        let_go(question, holder, number);
-        if (observation_at(question, number)->entry.state == OBSERVATION_VOID) question->counts.voided--;
-        queue_take(&question->counting, &question->table, number);
-        table_remove(&question->table, number);
+static void panel_forget(struct question *question, struct holder holder, uint32_t number) {
+    let_go(question, holder, number);
+    if (observation_at(question, number)->entry.state == OBSERVATION_VOID) question->counts.voided--;
+    queue_take(&question->counting, &question->table, number);
+    table_remove(&question->table, number);
+}
+
+/* However many readings are void, the one that counts stays. */
+void panel_age(struct question *question, struct holder holder, uint32_t readings_max) {
+    const struct expiry_queue *settled = &question->counting;
+    while (queue_is_due(settled, &question->table, question->now_us)) panel_forget(question, holder, settled->oldest);
+    while (question_is_number(&question->parameters) && readings_max > 0 && settled->count > readings_max) {
+        uint32_t oldest = settled->oldest;
+        bool counts = oldest == question->panel.answer;
+        panel_forget(question, holder, counts ? observation_at(question, oldest)->wait.newer : oldest);
     }
 }
 

@@ -139,7 +139,7 @@ uint32_t question_advance(struct question *question, struct pool *pool, const st
     question->now_us = num_max_u64(question->now_us, question_bounded_time(now_us));
     uint32_t settled = panel_settle(question, holder, context, question->now_us);
     if (question_is_panel(&question->parameters))
-        panel_age(question, holder);
+        panel_age(question, holder, context->readings_max);
     else
         pooling_age(question);
     return settled;
@@ -182,6 +182,11 @@ void question_depart(struct question *question, uint32_t member) {
 
 void question_restart(struct question *question) {
     if (!question->closed && question_is_panel(&question->parameters)) panel_restart(question);
+}
+
+bool question_would_replace(const struct question *question, uint32_t member, const struct hash *observation) {
+    return question_is_pool(&question->parameters) && question_is_standing(question) &&
+           table_find(&question->table, observation, member) != TABLE_NONE;
 }
 
 void question_foresee(const struct question *question, uint32_t member, const struct hash *observation) {

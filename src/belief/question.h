@@ -140,6 +140,8 @@ struct question_context {
     /* One member chose the terms: whatever the prior, a lead counts only while the reports alone favour the top over
      * every rival. */
     bool reports_must_lead;
+    /* A number remembers the names of this many settled readings, to refuse late reports on them; 0: of all. */
+    uint32_t readings_max;
 };
 
 struct question;
@@ -177,6 +179,9 @@ enum status question_tell(struct question *question, struct pool *pool, const st
  * - STATUS_OVER_TOTAL_LIMIT: pool, what remains would pass TOTAL_LIMIT_QUANTA. */
 enum status question_retract(struct question *question, struct pool *pool, const struct question_context *context,
                              uint32_t member, const struct hash *observation, uint64_t now_us) MUST_USE;
+
+/* Whether the member's report on it would replace one, in a standing pool. That takes no memory. */
+bool question_would_replace(const struct question *question, uint32_t member, const struct hash *observation);
 
 /* Prefetches for a tell or retract of this observation by this member. */
 void question_foresee(const struct question *question, uint32_t member, const struct hash *observation);
@@ -235,6 +240,8 @@ struct question_counts question_counts(const struct question *question);
 
 /* Bytes allocated for this question (pool_rounded). Depends only on the evidence and its order. */
 size_t question_charge(const struct question *question);
+/* That of a question without evidence. */
+#define QUESTION_EMPTY_CHARGE_MAX (1024 + 8 * HYPOTHESES_MAX)
 
 /* Saves an open question (checked) for a snapshot. Derived data, such as counts and totals, is recomputed on loading.
  *

@@ -94,8 +94,8 @@ enum status panel_check_retract(const struct question *question, uint32_t member
 /* Settles the open observations whose windows have ended at `until_us`; returns how many. */
 uint32_t panel_settle(struct question *question, struct holder holder, const struct question_context *context,
                       uint64_t until_us);
-/* Drops the settled observations that have expired by question->now_us. */
-void panel_age(struct question *question, struct holder holder);
+/* Drops the settled observations that have expired by question->now_us, and a number's oldest beyond `readings_max`. */
+void panel_age(struct question *question, struct holder holder, uint32_t readings_max);
 /* Drops all open observations, and frees their reports and the kept ones. */
 void panel_drop_open(struct question *question, struct holder holder);
 /* Copies what the panel holds into a question whose table is copied already. On failure the copy can be freed. */

@@ -50,6 +50,11 @@ void merkle_tree_set(struct merkle_tree *tree, uint64_t index, const struct hash
     update_ancestors(tree, index);
 }
 
+void merkle_tree_truncate(struct merkle_tree *tree, uint64_t count) {
+    CHECK(count <= tree->count);
+    tree->count = count;
+}
+
 uint64_t merkle_tree_count(const struct merkle_tree *tree) { return tree->count; }
 
 static enum status merkle_tree_read_node(void *context, uint32_t level, uint64_t index, struct hash *ret_hash) {

@@ -36,6 +36,9 @@ enum status merkle_tree_append(struct merkle_tree *tree, const struct hash *leaf
 /* Replaces the leaf at `index`, which must be below the count: indexes are the caller's own, not a peer's. */
 void merkle_tree_set(struct merkle_tree *tree, uint64_t index, const struct hash *leaf_hash);
 
+/* Keeps only the first `count` leaves, which must be there. */
+void merkle_tree_truncate(struct merkle_tree *tree, uint64_t count);
+
 uint64_t merkle_tree_count(const struct merkle_tree *tree);
 
 /* The root over all leaves; SHA-256("") when there are none. */

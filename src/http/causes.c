@@ -179,6 +179,20 @@ static bool is_not_ordered(const struct situation *s, struct cause *ret_cause) {
                            s->waiting_us / 1000000);
 }
 
+/* An item needs up to a few kilobytes, so the last byte is never reached. */
+static bool causes_state_is_full(const struct situation *s, struct cause *ret_cause) {
+    return s->room.is_tight && s->room.used >= s->room.common - s->room.common / 50 &&
+           causes_describe(ret_cause,
+                           "the group's state is full, and this member has %" PRIu64 " KiB of its share left",
+                           s->room.left >> 10);
+}
+
+static bool causes_state_is_low(const struct situation *s, struct cause *ret_cause) {
+    struct cause full;
+    return s->room.is_tight && !causes_state_is_full(s, &full) &&
+           causes_describe(ret_cause, "the group's state has used over four fifths of its room");
+}
+
 static bool causes_has_objections(const struct situation *s, struct cause *ret_cause) {
     ret_cause->members = s->objections.members;
     return s->objections.topic != NULL &&
@@ -215,6 +229,8 @@ static const struct {
     {"lane_waiting", is_lane_waiting, false},
     {"not_ordered", is_not_ordered, false},
     {"behind", causes_is_behind, false},
+    {"state_full", causes_state_is_full, false},
+    {"state_low", causes_state_is_low, false},
     {"objections", causes_has_objections, false},
 };
 /* clang-format on */

@@ -18,6 +18,8 @@
  *     lane_waiting  nobody acknowledges its evidence, though a quorum is heard
  *     not_ordered   its evidence is acknowledged and in no block, though a quorum is heard
  *     behind        it catches up with the others
+ *     state_full    the state's common room is used up, so members have only their shares. Only in the status
+ *     state_low     it soon will be. Likewise
  *     objections    objections hold back much of a list; `members`: whose. Only in the status
  *
  * Invariant: a cause is an observation, never a guess. The remedies are in cmd/operate/causes.c and
@@ -47,6 +49,7 @@ struct situation {
     bool is_acknowledged;         /* the oldest of them is */
     bool knows_clocks;            /* of the others */
     int64_t clock_ahead_us;       /* of theirs, then */
+    struct machine_room room;     /* zeros, except for the status */
     struct {
         struct member_set members;
         const char *topic; /* where one of them holds back the most; NULL if there are none */
@@ -55,7 +58,7 @@ struct situation {
     } objections;
 };
 
-enum { CAUSES_MAX = 18, CAUSE_DETAIL_BYTES = 160 };
+enum { CAUSES_MAX = 20, CAUSE_DETAIL_BYTES = 160 };
 
 struct cause {
     const char *name; /* static */

@@ -28,6 +28,7 @@ static void metrics_put_state(struct text *text, struct replica *replica) {
     struct replica_status status;
     replica_status(replica, &status);
     struct machine *machine = replica_machine(replica);
+    struct machine_room room = machine_room(machine, status.self);
     const struct metric metrics[] = {
         {"height", "gauge", "Highest executed height.", machine_height(machine)},
         {"agreed_height", "gauge", "Highest height that a quorum agreed on.", status.finalized_height},
@@ -36,8 +37,12 @@ static void metrics_put_state(struct text *text, struct replica *replica) {
         {"view", "gauge", "View of the agreement.", status.view},
         {"members", "gauge", "Members in this epoch.", roster_heads(replica_roster(replica))},
         {"log_leaves", "gauge", "Leaves of the log at the executed height.", status.checkpoint.size},
-        {"questions", "gauge", "Questions asked so far.", machine_questions_count(machine)},
-        {"families", "gauge", "Question families started so far.", machine_families_count(machine)},
+        {"questions", "gauge", "Asked questions in the state.", machine_questions_count(machine)},
+        {"families", "gauge", "Question families in the state.", machine_families_count(machine)},
+        {"state_used_bytes", "gauge", "What the state is charged.", room.used},
+        {"state_common_bytes", "gauge", "The charge up to which any member may write.", room.common},
+        {"state_share_bytes", "gauge", "What each member may hold even beyond that.", room.share},
+        {"state_budget_bytes", "gauge", "The common room and all shares.", room.budget},
         {"outstanding_batches", "gauge", "This member's batches not yet executed.", status.outstanding},
         {"waiting_items", "gauge", "This member's durable items not yet in a batch.", status.waiting},
         {"recovering", "gauge", "1 while the member asks the others what it has signed.", status.recovering},
@@ -171,6 +176,7 @@ struct known {
     uint64_t started_us;
     struct standing_member standing;
     struct machine_asked asked;
+    uint64_t held_bytes;
     enum level level; /* committed */
 };
 
@@ -192,6 +198,7 @@ static uint64_t reputation_of(const struct known *k) { return k->standing.reputa
 static uint64_t metrics_suspicion_of(const struct known *k) { return k->standing.suspicion; }
 static uint64_t alarmed_of(const struct known *k) { return k->standing.alarmed; }
 static uint64_t level_of_member(const struct known *k) { return k->level; }
+static uint64_t metrics_held_of(const struct known *k) { return k->held_bytes; }
 static uint64_t closed_of(const struct known *k) { return k->asked.closed; }
 static uint64_t opened_of(const struct known *k) { return k->asked.opened; }
 
@@ -217,6 +224,8 @@ static const struct {
     {"member_suspicion", "Suspicion in force, from 0 to 0.8.", metrics_suspicion_of, true, STANDING_ONE},
     {"member_alarmed", "1 while a detector's alarm on the member is active.", alarmed_of, true, 1},
     {"member_level", "The partition level that the member committed last, 0 to 3.", level_of_member, true, 1},
+    {"member_held_bytes", "What the member's questions and reports would take by themselves.", metrics_held_of, true,
+     1},
     {"member_questions_closed", "Questions asked by the member that have a verdict.", closed_of, true, 1},
     {"member_questions_opened", "Questions that the member has revealed.", opened_of, true, 1},
 };
@@ -250,6 +259,7 @@ static void metrics_put_members(struct text *text, struct replica *replica, stru
             replica_lane(replica, member, &known.lane);
             machine_standing(machine, member, &known.standing);
             machine_asked(machine, member, &known.asked);
+            known.held_bytes = machine_room(machine, member).held;
             known.level = machine_member(machine, member).level;
             text_format(text, "credimus_%s{member=\"%" PRIu32 "\",name=\"", by_member[i].name, member);
             metrics_put_label(text, roster->names[member]);

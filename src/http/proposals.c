@@ -1,15 +1,39 @@
 /* Membership changes (docs/protocol.md 8): this epoch's proposals, and the handovers of earlier epochs. */
 #include <inttypes.h>
+#include <uv.h>
 
 #include "api/proposal.h"
 #include "api/render.h"
+#include "base/region.h"
 #include "http/resource.h"
+
+/* A member that can't hold the state stops, so it never votes for one. */
+static enum status proposals_check_budget(const struct machine *machine, uint64_t budget,
+                                          struct refusal *ret_refusal) {
+    uint64_t memory = uv_get_total_memory(), allowed = uv_get_constrained_memory();
+    if (budget <= machine_room(machine, 0).budget) return STATUS_OK;
+    if (allowed > 0 && allowed < memory) memory = allowed;
+    if (memory > 0 && budget > memory)
+        return refusal_say(ret_refusal, STATUS_BAD_VALUE,
+                           "budget: a full state would take %" PRIu64 " MiB, and this member has %" PRIu64
+                           " MiB of memory",
+                           budget >> 20, memory >> 20);
+    size_t bytes = machine_extension_bytes(budget);
+    void *region = region_take(bytes);
+    region_give(region, bytes);
+    if (region != NULL) return STATUS_OK;
+    return refusal_say(
+        ret_refusal, STATUS_BAD_VALUE,
+        "budget: this member can't reserve %zu GiB more of address space (mostly never used): raise the limit (ulimit -v)",
+        bytes >> 30);
+}
 
 enum status proposals_draft(struct request *request, struct draft *draft, struct refusal *ret_refusal) {
     struct json json = json_of(request->body, request->body_bytes);
     draft->item.kind = ITEM_RECONFIGURE;
     draft->content = slice_of(NULL, 0);
-    return proposal_take(&json, replica_roster(http_replica(request->http)), &draft->item.reconfigure, ret_refusal);
+    TRY(proposal_take(&json, replica_roster(http_replica(request->http)), &draft->item.reconfigure, ret_refusal));
+    return proposals_check_budget(http_machine(request->http), draft->item.reconfigure.budget, ret_refusal);
 }
 
 enum { NAMED_MAX = 8 };
@@ -36,6 +60,8 @@ enum status proposals_explain(struct http *http, const struct reconfigure *chang
                               struct refusal *ret_refusal) {
     const struct replica *replica = http_replica(http);
     if (status == STATUS_OLDER_RELEASE) return refuse_unready(replica, change->rules, ret_refusal);
+    if (status == STATUS_DUPLICATE && change->budget == machine_room(http_machine(http), 0).budget)
+        return refusal_say(ret_refusal, status, "budget: it is already %" PRIu64 " bytes", change->budget);
     return proposal_explain(replica_roster(replica), change, status, ret_refusal);
 }
 
@@ -78,6 +104,10 @@ static void put_change(struct text *text, const struct roster *roster, const str
     }
     if (change->change == CHANGE_RULES) {
         text_format(text, ", \"rules\": %" PRIu32, change->rules);
+        return;
+    }
+    if (change->change == CHANGE_BUDGET) {
+        text_format(text, ", \"budget\": %" PRIu64, change->budget);
         return;
     }
     text_format(text, ", \"place\": %" PRIu32 ", \"%s\": ", change->member,

@@ -36,7 +36,8 @@ struct submission {
     uint32_t first_index;
     uint32_t index;
     bool is_ask;
-    bool is_void; /* the lane restarted before they were executed */
+    bool may_lack_room; /* so the answer waits for execution, whatever was requested */
+    bool is_void;       /* the lane restarted before they were executed */
     bool is_executed;
     uint64_t height; /* of the block that executed the last of them, when is_executed */
     uint64_t refused_count;

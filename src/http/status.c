@@ -2,6 +2,7 @@
 #include <inttypes.h>
 
 #include "api/render.h"
+#include "api/room.h"
 #include "http/resource.h"
 
 static const char *status_bool(bool value) { return value ? "true" : "false"; }
@@ -158,6 +159,7 @@ static void status_put(struct text *text, const struct index *index, const struc
                 status_bool(status.recovering), status.votes_from, status_bool(status.lane_closed));
     text_format(text, ", \"diverged\": %s, \"disk\": \"%s\"", status_bool(status.diverged), disks[situation->disk]);
     text_format(text, ", \"wall_us\": %" PRIu64, situation->now.wall_us);
+    room_put(text, machine, roster);
     causes_put(text, situation, true);
     status_put_counters(text, &status.counters);
     text_put_text(text, "}\n");
@@ -169,6 +171,7 @@ void status_handle(struct request *request) {
     struct situation situation;
     http_look(request->http, &situation);
     stances_look(request->http, &situation);
+    situation.room = machine_room(http_machine(request->http), situation.status.self);
     status_put(&text, http_index(request->http), &situation, &kept, http_backend(request->http));
     answer_json(request, MHD_HTTP_OK, &text);
 }

@@ -6,6 +6,7 @@
 
 #include "api/late.h"
 #include "api/proposal.h"
+#include "api/room.h"
 #include "api/terms.h"
 #include "api/topic.h"
 #include "base/check.h"
@@ -54,6 +55,8 @@ static enum status refuse_item(const struct request *request, enum item_kind kin
             " items are already queued at this member (the limits are %u items, %u MiB, and %u MiB of contents); "
             "try again later",
             self.waiting, OWN_ITEMS_MAX, OWN_BYTES_MAX >> 20, OWN_CONTENT_BYTES_MAX >> 20);
+    if (status == STATUS_STATE_FULL)
+        return room_explain(http_machine(request->http), request->http->self, ret_refusal);
     for (size_t i = 0; i < sizeof sentences / sizeof sentences[0]; i++) {
         if (sentences[i].kind == kind && sentences[i].status == status)
             return refusal_say(ret_refusal, status, "%s", sentences[i].sentence);
@@ -249,6 +252,8 @@ static bool writes_find_question(struct request *request) {
 /* Once a subject's question has ended, asking again creates the next one. */
 static bool find_open_question(struct request *request, struct item *item) {
     struct submission *s = &request->submission;
+    const struct machine *machine = http_machine(request->http);
+    struct question_id first = {{0}};
     uint8_t bytes[ITEM_BYTES_MAX];
     for (;;) {
         struct writer writer = writer_of(bytes, sizeof bytes);
@@ -256,7 +261,11 @@ static bool find_open_question(struct request *request, struct item *item) {
         item_put(&writer, item);
         CHECK(writer_status(&writer) == STATUS_OK);
         item_question_id(request->http->self, writer_slice(&writer), &s->question);
-        if (!writes_find_question(request)) return false;
+        if (item->ask.round == 0) first = s->question;
+        /* A round that is missing may be one that was forgotten. */
+        if (!writes_find_question(request))
+            return !machine_ask_is_subject(machine, &item->ask) &&
+                   machine_find_round(machine, &first, &s->question) && writes_find_question(request);
         if (item->ask.about.subject.bytes == 0 || !find_belief(request, &s->question, &belief) ||
             record_belief_is_open(&belief))
             return true;
@@ -358,6 +367,7 @@ static void told_backend(struct request *request) {
     struct http *http = request->http;
     http->metrics.items_repeated += request->submission.duplicates;
     if (request->submission.accepted == 0) return;
+    request->submission.may_lack_room = !replica_is_sure_of_room(http_replica(http));
     http->metrics.items_accepted += request->submission.accepted;
     http->backend.submitted(http->backend.context);
 }
@@ -631,7 +641,9 @@ static void explain_refused(const struct request *request, uint64_t i, struct re
     const struct submission *s = &request->submission;
     struct question_id id;
     const struct ignored_item *item = ignored_at(&http->index->ignored, s->refused[i].seq, s->refused[i].index, &id);
-    if (item == NULL) {
+    if (s->refused[i].why == STATUS_STATE_FULL) {
+        (void)room_explain(http_machine(http), http->self, ret_refusal);
+    } else if (item == NULL) {
         (void)refusal_of(ret_refusal, s->refused[i].why, NULL);
     } else {
         (void)late_explain(http_machine(http), &id, item->is_retract, item->why, ret_refusal);
@@ -729,6 +741,13 @@ static bool is_ask_refused(struct request *request) {
     return !s->existed;
 }
 
+static bool writes_have_quorum(const struct http *http) {
+    const struct roster *roster = replica_roster(http_replica(http));
+    struct replica_reach reach;
+    replica_reach(http_replica(http), &reach);
+    return member_set_count(&reach.unreachable) <= quorum_live(roster_heads(roster), roster->threshold);
+}
+
 void writes_resume(struct request *request) {
     struct submission *s = &request->submission;
     if (s->existed && !s->is_executed) (void)writes_find_question(request);
@@ -738,6 +757,11 @@ void writes_resume(struct request *request) {
     }
     enum ack ack = writes_ack_reached(request);
     if (ack < request->ack && !request->is_late) return;
+    if (s->may_lack_room && ack < ACK_COMMITTED) {
+        if (!request->is_late && writes_have_quorum(request->http)) return;
+        (void)refusal_say(&s->ignored, STATUS_STATE_FULL,
+                          "this is not executed yet, and may still be refused if the group's state is full by then");
+    }
     if (is_ask_refused(request)) {
         answer_status(request, s->refused[0].why, NULL);
     } else {

@@ -18,7 +18,9 @@ static void due_place(struct due *due, uint32_t at, uint32_t number) {
     due->place[number] = at + 1;
 }
 
-static bool is_earlier(const struct due *due, uint32_t a, uint32_t b) { return due->time_us[a] < due->time_us[b]; }
+static bool is_earlier(const struct due *due, uint32_t a, uint32_t b) {
+    return due->time_us[a] != due->time_us[b] ? due->time_us[a] < due->time_us[b] : a < b;
+}
 
 static void due_sift_up(struct due *due, uint32_t at, uint32_t number) {
     while (at > 0 && is_earlier(due, number, due->heap[(at - 1) / 2])) {

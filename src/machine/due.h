@@ -25,7 +25,7 @@ void due_init(struct due *due, void *memory, uint32_t capacity);
 void due_set(struct due *due, uint32_t number, uint64_t time_us);
 /* The earliest scheduled time, or DUE_NEVER. */
 uint64_t due_next_us(const struct due *due);
-/* Removes one question that is due by `now_us`; false if there is none. Ties come in any order. */
+/* Removes the earliest question, if it is due by `now_us`. Ties go by number. */
 bool due_take(struct due *due, uint64_t now_us, uint32_t *ret_number);
 
 #endif

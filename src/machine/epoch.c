@@ -5,12 +5,46 @@
 #include "base/check.h"
 #include "machine/state.h"
 
+static enum status epoch_check_state(const struct machine *machine, const struct reconfigure *change) {
+    const struct roster *roster = membership_coming(&machine->membership);
+    uint64_t budget = machine->next_budget != 0 ? machine->next_budget : machine->setting.budget;
+    if (change->change == CHANGE_ADD && machine->accounts.of[change->member].subjects > 0) return STATUS_HANDING_OVER;
+    if (change->change != CHANGE_BUDGET) return STATUS_OK;
+    if (roster->rules < RULES_SHARES) return STATUS_OLDER_RULES;
+    return change->budget == budget ? STATUS_DUPLICATE : STATUS_OK;
+}
+
+enum status epoch_check(const struct machine *machine, uint32_t member, const struct reconfigure *change) {
+    TRY(membership_check(&machine->membership, member, change));
+    return epoch_check_state(machine, change);
+}
+
+enum status epoch_propose(struct machine *machine, uint32_t member, const struct reconfigure *change) {
+    if (!machine->membership.is_decided) TRY(epoch_check(machine, member, change));
+    TRY(membership_propose(&machine->membership, member, change, machine->setting.height));
+    if (machine->membership.is_decided) machine->next_budget = change->budget;
+    return STATUS_OK;
+}
+
+/* A member that can't get the memory can't go on. */
+static void epoch_take_budget(struct machine *machine) {
+    if (machine->next_budget != 0) MUST(machine_set_budget(machine, machine->next_budget));
+    machine->next_budget = 0;
+}
+
+/* Eleven days of minutes with the default budget. */
+static uint32_t epoch_readings_max(const struct setting *setting) {
+    if (setting->rules < RULES_FORGETTING) return 0;
+    return (uint32_t)num_max_u64(1024, num_min_u64(setting->budget, STATE_BYTES_DEFAULT) >> 16);
+}
+
 /* The member count changes; the places do not. */
 void epoch_resume(struct machine *machine) {
     const struct roster *roster = &machine->membership.roster;
     machine->setting.rules = roster->rules;
     machine->setting.context.heads = roster_heads(roster);
     machine->setting.context.quorum = quorum_size(roster_heads(roster), roster->threshold);
+    machine->setting.context.readings_max = epoch_readings_max(&machine->setting);
     standing_begin_epoch(machine->standing, roster->rules);
 }
 
@@ -28,9 +62,7 @@ static void epoch_remove_member(struct machine *machine, uint32_t member) {
     challenge_round_excuse(&machine->challenge, member);
     machine->levels[member] = LEVEL_CONNECTED;
     machine->asked[member] = (struct machine_asked){0};
-    subjects_depart(machine, member);
-    for (uint32_t i = 0; i < machine->registry.count; i++)
-        entry_depart(&machine->registry.entries[i], machine->genesis.members, member);
+    forgetting_depart(machine, member);
 }
 
 /* A running challenge predates the new member. */
@@ -53,8 +85,8 @@ static void settle_place(struct machine *machine, const struct roster *before, u
 
 /* Open questions are re-evaluated with the new n and q. */
 static void touch_open(struct machine *machine) {
-    subjects_start_sweep(machine);
-    for (uint32_t i = 0; i < machine->registry.count; i++)
+    sweep_start(machine);
+    for (uint32_t i = 0; i < machine->registry.count && machine->setting.rules < RULES_STEPS; i++)
         if (machine->registry.entries[i].question != NULL) bitset_set(&machine->registry.touched, i);
 }
 
@@ -62,7 +94,12 @@ static void touch_open(struct machine *machine) {
 void epoch_refound(struct machine *machine, const struct genesis *heir) {
     struct roster before = machine->membership.roster;
     uint64_t height = machine->setting.height;
+    struct member_set absent = before.absent;
+    epoch_take_budget(machine);
     membership_init(&machine->membership, heir);
+    for (uint32_t m = 0; m < heir->members; m++)
+        if (!genesis_has(heir, m)) member_set_add(&absent, m);
+    subjects_depart(machine, &absent);
     for (uint32_t m = 0; m < heir->members; m++) {
         bool was_there = roster_has(&before, m);
         bool is_there = genesis_has(heir, m);
@@ -80,7 +117,7 @@ void epoch_refound(struct machine *machine, const struct genesis *heir) {
     for (uint32_t i = 0; i < machine->registry.count; i++)
         if (machine->registry.entries[i].question != NULL) question_restart(machine->registry.entries[i].question);
     epoch_resume(machine);
-    subjects_start_sweep(machine);
+    sweep_start(machine);
     subjects_convert(machine);
     levels_settle(machine);
 }
@@ -95,6 +132,7 @@ void epoch_begin(struct machine *machine, const struct block *block) {
     if (is_first_of_successor(machine)) touch_open(machine);
     if (machine->membership.is_decided) {
         struct roster before = machine->membership.roster;
+        epoch_take_budget(machine);
         membership_begin(&machine->membership);
         for (uint32_t m = 0; m < machine->genesis.members; m++) settle_place(machine, &before, m, block->height);
         machine->is_relisted = true;

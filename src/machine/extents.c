@@ -33,6 +33,11 @@ void extents_init(struct extents *extents, struct arena *arena, uint64_t rows) {
     *extents = (struct extents){.rows_max = EXTENT_ROWS_MAX, .loose = arena_need(arena, extents_bytes(rows))};
 }
 
+void extents_move(struct extents *extents, struct arena *arena, uint64_t rows) {
+    extents->loose =
+        memcpy(arena_need(arena, extents_bytes(rows)), extents->loose, extents->loose_count * sizeof(struct row *));
+}
+
 void machine_pack_after(struct machine *machine, uint32_t rows) {
     CHECK(machine->setting.height == 0 && rows > 0 && rows <= EXTENT_ROWS_MAX);
     machine->extents.rows_max = rows;

@@ -30,6 +30,8 @@ struct extents {
 size_t extents_bytes(uint64_t rows);
 /* The arena must be zeroed and large enough (checked). */
 void extents_init(struct extents *extents, struct arena *arena, uint64_t rows);
+/* The same again for more rows. */
+void extents_move(struct extents *extents, struct arena *arena, uint64_t rows);
 
 /* For row.c. `extents` is NULL in a preview. */
 void extents_add(struct extents *extents, struct row *row);

@@ -79,12 +79,19 @@ enum status families_check_share(const struct families *families, uint32_t membe
 static size_t result_bytes(uint32_t hypotheses) { return 2 + 2 * (size_t)hypotheses; }
 
 /* A family's results are one allocation, which the pool may round up by half. */
+static uint64_t families_question_charge(uint32_t hypotheses, bool is_first) {
+    uint64_t each = result_bytes(hypotheses), record = 2 * (uint64_t)RECORD_CALIBRATION_BYTES_MAX;
+    return each + each / 2 + 1 + (is_first ? FAMILY_CHARGE + record : 0);
+}
+
 uint64_t families_charge(const struct families *families, const struct item_ask *ask) {
     if (ask->family.bytes == 0) return 0;
-    uint64_t each = result_bytes(ask->hypotheses_count);
-    bool is_new = families_find(families, ask->family) == FAMILIES_NONE;
-    uint64_t record = 2 * (uint64_t)RECORD_CALIBRATION_BYTES_MAX;
-    return each + each / 2 + 1 + (is_new ? FAMILY_CHARGE + record : 0);
+    return families_question_charge(ask->hypotheses_count, families_find(families, ask->family) == FAMILIES_NONE);
+}
+
+uint64_t families_charge_of(const struct families *families, const struct question_entry *entry) {
+    if (entry->family == ENTRY_NO_FAMILY) return 0;
+    return families_question_charge(families->families[entry->family].hypotheses, entry->place_in_family == 0);
 }
 
 enum status families_check_ask(const struct families *families, uint32_t member, const struct item_ask *ask) {
@@ -120,6 +127,7 @@ static void families_link(struct families *families, struct registry *registry, 
     struct families_family *family = &families->families[number];
     registry->entries[index].family = number;
     registry->entries[index].next_of_family = FAMILIES_NONE;
+    registry->entries[index].previous_of_family = family->last;
     registry->entries[index].place_in_family = family->questions;
     if (family->last == FAMILIES_NONE) {
         family->first = index;
@@ -146,6 +154,52 @@ void families_relink(struct families *families, struct registry *registry) {
     for (uint32_t i = 0; i < registry->count; i++)
         if (registry->entries[i].family != ENTRY_NO_FAMILY)
             families_link(families, registry, i, registry->entries[i].family);
+}
+
+/* Forgetting. */
+
+void families_follow(struct families *families, struct registry *registry, uint32_t index) {
+    const struct question_entry *entry = &registry->entries[index];
+    if (entry->family == ENTRY_NO_FAMILY) return;
+    struct families_family *family = &families->families[entry->family];
+    uint32_t previous = entry->previous_of_family, next = entry->next_of_family;
+    *(previous == FAMILIES_NONE ? &family->first : &registry->entries[previous].next_of_family) = index;
+    *(next == FAMILIES_NONE ? &family->last : &registry->entries[next].previous_of_family) = index;
+}
+
+bool families_crowd_out(const struct families *families, uint32_t member) {
+    return families->count > FAMILIES_MAX / 4 && families->closed[member] > FAMILIES_MAX / 4 / families->members;
+}
+
+/* Those behind it may have been pushed past its slot, so they are entered again. */
+static void families_unlist(struct families *families, const struct families_family *family) {
+    uint32_t at = families_slot_of(families, families_name_of(family));
+    families->slots[at] = 0;
+    for (uint16_t slot; (slot = families->slots[at = (at + 1) % (2 * FAMILIES_MAX)]) != 0;) {
+        families->slots[at] = 0;
+        families->slots[families_slot_of(families, families_name_of(&families->families[slot - 1]))] = slot;
+    }
+}
+
+uint32_t families_remove(struct families *families, struct registry *registry, struct setting *setting,
+                         uint32_t number) {
+    struct families_family *family = &families->families[number], *last = &families->families[--families->count];
+    uint32_t first = family->first;
+    for (uint32_t q = first; q != FAMILIES_NONE; q = registry->entries[q].next_of_family) {
+        setting->charged -= families_charge_of(families, &registry->entries[q]);
+        registry->entries[q].family = ENTRY_NO_FAMILY;
+    }
+    pool_give(setting->pool, family->results, result_bytes(family->hypotheses) * family->questions);
+    pool_give(setting->pool, family->record, family->record_bytes);
+    families->owned[family->owner]--;
+    if (family->is_closed) families->closed[family->owner]--;
+    families_unlist(families, family);
+    if (family == last) return first;
+    families->slots[families_slot_of(families, families_name_of(last))] = (uint16_t)(number + 1);
+    *family = *last;
+    for (uint32_t q = family->first; q != FAMILIES_NONE; q = registry->entries[q].next_of_family)
+        registry->entries[q].family = number;
+    return first;
 }
 
 /* Closing. */
@@ -313,6 +367,7 @@ bool families_calibrate(struct families *families, uint32_t number, struct regis
     keep_results(family, &result, setting->pool);
     family->is_closing = false;
     families->closing_cells[family->owner] = 0;
+    families->closed[family->owner]++;
     family->is_closed = true;
     family->version = input.version;
     fill_record(family, &input, &result, setting, ret_record);
@@ -334,7 +389,7 @@ void families_keep_record(struct families_family *family, struct pool *pool, str
 /* Snapshots. */
 
 OUTLET_COVERS(struct families_family, 128);
-OUTLET_COVERS(struct families, 48 + 4 * FAMILIES_MAX + 6 * MEMBERS_MAX);
+OUTLET_COVERS(struct families, 48 + 4 * FAMILIES_MAX + 8 * MEMBERS_MAX);
 
 static void save_closed(const struct families_family *family, struct outlet *outlet) {
     outlet_put_u64(outlet, family->leaf);
@@ -351,8 +406,21 @@ static void save_closed(const struct families_family *family, struct outlet *out
     }
 }
 
-void families_save(const struct families *families, struct outlet *outlet) {
+static void families_save_questions(const struct families *families, const struct registry *registry,
+                                    struct outlet *outlet) {
+    outlet_put_u32(outlet, families->count);
+    for (const struct families_family *family = families->families; family < families->families + families->count;
+         family++) {
+        outlet_put_u32(outlet, family->questions);
+        for (uint32_t q = family->first; q != FAMILIES_NONE; q = registry->entries[q].next_of_family)
+            outlet_put_u32(outlet, q);
+    }
+}
+
+void families_save(const struct families *families, const struct registry *registry, uint32_t rules,
+                   struct outlet *outlet) {
     CHECK(!families->any_closing);
+    if (rules >= RULES_FORGETTING) families_save_questions(families, registry, outlet);
     for (uint32_t i = 0; i < families->count; i++) {
         const struct families_family *family = &families->families[i];
         outlet_put_flag(outlet, family->is_closed);
@@ -409,12 +477,45 @@ static enum status load_closed(struct families_family *family, const struct regi
     return hash_equal(&root, &record.results) ? STATUS_OK : STATUS_BAD_HASH;
 }
 
-enum status families_load(struct families *families, const struct registry *registry, struct pool *pool,
+static enum status families_load_question(struct families *families, struct registry *registry,
+                                          struct setting *setting, uint32_t number, struct reader *reader) {
+    struct record_belief belief;
+    uint32_t index;
+    TRY(reader_u32(reader, &index));
+    if (index >= registry->count || registry->entries[index].family != ENTRY_NO_FAMILY) return STATUS_BAD_VALUE;
+    uint32_t asker = registry->entries[index].asker;
+    entry_belief(&registry->entries[index], &belief);
+    const struct item_ask ask = {
+        .hypotheses_count = belief.hypotheses_count, .mode = belief.mode, .family = belief.family};
+    if (ask.family.bytes == 0) return STATUS_CONFLICT;
+    TRY(families_check_ask(families, asker, &ask));
+    setting->charged += families_charge(families, &ask);
+    return families_add(families, registry, index, asker, &ask) == number ? STATUS_OK : STATUS_CONFLICT;
+}
+
+static enum status families_load_questions(struct families *families, struct registry *registry,
+                                           struct setting *setting, struct reader *reader) {
+    uint32_t count, questions;
+    TRY(reader_u32_to(reader, FAMILIES_MAX, &count));
+    for (uint32_t number = 0; number < count; number++) {
+        TRY(reader_u32_to(reader, registry->count, &questions));
+        if (questions == 0) return STATUS_BAD_VALUE;
+        for (uint32_t q = 0; q < questions; q++)
+            TRY(families_load_question(families, registry, setting, number, reader));
+    }
+    return STATUS_OK;
+}
+
+enum status families_load(struct families *families, struct registry *registry, struct setting *setting,
                           uint64_t leaves, struct reader *reader) {
-    for (uint32_t i = 0; i < families->count; i++) {
+    if (setting->rules >= RULES_FORGETTING) TRY(families_load_questions(families, registry, setting, reader));
+    for (struct families_family *family = families->families; family < families->families + families->count;
+         family++) {
         bool is_closed;
         TRY(reader_flag(reader, &is_closed));
-        if (is_closed) TRY(load_closed(&families->families[i], registry, families->members, pool, leaves, reader));
+        if (!is_closed) continue;
+        TRY(load_closed(family, registry, families->members, setting->pool, leaves, reader));
+        families->closed[family->owner]++;
     }
     return STATUS_OK;
 }

@@ -11,13 +11,13 @@
 #include "machine/registry.h"
 #include "wire/calibrated.h"
 
-/* Families ever opened. */
+/* Families at a time. */
 #define FAMILIES_MAX 4096u
 /* Limits per family on members * questions, and on that times the labels. All members calibrate while executing one
  * block, and views must not time out meanwhile. At these limits it takes half a second. */
 #define FAMILY_ANSWERS_MAX (1u << 20)
 #define FAMILY_CELLS_MAX   (1u << 22)
-/* A family's permanent charge, excluding its questions. */
+/* A family's charge, excluding its questions. */
 #define FAMILY_CHARGE 512u
 
 /* No question, or no family. */
@@ -51,6 +51,7 @@ struct families {
     const struct hash *key;           /* of the slots */
     uint16_t slots[2 * FAMILIES_MAX]; /* open addressing by name: number plus 1; 0 is empty */
     uint16_t owned[MEMBERS_MAX];
+    uint16_t closed[MEMBERS_MAX];        /* of those */
     uint32_t closing_cells[MEMBERS_MAX]; /* the calibration that each member has asked of the running block */
 };
 
@@ -63,6 +64,8 @@ void families_init(struct families *families, struct arena *arena, uint32_t memb
 uint32_t families_find(const struct families *families, struct slice name);
 /* The extra charge for storing the result of a question in a family. */
 uint64_t families_charge(const struct families *families, const struct item_ask *ask);
+/* What the entry was charged in that way, while it has its family. */
+uint64_t families_charge_of(const struct families *families, const struct question_entry *entry);
 /* Checks that `member` may add this question to its family, which may be new: STATUS_WRONG_FAMILY,
  * STATUS_FAMILY_CLOSED, STATUS_NOT_ALLOWED, STATUS_TOO_MANY. */
 enum status families_check_ask(const struct families *families, uint32_t member, const struct item_ask *ask) MUST_USE;
@@ -75,6 +78,13 @@ enum status families_check_work(const struct families *families, uint32_t member
 /* Adds question `index` of the registry, which was asked by `ask`; returns its family. */
 uint32_t families_add(struct families *families, struct registry *registry, uint32_t index, uint32_t member,
                       const struct item_ask *ask);
+/* Call when an entry has moved to that index. */
+void families_follow(struct families *families, struct registry *registry, uint32_t index);
+/* Whether the member's closed families are about to keep it from opening a new one. */
+bool families_crowd_out(const struct families *families, uint32_t member);
+/* Forgets a family; the last one takes its number. Returns its first question. They all stay, still linked. */
+uint32_t families_remove(struct families *families, struct registry *registry, struct setting *setting,
+                         uint32_t number);
 /* Call after registry_sift, which must have kept all questions of families. */
 void families_relink(struct families *families, struct registry *registry);
 
@@ -93,11 +103,12 @@ void families_keep_record(struct families_family *family, struct pool *pool, str
 void families_result(const struct families_family *family, const struct registry *registry, uint32_t place,
                      uint32_t question, struct record_calibrated *ret_result);
 
-/* For snapshots (machine/snapshot.c), between blocks. Families are rebuilt from their questions in creation order, so
- * only the results of closed ones are saved. Load after adding all questions (families_add). Returns STATUS_BAD_HASH
- * if the results do not match their record. `leaves` is the size of the log. */
-void families_save(const struct families *families, struct outlet *outlet);
-enum status families_load(struct families *families, const struct registry *registry, struct pool *pool,
+/* For snapshots (machine/snapshot.c), between blocks. Before RULES_FORGETTING, families are rebuilt from their questions
+ * in creation order (families_add), so only the results of closed ones are saved. Load after adding all questions.
+ * Returns STATUS_BAD_HASH if the results do not match their record. `leaves` is the size of the log. */
+void families_save(const struct families *families, const struct registry *registry, uint32_t rules,
+                   struct outlet *outlet);
+enum status families_load(struct families *families, struct registry *registry, struct setting *setting,
                           uint64_t leaves, struct reader *reader) MUST_USE;
 
 #endif

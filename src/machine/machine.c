@@ -1,14 +1,15 @@
 /* Executes a block (docs/protocol.md 5). The order of leaves is part of the log format: batch headers in execution
- * order, proofs, renewals, verdicts in the questions' creation order, those of subjects, calibrations of closed families, detector
+ * order, proofs, renewals, verdicts in the order of the questions, those of subjects, calibrations of closed families, detector
  * alarms, the next roster if the epoch ends, and one state record.
  *
- * Invariants: questions are evaluated once, at the end of the block and in creation order, so it does not matter how
+ * Invariants: questions are evaluated once, at the end of the block and in the registry's order, so it does not matter how
  * evidence is split among its batches. Every block adds at least one leaf. */
 #include "machine/machine.h"
 
 #include "base/check.h"
 #include "base/planted_bug.h"
 #include "codec/cbor.h"
+#include "machine/entry_room.h"
 #include "machine/opinions.h"
 #include "machine/order.h"
 #include "machine/state.h"
@@ -78,15 +79,20 @@ static void append_renewals(struct machine *machine, const struct block *block, 
 
 /* Items. */
 
+/* Like the budget, the last quarter of the registry is kept for the members in equal parts. */
+static bool machine_has_place(const struct machine *machine, const struct setting *setting, uint32_t member) {
+    if (registry_is_full(&machine->registry)) return false;
+    return setting->rules < RULES_SHARES || machine->registry.count < accounts_common(QUESTIONS_MAX) ||
+           machine->accounts.of[member].questions < QUESTIONS_MAX / 4 / setting->context.heads;
+}
+
 enum status machine_check_ask(const struct machine *machine, const struct setting *setting, uint32_t member,
                               const struct item_ask *ask) {
-    if (registry_is_full(&machine->registry)) return STATUS_STATE_FULL;
+    if (!machine_has_place(machine, setting, member)) return STATUS_STATE_FULL;
     if (ask->family.bytes > 0) TRY(families_check_ask(&machine->families, member, ask));
     if (ask->family.bytes > 0 && setting->rules >= RULES_SHARED_WORK)
         TRY(families_check_share(&machine->families, member, ask->family));
-    struct setting with_family = *setting;
-    with_family.charged += families_charge(&machine->families, ask);
-    return entry_check_ask(&with_family, ask);
+    return entry_check_ask(setting, member, ask, families_charge(&machine->families, ask));
 }
 
 /* Set 0 is for questions without a family. Families get their own set of detectors until those run out. */
@@ -109,6 +115,7 @@ static enum status execute_ask(struct machine *machine, uint32_t member, const s
     machine->setting.charged += charge;
     if (ask->family.bytes > 0)
         families_add(&machine->families, &machine->registry, machine->registry.count - 1, member, ask);
+    forgetting_review(machine, machine->registry.count - 1);
     return STATUS_OK;
 }
 
@@ -169,8 +176,7 @@ static enum status execute_item(struct machine *machine, const struct machine_or
         return challenge_round_answer(&machine->challenge, machine->standing, origin->member, item->answer.height,
                                       &item->answer.digest);
     case ITEM_LEVEL: return levels_take(machine, origin->member, item->level);
-    case ITEM_RECONFIGURE:
-        return membership_propose(&machine->membership, origin->member, &item->reconfigure, machine->setting.height);
+    case ITEM_RECONFIGURE: return epoch_propose(machine, origin->member, &item->reconfigure);
     case ITEM_CLOSE_FAMILY:
         if (machine->setting.rules >= RULES_SHARED_WORK) TRY(families_check_work(&machine->families, origin->member));
         return families_close(&machine->families, &machine->registry, origin->member, item->close_family.family);
@@ -211,13 +217,25 @@ enum status machine_check_hashed(const struct machine *machine, uint32_t member,
     if (item->kind == ITEM_ANSWER) return challenge_round_check(&machine->challenge, member, item->answer.height);
     if (item->kind == ITEM_TOPIC) return topic_table_check(&machine->topics, &item->topic);
     if (item->kind == ITEM_LEVEL) return levels_check(machine, member, item->level);
-    if (item->kind == ITEM_RECONFIGURE) return membership_check(&machine->membership, member, &item->reconfigure);
+    if (item->kind == ITEM_RECONFIGURE) return epoch_check(machine, member, &item->reconfigure);
     if (item->kind == ITEM_CLOSE_FAMILY)
         return families_check_close(&machine->families, member, item->close_family.family);
     const struct question_id *id = entry_of_item(item);
     if (!machine_find_entry(machine, item, &index))
         return subjects_check(machine, subjects_find(machine, id), id, member, hashed);
     return entry_check(&machine->setting, &machine->registry.entries[index], member, hashed);
+}
+
+uint64_t machine_price(const struct machine *machine, const struct item *item) {
+    uint32_t index;
+    if (item->kind == ITEM_ASK)
+        return entry_ask_price(&machine->setting, &item->ask) + families_charge(&machine->families, &item->ask);
+    if (item->kind != ITEM_TELL) return 0;
+    if (item_subject_of(item) != NULL) return subjects_price(machine, NULL, item);
+    if (!machine_find_entry(machine, item, &index))
+        return subjects_price(machine, subjects_find(machine, entry_of_item(item)), item);
+    const struct question *question = machine->registry.entries[index].question;
+    return question != NULL ? entry_tell_price(&machine->setting, question) : 0;
 }
 
 /* Batches. */
@@ -334,7 +352,8 @@ static bool machine_has_new_verdict(const struct machine *machine, const struct 
 static void settle_questions(struct machine *machine, const struct machine_ports *ports) {
     struct registry *registry = &machine->registry;
     uint32_t index;
-    registry_touch_due(registry, machine->setting.now_us);
+    registry_touch_due(registry, machine->setting.now_us,
+                       machine->setting.rules >= RULES_STEPS ? SETTLE_STEP : UINT32_MAX);
     while (bitset_take(&registry->touched, &index)) {
         struct record_belief belief;
         struct question_entry *entry = &registry->entries[index];
@@ -346,6 +365,7 @@ static void settle_questions(struct machine *machine, const struct machine_ports
             entry_rest(&machine->setting, entry, &belief);
         }
         registry_update(registry, index);
+        forgetting_review(machine, index);
         if (was_open && machine_has_new_verdict(machine, &belief)) append_verdict(machine, entry, &belief, ports);
         bool has_changed = belief.height == machine->setting.height;
         if (has_changed && ports->changed != NULL) ports->changed(ports->context, &belief);
@@ -365,6 +385,9 @@ static void close_families(struct machine *machine, const struct machine_ports *
         CHECK(writer_status(&writer) == STATUS_OK);
         families_keep_record(&families->families[i], machine->setting.pool, writer_slice(&writer));
         families->families[i].leaf = append_leaf(machine, ports, writer_slice(&writer));
+        for (uint32_t q = families->families[i].first; q != FAMILIES_NONE;
+             q = machine->registry.entries[q].next_of_family)
+            forgetting_review(machine, q);
     }
 }
 
@@ -400,7 +423,7 @@ static void settle_members(struct machine *machine, const struct hash *block_has
     standing_end_block(machine->standing, machine->setting.height, is_enhanced);
     append_alarms(machine, ports);
     members_update(machine);
-    subjects_watch_weights(machine);
+    sweep_watch_weights(machine);
 }
 
 /* Logs the next epoch's roster. */
@@ -423,7 +446,7 @@ static void machine_finish_log(struct machine *machine) {
         .has_topics = machine->setting.rules >= RULES_TOPICS,
         .subjects = trie_root(&machine->subjects.trie),
         .topics = trie_root(&machine->topics.trie),
-        .settled_us = subjects_settled_us(machine),
+        .settled_us = sweep_settled_us(machine),
     };
     struct writer writer = writer_of(machine->state_record, sizeof machine->state_record);
     struct hash leaf;
@@ -479,9 +502,12 @@ void machine_execute(struct machine *machine, const struct block *block, const s
     append_proofs(machine, block, ports);
     append_renewals(machine, block, ports);
     levels_settle(machine);
+    sweep_step(machine);
     settle_questions(machine, ports);
     subjects_settle(machine, ports);
     close_families(machine, ports);
+    forgetting_step(machine, ports);
+    accounts_end_block(&machine->accounts, machine->genesis.members);
     settle_members(machine, block_hash, size, ports);
     append_roster(machine, ports);
     extents_settle(machine, ports);

@@ -31,6 +31,15 @@ size_t machine_bytes(const struct genesis *genesis);
  * machine; it must be zeroed (a fresh mapping is). */
 struct machine *machine_init(void *memory, size_t bytes, const struct genesis *genesis);
 
+/* Once a group has raised its budget, its machine needs a further region like the first. `take` returns one, or NULL; then
+ * loading fails with STATUS_NO_SPACE, and executing aborts. Before the machine's own memory is released,
+ * machine_give_back passes each such region to `give`. */
+typedef void *machine_take(size_t bytes);
+void machine_supply(struct machine *machine, machine_take *take);
+void machine_give_back(struct machine *machine, void (*give)(void *region, size_t bytes));
+/* The size of that region for a budget. */
+size_t machine_extension_bytes(uint64_t budget);
+
 /* Keys the hash tables with a secret, so that no member can choose names that collide. No result depends on it. Call it
  * before the first question is asked or loaded (checked). */
 void machine_key_tables(struct machine *machine, struct slice secret);
@@ -165,22 +174,38 @@ enum status machine_check_item(const struct machine *machine, uint32_t member, c
                                struct slice item_bytes) MUST_USE;
 enum status machine_check_hashed(const struct machine *machine, uint32_t member,
                                  const struct hashed_item *hashed) MUST_USE;
+/* The most that the item can add to its member's account, in bytes. */
+uint64_t machine_price(const struct machine *machine, const struct item *item);
+/* The use of the state's budget, in bytes (machine/accounts.h). Before rules 5, all of it is common. */
+struct machine_room {
+    uint64_t budget;
+    uint64_t common; /* anybody may write while `used` is below it */
+    uint64_t used;
+    bool is_tight;  /* four fifths of the common room are */
+    uint64_t share; /* of each member */
+    uint64_t held;  /* by this one */
+    uint64_t left;  /* of its share */
+};
+struct machine_room machine_room(const struct machine *machine, uint32_t member);
 /* Prefetches for an item that is about to be checked or executed: in a large question each tell misses the cache. The
  * item's encoding is not needed. */
 void machine_foresee(const struct machine *machine, uint32_t member, const struct hashed_item *hashed);
 
 /* Asked ones; machine/topic_reads.h has the subjects of topics. */
 uint64_t machine_questions_count(const struct machine *machine);
-/* By order of creation. Text slices belong to the machine, until the next execution. STATUS_UNKNOWN_QUESTION. */
+/* In order of creation, until one is forgotten and the last takes its index. So an index, like the text slices, is valid
+ * until the next execution. STATUS_UNKNOWN_QUESTION. */
 enum status machine_belief_at(const struct machine *machine, uint64_t index,
                               struct record_belief *ret_belief) MUST_USE;
 enum status machine_find_question(const struct machine *machine, const struct question_id *id,
                                   uint64_t *ret_index) MUST_USE;
+/* An open question about a subject that differs from `first` only by a later round. Those before it may be forgotten. */
+bool machine_find_round(const struct machine *machine, const struct question_id *first, struct question_id *ret_id);
 /* A question's state that is not in its record. */
 struct machine_question {
     /* Its place in the order of creation, subjects included. Before rules 5, its index. */
     uint64_t number;
-    bool is_forgotten; /* seen from the port `changed`: a subject, which now leaves the state */
+    bool is_forgotten; /* seen from the port `changed`: it now leaves the state */
     uint32_t asker;    /* MEMBERS_MAX: no longer a member, or none */
     /* NULL once it has ended. Valid until the next execution; a subject's, until the next call. */
     const struct question *evidence;
@@ -211,7 +236,7 @@ struct machine_family {
     struct slice record; /* the calibration record; empty while it is open */
 };
 uint32_t machine_families_count(const struct machine *machine);
-/* In creation order; STATUS_UNKNOWN_FAMILY. */
+/* In creation order, until one is forgotten; STATUS_UNKNOWN_FAMILY. */
 enum status machine_family_at(const struct machine *machine, uint32_t index,
                               struct machine_family *ret_family) MUST_USE;
 enum status machine_find_family(const struct machine *machine, struct slice name, uint32_t *ret_index) MUST_USE;

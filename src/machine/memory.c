@@ -1,7 +1,8 @@
 /* The layout of the machine's memory region, and the state at height 0.
  *
- * The evidence pool is twice the budget, so allocation never fails within the budget: a tell at most doubles a
- * question's tables, and the old ones stay allocated until the new ones are filled. */
+ * The evidence pool is half as large again as the total charge can ever be, so allocation never fails: the pool rounds
+ * rows up by at most that much, and a tell has room to double its question's tables. A larger budget brings a further
+ * region for all that is sized by it; what the pool has handed out stays where it is. */
 #include "base/arena.h"
 #include "base/check.h"
 #include "belief/huber.h"
@@ -29,29 +30,39 @@ struct sizes {
     size_t pages;
 };
 
-static uint32_t questions_capacity(const struct genesis *genesis) {
-    return (uint32_t)num_min_u64(QUESTIONS_MAX, genesis->state_bytes_max / ENTRY_CHARGE);
+/* An entry is charged over twice this with its record, so only QUESTIONS_MAX can be reached. */
+static uint32_t questions_capacity(uint64_t budget) {
+    return (uint32_t)num_min_u64(QUESTIONS_MAX, budget / ENTRY_CHARGE);
 }
+
+static size_t memory_alive_bytes(uint64_t budget) {
+    return (size_t)accounts_ceiling(budget) / 2 * 3 + TRANSIENT_BYTES;
+}
+
+static size_t memory_pool_bytes(uint64_t budget) {
+    return arena_rounded(pool_region_bytes(memory_alive_bytes(budget)));
+}
+
+/* A preview starts with an empty pool and ends soon: it has no history to make room for. */
+static size_t memory_preview_bytes(uint64_t budget) { return arena_rounded(2 * memory_alive_bytes(budget)); }
 
 static struct sizes sizes_of(const struct genesis *genesis) {
     CHECK(genesis->state_bytes_max >= STATE_BYTES_MIN && genesis->state_bytes_max <= STATE_BYTES_MAX);
     CHECK(genesis->members >= MEMBERS_MIN && genesis->members <= MEMBERS_MAX);
-    size_t alive = 2 * (size_t)genesis->state_bytes_max + TRANSIENT_BYTES;
     return (struct sizes){
         .machine = arena_rounded(sizeof(struct machine)),
-        .registry = registry_bytes(questions_capacity(genesis)),
+        .registry = registry_bytes(questions_capacity(genesis->state_bytes_max)),
         .topics = topic_table_bytes(genesis->members) + subjects_bytes(genesis->state_bytes_max),
-        .families = families_bytes(genesis->members, questions_capacity(genesis)),
+        .families = families_bytes(genesis->members, questions_capacity(genesis->state_bytes_max)),
         .standing = arena_rounded(standing_bytes(genesis->members)),
         .watch = watch_bytes(genesis->members),
         .history = lane_history_bytes(genesis->members),
         .members = arena_rounded(merkle_tree_bytes(genesis->members)),
         .order = arena_rounded(order_scratch_count(order_batches_max(genesis->members)) * sizeof(uint32_t)),
         .scratch = arena_rounded(SCRATCH_BYTES),
-        .pool = arena_rounded(pool_region_bytes(alive)),
-        /* A preview starts with an empty pool and ends soon: it has no history to make room for. */
-        .preview = arena_rounded(2 * alive),
-        .pages = pages_bytes(genesis->state_bytes_max) + extents_bytes(genesis->state_bytes_max / ROW_CHARGE),
+        .pool = memory_pool_bytes(genesis->state_bytes_max),
+        .preview = memory_preview_bytes(genesis->state_bytes_max),
+        .pages = pages_bytes(genesis->state_bytes_max) + extents_bytes(subjects_capacity(genesis->state_bytes_max)),
     };
 }
 
@@ -72,13 +83,15 @@ static void init_setting(struct machine *machine) {
                     .user = &machine->watch},
         .threshold = genesis->threshold,
         .budget = genesis->state_bytes_max,
+        .accounts = &machine->accounts,
         .tables = &machine->tables,
     };
+    machine->accounts.budget_most = genesis->state_bytes_max;
 }
 
 static void init_trees(struct machine *machine) {
     epoch_init(machine);
-    subjects_start_sweep(machine);
+    sweep_start(machine);
     members_list(machine);
     levels_settle(machine);
     levels_update_parameters(machine);
@@ -110,11 +123,11 @@ struct machine *machine_init(void *memory, size_t bytes, const struct genesis *g
     machine->snapshot_interval = SNAPSHOT_INTERVAL;
     machine->snapshot_work = SNAPSHOT_WORK;
     genesis_chain(genesis, &machine->chain);
-    registry_init(&machine->registry, &arena, questions_capacity(genesis));
+    registry_init(&machine->registry, &arena, questions_capacity(genesis->state_bytes_max));
     topic_table_init(&machine->topics, &arena, genesis->members);
     if (genesis->rules >= RULES_TOPICS) topic_table_adopt_threats(&machine->topics, 0);
     subjects_init(&machine->subjects, &arena, genesis->state_bytes_max);
-    families_init(&machine->families, &arena, genesis->members, questions_capacity(genesis));
+    families_init(&machine->families, &arena, genesis->members, questions_capacity(genesis->state_bytes_max));
     machine->standing = standing_init(arena_need(&arena, sizes.standing), sizes.standing, genesis->members);
     watch_init(&machine->watch, &arena, machine->standing, genesis->members);
     lane_history_init(&machine->history, &arena, genesis->members);
@@ -142,4 +155,68 @@ void machine_key_tables(struct machine *machine, struct slice secret) {
     sha256_end(&sha, &machine->registry.key);
     crypto_wipe(&sha, sizeof sha);
     machine->pool.table_key = machine->families.key = &machine->registry.key;
+}
+
+/* A larger budget. */
+
+struct machine_extension {
+    struct machine_extension *older;
+    size_t bytes;
+};
+
+size_t machine_extension_bytes(uint64_t budget) {
+    return arena_rounded(sizeof(struct machine_extension)) + registry_bytes(questions_capacity(budget)) +
+           subjects_bytes(budget) + extents_bytes(subjects_capacity(budget)) + memory_pool_bytes(budget) +
+           memory_preview_bytes(budget);
+}
+
+void machine_supply(struct machine *machine, machine_take *take) { machine->take = take; }
+
+void machine_give_back(struct machine *machine, void (*give)(void *region, size_t bytes)) {
+    for (struct machine_extension *extension = machine->newest; extension != NULL; extension = machine->newest) {
+        machine->newest = extension->older;
+        give(extension, extension->bytes);
+    }
+}
+
+static enum status memory_extend(struct machine *machine, uint64_t budget) {
+    size_t bytes = machine_extension_bytes(budget);
+    void *memory = machine->take != NULL ? machine->take(bytes) : NULL;
+    struct arena arena;
+    if (memory == NULL) return STATUS_NO_SPACE;
+    arena_init(&arena, memory, bytes);
+    struct machine_extension *extension = arena_need(&arena, sizeof *extension);
+    *extension = (struct machine_extension){machine->newest, bytes};
+    machine->newest = extension;
+    if (questions_capacity(budget) > machine->registry.capacity)
+        registry_move(&machine->registry, &arena, questions_capacity(budget));
+    subjects_move(&machine->subjects, &arena, budget);
+    extents_move(&machine->extents, &arena, subjects_capacity(budget));
+    pool_continue(&machine->pool, arena_need(&arena, memory_pool_bytes(budget)), memory_pool_bytes(budget));
+    machine->preview.region_bytes = memory_preview_bytes(budget);
+    machine->preview.region = arena_need(&arena, machine->preview.region_bytes);
+    machine->accounts.budget_most = budget;
+    return STATUS_OK;
+}
+
+enum status machine_set_budget(struct machine *machine, uint64_t budget) {
+    if (budget > machine->accounts.budget_most) TRY(memory_extend(machine, budget));
+    machine->setting.budget = budget;
+    return STATUS_OK;
+}
+
+void machine_save_budget(const struct machine *machine, struct outlet *outlet) {
+    if (machine->setting.rules < RULES_SHARES) return;
+    outlet_put_u64(outlet, machine->accounts.budget_most);
+    outlet_put_u64(outlet, machine->setting.budget);
+}
+
+enum status machine_load_budget(struct machine *machine, struct reader *reader) {
+    uint64_t most, budget;
+    if (machine_roster(machine)->rules < RULES_SHARES) return STATUS_OK;
+    TRY(reader_u64_to(reader, STATE_BYTES_MAX, &most));
+    TRY(reader_u64_to(reader, most, &budget));
+    if (most < machine->genesis.state_bytes_max || budget < STATE_BYTES_MIN) return STATUS_BAD_VALUE;
+    TRY(machine_set_budget(machine, most));
+    return machine_set_budget(machine, budget);
 }

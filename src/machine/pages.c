@@ -63,7 +63,7 @@ static void pages_write_page(struct pages *pages, const struct question_entry *e
     struct page_leaf *place = pages_place_of(pages, wanted);
     struct slice bytes = slice_of(NULL, 0);
     bool is_known = place->page == wanted->page && place->version == wanted->version &&
-                    question_id_equal(&place->question, &wanted->question);
+                    place->number == wanted->number && question_id_equal(&place->question, &wanted->question);
     if (!is_known) {
         bytes = make_page(pages, entry->question, wanted->page - 1);
         *place = *wanted;
@@ -85,6 +85,7 @@ void pages_each(struct pages *pages, const struct registry *registry, uint64_t e
         if (count == 0) continue;
         /* A new epoch can also change the evidence. */
         struct page_leaf wanted = {.question = entry->id,
+                                   .number = registry->numbers[i],
                                    .version = question_pages_version(entry->question) ^ epoch << 40};
         for (wanted.page = 1; wanted.page <= count; wanted.page++) pages_write_page(pages, entry, &wanted, visitor);
     }

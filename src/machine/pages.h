@@ -11,6 +11,7 @@
 
 struct page_leaf {
     struct question_id question;
+    uint64_t number;  /* a forgotten id can be asked again */
     uint64_t version; /* of its pages, in this epoch */
     uint32_t page;    /* plus one; 0: free */
     struct hash leaf;

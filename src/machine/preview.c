@@ -12,7 +12,7 @@ static void preview_copy_once(struct preview *preview) {
 }
 
 static struct row_home preview_home(struct preview *preview) {
-    return (struct row_home){&preview->pool, &preview->rows, &preview->setting.charged, NULL};
+    return (struct row_home){&preview->pool, &preview->rows, &preview->setting.charged, NULL, &preview->accounts};
 }
 
 void machine_preview_begin(struct machine *machine, const struct question_id *id) {
@@ -26,6 +26,8 @@ void machine_preview_begin(struct machine *machine, const struct question_id *id
     preview->pool.table_key = machine->pool.table_key;
     preview->setting = machine->setting;
     preview->setting.pool = &preview->pool;
+    preview->setting.accounts = &preview->accounts;
+    preview->accounts = machine->accounts;
     /* Detectors must not see uncommitted evidence. */
     preview->setting.context.on_seal = NULL;
     preview->setting.context.had_seen = NULL;
@@ -103,7 +105,9 @@ enum status machine_preview_end(struct machine *machine, struct record_belief *r
     preview->is_open = false;
     if (preview->row != NULL) {
         struct row_extra extra;
-        row_belief(preview->row, subjects_topic(machine, preview->row), ret_belief, &extra);
+        const struct record_topic *topic =
+            (preview->is_changed ? subjects_topic : subjects_topic_of_belief)(machine, preview->row);
+        row_belief(preview->row, topic, ret_belief, &extra);
         if (preview->is_changed) (void)subjects_evaluate(machine, preview->row, ret_belief, &extra);
         return STATUS_OK;
     }

@@ -3,38 +3,16 @@
 #include "base/check.h"
 #include "base/rules.h"
 #include "belief/reach.h"
+#include "machine/entry_room.h"
 #include "machine/opinions.h"
 
-/* Budget. */
-
-/* What a new question, or one tell beyond the doubling of its tables, can add at most: sums and reports of n members
- * with k values, bounds for n / 2 coalitions and for n numbers of members left out, a chunk of the table of what
- * was told; each may be rounded up by a half. */
-static uint64_t growth_bytes(uint32_t members, const struct question_parameters *parameters) {
-    uint64_t n = members;
-    uint64_t k = parameters->hypotheses;
-    uint64_t support = parameters->tracks_support && question_is_panel(parameters) ? 24 * n * k : 0;
-    return support + 36 * n * k + 48 * n + 256 * k + 4096;
-}
-
-static bool entry_has_room(const struct setting *setting, uint64_t bytes) {
-    uint64_t needed;
-    return num_add_u64(setting->charged, bytes, &needed) && needed <= setting->budget;
-}
-
-/* Tables double when they are full, so a tell may double the charge, rarely as that happens. */
-static bool has_room_to_tell(const struct setting *setting, const struct question *question) {
-    return entry_has_room(setting, question_charge(question) +
-                                       growth_bytes(setting->context.members, question_parameters(question)));
-}
-
-static bool entry_has_terms(const struct setting *setting) { return setting->rules >= RULES_TERMS; }
+/* Records. */
 
 /* What terms and support add to a record. */
 static uint32_t record_terms_bytes(uint32_t hypotheses) { return 64 + 9 * hypotheses; }
 
 /* A fixed size that fits the question's record for any belief. */
-static uint32_t record_capacity(const struct item_ask *ask, bool has_terms) {
+uint32_t entry_record_capacity(const struct item_ask *ask, bool has_terms) {
     enum { FIXED_BYTES = 256, BYTES_PER_HYPOTHESIS = 16, ABOUT_BYTES = 96 };
     size_t bytes = FIXED_BYTES + ask->title.bytes;
     for (uint32_t i = 0; i < ask->hypotheses_count; i++) bytes += BYTES_PER_HYPOTHESIS + ask->hypotheses[i].bytes;
@@ -71,14 +49,28 @@ static struct question_parameters parameters_of(const struct setting *setting, c
     return parameters;
 }
 
-enum status entry_check_ask(const struct setting *setting, const struct item_ask *ask) {
+uint64_t entry_ask_price(const struct setting *setting, const struct item_ask *ask) {
+    struct question_parameters parameters = parameters_of(setting, ask);
+    return ENTRY_CHARGE + pool_rounded(entry_record_capacity(ask, entry_has_terms(setting))) +
+           entry_growth_bytes(setting->context.members, &parameters);
+}
+
+enum status entry_check_ask(const struct setting *setting, uint32_t member, const struct item_ask *ask,
+                            uint64_t more_bytes) {
     struct question_parameters parameters = parameters_of(setting, ask);
     if (setting->rules < 3 && !about_is_plain(&ask->about)) return STATUS_OLDER_RULES;
     if (!entry_has_terms(setting) && ask->min_support > 0) return STATUS_OLDER_RULES;
     TRY(question_parameters_check(&parameters));
-    uint64_t fixed = ENTRY_CHARGE + pool_rounded(record_capacity(ask, entry_has_terms(setting)));
-    bool fits = entry_has_room(setting, fixed + growth_bytes(setting->context.members, &parameters));
-    return fits ? STATUS_OK : STATUS_STATE_FULL;
+    return accounts_check(setting, member, entry_ask_price(setting, ask) + more_bytes);
+}
+
+struct question_id entry_first_round(const struct question_id *id, const struct item_ask *ask) {
+    struct question_id first = *id;
+    if (ask->about.subject.bytes == 0) return first;
+    struct item_ask again = *ask;
+    again.round = 0;
+    item_shared_id(&again, &first);
+    return first;
 }
 
 static void write_record(struct question_entry *entry, const struct record_belief *belief) {
@@ -116,12 +108,14 @@ static void write_first_record(const struct setting *setting, struct question_en
 
 enum status entry_ask(struct setting *setting, uint32_t member, const struct question_id *id,
                       const struct item_ask *ask, struct question_entry *ret_entry) {
-    TRY(entry_check_ask(setting, ask));
+    TRY(entry_check_ask(setting, member, ask, 0));
     struct question_parameters parameters = parameters_of(setting, ask);
     struct question_entry entry = {
         .id = *id,
+        .first_round = ask->round > 0 ? entry_first_round(id, ask) : *id,
         .asker = member,
-        .record_capacity = record_capacity(ask, entry_has_terms(setting)),
+        .is_standing = ask->about.lifetime_us > 0,
+        .record_capacity = entry_record_capacity(ask, entry_has_terms(setting)),
         .commitment = ask->commitment,
         .opening = OPENING_NONE,
         .family = ENTRY_NO_FAMILY,
@@ -132,7 +126,7 @@ enum status entry_ask(struct setting *setting, uint32_t member, const struct que
     entry.record = pool_take(setting->pool, entry.record_capacity);
     CHECK(entry.record != NULL);
     write_first_record(setting, &entry, ask);
-    setting->charged += ENTRY_CHARGE + pool_rounded(entry.record_capacity) + question_charge(entry.question);
+    setting->charged += entry_charge(&entry);
     *ret_entry = entry;
     return STATUS_OK;
 }
@@ -161,14 +155,14 @@ static bool is_ratio(const struct question *question, const struct item_tell *te
     return tell->loglik_count == 1 && !tell->is_value && question_parameters(question)->hypotheses == 2;
 }
 
-static enum status entry_check_tell(const struct setting *setting, const struct question *question,
-                                    const struct item_tell *tell) {
+static enum status entry_check_tell(const struct setting *setting, const struct question *question, uint32_t member,
+                                    const struct hashed_item *hashed) {
+    const struct item_tell *tell = &hashed->item->tell;
     bool wants_number = question_is_number(question_parameters(question));
     if (wants_number != tell->is_value) return wants_number ? STATUS_WANTS_NUMBER : STATUS_WANTS_HYPOTHESES;
-    if (wants_number) return has_room_to_tell(setting, question) ? STATUS_OK : STATUS_STATE_FULL;
     bool matches = tell->loglik_count == question_parameters(question)->hypotheses;
-    if (!matches && !is_ratio(question, tell)) return STATUS_WRONG_HYPOTHESES;
-    return has_room_to_tell(setting, question) ? STATUS_OK : STATUS_STATE_FULL;
+    if (!wants_number && !matches && !is_ratio(question, tell)) return STATUS_WRONG_HYPOTHESES;
+    return entry_check_room(setting, question, member, &hashed->observation);
 }
 
 static enum status check_close(const struct question_entry *entry, uint32_t member) {
@@ -190,12 +184,13 @@ static enum status check_reveal(const struct setting *setting, const struct ques
 
 /* Checks that don't involve the evidence. */
 static enum status check_outside(const struct setting *setting, const struct question_entry *entry, uint32_t member,
-                                 const struct item *item) {
+                                 const struct hashed_item *hashed) {
+    const struct item *item = hashed->item;
     const struct question *question = entry->question;
     if (item->kind == ITEM_REVEAL) return check_reveal(setting, entry, member, item);
     if (question == NULL || question_deadline_us(question) <= setting->now_us) return STATUS_QUESTION_CLOSED;
     switch (item->kind) {
-    case ITEM_TELL: return entry_check_tell(setting, question, &item->tell);
+    case ITEM_TELL: return entry_check_tell(setting, question, member, hashed);
     case ITEM_RETRACT: return STATUS_OK;
     case ITEM_CLOSE: return check_close(entry, member);
     default: return STATUS_BAD_VALUE;
@@ -215,7 +210,7 @@ enum status entry_check(const struct setting *setting, const struct question_ent
                         const struct hashed_item *hashed) {
     const struct item *item = hashed->item;
     int64_t ratio[2];
-    TRY(check_outside(setting, entry, member, item));
+    TRY(check_outside(setting, entry, member, hashed));
     if (item->kind == ITEM_CLOSE || item->kind == ITEM_REVEAL) return STATUS_OK;
     if (item->kind == ITEM_RETRACT)
         return question_check_retract(entry->question, &setting->context, member, &hashed->observation);
@@ -282,11 +277,15 @@ enum status entry_apply(struct setting *setting, struct question_entry *entry, c
         *ret_changed = true;
         return STATUS_OK;
     }
-    TRY(check_outside(setting, entry, origin->member, item));
+    TRY(check_outside(setting, entry, origin->member, hashed));
     bool was_due = question_next_due_us(entry->question) <= setting->now_us;
     size_t before = question_charge(entry->question);
+    bool costs = item->kind == ITEM_TELL && setting->rules >= RULES_SHARES &&
+                 !question_would_replace(entry->question, origin->member, &hashed->observation);
     enum status status = apply_item(setting, entry, origin, hashed);
-    setting->charged = setting->charged - before + question_charge(entry->question);
+    size_t after = question_charge(entry->question);
+    setting->charged = setting->charged - before + after;
+    if (costs && status == STATUS_OK) entry_pay(setting, entry, origin->member, after - num_min_size(before, after));
     *ret_changed = status == STATUS_OK || was_due;
     return status;
 }
@@ -395,7 +394,7 @@ uint64_t entry_next_due_us(const struct question_entry *entry) {
 }
 
 static void give_back_evidence(struct setting *setting, struct question_entry *entry) {
-    keep_opinions(setting, entry);
+    entry_refund(setting, entry);
     setting->charged -= question_charge(entry->question);
     question_free(entry->question, setting->pool);
     entry->question = NULL;
@@ -416,25 +415,45 @@ static void entry_make_room_for_terms(struct setting *setting, struct question_e
     entry_belief(entry, belief);
 }
 
-void entry_settle(struct setting *setting, struct question_entry *entry, struct record_belief *ret_belief) {
+/* Everything but the height. */
+static void entry_evaluate(const struct setting *setting, const struct question_entry *entry,
+                           struct record_belief *belief) {
+    struct question_context context = entry_judging_context(setting);
     struct question_result result;
+    question_evaluate(entry->question, &context, &result);
+    entry_fill_numbers(setting, entry->question, &result, belief);
+    fill_verdict(setting, entry, &result, belief);
+    belief->threshold = setting->threshold;
+}
+
+bool entry_is_outdated(const struct setting *setting, const struct question_entry *entry) {
+    uint8_t bytes[RECORD_BELIEF_BYTES_MAX];
+    struct writer writer = writer_of(bytes, sizeof bytes);
+    struct record_belief belief;
+    entry_belief(entry, &belief);
+    uint64_t verdict_height = belief.verdict_height;
+    entry_evaluate(setting, entry, &belief);
+    if (belief.verdict_height != verdict_height) return true;
+    record_belief_put(&writer, RECORD_QUESTION, &belief);
+    return !slice_equal(writer_slice(&writer), slice_of(entry->record, entry->record_bytes));
+}
+
+void entry_settle(struct setting *setting, struct question_entry *entry, struct record_belief *ret_belief) {
     size_t before = question_charge(entry->question);
     (void)question_advance(entry->question, setting->pool, &setting->context, setting->now_us);
     /* Ending a question ends its windows: observations with a quorum count. */
     if (entry_is_over(setting, entry)) question_conclude(entry->question, setting->pool, &setting->context);
     setting->charged = setting->charged - before + question_charge(entry->question);
-    struct question_context context = entry_judging_context(setting);
-    question_evaluate(entry->question, &context, &result);
     entry_belief(entry, ret_belief);
     if (entry_has_terms(setting) && !ret_belief->has_terms) entry_make_room_for_terms(setting, entry, ret_belief);
-    entry_fill_numbers(setting, entry->question, &result, ret_belief);
-    fill_verdict(setting, entry, &result, ret_belief);
-    ret_belief->threshold = setting->threshold;
+    entry_evaluate(setting, entry, ret_belief);
     ret_belief->height = setting->height;
     write_record(entry, ret_belief);
     /* Rewriting the record may have moved its texts, so decode it again. */
     entry_belief(entry, ret_belief);
-    if (!record_belief_is_open(ret_belief)) give_back_evidence(setting, entry);
+    if (record_belief_is_open(ret_belief)) return;
+    keep_opinions(setting, entry);
+    give_back_evidence(setting, entry);
 }
 
 void entry_rest(struct setting *setting, struct question_entry *entry, struct record_belief *ret_belief) {
@@ -447,14 +466,22 @@ void entry_belief(const struct question_entry *entry, struct record_belief *ret_
     MUST(record_belief_read(slice_of(entry->record, entry->record_bytes), &kind, ret_belief));
 }
 
-void entry_depart(struct question_entry *entry, uint32_t members, uint32_t member) {
+void entry_depart(struct setting *setting, struct question_entry *entry, uint32_t member) {
     struct record_belief belief;
     if (entry->asker == member) entry->is_orphan = true;
     if (entry->opinions != NULL) {
         entry_belief(entry, &belief);
-        opinions_silence(entry->opinions, members, belief.hypotheses_count, member);
+        opinions_silence(entry->opinions, setting->context.members, belief.hypotheses_count, member);
     }
     if (entry->question != NULL) question_depart(entry->question, member);
+    if (entry->paid != NULL) entry_set_paid(setting, entry, member, 0);
+}
+
+void entry_free(struct setting *setting, struct question_entry *entry) {
+    if (entry->question != NULL) give_back_evidence(setting, entry);
+    setting->charged -= entry_charge(entry);
+    pool_give(setting->pool, entry->opinions, entry->opinions_bytes);
+    pool_give(setting->pool, entry->record, entry->record_capacity);
 }
 
 void entry_clone(const struct question_entry *entry, struct setting *setting, struct question_entry *ret_copy) {
@@ -463,140 +490,7 @@ void entry_clone(const struct question_entry *entry, struct setting *setting, st
     CHECK(copy.record != NULL);
     memcpy(copy.record, entry->record, entry->record_bytes);
     copy.opinions = NULL;
+    copy.paid = NULL;
     if (entry->question != NULL) MUST(question_clone(entry->question, setting->pool, &copy.question));
     *ret_copy = copy;
-}
-
-/* Snapshots. */
-
-OUTLET_COVERS(struct question_entry, 136);
-
-/* The record says most of it: id, texts, commitment, opening, status. */
-void entry_save(const struct question_entry *entry, uint32_t members, bool is_paged, struct outlet *outlet) {
-    struct record_belief belief;
-    outlet_put_u32(outlet, entry->asker);
-    outlet_put_u32(outlet, entry->record_bytes);
-    outlet_put(outlet, entry->record, entry->record_bytes);
-    outlet_put_flag(outlet, entry->is_orphan);
-    outlet_put_flag(outlet, entry->is_spoilt);
-    if (entry->question != NULL) {
-        if (question_parameters(entry->question)->lifetime_us > 0) outlet_put_u64(outlet, entry->verdict);
-        question_save(entry->question, is_paged, outlet);
-        return;
-    }
-    outlet_put_u64(outlet, entry->verdict);
-    outlet_put_u64(outlet, entry->opening_until_us);
-    outlet_put_flag(outlet, entry->opinions != NULL);
-    if (entry->opinions == NULL) return;
-    entry_belief(entry, &belief);
-    CHECK(entry->opinions_bytes == opinions_bytes(members, belief.hypotheses_count));
-    outlet_put(outlet, entry->opinions, entry->opinions_bytes);
-}
-
-/* The part of the ask that the record has. */
-static void entry_ask_of(const struct record_belief *belief, struct item_ask *ret_ask) {
-    *ret_ask = (struct item_ask){
-        .title = belief->title,
-        .hypotheses_count = belief->hypotheses_count,
-        .mode = belief->mode,
-        .commitment = belief->commitment,
-        .family = belief->family,
-        .about = belief->about,
-    };
-    memcpy(ret_ask->hypotheses, belief->hypotheses, belief->hypotheses_count * sizeof belief->hypotheses[0]);
-}
-
-static enum status entry_load_record(struct setting *setting, struct reader *reader, struct question_entry *entry,
-                                     struct record_belief *ret_belief, struct item_ask *ret_ask) {
-    struct slice bytes;
-    uint32_t count;
-    enum record_kind kind;
-    TRY(reader_u32_to(reader, RECORD_BELIEF_BYTES_MAX, &count));
-    TRY(reader_take(reader, count, &bytes));
-    TRY(record_belief_read(bytes, &kind, ret_belief));
-    if (kind != RECORD_QUESTION || ret_belief->height > setting->height) return STATUS_BAD_VALUE;
-    if (ret_belief->has_terms && !entry_has_terms(setting)) return STATUS_BAD_VALUE;
-    if (ret_belief->topic.bytes > 0 || ret_belief->later.count > 0) return STATUS_BAD_VALUE;
-    entry_ask_of(ret_belief, ret_ask);
-    entry->record_capacity = record_capacity(ret_ask, ret_belief->has_terms);
-    if (count > entry->record_capacity) return STATUS_TOO_LARGE;
-    entry->record = pool_take(setting->pool, entry->record_capacity);
-    if (entry->record == NULL) return STATUS_STATE_FULL;
-    memcpy(entry->record, bytes.data, count);
-    entry->record_bytes = count;
-    /* Point the texts at the copy. */
-    entry_belief(entry, ret_belief);
-    entry_ask_of(ret_belief, ret_ask);
-    setting->charged += ENTRY_CHARGE + pool_rounded(entry->record_capacity);
-    return STATUS_OK;
-}
-
-/* A question may be older than the rules. */
-static bool mode_fits(const struct setting *setting, uint32_t mode, enum question_mode said) {
-    bool is_panel = said == MODE_PANEL;
-    if (said == MODE_NUMBER) return setting->rules >= 3 && mode == QUESTION_NUMBER;
-    if (mode == (is_panel ? QUESTION_PANEL_1 : QUESTION_POOL_1)) return true;
-    return setting->rules >= 2 && mode == (is_panel ? QUESTION_PANEL : QUESTION_POOL);
-}
-
-/* Whether the parameters match the record. */
-static bool question_fits(const struct setting *setting, const struct question_parameters *parameters,
-                          const struct record_belief *belief) {
-    uint32_t hypotheses = belief->about.is_number ? 2 : belief->hypotheses_count;
-    if (setting->rules < 3 && !about_is_plain(&belief->about)) return false;
-    if (parameters->tracks_support && !belief->has_terms) return false;
-    if (belief->about.is_number && belief->tolerance != parameters->decide_at) return false;
-    return parameters->hypotheses == hypotheses && parameters->lifetime_us == belief->about.lifetime_us &&
-           mode_fits(setting, parameters->mode, belief->mode);
-}
-
-static enum status load_evidence(struct setting *setting, uint64_t leaves, struct reader *reader,
-                                 struct reader *pages, const struct record_belief *belief,
-                                 struct question_entry *entry) {
-    struct question *question;
-    if (belief->about.lifetime_us > 0) TRY(reader_u64_to(reader, leaves - 1, &entry->verdict));
-    TRY(question_load(setting->pool, setting->context.members, reader, pages, &question));
-    entry->question = question;
-    setting->charged += question_charge(question);
-    return question_fits(setting, question_parameters(question), belief) && entry->opening == OPENING_NONE
-               ? STATUS_OK
-               : STATUS_CONFLICT;
-}
-
-static enum status load_verdict(struct setting *setting, uint64_t leaves, struct reader *reader, uint32_t hypotheses,
-                                struct question_entry *entry) {
-    struct slice bytes;
-    bool has_opinions;
-    TRY(reader_u64_to(reader, leaves - 1, &entry->verdict));
-    TRY(reader_u64(reader, &entry->opening_until_us));
-    TRY(reader_flag(reader, &has_opinions));
-    if (entry->verdict == 0) return STATUS_BAD_VALUE;
-    if (!has_opinions) return STATUS_OK;
-    entry->opinions_bytes = (uint32_t)opinions_bytes(setting->context.members, hypotheses);
-    TRY(reader_take(reader, entry->opinions_bytes, &bytes));
-    if (!opinions_are_valid(bytes.data, setting->context.members, hypotheses)) return STATUS_BAD_VALUE;
-    entry->opinions = pool_take(setting->pool, entry->opinions_bytes);
-    if (entry->opinions == NULL) return STATUS_STATE_FULL;
-    memcpy(entry->opinions, bytes.data, bytes.bytes);
-    setting->charged += pool_rounded(entry->opinions_bytes);
-    return STATUS_OK;
-}
-
-enum status entry_load(struct setting *setting, uint64_t leaves, struct reader *reader, struct reader *pages,
-                       struct question_entry *ret_entry, struct item_ask *ret_ask) {
-    struct question_entry entry = {.family = ENTRY_NO_FAMILY};
-    struct record_belief belief;
-    TRY(reader_u32_to(reader, setting->context.members - 1, &entry.asker));
-    TRY(entry_load_record(setting, reader, &entry, &belief, ret_ask));
-    entry.id = belief.question;
-    entry.commitment = belief.commitment;
-    entry.opening = belief.opening;
-    TRY(reader_flag(reader, &entry.is_orphan));
-    TRY(reader_flag(reader, &entry.is_spoilt));
-    if (record_belief_is_open(&belief))
-        TRY(load_evidence(setting, leaves, reader, pages, &belief, &entry));
-    else
-        TRY(load_verdict(setting, leaves, reader, belief.hypotheses_count, &entry));
-    *ret_entry = entry;
-    return STATUS_OK;
 }

@@ -2,25 +2,29 @@
  * serves the agreed state and previews; `struct setting` says which.
  *
  * Invariants: a refused item changes neither evidence nor belief. A question takes evidence until it ends; then its
- * evidence is freed and its record stays. Charges against the state budget depend only on the evidence, so all
+ * evidence is freed and its record stays until it is forgotten. Charges against the state budget depend only on the evidence, so all
  * members run out of space at the same item. */
 #ifndef MACHINE_ENTRY_H
 #define MACHINE_ENTRY_H
 
 #include "base/outlet.h"
+#include "base/rules.h"
 #include "belief/question.h"
 #include "calibration/fixed.h"
+#include "machine/accounts.h"
 #include "machine/machine.h"
 #include "wire/item.h"
 #include "wire/record.h"
 
-/* A question's permanent charge for the machine's tables and trees, excluding its record. */
+/* A question's charge for the machine's tables and trees, excluding its record. */
 #define ENTRY_CHARGE 320u
 
 struct question_entry {
     struct question_id id;
+    struct question_id first_round; /* its id, unless it is an open later round about a subject */
     uint32_t asker;
-    bool is_orphan;            /* the asker is no longer the member at that place */
+    bool is_orphan; /* the asker is no longer the member at that place */
+    bool is_standing;
     bool is_closing;           /* its asker closed it in the block that is being executed */
     struct question *question; /* NULL once it has ended */
     uint8_t *record;           /* its encoded question record; texts are borrowed from here */
@@ -30,15 +34,24 @@ struct question_entry {
     uint64_t verdict;
 
     struct hash commitment;
-    uint32_t opening;         /* OPENING_NONE, OPENING_ORDINARY, or of a canary the true hypothesis */
-    bool is_spoilt;           /* revealed too early, so it scores nobody */
-    uint32_t family;          /* or ENTRY_NO_FAMILY */
-    uint32_t next_of_family;  /* the family's next question */
+    uint32_t opening;        /* OPENING_NONE, OPENING_ORDINARY, or of a canary the true hypothesis */
+    bool is_spoilt;          /* revealed too early, so it scores nobody */
+    uint32_t family;         /* or ENTRY_NO_FAMILY */
+    uint32_t next_of_family; /* the family's next question */
+    uint32_t previous_of_family;
     uint32_t place_in_family; /* counted from 0 */
     bool is_wanted_by_family; /* its family is open and will want the labels */
     uint8_t *opinions;        /* kept from the verdict on; NULL once no longer needed */
     uint32_t opinions_bytes;
     uint64_t opening_until_us; /* the deadline for a reveal, in block time */
+
+    /* By place, what its evidence has cost those who reported. NULL before the first report under RULES_SHARES, and
+     * once it has ended. */
+    uint64_t *paid;
+    uint64_t billed; /* to its asker; these four belong to machine/forgetting.h */
+    uint64_t spent_us;
+    bool is_spent;
+    bool is_forgotten;
 };
 
 #define ENTRY_NO_FAMILY UINT32_MAX
@@ -54,13 +67,22 @@ struct setting {
     uint32_t rules;
     uint64_t now_us; /* time of the block */
     uint64_t height;
-    uint64_t budget;             /* limit on the total charge, in bytes */
-    uint64_t charged;            /* total charge, in bytes */
+    uint64_t budget;  /* limit on the total charge, in bytes */
+    uint64_t charged; /* total charge, in bytes */
+    struct accounts *accounts;
     struct fixed_tables *tables; /* zeroed until first use */
 };
 
-/* Whether such a question could be asked now: STATUS_BAD_VALUE, STATUS_STATE_FULL. */
-enum status entry_check_ask(const struct setting *setting, const struct item_ask *ask) MUST_USE;
+static inline bool entry_has_terms(const struct setting *setting) { return setting->rules >= RULES_TERMS; }
+uint32_t entry_record_capacity(const struct item_ask *ask, bool has_terms);
+/* The id that the ask would have in round 0; `id` if it is about no subject. */
+struct question_id entry_first_round(const struct question_id *id, const struct item_ask *ask);
+
+/* The most that an ask can add to its member's account. */
+uint64_t entry_ask_price(const struct setting *setting, const struct item_ask *ask);
+/* Whether such a question could be asked now, with `more_bytes` for its family: STATUS_BAD_VALUE, STATUS_STATE_FULL. */
+enum status entry_check_ask(const struct setting *setting, uint32_t member, const struct item_ask *ask,
+                            uint64_t more_bytes) MUST_USE;
 /* As entry_check_ask, and creates the entry. */
 enum status entry_ask(struct setting *setting, uint32_t member, const struct question_id *id,
                       const struct item_ask *ask, struct question_entry *ret_entry) MUST_USE;
@@ -85,7 +107,9 @@ void entry_fill_numbers(const struct setting *setting, const struct question *qu
 /* Settles a touched question at the end of a block: seals what is due, evaluates it, sets any verdict and writes the
  * record. Frees the evidence if the question ends. `ret_belief` borrows its texts from the entry. */
 void entry_settle(struct setting *setting, struct question_entry *entry, struct record_belief *ret_belief);
-/* Likewise for a question that has ended: frees its opinions once they are no longer needed. */
+/* Whether settling an open question would change more of its record than the height. */
+bool entry_is_outdated(const struct setting *setting, const struct question_entry *entry);
+/* Settles a question that has ended: frees its opinions once they are no longer needed. */
 void entry_rest(struct setting *setting, struct question_entry *entry, struct record_belief *ret_belief);
 /* Call when the entry's family has closed. */
 void entry_leave_family(struct question_entry *entry, struct setting *setting);
@@ -94,7 +118,9 @@ uint64_t entry_next_due_us(const struct question_entry *entry);
 
 /* Withdraws a removed member's labels and its evidence, except on sealed observations. Its questions can no longer be
  * revealed. May change the belief. */
-void entry_depart(struct question_entry *entry, uint32_t members, uint32_t member);
+void entry_depart(struct setting *setting, struct question_entry *entry, uint32_t member);
+/* Gives back its memory and its charge. */
+void entry_free(struct setting *setting, struct question_entry *entry);
 
 /* Decodes the record. Texts are borrowed from the entry. */
 void entry_belief(const struct question_entry *entry, struct record_belief *ret_belief);

@@ -126,7 +126,30 @@ enum status machine_state_record(const struct machine *machine, struct slice *re
 }
 
 uint64_t machine_next_due_us(const struct machine *machine) {
-    return num_min_u64(due_next_us(&machine->registry.due), subjects_next_due_us(machine));
+    return num_min_u64(num_max_u64(due_next_us(&machine->registry.due), machine->setting.now_us + 1),
+                       subjects_next_due_us(machine));
+}
+
+struct machine_room machine_room(const struct machine *machine, uint32_t member) {
+    CHECK(member < machine->genesis.members);
+    const struct setting *setting = &machine->setting;
+    uint64_t common = setting->rules >= RULES_SHARES ? accounts_common(setting->budget) : setting->budget;
+    bool has_many = machine->registry.count > accounts_tight(QUESTIONS_MAX);
+    return (struct machine_room){.budget = setting->budget,
+                                 .common = common,
+                                 .used = setting->charged,
+                                 .is_tight = setting->charged > common / 5 * 4 || has_many,
+                                 .share = accounts_share(setting),
+                                 .held = machine->accounts.of[member].held,
+                                 .left = accounts_left(setting, member)};
+}
+
+bool machine_find_round(const struct machine *machine, const struct question_id *first, struct question_id *ret_id) {
+    uint32_t index;
+    if (machine->setting.rules < RULES_FORGETTING || !registry_find_round(&machine->registry, first, &index))
+        return false;
+    *ret_id = machine->registry.entries[index].id;
+    return true;
 }
 
 uint64_t machine_questions_count(const struct machine *machine) { return machine->registry.count; }
@@ -139,7 +162,7 @@ enum status machine_find_question(const struct machine *machine, const struct qu
     }
     const struct row *row = subjects_find(machine, id);
     if (row == NULL) return STATUS_UNKNOWN_QUESTION;
-    *ret_index = subjects_index(machine, row);
+    *ret_index = subjects_index(row);
     return STATUS_OK;
 }
 
@@ -157,6 +180,7 @@ static struct machine_question machine_asked_question(const struct machine *mach
     CHECK(index < machine->registry.count);
     const struct question_entry *entry = &machine->registry.entries[index];
     struct machine_question question = {.number = machine->registry.numbers[index],
+                                        .is_forgotten = entry->is_forgotten,
                                         .asker = entry->is_orphan ? MEMBERS_MAX : entry->asker,
                                         .evidence = entry->question,
                                         .verdict_leaf = entry->verdict};

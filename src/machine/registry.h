@@ -1,5 +1,6 @@
-/* The registry of all questions ever asked, in creation order. It finds them by id, by due time, by whether the
- * current block touched them, and by their leaf in the questions tree.
+/* The registry of asked questions. It finds them by id, by due time, by whether the current block touched them, and by
+ * their leaf in the questions tree. They stand in creation order, except that the last one takes the index of one that
+ * is forgotten.
  *
  * Invariant: leaf i of the tree is the hash of the record of entry i, except for entries that are marked as touched.
  */
@@ -7,22 +8,24 @@
 #define MACHINE_REGISTRY_H
 
 #include "base/arena.h"
+#include "base/probe.h"
 #include "crypto/merkle_tree.h"
 #include "machine/bitset.h"
 #include "machine/due.h"
 #include "machine/question_entry.h"
 
-/* Questions ever asked: a million verdicts are years of work, and the index stays within 32 bits and the trees within
- * memory. */
+/* Questions at a time: the index stays within 32 bits and the trees within memory. More belong in a topic. */
 #define QUESTIONS_MAX (1u << 20)
 
 struct registry {
     struct question_entry *entries;
     uint32_t count;
     uint32_t capacity;
-    uint32_t *slots; /* open addressing by id: index plus 1; 0 is empty */
-    uint32_t slot_mask;
-    struct hash key; /* of this and the machine's other tables; no part of the state */
+    uint32_t standing; /* of the entries */
+    /* A slot has a keyed hash in its upper half, and the index plus 1. */
+    struct probe_table ids;
+    struct probe_table rounds; /* open later rounds, by the id of their first; execution never reads it */
+    struct hash key;           /* of this and the machine's other tables; no part of the state */
     struct due due;
     struct bitset touched;
     struct merkle_tree tree;
@@ -34,20 +37,27 @@ struct registry {
 size_t registry_bytes(uint32_t capacity);
 /* The arena must be zeroed and large enough (checked). */
 void registry_init(struct registry *registry, struct arena *arena, uint32_t capacity);
+/* Moves to such an arena, between blocks. O(questions). */
+void registry_move(struct registry *registry, struct arena *arena, uint32_t capacity);
 
 /* False when there is no such question. */
 bool registry_find(const struct registry *registry, const struct question_id *id, uint32_t *ret_index);
+/* An open question that differs from that one only by a later round. */
+bool registry_find_round(const struct registry *registry, const struct question_id *first, uint32_t *ret_index);
 /* Adds an entry whose id is not there, marked as touched. There must be room (checked): see registry_is_full. */
 void registry_add(struct registry *registry, const struct question_entry *entry);
 static inline bool registry_is_full(const struct registry *registry) { return registry->count == registry->capacity; }
 
+/* The last entry takes its index. None may be marked as touched. */
+void registry_remove(struct registry *registry, uint32_t index);
 /* Removes the entries for which `release` returns true. The others move up, and are marked as touched. */
-void registry_sift(struct registry *registry, bool (*release)(void *context, struct question_entry *entry),
-                   void *context);
+void registry_sift(struct registry *registry, bool (*release)(void *context, uint32_t index), void *context);
 
-/* Marks every entry that is due by `now_us`. */
-void registry_touch_due(struct registry *registry, uint64_t now_us);
-/* Updates the leaf and due time of a settled entry. */
+/* Marks the entries that are due by `now_us`, the earliest first, but at most `most` of them. */
+void registry_touch_due(struct registry *registry, uint64_t now_us, uint32_t most);
+/* Updates the due time of an entry. */
+void registry_schedule(struct registry *registry, uint32_t index);
+/* Updates that and the leaf of a settled entry. */
 void registry_update(struct registry *registry, uint32_t index);
 
 #endif

@@ -79,7 +79,8 @@ struct row *row_clone(struct row_home home, const struct row *row) {
 }
 
 void row_delete(struct row_home home, struct row *row) {
-    *home.charged -= row_charge(row->hypotheses, row->subject_bytes, row->reports);
+    CHECK(row->reports == 0);
+    *home.charged -= row_charge(row->hypotheses, row->subject_bytes, 0);
     extents_remove(home.extents, row);
     trie_remove(home.trie, home.pool, &row->leaf.key);
     pool_give(home.pool, row, row_bytes(row));
@@ -133,6 +134,30 @@ static uint32_t row_first_of(const struct row *row, uint32_t member) {
     return row_seek(row, member, least);
 }
 
+static uint32_t row_count_of(const struct row *row, uint32_t member) {
+    return row_first_of(row, member + 1) - row_first_of(row, member);
+}
+
+static uint64_t row_bill(const struct row *row, uint32_t reports) {
+    return reports > 0 ? row_charge(row->hypotheses, row->subject_bytes, reports) : 0;
+}
+
+/* For a change in the number of the member's reports. */
+static void row_rebill(struct row_home home, const struct row *row, uint32_t member, uint32_t before,
+                       uint32_t after) {
+    struct account *account = &home.accounts->of[member];
+    accounts_rebill(account, row_bill(row, before), row_bill(row, after));
+    account->subjects = account->subjects - (before > 0) + (after > 0);
+}
+
+static void row_rebill_all(struct row_home home, const struct row *row, bool is_added) {
+    for (uint32_t first = 0, end; first < row->reports; first = end) {
+        uint32_t member = row->data[row_offset(row, first)];
+        end = row_first_of(row, member + 1);
+        row_rebill(home, row, member, is_added ? 0 : end - first, is_added ? end - first : 0);
+    }
+}
+
 bool row_has_report(const struct row *row, uint32_t member, const uint8_t tag[OBSERVATION_TAG_BYTES]) {
     uint32_t at = row_seek(row, member, tag);
     return at < row->reports && row_compare(row, at, member, tag) == 0;
@@ -173,7 +198,11 @@ struct row *row_tell(struct row_home home, struct row *row, const struct machine
     writer_put_u64(&writer, report->told_us);
     for (uint32_t j = 1; j < row->hypotheses; j++) writer_put_u64(&writer, (uint64_t)report->ratios[j - 1]);
     bool is_known = row_has_report(row, report->member, report->tag);
-    if (!is_known) row = row_make_room(home, row, report->member);
+    if (!is_known) {
+        uint32_t count = row_count_of(row, report->member);
+        if (count < row_reports_max(row)) row_rebill(home, row, report->member, count, count + 1);
+        row = row_make_room(home, row, report->member);
+    }
     uint32_t at = row_seek(row, report->member, report->tag);
     return row_replace(home, row, at, at + is_known, writer_slice(&writer));
 }
@@ -181,24 +210,29 @@ struct row *row_tell(struct row_home home, struct row *row, const struct machine
 struct row *row_retract(struct row_home home, struct row *row, uint32_t member,
                         const uint8_t tag[OBSERVATION_TAG_BYTES]) {
     CHECK(row_has_report(row, member, tag));
-    uint32_t at = row_seek(row, member, tag);
+    uint32_t at = row_seek(row, member, tag), count = row_count_of(row, member);
+    row_rebill(home, row, member, count, count - 1);
     return row_replace(home, row, at, at + 1, slice_of(NULL, 0));
 }
 
-struct row *row_depart(struct row_home home, struct row *row, uint32_t member) {
-    return row_replace(home, row, row_first_of(row, member), row_first_of(row, member + 1), slice_of(NULL, 0));
+static bool row_has_expired(const struct row *row, uint32_t report, uint64_t before_us,
+                            const struct member_set *absent) {
+    return row_word(row, report, 0) < before_us || member_set_has(absent, row->data[row_offset(row, report)]);
 }
 
-struct row *row_expire(struct row_home home, struct row *row, uint64_t told_us) {
+struct row *row_expire(struct row_home home, struct row *row, uint64_t before_us, const struct member_set *absent) {
     uint32_t kept = 0;
-    for (uint32_t i = 0; i < row->reports; i++) {
-        if (row_word(row, i, 0) <= told_us) continue;
-        if (kept < i)
-            memcpy(row->data + row_offset(row, kept), row->data + row_offset(row, i),
-                   row_report_bytes(row->hypotheses));
-        kept++;
+    while (kept < row->reports && !row_has_expired(row, kept, before_us, absent)) kept++;
+    if (kept == row->reports) return row;
+    row_rebill_all(home, row, false);
+    for (uint32_t i = kept + 1; i < row->reports; i++) {
+        if (row_has_expired(row, i, before_us, absent)) continue;
+        memcpy(row->data + row_offset(row, kept++), row->data + row_offset(row, i),
+               row_report_bytes(row->hypotheses));
     }
-    return row_replace(home, row, kept, row->reports, slice_of(NULL, 0));
+    row = row_replace(home, row, kept, row->reports, slice_of(NULL, 0));
+    row_rebill_all(home, row, true);
+    return row;
 }
 
 uint64_t row_oldest_us(const struct row *row) {
@@ -292,6 +326,13 @@ void row_belief(const struct row *row, const struct record_topic *topic, struct 
     if (row->belief_bytes > 0) MUST(row_unpack(row_packed(row), ret_belief, ret_extra));
 }
 
+uint64_t row_height(const struct row *row) {
+    struct record_belief belief = {.hypotheses_count = row->hypotheses};
+    struct row_extra extra;
+    if (row->belief_bytes > 0) MUST(row_unpack(row_packed(row), &belief, &extra));
+    return belief.height;
+}
+
 bool row_belief_differs(const struct row *row, const struct record_belief *belief, const struct row_extra *extra) {
     uint8_t bytes[ROW_BELIEF_BYTES_MAX];
     return !slice_equal(row_pack(belief, extra, bytes), row_packed(row));
@@ -324,7 +365,7 @@ static enum status row_check_reports(const struct row *row, const struct roster 
         const uint8_t *key = row->data + row_offset(row, i);
         if (i > 0 && row_compare(row, i - 1, key[0], key + 1) >= 0) return STATUS_NOT_CANONICAL;
         if (i >= most && row->data[row_offset(row, i - most)] == key[0]) return STATUS_OVER_TOTAL_LIMIT;
-        if (!roster_has(roster, key[0]) || row_word(row, i, 0) > now_us) return STATUS_BAD_VALUE;
+        if (key[0] >= roster->members || row_word(row, i, 0) > now_us) return STATUS_BAD_VALUE;
         if (row_strength(row, i) > (uint64_t)ITEM_LIMIT_QUANTA) return STATUS_BAD_VALUE;
     }
     return STATUS_OK;
@@ -345,5 +386,7 @@ enum status row_load(struct row_home home, struct row **row, const struct roster
     if (reports.bytes > room_bytes) return STATUS_STATE_FULL;
     *row = row_set_packed(home, row_replace(home, *row, 0, 0, reports), packed);
     (*row)->flags = 0;
-    return row_check_reports(*row, roster, now_us);
+    TRY(row_check_reports(*row, roster, now_us));
+    row_rebill_all(home, *row, true);
+    return STATUS_OK;
 }

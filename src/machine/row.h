@@ -6,8 +6,10 @@
 #define MACHINE_ROW_H
 
 #include "crypto/trie.h"
+#include "machine/accounts.h"
 #include "machine/extents.h"
 #include "machine/topic_reads.h"
+#include "quorum/tally.h"
 
 /* Covers the head, the packed belief and the trie's node. An entry in a list fits the pool's reserve. */
 #define ROW_CHARGE 320u
@@ -17,6 +19,7 @@ enum row_flag {
     ROW_TOUCHED = 1, /* to be evaluated */
     ROW_CHANGED = 2, /* its reports or terms */
     ROW_KEPT = 4,    /* a client knows it only by its id */
+    ROW_EVICTED = 8, /* it is empty, and its room is needed */
 };
 
 struct row {
@@ -32,13 +35,14 @@ struct row {
     uint8_t data[]; /* subject, reports, belief */
 };
 
-/* Rows move as they grow and shrink. Functions that take a home return the new address, and keep the trie and the total
- * charge up to date. The pool must have room (checked). */
+/* Rows move as they grow and shrink. Functions that take a home return the new address, and keep the trie, the total
+ * charge and the accounts up to date. The pool must have room (checked). */
 struct row_home {
     struct pool *pool;
     struct trie *trie;
     uint64_t *charged;
-    struct extents *extents; /* must hear of every change to what is saved; NULL in a preview */
+    struct extents *extents;   /* must hear of every change to what is saved; NULL in a preview */
+    struct accounts *accounts; /* each reporter's holds the row as if nobody else reported on it */
 };
 
 uint64_t row_charge(uint32_t hypotheses, size_t subject_bytes, uint32_t reports);
@@ -60,10 +64,8 @@ struct row *row_tell(struct row_home home, struct row *row, const struct machine
 /* The report must be there (checked). */
 struct row *row_retract(struct row_home home, struct row *row, uint32_t member,
                         const uint8_t tag[OBSERVATION_TAG_BYTES]);
-/* Drops all reports of a member. */
-struct row *row_depart(struct row_home home, struct row *row, uint32_t member);
-/* Drops those told at that time or before. */
-struct row *row_expire(struct row_home home, struct row *row, uint64_t told_us);
+/* Drops the reports that were told before that time, and those of absent members. */
+struct row *row_expire(struct row_home home, struct row *row, uint64_t before_us, const struct member_set *absent);
 /* UINT64_MAX without reports. */
 uint64_t row_oldest_us(const struct row *row);
 
@@ -78,13 +80,15 @@ struct row_extra {
 /* Texts are borrowed from the row and the topic. */
 void row_belief(const struct row *row, const struct record_topic *topic, struct record_belief *ret_belief,
                 struct row_extra *ret_extra);
+/* That of its last change; 0 before its first evaluation. */
+uint64_t row_height(const struct row *row);
 /* Whether row_set_belief would change anything. */
 bool row_belief_differs(const struct row *row, const struct record_belief *belief, const struct row_extra *extra);
 /* Keeps the belief's numbers, and points its texts at the row's new address. */
 struct row *row_set_belief(struct row_home home, struct row *row, struct record_belief *belief,
                            const struct row_extra *extra);
 
-/* Reports and belief, for snapshots. Loading fills a row that was just created, and refuses reports of other members
+/* Reports and belief, for snapshots. Loading fills a row that was just created, and refuses reports of other places
  * than the roster's or from after `now_us`, and more of them than `room_bytes`. */
 size_t row_saved_bytes(const struct row *row);
 void row_save(const struct row *row, struct outlet *outlet);

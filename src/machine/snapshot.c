@@ -12,8 +12,8 @@
 #include "base/num.h"
 #include "machine/state.h"
 
-OUTLET_COVERS(struct setting, sizeof(struct question_context) + 64);
-OUTLET_COVERS(struct registry, 80 + sizeof(struct due) + sizeof(struct bitset) + sizeof(struct merkle_tree));
+OUTLET_COVERS(struct setting, sizeof(struct question_context) + 72);
+OUTLET_COVERS(struct registry, 120 + sizeof(struct due) + sizeof(struct bitset) + sizeof(struct merkle_tree));
 OUTLET_COVERS(struct machine_asked, 16);
 OUTLET_COVERS(struct machine, sizeof(struct genesis) + sizeof(struct membership) + sizeof(struct pool) +
                                   sizeof(struct setting) + sizeof(struct registry) + sizeof(struct families) +
@@ -23,7 +23,8 @@ OUTLET_COVERS(struct machine, sizeof(struct genesis) + sizeof(struct membership)
                                   sizeof(struct fixed_tables) + sizeof(struct merkle_tree) +
                                   MEMBERS_MAX * sizeof(struct machine_member) + sizeof(struct record_snapshot) +
                                   3 * sizeof(struct merkle_frontier) + sizeof(struct checkpoint) +
-                                  RECORD_STATE_BYTES_MAX + sizeof(struct preview) + sizeof(struct extents) + 240);
+                                  RECORD_STATE_BYTES_MAX + sizeof(struct preview) + sizeof(struct accounts) +
+                                  sizeof(struct state_sweep) + sizeof(struct trie) + sizeof(struct extents) + 264);
 
 /* Saving. */
 
@@ -103,6 +104,7 @@ static void save_rest(const struct machine *machine, bool is_finished, struct ou
     save_head(machine, is_finished, outlet);
     save_previous(machine, outlet);
     membership_save(&machine->membership, machine->scratch + SNAPSHOT_CHUNK_BYTES, outlet);
+    machine_save_budget(machine, outlet);
     save_pages(machine, outlet);
     save_levels(machine, outlet);
     lane_history_save(&machine->history, &machine->membership.roster, outlet);
@@ -110,8 +112,9 @@ static void save_rest(const struct machine *machine, bool is_finished, struct ou
     watch_save(&machine->watch, outlet);
     challenge_round_save(&machine->challenge, machine->genesis.members, machine->setting.rules, outlet);
     save_registry(machine, outlet);
-    families_save(&machine->families, outlet);
+    families_save(&machine->families, &machine->registry, machine->setting.rules, outlet);
     subjects_save(machine, outlet);
+    forgetting_save(machine, outlet);
     if (snapshot_pages_count(machine) > 0) outlet_fill(outlet);
 }
 
@@ -236,7 +239,7 @@ static enum status load_levels(struct machine *machine, struct reader *reader) {
     return STATUS_OK;
 }
 
-/* Adds the question as its ask did, which also rebuilds its family. */
+/* Adds the question as its ask did, which before RULES_FORGETTING also rebuilds its family. */
 static enum status load_entry(struct machine *machine, struct reader *reader, struct reader *pages) {
     struct registry *registry = &machine->registry;
     struct question_entry entry;
@@ -244,6 +247,7 @@ static enum status load_entry(struct machine *machine, struct reader *reader, st
     uint32_t index;
     TRY(entry_load(&machine->setting, machine->log.count, reader, pages, &entry, &ask));
     if (registry_find(registry, &entry.id, &index)) return STATUS_DUPLICATE;
+    if (machine->setting.rules >= RULES_FORGETTING) ask.family = slice_of(NULL, 0);
     if (ask.family.bytes > 0) TRY(families_check_ask(&machine->families, entry.asker, &ask));
     machine->setting.charged += families_charge(&machine->families, &ask);
     registry_add(registry, &entry);
@@ -293,6 +297,7 @@ static enum status load_parts(struct machine *machine, const struct hash *chain,
     TRY(load_head(machine, chain, reader, &epoch));
     TRY(load_previous(machine, reader));
     TRY(membership_load(&machine->membership, epoch, reader));
+    TRY(machine_load_budget(machine, reader));
     epoch_resume(machine);
     TRY(load_pages(machine, reader, &pages));
     bool had_pages = pages.bytes > 0;
@@ -305,8 +310,9 @@ static enum status load_parts(struct machine *machine, const struct hash *chain,
         .height = machine->setting.height, .now_us = machine->setting.now_us, .rules = machine->setting.rules};
     TRY(challenge_round_load(&machine->challenge, members, &now, reader));
     TRY(load_registry(machine, reader, is_paged(machine) ? &pages : NULL));
-    TRY(families_load(&machine->families, &machine->registry, &machine->pool, machine->log.count, reader));
+    TRY(families_load(&machine->families, &machine->registry, &machine->setting, machine->log.count, reader));
     TRY(subjects_load(machine, reader, &pages));
+    TRY(forgetting_load(machine, reader));
     TRY(load_end(reader, &pages, had_pages));
     return settle_registry(machine);
 }

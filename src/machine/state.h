@@ -4,12 +4,14 @@
 
 #include "machine/challenge_round.h"
 #include "machine/families.h"
+#include "machine/forgetting.h"
 #include "machine/lane_history.h"
 #include "machine/machine.h"
 #include "machine/membership.h"
 #include "machine/pages.h"
 #include "machine/registry.h"
 #include "machine/subjects.h"
+#include "machine/sweep.h"
 #include "machine/watch.h"
 
 /* One question in memory of its own, with uncommitted items on top. */
@@ -22,6 +24,7 @@ struct preview {
     size_t region_bytes;
     struct pool pool;
     struct setting setting;
+    struct accounts accounts;
     const struct question_entry *committed; /* in the state, until `entry` is a copy of it */
     struct question_entry entry;
     struct row *row;  /* instead, a copy of a subject; else NULL */
@@ -35,7 +38,11 @@ struct machine {
     struct membership membership;
     struct pool pool;
     struct setting setting; /* with the height and the time of the last executed block */
+    struct accounts accounts;
+    uint64_t next_budget; /* of the next epoch, once that is decided; else 0 */
     struct registry registry;
+    struct trie spent; /* machine/forgetting.h */
+    struct state_sweep sweep;
     struct topic_table topics;
     struct subjects subjects;
     struct families families;
@@ -78,6 +85,8 @@ struct machine {
     /* SCRATCH_BYTES: the refusals of the batch that is being executed, then a leaf that is being made. */
     uint8_t *scratch;
     struct preview preview;
+    machine_take *take;               /* or NULL */
+    struct machine_extension *newest; /* of the regions that it gave */
 };
 
 /* A batch, or any leaf that the machine makes. */
@@ -104,7 +113,11 @@ bool levels_are_enhanced(const struct machine *machine);
 void members_list(struct machine *machine);
 void members_update(struct machine *machine);
 
-/* epoch.c: start the first epoch; resume a loaded one; and, at the start of a block, enter the epoch that the
+/* epoch.c: check and execute a proposal, as membership_check and membership_propose do. Also STATUS_OLDER_RULES or
+ * STATUS_DUPLICATE for a budget, and STATUS_HANDING_OVER for a place whose last holder's reports are not swept yet. */
+enum status epoch_check(const struct machine *machine, uint32_t member, const struct reconfigure *change) MUST_USE;
+enum status epoch_propose(struct machine *machine, uint32_t member, const struct reconfigure *change) MUST_USE;
+/* Start the first epoch; resume a loaded one; and, at the start of a block, enter the epoch that the
  * previous block decided. The block must belong to the epoch (checked). */
 void epoch_init(struct machine *machine);
 void epoch_resume(struct machine *machine);
@@ -113,7 +126,12 @@ void epoch_begin(struct machine *machine, const struct block *block);
 /* The first epoch of a successor, in the state of its predecessor. */
 void epoch_refound(struct machine *machine, const struct genesis *heir);
 
-/* memory.c: appends the genesis to the log; a successor's follows the old leaves. */
+/* memory.c: puts a budget in force, between blocks. STATUS_NO_SPACE if it needs more memory and gets none. */
+enum status machine_set_budget(struct machine *machine, uint64_t budget) MUST_USE;
+/* The budget in a snapshot, before all that is charged to it. Nothing before RULES_SHARES. */
+void machine_save_budget(const struct machine *machine, struct outlet *outlet);
+enum status machine_load_budget(struct machine *machine, struct reader *reader) MUST_USE;
+/* Appends the genesis to the log; a successor's follows the old leaves. */
 void machine_append_genesis(struct machine *machine);
 
 /* machine.c: returns the index of the leaf. */

@@ -8,18 +8,28 @@
 /* Ended questions that the search for an id passes over. */
 enum { SUBJECT_ROUNDS_MAX = 16 };
 
+uint64_t subjects_capacity(uint64_t budget) { return accounts_ceiling(budget) / ROW_CHARGE; }
+
 size_t subjects_bytes(uint64_t budget) {
-    return arena_rounded((size_t)(budget / ROW_CHARGE) * sizeof(struct question_id)) + arena_rounded(listing_bytes());
+    return arena_rounded((size_t)subjects_capacity(budget) * sizeof(struct question_id)) +
+           arena_rounded(listing_bytes());
 }
 
-void subjects_init(struct subjects *subjects, struct arena *arena, uint64_t budget) {
-    *subjects = (struct subjects){.due_us = TRIE_NEVER, .capacity = budget / ROW_CHARGE};
+void subjects_move(struct subjects *subjects, struct arena *arena, uint64_t budget) {
+    CHECK(subjects->touched_count == 0);
+    subjects->capacity = subjects_capacity(budget);
     subjects->touched = arena_need(arena, (size_t)subjects->capacity * sizeof *subjects->touched);
     subjects->listing = arena_need(arena, listing_bytes());
 }
 
+void subjects_init(struct subjects *subjects, struct arena *arena, uint64_t budget) {
+    *subjects = (struct subjects){.due_us = TRIE_NEVER};
+    subjects_move(subjects, arena, budget);
+}
+
 struct row_home subjects_home(struct machine *machine) {
-    return (struct row_home){&machine->pool, &machine->subjects.trie, &machine->setting.charged, &machine->extents};
+    return (struct row_home){&machine->pool, &machine->subjects.trie, &machine->setting.charged, &machine->extents,
+                             &machine->accounts};
 }
 
 struct row *subjects_find(const struct machine *machine, const struct question_id *id) {
@@ -37,8 +47,10 @@ void subjects_touch(struct machine *machine, struct row *row) {
 
 /* Ids. */
 
-/* The id that an import got before there were topics: that of the first round that has not ended. */
-static bool subjects_import_id(const struct registry *registry, struct slice subject, struct question_id *ret_id) {
+/* The id that an import got before there were topics: that of the first round that has not ended. False if the search
+ * gives up, or passes `ended`, which may be NULL. */
+static bool subjects_import_id(const struct registry *registry, struct slice subject, const struct question_id *ended,
+                               struct question_id *ret_id) {
     struct item_ask ask = {.hypotheses_count = 2,
                            .hypotheses = {slice_of_text("malicious"), slice_of_text("benign")},
                            .mode = MODE_POOL,
@@ -51,8 +63,16 @@ static bool subjects_import_id(const struct registry *registry, struct slice sub
         uint32_t index;
         item_shared_id(&ask, ret_id);
         if (!registry_find(registry, ret_id, &index) || registry->entries[index].question != NULL) return true;
+        if (ended != NULL && question_id_equal(ended, ret_id)) break;
     }
     return false;
+}
+
+bool subjects_need_ended(const struct machine *machine, const struct record_belief *belief) {
+    struct question_id last;
+    if (belief->about.subject.bytes == 0 || belief->about.lifetime_us == 0 || belief->mode != MODE_POOL) return false;
+    return !subjects_import_id(&machine->registry, belief->about.subject, &belief->question, &last) &&
+           question_id_equal(&last, &belief->question);
 }
 
 void subjects_id(const struct machine *machine, uint32_t topic, struct slice subject, struct question_id *ret_id) {
@@ -60,7 +80,7 @@ void subjects_id(const struct machine *machine, uint32_t topic, struct slice sub
     struct slice name = machine->topics.slots[topic].shown.record.name;
     struct sha256 sha;
     struct hash hash;
-    if (topic == 0 && subjects_import_id(&machine->registry, subject, ret_id)) return;
+    if (topic == 0 && subjects_import_id(&machine->registry, subject, NULL, ret_id)) return;
     sha256_begin(&sha);
     sha256_add(&sha, prefix, sizeof prefix - 1);
     sha256_add(&sha, name.data, name.bytes);
@@ -116,8 +136,13 @@ static bool subjects_id_fits(const struct machine *machine, const struct row *ro
     return question_id_equal(&own, id) && !registry_find(&machine->registry, id, &index);
 }
 
-static enum status subjects_check_room(const struct machine *machine, uint64_t bytes) {
-    return machine->setting.charged + bytes <= machine->setting.budget ? STATUS_OK : STATUS_STATE_FULL;
+static uint64_t subjects_price_of(const struct subjects_target *target) {
+    return row_charge(target->hypotheses, target->subject.bytes, 1);
+}
+
+uint64_t subjects_price(const struct machine *machine, const struct row *row, const struct item *item) {
+    struct subjects_target target;
+    return subjects_target_of(machine, row, item, &target) == STATUS_OK ? subjects_price_of(&target) : 0;
 }
 
 static enum status subjects_check_values(const struct item_tell *tell, uint32_t hypotheses) {
@@ -132,13 +157,15 @@ enum status subjects_check(const struct machine *machine, const struct row *row,
     struct subjects_target target;
     TRY(subjects_target_of(machine, row, item, &target));
     if (!subjects_id_fits(machine, row, id, &target)) return STATUS_BAD_HASH;
-    uint64_t charge = row == NULL ? row_charge(target.hypotheses, target.subject.bytes, 0) : 0;
+    uint64_t price = subjects_price_of(&target);
     bool is_known = row != NULL && row_has_report(row, member, hashed->observation.bytes);
     switch (item->kind) {
-    case ITEM_ASK: return row != NULL ? STATUS_QUESTION_EXISTS : subjects_check_room(machine, charge);
+    /* An empty row is in no account, so it needs common room. */
+    case ITEM_ASK:
+        return row != NULL ? STATUS_QUESTION_EXISTS : accounts_check(&machine->setting, ACCOUNT_NOBODY, price);
     case ITEM_TELL:
         TRY(subjects_check_values(&item->tell, target.hypotheses));
-        return is_known ? STATUS_OK : subjects_check_room(machine, charge + row_report_bytes(target.hypotheses));
+        return is_known ? STATUS_OK : accounts_check(&machine->setting, member, price);
     case ITEM_RETRACT: return is_known ? STATUS_OK : STATUS_UNKNOWN_OBSERVATION;
     default: return STATUS_NOT_ALLOWED;
     }
@@ -163,7 +190,8 @@ struct row *subjects_apply(const struct machine *machine, struct row_home home, 
         row = row_create(home, id, target.topic, target.hypotheses, target.subject);
     }
     if (item->kind == ITEM_TELL) return subjects_tell(home, row, member, machine->setting.now_us, hashed);
-    if (item_subject_of(item) == NULL) row->flags |= ROW_KEPT;
+    bool is_tight = machine->setting.charged > accounts_tight(machine->setting.budget);
+    if (item_subject_of(item) == NULL && (item->kind == ITEM_ASK || !is_tight)) row->flags |= ROW_KEPT;
     return item->kind == ITEM_RETRACT ? row_retract(home, row, member, hashed->observation.bytes) : row;
 }
 
@@ -175,10 +203,10 @@ enum status subjects_execute(struct machine *machine, const struct question_id *
     return STATUS_OK;
 }
 
-void subjects_depart(struct machine *machine, uint32_t member) {
+void subjects_depart(struct machine *machine, const struct member_set *absent) {
     const struct trie *trie = &machine->subjects.trie;
     for (struct trie_leaf *leaf = trie_next(trie, NULL); leaf != NULL;) {
-        struct row *row = row_depart(subjects_home(machine), (struct row *)leaf, member);
+        struct row *row = row_expire(subjects_home(machine), (struct row *)leaf, 0, absent);
         if (row->flags & ROW_CHANGED) subjects_touch(machine, row);
         leaf = trie_next(trie, &row->leaf.key);
     }

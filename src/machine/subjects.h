@@ -9,25 +9,14 @@
 #include "machine/row.h"
 #include "machine/topics.h"
 
-/* Rows that a block settles for expiry and for changed weights, each. */
-enum { SUBJECTS_STEP = 4096 };
-/* How long an empty row waits for a client that knows only its id. */
+/* How long an empty row waits for a client that knows only its id, unless room is tight. */
 #define SUBJECT_KEPT_US (UINT64_C(3600) * 1000000)
 /* While there are subjects, block time is at most this old, so that a list's certificate can show that it is fresh. */
 #define SUBJECTS_PULSE_US (UINT64_C(300) * 1000000)
 
-/* A pass over all rows, after the members or their weights have changed. */
-struct subjects_sweep {
-    uint32_t passes;      /* still to do: 2 if there was a further change during the running one */
-    uint64_t since_us[2]; /* when each of them became necessary */
-    bool has_begun;
-    struct hash after;             /* the last key visited */
-    uint32_t weights[MEMBERS_MAX]; /* at the newest change */
-};
-
 struct subjects {
     struct trie trie;
-    struct subjects_sweep sweep;
+    struct trie empty;           /* the rows without reports, oldest first; never hashed */
     uint64_t due_us;             /* the trie's, after the last block */
     struct question_id *touched; /* by the block that is being executed, in order */
     uint64_t touched_count;
@@ -36,29 +25,38 @@ struct subjects {
 };
 
 /* subjects.c: items. */
+uint64_t subjects_capacity(uint64_t budget);
 size_t subjects_bytes(uint64_t budget);
+/* The same again for a larger budget, between blocks. */
+void subjects_move(struct subjects *subjects, struct arena *arena, uint64_t budget);
 /* The arena must be zeroed and large enough (checked). */
 void subjects_init(struct subjects *subjects, struct arena *arena, uint64_t budget);
 struct row_home subjects_home(struct machine *machine);
 struct row *subjects_find(const struct machine *machine, const struct question_id *id);
 void subjects_id(const struct machine *machine, uint32_t topic, struct slice subject, struct question_id *ret_id);
+/* Whether the id of a subject depends on this question, which has ended, staying in the state. */
+bool subjects_need_ended(const struct machine *machine, const struct record_belief *belief);
 /* Has the row settled at the end of the block. */
 void subjects_touch(struct machine *machine, struct row *row);
 /* For an ask that stands for a subject, or an item about one. `row` is that of `id`, or NULL. The refusals are those
  * of an asked question, those of topic_table_find, and STATUS_BAD_HASH if the id is not the named subject's. */
 enum status subjects_check(const struct machine *machine, const struct row *row, const struct question_id *id,
                            uint32_t member, const struct hashed_item *hashed) MUST_USE;
+/* The most that such an item can add to its member's account; 0 if it would be refused. */
+uint64_t subjects_price(const struct machine *machine, const struct row *row, const struct item *item);
 /* Applies an item that passed the check, in the state or in a preview. */
 struct row *subjects_apply(const struct machine *machine, struct row_home home, struct row *row,
                            const struct question_id *id, uint32_t member, const struct hashed_item *hashed);
 /* Both, in the state. */
 enum status subjects_execute(struct machine *machine, const struct question_id *id, uint32_t member,
                              const struct hashed_item *hashed) MUST_USE;
-/* Drops a removed member's reports. O(rows). */
-void subjects_depart(struct machine *machine, uint32_t member);
+/* Drops these members' reports at once, without waiting for a sweep. O(rows). */
+void subjects_depart(struct machine *machine, const struct member_set *absent);
 
 /* subjects_settle.c: beliefs. */
 const struct record_topic *subjects_topic(const struct machine *machine, const struct row *row);
+/* The same, or its former terms if the row's belief still goes by them. */
+const struct record_topic *subjects_topic_of_belief(const struct machine *machine, const struct row *row);
 /* The row's reports, in the scratch. */
 const struct listing *subjects_unpack(const struct machine *machine, const struct row *row);
 /* Brings the row's belief up to date with its reports. False if it was, and nothing else about the row has changed. */
@@ -66,13 +64,9 @@ bool subjects_evaluate(const struct machine *machine, const struct row *row, str
                        struct row_extra *extra);
 /* Enters a row that came with its belief into the trie and the list. */
 void subjects_admit(struct machine *machine, struct row *row);
-/* Settles the touched rows, and a step of those that are due or swept. Without ports, nothing is logged. */
+/* Settles the touched rows, and a step of those that are due. Without ports, nothing is logged. */
 void subjects_settle(struct machine *machine, const struct machine_ports *ports);
 void subjects_seal(struct machine *machine);
-void subjects_start_sweep(struct machine *machine);
-/* Starts one if the weights have moved enough. */
-void subjects_watch_weights(struct machine *machine);
-uint64_t subjects_settled_us(const struct machine *machine);
 uint64_t subjects_next_due_us(const struct machine *machine);
 
 /* subjects_convert.c: when the rules first have topics, adopts TOPIC_THREATS and moves what imports have asked into
@@ -88,7 +82,7 @@ void subjects_save_row(const struct row *row, struct outlet *outlet);
 enum status subjects_load_row(struct machine *machine, struct reader *reader) MUST_USE;
 
 /* topic_reads.c: between rows and the indexes that callers get. */
-uint64_t subjects_index(const struct machine *machine, const struct row *row);
+uint64_t subjects_index(const struct row *row);
 void subjects_belief_at(const struct machine *machine, uint64_t index, struct record_belief *ret_belief);
 struct machine_question subjects_question_at(const struct machine *machine, uint64_t index);
 

@@ -41,13 +41,10 @@ static void subjects_convert_entry(struct machine *machine, uint32_t index) {
     subjects_touch(machine, row);
 }
 
-static bool subjects_release_entry(void *context, struct question_entry *entry) {
+static bool subjects_release_entry(void *context, uint32_t index) {
     struct machine *machine = context;
-    if (subjects_find(machine, &entry->id) == NULL) return false;
-    machine->setting.charged -=
-        ENTRY_CHARGE + pool_rounded(entry->record_capacity) + question_charge(entry->question);
-    question_free(entry->question, &machine->pool);
-    pool_give(&machine->pool, entry->record, entry->record_capacity);
+    if (subjects_find(machine, &machine->registry.entries[index].id) == NULL) return false;
+    forgetting_release(machine, index);
     return true;
 }
 

@@ -1,9 +1,7 @@
 /* The end of a block for subjects: evaluates rows, logs changes of verdict, keeps the lists, and forgets empty rows.
  *
- * What one member can cause, expiry and changes of weight, is settled in steps of SUBJECTS_STEP rows. New terms reach
- * all of a topic's rows at once, so that no list mixes two sets of terms. */
+ * A row is brought up to date whenever it is touched: by an item, by its due time, or by a sweep. */
 #include "base/check.h"
-#include "belief/huber.h"
 #include "machine/state.h"
 
 /* What settling a row costs a restart, in items (SNAPSHOT_WORK). */
@@ -11,6 +9,16 @@ enum { SUBJECT_WORK = 3 };
 
 const struct record_topic *subjects_topic(const struct machine *machine, const struct row *row) {
     return &machine->topics.slots[row->topic].shown.record;
+}
+
+/* New terms change every row, so its height tells. */
+static bool subjects_is_unrevised(const struct topic_slot *topic, const struct row *row) {
+    return topic->unrevised > 0 && row->belief_bytes > 0 && row_height(row) < topic->shown.record.height;
+}
+
+const struct record_topic *subjects_topic_of_belief(const struct machine *machine, const struct row *row) {
+    const struct topic_slot *topic = &machine->topics.slots[row->topic];
+    return subjects_is_unrevised(topic, row) ? &topic->former : &topic->shown.record;
 }
 
 /* One row. */
@@ -74,21 +82,51 @@ static void subjects_update_leaf(struct machine *machine, struct row *row, const
     trie_put(&machine->subjects.trie, &machine->pool, &row->leaf);
 }
 
+/* The key is the time until which the row is kept, then its id. */
+static struct hash subjects_empty_key(const struct row *row, uint64_t kept_until_us) {
+    struct hash key = {{0}};
+    struct writer writer = writer_of(key.bytes, sizeof key.bytes);
+    writer_put_u64(&writer, kept_until_us);
+    writer_put(&writer, row_id(row).bytes, QUESTION_ID_BYTES);
+    return key;
+}
+
+/* 0 stands for a row that is not kept. */
+static void subjects_requeue(struct machine *machine, const struct row *row, uint64_t before_us, uint64_t after_us) {
+    struct trie *empty = &machine->subjects.empty;
+    if (before_us > 0) {
+        struct hash key = subjects_empty_key(row, before_us);
+        struct trie_leaf *leaf = trie_find(empty, &key);
+        trie_remove(empty, &machine->pool, &key);
+        pool_give(&machine->pool, leaf, sizeof *leaf);
+    }
+    if (after_us == 0) return;
+    struct hash key = subjects_empty_key(row, after_us);
+    struct trie_leaf *leaf = pool_take_raw(&machine->pool, sizeof *leaf);
+    CHECK(leaf != NULL);
+    *leaf = trie_leaf_new(&key);
+    trie_put(empty, &machine->pool, leaf);
+}
+
 void subjects_admit(struct machine *machine, struct row *row) {
     struct topic_slot *topic = &machine->topics.slots[row->topic];
     struct record_belief belief;
     struct row_extra extra;
     struct list_entry entry;
-    row_belief(row, &topic->shown.record, &belief, &extra);
+    row_belief(row, subjects_topic_of_belief(machine, row), &belief, &extra);
     subjects_update_leaf(machine, row, &belief, &extra);
     topic_relist(topic, &machine->pool, &belief.question, NULL, subjects_entry(&belief, &extra, &entry));
+    subjects_requeue(machine, row, 0, extra.kept_until_us);
     topic->shown.subjects++;
 }
 
 static struct row *subjects_expire(struct machine *machine, const struct topic_slot *topic, struct row *row) {
     uint64_t now_us = machine->setting.now_us, lifetime_us = topic->shown.record.terms.lifetime_us;
-    if (topic->is_ending) return row_expire(subjects_home(machine), row, UINT64_MAX);
-    return now_us >= lifetime_us ? row_expire(subjects_home(machine), row, now_us - lifetime_us) : row;
+    uint64_t before_us = now_us >= lifetime_us ? now_us - lifetime_us + 1 : 0;
+    const struct member_set everybody = {{UINT64_MAX, UINT64_MAX, UINT64_MAX, UINT64_MAX}};
+    _Static_assert(MEMBER_SET_WORDS == 4, "that is everybody");
+    return row_expire(subjects_home(machine), row, before_us,
+                      topic->is_ending ? &everybody : &machine->membership.roster.absent);
 }
 
 /* 0 if the row has reports, or is to be forgotten. */
@@ -96,7 +134,7 @@ static uint64_t subjects_kept_until_us(const struct machine *machine, const stru
     uint64_t now_us = machine->setting.now_us;
     if (row->reports > 0 || machine->topics.slots[row->topic].is_ending) return 0;
     if (row->flags & ROW_KEPT) return subjects_after(now_us, SUBJECT_KEPT_US);
-    return before_us > now_us ? before_us : 0;
+    return before_us > now_us && !(row->flags & ROW_EVICTED) ? before_us : 0;
 }
 
 /* Followers hear of a row's last change while they can still read it. */
@@ -124,10 +162,15 @@ static void subjects_settle_row(struct machine *machine, struct row *row, const 
     struct record_belief belief;
     struct row_extra extra;
     struct list_entry entries[2];
+    bool is_unrevised = subjects_is_unrevised(topic, row);
+    if (is_unrevised || topic->is_ending) row->flags |= ROW_CHANGED;
+    topic->unrevised -= is_unrevised;
     row = subjects_expire(machine, topic, row);
     row_belief(row, &topic->shown.record, &belief, &extra);
     const struct list_entry *before = subjects_entry(&belief, &extra, &entries[0]);
-    extra.kept_until_us = subjects_kept_until_us(machine, row, extra.kept_until_us);
+    uint64_t kept_until_us = subjects_kept_until_us(machine, row, extra.kept_until_us);
+    subjects_requeue(machine, row, extra.kept_until_us, kept_until_us);
+    extra.kept_until_us = kept_until_us;
     bool has_changed = subjects_evaluate(machine, row, &belief, &extra);
     row->flags = 0;
     if (!has_changed) return;
@@ -136,21 +179,6 @@ static void subjects_settle_row(struct machine *machine, struct row *row, const 
 }
 
 /* Which rows. */
-
-static bool subjects_touch_if_revised(void *context, struct trie_leaf *leaf) {
-    struct machine *machine = context;
-    struct row *row = (struct row *)leaf;
-    if (!machine->topics.slots[row->topic].is_revised) return true;
-    row->flags |= ROW_CHANGED;
-    subjects_touch(machine, row);
-    return true;
-}
-
-static bool subjects_are_revised(const struct topic_table *table) {
-    for (uint32_t slot = 0; slot < TOPICS_MAX; slot++)
-        if (topic_table_has(table, slot) && table->slots[slot].is_revised) return true;
-    return false;
-}
 
 struct subjects_step {
     struct machine *machine;
@@ -163,18 +191,17 @@ static bool subjects_touch_due(void *context, struct trie_leaf *leaf) {
     return --step->left > 0;
 }
 
-static void subjects_touch_swept(struct machine *machine) {
-    struct subjects_sweep *sweep = &machine->subjects.sweep;
-    for (uint32_t i = 0; i < SUBJECTS_STEP && sweep->passes > 0; i++) {
-        struct trie_leaf *leaf = trie_next(&machine->subjects.trie, sweep->has_begun ? &sweep->after : NULL);
-        sweep->has_begun = leaf != NULL;
-        if (leaf == NULL) {
-            sweep->passes--;
-            sweep->since_us[0] = sweep->since_us[1];
-            continue;
-        }
-        sweep->after = leaf->key;
-        subjects_touch(machine, (struct row *)leaf);
+static void subjects_touch_evicted(struct machine *machine) {
+    const struct trie *empty = &machine->subjects.empty;
+    uint64_t tight = accounts_tight(machine->setting.budget), charged = machine->setting.charged;
+    uint64_t count = num_min_u64(SETTLE_STEP, (charged - num_min_u64(charged, tight)) / ROW_CHARGE);
+    for (const struct trie_leaf *leaf = NULL; count > 0; count--) {
+        struct question_id id;
+        if ((leaf = trie_next(empty, leaf != NULL ? &leaf->key : NULL)) == NULL) return;
+        memcpy(id.bytes, leaf->key.bytes + sizeof(uint64_t), QUESTION_ID_BYTES);
+        struct row *row = subjects_find(machine, &id);
+        row->flags |= ROW_EVICTED;
+        subjects_touch(machine, row);
     }
 }
 
@@ -186,43 +213,15 @@ void subjects_seal(struct machine *machine) {
 
 void subjects_settle(struct machine *machine, const struct machine_ports *ports) {
     struct subjects *subjects = &machine->subjects;
-    struct subjects_step step = {machine, SUBJECTS_STEP};
+    struct subjects_step step = {machine, SETTLE_STEP};
     uint64_t now_us = machine->setting.now_us;
-    if (subjects_are_revised(&machine->topics))
-        trie_each(&subjects->trie, TRIE_NEVER, subjects_touch_if_revised, machine);
     if (subjects->due_us <= now_us) trie_each(&subjects->trie, now_us, subjects_touch_due, &step);
-    subjects_touch_swept(machine);
+    subjects_touch_evicted(machine);
     for (uint64_t i = 0; i < subjects->touched_count; i++)
         subjects_settle_row(machine, subjects_find(machine, &subjects->touched[i]), ports);
     machine->work += SUBJECT_WORK * subjects->touched_count;
     subjects->touched_count = 0;
     subjects_seal(machine);
-}
-
-/* A running pass is never restarted, so a weight that keeps moving can't keep it from the last rows. */
-void subjects_start_sweep(struct machine *machine) {
-    struct subjects_sweep *sweep = &machine->subjects.sweep;
-    memcpy(sweep->weights, machine->setting.context.weights, machine->genesis.members * sizeof *sweep->weights);
-    if (machine->subjects.trie.count > 0 && sweep->passes < 1u + sweep->has_begun)
-        sweep->since_us[sweep->passes++] = machine->setting.now_us;
-}
-
-/* By a sixteenth of a full weight, or to either end. */
-static bool subjects_weight_moved(uint32_t before, uint32_t now) {
-    uint32_t distance = before > now ? before - now : now - before;
-    return distance >= HUBER_WEIGHT_ONE / 16 || (distance > 0 && (now == 0 || now == HUBER_WEIGHT_ONE));
-}
-
-void subjects_watch_weights(struct machine *machine) {
-    for (uint32_t m = 0; m < machine->genesis.members; m++)
-        if (subjects_weight_moved(machine->subjects.sweep.weights[m], machine_weight(machine, m)))
-            subjects_start_sweep(machine);
-}
-
-uint64_t subjects_settled_us(const struct machine *machine) {
-    const struct subjects *subjects = &machine->subjects;
-    uint64_t swept_us = subjects->sweep.passes > 0 ? subjects->sweep.since_us[0] : machine->setting.now_us;
-    return num_min_u64(swept_us, subjects->due_us - 1);
 }
 
 /* Even an idle group needs the first block of an epoch that brings topics, or that may change a list. */
@@ -235,7 +234,8 @@ static bool subjects_await_epoch(const struct machine *machine) {
 uint64_t subjects_next_due_us(const struct machine *machine) {
     const struct subjects *subjects = &machine->subjects;
     uint64_t now_us = machine->setting.now_us;
-    if (subjects->sweep.passes > 0 || subjects->due_us <= now_us || subjects_await_epoch(machine))
+    if (machine->sweep.passes > 0 || forgetting_is_behind(machine) || subjects->due_us <= now_us ||
+        subjects_await_epoch(machine))
         return subjects_after(now_us, 1);
     if (subjects->trie.count == 0) return UINT64_MAX;
     return num_min_u64(subjects->due_us, subjects_after(now_us, SUBJECTS_PULSE_US));

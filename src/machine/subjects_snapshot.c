@@ -2,16 +2,7 @@
 #include "machine/state.h"
 #include "wire/field.h"
 
-OUTLET_COVERS(struct subjects_sweep, 64 + 4 * MEMBERS_MAX);
-OUTLET_COVERS(struct subjects, sizeof(struct trie) + sizeof(struct subjects_sweep) + 40);
-
-static void subjects_save_sweep(const struct subjects_sweep *sweep, uint32_t members, struct outlet *outlet) {
-    outlet_put_u32s(outlet, sweep->weights, members);
-    outlet_put_u32(outlet, sweep->passes);
-    outlet_put_u64s(outlet, sweep->since_us, sweep->passes);
-    outlet_put_flag(outlet, sweep->has_begun);
-    if (sweep->has_begun) outlet_put_hash(outlet, &sweep->after);
-}
+OUTLET_COVERS(struct subjects, 2 * sizeof(struct trie) + 40);
 
 size_t subjects_saved_bytes(const struct row *row) { return 1 + 2 + row->subject_bytes + row_saved_bytes(row); }
 
@@ -27,7 +18,7 @@ void subjects_save(const struct machine *machine, struct outlet *outlet) {
     outlet_put_u64(outlet, machine->registry.next_number);
     outlet_put_u64s(outlet, machine->registry.numbers, machine->registry.count);
     topic_table_save(&machine->topics, outlet);
-    subjects_save_sweep(&machine->subjects.sweep, machine->genesis.members, outlet);
+    sweep_save(&machine->sweep, machine->genesis.members, outlet);
     extents_save(&machine->extents, outlet);
 }
 
@@ -35,16 +26,6 @@ static enum status subjects_load_numbers(struct registry *registry, struct reade
     TRY(reader_u64_to(reader, INT64_MAX, &registry->next_number));
     if (registry->next_number < registry->count) return STATUS_BAD_VALUE;
     return reader_u64s(reader, registry->next_number - 1, registry->numbers, registry->count);
-}
-
-static enum status subjects_load_sweep(struct machine *machine, struct reader *reader) {
-    struct subjects_sweep *sweep = &machine->subjects.sweep;
-    for (uint32_t m = 0; m < machine->genesis.members; m++) TRY(reader_u32(reader, &sweep->weights[m]));
-    TRY(reader_u32_to(reader, 2, &sweep->passes));
-    TRY(reader_u64s(reader, machine->setting.now_us, sweep->since_us, sweep->passes));
-    TRY(reader_flag(reader, &sweep->has_begun));
-    if (!sweep->has_begun) return STATUS_OK;
-    return sweep->passes > 0 ? reader_hash(reader, &sweep->after) : STATUS_BAD_VALUE;
 }
 
 static enum status subjects_check_loaded(const struct machine *machine, const struct row *row) {
@@ -56,10 +37,9 @@ static enum status subjects_check_loaded(const struct machine *machine, const st
     return extra.number < machine->registry.next_number ? STATUS_OK : STATUS_BAD_VALUE;
 }
 
-/* A group that moves to newer rules may overdraw its budget, but not what the pool holds. */
 enum status subjects_load_row(struct machine *machine, struct reader *reader) {
     const struct setting *setting = &machine->setting;
-    uint64_t charged_max = 2 * setting->budget;
+    uint64_t charged_max = accounts_ceiling(machine->accounts.budget_most);
     struct question_id id;
     struct slice subject;
     uint64_t index;
@@ -87,7 +67,7 @@ enum status subjects_load(struct machine *machine, struct reader *reader, struct
     if (machine->setting.rules < RULES_TOPICS) return machine->topics.used == 0 ? STATUS_OK : STATUS_CONFLICT;
     TRY(subjects_load_numbers(&machine->registry, reader));
     TRY(topic_table_load(&machine->topics, &machine->setting, machine_roster(machine), reader));
-    TRY(subjects_load_sweep(machine, reader));
+    TRY(sweep_load(&machine->sweep, machine->genesis.members, machine->setting.now_us, reader));
     TRY(extents_load(machine, reader, pages));
     subjects_seal(machine);
     return STATUS_OK;

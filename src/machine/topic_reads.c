@@ -16,7 +16,8 @@ bool machine_topic_next(const struct machine *machine, struct slice after, struc
     const struct machine_topic *next = NULL;
     for (uint32_t slot = 0; slot < TOPICS_MAX; slot++) {
         const struct machine_topic *topic = &machine->topics.slots[slot].shown;
-        if (!topic_table_has(&machine->topics, slot) || !topic_name_precedes(after, topic->record.name)) continue;
+        if (!topic_table_has(&machine->topics, slot) || machine->topics.slots[slot].is_ending) continue;
+        if (!topic_name_precedes(after, topic->record.name)) continue;
         if (next == NULL || topic_name_precedes(topic->record.name, next->record.name)) next = topic;
     }
     if (next != NULL) *ret_topic = *next;
@@ -39,30 +40,27 @@ bool machine_topic_proposal(const struct machine *machine, uint32_t member, uint
     return true;
 }
 
-/* Subjects. An index is a mark and the row's offset in the pool. */
+/* Subjects. An index is a mark and the row's address, which no result depends on. */
 
 enum { SUBJECT_INDEX_BIT = 62 };
 
 bool machine_is_subject(uint64_t index) { return index >> SUBJECT_INDEX_BIT == 1; }
 
-uint64_t subjects_index(const struct machine *machine, const struct row *row) {
-    return UINT64_C(1) << SUBJECT_INDEX_BIT | (uint64_t)((const uint8_t *)row - machine->pool.region);
-}
+uint64_t subjects_index(const struct row *row) { return UINT64_C(1) << SUBJECT_INDEX_BIT | (uintptr_t)row >> 4; }
 
-static const struct row *subjects_row_at(const struct machine *machine, uint64_t index) {
-    uint64_t offset = index ^ UINT64_C(1) << SUBJECT_INDEX_BIT;
-    CHECK(offset < machine->pool.used);
-    return (const struct row *)(const void *)(machine->pool.region + offset);
+static const struct row *subjects_row_at(uint64_t index) {
+    CHECK(machine_is_subject(index));
+    return (const struct row *)(uintptr_t)(index << 4);
 }
 
 void subjects_belief_at(const struct machine *machine, uint64_t index, struct record_belief *ret_belief) {
-    const struct row *row = subjects_row_at(machine, index);
+    const struct row *row = subjects_row_at(index);
     struct row_extra extra;
-    row_belief(row, subjects_topic(machine, row), ret_belief, &extra);
+    row_belief(row, subjects_topic_of_belief(machine, row), ret_belief, &extra);
 }
 
 struct machine_question subjects_question_at(const struct machine *machine, uint64_t index) {
-    const struct row *row = subjects_row_at(machine, index);
+    const struct row *row = subjects_row_at(index);
     struct record_belief belief;
     struct row_extra extra;
     row_belief(row, subjects_topic(machine, row), &belief, &extra);
@@ -86,19 +84,20 @@ uint64_t machine_subjects_count(const struct machine *machine) { return machine-
 bool machine_subject_next(const struct machine *machine, const struct question_id *after, uint64_t *ret_index) {
     struct hash key = after != NULL ? topic_key_of_question(after) : (struct hash){{0}};
     const struct trie_leaf *leaf = trie_next(&machine->subjects.trie, after != NULL ? &key : NULL);
-    if (leaf != NULL) *ret_index = subjects_index(machine, (const struct row *)leaf);
+    if (leaf != NULL) *ret_index = subjects_index((const struct row *)leaf);
     return leaf != NULL;
 }
 
 struct machine_subject machine_subject(const struct machine *machine, uint64_t index) {
-    const struct row *row = subjects_row_at(machine, index);
+    const struct row *row = subjects_row_at(index);
     return (struct machine_subject){
         row_id(row), {subjects_topic(machine, row)->name, row_subject(row)}, row->reports};
 }
 
 void machine_subject_report(const struct machine *machine, uint64_t index, uint32_t i,
                             struct machine_report *ret_report) {
-    row_report(subjects_row_at(machine, index), i, ret_report);
+    (void)machine;
+    row_report(subjects_row_at(index), i, ret_report);
 }
 
 /* Lists. */
@@ -132,7 +131,7 @@ enum status machine_subject_proof(const struct machine *machine, uint64_t index,
     if (!machine_is_subject(index)) return STATUS_UNKNOWN_QUESTION;
     subjects_belief_at(machine, index, &belief);
     record_belief_put(ret_record, RECORD_QUESTION, &belief);
-    (void)trie_prove(&machine->subjects.trie, &subjects_row_at(machine, index)->leaf.key, ret_path);
+    (void)trie_prove(&machine->subjects.trie, &subjects_row_at(index)->leaf.key, ret_path);
     return writer_status(ret_record);
 }
 

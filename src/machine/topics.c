@@ -21,21 +21,26 @@ void topic_table_init(struct topic_table *table, struct arena *arena, uint32_t m
 
 /* Topics. */
 
+/* The record borrows its texts from the copy. */
+static void topic_keep_item(struct slice bytes, uint8_t ret_copy[TOPIC_ITEM_BYTES_MAX], uint32_t *ret_bytes,
+                            struct record_topic *record) {
+    struct reader reader = reader_of(slice_of(ret_copy, bytes.bytes));
+    struct item item;
+    CHECK(bytes.bytes <= TOPIC_ITEM_BYTES_MAX);
+    memcpy(ret_copy, bytes.data, bytes.bytes);
+    *ret_bytes = (uint32_t)bytes.bytes;
+    MUST(item_take(&reader, &item, NULL));
+    record->name = item.topic.name;
+    record->terms = item.topic.terms;
+}
+
 static void topic_adopt(struct topic_table *table, uint32_t slot, struct slice bytes, uint64_t height) {
     struct topic_slot *topic = &table->slots[slot];
-    struct reader reader = reader_of(slice_of(topic->item, bytes.bytes));
-    struct item item;
-    CHECK(bytes.bytes <= sizeof topic->item);
-    memcpy(topic->item, bytes.data, bytes.bytes);
-    topic->item_bytes = (uint32_t)bytes.bytes;
-    MUST(item_take(&reader, &item, NULL));
-    struct hash key = topic_key_of_text(item.topic.name);
-    topic->shown.record.name = item.topic.name;
-    topic->shown.record.terms = item.topic.terms;
+    topic_keep_item(bytes, topic->item, &topic->item_bytes, &topic->shown.record);
+    struct hash key = topic_key_of_text(topic->shown.record.name);
     topic->shown.record.height = height;
     topic->leaf = trie_leaf_new(&key);
     topic->is_stale = true;
-    topic->is_revised = topic_table_has(table, slot);
     table->used |= UINT64_C(1) << slot;
 }
 
@@ -48,13 +53,22 @@ void topic_table_adopt_threats(struct topic_table *table, uint64_t height) {
     topic_adopt(table, 0, writer_slice(&writer), height);
 }
 
-enum status topic_table_find(const struct topic_table *table, struct slice name, uint32_t *ret_slot) {
+/* Also finds one that is ending. */
+static enum status topic_table_search(const struct topic_table *table, struct slice name, uint32_t *ret_slot) {
     for (uint32_t slot = 0; slot < TOPICS_MAX; slot++) {
         if (!topic_table_has(table, slot) || !slice_equal(table->slots[slot].shown.record.name, name)) continue;
         *ret_slot = slot;
         return STATUS_OK;
     }
     return table->used == 0 ? STATUS_OLDER_RULES : STATUS_UNKNOWN_TOPIC;
+}
+
+enum status topic_table_find(const struct topic_table *table, struct slice name, uint32_t *ret_slot) {
+    uint32_t slot;
+    TRY(topic_table_search(table, name, &slot));
+    if (table->slots[slot].is_ending) return STATUS_UNKNOWN_TOPIC;
+    *ret_slot = slot;
+    return STATUS_OK;
 }
 
 /* Proposals. */
@@ -69,13 +83,14 @@ static enum status topic_check_change(const struct topic_terms *before, const st
 
 enum status topic_table_check(const struct topic_table *table, const struct item_topic *proposal) {
     uint32_t slot;
-    enum status found = topic_table_find(table, proposal->name, &slot);
+    enum status found = topic_table_search(table, proposal->name, &slot);
     if (found == STATUS_OLDER_RULES) return found;
     if (proposal->is_end) return found == STATUS_OK && slot == 0 ? STATUS_NOT_ALLOWED : STATUS_OK;
     TRY(listing_check(&proposal->terms));
     if (found != STATUS_OK) return table->used == UINT64_MAX ? STATUS_TOO_MANY : STATUS_OK;
     const struct topic_slot *topic = &table->slots[slot];
-    return topic->is_ending ? STATUS_CONFLICT : topic_check_change(&topic->shown.record.terms, &proposal->terms);
+    if (topic->is_ending || topic->unrevised > 0) return STATUS_BUSY;
+    return topic_check_change(&topic->shown.record.terms, &proposal->terms);
 }
 
 static void topic_voter_drop(struct topic_voter *voter, uint32_t i) {
@@ -120,19 +135,24 @@ static uint32_t topic_count_votes(const struct topic_table *table, const struct 
 
 static bool topic_holds_already(const struct topic_table *table, const struct hashed_item *hashed) {
     uint32_t slot;
-    if (topic_table_find(table, hashed->item->topic.name, &slot) != STATUS_OK || table->slots[slot].is_ending)
-        return hashed->item->topic.is_end;
+    if (topic_table_find(table, hashed->item->topic.name, &slot) != STATUS_OK) return hashed->item->topic.is_end;
     return slice_equal(hashed->bytes, slice_of(table->slots[slot].item, table->slots[slot].item_bytes));
 }
 
 static void topic_carry_out(struct topic_table *table, const struct hashed_item *hashed, uint64_t height) {
     uint32_t slot;
-    if (topic_table_find(table, hashed->item->topic.name, &slot) != STATUS_OK)
-        slot = (uint32_t)__builtin_ctzll(~table->used);
-    if (hashed->item->topic.is_end)
-        table->slots[slot].is_ending = table->slots[slot].is_revised = true;
-    else
-        topic_adopt(table, slot, hashed->bytes, height);
+    if (topic_table_find(table, hashed->item->topic.name, &slot) != STATUS_OK) {
+        topic_adopt(table, (uint32_t)__builtin_ctzll(~table->used), hashed->bytes, height);
+        return;
+    }
+    struct topic_slot *topic = &table->slots[slot];
+    table->is_revised = true;
+    topic->is_ending = hashed->item->topic.is_end;
+    if (topic->is_ending) return;
+    topic->unrevised = topic->shown.subjects;
+    topic_keep_item(slice_of(topic->item, topic->item_bytes), topic->former_item, &topic->former_bytes,
+                    &topic->former);
+    topic_adopt(table, slot, hashed->bytes, height);
 }
 
 enum status topic_table_propose(struct topic_table *table, const struct setting *setting, uint32_t member,
@@ -152,6 +172,12 @@ enum status topic_table_propose(struct topic_table *table, const struct setting 
 }
 
 void topic_table_silence(struct topic_table *table, uint32_t member) { table->voters[member].count = 0; }
+
+bool topic_table_take_revision(struct topic_table *table) {
+    bool is_revised = table->is_revised;
+    table->is_revised = false;
+    return is_revised;
+}
 
 /* Lists. */
 
@@ -205,15 +231,18 @@ static void topic_update_leaf(struct topic_table *table, struct pool *pool, stru
     trie_put(&table->trie, pool, &topic->leaf);
 }
 
+/* An ending topic leaves the trie at once, so that nobody can prove a part of its list to be all of it. */
 static void topic_seal(struct topic_table *table, struct pool *pool, uint32_t slot) {
     struct topic_slot *topic = &table->slots[slot];
-    if (topic->is_stale) topic_update_leaf(table, pool, topic);
-    if (topic->is_ending) {
-        CHECK(topic->shown.subjects == 0 && topic->list.count == 0);
-        trie_remove(&table->trie, pool, &topic->leaf.key);
-        table->used &= ~(UINT64_C(1) << slot);
-    }
-    topic->is_stale = topic->is_revised = topic->is_ending = false;
+    if (topic->is_stale && !topic->is_ending) topic_update_leaf(table, pool, topic);
+    topic->is_stale = false;
+    if (!topic->is_ending) return;
+    if (trie_find(&table->trie, &topic->leaf.key) != NULL) trie_remove(&table->trie, pool, &topic->leaf.key);
+    if (topic->shown.subjects > 0) return;
+    CHECK(topic->list.count == 0);
+    topic->unrevised = 0;
+    table->used &= ~(UINT64_C(1) << slot);
+    topic->is_ending = false;
 }
 
 void topic_table_seal(struct topic_table *table, const struct setting *setting) {
@@ -234,8 +263,12 @@ void topic_table_save(const struct topic_table *table, struct outlet *outlet) {
     outlet_put_u64(outlet, table->used);
     for (uint32_t slot = 0; slot < TOPICS_MAX; slot++) {
         if (!topic_table_has(table, slot)) continue;
-        outlet_put_u64(outlet, table->slots[slot].shown.record.height);
-        outlet_put(outlet, table->slots[slot].item, table->slots[slot].item_bytes);
+        const struct topic_slot *topic = &table->slots[slot];
+        outlet_put_u64(outlet, topic->shown.record.height);
+        outlet_put(outlet, topic->item, topic->item_bytes);
+        outlet_put_flag(outlet, topic->is_ending);
+        outlet_put_u64(outlet, topic->unrevised);
+        if (topic->unrevised > 0) outlet_put(outlet, topic->former_item, topic->former_bytes);
     }
     for (const struct topic_voter *voter = table->voters; voter < table->voters + table->members; voter++) {
         outlet_put_u32(outlet, voter->count);
@@ -252,6 +285,17 @@ static enum status topic_load_item(struct reader *reader, struct item *ret_item,
     return ret_item->topic.is_end ? STATUS_OK : listing_check(&ret_item->topic.terms);
 }
 
+static enum status topic_load_former(struct topic_slot *topic, struct reader *reader) {
+    struct item item;
+    struct slice bytes;
+    TRY(reader_u64(reader, &topic->unrevised));
+    if (topic->unrevised == 0) return STATUS_OK;
+    TRY(topic_load_item(reader, &item, &bytes));
+    if (item.topic.is_end || !slice_equal(item.topic.name, topic->shown.record.name)) return STATUS_BAD_VALUE;
+    topic_keep_item(bytes, topic->former_item, &topic->former_bytes, &topic->former);
+    return topic_check_change(&topic->former.terms, &topic->shown.record.terms);
+}
+
 static enum status topic_load(struct topic_table *table, uint32_t slot, uint64_t height, struct reader *reader) {
     struct item item;
     struct slice bytes;
@@ -260,9 +304,11 @@ static enum status topic_load(struct topic_table *table, uint32_t slot, uint64_t
     TRY(topic_load_item(reader, &item, &bytes));
     if (item.topic.is_end || (slot == 0) != slice_equal(item.topic.name, slice_of_text(TOPIC_THREATS)))
         return STATUS_BAD_VALUE;
-    if (topic_table_find(table, item.topic.name, &other) == STATUS_OK) return STATUS_DUPLICATE;
+    if (topic_table_search(table, item.topic.name, &other) == STATUS_OK) return STATUS_DUPLICATE;
     topic_adopt(table, slot, bytes, height);
-    return STATUS_OK;
+    TRY(reader_flag(reader, &table->slots[slot].is_ending));
+    if (slot == 0 && table->slots[slot].is_ending) return STATUS_BAD_VALUE;
+    return topic_load_former(&table->slots[slot], reader);
 }
 
 static enum status topic_voter_load(struct topic_voter *voter, uint32_t most, uint64_t now_us,

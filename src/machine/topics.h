@@ -18,11 +18,16 @@ struct topic_slot {
     struct trie_leaf leaf;
     struct machine_topic shown; /* its texts are borrowed from `item` */
     struct trie list;
-    bool is_stale;   /* its leaf is out of date */
-    bool is_revised; /* in the block that is being executed: its terms changed, or it ends */
-    bool is_ending;
+    bool is_stale;  /* its leaf is out of date */
+    bool is_ending; /* it is gone for readers; the slot and the name are free once the sweep has dropped its rows */
     uint32_t item_bytes;
     uint8_t item[TOPIC_ITEM_BYTES_MAX]; /* the proposal that was adopted */
+    /* The rows that the sweep has not reached since the terms changed, and while there are any, the terms that they still
+     * have. */
+    uint64_t unrevised;
+    struct record_topic former;
+    uint32_t former_bytes;
+    uint8_t former_item[TOPIC_ITEM_BYTES_MAX];
 };
 
 /* A leaf of a list. It has a copy of its entry, so that reading a list visits no row. */
@@ -51,6 +56,7 @@ struct topic_table {
     uint64_t used; /* a bit for each slot */
     struct topic_voter *voters;
     uint32_t members;
+    bool is_revised; /* in the block that is being executed: a topic changed or ended */
     struct trie trie;
 };
 
@@ -68,19 +74,21 @@ void topic_table_adopt_threats(struct topic_table *table, uint64_t height);
 enum status topic_table_find(const struct topic_table *table, struct slice name, uint32_t *ret_slot) MUST_USE;
 
 /* STATUS_OLDER_RULES; STATUS_BAD_VALUE for terms that no list can have; STATUS_TOO_MANY topics;
- * STATUS_WRONG_HYPOTHESES; STATUS_NOT_ALLOWED to weaken a marking or to end TOPIC_THREATS; STATUS_CONFLICT in the
- * block in which the topic ends. */
+ * STATUS_WRONG_HYPOTHESES; STATUS_NOT_ALLOWED to weaken a marking or to end TOPIC_THREATS; STATUS_BUSY until
+ * the topic's last change, or its end, has reached all its subjects. */
 enum status topic_table_check(const struct topic_table *table, const struct item_topic *proposal) MUST_USE;
 /* With the same refusals. It replaces the member's proposal about that name; proposing what holds already only
  * withdraws that. Once a quorum proposes the same, it holds, and all proposals about the name lapse. */
 enum status topic_table_propose(struct topic_table *table, const struct setting *setting, uint32_t member,
                                 const struct hashed_item *hashed) MUST_USE;
 void topic_table_silence(struct topic_table *table, uint32_t member);
+/* Whether a topic has changed or ended since the last call. */
+bool topic_table_take_revision(struct topic_table *table);
 
 /* Replaces one entry of a subject with another; NULL stands for none. */
 void topic_relist(struct topic_slot *topic, struct pool *pool, const struct question_id *id,
                   const struct list_entry *before, const struct list_entry *after);
-/* The end of a block: drops ended topics, which must be empty (checked), and old proposals, and updates the roots. */
+/* The end of a block: drops ended topics that are empty, and old proposals, and updates the roots. */
 void topic_table_seal(struct topic_table *table, const struct setting *setting);
 
 /* Lists are not saved: they follow from the rows. */

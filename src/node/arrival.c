@@ -168,11 +168,13 @@ static enum status make_from_state(struct node *node, const char *path) {
     void *memory = region_take(bytes);
     if (memory == NULL) return STATUS_NO_SPACE;
     struct machine *machine = machine_init(memory, bytes, &node->config->genesis);
+    machine_supply(machine, region_take);
     machine_key_tables(machine, slice_of(node->config->secret, SECRET_BYTES));
     enum status status = machine_load_proven(machine, &arrival->record, slice_of(arrival->memory, arrival->bytes));
     if (status != STATUS_OK)
         node_log(LOG_ERROR, "it is certified, but this release can't load it: %s", status_text(status));
     if (status == STATUS_OK) status = arrival_make_ledger(node, path, machine);
+    machine_give_back(machine, region_give);
     region_give(memory, bytes);
     return status;
 }

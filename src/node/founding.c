@@ -38,8 +38,10 @@ static enum status founding_from_state(struct node *node, struct slice state) {
     void *memory = region_take(bytes);
     if (memory == NULL) return STATUS_NO_SPACE;
     struct machine *machine = machine_init(memory, bytes, genesis);
+    machine_supply(machine, region_take);
     enum status status = machine_found(machine, state);
     if (status == STATUS_OK) status = founding_fill_ledger(node, machine);
+    machine_give_back(machine, region_give);
     region_give(memory, bytes);
     return status;
 }

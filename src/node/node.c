@@ -414,7 +414,7 @@ static void free_node(struct node *node) {
     if (node->drops_ledger) node_remove_ledger(node->config->ledger_path);
     witness_close(&node->witness);
     directory_release(node->hold);
-    region_give(node->memory, node->memory_bytes);
+    node_release_replica(node);
     free(node->outbox);
     free(node->outbox_data);
     node_arrival_free(node);

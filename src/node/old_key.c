@@ -9,6 +9,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "base/check.h"
 #include "crypto/secret.h"
 #include "node/commitment.h"
 #include "node/keys.h"
@@ -51,25 +52,24 @@ static bool can_be_revealed(const struct node *node, const struct record_belief 
     return status == STATUS_OK || status == STATUS_TOO_EARLY;
 }
 
-/* Saves the salts of the next few questions. False if more remain or the write fails. */
+/* Saves the salts of the next few questions, from the last to the first, since forgetting moves the last one down. False if more remain or the write fails. */
 static bool keeps_salts(struct node *node) {
     static struct salt salts[SALTS_A_TURN];
     struct old_key *old = &node->old_key;
     struct config_detail detail;
     struct record_belief belief;
     size_t count = 0;
-    uint64_t question = old->question;
-    uint64_t until = question + QUESTIONS_A_TURN;
-    while (question < until && count < SALTS_A_TURN &&
-           machine_belief_at(replica_machine(node->replica), question, &belief) == STATUS_OK) {
+    uint64_t question = machine_questions_count(replica_machine(node->replica));
+    if (old->questions > 0 && old->questions < question) question = old->questions;
+    for (uint32_t i = 0; i < QUESTIONS_A_TURN && question > 0 && count < SALTS_A_TURN; i++) {
+        MUST(machine_belief_at(replica_machine(node->replica), --question, &belief));
         count += can_be_revealed(node, &belief, &salts[count]);
-        question++;
     }
     enum status status = count == 0 ? STATUS_OK : salts_add(node->config->directory, salts, count, &detail);
     crypto_wipe(salts, sizeof salts);
     if (status != STATUS_OK) return false;
-    old->question = question;
-    return question == machine_questions_count(replica_machine(node->replica));
+    old->questions = question;
+    return question == 0;
 }
 
 /* Whether all batches that may ask under the old key are executed; later ones use the current key. */
@@ -133,10 +133,11 @@ void node_end_old_key(struct node *node) {
 void node_keep_salts(struct node *node) {
     uint64_t before;
     if (!node->config->has_old_secret) return;
+    node->old_key.questions = 0;
     do {
-        before = node->old_key.question;
+        before = node->old_key.questions;
         if (keeps_salts(node)) return;
-    } while (node->old_key.question > before);
+    } while (node->old_key.questions != before);
     node_log(LOG_ERROR,
              "can't save the salts derived from %s: questions asked with that key can no longer be revealed",
              KEY_OLD_FILE);

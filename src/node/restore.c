@@ -145,6 +145,23 @@ static enum status restore_load_snapshot(struct restoring *restoring, const stru
     return STATUS_OK;
 }
 
+static void *restore_take_region(size_t bytes) {
+    void *region = region_take(bytes);
+    if (region == NULL)
+        node_log(
+            LOG_ERROR,
+            "can't reserve %zu GiB of address space (mostly never used) for the group's budget: raise the limit (ulimit -v)",
+            bytes >> 30);
+    return region;
+}
+
+void node_release_replica(struct node *node) {
+    if (node->replica != NULL) machine_give_back(replica_machine(node->replica), region_give);
+    region_give(node->memory, node->memory_bytes);
+    node->replica = NULL;
+    node->memory = NULL;
+}
+
 /* Creates an empty replica. */
 static enum status restore_make_replica(struct node *node) {
     struct replica_config config = {.genesis = &node->config->genesis,
@@ -155,18 +172,12 @@ static enum status restore_make_replica(struct node *node) {
     if (node->config->has_next_secret) config.next_secret = node->config->next_secret;
     if (node->config->has_old_secret) config.old_secret = node->config->old_secret;
     struct replica_ports ports = node_ports(node);
-    region_give(node->memory, node->memory_bytes);
-    node->replica = NULL;
+    node_release_replica(node);
     node->memory_bytes = replica_bytes(&config);
-    node->memory = region_take(node->memory_bytes);
-    if (node->memory == NULL) {
-        node_log(
-            LOG_ERROR,
-            "can't reserve %zu GiB of address space (mostly never used): raise the limit (ulimit -v) or lower state_bytes_max in the genesis",
-            node->memory_bytes >> 30);
-        return STATUS_IO;
-    }
+    node->memory = restore_take_region(node->memory_bytes);
+    if (node->memory == NULL) return STATUS_IO;
     node->replica = replica_init(node->memory, node->memory_bytes, &config, &ports);
+    machine_supply(replica_machine(node->replica), restore_take_region);
     return STATUS_OK;
 }
 

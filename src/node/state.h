@@ -32,7 +32,7 @@ struct old_key {
     bool has_begun;
     bool has_failed;
     uint64_t until_seq; /* last batch that may ask under that key */
-    uint64_t question;  /* next to scan */
+    uint64_t questions; /* still to scan in the running pass; 0 between passes */
 };
 
 /* An incoming snapshot (arrival.c). */
@@ -180,6 +180,8 @@ enum status node_found(struct node *node);
 
 /* restore.c: creates the replica and restores it from the ledger. It stays NULL if out of memory. */
 enum status node_restore(struct node *node);
+/* Gives back the replica's memory, if there is one. */
+void node_release_replica(struct node *node);
 
 /* arrival.c: replica ports that receive a snapshot. Once the member has stopped, node_begin_again builds a ledger from
  * it. */

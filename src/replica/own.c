@@ -96,6 +96,7 @@ bool own_knows(const struct own *own, const struct item *item, struct slice byte
 }
 
 void own_remember(struct own *own, const struct item *item, struct slice bytes) {
+    own->promised_bytes = OWN_PROMISED_UNKNOWN;
     if (own->keys_count < OWN_KEYS_MAX) own_add_key(own, own_key_of(item, bytes));
 }
 
@@ -244,6 +245,7 @@ enum status own_restore(struct own *own, uint64_t number, const struct item *ite
     own->number = own->kept = number + 1;
     if (own_knows(own, item, bytes)) return STATUS_OK;
     own->number = number;
+    own->promised_bytes = OWN_PROMISED_UNKNOWN;
     enum status status = own_append(own, item->kind, own_key_of(item, bytes), bytes, content, &batch, &index);
     own->kept = own->number;
     return status;

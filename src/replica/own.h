@@ -37,7 +37,12 @@ struct own {
     uint64_t *keys;             /* open addressing, 0: free */
     uint32_t keys_count;
     uint32_t keys_width; /* slots of the table that is in use */
+    /* At most what the items in flight add to this member's account. It is exact only when there are none. */
+    uint64_t promised_bytes;
 };
+
+/* For items whose price is not known. */
+#define OWN_PROMISED_UNKNOWN (UINT64_C(1) << 62)
 
 size_t own_bytes(void);
 void own_init(struct own *own, void *memory, size_t bytes);

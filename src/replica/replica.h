@@ -116,6 +116,9 @@ enum status replica_submit_hashed(struct replica *replica, struct replica_time n
 /* Members not known to support these rules. The first release refuses a batch that proposes rules, and everything
  * that depends on it, so nobody may propose them until all members are ready. */
 struct member_set replica_unready(const struct replica *replica, uint32_t rules);
+/* Whether all of this member's items in flight fit its share of the state, so that none can be refused for lack of room.
+ * Before rules 5 there are no shares, and this only means that they fit now. */
+bool replica_is_sure_of_room(const struct replica *r);
 /* Rewinding drops the items queued since `mark`, for atomic submissions. Marks nest, and expire at replica_flush. */
 struct replica_mark {
     uint32_t items; /* queued */

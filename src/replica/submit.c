@@ -11,6 +11,8 @@
 
 /* A member that waits for block time to pass a window writes an empty batch at most this often. */
 #define TICK_BATCH_US UINT64_C(1000000)
+/* The same while the machine has steps of a sweep or of expiry to do, which leaves time for other work between them. */
+#define STEP_BATCH_US UINT64_C(100000)
 /* Minimum interval between partial batches once slots are scarce. */
 #define SHARE_US UINT64_C(1000000)
 
@@ -139,9 +141,16 @@ enum status replica_submit_hashed(struct replica *r, struct replica_time now, co
     if (item->kind == ITEM_RECONFIGURE && r->pending.is_open) return STATUS_HANDING_OVER;
     TRY(check_item(r, hashed));
     TRY(submit_check_rules(r, item));
+    if (r->own.keys_count == 0) r->own.promised_bytes = 0;
     TRY(own_append(&r->own, item->kind, key, hashed->bytes, content, &batch, ret_index));
+    r->own.promised_bytes += machine_price(r->machine, item);
     *ret_seq = next_seq(r) + batch;
     return STATUS_OK;
+}
+
+bool replica_is_sure_of_room(const struct replica *r) {
+    struct machine_room room = machine_room(r->machine, r->self);
+    return !room.is_tight && r->own.promised_bytes <= (room.share > 0 ? room.left : room.common - room.used);
 }
 
 struct replica_mark replica_mark(const struct replica *r) {
@@ -269,7 +278,8 @@ void replica_tell_time(struct replica *r) {
     uint64_t due_us = machine_next_due_us(r->machine);
     if (due_us > r->now.wall_us || machine_time_us(r->machine) >= due_us || !replica_may_write(r)) return;
     if (r->own.filled.items > 0 || lanes_outstanding(&r->lanes, r->self) > 0) return;
-    if (r->tick_batch_us != 0 && r->now.mono_us < r->tick_batch_us + TICK_BATCH_US) return;
+    uint64_t pause_us = due_us == machine_time_us(r->machine) + 1 ? STEP_BATCH_US : TICK_BATCH_US;
+    if (r->tick_batch_us != 0 && r->now.mono_us < r->tick_batch_us + pause_us) return;
     r->tick_batch_us = r->now.mono_us;
     static const uint8_t empty_array[] = {0x80};
     replica_emit_batch(r, slice_of(empty_array, 1), 0, slice_of(empty_array, 1));

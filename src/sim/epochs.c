@@ -1,7 +1,8 @@
 /* Reconfigurations (--changes). The change that ends an epoch depends only on its number, so all honest members
  * propose the same one, and the checkers know each epoch's members, keys and base threshold independently.
  *
- * The cycle is threshold 7/10, the genesis threshold, then a key replacement. With --vacant, each cycle also adds a
+ * The cycle is threshold 7/10, the genesis threshold, then a key replacement. With --topics, every third
+ * seed changes the budget instead of the first threshold. With --vacant, each cycle also adds a
  * member at the first vacant place and later removes one. A newcomer has an empty disk and a fresh key. Liars keep
  * their places, and all but the improviser their keys. */
 #include <stdio.h>
@@ -54,6 +55,9 @@ static struct reconfigure epochs_planned(const struct sim *sim) {
     uint8_t secret[SECRET_BYTES];
     if (epoch == 0 && sim->config.upgrades)
         return (struct reconfigure){.change = CHANGE_RULES, .rules = RULES_NEWEST};
+    if (place == 0 && sim->config.has_topics && sim->config.seed % 3 == 0)
+        return (struct reconfigure){
+            .epoch = epoch, .change = CHANGE_BUDGET, .budget = STATE_BYTES_MIN * (3 - epoch / cycle_of(sim) % 2)};
     if (change.change == CHANGE_THRESHOLD) {
         change.threshold = threshold_compare(now->base, sim->config.threshold) == 0 ? (struct threshold){7, 10}
                                                                                     : sim->config.threshold;
@@ -94,7 +98,8 @@ static void add_next(struct sim *sim) {
         epochs_take_key(next, now);
         next->since[member] = sim->epochs_count;
         break;
-    case CHANGE_RULES: break;
+    case CHANGE_RULES:
+    case CHANGE_BUDGET: break;
     }
     sim->epochs = realloc(sim->epochs, (sim->epochs_count + 1) * sizeof *sim->epochs);
     CHECK(sim->epochs != NULL);

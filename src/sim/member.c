@@ -136,12 +136,15 @@ static struct replica *body_boot(struct sim_member *body) {
     memset(body->pruned, 0, sizeof body->pruned);
     sim_configure_keys(body, secrets, &config);
     struct replica *replica = replica_init(body->memory, sim->replica_bytes, &config, &ports);
-    machine_snapshot_every(replica_machine(replica), SNAPSHOT_EVERY);
-    machine_pack_after(replica_machine(replica), 4); /* so that a few subjects already fill pages */
+    body->machine = replica_machine(replica);
+    machine_supply(body->machine, region_take);
+    machine_snapshot_every(body->machine, SNAPSHOT_EVERY);
+    machine_pack_after(body->machine, 4); /* so that a few subjects already fill pages */
     return replica;
 }
 
 static void body_shut_down(struct sim_member *body) {
+    if (body->memory != NULL) machine_give_back(body->machine, region_give);
     region_give(body->memory, body->sim->replica_bytes);
     body->memory = NULL;
 }

@@ -110,6 +110,7 @@ struct sim_member {
     uint32_t number;         /* of the member */
     struct replica *replica; /* NULL: down */
     void *memory;
+    struct machine *machine; /* in that memory, also while the replica is not up yet */
     void *disk;
     struct replica_storage storage; /* the disk's */
     void *copy;                     /* an old copy of the disk; NULL: none */

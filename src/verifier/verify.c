@@ -224,7 +224,8 @@ static enum status step_current(struct inquiry *inquiry) {
     struct verify_result *result = &inquiry->result;
     const struct record_belief *belief = &result->belief;
     result->as_of_us = result->state.time_us;
-    if (result->claim != CLAIM_LEAF) result->as_of_us = num_min_u64(result->as_of_us, result->state.settled_us);
+    if (result->state.has_topics && !result->is_verdict)
+        result->as_of_us = num_min_u64(result->as_of_us, result->state.settled_us);
     if (!result->is_verdict || belief->about.lifetime_us == 0) return STATUS_OK;
     if (belief->topic.bytes > 0) result->as_of_us = belief->verdict_time_us;
     return belief->is_closed ? STATUS_OK : STATUS_STALE;

@@ -118,18 +118,22 @@ static bool item_opening_valid(uint32_t hypothesis) {
 }
 
 static bool has_key(enum change change) { return change == CHANGE_ADD || change == CHANGE_KEY; }
-static bool has_place(enum change change) { return change != CHANGE_THRESHOLD && change != CHANGE_RULES; }
+static bool has_place(enum change change) { return has_key(change) || change == CHANGE_REMOVE; }
 
 /* Nobody can go back to the first rules. */
 static bool rules_fit(const struct reconfigure *r) {
     return r->change == CHANGE_RULES ? r->rules > RULES_FIRST : r->rules == 0;
 }
 
+static bool item_budget_fits(const struct reconfigure *r) {
+    return r->change == CHANGE_BUDGET ? r->budget >= STATE_BYTES_MIN && r->budget <= STATE_BYTES_MAX : r->budget == 0;
+}
+
 /* The fields that the change needs, and no others. */
 static enum status reconfigure_valid(const struct reconfigure *r) {
     static const uint8_t nothing[KEY_BYTES];
-    if (r->change < CHANGE_ADD || r->change > CHANGE_RULES || r->member >= MEMBERS_MAX) return STATUS_BAD_VALUE;
-    if ((!has_place(r->change) && r->member != 0) || !rules_fit(r)) return STATUS_BAD_VALUE;
+    if (r->change < CHANGE_ADD || r->change > CHANGE_BUDGET || r->member >= MEMBERS_MAX) return STATUS_BAD_VALUE;
+    if ((!has_place(r->change) && r->member != 0) || !rules_fit(r) || !item_budget_fits(r)) return STATUS_BAD_VALUE;
     if ((r->change == CHANGE_ADD) != (r->name.bytes > 0)) return STATUS_BAD_VALUE;
     if (r->change == CHANGE_ADD && !field_name_valid(r->name)) return STATUS_BAD_FORMAT;
     if (!has_key(r->change) && memcmp(r->key, nothing, KEY_BYTES) != 0) return STATUS_BAD_VALUE;
@@ -268,6 +272,8 @@ static void item_put_reconfigure(struct writer *writer, const struct reconfigure
         field_put_threshold(writer, r->threshold);
     } else if (r->change == CHANGE_RULES) {
         cbor_put_uint(writer, r->rules);
+    } else if (r->change == CHANGE_BUDGET) {
+        cbor_put_uint(writer, r->budget);
     } else {
         cbor_put_null(writer);
     }
@@ -419,7 +425,7 @@ static enum status reconfigure_take(struct reader *reader, struct reconfigure *r
     uint32_t change;
     *ret_reconfigure = (struct reconfigure){0};
     TRY(cbor_take_uint(reader, &ret_reconfigure->epoch));
-    TRY(field_take_u32(reader, CHANGE_RULES, &change));
+    TRY(field_take_u32(reader, CHANGE_BUDGET, &change));
     ret_reconfigure->change = (enum change)change;
     TRY(field_take_u32(reader, MEMBERS_MAX - 1, &ret_reconfigure->member));
     TRY(field_take_optional_text(reader, &ret_reconfigure->name));
@@ -429,6 +435,7 @@ static enum status reconfigure_take(struct reader *reader, struct reconfigure *r
         TRY(cbor_take_null(reader));
     }
     if (ret_reconfigure->change == CHANGE_RULES) return field_take_u32(reader, UINT32_MAX, &ret_reconfigure->rules);
+    if (ret_reconfigure->change == CHANGE_BUDGET) return cbor_take_uint(reader, &ret_reconfigure->budget);
     if (ret_reconfigure->change != CHANGE_THRESHOLD) return cbor_take_null(reader);
     TRY(cbor_take_array_exactly(reader, 2));
     return field_take_threshold(reader, &ret_reconfigure->threshold);
@@ -645,6 +652,7 @@ enum status items_expect_within(struct slice body, uint32_t count, uint32_t chan
 uint32_t item_rules(const struct item *item) {
     if (item->kind == ITEM_ASK && item->ask.min_support > 0) return RULES_TERMS;
     if (item->kind == ITEM_ASK) return about_is_plain(&item->ask.about) ? RULES_FIRST : RULES_SUBJECTS;
+    if (item->kind == ITEM_RECONFIGURE && item->reconfigure.change == CHANGE_BUDGET) return RULES_SHARES;
     if (item->kind == ITEM_TOPIC || item_subject_of(item) != NULL) return RULES_TOPICS;
     return item->kind == ITEM_TELL && item->tell.is_value ? RULES_SUBJECTS : RULES_FIRST;
 }

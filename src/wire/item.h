@@ -104,17 +104,25 @@ struct item_tell {
 
 /* Add a member at a vacant place, remove one, replace a key, change the threshold, or adopt newer rules
  * (base/rules.h). The first release knows only the first four and refuses a batch with any other. */
-enum change { CHANGE_ADD = 1, CHANGE_REMOVE = 2, CHANGE_KEY = 3, CHANGE_THRESHOLD = 4, CHANGE_RULES = 5 };
+enum change {
+    CHANGE_ADD = 1,
+    CHANGE_REMOVE = 2,
+    CHANGE_KEY = 3,
+    CHANGE_THRESHOLD = 4,
+    CHANGE_RULES = 5,
+    CHANGE_BUDGET = 6
+};
 
 /* A change that takes effect once q members propose it (docs/protocol.md 8). */
 struct reconfigure {
     uint64_t epoch; /* the epoch to end */
     enum change change;
-    uint32_t member;            /* the place; 0 for a threshold and for rules */
+    uint32_t member;            /* the place; 0 for a threshold, rules or a budget */
     struct slice name;          /* of an added member, as in a genesis; otherwise empty */
     uint8_t key[KEY_BYTES];     /* the added or replacement key; otherwise zeros */
     struct threshold threshold; /* 0/0 unless it is what changes */
     uint32_t rules;             /* 0, or new rules from 2 up, even if unsupported here */
+    uint64_t budget;            /* 0, or the state's, STATE_BYTES_MIN .. STATE_BYTES_MAX */
 };
 
 /* A vote to adopt, change or end a topic. */

@@ -37,6 +37,7 @@ foreach name, arguments : {
   'prune': [],
   'refound': [],
   'rounds': [],
+  'room': [],
   'rot': [],
   'snapshot': [],
   'status': [],

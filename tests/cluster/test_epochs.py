@@ -1,6 +1,6 @@
 """A certificate for a pinned roster does not grow with the epochs, and an old group still takes newcomers.
 
-The argument is the number of epochs. From about 1,000 on, the handovers no longer fit beside a snapshot's certificate."""
+The argument is the number of epochs. From about 1,000 on, the handovers outgrow a snapshot's certificate."""
 
 import os
 import signal

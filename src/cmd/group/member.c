@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "base/size.h"
 #include "cmd/client/client.h"
 #include "cmd/client/evidence.h"
 #include "cmd/client/rules.h"
@@ -27,11 +28,9 @@ static void member_print_change(const json_t *proposal) {
         const char *change;
         const char *word;
         const char *field;
-    } words[] = {{"add", "add", "name"},
-                 {"remove", "remove", "member"},
-                 {"key", "replace-key", "member"},
-                 {"threshold", "threshold", "threshold"},
-                 {"rules", "rules", NULL}};
+    } words[] = {{"add", "add", "name"},           {"remove", "remove", "member"},
+                 {"key", "replace-key", "member"}, {"threshold", "threshold", "threshold"},
+                 {"rules", "rules", NULL},         {"budget", "budget", NULL}};
     char text[TEXT_BYTES];
     const char *change = reply_text(proposal, "change", "?");
     for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
@@ -40,7 +39,7 @@ static void member_print_change(const json_t *proposal) {
         if (words[i].field != NULL)
             (void)printf(" %s", screen_cleaned(reply_text(proposal, words[i].field, "?"), text, sizeof text));
     }
-    if (strcmp(change, "rules") == 0) (void)printf(" %lld", reply_whole(proposal, "rules"));
+    if (json_is_integer(json_object_get(proposal, change))) (void)printf(" %lld", reply_whole(proposal, change));
     const char *key = reply_text(proposal, "key", NULL);
     if (key != NULL) (void)printf(" %s", screen_cleaned(key, text, sizeof text));
     if (strcmp(change, "add") == 0) (void)printf(" --place %lld", reply_whole(proposal, "place"));
@@ -141,6 +140,7 @@ static const struct verb {
     {"replace-key", "key", {"member", "key"}, "replace-key CARD (or replace-key NAME KEY)"},
     {"threshold", "threshold", {"threshold", NULL}, "threshold FRACTION"},
     {"rules", "rules", {"rules", NULL}, "rules NUMBER"},
+    {"budget", "budget", {"budget", NULL}, "budget SIZE"},
 };
 
 static const struct verb *find_verb(const char *name) {
@@ -155,6 +155,16 @@ static int draft_rules(const struct invocation *invocation, json_t *ret_request)
         return command_misuse(invocation, "rules takes a number, %d or higher, not \"%.40s\"", RULES_FIRST + 1,
                               invocation->arguments[2]);
     MUST(json_object_set_new(ret_request, "rules", json_integer((json_int_t)rules)));
+    return COMMAND_DONE;
+}
+
+static int member_draft_budget(const struct invocation *invocation, json_t *ret_request) {
+    uint64_t bytes;
+    if (size_parse(slice_of_text(invocation->arguments[2]), &bytes) != STATUS_OK || bytes < STATE_BYTES_MIN ||
+        bytes > STATE_BYTES_MAX)
+        return command_misuse(invocation, "budget takes a size from 1MiB to 64GiB, such as 4GiB, not \"%.40s\"",
+                              invocation->arguments[2]);
+    MUST(json_object_set_new(ret_request, "budget", json_integer((json_int_t)bytes)));
     return COMMAND_DONE;
 }
 
@@ -177,7 +187,7 @@ static int member_draft_proposal(const struct invocation *invocation, json_t *re
     uint64_t place;
     if (verb == NULL)
         return command_misuse(invocation,
-                              "unknown change \"%.40s\"; use add, remove, replace-key, threshold or rules",
+                              "unknown change \"%.40s\"; use add, remove, replace-key, threshold, rules or budget",
                               invocation->arguments[1]);
     uint32_t wanted = verb->fields[1] != NULL ? 2 : 1;
     bool is_card = wanted == 2 && invocation->arguments_count == 3 && card_is_meant(invocation->arguments[2]);
@@ -189,6 +199,7 @@ static int member_draft_proposal(const struct invocation *invocation, json_t *re
     if (code != COMMAND_DONE) return code;
     evidence_set_text(ret_request, "change", verb->change);
     if (strcmp(verb->name, "rules") == 0) return draft_rules(invocation, ret_request);
+    if (strcmp(verb->name, "budget") == 0) return member_draft_budget(invocation, ret_request);
     if (is_card) {
         code = draft_card(invocation, verb, ret_request);
         if (code != COMMAND_DONE) return code;
@@ -300,9 +311,9 @@ const struct command command_member_list = {
 const struct command command_member_propose = {
     .name = "member propose",
     .arguments = "MEMBER_DIR VERB WHAT [KEY]",
-    .help = "Propose adding or removing a member, or changing a key, the threshold or the rules",
+    .help = "Propose adding or removing a member, or changing a key, the threshold, the rules or the budget",
     .more =
-        "The change is one of `add CARD`, `remove NAME`, `replace-key CARD`, `threshold FRACTION` or `rules NUMBER`. "
+        "The change is one of `add CARD`, `remove NAME`, `replace-key CARD`, `threshold FRACTION`, `rules NUMBER` or `budget SIZE`. "
         "CARD is the line printed by `credimus member new`; NAME KEY also works.\n"
         "It takes effect, and a new epoch begins, once a quorum has proposed the same change. "
         "Only each member's latest proposal counts. "

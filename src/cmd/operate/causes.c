@@ -10,6 +10,9 @@
 
 enum { TEXT_BYTES = 256, NAMED_MAX = 8 };
 
+#define ROOM_REMEDY                                                                                                  \
+    "Raise the budget (credimus member propose DIR budget SIZE), or have whoever holds most retract or close some."
+
 /* In display order. Older releases send no causes, but report some of them as fields of the same name. */
 static const struct {
     const char *cause;
@@ -57,6 +60,8 @@ static const struct {
     {"not_ordered", "EVIDENCE IS NOT ORDERED",
      "Too few members are voting. Run credimus status on the others to see why.", NULL},
     {"behind", "CATCHING UP", "Just wait.", NULL},
+    {"state_full", "STATE FULL", ROOM_REMEDY, NULL},
+    {"state_low", "STATE NEARLY FULL", ROOM_REMEDY, NULL},
     {"objections", "OBJECTIONS HOLD BACK A LIST",
      "Ask the objecting member's operator why. Meanwhile, --disputed puts those entries back into your own list.",
      "objecting"},

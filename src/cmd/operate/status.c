@@ -52,6 +52,22 @@ static void print_partition(const json_t *status) {
     if (json_is_true(json_object_get(status, "enhanced"))) (void)printf("  enhanced monitoring\n");
 }
 
+/* Earlier releases don't say. */
+static void status_print_room(const json_t *room) {
+    char name[NAME_BYTES];
+    const json_t *members = json_object_get(room, "members"), *most = json_array_get(members, 0);
+    if (most == NULL || reply_whole(room, "common") <= 0) return;
+    for (size_t i = 1; i < json_array_size(members); i++)
+        if (reply_whole(json_array_get(members, i), "held") > reply_whole(most, "held"))
+            most = json_array_get(members, i);
+    (void)printf("  state %.0f %% full: %.1f of %.1f MiB",
+                 100.0 * (double)reply_whole(room, "used") / (double)reply_whole(room, "common"),
+                 (double)reply_whole(room, "used") / (1 << 20), (double)reply_whole(room, "common") / (1 << 20));
+    if (reply_whole(most, "held") > 0)
+        (void)printf(", and %s holds the most", screen_cleaned(reply_text(most, "name", "?"), name, sizeof name));
+    (void)putchar('\n');
+}
+
 static void status_print_member(const struct client *client, const json_t *status) {
     char name[NAME_BYTES];
     bool is_member = json_is_true(json_object_get(status, "is_member"));
@@ -71,6 +87,7 @@ static void status_print_member(const struct client *client, const json_t *statu
     (void)printf("  %lld questions, %lld verdicts provisional, %lld own batches waiting\n",
                  reply_whole(status, "questions"), reply_whole(status, "provisional"),
                  reply_whole(status, "outstanding_batches"));
+    status_print_room(json_object_get(status, "room"));
 }
 
 /* Vacant places have none. */

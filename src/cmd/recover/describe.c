@@ -100,6 +100,7 @@ static const char *change_name(enum change change) {
     case CHANGE_KEY: return "replace-key";
     case CHANGE_THRESHOLD: return "threshold";
     case CHANGE_RULES: return "rules";
+    case CHANGE_BUDGET: return "budget";
     }
     return "unknown";
 }
@@ -113,6 +114,10 @@ static void print_reconfigure(FILE *out, const struct reconfigure *change) {
     }
     if (change->change == CHANGE_RULES) {
         (void)fprintf(out, " %u", change->rules);
+        return;
+    }
+    if (change->change == CHANGE_BUDGET) {
+        (void)fprintf(out, " %llu", (unsigned long long)change->budget);
         return;
     }
     (void)fprintf(out, " at place %u ", change->member);
@@ -227,6 +232,10 @@ static json_t *reconfigure_json(const struct reconfigure *change) {
     }
     if (change->change == CHANGE_RULES) {
         MUST(json_object_set_new(json, "rules", json_integer(change->rules)));
+        return json;
+    }
+    if (change->change == CHANGE_BUDGET) {
+        MUST(json_object_set_new(json, "budget", json_integer((json_int_t)change->budget)));
         return json;
     }
     MUST(json_object_set_new(json, "place", json_integer(change->member)));

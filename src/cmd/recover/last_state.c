@@ -28,6 +28,7 @@ static int last_state_take_memory(struct last_state *state, size_t bytes) {
 }
 
 void last_state_free(struct last_state *state) {
+    if (state->machine != NULL) machine_give_back(state->machine, region_give);
     region_give(state->memory, state->memory_bytes);
     state->memory = NULL;
     state->machine = NULL;
@@ -46,6 +47,7 @@ static int last_state_make_replica(struct last_state *state, struct ledger *ledg
     if (code != COMMAND_DONE) return code;
     *ret_replica = replica_init(state->memory, state->memory_bytes, &config, &ports);
     state->machine = replica_machine(*ret_replica);
+    machine_supply(state->machine, region_take);
     return COMMAND_DONE;
 }
 
@@ -142,6 +144,7 @@ int last_state_of_snapshot(struct last_state *state, const struct snapshot_case 
     int code = last_state_take_memory(state, machine_bytes(state->genesis));
     if (code != COMMAND_DONE) return code;
     state->machine = machine_init(state->memory, state->memory_bytes, state->genesis);
+    machine_supply(state->machine, region_take);
     state->newest = judged->head.height;
     enum status status =
         machine_load_proven(state->machine, &judged->result.parameters.snapshot, snapshot_case_bytes(judged));

@@ -108,6 +108,7 @@ static int snapshot_restore_load_state(struct snapshot_restore_job *restoring) {
             restoring->memory_bytes >> 30);
     restoring->memory = memory;
     restoring->machine = machine_init(memory, restoring->memory_bytes, &restoring->config.genesis);
+    machine_supply(restoring->machine, region_take);
     enum status status = machine_load(restoring->machine, snapshot_case_bytes(restoring->judged));
     if (status != STATUS_OK) return refuse_state(restoring, status);
     machine_snapshot(restoring->machine, &held);
@@ -232,6 +233,7 @@ static int snapshot_restore_ledger(struct snapshot_restore_job *restoring) {
     if (code == COMMAND_DONE) code = snapshot_restore_load_state(restoring);
     if (code == COMMAND_DONE) code = snapshot_restore_put_in_place(restoring);
     if (code == COMMAND_DONE) snapshot_restore_print(restoring);
+    if (restoring->machine != NULL) machine_give_back(restoring->machine, region_give);
     region_give(restoring->memory, restoring->memory_bytes);
     return code;
 }

@@ -157,6 +157,7 @@ static void improvise_change(struct improviser *x, struct reconfigure *change) {
     change->member = improvise_member(x, change->member);
     if (improvise_is_odd(x))
         *change = (struct reconfigure){.change = CHANGE_RULES, .rules = (uint32_t)improvise_number(x, RULES_NEWEST)};
+    if (change->change == CHANGE_BUDGET) change->budget = improvise_number(x, change->budget);
     change->epoch = improvise_number(x, epoch);
 }
 

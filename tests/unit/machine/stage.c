@@ -1,5 +1,13 @@
 #include "stage.h"
 
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdlib.h>
+
+#include <cmocka.h>
+
+#include "machine/state.h"
+
 static struct stage stage_of(uint32_t rules, uint32_t members, uint32_t vacant) {
     struct genesis genesis;
     struct stage stage = {.book = book_new(), .now_us = 1000};
@@ -47,4 +55,30 @@ void empty_block(struct stage *stage, uint32_t member) {
 
 void empty_blocks_until(struct stage *stage, uint64_t height) {
     while (machine_height(machine_of(stage)) < height) empty_block(stage, 0);
+}
+
+void stage_wait(struct stage *stage, uint64_t us) {
+    size_t first = stage->book->count;
+    book_turn(stage->book, machine_of(stage));
+    stage->now_us += us;
+    for (uint32_t m = 0; m < machine_heads(machine_of(stage)); m++) book_seal(stage->book, m, stage->now_us, 0, NULL);
+    stage->now_us++;
+    world_block(stage->world, first, stage->book->count, NULL);
+}
+
+void stage_check_snapshot(struct stage *stage, uint64_t wait_us) {
+    struct slice saved = world_save(stage->world);
+    enum status status;
+    struct world *twin = world_load(stage->world, saved, &status);
+    size_t first = stage->book->count;
+    assert_int_equal(status, STATUS_OK);
+    assert_true(checkpoint_equal(&twin->checkpoint, &stage->world->checkpoint));
+    assert_int_equal(twin->machine->setting.charged, machine_of(stage)->setting.charged);
+    assert_memory_equal(&twin->machine->accounts, &machine_of(stage)->accounts, sizeof(struct accounts));
+    assert_int_equal(twin->machine->pool.live, machine_of(stage)->pool.live);
+    stage_wait(stage, wait_us);
+    world_block(twin, first, stage->book->count, NULL);
+    assert_true(checkpoint_equal(&twin->checkpoint, &stage->world->checkpoint));
+    world_free(twin);
+    free((void *)(uintptr_t)saved.data);
 }

@@ -23,6 +23,10 @@ enum status stage_say(struct stage *stage, uint32_t member, struct item item, st
 void empty_block(struct stage *stage, uint32_t member);
 /* Blocks with empty batches of member 0 until the machine is at `height`. */
 void empty_blocks_until(struct stage *stage, uint64_t height);
+/* One block in which every member tells the time. */
+void stage_wait(struct stage *stage, uint64_t us);
+/* A machine that loads the snapshot has the same root, charge and accounts, and the same root after such a block. */
+void stage_check_snapshot(struct stage *stage, uint64_t wait_us);
 
 static inline struct standing_member stage_standing_of(const struct stage *stage, uint32_t member) {
     struct standing_member standing;

@@ -184,6 +184,7 @@ static void model_begin(struct membership_test_model *model) {
         break;
     case CHANGE_THRESHOLD: model->threshold = said->threshold; break;
     case CHANGE_RULES: model->rules = said->rules; break;
+    case CHANGE_BUDGET: break;
     }
     model->epoch++;
     model->over = false;

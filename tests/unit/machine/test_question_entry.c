@@ -20,6 +20,7 @@ struct entry_test_stage {
     struct pool pool;
     void *region;
     struct setting setting;
+    struct accounts accounts;
     struct question_entry entries[ENTRIES_MAX];
     uint32_t count;
     uint32_t asked; /* those that have a verdict included */
@@ -35,6 +36,7 @@ static void stage_init(struct entry_test_stage *stage, uint32_t members, uint64_
     pool_init(&stage->pool, stage->region, REGION_BYTES);
     for (uint32_t m = 0; m < MEMBERS_MAX; m++) weights[m] = 65536;
     stage->setting = (struct setting){
+        .accounts = &stage->accounts,
         .pool = &stage->pool,
         .context = {.members = members,
                     .heads = members,

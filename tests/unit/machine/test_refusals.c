@@ -300,10 +300,11 @@ static void too_much_evidence_then_refused_until_a_verdict_makes_room(void **sta
     assert_int_equal(flood(&stage, 1, stage.pool, 0, 1000), 0);
     assert_true(flood(&stage, 1, stage.pool, 1000, 20000) > 0);
     refusals_refused(&stage, 1, make_tell(stage.pool, "one more", NAT), STATUS_STATE_FULL);
-    /* A smaller question still has room, and a retract needs none. */
+    /* Another member still has its share, and a retract needs none. */
     struct item small = make_tell(stage.three, "a", NAT);
     small.tell.loglik_count = 3;
-    taken(&stage, 1, small);
+    refusals_refused(&stage, 1, small, STATUS_STATE_FULL);
+    taken(&stage, 2, small);
     taken(&stage, 1, make_retract(stage.pool, "flood 0"));
     taken(&stage, 0, make_close(stage.pool));
     assert_int_equal(flood(&stage, 1, stage.three, 0, 1000), 0);

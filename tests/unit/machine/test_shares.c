@@ -75,7 +75,7 @@ static void another_key_changes_the_tables_but_not_the_root(void **state) {
     shares_families(plain, 0, 4, 2);
     world_block(keyed, 0, 1, NULL);
     assert_true(hash_equal(&plain->checkpoint.root, &keyed->checkpoint.root));
-    assert_memory_not_equal(a->registry.slots, b->registry.slots, a->registry.slot_mask * sizeof *a->registry.slots);
+    assert_memory_not_equal(a->registry.ids.words, b->registry.ids.words, a->registry.ids.slots * sizeof(uint64_t));
     assert_memory_not_equal(a->families.slots, b->families.slots, sizeof a->families.slots);
     const struct table *table = &a->registry.entries[0].question->table;
     assert_memory_not_equal(table->slots, b->registry.entries[0].question->table.slots,

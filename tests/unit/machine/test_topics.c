@@ -58,44 +58,6 @@ static struct record_belief topics_test_belief(const struct stage *stage, struct
     return belief;
 }
 
-/* One block in which every member tells the time. */
-static void topics_test_wait(struct stage *stage, uint64_t us) {
-    size_t first = stage->book->count;
-    stage->now_us += us;
-    for (uint32_t m = 0; m < machine_heads(machine_of(stage)); m++) book_seal(stage->book, m, stage->now_us, 0, NULL);
-    stage->now_us++;
-    world_block(stage->world, first, stage->book->count, NULL);
-}
-
-/* A machine that loads the snapshot has the same root and charge, and the same root after another block. */
-static void topics_test_check_snapshot(struct stage *stage, uint64_t wait_us) {
-    struct slice saved = world_save(stage->world);
-    enum status status;
-    struct world *twin = world_load(stage->world, saved, &status);
-    size_t first = stage->book->count;
-    assert_int_equal(status, STATUS_OK);
-    assert_true(checkpoint_equal(&twin->checkpoint, &stage->world->checkpoint));
-    assert_int_equal(twin->machine->setting.charged, machine_of(stage)->setting.charged);
-    assert_int_equal(twin->machine->pool.live, machine_of(stage)->pool.live);
-    topics_test_wait(stage, wait_us);
-    world_block(twin, first, stage->book->count, NULL);
-    assert_true(checkpoint_equal(&twin->checkpoint, &stage->world->checkpoint));
-    world_free(twin);
-    free((void *)(uintptr_t)saved.data);
-}
-
-static struct item topics_test_import_ask(const char *subject, uint32_t round) {
-    struct item item = make_ask("any title", 2, MODE_POOL);
-    item.ask.hypotheses[0] = slice_of_text("malicious");
-    item.ask.hypotheses[1] = slice_of_text("benign");
-    item.ask.cap = INT64_C(2297559925);
-    item.ask.rho_thousandths = 200;
-    item.ask.window_us = DAY_US / 24;
-    item.ask.about = (struct about){.subject = slice_of_text(subject), .lifetime_us = 180 * DAY_US};
-    item.ask.round = round;
-    return item;
-}
-
 static void a_quorum_adopts_changes_and_ends_a_topic(void **state) {
     (void)state;
     struct stage stage = stage_new(4);
@@ -104,7 +66,7 @@ static void a_quorum_adopts_changes_and_ends_a_topic(void **state) {
     topics_test_say(&stage, 2, topics_test_proposal("spam", 2));
     assert_int_equal(stage_say(&stage, 3, topics_test_proposal("spam", 1), NULL), STATUS_OK);
     assert_int_equal(machine_find_topic(machine_of(&stage), slice_of_text("spam"), &topic), STATUS_UNKNOWN_TOPIC);
-    topics_test_check_snapshot(&stage, 0);
+    stage_check_snapshot(&stage, 0);
     assert_int_equal(stage_say(&stage, 2, topics_test_proposal("spam", 2), NULL), STATUS_OK);
     struct item report = topics_test_item(&stage, "spam", "a.example", "list", LISTED);
     topics_test_say(&stage, 2, report);
@@ -114,7 +76,7 @@ static void a_quorum_adopts_changes_and_ends_a_topic(void **state) {
     topics_test_say(&stage, 4, topics_test_proposal("spam", 1));
     assert_int_equal(topics_test_topic(&stage, "spam").listed, 1);
     assert_int_equal(topics_test_topic(&stage, TOPIC_THREATS).subjects, 0);
-    topics_test_check_snapshot(&stage, 0);
+    stage_check_snapshot(&stage, 0);
     topics_test_say(&stage, 3,
                     (struct item){.kind = ITEM_TOPIC, .topic = {.name = slice_of_text("spam"), .is_end = true}});
     assert_int_equal(stage_say(&stage, 0, report, NULL), STATUS_UNKNOWN_TOPIC);
@@ -131,7 +93,7 @@ static void old_and_withdrawn_votes_do_not_count(void **state) {
     topics_test_say(&stage, 2, change);
     topics_test_say(&stage, 1, topics_test_proposal(TOPIC_THREATS, 2));
     assert_int_equal(stage_say(&stage, 2, change, NULL), STATUS_OK);
-    topics_test_wait(&stage, 31 * DAY_US);
+    stage_wait(&stage, 31 * DAY_US);
     assert_int_equal(stage_say(&stage, 3, change, NULL), STATUS_OK);
     assert_int_equal(topics_test_topic(&stage, TOPIC_THREATS).record.terms.terms.min_support, 2);
     stage_end(&stage);
@@ -160,12 +122,12 @@ static void one_member_can_neither_close_nor_misname_a_subject(void **state) {
     struct question_id id;
     forged.tell.subject.text = slice_of_text("good.example");
     assert_int_equal(stage_say(&stage, 3, forged, NULL), STATUS_BAD_HASH);
-    assert_int_equal(stage_say(&stage, 3, topics_test_import_ask("bad.example", 0), &id), STATUS_OK);
+    assert_int_equal(stage_say(&stage, 3, make_import_ask("bad.example", 0), &id), STATUS_OK);
     assert_true(question_id_equal(&id, &forged.tell.question));
     assert_int_equal(stage_say(&stage, 3, forged, NULL), STATUS_BAD_HASH);
     assert_int_equal(stage_say(&stage, 3, make_close(id), NULL), STATUS_NOT_ALLOWED);
     assert_true(slice_equal(topics_test_belief(&stage, id).title, slice_of_text("bad.example")));
-    topics_test_check_snapshot(&stage, SUBJECT_KEPT_US + 100);
+    stage_check_snapshot(&stage, SUBJECT_KEPT_US + 100);
     assert_int_equal(machine_subjects_count(machine_of(&stage)), 0);
     stage_end(&stage);
 }
@@ -273,10 +235,10 @@ static void the_list_follows_from_the_current_reports_alone(void **state) {
         memset(model.said, 0, sizeof model.said);
         for (int step = 1; step <= 45; step++) {
             topics_model_step(&model, &stage, &prng);
-            if (step % 5 == 0) topics_test_check_snapshot(&stage, prng_below(&prng, 120 * DAY_US));
+            if (step % 5 == 0) stage_check_snapshot(&stage, prng_below(&prng, 120 * DAY_US));
             topics_model_check(&model, &stage);
         }
-        topics_test_wait(&stage, 181 * DAY_US);
+        stage_wait(&stage, 181 * DAY_US);
         assert_int_equal(machine_of(&stage)->setting.charged, 0);
         stage_end(&stage);
     }
@@ -307,19 +269,19 @@ static void lost_weight_and_expiry_are_settled_in_steps(void **state) {
     (void)state;
     struct stage stage = stage_new(4);
     struct item reveal = {.kind = ITEM_REVEAL};
-    for (uint32_t m = 0; m < 3; m++) topics_test_list_many(&stage, m, SUBJECTS_STEP + 10);
+    for (uint32_t m = 0; m < 3; m++) topics_test_list_many(&stage, m, SETTLE_STEP + 10);
     assert_int_equal(stage_say(&stage, 2, make_ask("a canary", 2, MODE_POOL), &reveal.reveal.question), STATUS_OK);
     assert_int_equal(stage_say(&stage, 2, reveal, NULL), STATUS_WRONG_OPENING);
-    topics_test_wait(&stage, 10);
-    assert_int_equal(topics_test_topic(&stage, TOPIC_THREATS).listed, 10);
+    stage_wait(&stage, 10);
+    assert_int_equal(topics_test_topic(&stage, TOPIC_THREATS).listed, 11); /* the canary took one step */
     assert_false(topics_test_is_settled(&stage));
-    topics_test_check_snapshot(&stage, 10);
+    stage_check_snapshot(&stage, 10);
     assert_int_equal(topics_test_topic(&stage, TOPIC_THREATS).listed, 0);
     assert_true(topics_test_is_settled(&stage));
-    topics_test_wait(&stage, 181 * DAY_US);
+    stage_wait(&stage, 181 * DAY_US);
     assert_int_equal(machine_subjects_count(machine_of(&stage)), 10);
     assert_false(topics_test_is_settled(&stage));
-    topics_test_check_snapshot(&stage, 10);
+    stage_check_snapshot(&stage, 10);
     assert_int_equal(machine_next_due_us(machine_of(&stage)), UINT64_MAX);
     stage_end(&stage);
 }
@@ -331,9 +293,9 @@ static void a_full_state_still_replaces_retracts_and_votes(void **state) {
     assert_int_equal(topics_test_report(&stage, 0, "s20000", LISTED), STATUS_STATE_FULL);
     assert_int_equal(topics_test_report(&stage, 0, "s1", -LISTED), STATUS_OK);
     topics_test_say(&stage, 3, topics_test_proposal("spam", 2));
-    assert_int_equal(topics_test_report(&stage, 0, "s10000", 0), STATUS_OK);
+    assert_int_equal(topics_test_report(&stage, 0, "s1000", 0), STATUS_OK);
     assert_int_equal(topics_test_report(&stage, 0, "s20000", LISTED), STATUS_OK);
-    topics_test_check_snapshot(&stage, 0);
+    stage_check_snapshot(&stage, 0);
     stage_end(&stage);
 }
 
@@ -351,7 +313,7 @@ static void a_flood_of_reports_displaces_only_its_authors_weakest(void **state) 
     empty_block(&stage, 1);
     assert_int_equal(topics_test_belief(&stage, topics_test_id(&stage, TOPIC_THREATS, "a")).items,
                      SUBJECT_VALUES_MAX + 1);
-    topics_test_check_snapshot(&stage, 0);
+    stage_check_snapshot(&stage, 0);
     topics_test_say(&stage, 2, topics_test_item(&stage, TOPIC_THREATS, "a", "list", 0));
     stage_end(&stage);
 }
@@ -367,7 +329,7 @@ static void a_removed_member_takes_its_reports_and_votes_along(void **state) {
     topics_test_say(&stage, 2, topics_test_proposal(TOPIC_THREATS, 1));
     assert_int_equal(topics_test_topic(&stage, TOPIC_THREATS).listed, 0);
     assert_int_equal(topics_test_topic(&stage, TOPIC_THREATS).subjects, 1);
-    topics_test_check_snapshot(&stage, 0);
+    stage_check_snapshot(&stage, 0);
     stage_end(&stage);
 }
 
@@ -376,10 +338,10 @@ static void a_removed_member_takes_its_reports_and_votes_along(void **state) {
 /* "a" and the second round of "b" have three listings each, and a family's questions lie behind them. */
 static struct stage topics_test_under_rules_4(struct question_id ret_ids[3]) {
     struct stage stage = stage_under(4, 4);
-    assert_int_equal(stage_say(&stage, 0, topics_test_import_ask("a", 0), &ret_ids[0]), STATUS_OK);
-    assert_int_equal(stage_say(&stage, 0, topics_test_import_ask("b", 0), &ret_ids[2]), STATUS_OK);
+    assert_int_equal(stage_say(&stage, 0, make_import_ask("a", 0), &ret_ids[0]), STATUS_OK);
+    assert_int_equal(stage_say(&stage, 0, make_import_ask("b", 0), &ret_ids[2]), STATUS_OK);
     topics_test_say(&stage, 1, make_close(ret_ids[2]));
-    assert_int_equal(stage_say(&stage, 0, topics_test_import_ask("b", 1), &ret_ids[1]), STATUS_OK);
+    assert_int_equal(stage_say(&stage, 0, make_import_ask("b", 1), &ret_ids[1]), STATUS_OK);
     for (int i = 0; i < 2; i++) {
         struct item ask = make_ask(i == 0 ? "first" : "second", 2, MODE_PANEL);
         ask.ask.family = slice_of_text("birds");
@@ -394,7 +356,7 @@ static void imported_questions_become_subjects_with_verdicts(void **state) {
     (void)state;
     struct question_id ids[3];
     struct stage stage = topics_test_under_rules_4(ids);
-    topics_test_wait(&stage, 100 * DAY_US);
+    stage_wait(&stage, 100 * DAY_US);
     topics_test_say(
         &stage, 3,
         (struct item){.kind = ITEM_RECONFIGURE, .reconfigure = {.change = CHANGE_RULES, .rules = RULES_TOPICS}});
@@ -405,9 +367,9 @@ static void imported_questions_become_subjects_with_verdicts(void **state) {
     assert_null(machine_question(machine_of(&stage), 2).evidence);
     assert_int_equal(topics_test_report(&stage, 0, "b", 0), STATUS_OK);
     assert_int_equal(topics_test_belief(&stage, ids[1]).items, 2);
-    topics_test_check_snapshot(&stage, 79 * DAY_US);
+    stage_check_snapshot(&stage, 79 * DAY_US);
     assert_int_equal(topics_test_belief(&stage, ids[0]).status, QUESTION_DECIDED);
-    topics_test_wait(&stage, 2 * DAY_US);
+    stage_wait(&stage, 2 * DAY_US);
     assert_int_equal(machine_subjects_count(machine_of(&stage)), 0);
     stage_end(&stage);
 }

@@ -119,6 +119,7 @@ struct world *world_new(const struct genesis *genesis, const struct book *book) 
     world->memory = region_take(world->memory_bytes);
     assert_non_null(world->memory);
     world->machine = machine_init(world->memory, world->memory_bytes, genesis);
+    machine_supply(world->machine, region_take);
     machine_checkpoint(world->machine, &world->checkpoint);
     return world;
 }
@@ -136,6 +137,7 @@ static void drop_leaves(struct world *world) {
 }
 
 void world_free(struct world *world) {
+    machine_give_back(world->machine, region_give);
     region_give(world->memory, world->memory_bytes);
     drop_leaves(world);
     free(world->refusals);
@@ -215,7 +217,10 @@ static void keep_refusal(void *context, uint32_t member, uint64_t seq, uint32_t 
 static void count_changed(void *context, const struct record_belief *belief) {
     struct world *world = context;
     assert_true(belief->about.is_number || belief->hypotheses_count >= HYPOTHESES_MIN);
-    assert_int_equal(belief->height, machine_height(world->machine));
+    uint64_t index;
+    assert_int_equal(machine_find_question(world->machine, &belief->question, &index), STATUS_OK);
+    assert_true(belief->height == machine_height(world->machine) ||
+                machine_question(world->machine, index).is_forgotten);
     world->changed++;
 }
 
@@ -430,6 +435,19 @@ struct item make_ask(const char *title, uint32_t hypotheses, enum question_mode 
     item.ask.cap = QUESTION_CAP_DEFAULT;
     item.ask.decide_at = QUESTION_DECIDE_AT_DEFAULT;
     item.ask.window_us = 1000;
+    return item;
+}
+
+struct item make_import_ask(const char *subject, uint32_t round) {
+    struct item item = make_ask("any title", 2, MODE_POOL);
+    item.ask.hypotheses[0] = slice_of_text("malicious");
+    item.ask.hypotheses[1] = slice_of_text("benign");
+    item.ask.cap = INT64_C(2297559925);
+    item.ask.rho_thousandths = 200;
+    item.ask.window_us = QUESTION_WINDOW_DEFAULT_US;
+    item.ask.about =
+        (struct about){.subject = slice_of_text(subject), .lifetime_us = UINT64_C(180) * 86400 * 1000000};
+    item.ask.round = round;
     return item;
 }
 

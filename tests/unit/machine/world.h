@@ -99,6 +99,8 @@ void world_state(const struct world *world, struct record_state *ret_state);
 
 /* Items with the defaults that most tests want: one third of n for the margin, cap 2 nats, decided at 99 %. */
 struct item make_ask(const char *title, uint32_t hypotheses, enum question_mode mode);
+/* As imports asked before there were topics. */
+struct item make_import_ask(const char *subject, uint32_t round);
 struct item make_tell(struct question_id question, const char *observation, int64_t ratio);
 struct item make_retract(struct question_id question, const char *observation);
 struct item make_close(struct question_id question);
