@@ -105,6 +105,7 @@ void history_end_block(struct history *h) {
     history_attest(h);
     h->block.entries_count = 0;
     machine_snapshot(machine, &snapshot);
+    if (snapshot.bytes >= REGION_MUCH_BYTES) region_expect_much(h->memory, h->memory_bytes); /* as a member does */
     if (snapshot.height == h->block.height && ledger_retain(h->ledger, h->retention, machine, h->block.height))
         replica_pruned(h->replica);
     (void)ledger_retain_step(h->ledger, h->retention, machine);
@@ -222,13 +223,12 @@ static struct history_started history_start(char *credimus, char *member) {
     (void)fclose(log);
     CHECK(is_up);
     return (struct history_started){.wall_s = end - begin,
-                                        .processor_s = seconds_of(usage.ru_utime) + seconds_of(usage.ru_stime),
-                                        .memory_mb = (double)usage.ru_maxrss / 1000};
+                                    .processor_s = seconds_of(usage.ru_utime) + seconds_of(usage.ru_stime),
+                                    .memory_mb = (double)usage.ru_maxrss / 1000};
 }
 
 static int history_by_time(const void *a, const void *b) {
-    double one = ((const struct history_started *)a)->wall_s,
-           other = ((const struct history_started *)b)->wall_s;
+    double one = ((const struct history_started *)a)->wall_s, other = ((const struct history_started *)b)->wall_s;
     return (one > other) - (one < other);
 }
 

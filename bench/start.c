@@ -106,7 +106,8 @@ int main(int count, char **arguments) {
         (void)fprintf(stderr, "usage: bench_start CREDIMUS DIR [PIECES [QUESTION [open]]]\n");
         return 2;
     }
-    uint64_t pieces = number_argument(count, arguments, 3, 10000000), most = number_argument(count, arguments, 4, 100000);
+    uint64_t pieces = number_argument(count, arguments, 3, 10000000),
+             most = number_argument(count, arguments, 4, 100000);
     if (stat(arguments[2], &found) != 0) {
         bench.prng = prng_seeded(1);
         bench.stays_open = count > 5;

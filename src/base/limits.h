@@ -123,6 +123,8 @@
 #define SNAPSHOT_SIGNATURE 32
 /* Large snapshots are rarer: at most this many bytes of snapshot per executed item. */
 #define SNAPSHOT_ITEM_BYTES 64
+/* And at least this many items for each page of rows that a snapshot refers to. */
+#define SNAPSHOT_PAGE_WORK 128
 /* A snapshot is fetched and proven in pieces of this size: far below a frame, and 1 GiB has a proof of 14 hashes. */
 #define SNAPSHOT_CHUNK_BYTES 65536
 

@@ -15,6 +15,9 @@ static inline void *region_take(size_t bytes) {
     return region != MAP_FAILED ? region : NULL;
 }
 
+/* From this much data on, huge pages are worth the memory they may waste. */
+#define REGION_MUCH_BYTES ((size_t)64 << 20)
+
 /* Requests huge pages, if available, before heavy random writes; they save a third of the time. */
 static inline void region_expect_much(void *region, size_t bytes) {
 #ifdef MADV_HUGEPAGE

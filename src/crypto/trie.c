@@ -17,6 +17,12 @@ static bool trie_is_leaf(const struct trie_head *head) { return head->bit == TRI
 
 static struct trie_head **trie_children(struct trie_head *head) { return ((struct trie_node *)head)->children; }
 
+/* Nodes and leaves may straddle two cache lines. */
+static void trie_prefetch(struct trie_head *head) {
+    __builtin_prefetch(head);
+    __builtin_prefetch(trie_children(head) + 1);
+}
+
 static struct trie_head **trie_towards(struct trie_head *head, const struct hash *key) {
     return &trie_children(head)[trie_key_bit(key, head->bit)];
 }
@@ -55,6 +61,71 @@ void trie_put(struct trie *trie, struct pool *pool, struct trie_leaf *leaf) {
         trie->count++;
     }
     *link = &leaf->head;
+}
+
+static uint64_t trie_key_word(const struct hash *key, uint32_t word) {
+    uint64_t value = 0;
+    for (uint32_t i = 0; i < 8; i++) value = value << 8 | key->bytes[8 * word + i];
+    return value;
+}
+
+struct trie_pending trie_pending_of(struct trie_leaf *leaf) {
+    return (struct trie_pending){trie_key_word(&leaf->key, 0), leaf};
+}
+
+/* Moves those whose bit is 0 to the front, and returns their number. */
+static size_t trie_partition(struct trie_pending *leaves, size_t count, uint32_t bit) {
+    size_t zeros = 0;
+    for (size_t i = 0; bit > 0 && bit % 64 == 0 && i < count; i++)
+        leaves[i].prefix = trie_key_word(&leaves[i].leaf->key, bit / 64);
+    for (size_t i = 0; i < count; i++) {
+        struct trie_pending each = leaves[i];
+        leaves[i] = leaves[zeros];
+        leaves[zeros] = each;
+        zeros += ~each.prefix >> (63 - bit % 64) & 1;
+    }
+    return zeros;
+}
+
+/* The keys agree before `bit`. NULL if two of them are equal. */
+// NOLINTNEXTLINE(misc-no-recursion): at most TRIE_KEY_BITS deep.
+static struct trie_head *trie_build_below(struct pool *pool, struct trie_pending *leaves, size_t count,
+                                          uint32_t bit) {
+    if (count == 1) return &leaves->leaf->head;
+    for (; bit < TRIE_KEY_BITS; bit++) {
+        size_t zeros = trie_partition(leaves, count, bit);
+        if (zeros == 0 || zeros == count) continue;
+        struct trie_node *node = pool_take_raw(pool, TRIE_NODE_BYTES);
+        CHECK(node != NULL);
+        *node = (struct trie_node){.head = {.bit = (uint16_t)bit, .is_stale = true}};
+        node->children[0] = trie_build_below(pool, leaves, zeros, bit + 1);
+        node->children[1] = trie_build_below(pool, leaves + zeros, count - zeros, bit + 1);
+        return node->children[0] != NULL && node->children[1] != NULL ? &node->head : NULL;
+    }
+    return NULL;
+}
+
+bool trie_build(struct trie *trie, struct pool *pool, struct trie_pending *leaves, size_t count) {
+    CHECK(trie->top == NULL);
+    if (count == 0) return true;
+    trie->top = trie_build_below(pool, leaves, count, 0);
+    trie->count = trie->top != NULL ? count : 0;
+    return trie->top != NULL;
+}
+
+void trie_foresee(const struct trie *trie, const struct hash *keys, size_t count) {
+    struct trie_head *heads[TRIE_FORESEE_MAX];
+    CHECK(count <= TRIE_FORESEE_MAX);
+    for (size_t i = 0; i < count; i++) heads[i] = trie->top;
+    for (bool has_moved = trie->top != NULL; has_moved;) {
+        has_moved = false;
+        for (size_t i = 0; i < count; i++) {
+            if (trie_is_leaf(heads[i])) continue;
+            heads[i] = *trie_towards(heads[i], &keys[i]);
+            trie_prefetch(heads[i]);
+            has_moved = true;
+        }
+    }
 }
 
 void trie_remove(struct trie *trie, struct pool *pool, const struct hash *key) {
@@ -105,7 +176,8 @@ void trie_each(const struct trie *trie, uint64_t due_us, trie_visit *visit, void
             if (!visit(context, (struct trie_leaf *)head)) return;
             continue;
         }
-        __builtin_prefetch(trie_children(head)[1]);
+        trie_prefetch(trie_children(head)[0]);
+        trie_prefetch(trie_children(head)[1]);
         stack[count++] = trie_children(head)[1];
         stack[count++] = trie_children(head)[0];
     }
@@ -115,7 +187,8 @@ void trie_each(const struct trie *trie, uint64_t due_us, trie_visit *visit, void
 static void trie_seal_below(struct trie_head *head) {
     if (!head->is_stale) return;
     struct trie_head *left = trie_children(head)[0], *right = trie_children(head)[1];
-    __builtin_prefetch(right);
+    trie_prefetch(left);
+    trie_prefetch(right);
     trie_seal_below(left);
     trie_seal_below(right);
     trie_hash_node(head->bit, &left->hash, &right->hash, &head->hash);

@@ -39,6 +39,19 @@ void trie_leaf_set(struct trie_leaf *leaf, struct slice value, uint64_t due_us);
 
 /* Adds the leaf, or puts it in place of the one with its key, which may be itself. The pool must have room (checked). */
 void trie_put(struct trie *trie, struct pool *pool, struct trie_leaf *leaf);
+/* A leaf for trie_build, beside the first bytes of its key. */
+struct trie_pending {
+    uint64_t prefix;
+    struct trie_leaf *leaf;
+};
+struct trie_pending trie_pending_of(struct trie_leaf *leaf);
+/* Fills an empty trie, several times faster than trie_put would, and reorders the array. False if two keys are equal;
+ * the trie then stays empty. */
+bool trie_build(struct trie *trie, struct pool *pool, struct trie_pending *leaves, size_t count) MUST_USE;
+/* Walks to several keys at once, so that their cache misses overlap. It affects only speed. */
+enum { TRIE_FORESEE_MAX = 32 };
+void trie_foresee(const struct trie *trie, const struct hash *keys, size_t count);
+
 /* The key must be there (checked). */
 void trie_remove(struct trie *trie, struct pool *pool, const struct hash *key);
 /* NULL if it is absent. */

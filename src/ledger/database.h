@@ -14,6 +14,7 @@
 #include "ledger/schema.h"
 #include "ledger/scrub.h"
 #include "ledger/segment.h"
+#include "ledger/snapshot.h"
 #include "ledger/tidy.h"
 #include "wire/checkpoint.h"
 
@@ -55,6 +56,10 @@ struct ledger {
     struct ledger_position committed;
     uint64_t announced;  /* height of the snapshot being written */
     uint32_t next_chunk; /* of it */
+    struct {
+        uint64_t height;
+        uint32_t thinnings; /* that it outlasts */
+    } holds[SNAPSHOT_READERS];
     struct damages damages;
     struct scrub scrub;
     struct tidy tidy;

@@ -166,6 +166,7 @@ struct replica_storage ledger_storage(struct ledger *ledger) {
                                     .recall_leaf = damage_recall_leaf,
                                     .persist_page = ledger_persist_page,
                                     .persist_shared = ledger_persist_shared,
+                                    .hold_snapshot = ledger_hold_snapshot,
                                     .read_batch = ledger_read_batch,
                                     .read_lane = ledger_read_lane,
                                     .read_next = ledger_read_next,

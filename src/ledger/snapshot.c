@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "base/check.h"
 #include "base/num.h"
 #include "ledger/database.h"
 
@@ -76,9 +77,27 @@ enum status ledger_start_snapshot(struct ledger *ledger, uint64_t below, struct 
     return snapshot_to_start(&storage, &ledger->chain, num_min_u64(most, below - 1), ret_record);
 }
 
+/* Under the heaviest load this is still longer than a reader waits for its next chunk. */
+enum { SNAPSHOT_HELD_THINNINGS = 32 };
+
+void ledger_hold_snapshot(void *context, uint32_t reader, uint64_t height) {
+    struct ledger *ledger = context;
+    CHECK(reader < SNAPSHOT_READERS);
+    ledger->holds[reader].height = height;
+    ledger->holds[reader].thinnings = SNAPSHOT_HELD_THINNINGS;
+}
+
+static bool stored_snapshot_is_held(const struct ledger *ledger, uint64_t height) {
+    for (uint32_t reader = 0; reader < SNAPSHOT_READERS; reader++)
+        if (ledger->holds[reader].height == height && ledger->holds[reader].thinnings > 0) return true;
+    return false;
+}
+
 void ledger_thin_snapshots(struct ledger *ledger, uint64_t certified, uint64_t step) {
     struct record_snapshot newest, before, start = {.height = 0}, each;
     uint64_t kept = ledger->now.base > 1 ? ledger->now.base : 0;
+    for (uint32_t reader = 0; reader < SNAPSHOT_READERS; reader++)
+        ledger->holds[reader].thinnings -= ledger->holds[reader].thinnings > 0;
     if (ledger_find_snapshot(ledger, INT64_MAX, &newest) != STATUS_OK) return;
     if (ledger_find_snapshot(ledger, newest.height - 1, &before) != STATUS_OK) return;
     if (ledger_find_snapshot(ledger, certified, &start) != STATUS_OK) start.height = 0;
@@ -86,7 +105,7 @@ void ledger_thin_snapshots(struct ledger *ledger, uint64_t certified, uint64_t s
         if (each.height >= before.height) return;
         if (each.height == start.height || (step > 0 && each.height >= kept + step)) {
             kept = each.height;
-        } else {
+        } else if (!stored_snapshot_is_held(ledger, each.height)) {
             ledger_forget_snapshots(ledger, each.height, each.height + 1);
         }
     }

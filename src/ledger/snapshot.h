@@ -42,6 +42,10 @@ uint64_t ledger_base(const struct ledger *ledger);
 
 /* Drops the snapshots of heights in [from, below), except the base snapshot of a ledger without the full history. */
 void ledger_forget_snapshots(struct ledger *ledger, uint64_t from, uint64_t below);
+/* Spares a snapshot from the next thinnings, while it is being downloaded. Each reader holds one: a member, or one of
+ * these. */
+enum { SNAPSHOT_READER_API = MEMBERS_MAX, SNAPSHOT_READER_ENGINE, SNAPSHOT_READERS };
+void ledger_hold_snapshot(void *context, uint32_t reader, uint64_t height);
 /* Keeps the newest snapshot at or below height `certified` and the two newest overall, since peers may still be
  * fetching the second. A nonzero `step` also keeps one per `step` blocks, so that pruning never waits long for one. */
 void ledger_thin_snapshots(struct ledger *ledger, uint64_t certified, uint64_t step);

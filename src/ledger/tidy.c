@@ -6,7 +6,7 @@
 #include "ledger/write.h"
 
 /* A step is measured in bytes, and a row counts for some more than it holds. */
-enum { TIDY_BYTES_MIN = 1 << 21, TIDY_BYTES_MAX = 1 << 24, TIDY_ROW_BYTES = 256 };
+enum { TIDY_BYTES_MIN = 1 << 21, TIDY_BYTES_MAX = 1 << 24, TIDY_ROW_BYTES = 256, TIDY_KEPT_FEW = 1024 };
 
 static enum status tidy_run(struct ledger *ledger, enum statement which, uint64_t first, uint64_t second) {
     sqlite3_stmt *statement = ledger->statements[which];
@@ -108,8 +108,7 @@ static void tidy_drop_until(struct ledger *ledger, uint64_t below) {
     ledger_persist(ledger, &(struct write){.kind = WRITE_GAP, .forget = {kept > 0 ? kept + 1 : 0, below}});
 }
 
-/* Goes through the leaves below `end`, and returns whether it came there. Any leaf may have been kept by an earlier
- * pass, and no longer be needed. A damaged one is kept until it is repaired. */
+/* Goes through the leaves below `end`, and returns whether it came there. A damaged one is kept until it is repaired. */
 static bool tidy_log(struct ledger *ledger, uint64_t end, int64_t left, tidy_needs *needs, void *context) {
     uint64_t index = ledger->tidy.kept_leaf;
     bool has_dropped = false;
@@ -121,6 +120,7 @@ static bool tidy_log(struct ledger *ledger, uint64_t end, int64_t left, tidy_nee
         if (stays && has_dropped) tidy_drop_until(ledger, index);
         if (stops) return index >= end;
         if (stays) ledger->tidy.kept_leaf = index;
+        (*(stays ? &ledger->tidy.kept_count : &ledger->tidy.dropped_count))++;
         has_dropped = !stays;
     }
     return true;
@@ -141,7 +141,9 @@ bool ledger_tidy(struct ledger *ledger, tidy_needs *needs, void *context) {
     if (ledger_read_checkpoint(ledger, ledger->now.base, &base, &time_us) != STATUS_OK) return has_rows;
     if (!tidy_log(ledger, base.size - 1, (int64_t)step_bytes, needs, context)) return true;
     tidy->log_base = ledger->now.base;
-    tidy->kept_leaf = 0;
+    /* What was kept may no longer be needed. Looking again must not cost more than the dropping did. */
+    if (tidy->kept_count <= TIDY_KEPT_FEW || tidy->dropped_count >= tidy->kept_count / 2)
+        tidy->kept_leaf = tidy->kept_count = tidy->dropped_count = 0;
     return true;
 }
 

@@ -27,7 +27,9 @@ struct tidy {
     bool has_bodies_gone;   /* since the segments were last swept */
     uint64_t written_bytes; /* since the last step */
     uint64_t log_base;      /* up to which the log was last gone through */
-    uint64_t kept_leaf;     /* the last one that the running pass has kept */
+    uint64_t kept_count;    /* leaves kept since the log was last gone through from its start */
+    uint64_t dropped_count;
+    uint64_t kept_leaf; /* the last one of those */
 };
 
 struct write;

@@ -259,6 +259,17 @@ void machine_foresee(const struct machine *machine, uint32_t member, const struc
     if (question != NULL) question_foresee(question, member, &hashed->observation);
 }
 
+static void machine_foresee_run(const struct machine *machine, uint32_t member, const struct hashed_run *run) {
+    struct question_id ids[TRIE_FORESEE_MAX];
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < run->count; i++) {
+        const struct item *item = &run->items[i];
+        machine_foresee(machine, member, &run->hashed[i]);
+        if (item_subject_of(item) != NULL && count < TRIE_FORESEE_MAX) ids[count++] = *entry_of_item(item);
+    }
+    subjects_foresee(machine, ids, count);
+}
+
 struct machine_refusal {
     uint32_t item;
     enum status why;
@@ -278,7 +289,7 @@ static uint32_t execute_body(struct machine *machine, const struct machine_batch
     uint32_t first = 0;
     do {
         (void)hashed_run_next(&cursor, &run);
-        for (uint32_t i = 0; i < run.count; i++) machine_foresee(machine, batch->member, &run.hashed[i]);
+        machine_foresee_run(machine, batch->member, &run);
         for (uint32_t i = 0; i < run.count; i++) {
             enum status status = execute_item(machine, &origin, &run.hashed[i]);
             if (status != STATUS_OK) ret_refusals[refused++] = (struct machine_refusal){first + i, status};

@@ -40,10 +40,12 @@ static uint32_t snapshot_pages_count(const struct machine *machine) {
     return is_paged(machine) ? pages_count(&machine->registry) + machine->extents.pages : 0;
 }
 
-/* Whether the work since the last snapshot justifies another. Pages count as free. */
+/* Whether the work since the last snapshot justifies another. Pages count as free, except that those of rows
+ * may be very many. */
 static bool is_worth_it(const struct machine *machine) {
     uint64_t bytes = machine->snapshot.bytes - (uint64_t)machine->snapshot_pages * SNAPSHOT_CHUNK_BYTES;
-    uint64_t enough = num_max_u64(machine->snapshot_work, bytes / SNAPSHOT_ITEM_BYTES);
+    uint64_t cost = bytes / SNAPSHOT_ITEM_BYTES + (uint64_t)machine->extents.pages * SNAPSHOT_PAGE_WORK;
+    uint64_t enough = num_max_u64(machine->snapshot_work, cost);
     return machine->membership.roster.rules > 1 && machine->work >= enough;
 }
 

@@ -37,6 +37,13 @@ struct row *subjects_find(const struct machine *machine, const struct question_i
     return (struct row *)trie_find(&machine->subjects.trie, &key);
 }
 
+void subjects_foresee(const struct machine *machine, const struct question_id *ids, uint64_t count) {
+    struct hash keys[TRIE_FORESEE_MAX];
+    size_t i = 0;
+    for (; i < count && i < TRIE_FORESEE_MAX; i++) keys[i] = topic_key_of_question(&ids[i]);
+    trie_foresee(&machine->subjects.trie, keys, i);
+}
+
 void subjects_touch(struct machine *machine, struct row *row) {
     struct subjects *subjects = &machine->subjects;
     if (row->flags & ROW_TOUCHED) return;

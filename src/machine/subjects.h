@@ -33,6 +33,8 @@ void subjects_move(struct subjects *subjects, struct arena *arena, uint64_t budg
 void subjects_init(struct subjects *subjects, struct arena *arena, uint64_t budget);
 struct row_home subjects_home(struct machine *machine);
 struct row *subjects_find(const struct machine *machine, const struct question_id *id);
+/* Prefetches the rows of the first ids, up to TRIE_FORESEE_MAX. */
+void subjects_foresee(const struct machine *machine, const struct question_id *ids, uint64_t count);
 void subjects_id(const struct machine *machine, uint32_t topic, struct slice subject, struct question_id *ret_id);
 /* Whether the id of a subject depends on this question, which has ended, staying in the state. */
 bool subjects_need_ended(const struct machine *machine, const struct record_belief *belief);

@@ -5,7 +5,7 @@
 #include "machine/state.h"
 
 /* What settling a row costs a restart, in items (SNAPSHOT_WORK). */
-enum { SUBJECT_WORK = 3 };
+enum { SUBJECT_WORK = 14 };
 
 const struct record_topic *subjects_topic(const struct machine *machine, const struct row *row) {
     return &machine->topics.slots[row->topic].shown.record;
@@ -217,8 +217,10 @@ void subjects_settle(struct machine *machine, const struct machine_ports *ports)
     uint64_t now_us = machine->setting.now_us;
     if (subjects->due_us <= now_us) trie_each(&subjects->trie, now_us, subjects_touch_due, &step);
     subjects_touch_evicted(machine);
-    for (uint64_t i = 0; i < subjects->touched_count; i++)
+    for (uint64_t i = 0; i < subjects->touched_count; i++) {
+        if (i % TRIE_FORESEE_MAX == 0) subjects_foresee(machine, subjects->touched + i, subjects->touched_count - i);
         subjects_settle_row(machine, subjects_find(machine, &subjects->touched[i]), ports);
+    }
     machine->work += SUBJECT_WORK * subjects->touched_count;
     subjects->touched_count = 0;
     subjects_seal(machine);

@@ -28,6 +28,13 @@ static enum status subjects_load_numbers(struct registry *registry, struct reade
     return reader_u64s(reader, registry->next_number - 1, registry->numbers, registry->count);
 }
 
+_Static_assert(sizeof(struct trie_pending) <= sizeof(struct question_id), "it fits in place of a touched id");
+
+/* Each row is loaded as if it were the only one, and waits here until the trie is built from all of them. */
+static struct trie_pending *subjects_pending(const struct machine *machine) {
+    return (struct trie_pending *)(void *)machine->subjects.touched;
+}
+
 static enum status subjects_check_loaded(const struct machine *machine, const struct row *row) {
     struct record_belief belief;
     struct row_extra extra;
@@ -50,7 +57,7 @@ enum status subjects_load_row(struct machine *machine, struct reader *reader) {
     TRY(reader_take(reader, subject_bytes, &subject));
     if (!topic_table_has(&machine->topics, topic) || !field_text_valid(subject, SUBJECT_BYTES_MAX))
         return STATUS_BAD_VALUE;
-    if (machine->subjects.trie.count == machine->subjects.capacity) return STATUS_STATE_FULL;
+    if (machine->subjects.touched_count == machine->subjects.capacity) return STATUS_STATE_FULL;
     subjects_id(machine, topic, subject, &id);
     if (machine_find_question(machine, &id, &index) == STATUS_OK) return STATUS_DUPLICATE;
     uint32_t hypotheses = machine->topics.slots[topic].shown.record.terms.hypotheses_count;
@@ -60,7 +67,19 @@ enum status subjects_load_row(struct machine *machine, struct reader *reader) {
                  charged_max - setting->charged, reader));
     TRY(subjects_check_loaded(machine, row));
     subjects_admit(machine, row);
+    subjects_pending(machine)[machine->subjects.touched_count++] = trie_pending_of(&row->leaf);
+    machine->subjects.trie = (struct trie){.count = 0};
     return STATUS_OK;
+}
+
+static enum status subjects_load_rows(struct machine *machine, struct reader *reader, struct reader *pages) {
+    struct subjects *subjects = &machine->subjects;
+    enum status status = extents_load(machine, reader, pages);
+    size_t count = (size_t)subjects->touched_count;
+    subjects->touched_count = 0;
+    TRY(status);
+    return trie_build(&subjects->trie, &machine->pool, subjects_pending(machine), count) ? STATUS_OK
+                                                                                         : STATUS_DUPLICATE;
 }
 
 enum status subjects_load(struct machine *machine, struct reader *reader, struct reader *pages) {
@@ -68,7 +87,7 @@ enum status subjects_load(struct machine *machine, struct reader *reader, struct
     TRY(subjects_load_numbers(&machine->registry, reader));
     TRY(topic_table_load(&machine->topics, &machine->setting, machine_roster(machine), reader));
     TRY(sweep_load(&machine->sweep, machine->genesis.members, machine->setting.now_us, reader));
-    TRY(extents_load(machine, reader, pages));
+    TRY(subjects_load_rows(machine, reader, pages));
     subjects_seal(machine);
     return STATUS_OK;
 }

@@ -241,7 +241,9 @@ enum status node_snapshot(void *context, struct slice *ret_file) {
 }
 
 enum status node_snapshot_chunk(void *context, uint64_t height, uint64_t index, struct slice *ret_chunk) {
-    return ledger_read_snapshot(((struct node *)context)->ledger, height, index, ret_chunk);
+    struct ledger *ledger = ((struct node *)context)->ledger;
+    ledger_hold_snapshot(ledger, SNAPSHOT_READER_API, height);
+    return ledger_read_snapshot(ledger, height, index, ret_chunk);
 }
 
 void node_kept(void *context, struct http_kept *ret_kept) {

@@ -14,6 +14,7 @@
 #include "abci/address.h"
 #include "base/check.h"
 #include "base/num.h"
+#include "base/size.h"
 #include "crypto/secret.h"
 #include "ledger/ledger.h"
 #include "node/keys.h"
@@ -176,7 +177,7 @@ static enum status requests_take(const struct config_source *source, const json_
     return STATUS_OK;
 }
 
-/* The largest first. There is no "m", which might be months or megabytes. */
+/* Ages, then sizes, each with the largest first. There is no "m", which might be months or megabytes. */
 static const struct config_retain_suffix {
     const char *text;
     struct retention each;
@@ -190,13 +191,19 @@ static const struct config_retain_suffix {
     {NULL, {RETAIN_ALL, 0}},
 };
 
+/* A size is rounded up to whole megabytes. */
 static bool config_read_retain_text(const char *text, struct retention *ret_retention) {
     size_t digits = strspn(text, "0123456789");
-    uint64_t count = digits <= 9 ? strtoull(text, NULL, 10) : 0;
+    uint64_t count = digits <= 9 ? strtoull(text, NULL, 10) : 0, bytes;
     const struct config_retain_suffix *suffix = config_retain_suffixes;
-    while (suffix->text != NULL && strcmp(text + digits, suffix->text) != 0) suffix++;
-    ret_retention->unit = suffix->each.unit;
-    return num_mul_u64(count, suffix->each.amount, &ret_retention->amount) && ret_retention->amount > 0;
+    while (suffix->each.unit == RETAIN_SECONDS && strcmp(text + digits, suffix->text) != 0) suffix++;
+    if (suffix->each.unit == RETAIN_SECONDS)
+        *ret_retention = (struct retention){RETAIN_SECONDS, count * suffix->each.amount};
+    else if (text[digits] != '\0' && size_parse(slice_of_text(text), &bytes) == STATUS_OK)
+        *ret_retention = (struct retention){RETAIN_BYTES, (bytes + 999999) / 1000000 * 1000000};
+    else
+        return false;
+    return ret_retention->amount > 0;
 }
 
 void config_retain_text(struct retention retention, char ret_text[CONFIG_RETAIN_TEXT_BYTES]) {

@@ -10,9 +10,6 @@
 #include "ledger/snapshot.h"
 #include "node/state.h"
 
-/* From this state size on, huge pages are worth the memory they may waste. */
-#define LARGE_BYTES (UINT64_C(64) << 20)
-
 struct restoring {
     struct node *node;
     struct log_pace pace;
@@ -135,7 +132,7 @@ static enum status restore_load_snapshot(struct restoring *restoring, const stru
     struct node *node = restoring->node;
     uint8_t *bytes = NULL;
     restoring->bytes = record->bytes;
-    if (record->bytes >= LARGE_BYTES) region_expect_much(node->memory, node->memory_bytes);
+    if (record->bytes >= REGION_MUCH_BYTES) region_expect_much(node->memory, node->memory_bytes);
     enum status status = ledger_load_snapshot(node->ledger, record, restore_on_read, restoring, &bytes);
     if (status == STATUS_OK) status = restore_load_state(node, record, slice_of(bytes, record->bytes));
     free(bytes);
@@ -181,7 +178,20 @@ static enum status restore_make_replica(struct node *node) {
     return STATUS_OK;
 }
 
-/* Starts from the newest intact certified snapshot; failing that, from the full history or the base snapshot. */
+/* The ledger stays, so that the snapshot's arrival carries over what is pending (node/arrival.c). */
+static enum status restore_without_state(struct restoring *restoring, uint64_t *ret_next) {
+    struct node *node = restoring->node;
+    ledger_raise_doubt(node->ledger,
+                       "its snapshots are damaged and its history is pruned; fetching a snapshot from the others");
+    restoring->is_behind = true;
+    *ret_next = ledger_height(node->ledger) + 1;
+    TRY(restore_make_replica(node));
+    replica_need_snapshot(node->replica);
+    return STATUS_OK;
+}
+
+/* Starts from the newest intact certified snapshot; failing that, from the full history, the base snapshot or,
+ * at last, the others. */
 static enum status restore_begin(struct restoring *restoring, uint64_t *ret_next) {
     struct node *node = restoring->node;
     struct record_snapshot record = {.height = UINT64_MAX};
@@ -202,6 +212,9 @@ static enum status restore_begin(struct restoring *restoring, uint64_t *ret_next
     if (status == STATUS_OK) status = restore_load_snapshot(restoring, &record);
     if (status == STATUS_NOT_FOUND) status = STATUS_CORRUPT;
     *ret_next = ledger_base(node->ledger);
+    bool can_fetch = node->takes_snapshots && node->config->genesis.engine == ENGINE_NATIVE;
+    if (can_fetch && (status == STATUS_CORRUPT || status == STATUS_BAD_HASH))
+        return restore_without_state(restoring, ret_next);
     return restore_log_failure(status, "snapshot behind height", ledger_base(node->ledger) - 1);
 }
 

@@ -2,6 +2,7 @@
 #include <inttypes.h>
 
 #include "base/check.h"
+#include "base/region.h"
 #include "ledger/snapshot.h"
 #include "node/state.h"
 
@@ -27,6 +28,7 @@ void node_snapshot_executed(struct node *node) {
     machine_snapshot(machine, &record);
     if (record.height == 0 || record.height != machine_height(machine)) return;
     node_log(LOG_INFO, "snapshot of height %" PRIu64 ": %" PRIu64 " bytes", record.height, record.bytes);
+    if (record.bytes >= REGION_MUCH_BYTES) region_expect_much(node->memory, node->memory_bytes);
     replica_status(node->replica, &status);
     node_tidy_soon(node);
     if (!ledger_retain(node->ledger, node->config->retain, machine, status.certified_height)) return;

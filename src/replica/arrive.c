@@ -66,6 +66,8 @@ struct slice replica_snapshot_chunks(struct replica *r, uint64_t height, uint64_
 
 enum status replica_on_fetch_snapshot(struct replica *r, uint32_t from, const struct frame *frame) {
     uint64_t height = frame->fetch_snapshot.height, index = frame->fetch_snapshot.index;
+    const struct replica_storage *storage = &r->ports.storage;
+    if (storage->hold_snapshot != NULL) storage->hold_snapshot(storage->context, from, height);
     arrive_answer(r, from, height, index,
                   height == 0 ? replica_snapshot_certificate(r) : replica_snapshot_chunks(r, height, index));
     return STATUS_OK;
@@ -74,7 +76,13 @@ enum status replica_on_fetch_snapshot(struct replica *r, uint32_t from, const st
 /* --- asking --- */
 
 static bool is_newcomer(const struct replica *r) {
+    if (r->arriving.is_needed) return true;
     return machine_height(r->machine) == 0 && !r->wants_history && r->arriving.without < NEWCOMER_ASKS;
+}
+
+void replica_need_snapshot(struct replica *r) {
+    CHECK(machine_height(r->machine) == 0);
+    r->arriving.is_needed = true;
 }
 
 /* Whether the peer supports snapshots and may have a useful one. */
@@ -82,7 +90,7 @@ static bool is_worth_asking(const struct replica *r, uint32_t member) {
     const struct replica_peer *peer = &r->known[member];
     bool knows = r->roster.rules >= 2 || peer->rules >= 2;
     return member != r->self && peer->link_up && knows && !member_set_has(&r->arriving.passed, member) &&
-           peer->height > machine_height(r->machine) + HISTORY_HEIGHTS;
+           peer->height > machine_height(r->machine) + (r->arriving.is_needed ? 0 : HISTORY_HEIGHTS);
 }
 
 /* Round robin; r->members if there is none. */
@@ -96,6 +104,7 @@ static uint32_t next_peer(const struct replica *r) {
 
 bool replica_awaits_snapshot(const struct replica *r) {
     const struct arriving *a = &r->arriving;
+    if (a->is_needed) return true;
     if (r->ports.arrives == NULL || a->is_here || !is_newcomer(r)) return false;
     return a->begun_us != 0 || next_peer(r) < r->members;
 }

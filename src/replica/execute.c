@@ -251,7 +251,7 @@ void replica_queue_drop_first(struct replica *r) {
 
 /* Executes the next final block when its batches are here. False: nothing was done. */
 bool replica_execute_next(struct replica *r) {
-    if (r->queue_count == 0 || r->diverged) return false;
+    if (r->queue_count == 0 || r->diverged || r->arriving.is_needed) return false;
     struct queued_block *queued = &r->queue[r->queue_first];
     struct hash hash;
     enum status status = block_read(slice_of_kept(queued->bytes), &r->chain, r->block, &hash);

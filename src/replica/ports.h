@@ -106,6 +106,9 @@ struct replica_storage {
     bool (*persist_page)(void *context, uint64_t height, const struct hash *leaf, struct slice bytes);
     void (*persist_shared)(void *context, const struct hash *leaf);
 
+    /* A member is downloading this snapshot, which should outlive newer ones. May be NULL. */
+    void (*hold_snapshot)(void *context, uint32_t member, uint64_t height);
+
     /* --- Reads. Slices are valid until the next call to any port. STATUS_NOT_FOUND if absent, STATUS_CORRUPT if
      * damaged. --- */
     enum status (*read_batch)(void *context, const struct hash *hash, struct slice *ret_header,

@@ -274,6 +274,8 @@ enum status replica_block(const struct replica *replica, uint64_t height, struct
  * `index` on. Empty if there is none; valid as above. */
 struct slice replica_snapshot_certificate(struct replica *replica);
 struct slice replica_snapshot_chunks(struct replica *replica, uint64_t height, uint64_t index);
+/* For an empty replica whose ledger can't take the early history: it waits for a snapshot, however long. */
+void replica_need_snapshot(struct replica *replica);
 /* Verifies a peer's snapshot certificate from the genesis. STATUS_MISSING: it leaves out handovers, which are being
  * fetched now. */
 enum status replica_snapshot_named(struct replica *replica, struct slice certificate,

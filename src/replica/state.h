@@ -40,6 +40,7 @@ struct arriving {
     struct member_set liars;  /* peers proven to have lied */
     uint32_t without;         /* how many had none */
     uint32_t peer;            /* being asked */
+    bool is_needed;           /* history won't do */
     bool is_offered;          /* the peer sent a certificate for `record` */
     uint64_t begun_us;        /* first request to the peer, or its last answer; 0: idle */
     uint64_t asked_us;

@@ -36,6 +36,7 @@ foreach name, arguments : {
   'partition': [],
   'prune': [],
   'refound': [],
+  'retention': [],
   'rounds': [],
   'room': [],
   'rot': [],

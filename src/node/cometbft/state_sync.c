@@ -46,6 +46,7 @@ enum abci_outcome state_sync_load(struct node *node, const struct abci_request *
         if (index >= state_sync_chunk_count(&record) ||
             state_sync_view(node, record.height) != request->load_chunk.height)
             continue;
+        ledger_hold_snapshot(node->ledger, SNAPSHOT_READER_ENGINE, record.height);
         abci_put_payload(response,
                          replica_snapshot_chunks(node->replica, record.height, index * SNAPSHOT_FRAME_CHUNKS));
         break;

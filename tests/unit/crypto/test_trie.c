@@ -147,10 +147,37 @@ static void next_and_due_leaves_come_in_key_order(void **state) {
     trie_test_run(trie_test_check_order);
 }
 
+static void trie_test_check_build(struct trie_test *test) {
+    static _Alignas(16) uint8_t region[2 * (TRIE_TEST_KEYS + 1) * TRIE_NODE_BYTES];
+    struct trie_pending pending[TRIE_TEST_KEYS + 1];
+    struct trie built = {.count = 0}, twice = {.count = 0};
+    struct pool pool;
+    size_t count = 0;
+    pool_init(&pool, region, sizeof region);
+    for (uint32_t i = 0; i < TRIE_TEST_KEYS; i++) {
+        uint32_t scattered = i * 37 % TRIE_TEST_KEYS;
+        if (test->values[scattered] > 0) pending[count++] = trie_pending_of(&test->leaves[scattered]);
+    }
+    assert_true(trie_build(&built, &pool, pending, count));
+    trie_seal(&built);
+    struct hash root = trie_root(&built), expected = trie_root(&test->trie);
+    assert_true(hash_equal(&root, &expected) && built.count == count);
+    if (count == 0) return;
+    for (size_t i = 0; i <= count; i++) pending[i] = trie_pending_of(pending[i % count].leaf);
+    assert_false(trie_build(&twice, &pool, pending, count + 1));
+    assert_null(twice.top);
+}
+
+static void a_trie_built_at_once_has_the_same_root_and_refuses_a_key_twice(void **state) {
+    (void)state;
+    trie_test_run(trie_test_check_build);
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_root_depends_only_on_keys_and_values),
         cmocka_unit_test(paths_prove_presence_or_absence_but_never_both),
+        cmocka_unit_test(a_trie_built_at_once_has_the_same_root_and_refuses_a_key_twice),
         cmocka_unit_test(next_and_due_leaves_come_in_key_order),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -9,6 +9,7 @@
 
 #include "cluster.h"
 #include "crypto/sha256.h"
+#include "machine/topic_reads.h"
 #include "replica/state.h"
 
 enum { VICTIM = 3, DAMAGES_MAX = 32 };
@@ -53,7 +54,9 @@ static enum status heal_test_read_damage(void *context, uint32_t k, struct damag
 static void mend(void *context, const struct damage *damage, const struct slice pieces[3]) {
     struct slice kept[3] = {{0}}, none;
     switch (damage->kind) {
-    case DAMAGE_PAGE: break;
+    case DAMAGE_PAGE:
+        assert_int_equal(memory_ledger_read_chunk(context, damage->number, damage->member, &kept[0]), STATUS_OK);
+        break;
     case DAMAGE_BATCH:
         assert_int_equal(memory_ledger_read_batch(context, &damage->hash, &kept[0], &kept[1], &kept[2]), STATUS_OK);
         break;
@@ -160,6 +163,34 @@ static void all_leaves_damaged_then_no_challenge_is_answered_with_them(void **st
     cluster_free(cluster);
 }
 
+static void a_damaged_page_comes_from_the_snapshot_of_a_peer(void **state) {
+    (void)state;
+    struct replica_ports ports;
+    struct test_cluster *cluster = heal_test_make(&ports, RULES_NEWEST);
+    const struct machine *machine = replica_machine(cluster->nodes[0].replica);
+    struct record_snapshot snapshot = {.height = 0};
+    struct slice page;
+    for (uint32_t i = 0; snapshot.height == 0; i++) {
+        char subject[32];
+        struct item item = cluster_make_tell((struct question_id){{0}}, "list");
+        (void)snprintf(subject, sizeof subject, "s%u.example", i % 1000);
+        item.tell.loglik[0] = 1 + i;
+        item.tell.subject = (struct item_subject){slice_of_text(TOPIC_THREATS), slice_of_text(subject)};
+        assert_int_equal(machine_subject_id(machine, &item.tell.subject, &item.tell.question), STATUS_OK);
+        assert_int_equal(cluster_submit(cluster, 0, &item, slice_of(NULL, 0)), STATUS_OK);
+        if (i % 1000 == 999) cluster_settle(cluster, 5000000);
+        machine_snapshot(machine, &snapshot);
+    }
+    struct damage *damage = &damages[damages_count++];
+    *damage = (struct damage){DAMAGE_PAGE, (uint32_t)snapshot_chunks(snapshot.bytes) - 1, snapshot.height, {{0}}};
+    assert_int_equal(memory_ledger_read_chunk(cluster->nodes[0].ledger, snapshot.height, damage->member, &page),
+                     STATUS_OK);
+    merkle_leaf(page, &damage->hash);
+    cluster_run(cluster, 1000000);
+    assert_int_equal(mended, 1);
+    cluster_free(cluster);
+}
+
 static void wrong_bytes_sent_then_not_taken(void **state) {
     (void)state;
     struct replica_ports ports;
@@ -183,6 +214,7 @@ int main(void) {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(batches_blocks_and_leaves_damaged_then_the_others_bring_them),
         cmocka_unit_test(all_leaves_damaged_then_no_challenge_is_answered_with_them),
+        cmocka_unit_test(a_damaged_page_comes_from_the_snapshot_of_a_peer),
         cmocka_unit_test(wrong_bytes_sent_then_not_taken),
     };
     return cmocka_run_group_tests_name("healing", tests, NULL, NULL);
