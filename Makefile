@@ -84,7 +84,7 @@ cometbft: ## test the CometBFT engine with real nodes (half an hour); builds Com
 	@scripts/install-npm $(BUILD)/browser
 	@scripts/cometbft $(BUILD)
 
-conformance: all ## test a member with third-party TAXII, COSE and OpenAPI tools, installed with pip (minutes)
+conformance: all ## test with third-party TAXII clients and servers, COSE and OpenAPI tools, installed with pip (minutes)
 	$(ENSURE) check
 	@test -x $(BUILD)/conformance/bin/pip || python3 -m venv $(BUILD)/conformance
 	@$(BUILD)/conformance/bin/pip install --quiet -r tests/conformance/requirements.txt
