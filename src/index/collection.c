@@ -10,6 +10,10 @@
 enum {
     COLLECTION_INSERT,
     COLLECTION_SUPERSEDE,
+    COLLECTION_THIN,
+    COLLECTION_HEIGHT,
+    COLLECTION_MARK,
+    COLLECTION_UNMARK,
     COLLECTION_LATEST,
     COLLECTION_NEXT_LIVE,
     COLLECTION_NEXT_OLD,
@@ -23,16 +27,22 @@ const struct sidecar_layout collection_layout = {
              "CREATE TABLE IF NOT EXISTS object (added_us INTEGER PRIMARY KEY, id, version_us, is_first, is_last,"
              " question, height, json, UNIQUE (id, version_us));"
              "CREATE INDEX IF NOT EXISTS object_question ON object (question);"
-             "CREATE INDEX IF NOT EXISTS object_version ON object (version_us)",
+             "CREATE INDEX IF NOT EXISTS object_version ON object (version_us);"
+             "CREATE TEMP TABLE marked (question PRIMARY KEY) WITHOUT ROWID",
     .statements =
         {
-            [COLLECTION_INSERT] = ("INSERT OR IGNORE INTO object VALUES ("
-                                   "max(?6, coalesce((SELECT max(added_us) FROM object), 0) + 1), ?1, ?2, "
-                                   "NOT EXISTS (SELECT 1 FROM object WHERE id = ?1), 1, ?3, ?4, ?5)"),
+            [COLLECTION_INSERT] =
+                ("INSERT OR IGNORE INTO object VALUES ("
+                 "(max(?6, coalesce((SELECT max(added_us) FROM object), 0)) / 1000 + 1) * 1000, ?1, ?2, "
+                 "NOT EXISTS (SELECT 1 FROM object WHERE id = ?1), 1, ?3, ?4, ?5)"),
             [COLLECTION_SUPERSEDE] = "UPDATE object SET is_last = 0 WHERE id = ?1 AND version_us < ?2",
+            [COLLECTION_THIN] = "DELETE FROM object WHERE id = ?1 AND version_us < ?2 AND NOT is_first",
+            [COLLECTION_HEIGHT] = "SELECT max(height) FROM object",
+            [COLLECTION_MARK] = "INSERT OR IGNORE INTO marked VALUES (?)",
+            [COLLECTION_UNMARK] = "DELETE FROM marked WHERE question = ?",
             [COLLECTION_LATEST] = "SELECT json, height FROM object WHERE question = ? ORDER BY added_us DESC LIMIT 1",
-            [COLLECTION_NEXT_LIVE] = ("SELECT question FROM object WHERE question > ? AND is_first AND is_last "
-                                      "ORDER BY question LIMIT 1"),
+            [COLLECTION_NEXT_LIVE] = ("SELECT question FROM object WHERE question > ? AND is_last AND "
+                                      "NOT instr(json, '\"revoked\":true') ORDER BY question LIMIT 1"),
             /* The newest object stays, since the next one must be added after it. */
             [COLLECTION_NEXT_OLD] = ("SELECT added_us, json FROM object WHERE added_us > ?1 AND added_us < ?2 AND "
                                      "added_us < (SELECT max(added_us) FROM object) ORDER BY added_us LIMIT 1"),
@@ -45,7 +55,7 @@ static struct slice collection_text(sqlite3_stmt *row, int column) {
     return slice_of(text, (size_t)sqlite3_column_bytes(row, column));
 }
 
-uint64_t collection_version_us(const json_t *object) {
+static uint64_t collection_version_us(const json_t *object) {
     const char *modified = json_string_value(json_object_get(object, "modified"));
     uint64_t time_us;
     return modified != NULL && rfc3339_read_utc(slice_of_text(modified), &time_us) == STATUS_OK ? time_us : 0;
@@ -70,8 +80,26 @@ void collection_add(struct sidecar *collection, const json_t *object, struct col
     (void)sqlite3_bind_text(insert, 5, json, -1, SQLITE_STATIC);
     (void)sqlite3_bind_int64(insert, 6, (int64_t)now_us);
     (void)sidecar_step(collection, insert);
+    (void)sidecar_step(collection, collection_statement(collection, COLLECTION_THIN, object));
     free(json);
 }
+
+uint64_t collection_height(struct sidecar *collection) {
+    sqlite3_stmt *row = collection->statements[COLLECTION_HEIGHT];
+    if (!sidecar_step(collection, row)) return 0;
+    uint64_t height = (uint64_t)sqlite3_column_int64(row, 0);
+    (void)sqlite3_reset(row);
+    return height;
+}
+
+bool collection_mark(struct sidecar *collection, const char *question, bool is_marked) {
+    sqlite3_stmt *statement = collection->statements[is_marked ? COLLECTION_MARK : COLLECTION_UNMARK];
+    (void)sqlite3_bind_text(statement, 1, question, -1, SQLITE_STATIC);
+    (void)sidecar_step(collection, statement);
+    return (sqlite3_changes(collection->db) > 0) != is_marked;
+}
+
+void collection_clear_marks(struct sidecar *collection) { (void)sidecar_run(collection, "DELETE FROM marked"); }
 
 bool collection_forget(struct sidecar *collection, uint64_t before_us, unsigned limit, uint64_t *added_us) {
     sqlite3_stmt *row = collection->statements[COLLECTION_NEXT_OLD],
@@ -91,7 +119,6 @@ bool collection_forget(struct sidecar *collection, uint64_t before_us, unsigned 
     return true;
 }
 
-/* An indicator's only second version is its revocation. */
 bool collection_next_live(struct sidecar *collection, char question[COLLECTION_QUESTION_BYTES]) {
     sqlite3_stmt *row = collection->statements[COLLECTION_NEXT_LIVE];
     char after[COLLECTION_QUESTION_BYTES];

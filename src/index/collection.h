@@ -1,7 +1,8 @@
-/* Collection: every version of every STIX object that this member has served over TAXII, in the sidecar taxii.db.
+/* Collection: the first and last version of every STIX object that this member has served over TAXII, in the sidecar taxii.db.
  *
- * Invariants: a version never changes, and each is added later than the one before, whatever the clock does. So a
- * subscriber that asks for what came after its last object misses nothing. */
+ * Invariants: a version never changes, and each is added in a later millisecond than the one before, whatever the clock
+ * does. So a subscriber that asks for what came after its last object misses nothing and gets nothing twice, even if it
+ * keeps only milliseconds. */
 #ifndef INDEX_COLLECTION_H
 #define INDEX_COLLECTION_H
 
@@ -32,8 +33,12 @@ bool collection_next_live(struct sidecar *collection, char question[COLLECTION_Q
 /* Looks at up to `limit` objects that were added after `*added_us` and before `before_us`, and moves `*added_us` on.
  * Of each that is a revocation, all versions are dropped. True while there are more. */
 bool collection_forget(struct sidecar *collection, uint64_t before_us, unsigned limit, uint64_t *added_us);
-/* The object's "modified". */
-uint64_t collection_version_us(const json_t *object);
+/* The greatest height of any origin. */
+uint64_t collection_height(struct sidecar *collection);
+
+/* A set of questions that is not saved. Returns whether the question was in it. */
+bool collection_mark(struct sidecar *collection, const char *question, bool is_marked);
+void collection_clear_marks(struct sidecar *collection);
 
 /* The filters of TAXII 2.1, section 3.4. The texts are lists with commas between the values; NULL: any. */
 struct collection_filter {

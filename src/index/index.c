@@ -182,7 +182,7 @@ void index_committed(struct index *index) {
 }
 
 bool index_is_due(const struct index *index) {
-    return follow_is_due(index) || !recall_is_whole(index) ||
+    return follow_is_due(index) || !recall_is_whole(index) || !index->publisher.has_stepped ||
            index->publisher.passes < index->publisher.passes_wanted;
 }
 

@@ -1,4 +1,4 @@
-/* Publisher: brings the TAXII collection in line with the certified verdicts (docs/taxii.md). It works only when a
+/* Publisher: brings the TAXII collection in line with the certified verdicts (docs/taxii.md). It works when a
  * subscriber asks, in passes over the catalog, a portion in each turn of the loop.
  *
  * It compares the state with what was published instead of following events, so it doesn't matter whether the member
@@ -8,6 +8,7 @@
 
 #include "index/catalog.h"
 #include "index/collection.h"
+#include "index/recap.h"
 
 struct index;
 
@@ -16,10 +17,15 @@ struct publisher {
     char chain[2 * HASH_BYTES + 1];
     uint64_t passes; /* finished since the start */
     uint64_t passes_wanted;
+    uint64_t start_height;
     uint64_t done_height;      /* verdicts up to here need no second look */
     uint64_t pass_height;      /* the same, once the current pass is finished */
     uint64_t forgotten_height; /* when a subject that once had a verdict last left the state, at the latest */
+    uint64_t renewed_us;       /* when the last pass began that looked for indicators to renew */
+    struct recap recap;
+    bool has_stepped;
     bool is_in_pass;
+    bool is_renewing;
     struct catalog_place after;           /* the last verdict of this pass */
     char live[COLLECTION_QUESTION_BYTES]; /* the last published question that this pass has looked for in the state */
 };

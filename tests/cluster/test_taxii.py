@@ -1,11 +1,17 @@
 """The TAXII 2.1 collection as a subscriber sees it, through turns, lapses, restarts and a partition."""
 
 import base64
+import contextlib
+import datetime
 import http.client
 import json
 import pathlib
+import shutil
+import sqlite3
 
 from cluster import Cluster, Member
+from growth import INTERVAL, until_height
+from roster import wait_for_log
 from verdicts import BENIGN, MALICIOUS, ask, decide, tell
 
 MEDIA_TYPE = "application/taxii+json;version=2.1"
@@ -28,8 +34,13 @@ def objects(member: Member, query: str = "") -> list[dict]:
     return member.get(OBJECTS + query).get("objects", [])
 
 
+def stamp(days: int = 0, since: str | None = None) -> str:
+    moment = datetime.datetime.fromisoformat(since[:-1]) if since else datetime.datetime.now(datetime.timezone.utc)
+    return f"{moment + datetime.timedelta(days):%Y-%m-%dT%H:%M:%S.%f}"[:23] + "Z"
+
+
 class Subscriber:
-    """Polls one object at a time, and keeps a block list."""
+    """Polls one object at a time, and keeps a block list. Like OpenCTI it keeps only milliseconds of the date."""
 
     def __init__(self, member: Member) -> None:
         self.member = member
@@ -37,16 +48,20 @@ class Subscriber:
         self.blocked: dict[str, dict] = {}
 
     def poll(self) -> list[str]:
-        """The news: +domain for an indicator, -domain for its revocation."""
+        """The news: +domain for an indicator, -domain for its revocation, ?domain for that of an unknown one."""
         response, page = fetch(self.member, f"{OBJECTS}?limit=1&match[type]=indicator&added_after={self.after}")
         if page == {"more": False}:
             return []
-        self.after = response.getheader("X-TAXII-Date-Added-Last")
+        self.after = response.getheader("X-TAXII-Date-Added-Last")[:23] + "Z"
         (indicator,) = page["objects"]
+        if indicator.get("revoked") and indicator["id"] not in self.blocked:
+            return ["?" + indicator["name"], *self.poll()]
         if indicator.get("revoked"):
             first = self.blocked.pop(indicator["id"])
             assert first["created"] == indicator["created"] < indicator["modified"] == indicator["valid_until"]
+            assert first["modified"] < indicator["modified"] and first["confidence"] <= indicator["confidence"]
         else:
+            assert indicator["modified"] <= stamp() and stamp(days=1) <= indicator["valid_until"] <= stamp(days=30)
             self.blocked[indicator["id"]] = indicator
         return [("-" if indicator.get("revoked") else "+") + indicator["name"], *self.poll()]
 
@@ -155,7 +170,8 @@ def check_damage(subscriber: Subscriber) -> None:
     response, body = fetch(member, OBJECTS)
     assert response.status == 503 and "taxii.db" in body["description"], body
     file.unlink()
-    assert len(subscriber.poll()) == len(before) and subscriber.blocked == before
+    assert sorted(subscriber.poll()) == ["+once.example", "+turns.example", "?lapses.example", "?turns.example"]
+    assert subscriber.blocked.keys() == before.keys()
 
 
 def check_many(cluster: Cluster, subscriber: Subscriber) -> None:
@@ -169,6 +185,120 @@ def check_many(cluster: Cluster, subscriber: Subscriber) -> None:
     assert [found["name"] for found in objects(subscriber.member, f"?added_after={subscriber.after}")] == domains
 
 
+def check_comeback(cluster: Cluster, subscriber: Subscriber) -> None:
+    question = ask(cluster, "back.example", decide_at="2", cap="3")
+    confidences = []
+    for llr, news in ((MALICIOUS, "+"), (BENIGN, "-"), (0.51, "+")):
+        decide(cluster, {question: llr})
+        assert subscriber.poll() == [news + "back.example"]
+        confidences.append(objects(subscriber.member)[-1]["confidence"])
+    assert (
+        confidences == [confidences[0]] * 3 and confidences[0] > 100 * subscriber.member.show(question)["posterior"][0]
+    )
+
+
+def age(member: Member, days: int) -> None:
+    """As if its collection had been published so much earlier. One indicator is as an earlier release left it."""
+    member.kill()
+    with contextlib.closing(sqlite3.connect(f"{member.directory}/taxii.db")) as file, file:
+        for added, text in file.execute("SELECT added_us, json FROM object WHERE question NOT NULL").fetchall():
+            found = json.loads(text)
+            times = [key for key in ("created", "modified", "valid_from", "valid_until") if key in found]
+            found |= {key: stamp(-days, found[key]) for key in times}
+            if found["name"] == "old.example":
+                found.pop("valid_until", None)
+            sql = "UPDATE object SET version_us = version_us - ?, json = ? WHERE added_us = ?"
+            file.execute(sql, (days * 86400_000000, json.dumps(found, separators=(",", ":")), added))
+    start(member)
+
+
+def check_renewal(cluster: Cluster, subscriber: Subscriber) -> None:
+    member = subscriber.member
+    terms = {"old": {}, "long": {}, "short": {"lifetime": 4 * 86400}, "gone": {}}
+    questions = {name: ask(cluster, f"{name}.example", **more) for name, more in terms.items()}
+    decide(cluster, dict.fromkeys(questions.values(), MALICIOUS))
+    assert len(subscriber.poll()) == 4
+    decide(cluster, {questions["gone"]: BENIGN})
+    assert subscriber.poll() == ["-gone.example"]
+    ids = set(subscriber.blocked)
+    for days, due in ((1, []), (2, ["short"]), (13, ["long", "old", "short"]), (50, ["long", "old", "short"])):
+        age(member, days)
+        assert sorted(subscriber.poll()) == [f"+{name}.example" for name in due] and set(subscriber.blocked) == ids
+    assert all(len(member.get(f"{OBJECTS}{each}/versions/")["versions"]) == 2 for each in ids)
+
+
+def blocked(subscriber: Subscriber) -> list[str]:
+    subscriber.poll()
+    return sorted(found["name"].removesuffix(".example") for found in subscriber.blocked.values())
+
+
+def lose(member: Member, *patterns: str) -> None:
+    member.kill()
+    for pattern in patterns:
+        for file in pathlib.Path(member.directory).glob(pattern):
+            file.unlink()
+
+
+def check_recovery(cluster: Cluster, subscriber: Subscriber) -> None:
+    """Verdicts turn while the member's record of what it has published is lost, or older than the subscriber's."""
+    member, others = subscriber.member, cluster.members[1:]
+    stays, turns, returns = (ask(cluster, f"{name}.example") for name in ("stays", "turns", "returns"))
+    subject = {"topic": "threats", "subject": "leaves.example", "observation": "feed"}
+    for each in others:
+        each.tell_lines([subject | {"llr": MALICIOUS}], ack="committed")
+    decide(cluster, {stays: MALICIOUS, returns: MALICIOUS})
+    assert blocked(subscriber) == ["leaves", "returns", "stays"]
+    member.kill()
+    copy = pathlib.Path(cluster.directory, "copy")
+    shutil.copytree(member.directory, copy)
+    start(member)
+    for llrs in ({turns: MALICIOUS, returns: BENIGN}, {returns: MALICIOUS}):
+        decide(cluster, llrs)
+        subscriber.poll()
+    decide(cluster, {turns: BENIGN})
+    lose(member, "taxii.db*")
+    for file in copy.glob("taxii.db*"):
+        shutil.copy(file, member.directory)
+    start(member)
+    assert blocked(subscriber) == ["leaves", "returns", "stays"]
+
+    lose(member, "*.db*")
+    tell(others, {returns: BENIGN})
+    for each in others:
+        each.post("/v1/retract?ack=committed", subject)
+    member.start("--history")
+    cluster.settle()
+    assert blocked(subscriber) == ["stays"]
+
+    successor = pathlib.Path(cluster.directory, "successor")
+    for each in cluster.members:
+        each.kill()
+    cluster.run("refound", others[0].directory, str(successor))
+    for each in cluster.members:
+        lose(each, "*.db*", "started", "forgetful", "lane-closed")
+        for name in ("genesis.json", "founding"):
+            shutil.copy(successor / name, each.directory)
+    start(*cluster.members)
+    decide(cluster, {stays: BENIGN, turns: MALICIOUS})
+    assert blocked(subscriber) == ["turns"]
+
+
+def check_recovery_from_snapshot(cluster: Cluster, subscriber: Subscriber) -> None:
+    """The log that the member gets no longer has the verdict."""
+    member, others = subscriber.member, cluster.members[1:]
+    stays, turns = (ask(cluster, f"{name}.example") for name in ("stays", "turns"))
+    decide(cluster, {stays: MALICIOUS, turns: MALICIOUS})
+    assert blocked(subscriber) == ["stays", "turns"]
+    lose(member, "*.db*")
+    filler = others[0].ask(title="filler", hypotheses=["yes", "no"], mode="pool", cap=1000, decide_at=10000)
+    until_height(cluster, others, filler, INTERVAL + 10)
+    start(member)
+    wait_for_log(member, "started from the snapshot")
+    tell(others, {turns: BENIGN})
+    cluster.settle()
+    assert blocked(subscriber) == ["stays"] and subscriber.poll() == []
+
+
 def main() -> None:
     with Cluster(4, rules=3) as cluster:
         subscriber = Subscriber(cluster.members[0])
@@ -176,7 +306,11 @@ def main() -> None:
         check_filters(subscriber.member)
         check_codes(subscriber.member)
         check_damage(subscriber)
+        check_comeback(cluster, subscriber)
         check_many(cluster, subscriber)
+    for check in (check_renewal, check_recovery, check_recovery_from_snapshot):
+        with Cluster(4) as cluster:
+            check(cluster, Subscriber(cluster.members[0]))
     with Cluster(8, rules=3) as cluster:
         check_provisional(cluster, Subscriber(cluster.members[0]))
 

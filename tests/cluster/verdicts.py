@@ -12,12 +12,12 @@ def ask(cluster: Cluster, domain: str, **terms: object) -> str:
     return asked
 
 
-def tell(members: list[Member], llrs: dict[str, int]) -> None:
+def tell(members: list[Member], llrs: dict[str, float]) -> None:
     for member in members:
         items = [{"question": question, "observation": "feed", "llr": llr} for question, llr in llrs.items()]
         member.tell_lines(items, ack="committed")
 
 
-def decide(cluster: Cluster, llrs: dict[str, int]) -> None:
+def decide(cluster: Cluster, llrs: dict[str, float]) -> None:
     tell(cluster.members, llrs)
     cluster.settle()

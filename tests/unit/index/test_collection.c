@@ -38,7 +38,7 @@ static void any_filter_then_work_for_one_page_only(void **state) {
         {{.versions = "last"}, PAGE},
         {{.versions = LATE}, PAGE},
         {{.versions = EARLY "," LATE}, PAGE},
-        {{.versions = LATE, .added_after_us = OBJECTS - 3}, 3},
+        {{.versions = LATE, .added_after_us = (OBJECTS - 3) * UINT64_C(1000)}, 3},
         {{.versions = "first," LATE, .types = "indicator"}, PAGE},
         {{.versions = "last", .types = "identity"}, 0},
         {{.versions = LATE, .types = "identity"}, 0},

@@ -1,0 +1,31 @@
+/* Editions: the indicator that stands for one verdict in the TAXII collection, and its later versions (docs/taxii.md).
+ *
+ * Revocation is permanent (STIX 2.1, 3.6), so a verdict that comes back is another edition, with another id. Every
+ * version but a revocation is the same at all members that have the verdict's leaf. */
+#ifndef INDEX_EDITION_H
+#define INDEX_EDITION_H
+
+#include <jansson.h>
+
+#include "machine/machine.h"
+
+/* An edition is renewed once a period, and each version is valid for two. */
+#define EDITION_PERIOD_MIN_US (UINT64_C(86400) * 1000000)
+#define EDITION_PERIOD_MAX_US (15 * EDITION_PERIOD_MIN_US)
+
+bool edition_is_threat(const struct record_belief *belief);
+/* A new reference to the version that is due at `now_us`. The belief is a threat. */
+json_t *edition_of(const struct machine *machine, const struct record_belief *belief, uint64_t now_us);
+/* A new reference to the identity that has created the editions of verdicts at this height. */
+json_t *edition_creator(const struct machine *machine, uint64_t height);
+
+/* NULL counts as revoked. */
+bool edition_is_live(const json_t *edition);
+/* Turns it into the version that is due at `now_us`; false if it is that already. */
+bool edition_renew(json_t *edition, uint64_t now_us);
+/* Turns it into its revocation, as of `time_us` or just after its last version. Steals `description`. */
+void edition_revoke(json_t *edition, uint64_t time_us, json_t *description);
+/* Gives it at least this confidence. */
+void edition_raise(json_t *edition, json_int_t confidence);
+
+#endif
