@@ -27,8 +27,12 @@ static void families_put_head(struct text *text, const struct machine *machine, 
     bool is_closed = family->record.bytes > 0;
     text_put_text(text, "{\"family\": ");
     text_put_string(text, family->name);
-    text_format(text, ", \"owner\": %" PRIu32 ", \"owner_name\": ", family->owner);
-    render_name(text, render_roster(machine), family->owner);
+    if (family->owner < MEMBERS_MAX) {
+        text_format(text, ", \"owner\": %" PRIu32 ", \"owner_name\": ", family->owner);
+        render_name(text, render_roster(machine), family->owner);
+    } else {
+        text_put_text(text, ", \"owner\": null, \"owner_name\": null");
+    }
     text_format(text, ", \"labels\": %" PRIu32 ", \"total\": %" PRIu32 ", \"status\": \"%s\", \"finality\": \"%s\"",
                 family->hypotheses, family->questions, is_closed ? "closed" : "open",
                 finality_of(record, certified_height));
@@ -126,23 +130,24 @@ static void families_put_question(struct text *text, const struct machine *machi
     text_put_text(text, "}");
 }
 
-void render_family(struct text *text, const struct machine *machine, uint32_t index, uint64_t from, uint64_t limit,
-                   uint64_t certified_height) {
-    struct machine_family family;
+void render_family(struct text *text, const struct machine *machine, const struct machine_family *family,
+                   uint64_t from, uint64_t limit, uint64_t certified_height) {
+    uint32_t index;
     struct record_calibration record;
     struct record_calibrated result;
     uint32_t question = UINT32_MAX;
     uint32_t place = 0;
-    MUST(machine_family_at(machine, index, &family));
-    families_read_record(&family, &record);
-    families_put_head(text, machine, &family, &record, certified_height);
-    if (family.record.bytes > 0) put_skills(text, machine, &record);
+    bool is_in_state = machine_find_family(machine, family->name, &index) == STATUS_OK;
+    families_read_record(family, &record);
+    families_put_head(text, machine, family, &record, certified_height);
+    if (family->record.bytes > 0) put_skills(text, machine, &record);
     text_put_text(text, ", \"questions\": [");
-    while ((place < from || place - from < limit) && machine_family_next(machine, index, place, &question, &result)) {
+    while (is_in_state && (place < from || place - from < limit) &&
+           machine_family_next(machine, index, place, &question, &result)) {
         if (place > from) text_put_text(text, ", ");
-        if (place >= from) families_put_question(text, machine, question, family.record.bytes > 0 ? &result : NULL);
+        if (place >= from) families_put_question(text, machine, question, family->record.bytes > 0 ? &result : NULL);
         place++;
     }
     text_put_text(text, "]");
-    put_page_end(text, place, family.questions);
+    put_page_end(text, place, is_in_state ? family->questions : 0);
 }

@@ -55,9 +55,9 @@ void render_families(struct text *text, const struct machine *machine, uint64_t 
 /* {"family", "owner", "owner_name", "labels", "total", "status", "finality", and once it is closed "answers", "decided",
  * "canaries", "leak", "alarm", "margin", "height", "leaf", "results", "members"; "questions": [{"question", "title",
  * "status", "outcome", "opening", "canary", "label", "decided", "posterior"} ...], "next"}: one family with a page of
- * its questions. The index is a family's (checked). Questions before the page are stepped over one by one. */
-void render_family(struct text *text, const struct machine *machine, uint32_t index, uint64_t from, uint64_t limit,
-                   uint64_t certified_height);
+ * its questions, if it is still in the state. Questions before the page are stepped over one by one. */
+void render_family(struct text *text, const struct machine *machine, const struct machine_family *family,
+                   uint64_t from, uint64_t limit, uint64_t certified_height);
 
 /* The last position in a member's lane; for this member, including queued items. */
 uint64_t render_told_seq(struct replica *replica, uint32_t member);

@@ -126,28 +126,17 @@ void certificates_handle_topic(struct request *request) {
                         "subject: expected text that is not blank; leave it out for the whole list");
 }
 
-/* The index of the family that the path names, once it is closed. */
-static enum status find_closed(struct request *request, uint32_t *ret_index, struct refusal *ret_refusal) {
-    const struct machine *machine = http_machine(request->http);
-    struct machine_family family;
-    enum status status = machine_find_family(machine, slice_of(request->family, request->family_bytes), ret_index);
-    if (status == STATUS_OK) status = machine_family_at(machine, *ret_index, &family);
-    if (status != STATUS_OK) return refusal_of(ret_refusal, status, NULL);
-    if (family.record.bytes > 0) return STATUS_OK;
-    return refusal_say(ret_refusal, STATUS_TOO_EARLY,
-                       "the family is open: there is nothing to certify before it closes");
-}
-
 void certificates_handle_family(struct request *request) {
     const struct http_backend *backend = http_backend(request->http);
-    struct refusal refusal;
+    struct machine_family family;
     struct slice file;
-    uint32_t index;
-    if (find_closed(request, &index, &refusal) != STATUS_OK) {
-        answer_refusal(request, &refusal);
+    if (!reads_find_family(request, &family)) return;
+    if (family.record.bytes == 0) {
+        answer_sentence(request, STATUS_TOO_EARLY,
+                        "the family is open: there is nothing to certify before it closes");
         return;
     }
-    enum status status = backend->certificate_family(backend->context, index, request->epoch, &file);
+    enum status status = backend->certificate_family(backend->context, family.leaf, request->epoch, &file);
     if (status == STATUS_NOT_FINAL && waiting_add(request, HTTP_READ_WAIT_MS)) return;
     if (status == STATUS_OK) {
         answer_file(request, file);

@@ -25,6 +25,7 @@ struct history_portion {
     struct request *request;
     struct history_page *page;
     struct about about; /* of the question */
+    int64_t number;
     uint64_t work;
     uint64_t wall_us; /* of the batch that is read */
     bool is_executed;
@@ -99,8 +100,12 @@ static bool is_about(const struct item *item, const struct question_id *question
     return mentioned != NULL && question_id_equal(mentioned, question);
 }
 
-static uint64_t history_skip(const struct request *request, uint32_t member, uint64_t seq) {
-    return mentions_skip(&http_index(request->http)->mentions, member, seq, &request->id);
+/* The next batch that has to be read. */
+static uint64_t history_skip(const struct history_portion *portion, uint32_t member, uint64_t seq) {
+    uint64_t unindexed = portion->page->executed[member] + 1;
+    if (seq >= unindexed) return seq;
+    return num_min_u64(unindexed, mentions_next(http_index(portion->request->http), portion->number,
+                                                (struct store_lane_place){member, seq}));
 }
 
 /* The items of one batch from at.least on. False when the page is full: then `at` is the next item to be put. */
@@ -112,9 +117,6 @@ static bool put_batch(struct history_portion *portion, const struct header *head
     uint64_t index = 0;
     portion->wall_us = header->wall_us;
     if (items_open(body, header->count, &cursor) != STATUS_OK) return true;
-    if (portion->is_executed)
-        mentions_note_read(&http_index(portion->request->http)->mentions, header->member, header->seq, cursor);
-    if (history_skip(portion->request, header->member, header->seq) > header->seq) return true;
     for (; items_next(&cursor, &item, &bytes) == STATUS_OK; index++) {
         if (index < page->at.least || !is_about(&item, &portion->request->id)) continue;
         page->at.least = index;
@@ -156,7 +158,7 @@ static bool history_advance(struct history_portion *portion) {
         return true;
     }
     if (seq != at->minor) *at = (struct cursor){member, seq, 0};
-    uint64_t next = history_skip(portion->request, member, seq);
+    uint64_t next = history_skip(portion, member, seq);
     if (next == seq && !history_read_batch(portion)) return false;
     *at = (struct cursor){member, num_max_u64(next, seq + 1), 0};
     return true;
@@ -198,6 +200,12 @@ static void history_begin_page(struct request *request) {
     const struct machine *machine = http_machine(request->http);
     struct history_page *page = &request->evidence;
     page->at = request->from;
+    request->asked_height = machine_height(machine);
+    for (uint32_t m = 0; m < machine_members(machine); m++) {
+        struct replica_lane lane;
+        replica_lane(http_replica(request->http), m, &lane);
+        page->executed[m] = lane.committed_seq;
+    }
     text_put_text(&page->text, "{\"question\": ");
     text_put_hex(&page->text, request->id.bytes, QUESTION_ID_BYTES);
     bool is_in_state = machine_find_question(machine, &request->id, &at) == STATUS_OK;
@@ -206,13 +214,16 @@ static void history_begin_page(struct request *request) {
 }
 
 static bool history_put_portion(struct request *request) {
+    struct index *index = http_index(request->http);
     struct index_question question;
-    if (!index_look(http_index(request->http), &request->id, &question)) {
+    if (!index_look(index, &request->id, &question)) {
         answer_status(request, STATUS_UNKNOWN_QUESTION, NULL);
         return true;
     }
     if (!request->has_begun) history_begin_page(request);
-    struct history_portion portion = {.request = request, .page = &request->evidence, .about = question.belief.about};
+    if (follow_is_whole(index) && !follow_reach(index, request->asked_height, CATALOG_BY_NUMBER)) return false;
+    struct history_portion portion = {
+        .request = request, .page = &request->evidence, .about = question.belief.about, .number = question.number};
     while (portion.work < HISTORY_PORTION)
         if (!history_advance(&portion)) return true;
     return false;

@@ -134,8 +134,8 @@ struct http_backend {
      * is a secret until it is submitted. */
     enum status (*open)(void *context, const struct record_belief *belief, uint8_t ret_salt[COMMITMENT_SALT_BYTES],
                         uint32_t *ret_hypothesis);
-    /* The certificate file of a family, by its index; as below. */
-    enum status (*certificate_family)(void *context, uint32_t family, uint64_t first_epoch, struct slice *ret_file);
+    /* The certificate file of a closed family, by the leaf of its calibration; as below. */
+    enum status (*certificate_family)(void *context, uint64_t leaf, uint64_t first_epoch, struct slice *ret_file);
     /* A certificate, borrowed until the next call. STATUS_NOT_FINAL: ask again when a newer height is certified.
      * STATUS_BUSY: too many lists are being sent. STATUS_TOO_LARGE: no verifier would read this list. */
     enum status (*certificate)(void *context, const struct http_claim *claim,

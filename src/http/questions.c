@@ -2,6 +2,8 @@
 #include <inttypes.h>
 
 #include "api/render.h"
+#include "base/check.h"
+#include "exchange/scan.h"
 #include "http/resource.h"
 #include "index/timeline.h"
 
@@ -43,17 +45,109 @@ static void questions_put_page(struct request *request, struct text *text) {
     text_put_text(text, "}\n");
 }
 
-/* A list that waits for a rebuild doesn't hold up the other long reads. */
+/* As portions_run. A read that waits for a rebuild doesn't hold up the other long ones. */
+static bool questions_run(struct request *request, bool (*portion)(struct request *request)) {
+    if (request->is_long_read || follow_is_whole(http_index(request->http))) return portions_run(request, portion);
+    waiting_for_index(request);
+    return false;
+}
+
 void questions_handle_list(struct request *request) {
     struct text text = {0};
-    if (!request->is_long_read && !follow_is_whole(http_index(request->http))) {
-        waiting_for_index(request);
-        return;
-    }
-    if (!portions_run(request, questions_search_portion)) return;
+    if (!questions_run(request, questions_search_portion)) return;
     questions_put_page(request, &text);
     answer_json(request, MHD_HTTP_OK, &text);
 }
+
+/* Questions by subject. A cursor is a line's offset in the body, and the number to go on from if that line is begun. */
+
+struct questions_found {
+    struct request *request;
+    struct text text;
+    struct cursor at;
+    uint64_t count;
+    uint64_t searches;
+};
+
+/* In one answer: a few milliseconds. */
+enum { QUESTIONS_SEARCHES_MAX = 4096 };
+
+static void questions_put_found(struct questions_found *found, const struct question_id *id) {
+    struct http *http = found->request->http;
+    struct notes notes = http_notes(http);
+    struct index_question question;
+    if (!index_look(http_index(http), id, &question)) return;
+    if (found->count++ > 0) text_put_text(&found->text, ", ");
+    render_belief(&found->text, &notes, &question.belief,
+                  render_finality(&question.belief, false, http_certified_height(http)));
+}
+
+static void questions_put_in_topics(struct questions_found *found, struct slice subject) {
+    const struct machine *machine = http_machine(found->request->http);
+    struct machine_topic topic = {.subjects = 0};
+    for (; machine_topic_next(machine, topic.record.name, &topic); found->searches++) {
+        struct question_id id;
+        uint64_t at;
+        MUST(machine_subject_id(machine, &(struct item_subject){topic.record.name, subject}, &id));
+        if (machine_find_question(machine, &id, &at) == STATUS_OK && machine_is_subject(at))
+            questions_put_found(found, &id);
+    }
+}
+
+/* False if the page ends within this subject. */
+static bool questions_put_about(struct questions_found *found, struct slice subject) {
+    struct catalog *catalog = &http_index(found->request->http)->catalog;
+    struct catalog_row row;
+    int64_t number = found->at.least != 0 ? (int64_t)found->at.minor : INT64_MIN;
+    if (found->at.least == 0 && !found->request->questions.skips_topics) questions_put_in_topics(found, subject);
+    for (; catalog_next_named(catalog, subject, number, &row); number = row.number + 1) {
+        found->at = (struct cursor){found->at.major, (uint64_t)row.number, 1};
+        if (found->count >= found->request->limit) return false;
+        questions_put_found(found, &row.id);
+    }
+    return true;
+}
+
+/* False if a line is refused. */
+static bool questions_put_lines(struct questions_found *found) {
+    const struct request *request = found->request;
+    while (found->at.major < request->body_bytes && found->count < request->limit &&
+           found->searches++ < QUESTIONS_SEARCHES_MAX) {
+        struct slice rest = slice_of(request->body + found->at.major, request->body_bytes - found->at.major);
+        struct slice line = scan_line(&rest);
+        struct subject subject;
+        if (!lookup_line_valid(line)) return false;
+        subject_of(line, &subject);
+        if (subject.bytes > 0 && !questions_put_about(found, subject_text(&subject))) break;
+        found->at = (struct cursor){.major = request->body_bytes - rest.bytes};
+    }
+    return true;
+}
+
+static bool questions_reach_portion(struct request *request) {
+    if (!request->has_begun) request->asked_height = machine_height(http_machine(request->http));
+    return follow_reach(http_index(request->http), request->asked_height, CATALOG_BY_NUMBER);
+}
+
+void questions_handle_lookup(struct request *request) {
+    struct questions_found found = {.request = request, .at = request->from};
+    if (!questions_run(request, questions_reach_portion)) return;
+    text_put_text(&found.text, "{\"questions\": [");
+    bool is_valid = questions_put_lines(&found);
+    text_put_text(&found.text, "], \"next\": ");
+    render_next(&found.text, &found.at, found.at.major < request->body_bytes);
+    text_put_text(&found.text, "}\n");
+    if (!is_valid) {
+        answer_sentence(request, STATUS_BAD_FORMAT, "each line must be one subject, in UTF-8");
+    } else if (follow_is_whole(http_index(request->http))) {
+        answer_json(request, MHD_HTTP_OK, &found.text);
+    } else {
+        waiting_for_index(request);
+    }
+    text_free(&found.text);
+}
+
+/* One question. */
 
 bool questions_find(struct request *request, struct index_question *ret_question) {
     enum status status = index_find(http_index(request->http), &request->id, ret_question);

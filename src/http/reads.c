@@ -77,16 +77,22 @@ void reads_handle_families(struct request *request) {
     answer_json(request, MHD_HTTP_OK, &text);
 }
 
-void reads_handle_family(struct request *request) {
-    const struct machine *machine = http_machine(request->http);
-    struct text text = {0};
-    uint32_t index;
-    enum status status = machine_find_family(machine, slice_of(request->family, request->family_bytes), &index);
-    if (status != STATUS_OK) {
+bool reads_find_family(struct request *request, struct machine_family *ret_family) {
+    enum status status =
+        index_find_family(http_index(request->http), slice_of(request->family, request->family_bytes), ret_family);
+    if (status == STATUS_BUSY)
+        waiting_for_index(request);
+    else if (status != STATUS_OK)
         answer_status(request, status, NULL);
-        return;
-    }
-    render_family(&text, machine, index, request->from.major, request->limit, http_certified_height(request->http));
+    return status == STATUS_OK;
+}
+
+void reads_handle_family(struct request *request) {
+    struct machine_family family;
+    struct text text = {0};
+    if (!reads_find_family(request, &family)) return;
+    render_family(&text, http_machine(request->http), &family, request->from.major, request->limit,
+                  http_certified_height(request->http));
     answer_json(request, MHD_HTTP_OK, &text);
 }
 

@@ -61,7 +61,8 @@ struct history_page {
     struct text text;
     struct cursor at; /* member, seq, index: what comes next */
     uint64_t put;
-    uint64_t batches; /* read so far */
+    uint64_t executed[MEMBERS_MAX]; /* of each lane when the page began; the index has them */
+    uint64_t batches;               /* read so far */
     uint64_t bytes;
     bool is_damaged; /* the next batch is being refetched, so the page ends before it */
 };

@@ -62,6 +62,7 @@ void cache_free(struct http *http);
 /* The question that the path names. False: there is none, and the request waits or is answered. */
 bool questions_find(struct request *request, struct index_question *ret_question);
 void questions_handle_list(struct request *request);
+void questions_handle_lookup(struct request *request);
 void questions_handle_history(struct request *request);
 
 /* topics.c, lookup.c */
@@ -72,6 +73,8 @@ void topics_handle_one(struct request *request);
 void lookup_handle(struct request *request);
 
 /* reads.c */
+/* The family that the path names. False: as in questions_find. */
+bool reads_find_family(struct request *request, struct machine_family *ret_family);
 void reads_handle_question(struct request *request);
 void reads_handle_families(struct request *request);
 void reads_handle_family(struct request *request);

@@ -40,6 +40,8 @@ const struct route routes[] = {
         .keys = {key_question}, .arguments = {ROUTE_PAGED("100")}},
     {"GET", "/v1/questions/{question}/history", ROLE_READ, .handle = questions_handle_history,
         .keys = {key_question}},
+    {"POST", "/v1/lookup", ROLE_READ, .handle = questions_handle_lookup, .has_body = true, .is_volatile = true,
+        .arguments = {ROUTE_PAGED("100"), {"topics", &argument_topics, "true"}}},
     {"GET", "/v1/families", ROLE_READ, .handle = reads_handle_families,
         .arguments = {ROUTE_FROM, ROUTE_PAGED("100")}},
     {"GET", "/v1/families/{+family}", ROLE_READ, .handle = reads_handle_family,

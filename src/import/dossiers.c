@@ -1,7 +1,6 @@
 /* Dossiers and their questions (import/dossiers.h). */
 #include "import/dossiers.h"
 
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,9 +8,11 @@
 #include "base/check.h"
 #include "base/num.h"
 #include "base/rules.h"
-#include "exchange/subject.h"
+#include "exchange/title.h"
 
-enum { PAGE = 1000, DOSSIERS_NAMES_MAX = 3 };
+enum { DOSSIERS_LINES_BYTES = 64 * 1024 };
+/* What reading a question costs, in look-ups that find nothing. */
+enum { DOSSIERS_LOOKUPS_PER_QUESTION = 16 };
 
 /* Moves those of the reports [from, to) that may, or may not, enter the topic to the end of `sorted`, as a dossier. */
 static void dossiers_gather(struct dossiers *dossiers, uint32_t from, uint32_t to, bool is_apart,
@@ -163,28 +164,6 @@ enum status dossiers_use_model(struct dossiers *dossiers) {
 
 /* Titles. */
 
-static bool is_id(struct slice word) {
-    return word.bytes >= 36 && word.data[word.bytes - 13] == '-' && word.data[word.bytes - 18] == '-';
-}
-
-/* What a question may be about, best first: its subject, or what its title names as "SUBJECT", "SUBJECT and more", or
- * "ID SUBJECT" like older imports. An id alone stands for what nobody has explained. */
-static uint32_t dossiers_names(const json_t *belief, struct subject ret_names[DOSSIERS_NAMES_MAX]) {
-    const char *subject = reply_text(belief, "subject", NULL);
-    const char *title = reply_text(belief, "title", "");
-    struct slice word = slice_of(title, strcspn(title, " "));
-    subject_of(slice_of_text(subject != NULL ? subject : title), &ret_names[0]);
-    if (subject != NULL || title[word.bytes] == '\0') return 1;
-    bool is_local = word.bytes > strlen(REPORT_LOCAL) && strncmp(title, REPORT_LOCAL, strlen(REPORT_LOCAL)) == 0;
-    if (!is_id(word) && !is_local) {
-        subject_of(word, &ret_names[1]);
-        return ret_names[1].kind != SUBJECT_TEXT ? 2 : 1;
-    }
-    subject_of(slice_of_text(title + word.bytes + 1), &ret_names[1]);
-    subject_of(word, &ret_names[2]);
-    return is_local ? 2 : 3;
-}
-
 /* Whoever asks first could otherwise choose a prior and a cap that make the reports meaningless. */
 static void dossiers_consider(const struct dossiers *dossiers, struct dossier *dossier, const json_t *belief) {
     const struct destination *destination = dossiers->destination;
@@ -198,65 +177,73 @@ static void dossiers_consider(const struct dossiers *dossiers, struct dossier *d
     dossier->has_other_terms = !has_terms && destination->wish->asks && dossier->question[0] != '\0';
 }
 
-static void dossiers_use_listed(const struct dossiers *dossiers, const json_t *belief, uint64_t position) {
-    struct subject names[DOSSIERS_NAMES_MAX];
+static void dossiers_use_listed(const struct dossiers *dossiers, const json_t *belief) {
+    struct subject names[TITLE_NAMES_MAX];
     struct dossier *dossier = NULL;
-    uint32_t count = dossiers_names(belief, names);
-    for (uint32_t i = 0; i < count; i++) {
-        past_index(dossiers->past, subject_text(&names[i]), position);
-        if (dossier == NULL) dossier = dossiers_find(dossiers, subject_text(&names[i]));
-    }
+    uint32_t count = title_names(slice_of_text(reply_text(belief, "title", "")),
+                                 slice_of_text(reply_text(belief, "subject", "")), names);
+    for (uint32_t i = 0; i < count && dossier == NULL; i++)
+        dossier = dossiers_find(dossiers, subject_text(&names[i]));
     for (; dossier != NULL; dossier = dossiers_next(dossiers, dossier)) dossiers_consider(dossiers, dossier, belief);
 }
 
-/* Reads the group's questions at the positions [from, to), or to the end of the list. */
-static enum status dossiers_read_range(const struct dossiers *dossiers, uint64_t from, uint64_t to) {
-    for (bool has_more = true; has_more && from < to;) {
-        char path[96];
-        struct reply reply;
-        (void)snprintf(path, sizeof path, "/v1/questions?from=%" PRIu64 "&limit=%" PRIu64 "%s", from,
-                       num_min_u64(to - from, PAGE),
-                       dossiers->destination->rules >= RULES_TOPICS ? "&topics=false" : "");
-        enum status code = importer_get(dossiers->destination->importer, path, &reply);
-        if (code != STATUS_OK) return code;
-        const json_t *questions = json_object_get(reply.json, "questions");
-        for (size_t i = 0; i < json_array_size(questions); i++)
-            dossiers_use_listed(dossiers, json_array_get(questions, i), from++);
-        has_more = json_array_size(questions) > 0 && reply_text(reply.json, "next", NULL) != NULL;
-        reply_free(&reply);
+struct dossiers_page {
+    char next[64]; /* empty: there is none */
+    uint64_t matched;
+};
+
+/* Reads the page of questions at `page->next`. A body makes it a POST. */
+static enum status dossiers_read_page(const struct dossiers *dossiers, const char *query, struct slice body,
+                                      struct dossiers_page *page) {
+    char path[160];
+    struct reply reply;
+    (void)snprintf(path, sizeof path, "%s%s%s%s", query,
+                   dossiers->destination->rules >= RULES_TOPICS ? "&topics=false" : "",
+                   page->next[0] != '\0' ? "&cursor=" : "", page->next);
+    TRY(importer_demand(dossiers->destination->importer, path, body, body.data != NULL ? "text/plain" : NULL,
+                        &reply));
+    const json_t *questions = json_object_get(reply.json, "questions");
+    for (size_t i = 0; i < json_array_size(questions); i++)
+        dossiers_use_listed(dossiers, json_array_get(questions, i));
+    (void)snprintf(page->next, sizeof page->next, "%s", reply_text(reply.json, "next", ""));
+    page->matched = (uint64_t)reply_whole(reply.json, "matched");
+    reply_free(&reply);
+    return STATUS_OK;
+}
+
+static enum status dossiers_look_up_all(const struct dossiers *dossiers) {
+    static uint8_t lines[DOSSIERS_LINES_BYTES];
+    for (uint32_t i = 0; i < dossiers->count;) {
+        struct writer body = writer_of(lines, sizeof lines);
+        struct dossiers_page page = {.next = ""};
+        for (; i < dossiers->count && body.bytes + SUBJECT_BYTES_MAX < sizeof lines; i++) {
+            if (dossiers->list[i].question[0] != '\0') continue;
+            writer_put(&body, dossiers->list[i].subject.data, dossiers->list[i].subject.bytes);
+            writer_put_text(&body, "\n");
+        }
+        do {
+            TRY(dossiers_read_page(dossiers, "/v1/lookup?limit=1000", writer_slice(&body), &page));
+        } while (page.next[0] != '\0');
     }
     return STATUS_OK;
 }
 
-/* For each of `count` indexed positions, whether a dossier without a question may belong there. To be freed. */
-static bool *dossiers_candidates(const struct dossiers *dossiers, uint64_t count) {
-    bool *is_candidate = calloc(count + 1, sizeof *is_candidate);
-    CHECK(is_candidate != NULL);
-    for (uint32_t i = 0; i < dossiers->count; i++) {
-        if (dossiers->list[i].question[0] != '\0') continue;
-        for (uint64_t at = 0; past_seek(dossiers->past, dossiers->list[i].subject, &at) && at < count; at++)
-            is_candidate[at] = true;
-    }
-    return is_candidate;
-}
-
-/* The index only says where to look: a question may have closed since, so the member is always asked. */
+/* Reads the group's questions or looks the subjects up, whichever is less work. An older member can only list them. */
 enum status dossiers_use_titles(struct dossiers *dossiers) {
-    uint32_t found = 0;
-    while (found < dossiers->count && dossiers->list[found].question[0] != '\0') found++;
-    if (found == dossiers->count) return STATUS_OK;
-    past_index_begin(dossiers->past, dossiers->destination->rules >= RULES_TOPICS);
-    uint64_t indexed = past_indexed(dossiers->past);
-    bool *is_candidate = dossiers_candidates(dossiers, indexed);
-    enum status code = STATUS_OK;
-    for (uint64_t from = 0; from < indexed && code == STATUS_OK;) {
-        uint64_t to = from;
-        while (is_candidate[to]) to++;
-        code = dossiers_read_range(dossiers, from, to);
-        from = to + 1;
+    struct importer *importer = dossiers->destination->importer;
+    struct dossiers_page page = {.next = ""};
+    uint64_t wanted = 0;
+    for (uint32_t i = 0; i < dossiers->count; i++) wanted += dossiers->list[i].question[0] == '\0';
+    if (wanted == 0) return STATUS_OK;
+    TRY(dossiers_read_page(dossiers, "/v1/questions?limit=50", slice_of(NULL, 0), &page));
+    if (page.next[0] != '\0' && page.matched * DOSSIERS_LOOKUPS_PER_QUESTION > wanted) {
+        enum status status = dossiers_look_up_all(dossiers);
+        if (status == STATUS_OK || strcmp(importer->error.name, status_name(STATUS_NOT_FOUND)) != 0) return status;
+        importer->error = (struct import_error){0};
     }
-    free(is_candidate);
-    return code == STATUS_OK ? dossiers_read_range(dossiers, indexed, UINT64_MAX) : code;
+    while (page.next[0] != '\0')
+        TRY(dossiers_read_page(dossiers, "/v1/questions?limit=1000", slice_of(NULL, 0), &page));
+    return STATUS_OK;
 }
 
 void dossiers_settle(const struct dossiers *dossiers, struct dossier *dossier) {

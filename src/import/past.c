@@ -38,6 +38,7 @@ static const char past_upgrade[] =
     "ALTER TABLE thing ADD COLUMN marking INTEGER DEFAULT 0;"
     "DROP TABLE IF EXISTS sighting; DROP TABLE IF EXISTS listed; DROP TABLE IF EXISTS feed;"
     "CREATE TABLE sighting (question TEXT, summary TEXT, PRIMARY KEY (question, summary)) WITHOUT ROWID;"
+    /* Only older releases use this one. */
     "CREATE TABLE listed (position INTEGER, name TEXT, PRIMARY KEY (position, name)) WITHOUT ROWID;"
     "CREATE INDEX listed_name ON listed (name, position);"
     "CREATE TABLE feed (id TEXT PRIMARY KEY, bookmark TEXT) WITHOUT ROWID;";
@@ -76,9 +77,6 @@ enum query {
     ELSEWHERE,
     AGED,
     FORGET,
-    INDEX,
-    INDEXED,
-    SEEK,
     BOOKMARK,
     SET_BOOKMARK,
     QUERIES,
@@ -101,9 +99,6 @@ static const char *const queries[QUERIES] = {
          " WHERE r.id = ?1 AND r.told AND coalesce(c.subject, s.text) <> ?2 AND r.question <> ?3 LIMIT 1"),
     [AGED] = "SELECT question, voice, count FROM report WHERE told AND ends <= ?1",
     [FORGET] = "DELETE FROM report WHERE told AND ends <= ?1",
-    [INDEX] = "INSERT OR IGNORE INTO listed (name, position) VALUES (?1, ?2)",
-    [INDEXED] = "SELECT position + 1 FROM listed ORDER BY position DESC LIMIT 1",
-    [SEEK] = "SELECT position FROM listed WHERE name = ?1 AND position >= ?2 ORDER BY position LIMIT 1",
     [BOOKMARK] = "SELECT bookmark FROM feed WHERE id = ?1",
     [SET_BOOKMARK] = "REPLACE INTO feed VALUES (?1, ?2)",
 };
@@ -470,38 +465,6 @@ void past_set_thing(struct past *past, struct slice id, struct slice subject, st
              PAST_NUMBER(traits.is_benign), PAST_NUMBER(traits.marking));
     PAST_RUN(past, "REPLACE INTO fate VALUES (?1, ?2, ?3, ?4)", PAST_TEXT(id), PAST_NUMBER(traits.fate),
              PAST_NUMBER(traits.until_us), PAST_NUMBER(version_us));
-}
-
-/* The index of questions. */
-
-static bool past_step_listed(struct past *past, enum query query, struct slice name, uint64_t position) {
-    sqlite3_stmt *statement = past_begin_query(past, query);
-    bind_text(statement, 1, name);
-    bind_number(statement, 2, position);
-    return past_step(past, statement);
-}
-
-void past_index_begin(struct past *past, bool has_topics) {
-    static const char key[] = "listed without topics";
-    char mark[PAST_BOOKMARK_BYTES];
-    if (!has_topics || past_bookmark(past, key, mark)) return;
-    past_execute_sql(past, "DELETE FROM listed");
-    past_set_bookmark(past, key, "{}");
-}
-
-void past_index(struct past *past, struct slice name, uint64_t position) {
-    (void)past_step_listed(past, INDEX, name, position);
-}
-
-uint64_t past_indexed(struct past *past) {
-    sqlite3_stmt *statement = past_begin_query(past, INDEXED);
-    return past_step(past, statement) ? (uint64_t)sqlite3_column_int64(statement, 0) : 0;
-}
-
-bool past_seek(struct past *past, struct slice name, uint64_t *position) {
-    if (!past_step_listed(past, SEEK, name, *position)) return false;
-    *position = (uint64_t)sqlite3_column_int64(past->statements[SEEK], 0);
-    return true;
 }
 
 /* Feeds. */

@@ -97,15 +97,6 @@ static inline enum marking past_marking(uint64_t stored) {
     return stored < MARKINGS ? (enum marking)stored : MARKING_RED;
 }
 
-/* An index of the group's questions outside topics, by the names that each could be about. That list only grows,
- * except when the group gets topics: past_index_begin then empties the index. */
-void past_index_begin(struct past *past, bool has_topics);
-void past_index(struct past *past, struct slice name, uint64_t position);
-/* The first position that is not indexed. */
-uint64_t past_indexed(struct past *past);
-/* Moves `*position` on to the next question of that name, itself included; false: there is none. */
-bool past_seek(struct past *past, struct slice name, uint64_t *position);
-
 /* Where a feed resumes; false if it has no bookmark. */
 enum { PAST_BOOKMARK_BYTES = 1024 };
 bool past_bookmark(struct past *past, const char *feed, char ret_bookmark[PAST_BOOKMARK_BYTES]);

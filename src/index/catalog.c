@@ -45,10 +45,10 @@ static void catalog_put_words(const struct record_belief *belief, struct catalog
     free(folded);
 }
 
-int64_t catalog_outcome(struct slice outcome) {
+int64_t catalog_hash(struct slice text) {
     struct hash hash;
     int64_t number = 0;
-    sha256_of(outcome, &hash);
+    sha256_of(text, &hash);
     for (size_t i = 0; i < 6; i++) number = number << 8 | hash.bytes[i];
     return number >> 1 | 1; /* six bytes in the file */
 }
@@ -69,13 +69,16 @@ void catalog_describe(const struct record_belief *belief, bool is_own, struct ca
     bool has_ended = belief->about.lifetime_us == 0 && belief->status != QUESTION_OPEN;
     enum catalog_origin asker = is_own ? CATALOG_OF_OWN : CATALOG_OF_OTHERS;
     row->class = catalog_class(belief->status, belief->topic.bytes > 0 ? CATALOG_OF_TOPIC : asker);
-    row->outcome = belief->status == QUESTION_DECIDED ? catalog_outcome(record_outcome(belief, value)) : 0;
+    row->outcome = belief->status == QUESTION_DECIDED ? catalog_hash(record_outcome(belief, value)) : 0;
     row->height = (int64_t)belief->height;
     row->verdict_height = (int64_t)(has_ended ? belief->height : belief->verdict_height);
     row->sureness = catalog_sureness(belief);
     row->margin = belief->flip_margin;
     row->id = belief->question;
     catalog_put_words(belief, row);
+    struct subject names[TITLE_NAMES_MAX];
+    row->names_count = belief->topic.bytes == 0 ? title_names(belief->title, belief->about.subject, names) : 0;
+    for (uint32_t i = 0; i < row->names_count; i++) row->names[i] = catalog_hash(subject_text(&names[i]));
 }
 
 /* Counts. */
@@ -230,6 +233,10 @@ void catalog_take_row(sqlite3_stmt *result, struct catalog_row *ret_row) {
     ret_row->words_bytes = num_min_size(words.bytes, CATALOG_WORDS_BYTES - 1);
     if (words.bytes > 0) memcpy(ret_row->words, words.data, ret_row->words_bytes);
     ret_row->words[ret_row->words_bytes] = '\0';
+    struct reader names = reader_of(store_column_bytes(result, CATALOG_COLUMN_NAMES));
+    uint64_t name;
+    for (ret_row->names_count = 0; ret_row->names_count < TITLE_NAMES_MAX && reader_u64(&names, &name) == STATUS_OK;)
+        ret_row->names[ret_row->names_count++] = (int64_t)name;
 }
 
 bool catalog_get(struct catalog *catalog, int64_t number, struct catalog_row *ret_row) {
@@ -240,11 +247,29 @@ bool catalog_get(struct catalog *catalog, int64_t number, struct catalog_row *re
     return true;
 }
 
+bool catalog_next_named(struct catalog *catalog, struct slice subject, int64_t number, struct catalog_row *ret_row) {
+    sqlite3_stmt *result = STORE_BIND(catalog->store, STORE_NAME_NEXT, catalog_hash(subject), number);
+    if (!store_step(catalog->store, result)) return false;
+    number = sqlite3_column_int64(result, 0);
+    (void)sqlite3_reset(result);
+    return catalog_get(catalog, number, ret_row);
+}
+
+/* `name` puts or deletes. A question's names never change. */
+static void catalog_write_names(struct catalog *catalog, enum store_statement name, const struct catalog_row *row) {
+    for (uint32_t i = 0; i < row->names_count; i++)
+        (void)store_step(catalog->store, STORE_BIND(catalog->store, name, row->names[i], row->number));
+}
+
 static void catalog_put_row(struct catalog *catalog, const struct catalog_row *row) {
+    uint8_t bytes[sizeof row->names];
+    struct writer names = writer_of(bytes, sizeof bytes);
+    for (uint32_t i = 0; i < row->names_count; i++) writer_put_u64(&names, (uint64_t)row->names[i]);
     sqlite3_stmt *put = STORE_BIND(catalog->store, STORE_ROW_PUT, row->number, row->class, row->outcome, row->height,
                                    row->verdict_height, row->sureness, row->margin, row->changes);
     store_bind_bytes(put, 1 + CATALOG_COLUMN_ID, slice_of(row->id.bytes, QUESTION_ID_BYTES));
     store_bind_bytes(put, 1 + CATALOG_COLUMN_WORDS, slice_of(row->words, row->words_bytes));
+    store_bind_bytes(put, 1 + CATALOG_COLUMN_NAMES, writer_slice(&names));
     (void)store_step(catalog->store, put);
 }
 
@@ -265,8 +290,11 @@ void catalog_replace(struct catalog *catalog, const struct catalog_row *old, con
     if (old != NULL) catalog_tally_row(catalog, old, -1);
     if (row == NULL) {
         (void)store_step(store, STORE_BIND(store, STORE_ROW_DELETE, number));
+        (void)store_step(store, STORE_BIND(store, STORE_MENTIONS_DELETE, number));
+        catalog_write_names(catalog, STORE_NAME_DELETE, old);
         return;
     }
+    if (old == NULL) catalog_write_names(catalog, STORE_NAME_PUT, row);
     catalog_tally_row(catalog, row, 1);
     catalog_put_row(catalog, row);
 }

@@ -5,6 +5,7 @@
 #ifndef INDEX_CATALOG_H
 #define INDEX_CATALOG_H
 
+#include "exchange/title.h"
 #include "index/store.h"
 #include "wire/record.h"
 
@@ -33,13 +34,15 @@ enum { CATALOG_WORDS_BYTES = 4 * (TITLE_BYTES_MAX + SUBJECT_BYTES_MAX) };
 struct catalog_row {
     int64_t number; /* as in struct machine_question; below 0 for a question that is known from the log alone */
     unsigned class;
-    int64_t outcome;        /* catalog_outcome; 0 unless it is decided */
+    int64_t outcome;        /* catalog_hash; 0 unless it is decided */
     int64_t height;         /* of the last change */
     int64_t verdict_height; /* since when the verdict, or its lapse, is as it is; 0: there never was one */
     int64_t sureness;       /* grows with the probability of the leading hypothesis; 0 for a number */
     int64_t margin;
     int64_t changes;
     struct question_id id;
+    uint32_t names_count;           /* 0 for a subject of a topic, which the state finds by itself */
+    int64_t names[TITLE_NAMES_MAX]; /* catalog_hash of each title_names */
     size_t words_bytes;
     char words[CATALOG_WORDS_BYTES]; /* case-folded: the title, a newline, the subject */
 };
@@ -66,15 +69,17 @@ struct catalog {
 /* A new string in which "Straße" and "STRASSE" are the same. */
 char *catalog_fold(const char *text);
 /* A hash above 0. */
-int64_t catalog_outcome(struct slice outcome);
+int64_t catalog_hash(struct slice text);
 /* Fills all but the number and the changes. */
 void catalog_describe(const struct record_belief *belief, bool is_own, struct catalog_row *row);
 
 /* After store_renew. */
 void catalog_begin(struct catalog *catalog);
 bool catalog_get(struct catalog *catalog, int64_t number, struct catalog_row *ret_row);
+/* The first asked question from this number on that may be about a canonical subject. */
+bool catalog_next_named(struct catalog *catalog, struct slice subject, int64_t number, struct catalog_row *ret_row);
 /* Decodes a result of STORE_ROW_GET or STORE_ROWS_FROM. */
-enum { CATALOG_COLUMN_ID = 8, CATALOG_COLUMN_WORDS };
+enum { CATALOG_COLUMN_ID = 8, CATALOG_COLUMN_WORDS, CATALOG_COLUMN_NAMES };
 void catalog_take_row(sqlite3_stmt *result, struct catalog_row *ret_row);
 /* `old` is the row as catalog_get gave it, or NULL for a new one; `row` is NULL to delete it. */
 void catalog_replace(struct catalog *catalog, const struct catalog_row *old, const struct catalog_row *row);

@@ -2,6 +2,7 @@
 #include "index/ended.h"
 
 #include "base/check.h"
+#include "wire/calibrated.h"
 
 bool ended_is_final(const struct record_belief *belief) {
     return belief->topic.bytes == 0 && !record_belief_is_open(belief);
@@ -31,6 +32,9 @@ void ended_supersede(struct catalog *catalog, const struct question_id *id, int6
 }
 
 bool ended_drop_below(struct catalog *catalog, uint64_t height) {
+    int64_t changes = store_changes(catalog->store);
+    (void)store_step(catalog->store, STORE_BIND(catalog->store, STORE_FAMILY_DROP, (int64_t)height));
+    if (store_changes(catalog->store) > changes) return true;
     sqlite3_stmt *result = STORE_BIND(catalog->store, STORE_ENDED_OLDEST, (int64_t)height);
     if (!store_step(catalog->store, result)) return false;
     ended_drop(catalog, result);
@@ -67,4 +71,23 @@ bool ended_get(struct index_store *store, const struct question_id *id, uint8_t 
     if (record_belief_read(writer_slice(&writer), &kind, &ret_question->belief) == STATUS_OK) return true;
     store_fail(store);
     return false;
+}
+
+bool ended_get_family(struct index_store *store, struct slice name, uint64_t *ret_leaf) {
+    sqlite3_stmt *result = store->file.statements[STORE_FAMILY_GET];
+    store_bind_bytes(result, 1, name);
+    if (!store_step(store, result)) return false;
+    *ret_leaf = (uint64_t)sqlite3_column_int64(result, 0);
+    (void)sqlite3_reset(result);
+    return true;
+}
+
+void ended_put_family(struct index_store *store, uint64_t leaf, struct slice record) {
+    struct record_calibration calibration;
+    uint64_t kept;
+    if (record_calibration_read(record, &calibration) != STATUS_OK) return;
+    if (ended_get_family(store, calibration.family, &kept) && kept >= leaf) return;
+    sqlite3_stmt *put = STORE_BIND(store, STORE_FAMILY_PUT, (int64_t)leaf, (int64_t)calibration.height);
+    store_bind_bytes(put, 3, calibration.family);
+    (void)store_step(store, put);
 }

@@ -1,5 +1,5 @@
-/* Ended questions that have left the state. index.db keeps the last belief of each and the place of its verdict in the
- * log, until retention drops it or the same id is asked again. */
+/* Ended questions and closed families that have left the state. index.db keeps the place of each verdict or calibration in
+ * the log, and a question's last belief, until retention drops it or the id or the name is used again. */
 #ifndef INDEX_ENDED_H
 #define INDEX_ENDED_H
 
@@ -23,7 +23,11 @@ bool ended_get(struct index_store *store, const struct question_id *id, uint8_t 
                struct index_question *ret_question);
 /* Drops one that had this id before the question with this number. */
 void ended_supersede(struct catalog *catalog, const struct question_id *id, int64_t number);
-/* Drops one whose last change is below this height. False if there is none. */
+/* Keeps a calibration record, unless a later one of that name is kept. Any other bytes are ignored. */
+void ended_put_family(struct index_store *store, uint64_t leaf, struct slice record);
+bool ended_get_family(struct index_store *store, struct slice name, uint64_t *ret_leaf);
+
+/* Drops a question or a family whose last change is below this height. False if there is none. */
 bool ended_drop_below(struct catalog *catalog, uint64_t height);
 
 #endif

@@ -28,6 +28,7 @@ struct follow_change {
     int64_t number;
     struct question_id id;
     uint64_t height;
+    struct store_lane_place batch; /* unless its seq is 0, this is only a mention; it has height 0 and so comes first */
     void *row; /* on the heap: a struct catalog_row up to the end of its words; NULL: it has to be looked up */
 };
 
@@ -69,6 +70,15 @@ static void follow_note_prefix(struct index *index, const struct record_belief *
 
 bool follow_hears(const struct index *index, uint64_t height) { return height - 1 == index->follower.heard; }
 
+/* A family leaves the state with the first of its questions. */
+static void follow_note_family(struct index *index, struct slice name) {
+    struct machine_family family;
+    uint32_t at;
+    if (name.bytes == 0 || machine_find_family(index_machine(index), name, &at) != STATUS_OK) return;
+    MUST(machine_family_at(index_machine(index), at, &family));
+    ended_put_family(&index->store, family.leaf, family.record);
+}
+
 void follow_note(struct index *index, const struct record_belief *belief, uint64_t height) {
     const struct machine *machine = index_machine(index);
     uint64_t at;
@@ -77,9 +87,10 @@ void follow_note(struct index *index, const struct record_belief *belief, uint64
     struct machine_question question = machine_question(machine, at);
     void *row = question.is_forgotten ? NULL : follow_pack_row(belief, question.asker == index->self);
     priority_push(&index->follower.filling,
-                  &(struct follow_change){(int64_t)question.number, belief->question, height, row});
+                  &(struct follow_change){(int64_t)question.number, belief->question, height, .row = row});
     index->follower.queued++;
     follow_note_prefix(index, belief);
+    if (question.is_forgotten) follow_note_family(index, belief->family);
     if (question.is_forgotten && ended_is_final(belief) && question.verdict_leaf > 0)
         ended_put(&index->catalog,
                   &(struct index_question){(int64_t)question.number, question.verdict_leaf,
@@ -93,8 +104,15 @@ void follow_note(struct index *index, const struct record_belief *belief, uint64
         timeline_add(&index->timeline, question.number, belief, machine_time_us(machine));
 }
 
+void follow_mention(struct index *index, int64_t number, struct store_lane_place batch) {
+    priority_push(&index->follower.filling,
+                  &(struct follow_change){.number = number, .batch = batch});
+    index->follower.queued++;
+}
+
 void follow_executed(struct index *index, uint64_t height) {
     struct follower *follower = &index->follower;
+    mentions_end_block(index);
     if (height > follower->heard) follower->heard = follow_hears(index, height) ? height : STORE_NO_HEIGHT;
 }
 
@@ -119,7 +137,10 @@ static void follow_write(struct index *index, const struct follow_change *change
     bool is_known = catalog_get(&index->catalog, change->number, &old);
     if (!is_known) ended_supersede(&index->catalog, &change->id, change->number);
     if (!follow_unpack_row(index, change, &row)) {
-        if (is_known) catalog_replace(&index->catalog, &old, NULL);
+        if (is_known)
+ catalog_replace(&index->catalog, &old, NULL);
+ else
+ (void)store_step(&index->store, STORE_BIND(&index->store, STORE_MENTIONS_DELETE, change->number));
         return;
     }
     changes += is_known ? old.changes : 0;
@@ -136,7 +157,8 @@ static int64_t follow_take_newest(struct priority_queue *queue, struct follow_ch
     for (int64_t count = 1;; count++) {
         priority_pop(queue, ret_change);
         const struct follow_change *next = priority_top(queue);
-        if (next == NULL || next->number != ret_change->number) return count;
+        if (next == NULL || next->number != ret_change->number || ret_change->batch.seq != 0)
+            return count;
         free(ret_change->row);
     }
 }
@@ -160,7 +182,11 @@ static void follow_drain(struct index *index) {
     for (; portion > 0 && queue->count > 0; portion--) {
         struct follow_change change;
         int64_t changes = follow_take_newest(queue, &change);
-        follow_write(index, &change, changes);
+        if (change.batch.seq == 0) {
+            follow_write(index, &change, changes);
+        } else {
+            mentions_put(&index->store, change.number, change.batch);
+        }
         free(change.row);
     }
     if (queue->count > 0) return;
@@ -183,6 +209,7 @@ static void follow_rebuild(struct index *index, const char *objection) {
                   is_in_memory ? "in memory, until the next start" : "from the ledger");
     store_renew(&index->store, is_in_memory);
     catalog_begin(&index->catalog);
+    index->mentions = (struct mentions){0};
     index->store.position.unread_leaves = machine_roster(machine)->rules >= RULES_TOPICS ? checkpoint.size : 0;
     follow_free_queue(&follower->filling);
     follow_free_queue(&follower->draining);
@@ -221,7 +248,7 @@ static void follow_load(struct index *index) {
         follower->is_loading = follow_load_next(index, &at);
         if (!follower->is_loading || machine_belief_at(machine, at, &belief) != STATUS_OK) continue;
         priority_push(&follower->draining, &(struct follow_change){(int64_t)machine_question(machine, at).number,
-                                                                   belief.question, 0, NULL});
+                                                                   belief.question, .row = NULL});
     }
 }
 
@@ -246,10 +273,13 @@ static bool follow_read_leaf(struct index *index, uint64_t leaf) {
         position->unread_time_us = state.time_us;
         return state.height >= position->kept_from;
     }
-    if (record_belief_read(bytes, &kind, &ended.belief) != STATUS_OK) return true;
+    if (record_belief_read(bytes, &kind, &ended.belief) != STATUS_OK) {
+        ended_put_family(&index->store, leaf, bytes);
+        return true;
+    }
     if (!ended_is_final(&ended.belief) || index_look(index, &ended.belief.question, &known)) return true;
     ended_put(&index->catalog, &ended);
-    follow_write(index, &(struct follow_change){ended.number, ended.belief.question, 0, NULL}, 0);
+    follow_write(index, &(struct follow_change){ended.number, ended.belief.question, .row = NULL}, 0);
     return true;
 }
 

@@ -43,6 +43,7 @@ void follow_close(struct index *index);
 
 /* The block that is being executed has changed this belief. */
 void follow_note(struct index *index, const struct record_belief *belief, uint64_t height);
+void follow_mention(struct index *index, int64_t number, struct store_lane_place batch);
 void follow_executed(struct index *index, uint64_t height);
 /* Whether the block at this height is news to the index. */
 bool follow_hears(const struct index *index, uint64_t height);

@@ -64,10 +64,13 @@ bool index_look(struct index *index, const struct question_id *id, struct index_
 }
 
 /* Before rules 5 nothing leaves the state. */
+static bool index_is_sure(const struct index *index) {
+    return follow_is_whole(index) || machine_roster(index_machine(index))->rules < RULES_TOPICS;
+}
+
 enum status index_find(struct index *index, const struct question_id *id, struct index_question *ret_question) {
     if (index_look(index, id, ret_question)) return STATUS_OK;
-    bool is_sure = follow_is_whole(index) || machine_roster(index_machine(index))->rules < RULES_TOPICS;
-    return is_sure ? STATUS_UNKNOWN_QUESTION : STATUS_BUSY;
+    return index_is_sure(index) ? STATUS_UNKNOWN_QUESTION : STATUS_BUSY;
 }
 
 enum status index_find_verdict(struct index *index, const struct question_id *id, uint64_t *ret_leaf) {
@@ -75,6 +78,27 @@ enum status index_find_verdict(struct index *index, const struct question_id *id
     TRY(index_find(index, id, &question));
     if (!ended_is_final(&question.belief) || question.verdict_leaf == 0) return STATUS_TOO_EARLY;
     *ret_leaf = question.verdict_leaf;
+    return STATUS_OK;
+}
+
+enum status index_find_family(struct index *index, struct slice name, struct machine_family *ret_family) {
+    const struct machine *machine = index_machine(index);
+    struct record_calibration record;
+    struct slice bytes;
+    uint64_t leaf;
+    uint32_t at;
+    if (machine_find_family(machine, name, &at) == STATUS_OK) return machine_family_at(machine, at, ret_family);
+    if (!ended_get_family(&index->store, name, &leaf))
+        return index_is_sure(index) ? STATUS_UNKNOWN_FAMILY : STATUS_BUSY;
+    enum status status = index->source.leaf(index->source.context, leaf, &bytes);
+    TRY(status == STATUS_NOT_FOUND ? STATUS_UNKNOWN_FAMILY : status);
+    TRY(record_calibration_read(bytes, &record));
+    *ret_family = (struct machine_family){.name = record.family,
+                                          .owner = MEMBERS_MAX,
+                                          .hypotheses = record.labels,
+                                          .questions = record.questions,
+                                          .leaf = leaf,
+                                          .record = bytes};
     return STATUS_OK;
 }
 
@@ -171,9 +195,9 @@ void index_on_event(struct index *index, const struct replica_event *event) {
 }
 
 void index_on_executed(struct index *index, uint32_t member, uint64_t seq, const struct item *items, uint32_t count) {
-    if (!index->is_started) return;
-    mentions_note_executed(&index->mentions, member, seq, items, count);
-    if (member == index->self) recall_executed(index, seq, items, count);
+    if (follow_hears(index, machine_height(index_machine(index))))
+        mentions_note(&index->mentions, (struct store_lane_place){member, seq}, items, count);
+    if (index->is_started && member == index->self) recall_executed(index, seq, items, count);
 }
 
 void index_committed(struct index *index) {
@@ -194,6 +218,7 @@ bool index_step(struct index *index) {
     }
     if (follow_is_due(index)) follow_step(index);
     bool is_more = pruning_step(index);
+    is_more |= mentions_read_old(index);
     is_more |= recall_step(index);
     is_more |= publisher_step(index);
     follow_commit(index);

@@ -91,7 +91,7 @@ void index_close(struct index *index);
 
 /* Every event of the replica goes through here. */
 void index_on_event(struct index *index, const struct replica_event *event);
-/* For the replica's port `executed`. Without it, pages of evidence read each batch once to learn the same. */
+/* For the replica's port `executed`. */
 void index_on_executed(struct index *index, uint32_t member, uint64_t seq, const struct item *items, uint32_t count);
 /* Call after each commit of the ledger. */
 void index_committed(struct index *index);
@@ -109,6 +109,9 @@ enum status index_find(struct index *index, const struct question_id *id,
 bool index_look(struct index *index, const struct question_id *id, struct index_question *ret_question);
 /* The leaf of an ended question's verdict. As index_find, or STATUS_TOO_EARLY. */
 enum status index_find_verdict(struct index *index, const struct question_id *id, uint64_t *ret_leaf) MUST_USE;
+/* Likewise a family, or STATUS_UNKNOWN_FAMILY. One that has left the state has the owner MEMBERS_MAX, and its texts are
+ * valid until the ledger is read again. */
+enum status index_find_family(struct index *index, struct slice name, struct machine_family *ret_family) MUST_USE;
 /* Final verdicts that no certificate covers yet. */
 uint64_t index_count_provisional(const struct index *index);
 /* Whether a network with a prefix of this length may be on a list. */

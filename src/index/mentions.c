@@ -1,151 +1,159 @@
-/* The questions that batches have evidence for (index/mentions.h). */
+/* The batches that have evidence for each question (index/mentions.h). */
 #include "index/mentions.h"
 
 #include <stdlib.h>
 
 #include "base/check.h"
+#include "base/num.h"
+#include "index/index.h"
 
-struct mentions_batch {
-    uint64_t seq;
-    uint32_t first, end; /* its marks */
-};
+/* Items in one portion of old batches, and what opening a batch counts for. */
+enum { MENTIONS_PORTION = 4096, MENTIONS_BATCH_WORK = 32 };
+enum { MENTIONS_PRUNED_MAX = 512 };
 
 const struct question_id *mentions_question_of(const struct item *item) {
     if (item->kind == ITEM_TELL) return &item->tell.question;
     return item->kind == ITEM_RETRACT ? &item->retract.question : NULL;
 }
 
-/* Ids are hashes: any of their bits will do. */
-static uint32_t mentions_mark_of(const struct question_id *id) {
-    uint32_t mark;
-    memcpy(&mark, id->bytes, sizeof mark);
-    return mark;
+void mentions_put(struct index_store *store, int64_t number, struct store_lane_place batch) {
+    (void)store_step(store, STORE_BIND(store, STORE_MENTION_PUT, number, batch.member, (int64_t)batch.seq));
+}
+
+/* New batches. */
+
+static void mentions_add(struct mentions *mentions, const struct question_id *id, struct store_lane_place batch) {
+    uint32_t *recent = &mentions->recent[(id->bytes[0] | (unsigned)id->bytes[1] << 8) % MENTIONS_RECENT];
+    const struct mention *same = *recent < mentions->count ? &mentions->block[*recent] : NULL;
+    if (same != NULL && question_id_equal(&same->id, id) && same->batch.seq == batch.seq &&
+        same->batch.member == batch.member)
+        return;
+    if (mentions->count == mentions->capacity) {
+        mentions->capacity = mentions->capacity == 0 ? 16 : 2 * mentions->capacity;
+        struct mention *block = realloc(mentions->block, mentions->capacity * sizeof *block);
+        CHECK(block != NULL);
+        mentions->block = block;
+    }
+    *recent = (uint32_t)mentions->count;
+    mentions->block[mentions->count++] = (struct mention){*id, batch};
+}
+
+void mentions_note(struct mentions *mentions, struct store_lane_place batch, const struct item *items,
+                   uint32_t count) {
+    if (mentions->heard_from[batch.member] == 0) mentions->heard_from[batch.member] = batch.seq;
+    for (uint32_t i = 0; i < count; i++) {
+        const struct question_id *id = mentions_question_of(&items[i]);
+        if (id != NULL) mentions_add(mentions, id, batch);
+    }
+}
+
+void mentions_free(struct mentions *mentions) {
+    free(mentions->block);
+    mentions->block = NULL;
+    mentions->count = mentions->capacity = 0;
+}
+
+void mentions_end_block(struct index *index) {
+    const struct machine *machine = index_machine(index);
+    for (size_t i = 0; i < index->mentions.count; i++) {
+        const struct mention *mention = &index->mentions.block[i];
+        uint64_t at;
+        if (machine_find_question(machine, &mention->id, &at) == STATUS_OK)
+            follow_mention(index, (int64_t)machine_question(machine, at).number, mention->batch);
+    }
+    mentions_free(&index->mentions);
+}
+
+/* Old batches. */
+
+/* A question that the catalog doesn't have yet gets its row later. */
+static void mentions_read_item(struct index *index, const struct item *item, struct store_lane_place batch) {
+    const struct question_id *id = mentions_question_of(item);
+    struct index_question question;
+    if (id != NULL && index_look(index, id, &question)) mentions_put(&index->store, question.number, batch);
+}
+
+/* Returns the work done; 0 if the batch is damaged, and has to be tried again once it is repaired. */
+static uint32_t mentions_read_batch(struct index *index, struct store_lane_place *place) {
+    uint32_t from = index->mentions.items_read, at = 0;
+    struct replica_batch batch;
+    struct header header;
+    struct item_cursor items = {0};
+    struct item item;
+    enum status status = index_read_batch(index, place->member, place->seq, &batch, &header);
+    if (status != STATUS_OK && status != STATUS_NOT_FOUND) return 0;
+    if (status == STATUS_OK && items_open(batch.body, header.count, &items) != STATUS_OK) items.left = 0;
+    for (; items.left > 0 && at < from + MENTIONS_PORTION && items_next(&items, &item, NULL) == STATUS_OK; at++)
+        if (at >= from) mentions_read_item(index, &item, *place);
+    bool is_done = at < from + MENTIONS_PORTION;
+    index->mentions.items_read = is_done ? 0 : at;
+    place->seq += is_done;
+    return MENTIONS_BATCH_WORK + at;
+}
+
+bool mentions_read_old(struct index *index) {
+    struct store_lane_place *place = &index->store.position.unread_batch;
+    uint32_t members = machine_members(index_machine(index));
+    if (!follow_is_whole(index) || !index_has_room(index)) return false;
+    for (uint32_t work = 0, done; work < MENTIONS_PORTION && place->member < members; work += done) {
+        struct replica_lane lane;
+        replica_lane(index_replica(index), place->member, &lane);
+        uint64_t heard_from = index->mentions.heard_from[place->member];
+        uint64_t seq = replica_next_batch(index_replica(index), place->member, place->seq > 0 ? place->seq - 1 : 0);
+        if (seq != place->seq) index->mentions.items_read = 0;
+        index->follower.is_dirty = true;
+        done = 1;
+        if (seq == 0 || seq > lane.committed_seq || (heard_from != 0 && seq >= heard_from)) {
+            *place = (struct store_lane_place){.member = place->member + 1};
+            continue;
+        }
+        place->seq = seq;
+        done = mentions_read_batch(index, place);
+        if (done == 0) return false;
+    }
+    return place->member < members;
 }
 
 /* Looking up. */
 
-/* The number of known batches below `seq`. */
-static uint32_t mentions_position(const struct mentions_lane *lane, uint64_t seq) {
-    uint32_t low = 0, high = lane->batches_count;
-    while (low < high) {
-        uint32_t middle = low + (high - low) / 2;
-        if (lane->batches[middle].seq < seq)
-            low = middle + 1;
-        else
-            high = middle;
+/* Moves on to the first mention at or after this one. */
+static bool mentions_seek(struct index_store *store, int64_t *number, struct store_lane_place *batch) {
+    sqlite3_stmt *result = STORE_BIND(store, STORE_MENTION_NEXT, *number, batch->member, (int64_t)batch->seq);
+    if (!store_step(store, result)) return false;
+    *number = sqlite3_column_int64(result, 0);
+    *batch = (struct store_lane_place){(uint32_t)sqlite3_column_int(result, 1) % MEMBERS_MAX,
+                                       (uint64_t)sqlite3_column_int64(result, 2)};
+    (void)sqlite3_reset(result);
+    return true;
+}
+
+uint64_t mentions_next(struct index *index, int64_t number, struct store_lane_place from) {
+    const struct store_lane_place *unread = &index->store.position.unread_batch;
+    struct store_lane_place found = from;
+    int64_t found_number = number;
+    bool is_found =
+        mentions_seek(&index->store, &found_number, &found) && found_number == number && found.member == from.member;
+    uint64_t next = is_found ? found.seq : UINT64_MAX;
+    if (!follow_is_whole(index) || from.member > unread->member) return from.seq;
+    return from.member < unread->member ? next : num_min_u64(next, num_max_u64(from.seq, unread->seq));
+}
+
+/* Pruning. */
+
+bool mentions_prune(struct index *index, int64_t *number) {
+    struct index_store *store = &index->store;
+    uint64_t first[MEMBERS_MAX] = {0};
+    struct store_lane_place batch = {0};
+    for (uint32_t m = 0; m < machine_members(index_machine(index)); m++) {
+        first[m] = replica_next_batch(index_replica(index), m, 0);
+        if (first[m] == 0) first[m] = INT64_MAX;
     }
-    return low;
-}
-
-static bool mentions_is_at(const struct mentions_lane *lane, uint32_t at, uint64_t seq) {
-    return at < lane->batches_count && lane->batches[at].seq == seq;
-}
-
-/* NULL if no source knows the batch. */
-static const struct mentions_lane *mentions_find(const struct mentions *mentions, uint32_t member, uint64_t seq) {
-    for (unsigned source = 0; source < MENTIONS_SOURCES; source++) {
-        const struct mentions_lane *lane = &mentions->lanes[source][member];
-        if (mentions_is_at(lane, mentions_position(lane, seq), seq)) return lane;
+    for (unsigned i = 0; i < MENTIONS_PRUNED_MAX; i++) {
+        if (!mentions_seek(store, number, &batch)) return false;
+        uint64_t below = num_min_u64(first[batch.member], batch.seq + MENTIONS_PRUNED_MAX / 8);
+        if (batch.seq < below)
+            (void)store_step(store, STORE_BIND(store, STORE_MENTIONS_PRUNE, *number, batch.member, (int64_t)below));
+        if (below == first[batch.member]) batch = (struct store_lane_place){.member = batch.member + 1};
     }
-    return NULL;
-}
-
-uint64_t mentions_skip(const struct mentions *mentions, uint32_t member, uint64_t seq, const struct question_id *id) {
-    const struct mentions_lane *lane = mentions_find(mentions, member, seq);
-    if (lane == NULL) return seq;
-    uint32_t mark = mentions_mark_of(id), at = mentions_position(lane, seq);
-    for (uint32_t work = 0; work < MENTIONS_SKIP_WORK && mentions_is_at(lane, at, seq); at++, seq++) {
-        const struct mentions_batch *batch = &lane->batches[at];
-        for (uint32_t i = batch->first; i < batch->end; i++)
-            if (lane->marks[i] == mark) return seq;
-        work += 1 + batch->end - batch->first;
-    }
-    return seq;
-}
-
-/* Memory. */
-
-static size_t mentions_lane_bytes(const struct mentions_lane *lane) {
-    return lane->batches_count * sizeof *lane->batches + lane->marks_count * sizeof *lane->marks;
-}
-
-static void *mentions_make_room(void *array, uint32_t count, uint32_t *capacity, size_t size) {
-    if (count < *capacity) return array;
-    *capacity = count == 0 ? 64 : 2 * count;
-    void *grown = realloc(array, *capacity * size);
-    CHECK(grown != NULL);
-    return grown;
-}
-
-static void mentions_forget(struct mentions *mentions, unsigned source, uint32_t member) {
-    struct mentions_lane *lane = &mentions->lanes[source][member];
-    mentions->bytes[source] -= mentions_lane_bytes(lane);
-    free(lane->batches);
-    free(lane->marks);
-    *lane = (struct mentions_lane){0};
-}
-
-static uint32_t mentions_largest(const struct mentions_lane lanes[MEMBERS_MAX]) {
-    uint32_t largest = 0;
-    for (uint32_t m = 1; m < MEMBERS_MAX; m++)
-        if (mentions_lane_bytes(&lanes[m]) > mentions_lane_bytes(&lanes[largest])) largest = m;
-    return largest;
-}
-
-void mentions_free(struct mentions *mentions) {
-    for (unsigned source = 0; source < MENTIONS_SOURCES; source++)
-        for (uint32_t m = 0; m < MEMBERS_MAX; m++) mentions_forget(mentions, source, m);
-}
-
-/* Noting. */
-
-static uint64_t mentions_last_seq(const struct mentions_lane *lane) {
-    return lane->batches_count > 0 ? lane->batches[lane->batches_count - 1].seq : 0;
-}
-
-/* A reader may have begun in the middle of the lane. What it noted makes way for earlier batches. */
-static void mentions_add_batch(struct mentions *mentions, enum mentions_source source, uint32_t member,
-                               uint64_t seq) {
-    struct mentions_lane *lane = &mentions->lanes[source][member];
-    mentions->bytes[source] -= mentions_lane_bytes(lane);
-    uint32_t at = mentions_position(lane, seq);
-    if (at < lane->batches_count) lane->marks_count = lane->batches[at].first;
-    lane->batches = mentions_make_room(lane->batches, at, &lane->batches_capacity, sizeof *lane->batches);
-    lane->batches[at] = (struct mentions_batch){seq, lane->marks_count, lane->marks_count};
-    lane->batches_count = at + 1;
-    mentions->bytes[source] += mentions_lane_bytes(lane);
-}
-
-static void mentions_add_item(struct mentions *mentions, enum mentions_source source, uint32_t member,
-                              const struct item *item) {
-    const struct question_id *id = mentions_question_of(item);
-    if (id == NULL) return;
-    struct mentions_lane *lane = &mentions->lanes[source][member];
-    struct mentions_batch *batch = &lane->batches[lane->batches_count - 1];
-    uint32_t mark = mentions_mark_of(id), *recent = &mentions->recent[mark % MENTIONS_RECENT];
-    if (*recent >= batch->first && *recent < batch->end && lane->marks[*recent] == mark) return;
-    lane->marks = mentions_make_room(lane->marks, lane->marks_count, &lane->marks_capacity, sizeof mark);
-    *recent = lane->marks_count;
-    lane->marks[lane->marks_count++] = mark;
-    batch->end = lane->marks_count;
-    mentions->bytes[source] += sizeof mark;
-}
-
-void mentions_note_executed(struct mentions *mentions, uint32_t member, uint64_t seq, const struct item *items,
-                            uint32_t count) {
-    const struct mentions_lane *lanes = mentions->lanes[MENTIONS_EXECUTED];
-    CHECK(seq > 0);
-    if (seq != mentions_last_seq(&lanes[member])) {
-        if (mentions->bytes[MENTIONS_EXECUTED] >= MENTIONS_BYTES_MAX)
-            mentions_forget(mentions, MENTIONS_EXECUTED, mentions_largest(lanes));
-        mentions_add_batch(mentions, MENTIONS_EXECUTED, member, seq);
-    }
-    for (uint32_t i = 0; i < count; i++) mentions_add_item(mentions, MENTIONS_EXECUTED, member, &items[i]);
-}
-
-void mentions_note_read(struct mentions *mentions, uint32_t member, uint64_t seq, struct item_cursor items) {
-    struct item item;
-    if (mentions->bytes[MENTIONS_READ] >= MENTIONS_BYTES_MAX || mentions_find(mentions, member, seq) != NULL) return;
-    mentions_add_batch(mentions, MENTIONS_READ, member, seq);
-    while (items_next(&items, &item, NULL) == STATUS_OK) mentions_add_item(mentions, MENTIONS_READ, member, &item);
+    return true;
 }

@@ -9,12 +9,17 @@ enum { PRUNING_PORTION = 256 };
 enum { PRUNING_SHARE = 16 };
 
 void pruning_sweep(struct index *index) {
-    index->pruning = (struct pruning){
-        .before_us = index->pruning.before_us, .below = index->store.position.kept_from, .stage = PRUNING_TIMELINE};
+    struct pruning *pruning = &index->pruning;
+    *pruning = (struct pruning){.before_us = pruning->before_us,
+                                .base = pruning->base,
+                                .below = pruning->base,
+                                .stage = PRUNING_MENTIONS,
+                                .number = INT64_MIN};
 }
 
-void pruning_forget(struct index *index, uint64_t height, uint64_t time_us) {
-    index->store.position.kept_from = height;
+void pruning_forget(struct index *index, uint64_t base, uint64_t time_us) {
+    index->store.position.kept_from = time_us > 0 ? base : 0;
+    index->pruning.base = base > 1 ? base : 0;
     index->pruning.before_us = time_us;
 }
 
@@ -44,8 +49,8 @@ static bool pruning_drop_revoked(struct index *index) {
 }
 
 static bool pruning_is_overdue(const struct index *index) {
-    uint64_t kept_from = index->store.position.kept_from, height = machine_height(index_machine(index));
-    return kept_from > index->store.position.swept_below + (height - num_min_u64(kept_from, height)) / PRUNING_SHARE;
+    uint64_t base = index->pruning.base, height = machine_height(index_machine(index));
+    return base > index->store.position.swept_below + (height - num_min_u64(base, height)) / PRUNING_SHARE;
 }
 
 bool pruning_step(struct index *index) {
@@ -56,6 +61,7 @@ bool pruning_step(struct index *index) {
     if (pruning->stage == PRUNING_IDLE && pruning_is_overdue(index)) pruning_sweep(index);
     switch (pruning->stage) {
     case PRUNING_IDLE: return false;
+    case PRUNING_MENTIONS: is_more = pruning->base > 0 && mentions_prune(index, &pruning->number); break;
     case PRUNING_TIMELINE:
         is_more = timeline_sweep(&index->timeline, &pruning->point, pruning_keeps_point, index);
         break;

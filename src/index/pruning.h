@@ -11,14 +11,17 @@ struct index;
 
 struct pruning {
     uint64_t before_us;
-    uint64_t below; /* kept_from when this pass began */
-    enum pruning_stage { PRUNING_IDLE, PRUNING_TIMELINE, PRUNING_COLLECTION } stage;
+    uint64_t base;  /* the first height with its batches */
+    uint64_t below; /* the same when this pass began */
+    enum pruning_stage { PRUNING_IDLE, PRUNING_MENTIONS, PRUNING_TIMELINE, PRUNING_COLLECTION } stage;
+    int64_t number; /* of the question whose mentions come next */
     struct timeline_place point;
     uint64_t added_us; /* of the last TAXII object looked at */
 };
 
-/* Forgets ended questions and points of history below `height`, and indicators that were revoked before `time_us`. */
-void pruning_forget(struct index *index, uint64_t height, uint64_t time_us);
+/* The ledger has no batches below `base`. Unless `time_us` is 0, the log is gone too, and with it go ended questions and
+ * points of history below that height, and indicators that were revoked before that time. */
+void pruning_forget(struct index *index, uint64_t base, uint64_t time_us);
 /* Begins a pass, which also drops the history of questions that left the state unnoticed. */
 void pruning_sweep(struct index *index);
 /* True while there is more. */

@@ -265,7 +265,7 @@ struct search *search_begin(struct catalog *catalog, const struct search_query *
     search->text = catalog_fold(text);
     search->subject = catalog_fold(subject.text);
     search->may_be_id = search->text[strspn(search->text, "0123456789abcdef")] == '\0';
-    search->outcome = query->outcome != NULL ? catalog_outcome(slice_of_text(query->outcome)) : 0;
+    search->outcome = query->outcome != NULL ? catalog_hash(slice_of_text(query->outcome)) : 0;
     search->counted = search_classes(query, false);
     search->walk =
         (struct catalog_walk){search_keys[query->order], query->order == SEARCH_OLDEST, search_classes(query, true)};

@@ -4,7 +4,7 @@
 #include "base/check.h"
 
 /* Raise it with any change of the tables, the position or the meaning of a column; older files are then rebuilt. */
-enum { STORE_VERSION = 1 };
+enum { STORE_VERSION = 2 };
 enum { STORE_POSITION_BYTES = 1024 };
 /* The time of booting follows from two clocks, and moves when one of them is set. */
 #define STORE_BOOT_SLACK_US UINT64_C(2000000)
@@ -27,7 +27,10 @@ static const struct sidecar_layout store_layout = {
         "PRAGMA synchronous = OFF; PRAGMA cache_size = -8192; PRAGMA journal_size_limit = 16777216;"
         "CREATE TABLE IF NOT EXISTS position (only INTEGER PRIMARY KEY, bytes);"
         "CREATE TABLE IF NOT EXISTS question (number INTEGER PRIMARY KEY, class, outcome, height, verdict_height,"
-        " sureness, margin, changes, id, words);"
+        " sureness, margin, changes, id, words, names);"
+        "CREATE TABLE IF NOT EXISTS name (hash, number, PRIMARY KEY (hash, number)) WITHOUT ROWID;"
+        "CREATE TABLE IF NOT EXISTS mention (number, member, seq, PRIMARY KEY (number, member, seq)) WITHOUT ROWID;"
+        "CREATE TABLE IF NOT EXISTS family (leaf INTEGER PRIMARY KEY, height, name UNIQUE);"
         "CREATE TABLE IF NOT EXISTS rank (facet, key, number, outcome, PRIMARY KEY (facet, key, number))"
         " WITHOUT ROWID;"
         "CREATE TABLE IF NOT EXISTS tally (outcome, class, count, PRIMARY KEY (outcome, class)) WITHOUT ROWID;"
@@ -39,7 +42,7 @@ static const struct sidecar_layout store_layout = {
             [STORE_POSITION_GET] = "SELECT bytes FROM position",
             [STORE_POSITION_PUT] = "REPLACE INTO position VALUES (1, ?)",
             [STORE_ROW_GET] = "SELECT * FROM question WHERE number = ?",
-            [STORE_ROW_PUT] = "REPLACE INTO question VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+            [STORE_ROW_PUT] = "REPLACE INTO question VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
             [STORE_ROW_DELETE] = "DELETE FROM question WHERE number = ?",
             [STORE_ROWS_FROM] = "SELECT * FROM question WHERE number >= ?",
             [STORE_RANK_PUT] = "INSERT INTO rank VALUES (?3, ?1, ?2, ?4)",
@@ -53,6 +56,17 @@ static const struct sidecar_layout store_layout = {
             [STORE_ENDED_PUT] = "INSERT INTO ended VALUES (?, ?, ?, ?, ?, ?, ?)",
             [STORE_ENDED_DELETE] = "DELETE FROM ended WHERE number = ?",
             [STORE_ENDED_OLDEST] = "SELECT number FROM ended WHERE height < ? LIMIT 1",
+            [STORE_NAME_PUT] = "INSERT OR IGNORE INTO name VALUES (?, ?)",
+            [STORE_NAME_DELETE] = "DELETE FROM name WHERE hash = ? AND number = ?",
+            [STORE_NAME_NEXT] = "SELECT number FROM name WHERE hash = ? AND number >= ? ORDER BY number LIMIT 1",
+            [STORE_MENTION_PUT] = "INSERT OR IGNORE INTO mention VALUES (?, ?, ?)",
+            [STORE_MENTION_NEXT] =
+                "SELECT * FROM mention WHERE (number, member, seq) >= (?, ?, ?) ORDER BY 1, 2, 3 LIMIT 1",
+            [STORE_MENTIONS_DELETE] = "DELETE FROM mention WHERE number = ?",
+            [STORE_MENTIONS_PRUNE] = "DELETE FROM mention WHERE number = ? AND member = ? AND seq < ?",
+            [STORE_FAMILY_GET] = "SELECT leaf FROM family WHERE name = ?",
+            [STORE_FAMILY_PUT] = "REPLACE INTO family VALUES (?, ?, ?)",
+            [STORE_FAMILY_DROP] = "DELETE FROM family WHERE leaf = (SELECT min(leaf) FROM family) AND height < ?",
         },
 };
 
@@ -104,6 +118,8 @@ static void store_put_position(struct index_store *store) {
     writer_put_u64(&writer, position->booted_us);
     writer_put_u64(&writer, position->unread_leaves);
     writer_put_u64(&writer, position->unread_time_us);
+    writer_put_u32(&writer, position->unread_batch.member);
+    writer_put_u64(&writer, position->unread_batch.seq);
     writer_put_u64(&writer, position->kept_from);
     writer_put_u64(&writer, position->swept_below);
     for (size_t i = 0; i < STORE_KEYS_MAX; i++) writer_put_u64(&writer, (uint64_t)position->ranked_below[i]);
@@ -127,6 +143,8 @@ static enum status store_take_position(struct reader *reader, struct store_posit
     TRY(reader_u64(reader, &position->booted_us));
     TRY(reader_u64(reader, &position->unread_leaves));
     TRY(reader_u64(reader, &position->unread_time_us));
+    TRY(reader_u32(reader, &position->unread_batch.member));
+    TRY(reader_u64(reader, &position->unread_batch.seq));
     TRY(reader_u64(reader, &position->kept_from));
     TRY(reader_u64(reader, &position->swept_below));
     for (size_t i = 0; i < STORE_KEYS_MAX; i++) TRY(reader_u64(reader, (uint64_t *)&position->ranked_below[i]));

@@ -30,9 +30,24 @@ enum store_statement {
     STORE_ENDED_PUT,
     STORE_ENDED_DELETE,
     STORE_ENDED_OLDEST,
+    STORE_NAME_PUT,
+    STORE_NAME_DELETE,
+    STORE_NAME_NEXT,
+    STORE_MENTION_PUT,
+    STORE_MENTION_NEXT,
+    STORE_MENTIONS_DELETE,
+    STORE_MENTIONS_PRUNE,
+    STORE_FAMILY_GET,
+    STORE_FAMILY_PUT,
+    STORE_FAMILY_DROP,
 };
 
 enum { STORE_KEYS_MAX = 8, STORE_PREFIX_BITS = 128 };
+
+struct store_lane_place {
+    uint32_t member;
+    uint64_t seq;
+};
 
 struct store_position {
     struct hash chain;
@@ -42,8 +57,9 @@ struct store_position {
     uint64_t booted_us;
     uint64_t unread_leaves;               /* the log below this is still to be searched for ended questions */
     uint64_t unread_time_us;              /* of the block that is being searched */
+    struct store_lane_place unread_batch; /* from here on, old batches are still to be searched for evidence */
     uint64_t kept_from;                   /* the height below which retention has dropped things */
-    uint64_t swept_below;                 /* the same for the other two files */
+    uint64_t swept_below;                 /* the ledger's first height at the last finished pass of index/pruning.h */
     int64_t ranked_below[STORE_KEYS_MAX]; /* for each sort key, the rows below this number are ranked */
     /* The prefix lengths of the networks that have been on a list, for IPv4 and IPv6. */
     bool has_prefix[2][STORE_PREFIX_BITS];

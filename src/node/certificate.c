@@ -204,14 +204,12 @@ enum status node_certificate(void *context, const struct http_claim *claim,
     return certificate_make_file(node, making, &ret_certificate->file);
 }
 
-enum status node_certificate_family(void *context, uint32_t family, uint64_t first_epoch, struct slice *ret_file) {
+enum status node_certificate_family(void *context, uint64_t leaf, uint64_t first_epoch, struct slice *ret_file) {
     struct node *node = context;
-    struct machine_family closed;
     struct replica_status status;
-    TRY(machine_family_at(replica_machine(node->replica), family, &closed));
     replica_status(node->replica, &status);
-    if (closed.record.bytes == 0 || status.certified_height != node->certified_height) return STATUS_NOT_FINAL;
-    return certificate_make_file(node, (struct making){.leaf = closed.leaf, .first_epoch = first_epoch}, ret_file);
+    if (status.certified_height != node->certified_height) return STATUS_NOT_FINAL;
+    return certificate_make_file(node, (struct making){.leaf = leaf, .first_epoch = first_epoch}, ret_file);
 }
 
 /* --- snapshots (docs/protocol.md 9) --- */

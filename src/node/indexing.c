@@ -43,5 +43,5 @@ void node_index_prune(struct node *node) {
     uint64_t base = ledger_base(node->ledger), time_us;
     bool is_pruned = (unit == RETAIN_SECONDS || unit == RETAIN_BYTES) && base > 1 &&
                      ledger_read_checkpoint(node->ledger, base - 1, &checkpoint, &time_us) == STATUS_OK;
-    pruning_forget(node->index, is_pruned ? base : 0, is_pruned ? time_us : 0);
+    pruning_forget(node->index, base, is_pruned ? time_us : 0);
 }

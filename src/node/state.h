@@ -194,7 +194,7 @@ void node_arrival_free(struct node *node);
 
 /* certificate.c */
 enum status node_certificate(void *context, const struct http_claim *claim, struct http_certificate *ret_certificate);
-enum status node_certificate_family(void *context, uint32_t family, uint64_t first_epoch, struct slice *ret_file);
+enum status node_certificate_family(void *context, uint64_t leaf, uint64_t first_epoch, struct slice *ret_file);
 enum status node_receipt(void *context, const struct http_entry *entry, struct slice *ret_receipt,
                          struct slice *ret_entry); /* receipt.c */
 enum status node_snapshot(void *context, struct slice *ret_file);

@@ -32,12 +32,14 @@ class Story:
         self.cluster, self.random, self.ids = cluster, dice(), []
         self.subjects: dict[str, list[Member]] = {}
         self.asked: dict[str, Member] = {}
+        self.evidence: dict[str, list[int]] = {}  # the members of each report and retraction
 
     def ask(self, member: Member) -> None:
         title = f"{self.random.choice(WORDS)} {len(self.ids)}"
         ask = {"title": title, "hypotheses": ["yes", "no"], "mode": "pool", "decide_at": 2}
         self.ids.append(member.post("/v1/questions?ack=committed", ask)["question"])
         self.asked[self.ids[-1]] = member
+        self.evidence[self.ids[-1]] = []
 
     def end(self, members: list[Member]) -> None:
         question = self.random.choice([each for each, asker in self.asked.items() if asker in members])
@@ -48,6 +50,7 @@ class Story:
         llr = self.random.choice([-2, -1.5, 1.5, 2])
         for member in members[:3]:
             member.post("/v1/evidence?ack=committed", {"question": question, "observation": "seen", "llr": llr})
+            self.evidence.get(question, []).append(member.number)
 
     def report(self, members: list[Member]) -> None:
         count = len(self.ids)
@@ -57,13 +60,16 @@ class Story:
             tell = {"topic": "threats", "subject": subject, "observation": "seen", "llr": 4}
             member.post("/v1/evidence?ack=committed", tell)
         self.ids.append(member.get(f"/v1/topics/threats/lookup?subject={subject}")["subjects"][0]["question"])
+        self.evidence[self.ids[-1]] = [member.number for member in self.subjects[subject]]
 
     def forget(self, members: list[Member]) -> None:
         subject = self.random.choice(sorted(self.subjects))
+        question = members[0].get(f"/v1/topics/threats/lookup?subject={subject}")["subjects"][0]["question"]
         for member in self.subjects.pop(subject):
             if member in members:
                 report = {"topic": "threats", "subject": subject, "observation": "seen"}
                 member.post("/v1/retract?ack=committed", report)
+                self.evidence.get(question, []).append(member.number)
 
     def go_on(self, members: list[Member]) -> None:
         for _ in range(3):
@@ -116,6 +122,17 @@ def check_query(member: Member, scan: list[Belief], query: dict[str, str]) -> No
     assert listed == expected, (query, [each["title"] for each in listed], [each["title"] for each in expected])
 
 
+def check_lookup(member: Member, scan: list[Belief]) -> None:
+    lines = "\n".join(["unknown.example", *(belief["title"].replace(".example", "[.]Example") for belief in scan)])
+    found: list[Belief] = []
+    cursor = ""
+    while cursor is not None:
+        page = member.post(f"/v1/lookup?limit=5{cursor and '&cursor=' + cursor}", lines.encode(), kind="text/plain")
+        found += page["questions"]
+        cursor = page["next"]
+    assert found == scan
+
+
 def check(story: Story, member: Member) -> None:
     scan = [belief for question in story.ids if (belief := find(member, question))]
     filters = {"status": ["open", "decided", "undecided"], "text": ["RED", "öl", story.ids[0][:2]]}
@@ -125,7 +142,11 @@ def check(story: Story, member: Member) -> None:
         for _ in range(3):
             names = story.random.sample(sorted(filters), story.random.randint(1, 2))
             check_query(member, scan, order | {name: story.random.choice(filters[name]) for name in names})
+    check_lookup(member, scan)
     for belief in scan:
+        if belief["question"] in story.evidence:
+            evidence = member.get(f"/v1/questions/{belief['question']}/evidence")["evidence"]
+            assert [each["member"] for each in evidence] == sorted(story.evidence[belief["question"]]), evidence
         if "/" in belief["title"] and belief["outcome"] == "malicious":
             found = member.get(f"/v1/topics/threats/lookup?subject={belief['title'].split('/')[0]}")["subjects"][0]
             assert [network["subject"] for network in found["networks"]] == [belief["title"]], found
@@ -186,6 +207,7 @@ def check_snapshot_and_pruning(story: Story, member: Member) -> None:
         until_height(story.cluster, others, long, 2 * INTERVAL + 10)
         for other in others:
             wait_for_log(other, "pruned the blocks below")
+        story.evidence.clear()
 
     def first_height(other: Member) -> int:
         return other.get(f"/v1/questions/{long}/history")["points"][0]["height"]

@@ -62,6 +62,28 @@ static void question_search_consider(struct question_search *search, const json_
     (void)snprintf(search->named[fit][count], LINE_BYTES, "%.12s  %.140s", id, title);
 }
 
+static void question_search_consider_all(struct question_search *search, const struct reply *reply) {
+    const json_t *questions = json_object_get(reply->json, "questions");
+    for (size_t i = 0; i < json_array_size(questions); i++)
+        question_search_consider(search, json_array_get(questions, i));
+}
+
+/* A whole subject that has a question spares the member a search through all titles, unless it could be an id. */
+static bool question_search_look_up(struct client *client, struct question_search *search) {
+    struct config_detail detail;
+    struct reply reply;
+    bool may_be_id = strlen(search->text) < QUESTION_TEXT_BYTES && search->subject.kind == SUBJECT_HASH;
+    if (search->subject.kind == SUBJECT_TEXT || may_be_id ||
+        client_call(client, "/v1/lookup?limit=1000", subject_text(&search->subject), "text/plain", &reply, &detail) !=
+            STATUS_OK)
+        return false;
+    if (json_is_null(json_object_get(reply.json, "next"))) question_search_consider_all(search, &reply);
+    reply_free(&reply);
+    if (search->counts[FIT_TITLE] > 0) return true;
+    memset(search->counts, 0, sizeof search->counts);
+    return false;
+}
+
 static int question_search_collect(struct client *client, struct question_search *search) {
     char text[3 * TITLE_BYTES_MAX + 1], cursor[64] = "", path[sizeof text + 160];
     path_escape(search->text, text);
@@ -71,9 +93,7 @@ static int question_search_collect(struct client *client, struct question_search
                        cursor[0] != '\0' ? "&cursor=" : "", cursor);
         int code = client_get(client, path, &reply);
         if (code != COMMAND_DONE) return code;
-        const json_t *questions = json_object_get(reply.json, "questions");
-        for (size_t i = 0; i < json_array_size(questions); i++)
-            question_search_consider(search, json_array_get(questions, i));
+        question_search_consider_all(search, &reply);
         (void)snprintf(cursor, sizeof cursor, "%s", reply_text(reply.json, "next", ""));
         reply_free(&reply);
         if (cursor[0] == '\0') return COMMAND_DONE;
@@ -102,7 +122,7 @@ int find_question(const struct invocation *invocation, const char *text, char re
     if (code != COMMAND_DONE) return code;
     search = (struct question_search){.text = text};
     subject_of(slice_of_text(text), &search.subject);
-    code = question_search_collect(client, &search);
+    if (!question_search_look_up(client, &search)) code = question_search_collect(client, &search);
     client_close(client);
     if (code != COMMAND_DONE) return code;
     for (enum question_match fit = FITS - 1; fit > FIT_NONE; fit--) {

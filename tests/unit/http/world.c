@@ -125,6 +125,13 @@ static void http_world_on_event(void *context, const struct replica_event *event
     http_on_event(member->world->http, event);
 }
 
+static void http_world_on_executed(void *context, uint32_t lane, uint64_t seq, const struct item *items,
+                                   uint32_t count) {
+    struct http_world_member *member = context;
+    if (member->number == 0 && member->world->http != NULL)
+        index_on_executed(member->world->index, lane, seq, items, count);
+}
+
 /* --- what the server asks --- */
 
 static struct replica *get_replica(void *context) { return ((struct http_world *)context)->members[0].replica; }
@@ -166,11 +173,11 @@ static enum status open_commitment(void *context, const struct record_belief *be
     }
     return STATUS_WRONG_OPENING;
 }
-static enum status get_family_certificate(void *context, uint32_t family, uint64_t first_epoch,
+static enum status get_family_certificate(void *context, uint64_t leaf, uint64_t first_epoch,
                                           struct slice *ret_file) {
     (void)first_epoch;
     struct http_world *world = context;
-    (void)snprintf(world->certificate, sizeof world->certificate, "certificate of family %u\n", (unsigned)family);
+    (void)snprintf(world->certificate, sizeof world->certificate, "certificate of family %u\n", (unsigned)leaf);
     *ret_file = slice_of_text(world->certificate);
     return STATUS_OK;
 }
@@ -320,7 +327,8 @@ static void open_member(struct http_world *world, uint32_t number) {
     struct replica_ports ports = {.storage = memory_ledger_storage(member->ledger),
                                   .context = member,
                                   .send = send_frame,
-                                  .event = http_world_on_event};
+                                  .event = http_world_on_event,
+                                  .executed = http_world_on_executed};
     member->memory_bytes = replica_bytes(&config);
     member->memory = region_take(member->memory_bytes);
     CHECK(member->memory != NULL);
