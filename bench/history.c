@@ -152,8 +152,8 @@ static void history_set_budget(const char *directory, uint32_t member, uint64_t 
 
 void history_open(struct history *h, char *credimus, char *directory, uint64_t state_bytes) {
     char detail[512];
-    char testnet[] = "testnet", new[] = "new";
-    history_run((char *[]){credimus, testnet, new, directory, NULL});
+    char testnet[] = "testnet", new[] = "new", option[] = "--base-port", port[] = "16300";
+    history_run((char *[]){credimus, testnet, new, directory, option, port, NULL});
     for (uint32_t m = 0; m < HISTORY_MEMBERS; m++) {
         history_set_budget(directory, m, state_bytes);
         h->configs[m] = history_config_of(directory, m);

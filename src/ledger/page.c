@@ -74,8 +74,9 @@ enum status page_drop(struct ledger *ledger, const struct write *write) {
     return database_run(ledger->statements[STATEMENT_DROP_PAGE]);
 }
 
-enum status page_mark_unused(struct ledger *ledger) {
+enum status page_mark_unused(struct ledger *ledger, const struct write *write) {
     uint64_t has_any = 1;
+    (void)write;
     if (ledger->now.version < SCHEMA_VERSION_PAGES)
         TRY(database_number(ledger->database, "SELECT EXISTS (SELECT 1 FROM chunk WHERE height = 0)", &has_any));
     if (has_any == 0) return STATUS_OK;

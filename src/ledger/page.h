@@ -21,7 +21,7 @@ enum status page_keep(struct ledger *ledger, const struct write *write) MUST_USE
 enum status page_keep_reference(struct ledger *ledger, const struct write *write) MUST_USE;
 enum status page_drop(struct ledger *ledger, const struct write *write) MUST_USE;
 /* Marks the pages that are no longer needed, for ledger/tidy.h to delete. */
-enum status page_mark_unused(struct ledger *ledger) MUST_USE;
+enum status page_mark_unused(struct ledger *ledger, const struct write *write) MUST_USE;
 /* The page stored as `place`. STATUS_CORRUPT: it is damaged or missing, and is now remembered as such. */
 enum status page_read(struct ledger *ledger, uint64_t place, struct slice *ret_bytes) MUST_USE;
 /* Says where peers have a damaged page: in the newest snapshot. False if that one does not need it. */

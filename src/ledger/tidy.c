@@ -132,6 +132,11 @@ bool ledger_tidy(struct ledger *ledger, tidy_needs *needs, void *context) {
     bool has_rows = tidy->is_due && ledger->now.version >= SCHEMA_VERSION_PAGES;
     struct checkpoint base;
     if (ledger->failure != STATUS_OK) return false;
+    if (tidy->owes_marks && !has_rows) {
+        tidy->owes_marks = false;
+        ledger_persist(ledger, &(struct write){.kind = WRITE_MARK});
+        return true;
+    }
     tidy->written_bytes = 0;
     if (has_rows) ledger_persist(ledger, &(struct write){.kind = WRITE_TIDY, .step_bytes = step_bytes});
     if (needs == NULL || ledger->now.base <= num_max_u64(tidy->log_base, 1)) return has_rows;

@@ -329,7 +329,8 @@ static enum status forget_snapshots(struct ledger *ledger, const struct write *w
         database_bind_number(ledger->statements[STATEMENTS[i]], 3, ledger->now.base);
     }
     TRY(run_each(ledger, STATEMENTS, sizeof STATEMENTS / sizeof STATEMENTS[0], write->forget.from));
-    return page_mark_unused(ledger);
+    ledger->tidy.owes_marks = true;
+    return STATUS_OK;
 }
 
 /* Writes the earlier log's peaks, then the height's state record as the next leaf. */
@@ -390,6 +391,7 @@ enum status write_apply(struct ledger *ledger, const struct write *write) {
         [WRITE_PAGE] = page_keep,
         [WRITE_SHARED] = page_keep_reference,
         [WRITE_DROP_PAGE] = page_drop,
+[WRITE_MARK] = page_mark_unused,
         [WRITE_WAITING] = keep_waiting,
         [WRITE_NOT_WAITING] = write_forget_waiting,
         [WRITE_FORGET] = forget_snapshots,

@@ -28,6 +28,7 @@ enum write_kind {
     WRITE_PAGE,
     WRITE_SHARED,
     WRITE_DROP_PAGE,
+    WRITE_MARK,
     WRITE_FORGET,
     WRITE_PRUNE,
     WRITE_TIDY,

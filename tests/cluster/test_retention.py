@@ -1,5 +1,5 @@
-"""SIGKILL while pages are packed, history is pruned, subjects are swept and the group moves to rules 5: nothing is lost,
-and the roots are equal. Then what retention has dropped is named, and damaged pages come back.
+"""SIGKILL while pages are packed, history is pruned, subjects are swept and the group moves to rules 5: nothing is
+lost, and the roots are equal. Then what retention has dropped is named, and damaged pages come back.
 
 The arguments are the seed and the number of rounds."""
 
@@ -140,7 +140,7 @@ def gets_pages_back(cluster: Cluster) -> None:
 def main() -> None:
     chance = dice()
     cluster = Cluster(4, rules=4)
-    for member, retain in zip(cluster.members, RETAIN):
+    for member, retain in zip(cluster.members, RETAIN, strict=True):
         member.configure(retain=retain)
     with cluster:
         first = cluster.members[0]

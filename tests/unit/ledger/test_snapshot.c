@@ -262,7 +262,7 @@ static void page_of_two_snapshots_then_kept_once_until_the_last_is_forgotten(voi
     expect_whole(bench, &second);
     page[5] ^= 1;
     ledger_forget_snapshots(bench->ledger, 0, first.height);
-    assert_true(ledger_tidy(bench->ledger, NULL, NULL));
+    while (ledger_tidy(bench->ledger, NULL, NULL)) continue;
     assert_int_equal(ledger_commit(bench->ledger), STATUS_OK);
     assert_false(ledger_persist_page(bench->ledger, first.height, &leaf, slice_of(NULL, 0)));
     expect_whole(bench, &first);
