@@ -73,6 +73,7 @@ void certificates_answer_failed(struct request *request, enum status status) {
         answer_sentence(request, status, "the group has signed nothing yet; its first report will change that");
         return;
     }
+    if (status == STATUS_NOT_FOUND && snapshots_answer_pruned(request)) return;
     if (status != STATUS_NOT_FINAL || !proposals_lack_handover(request->http, &epoch)) {
         answer_status(request, status, NULL);
         return;

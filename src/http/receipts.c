@@ -1,8 +1,6 @@
 /* Parses requests for receipts, which the backend then builds. */
 #include "http/receipts.h"
 
-#include <inttypes.h>
-
 #include "http/resource.h"
 
 /* RFC 9052, section 2: a tagged object says by itself that it is a COSE_Sign1. */
@@ -53,31 +51,22 @@ enum status receipts_read(struct slice key, struct receipts_wanted *ret_wanted, 
     return STATUS_OK;
 }
 
-/* Whether the batch is older than this member's history. */
-static bool receipts_is_pruned(const struct request *request, const struct http_entry *entry, uint64_t *ret_from) {
-    const struct http_backend *backend = http_backend(request->http);
-    struct http_kept kept = {.from = 1};
+/* Whether the batch was executed, but before the oldest one that this member has. */
+static bool receipts_is_too_old(const struct replica *replica, const struct http_entry *entry) {
     struct replica_lane lane;
-    if (backend->kept != NULL) backend->kept(backend->context, &kept);
-    *ret_from = kept.from;
-    if (kept.from <= 1 || !entry->is_batch) return kept.from > 1;
-    uint64_t oldest = replica_next_batch(http_replica(request->http), entry->member, 0);
-    replica_lane(http_replica(request->http), entry->member, &lane);
+    uint64_t oldest = replica_next_batch(replica, entry->member, 0);
+    replica_lane(replica, entry->member, &lane);
     return entry->seq > 0 && entry->seq <= lane.committed_seq && (oldest == 0 || entry->seq < oldest);
 }
 
 static void receipts_refuse(struct request *request, enum status status) {
     const struct http_entry *entry = &request->receipt.entry;
     struct refusal refusal;
-    uint64_t from;
+    bool is_old =
+        status == STATUS_NOT_FOUND && (!entry->is_batch || receipts_is_too_old(http_replica(request->http), entry));
+    if (is_old && snapshots_answer_pruned(request)) return;
     if (status == STATUS_TOO_EARLY) {
         (void)refusal_say(&refusal, status, "the question has no verdict yet: there is nothing in the log to prove");
-    } else if (status == STATUS_NOT_FOUND && receipts_is_pruned(request, entry, &from)) {
-        (void)refusal_say(&refusal, status,
-                          "this member's history begins at height %" PRIu64
-                          ", and the entry was pruned or precedes it. "
-                          "Ask a member without \"retain\"",
-                          from);
     } else if (status == STATUS_NOT_FOUND && entry->is_batch) {
         (void)refusal_say(&refusal, status, "no such batch has been executed");
     } else {

@@ -119,6 +119,8 @@ bool proposals_lack_handover(struct http *http, uint64_t *ret_epoch);
 void receipts_handle(struct request *request);
 void snapshots_handle_certificate(struct request *request);
 void snapshots_handle_chunk(struct request *request);
+/* Says that the answer lies before this member's history. False, without answering, if it has all of it. */
+bool snapshots_answer_pruned(struct request *request);
 void proofs_handle_list(struct request *request);
 void proofs_handle_one(struct request *request);
 void stream_handle(struct request *request);

@@ -67,3 +67,17 @@ void snapshots_handle_chunk(struct request *request) {
         answer_status(request, status, NULL);
     }
 }
+
+bool snapshots_answer_pruned(struct request *request) {
+    const struct http_backend *backend = http_backend(request->http);
+    struct http_kept kept = {.from = 1};
+    struct refusal refusal;
+    if (backend->kept != NULL) backend->kept(backend->context, &kept);
+    if (kept.from <= 1) return false;
+    (void)refusal_say(&refusal, STATUS_NOT_FOUND,
+                      "this member's history begins at height %" PRIu64 ", and the entry was pruned or precedes it. "
+                      "Ask a member without \"retain\"",
+                      kept.from);
+    answer_refusal(request, &refusal);
+    return true;
+}

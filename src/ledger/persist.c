@@ -53,7 +53,7 @@ void ledger_persist(struct ledger *ledger, const struct write *write) {
         [WRITE_FORGET] = "forgetting older snapshots",
         [WRITE_PRUNE] = "pruning",
         [WRITE_MARK] = "looking for unused pages",
-[WRITE_TIDY] = "pruning",
+        [WRITE_TIDY] = "pruning",
         [WRITE_GAP] = "pruning the log",
         [WRITE_SEED] = "beginning with a snapshot",
         [WRITE_NODE] = "mending the log",

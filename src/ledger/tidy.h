@@ -23,7 +23,7 @@ uint64_t ledger_used_bytes(struct ledger *ledger);
 
 /* The rest is private to this room. */
 struct tidy {
-    bool owes_marks; /* snapshots were forgotten */
+    bool owes_marks;        /* snapshots were forgotten */
     bool is_due;            /* there may be pages, blocks or batches to delete */
     bool has_bodies_gone;   /* since the segments were last swept */
     uint64_t written_bytes; /* since the last step */

@@ -391,7 +391,7 @@ enum status write_apply(struct ledger *ledger, const struct write *write) {
         [WRITE_PAGE] = page_keep,
         [WRITE_SHARED] = page_keep_reference,
         [WRITE_DROP_PAGE] = page_drop,
-[WRITE_MARK] = page_mark_unused,
+        [WRITE_MARK] = page_mark_unused,
         [WRITE_WAITING] = keep_waiting,
         [WRITE_NOT_WAITING] = write_forget_waiting,
         [WRITE_FORGET] = forget_snapshots,

@@ -64,8 +64,9 @@ const struct listing *subjects_unpack(const struct machine *machine, const struc
 /* Brings the row's belief up to date with its reports. False if it was, and nothing else about the row has changed. */
 bool subjects_evaluate(const struct machine *machine, const struct row *row, struct record_belief *belief,
                        struct row_extra *extra);
-/* Enters a row that came with its belief into the trie and the list. */
-void subjects_admit(struct machine *machine, struct row *row);
+/* Enters a row that came with its belief, as row_belief gives it, into the trie and the list. */
+void subjects_admit(struct machine *machine, struct row *row, const struct record_belief *belief,
+                    const struct row_extra *extra);
 /* Settles the touched rows, and a step of those that are due. Without ports, nothing is logged. */
 void subjects_settle(struct machine *machine, const struct machine_ports *ports);
 void subjects_seal(struct machine *machine);

@@ -28,7 +28,7 @@ static bool subjects_was_imported(const struct machine *machine, const struct re
 
 static void subjects_convert_entry(struct machine *machine, uint32_t index) {
     const struct question_entry *entry = &machine->registry.entries[index];
-    const struct row_extra extra = {.number = machine->registry.numbers[index], .verdict_leaf = entry->verdict};
+    struct row_extra extra = {.number = machine->registry.numbers[index], .verdict_leaf = entry->verdict};
     struct subjects_conversion conversion = {.home = subjects_home(machine)};
     struct record_belief belief;
     entry_belief(entry, &belief);
@@ -37,7 +37,8 @@ static void subjects_convert_entry(struct machine *machine, uint32_t index) {
     question_each_report(entry->question, subjects_convert_report, &conversion);
     struct row *row = row_set_belief(conversion.home, conversion.row, &belief, &extra);
     row->flags |= ROW_KEPT;
-    subjects_admit(machine, row);
+    row_belief(row, subjects_topic_of_belief(machine, row), &belief, &extra);
+    subjects_admit(machine, row, &belief, &extra);
     subjects_touch(machine, row);
 }
 

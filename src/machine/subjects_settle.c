@@ -108,15 +108,13 @@ static void subjects_requeue(struct machine *machine, const struct row *row, uin
     trie_put(empty, &machine->pool, leaf);
 }
 
-void subjects_admit(struct machine *machine, struct row *row) {
+void subjects_admit(struct machine *machine, struct row *row, const struct record_belief *belief,
+                    const struct row_extra *extra) {
     struct topic_slot *topic = &machine->topics.slots[row->topic];
-    struct record_belief belief;
-    struct row_extra extra;
     struct list_entry entry;
-    row_belief(row, subjects_topic_of_belief(machine, row), &belief, &extra);
-    subjects_update_leaf(machine, row, &belief, &extra);
-    topic_relist(topic, &machine->pool, &belief.question, NULL, subjects_entry(&belief, &extra, &entry));
-    subjects_requeue(machine, row, 0, extra.kept_until_us);
+    subjects_update_leaf(machine, row, belief, extra);
+    topic_relist(topic, &machine->pool, &belief->question, NULL, subjects_entry(belief, extra, &entry));
+    subjects_requeue(machine, row, 0, extra->kept_until_us);
     topic->shown.subjects++;
 }
 

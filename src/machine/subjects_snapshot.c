@@ -35,13 +35,15 @@ static struct trie_pending *subjects_pending(const struct machine *machine) {
     return (struct trie_pending *)(void *)machine->subjects.touched;
 }
 
-static enum status subjects_check_loaded(const struct machine *machine, const struct row *row) {
+static enum status subjects_admit_loaded(struct machine *machine, struct row *row) {
     struct record_belief belief;
     struct row_extra extra;
-    row_belief(row, subjects_topic(machine, row), &belief, &extra);
+    row_belief(row, subjects_topic_of_belief(machine, row), &belief, &extra);
     if (belief.height > machine->setting.height || extra.verdict_leaf >= machine->log.count) return STATUS_BAD_VALUE;
     if ((row->reports == 0) != (extra.kept_until_us > 0)) return STATUS_BAD_VALUE;
-    return extra.number < machine->registry.next_number ? STATUS_OK : STATUS_BAD_VALUE;
+    if (extra.number >= machine->registry.next_number) return STATUS_BAD_VALUE;
+    subjects_admit(machine, row, &belief, &extra);
+    return STATUS_OK;
 }
 
 enum status subjects_load_row(struct machine *machine, struct reader *reader) {
@@ -65,8 +67,7 @@ enum status subjects_load_row(struct machine *machine, struct reader *reader) {
     if (setting->charged > charged_max) return STATUS_STATE_FULL;
     TRY(row_load(subjects_home(machine), &row, machine_roster(machine), setting->now_us,
                  charged_max - setting->charged, reader));
-    TRY(subjects_check_loaded(machine, row));
-    subjects_admit(machine, row);
+    TRY(subjects_admit_loaded(machine, row));
     subjects_pending(machine)[machine->subjects.touched_count++] = trie_pending_of(&row->leaf);
     machine->subjects.trie = (struct trie){.count = 0};
     return STATUS_OK;
