@@ -117,7 +117,7 @@ void epoch_refound(struct machine *machine, const struct genesis *heir) {
     for (uint32_t i = 0; i < machine->registry.count; i++)
         if (machine->registry.entries[i].question != NULL) question_restart(machine->registry.entries[i].question);
     epoch_resume(machine);
-    sweep_start(machine);
+    if (machine->subjects.trie.count > 0) sweep_start(machine); /* asked questions wait for the first block */
     subjects_convert(machine);
     levels_settle(machine);
 }
