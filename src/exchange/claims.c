@@ -72,7 +72,7 @@ static enum status claims_of_ordered(const struct reports *reports, const struct
         struct slice subject = reports_text(reports, report->subject);
         int64_t llr;
         TRY(claims_weigh(reports, model, report, &llr, ret_blame));
-        claims->unexplained += report->is_unexplained;
+        claims->unexplained += report->is_unexplained && !report->is_foreign;
         if (!report->is_unexplained) sum += llr;
         if (i + 1 < reports->count && slice_equal(subject, reports_text(reports, report[1].subject))) continue;
         claims_add(claims, subject, sum);

@@ -283,7 +283,8 @@ static enum status reports_resolve_subject(struct reports *reports, struct repor
 
 /* Passes the end of each publication on to the reports about it. */
 static void reports_pass_on_ends(struct reports *reports) {
-    for (const struct report *report = reports->list; report < reports->list + reports->count; report++) {
+    for (uint32_t i = 0; i < reports->count; i++) {
+        const struct report *report = &reports->list[i];
         if (report->until_us == 0) continue;
         const struct report_subject *found = reports_find_subject(reports, reports_text(reports, report->about));
         if (found != NULL) reports->subjects[found - reports->subjects].traits.until_us = report->until_us;
@@ -306,7 +307,8 @@ static bool report_falls(const struct reports *reports, const struct report *rep
 }
 
 static enum status find_subjects(struct reports *reports) {
-    for (struct report *report = reports->list; report < reports->list + reports->count; report++) {
+    for (uint32_t i = 0; i < reports->count; i++) {
+        struct report *report = &reports->list[i];
         struct report_traits traits;
         TRY(reports_resolve_subject(reports, report, &traits));
         report->marking = marking_stricter(report->marking, traits.marking);

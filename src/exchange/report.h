@@ -81,6 +81,7 @@ struct report {
     bool is_summary;     /* it sums up others, and does not count beside them */
     bool is_withdrawn;   /* its source has withdrawn it */
     bool is_unexplained; /* it refers to an unresolved id */
+    bool is_foreign;     /* that id is no indicator's, but that of malware, a report or the like */
     bool is_void;        /* withdrawn here, and counted as ignored or expired */
     /* For the caller's memory (`recall`). */
     bool is_recalled;           /* it is from an earlier file, and enters no count */

@@ -309,11 +309,14 @@ static enum status take_common(struct stix *stix, struct report *report, bool *r
 /* The object's report number `index` about something that has an id. */
 static enum status stix_add_report(struct stix *stix, struct report *report, struct slice about, struct slice source,
                                    uint32_t index) {
+    static const char indicator[] = "indicator--";
     char id[ID_BYTES_MAX + 16];
     const struct value *own = field_of(stix, ID);
     int bytes =
         snprintf(id, sizeof id, index > 0 ? "%.*s#%u" : "%.*s", (int)own->bytes, own->text, (unsigned)index + 1);
     TRY(value_keep(stix->tokens, stix->reports, slice_of(id, (size_t)bytes), &report->id));
+    report->is_foreign =
+        about.bytes < strlen(indicator) || strncasecmp((const char *)about.data, indicator, strlen(indicator)) != 0;
     report->object = (struct report_text){report->id.at, own->bytes};
     TRY(value_keep(stix->tokens, stix->reports, about, &report->about));
     TRY(value_keep(stix->tokens, stix->reports, source, &report->source));

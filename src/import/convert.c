@@ -158,11 +158,11 @@ static enum status refuse_dossier(const struct work *work, const struct dossier 
         (int)dossier->subject.bytes, (const char *)dossier->subject.data, why);
 }
 
-/* Malware, reports, observed data and the like: no later file will give them a subject. */
+/* A report on malware and the like is no reason to refuse the file. Recalled ones don't say, but they refuse nothing. */
 static bool convert_is_foreign(const struct work *work, const struct dossier *dossier) {
-    static const char type[] = "indicator--";
-    return work->convert->format == SNIFFED_STIX && !is_explained(work, dossier) &&
-           (dossier->subject.bytes < strlen(type) || memcmp(dossier->subject.data, type, strlen(type)) != 0);
+    bool is_foreign = false;
+    for (uint32_t i = dossier->from; i < dossier->to; i++) is_foreign |= work->reports.list[i].is_foreign;
+    return is_foreign && !is_explained(work, dossier);
 }
 
 /* How many of the reports [from, to) the file itself has brought. */
@@ -227,13 +227,11 @@ void convert_add_key(const struct reports *reports, struct report_text text, jso
 }
 
 static bool convert_finds_unknown(const struct work *work) {
-    static const char type[] = "indicator--";
     const struct reports *reports = &work->reports;
     for (uint32_t i = 0; i < reports->count && work->convert->unknown != NULL; i++) {
-        struct slice about = reports_text(reports, reports->list[i].about);
-        if (reports->list[i].is_unexplained && !reports->list[i].is_recalled && about.bytes > strlen(type) &&
-            memcmp(about.data, type, strlen(type)) == 0)
-            convert_add_key(reports, reports->list[i].about, work->convert->unknown);
+        const struct report *report = &reports->list[i];
+        if (report->is_unexplained && !report->is_foreign && !report->is_recalled)
+            convert_add_key(reports, report->about, work->convert->unknown);
     }
     return json_object_size(work->convert->unknown) > 0;
 }

@@ -142,41 +142,53 @@ static struct slice mirror_subject_of(const struct import_mirror *mirror, const 
     return past_thing(mirror->past, about, room) ? slice_of_text(room->subject) : about;
 }
 
-static void mirror_store(const struct import_mirror *mirror, const struct reports *reports,
-                         const struct report *report) {
+/* Both take the values of mirror_write. */
+static const char mirror_replace[] =
+    "REPLACE INTO said VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16, ?17, ?18,"
+    " iif(?15 >= ?19, ?15, NULL))";
+static const char mirror_touch[] =
+    "UPDATE said SET turn = ?17, kept = ?18 WHERE id = ?1 AND scope = ?14 AND"
+    " (about, subject, source, kind, count, confidence, at, version, marking, summary, withdrawn, until) ="
+    " (?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?15) AND (due IS NULL OR due >= ?19)";
+
+/* Returns whether the statement found a row to write. */
+static bool mirror_write(const struct import_mirror *mirror, const struct reports *reports,
+                         const struct report *report, const char *sql) {
     struct past_thing room;
     struct past_value subject = PAST_TEXT(mirror_subject_of(mirror, reports, report, &room));
-    PAST_RUN(
-        mirror->past,
-        "REPLACE INTO said VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16, ?17, ?18,"
-        " iif(?15 >= ?19, ?15, NULL))",
-        PAST_TEXT(reports_text(reports, report->id)), PAST_TEXT(reports_text(reports, report->object)),
-        PAST_TEXT(reports_text(reports, report->about)), subject, PAST_TEXT(reports_text(reports, report->source)),
-        PAST_NUMBER(report->kind), PAST_NUMBER(report->count), PAST_NUMBER(report->confidence),
-        PAST_NUMBER(report->at_us), PAST_NUMBER(mirror_version(mirror, report->version_us)),
-        PAST_NUMBER(report->marking), PAST_NUMBER(report->is_summary), PAST_NUMBER(report->is_withdrawn),
-        PAST_NUMBER(mirror->scope), PAST_NUMBER(report->until_us), PAST_NUMBER(reports->widest),
-        PAST_NUMBER(mirror->turn),
-        PAST_NUMBER(mirror->lifetime_s > 0 ? mirror->now_s + mirror->lifetime_s : PAST_NEVER),
-        PAST_NUMBER(mirror_now_us(mirror)));
+    sqlite3_stmt *statement =
+        PAST_QUERY(mirror->past, sql, PAST_TEXT(reports_text(reports, report->id)),
+                   PAST_TEXT(reports_text(reports, report->object)), PAST_TEXT(reports_text(reports, report->about)),
+                   subject, PAST_TEXT(reports_text(reports, report->source)), PAST_NUMBER(report->kind),
+                   PAST_NUMBER(report->count), PAST_NUMBER(report->confidence), PAST_NUMBER(report->at_us),
+                   PAST_NUMBER(mirror_version(mirror, report->version_us)), PAST_NUMBER(report->marking),
+                   PAST_NUMBER(report->is_summary), PAST_NUMBER(report->is_withdrawn), PAST_NUMBER(mirror->scope),
+                   PAST_NUMBER(report->until_us), PAST_NUMBER(reports->widest), PAST_NUMBER(mirror->turn),
+                   PAST_NUMBER(mirror->lifetime_s > 0 ? mirror->now_s + mirror->lifetime_s : PAST_NEVER),
+                   PAST_NUMBER(mirror_now_us(mirror)));
+    (void)past_step(mirror->past, statement);
+    if (sqlite3_changes(sqlite3_db_handle(statement)) == 0) return false;
     PAST_RUN(mirror->past, "INSERT OR IGNORE INTO unsettled VALUES (?1, ?2, '', 0)", PAST_NUMBER(mirror->scope),
              subject);
+    return true;
 }
 
-/* The reports of one object are adjacent. */
+/* The reports of one object are adjacent. Most are unchanged, which one statement shows unless there may be several. */
 static void mirror_merge_reports(const struct import_mirror *mirror, struct reports *reports) {
     uint32_t kept = 0;
     struct slice object = slice_of_text("");
     bool is_admitted = false;
     for (uint32_t i = 0; i < reports->count; i++) {
         const struct report *report = &reports->list[i];
+        bool is_unchanged = report_kind_channel(report->kind) != CHANNEL_OPINION &&
+                            mirror_write(mirror, reports, report, mirror_touch);
         if (!slice_equal(object, reports_text(reports, report->object)))
-            is_admitted = mirror_admit(mirror, reports, report);
+            is_admitted = is_unchanged || mirror_admit(mirror, reports, report);
         object = reports_text(reports, report->object);
         served_note(mirror->past, &mirror->place, reports_text(reports, report->id), mirror->now_s);
         reports->superseded += !is_admitted && report_is_counted(report);
         if (!is_admitted) continue;
-        mirror_store(mirror, reports, report);
+        if (!is_unchanged) (void)mirror_write(mirror, reports, report, mirror_replace);
         reports->list[kept++] = *report;
     }
     reports->count = kept;

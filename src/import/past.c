@@ -215,7 +215,7 @@ static enum status open_file(struct past *past, const char *path) {
     if (code != SQLITE_OK || sqlite3_db_readonly(past->database, "main") != 0 || !give_to_owner(path))
         return SQLITE_CANTOPEN;
     (void)sqlite3_busy_timeout(past->database, BUSY_TIMEOUT_MS);
-    return sqlite3_exec(past->database, "BEGIN IMMEDIATE", NULL, NULL, NULL);
+    return sqlite3_exec(past->database, "PRAGMA cache_size = -16384; BEGIN IMMEDIATE", NULL, NULL, NULL);
 }
 
 /* Another group's record does not apply. */

@@ -54,7 +54,8 @@ void tally_add_reports(struct tally *tally, const struct reports *reports) {
     left_out.counts[TALLY_SUPERSEDED] = reports->superseded;
     left_out.understood = reports->expired + reports->superseded;
     for (unsigned i = 0; i < MARKINGS; i++) left_out.understood += reports->kept_back[i];
-    for (const struct report *report = reports->list; report < reports->list + reports->count; report++) {
+    for (uint32_t i = 0; i < reports->count; i++) {
+        const struct report *report = &reports->list[i];
         left_out.understood += !report->is_recalled;
         left_out.counts[TALLY_SHORTENED] += report_is_counted(report) && !report->is_withdrawn &&
                                             subject_is_shortened(reports_text(reports, report->subject));

@@ -124,6 +124,9 @@ def opinion_on_many_things_counts_for_its_indicators(reader: Reader) -> None:
         ]
     )
     assert weights(reader, ".opinion.example") == {"a": [SEEN, PUBLISHED], "b": [SEEN]}
+    named = stix("opinion", "named", opinion="agree", object_refs=[others[0], indicator("c.opinion.example")["id"]])
+    reader.load([indicator("c.opinion.example"), named], "--source", "opinions")
+    assert weights(reader, "c.opinion.example") == {"c": [round(SEEN + PUBLISHED, 3)]}
     assert "unknown id" in reader.load([sighting("never.opinion.example")], expect=1)
 
 
@@ -185,6 +188,10 @@ def static_feed_is_followed_by_its_manifest(reader: Reader) -> None:
     server = Events()
     rows = [server.add(f"h{i}.static.example", 9000) for i in range(5)]
     rows[1]["Event"] = rows[0]["Event"]
+    large = Events()
+    for i in range(600):  # more keys than other JSON objects may have
+        large.add(f"h{i}.old.example", 9000)
+    reader.run(*large.options, "--since", "1h", pages=0)
     files = [row["Event"]["uuid"] for row in rows]
     server.broken = {files[3]: None, files[4]: b'{"Event": {"Attri'}
     reader.run(*server.options, items=3, invalid=2)

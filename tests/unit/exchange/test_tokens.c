@@ -250,8 +250,28 @@ static void endless_source_is_given_up_and_a_broken_one_is_told(void **state) {
     assert_int_equal(tokens_next(&tokens, &token), STATUS_IO);
 }
 
+static void lenient_tokens_replace_what_no_string_may_hold(void **state) {
+#define MENDED "\xef\xbf\xbd"
+    static const char *const rows[][2] = {
+        {"\"a\\u0000b\"", "a" MENDED "b"},  {"\"\\ud83d\"", MENDED},
+        {"\"\\ude00x\"", MENDED "x"},       {"\"\\ud83d\\\"\"", MENDED "\""},
+        {"\"\\ud83d\\u0041\"", MENDED "A"}, {"\"\\ud83d\\ud83d\\ude00\"", MENDED "\xf0\x9f\x98\x80"},
+        {"\"\xe2\x82\"", MENDED},           {"\"\t\"", MENDED},
+    };
+    enum token token;
+    (void)state;
+    for (size_t i = 0; i < 2 * (sizeof rows / sizeof rows[0]); i++) {
+        struct slice rest = slice_of_text(rows[i / 2][0]);
+        tokens_init(&tokens, source_of_slice(&rest));
+        tokens.is_lenient = i % 2 == 1;
+        assert_int_equal(tokens_next(&tokens, &token), tokens.is_lenient ? STATUS_OK : STATUS_BAD_FORMAT);
+        if (tokens.is_lenient) assert_string_equal((const char *)tokens.text, rows[i / 2][1]);
+    }
+}
+
 int main(void) {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(lenient_tokens_replace_what_no_string_may_hold),
         cmocka_unit_test(document_comes_as_tokens_in_pieces_of_any_size),
         cmocka_unit_test(marks_and_encodings_of_other_programs_change_nothing),
         cmocka_unit_test(texts_are_decoded_and_numbers_keep_their_digits),
